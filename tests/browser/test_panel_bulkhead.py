@@ -15,7 +15,6 @@ DESIGN = (
 @pytest.fixture
 def panel(stage):
     panel = opened(stage, "bulkhead_panel", "reveal=True")
-    show_view(panel, "run")
     yield panel
     assert not stage.complaints
 
@@ -36,25 +35,23 @@ def test_the_load_of_the_formula_is_dragged_by_keys(panel):
     assert load.get_attribute("aria-valuenow") == "95"
 
 
-def test_the_names_of_the_rows_tell_what_is_so_at_the_cursor(panel):
+def test_the_labels_tell_what_is_so_at_the_cursor(panel):
     before = panel.get_attribute("data-seq")
     panel.locator('[data-action="time"]').fill("28")
     words = panel.locator("svg.fl-picture:visible").first.text_content()
-    assert all(text in words for text in ("Reports 20/20", "Shared 80/80", "Reports 80", "Queue 50"))
+    assert all(text in words for text in ("Reports 20", "Reports 80", "Queue: 50"))
     panel.locator('[data-action="time"]').fill("5")
-    assert "Shared 80/80" not in panel.locator("svg.fl-picture:visible").first.text_content()
+    assert "Reports 80" not in panel.locator("svg.fl-picture:visible").first.text_content()
     assert panel.get_attribute("data-seq") == before, "the browser does this alone"
 
 
 def test_a_learners_design_is_shown_and_a_broken_one_is_one_line(stage):
     panel = opened(stage, "bulkhead_panel", f"{DESIGN}, reveal=True")
-    show_view(panel, "run")
-    assert "/40" in picture_of(panel)
+    assert "50 threads" in picture_of(panel)
     for name in ("surge", "night"):
         choose_scenario(panel, name)
         assert panel.locator(".fl-status").inner_text() == ""
     panel = opened(stage, "bulkhead_panel", "{'pools': []}, reveal=True")
     assert "'pools' and 'routes'" in panel.locator(".fl-status").inner_text()
-    show_view(panel, "run")
-    assert "/80" in picture_of(panel)
+    assert "80 threads" in picture_of(panel)
     assert not stage.complaints

@@ -52,5 +52,5 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 
 
 def test_the_captions_follow_the_run():
-    maps, reduces = (step["text"] for step in map_reduce_panel().view["guide"])
-    assert "B finishes the last map task, at 24 s" in maps and "B finishes the last reduce task, at 36 s" in reduces
+    says = [step["says"] for step in map_reduce_panel().view["guide"]]
+    assert says == ["B takes a task", "Everyone waits for B", "36 s: 100% longer"]

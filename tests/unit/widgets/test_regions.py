@@ -40,5 +40,5 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 
 def test_the_captions_follow_the_run():
     for capacity, load in ((83, 120), (100, 100)):
-        assert f"reaches {load}%" in regions_panel(ready_percent=capacity).view["guides"]["later"][1]["text"]
+        assert f"reaches {load}%" in regions_panel(ready_percent=capacity).view["guides"]["later"][2]["text"]
     assert regions_panel(start_min=16, ready_percent=80).view["guides"]["help"][1]["at"] == 8

@@ -59,4 +59,6 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 def test_the_steps_show_the_crash_and_the_retry():
     _start, crash, retry, _end = task_queue_panel(acknowledged="late", patience_s=8).view["guide"]
     assert (crash["at"], crash["text"]) == (4, "Worker C crashes in the middle of task 6.")
-    assert (retry["at"], retry["spot"]) == (14, "task-5-11")
+    assert (retry["at"], retry["says"]) == (12.5, "Second run")
+    result = task_queue_panel().view["guide"][-1]
+    assert (result["column"], result["says"]) == (5, "Never sent")

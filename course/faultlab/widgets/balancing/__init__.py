@@ -211,7 +211,7 @@ class BalancingPanel(Panel):
                 slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
-            "reading": _("The load balancer hands each request to one of the workers."),
+            "reading": _("Each dot is a request. It's in flight at a worker until that worker responds."),
             "views": {"workers": _("Workers"), "run": _("Over time")},
             "featured": "load",
             "time": {"end_s": UNTIL_S},
@@ -232,7 +232,7 @@ class BalancingPanel(Panel):
             served = tallies[params["rule"]].served
             worker["arrivals"] = [round(one.at_s, 4) for one in served if one.worker == worker["name"]]
         return {
-            "guide": _guide(workers, setting, rules[params["rule"]]),
+            "guide": _guide(workers, setting, params["failure_s"] if params["rule"] in COUNTING else 0),
             "period": _period(setting),
             "rules": list(rules.values()),
             "workers": workers,
@@ -298,9 +298,7 @@ def presets() -> list[Json]:
         preset("fails", _("Instant errors"),
                _("A worker that fails instantly has no queue, so it looks idle and attracts traffic.")),
         preset("counts", _("Penalizing errors"),
-               _("Counting errors as load makes a failing worker look busy. Under Explore, try an “Error penalty” "
-                 "of 0."), counts,
-               failure_s=5),
+               _("Counting errors as load makes a failing worker look busy."), counts, failure_s=5),
         preset("slow", _("Slow worker"),
                _("Algorithms that track in-flight requests route around a slow worker."),
                best, trouble="slow"),
@@ -327,7 +325,8 @@ def words() -> Json:
         "percents": [f"p{percent}" for percent in PERCENTS],
         "errors": _("Error rate"),
         "balancer": _("Load balancer"),
-        "in_flight": _("Requests at each worker now"),
+        "in_flight": _("Requests in flight"),
+        "before": _("Requests before fault"),
         "open": _("In flight: {n}"),
         "got": [_("Requests"), _("during fault")],
         "start": _("Fault start"),
@@ -336,7 +335,6 @@ def words() -> Json:
             "none": _("All workers healthy"),
             "slow": _("Worker C is slow"),
             "fails": _("C returns errors"),
-            "idle": _("Fails instantly, so it looks idle"),
             "still": _("C hangs"),
             "new": _("New worker I warms up"),
         },
@@ -355,23 +353,29 @@ def _period(setting: Setting) -> tuple[float, float]:
     return setting.from_s, min(UNTIL_S, setting.from_s + setting.lasts_s)
 
 
-def _guide(workers: Sequence[Json], setting: Setting, rule: Json) -> list[Step]:
+def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[Step]:
     from_s, to_s = _period(setting)
-    second_half = range(int((from_s + to_s) / 2 / STEP_S), int(to_s / STEP_S))
-    busiest = max(second_half, key=lambda i: sum(one["open"][i] for one in workers))
+    middle = range(int((2 * from_s + to_s) / 3 / STEP_S), int((from_s + 2 * to_s) / 3 / STEP_S))
+    busiest = max(middle, key=lambda i: sum(one["open"][i] for one in workers))
     queues = {one["name"]: one["open"][busiest] for one in workers}
     name = max(queues, key=queues.__getitem__) if setting.trouble == "none" else setting.troubled
     own = queues.pop(name)
     mean = text_number(sum(queues.values()) / len(queues), 1)
     text = _("Requests in flight: {n} on {name}, and {mean} on average on the others.", n=own, name=name, mean=mean)
     got = {one["name"]: one["got"] for one in workers}
-    share = _("During the fault, {name} gets {n} of the {all} requests.", name=name, n=got[name], all=sum(got.values()))
+    received = got.pop(name)
+    share = _("{n}× the others' average", n=text_number(received * len(got) / max(1, sum(got.values())), 1))
+    says = _("Busier than the rest") if own > max(queues.values()) else ""
+    if setting.trouble == "fails" and not own:
+        text = _("An error takes almost no time, so C has nothing in flight.")
+        says = _("Its errors count as load") if penalty_s else _("Looks idle")
+    start = _("Nobody tells the balancer about faults. It only follows its algorithm.")
     # These scenarios ask about latency, so they end by comparing the algorithms.
     compare = setting.trouble in ("none", "slow")
     return [
-        step(_("{time} s: {what}", time=from_s, what=words()["troubles"][setting.trouble]) + ".", from_s),
-        step(text, busiest * STEP_S, spot=name, key=True, travel_ms=5000),
-        step(in_words(rule) if compare else share, to_s, compare=compare, travel_ms=1000 if compare else 5000),
+        step(start, from_s, worker=name, says=words()["troubles"][setting.trouble]),
+        step(text, busiest * STEP_S, worker=name, says=says, key=True, travel_ms=7000),
+        step("", to_s, worker=name, says=share, compare=compare, travel_ms=1000 if compare else 5000),
     ]
 
 

@@ -1,7 +1,8 @@
 // A load balancer and its workers' queues. The second view has every algorithm's latency, and the queues as a heat map over time.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { axisX, clamp, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
+import { axisX, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
 
 // `gap` holds the rules' axis and the fault. On a phone, names go above the marks, which move down by `drop`.
 const WIDE = { top: 24, step: 19, drop: 0, gap: 60, left: 170, right: 80 };
@@ -125,46 +126,56 @@ const run = {
   },
 };
 
-const CLUSTER = { balancer: 46, workers: 142, queue: 214, bars: 356, height: 362 };
-const TRAVEL_S = 0.8;
+const sceneOf = ({ narrow }) => (narrow ? { left: 6, radius: 15, tray: 190, floor: 388, height: 422 } : { left: 116, radius: 22, tray: 176, floor: 368, height: 384 });
+const [BALANCER_Y, WORKERS_Y, BAR_PX, TRAVEL_S] = [44, 130, 96, 0.4];
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 
-function showWorker(g, view, ctx, { name, open, arrivals }, i) {
-  const { width, words } = ctx;
-  const time = ctx.revealed ? ctx.time : view.period[0];
-  const [from, to] = view.period;
-  const x = (i + 0.5) * width / view.workers.length;
-  const [radius, cell] = ctx.narrow ? [13, 10] : [24, 13];
-  const troubled = view.trouble[0] !== "none" && name === view.trouble[1] && time >= from && time <= to;
-  const along = (share) => [x + (width / 2 - x) * share, CLUSTER.workers + (CLUSTER.balancer - CLUSTER.workers) * share];
-  const flying = arrivals.filter((at) => at > time && at < time + TRAVEL_S).map((at) => along((at - time) / TRAVEL_S));
+function showWorker(g, view, ctx, { name, open, arrivals }, i, time) {
+  const { left, radius, tray, floor } = sceneOf(ctx);
+  const [from, to] = time > view.period[0] ? view.period : [0, time];
+  const [x, middle] = [left + (i + 0.5) * (ctx.width - left - 6) / view.workers.length, (left + ctx.width - 6) / 2];
+  const troubled = view.trouble[0] !== "none" && name === view.trouble[1] && time >= view.period[0] && time <= to;
+  const hue = troubled ? "failed" : 1;
+  // A point on the wire, which is a parabola from the worker (0) to the balancer (1).
+  const along = (share) => [x + (middle - x) * share ** 2, BALANCER_Y + (WORKERS_Y - BALANCER_Y) * (1 - share) ** 2];
+  const shares = arrivals.filter((at) => at > time || at >= view.period[0]).map((at) => (at - time) / TRAVEL_S).filter((share) => Math.abs(share) < 1);
+  const failing = troubled && view.trouble[0] === "fails" && shares.some((share) => share < 0);
+  const errors = failing ? [time % 1, (time + 0.5) % 1] : [];
   const received = arrivals.filter((at) => at >= from && at < Math.min(time, to)).length;
-  const thickness = 1.5 + radius * (received / Math.max(1, ...view.workers.map(({ got }) => got))) / 2;
-  mark(g, "path", "wire", { d: `M${along(0)}L${along(1)}`, "stroke-width": round(thickness), class: `fl-balancing-flow fl-hue-${troubled ? "failed" : 1}` });
-  mark(g, "path", "requests", { d: shapes("dot", flying, cell / 3), class: "fl-balancing-level4 fl-answer" });
-  drawShape(mark(g, "g", "node", { transform: `translate(${along(0)})`, "data-spot": name }), { text: name, hue: troubled ? "failed" : 1 }, radius);
+  const height = BAR_PX * received / Math.max(1, ...view.workers.flatMap((one) => [one.got, one.arrivals.filter((at) => at < view.period[0]).length]));
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
-  const look = `fl-big ${troubled ? "fl-wrong" : ""}`;
-  const height = 66 * received / Math.max(1, ...view.workers.map(({ got }) => got));
-  const idle = troubled && ctx.revealed && view.trouble[0] === "fails" && !count && !ctx.params.failure_s;
-  centered(g, "open", ctx.revealed || !troubled ? count : "?", x, CLUSTER.queue, look);
-  centered(g, "fault", troubled ? words.troubles[idle ? "idle" : view.trouble[0]] : "", clamp(x, 140, width - 120), CLUSTER.queue + 20, look);
-  mark(g, "rect", "bar", { x: x - radius, y: CLUSTER.bars - height, width: 2 * radius, height, rx: 6, class: `fl-balancing-flow fl-hue-${troubled ? "failed" : 1}`, "stroke-width": 0 });
-  centered(g, "received", ctx.revealed ? received : "?", x, CLUSTER.bars - height - 6, look);
+  const dots = Array.from({ length: count > 3 ? 0 : count }, (_dot, n) => [x + (n - (count - 1) / 2) * radius * 0.72, tray + 15]);
+  mark(g, "path", "wire", { d: `M${along(0)}Q${x} ${BALANCER_Y} ${along(1)}`, "stroke-width": troubled && time > view.period[0] ? 2 + height / 9 : 2, class: `fl-balancing-flow fl-hue-${hue}` });
+  mark(g, "rect", "tray", { x: x - 1.15 * radius, y: tray, width: 2.3 * radius, height: 30, rx: 10, class: "fl-balancing-tray" });
+  mark(g, "path", "requests", { d: shapes("dot", [...dots, ...shares.filter((share) => share > 0).map(along)], radius * 0.3), class: "fl-balancing-solid fl-hue-1" });
+  mark(g, "path", "errors", { d: shapes("cross", errors.map((share) => [x + radius * (1 + share), WORKERS_Y - radius - 30 * share]), 4), class: "fl-node-cross" });
+  drawShape(mark(g, "g", "node", { transform: `translate(${along(0)})` }), { text: name, hue }, radius);
+  centered(g, "open", dots.length ? "" : count, x, tray + 20, `fl-big ${troubled ? "fl-wrong" : "fl-soft"}`);
+  mark(g, "rect", "track", { x: x - radius, y: floor - BAR_PX, width: 2 * radius, height: BAR_PX, rx: 6, opacity: 0.5, class: "fl-balancing-tray" });
+  mark(g, "rect", "bar", { x: x - radius, y: floor - height, width: 2 * radius, height, rx: 6, class: `fl-balancing-solid fl-hue-${hue}` });
+  centered(g, "received", received, x, floor - height - 7, `fl-big ${troubled ? "fl-wrong" : ""}`);
+  const tip = ctx.step?.final ? { y: floor - BAR_PX - 24 } : { y: tray + 33, side: "below" };
+  callout(ctx, g, "callout", ctx.arrived && ctx.step?.worker === name && ctx.step.says, { x, ...tip });
 }
 
 function showCluster(g, view, ctx) {
-  const { width, words } = ctx;
+  const { width, words, narrow } = ctx;
+  const { left, tray, floor, height } = sceneOf(ctx);
+  const time = ctx.revealed ? ctx.time : Math.max(0, view.period[0] - 2 * TRAVEL_S);
   const { name } = view.rules.find(({ rule }) => rule === ctx.params.rule);
-  marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i));
-  drawShape(mark(g, "g", "balancer", { transform: `translate(${width / 2} ${CLUSTER.balancer})` }), {}, 20);
-  centered(g, "name", fitting(`${words.balancer}: ${name}`, width, 600), width / 2, 14, "fl-strong");
-  mark(g, "text", "received", { x: 0, y: CLUSTER.bars - 90, class: "fl-node-title" }, view.trouble[0] === "none" ? words.got[0] : words.got.join(" "));
-  mark(g, "text", "queues", { x: 0, y: CLUSTER.queue - 22, class: "fl-node-title" }, words.in_flight);
+  const total = view.trouble[0] === "none" ? words.got[0] : words.got.join(" ");
+  const note = { x: 16, width: narrow ? width : left - 26, className: "fl-node-title" };
+  mark(g, "rect", "card", { x: 1, y: 162, width: width - 2, height: height - 163, rx: 12, class: "fl-card" });
+  paragraph(g, "row", narrow ? "" : ctx.spec.views.workers, { ...note, y: WORKERS_Y + 5 });
+  paragraph(g, "open", words.in_flight, { ...note, y: tray + (narrow ? -9 : 11) });
+  paragraph(g, "total", time <= view.period[0] && time ? words.before : total, { ...note, y: floor + (narrow ? 22 : -52) });
+  marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, time));
+  drawShape(mark(g, "g", "balancer", { transform: `translate(${(left + width - 6) / 2} ${BALANCER_Y + 2})` }), { text: "⇄", hue: 1, lead: true }, 22);
+  centered(g, "name", narrow ? words.balancer : `${words.balancer}: ${name}`, (left + width - 6) / 2, 14, "fl-big");
 }
 
 const workers = {
-  height: CLUSTER.height,
+  height: (_width, _view, ctx) => sceneOf(ctx).height,
   cursor: false,
   tick(view, ctx) {
     const scene = ctx.step?.compare ? "rules" : "cluster";

@@ -1,13 +1,12 @@
 """The bulkhead panel: the same requests through compartments and through one shared pool, slot by slot.
 
-Three kinds of work (API, reports, administration) come to 80 threads. Above, each kind has threads of its own; below,
-all share them. Every thread is a row, every request a bar in it, from the simulator of `faultlab.models.bulkhead`;
-under the rows stand who waits and who is lost. Then the price: how many threads stand idle, and what Erlang's formula
+Three kinds of work (API, reports, administration) come to 80 threads, which are either shared or split between them.
+The runs come from `faultlab.models.bulkhead`. Then the price: how many threads stand idle, and what Erlang's formula
 says of pools of these sizes, beside what a pool without a queue really rejected.
 
-1. A bar on the picture may be several requests: gaps in a thread shorter than `GAP_S`, less than a pixel, are closed.
+1. A bar of `bars_of` may be several requests: gaps in a thread shorter than `GAP_S` are closed.
 2. Lost means rejected, given up by the client, or lost with a killed pool, and counts at the moment of arrival.
-3. A hanging report is drawn as such from the end of its computing to the end of the hang (rule 8 of the model).
+3. A hanging report counts as such from the end of its computing to the end of the hang (rule 8 of the model).
 
 A learner's design (the BULKHEAD of the exercise) takes the place of the three pools. The shared pool then has as many
 threads as that design.
@@ -268,6 +267,7 @@ def lane(one: Run) -> dict[str, Json]:
             {
                 "name": pool_name(spec.name, one.key),
                 "threads": spec.threads,
+                "queue": spec.queue,
                 "classes": [CLASSES.index(kind) for kind in served],
                 "bars": one.bars[spec.name],
                 "busy": [one.busy.get((spec.name, kind), [0] * (STEPS + 1)) for kind in served],
@@ -320,8 +320,8 @@ class BulkheadPanel(Panel):
             "title": _("Bulkheads: dedicated vs. shared pools"),
             "question": question(
                 _(
-                    "All workloads share one thread pool. Report requests arrive at 8 per second. If the reporting "
-                    "database hangs, how soon does the first API request fail?"
+                    "Reports arrive at 8 per second, and their database hangs. "
+                    "In the shared pool, how soon does the first API request fail?"
                 ),
                 [
                     ("soon", _("Under 3 s")),
@@ -335,7 +335,6 @@ class BulkheadPanel(Panel):
             "words": words(),
             "views": {
                 "pools": _("Threads"),
-                "run": _("Over time"),
                 "idle": _("Pool utilization"),
                 "erlang": _("Erlang B formula"),
             },
@@ -429,10 +428,12 @@ def _view(params: Mapping[str, Json], runs: list[Run]) -> dict[str, Json]:
 def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Step]:
     """From the start of the fault to its worst moment."""
     end_s = rest_s(params)
-    steps = [step(_("Each request holds a thread (a square) until it finishes."), min(5, end_s / 2))]
+    shown, start_s = lanes[-1], params["hang_start_s"]
+    text = _("Each request holds a thread (a square) until it finishes.")
+    steps = [step(text, min(5, end_s / 2), lane=shown["key"], says=_("Gray threads are free"))]
     if params["hang_s"]:
         text = _("The reporting database hangs, so reports stop releasing their threads.")
-        steps.append(step(text, params["hang_start_s"], spot="database"))
+        steps.append(step(text, min(start_s + 1, end_s), lane=shown["key"], says=_("Stuck reports")))
     elif params["api_surge"] > 1:
         steps.append(step(_("The API traffic spike begins."), SURGE_S[0]))
     since, last = int(steps[-1]["at"] / STEP_S), int(end_s / STEP_S)
@@ -440,12 +441,16 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
         queued = [(i, pool["name"]) for pool in one["pools"] for i, n in enumerate(pool["waiting"][:last]) if n]
         if first := min((pair for pair in queued if pair[0] >= since), default=None):
             text = _("The “{pool}” pool runs out of threads, so its new requests have to queue.", pool=first[1])
-            steps.append(step(text, first[0] * STEP_S, spot=f"full-{one['key']}"))
+            says = _("“{pool}” is full", pool=first[1])
+            if len(one["pools"]) == 1:
+                text = _("In the shared pool, API requests now have to queue with everything else.")
+                says = _("No free threads left")
+            steps.append(step(text, first[0] * STEP_S, lane=one["key"], says=says))
     steps.sort(key=lambda one: one["at"])
     steps[-1]["key"] = True
-    failing = ", ".join(one["name"].lower() for one in lanes if any(one["lost"][0][:last]))
-    text = _("API requests aren't served in time, so they fail ({designs}).", designs=failing)
-    return [*steps, step(text if failing else _("No API requests have failed so far."), end_s)]
+    after_s = (shown["first_lost_s"] or 0) - start_s
+    says = _("First API error at {n} s", n=number(after_s, 1)) if params["hang_s"] and after_s > 0 else ""
+    return [*steps, step("", end_s, lane=shown["key"], says=says)]
 
 
 def rest_s(params: Mapping[str, Json]) -> float:
@@ -761,13 +766,8 @@ def words() -> dict[str, Json]:
         "hang_end": _("Hang end"),
         "seconds": _("{n} s"),
         "waiting": _("Queue"),
-        "lost": _("Errors"),
-        "per_second": _("{n}/s"),
-        "api_lost": _("API errors: {lost} of {all}"),
-        "stuck": _("Stuck reports"),
-        "fails_after": _("API starts failing {n} s into the hang"),
         "size": plural_forms("{n} thread", "{n} threads"),
-        "so_far": _("API errors so far: {lost}"),
+        "so_far": _("API errors: {lost}"),
         "database": _("Reporting database"),
         "busy": _("Average busy threads"),
         "enough": _("Threads needed to reject at most 1% of requests (Erlang B)"),

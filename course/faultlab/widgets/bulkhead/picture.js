@@ -1,17 +1,16 @@
-// The bulkhead picture: every thread of two designs, now and over time, their idle time, and the Erlang B formula.
+// The bulkhead picture: every thread of two designs, their idle time, and the Erlang B formula.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import {
-  axisX, axisY, clamp, draggable, draggableStretch, fitting, hatch, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
+  axisX, axisY, draggable, draggableStretch, fitting, hatch, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
-const RUN = { height: 414, band: 22, lanes: 32, surge: 18, head: 20, between: 4, strip: 17, gap: 8, apart: 14, name: 15 };
-// On a phone, each band has its label above it, and a design's heading takes two lines.
-const NARROW = { ...RUN, height: 500, lanes: 50, surge: 36, head: 38 };
-const LABEL_PX = 18;
+const CHART_PX = 414;
+const BAND_PX = 44;
+const POOL_X = 140;
 const KINDS = ["api", "reports", "admin", "hung"];
 const TEXTURE = { reports: { gap: 5, angle: 45 }, admin: { gap: 4, angle: 0 }, hung: { gap: 5, angle: -45 } };
-const LOSS_STEP_S = 0.5;
 
 const rectangle = (x, y, width, height) => `M${round(x)} ${round(y)}h${round(width)}v${round(height)}h${round(-width)}z`;
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
@@ -23,252 +22,99 @@ function textured(ctx, parent, key, kind, d) {
   if (TEXTURE[kind]) mark(parent, "path", `${key}-texture`, { d, fill: hatch(ctx, `bulkhead-${kind}`, TEXTURE[kind]) });
 }
 
-// ---- where things stand
-
-function framesOf(view, ctx) {
-  const { lanes, surge, head } = ctx.narrow ? NARROW : RUN;
-  const top = lanes + (view.surge.length ? surge : 0);
-  const each = (ctx.height - top - RUN.apart * (view.shown.length - 1)) / view.shown.length;
-  return view.shown.map((key, i) => {
-    const lane = view.lanes.find((one) => one.key === key);
-    const rows = top + i * (each + RUN.apart) + head;
-    const waiting = rows + each - head - 2 * RUN.strip - RUN.gap;
-    return { lane, title: rows - 7, rows, waiting, lost: waiting + RUN.strip + RUN.gap, blocks: blocksOf(lane.pools, rows, waiting - rows - RUN.gap) };
-  });
-}
-
-// The rows of each pool: as high as it has threads, but none so low that its name does not fit.
-function blocksOf(pools, top, height) {
-  const room = height - RUN.between * (pools.length - 1);
-  const least = Math.min(RUN.name, room / pools.length);
-  const small = pools.filter((p) => (p.threads / sum(pools.map((one) => one.threads))) * room < least);
-  const others = sum(pools.filter((p) => !small.includes(p)).map((p) => p.threads));
-  let y = top;
-  return pools.map((pool) => {
-    const own = small.includes(pool) ? least : (pool.threads / others) * (room - least * small.length);
-    const block = { top: y, height: own, row: own / pool.threads };
-    y += own + RUN.between;
-    return block;
-  });
-}
-
-// ---- the threads
-
-// Thread 0 is at the bottom: a pool fills like a ship's compartment.
-function barsPath(lines, block, x) {
-  const height = block.row > 3 ? block.row - 1 : block.row;
-  let d = "";
-  for (const [slot, ...steps] of lines) {
-    const y = block.top + block.height - (slot + 1) * block.row;
-    let at = 0;
-    for (let i = 0; i < steps.length; i += 2) {
-      at += steps[i];
-      d += rectangle(x(at / 100), y, Math.max(0.7, x(steps[i + 1] / 100) - x(0)), height);
-      at += steps[i + 1];
-    }
-  }
-  return d;
-}
-
-function drawDesign(ctx, g, frame, most) {
-  const { view, x } = ctx;
-  const { lane } = frame;
-  const [left, right] = x.range;
-  marks(g, "pools", lane.pools, (_pool, i) => i, (node, pool, i) => {
-    const { top, height } = frame.blocks[i];
-    mark(node, "rect", "slots", { x: left, y: round(top), width: right - left, height: round(height), class: "fl-bulkhead-slots" });
-    const answer = mark(node, "g", "bars", { class: "fl-answer" });
-    KINDS.forEach((kind, k) => textured(ctx, answer, kind, kind, barsPath(pool.bars[k] ?? [], frame.blocks[i], x)));
-  });
-  drawStrip(ctx, g, "waiting", frame.waiting, most.waiting, lane.pools.map((p) => [kindOf(p), p.waiting.slice(0, -1)]), view.step_s);
-  drawStrip(ctx, g, "lost", frame.lost, most.lost, lossRates(view, lane).map((rates, i) => [KINDS[i], rates]), LOSS_STEP_S);
-}
-
-// ---- the strips under them: bars on top of each other; `layers` are [kind, counts], a count for each `step` seconds
-
-function drawStrip(ctx, parent, key, top, most, layers, step) {
-  const { x } = ctx;
-  const [left, right] = x.range;
-  const y = scale(0, most, top + RUN.strip, top);
-  const g = mark(parent, "g", key);
-  mark(g, "path", "base", { d: `M${left} ${top + RUN.strip}H${right}`, class: "fl-bulkhead-base" });
-  mark(g, "path", "most", { d: `M${left} ${top}H${right}`, class: "fl-bulkhead-most" });
-  const answer = mark(g, "g", "bars", { class: "fl-answer" });
-  const heights = [];
-  const paths = Object.fromEntries([...KINDS, "mixed"].map((kind) => [kind, ""]));
-  for (const [kind, counts] of layers) {
-    counts.forEach((n, i) => {
-      if (!n) return;
-      const below = heights[i] ?? 0;
-      heights[i] = below + n;
-      paths[kind] += rectangle(x(i * step), y(below + n), x(step) - x(0), y(below) - y(below + n));
-    });
-  }
-  for (const [kind, d] of Object.entries(paths)) textured(ctx, answer, kind, kind, d);
-  mark(answer, "text", "scale", { x: left + 3, y: top + 10, class: "fl-soft fl-halo" }, ctx.number(most));
-}
-
-function lossRates(view, lane) {
-  const each = Math.round(LOSS_STEP_S / view.step_s);
-  return lane.lost.map((counts) => Array.from({ length: Math.ceil(counts.length / each) }, (_, i) => sum(counts.slice(i * each, (i + 1) * each)) / LOSS_STEP_S));
-}
-
-// A scale's end that is easy to read, and the same in both designs.
-function roundUp(layers) {
-  const value = Math.max(10, ...layers.flatMap((one) => one[0].map((_, i) => sum(one.map((counts) => counts[i])))));
-  const power = 10 ** Math.floor(Math.log10(value));
-  return [1, 2, 5, 10].map((m) => m * power).find((v) => v >= value) ?? value;
-}
-
-// ---- the trouble: hang and surge
-
+// Under Explore, the hang and the traffic spike lie along the time axis.
 function drawTrouble(view, ctx) {
   const { words, params, x } = ctx;
   const seconds = (n) => ctx.say(words.seconds, { n: ctx.number(n) });
-  const label = ctx.narrow ? LABEL_PX : 0;
-  drawBand(ctx, "surge", view.surge, RUN.band + 4 + 2 * label, RUN.surge - 4, words.surge);
-  const hang = [params.hang_start_s, params.hang_start_s + params.hang_s];
-  drawBand(ctx, "hung", hang, label, RUN.band, `${words.hang}: ${seconds(params.hang_s)}`);
-  const ends = [...view.surge, ...(params.hang_s ? hang : [])].filter((t) => t <= x.domain[1]);
-  mark(ctx.svg, "path", "ends", { d: ends.map((t) => `M${round(x(t))} ${label + RUN.band}V${ctx.height}`).join(""), class: "fl-bulkhead-ends" });
-  draggableStretch(ctx, "handles", { from: "hang_start_s", length: "hang_s", y: label + RUN.band / 2, height: 26, labels: [words.hang_start, words.hang_end], text: seconds });
-}
-
-// A band with its name in it, or beside it where it is too short.
-function drawBand(ctx, kind, [from = 0, to = 0], top, height, word) {
-  const { x } = ctx;
-  const [start, end] = [x(from), x(Math.min(to, x.domain[1]))];
-  const room = widthOf(word, 600) + 24;
-  const middle = clamp((start + end) / 2, room / 2, ctx.width - room / 2);
-  const [at, anchor] = ctx.narrow || end - start > room ? [middle, "middle"] : end + room + 8 < x.range[1] ? [end + 24, "start"] : [start - 24, "end"];
-  const g = mark(ctx.svg, "g", kind, { display: kind === "surge" && to <= from ? "none" : null });
-  textured(ctx, g, "band", kind, rectangle(start, top, end - start, height));
-  mark(g, "text", "word", { x: round(at), y: ctx.narrow ? top - 6 : top + height / 2 + 4, "text-anchor": anchor, class: "fl-strong fl-halo" }, word);
-}
-
-// ---- names carry what is so at the cursor; under that of a pool for several kinds of work stands what each of them has
-
-function showPool(ctx, g, pool, block, at) {
-  const { words, x } = ctx;
-  const right = x.range[0] - 8;
-  const each = pool.busy.map((counts) => counts[at]);
-  const kinds = pool.classes.length > 1 && block.height >= RUN.name * (pool.classes.length + 1) ? pool.classes : [];
-  const first = block.top + block.height / 2 + 4 - (kinds.length * RUN.name) / 2;
-  const count = ` ${sum(each)}/${pool.threads}`;
-  mark(g, "text", "name", { x: right, y: round(first), "text-anchor": "end" }, fitting(pool.name, right - widthOf(count)) + count);
-  marks(g, "kinds", kinds, (kind) => kind, (node, kind, i) => {
-    const y = round(first + (i + 1) * RUN.name);
-    const text = `${words.classes[kind]} ${each[i]}`;
-    textured(ctx, node, "sign", KINDS[kind], rectangle(right - widthOf(text) - 14, y - 9, 9, 9));
-    mark(node, "text", "word", { x: right, y, "text-anchor": "end", class: "fl-soft" }, text);
+  const g = mark(ctx.svg, "g", "handles", { display: ctx.simple && "none" });
+  const bands = [["hung", `${words.hang}: ${seconds(params.hang_s)}`, params.hang_start_s, params.hang_start_s + params.hang_s]];
+  if (view.surge.length) bands.push(["surge", words.surge, ...view.surge]);
+  marks(g, "bands", bands, ([kind]) => kind, (band, [kind, text, from, to], i) => {
+    const y = ctx.height - 22 - i * BAND_PX;
+    textured(ctx, band, "band", kind, rectangle(x(from), y, x(Math.min(to, x.domain[1])) - x(from), 18));
+    mark(band, "text", "name", { x: Math.min(x(from), ctx.width - widthOf(text, 600)), y: y - 8, class: "fl-strong" }, text);
   });
+  draggableStretch(ctx, "handles", { from: "hang_start_s", length: "hang_s", y: ctx.height - 13, height: 22, labels: [words.hang_start, words.hang_end], text: seconds });
 }
-
-function showDesign(view, ctx, g, { lane, blocks, title, waiting: waitingAt, lost: lostAt }) {
-  const { words } = ctx;
-  const at = Math.min(lane.pools[0].waiting.length - 1, Math.floor(ctx.time / view.step_s + 1e-9));
-  marks(g, "names", lane.pools, (_pool, i) => i, (node, pool, i) => showPool(ctx, node, pool, blocks[i], at));
-  const rate = Math.min(Math.floor(ctx.time / LOSS_STEP_S), lossRates(view, lane)[0].length - 1);
-  const strips = [
-    ["waiting", words.waiting, waitingAt, ctx.number(sum(lane.pools.map((pool) => pool.waiting[at])))],
-    ["lost", words.lost, lostAt, ctx.say(words.per_second, { n: ctx.number(sum(lossRates(view, lane).map((rates) => rates[rate]))) })],
-  ];
-  for (const [key, word, top, n] of strips) {
-    mark(g, "text", key, { x: ctx.x.range[0] - 8, y: top + RUN.strip / 2 + 5, "text-anchor": "end", class: "fl-soft" }, `${word} ${n}`);
-  }
-  const [lost, all] = lane.api.map((n) => ctx.number(n));
-  const verdict = `${lane.api[0] ? "⚠" : "✓"} ${ctx.say(words.api_lost, { lost, all })}`;
-  const end = { y: title, "text-anchor": "end" };
-  mark(g, "text", "title", { x: 0, y: title - (ctx.narrow ? LABEL_PX : 0), class: `fl-strong${ctx.narrow ? " fl-halo" : ""}` }, lane.name);
-  mark(g, "text", "verdict", { x: ctx.x.range[1], ...end, class: `fl-strong fl-halo fl-bulkhead-above fl-answer ${lane.api[0] ? "fl-wrong" : "fl-good"}` }, verdict);
-}
-
-const run = {
-  height: (_width, _view, ctx) => (ctx.narrow ? NARROW : RUN).height,
-  cursor: (_view, ctx) => [ctx.frames[0].rows, ctx.height],
-
-  draw(view, ctx) {
-    const most = {
-      waiting: roundUp(view.lanes.map((lane) => lane.pools.map((pool) => pool.waiting))),
-      lost: roundUp(view.lanes.map((lane) => lossRates(view, lane))),
-    };
-    ctx.frames = framesOf(view, ctx);
-    marks(ctx.svg, "designs", ctx.frames, (_frame, i) => i, (g, frame) => drawDesign(ctx, g, frame, most));
-    drawTrouble(view, ctx);
-    mark(ctx.svg, "line", "time-cursor");  // made now, so that the words which follow lie over it
-  },
-
-  tick(view, ctx) {
-    marks(ctx.svg, "now", ctx.frames, (_frame, i) => i, (g, frame) => showDesign(view, ctx, g, frame));
-  },
-};
 
 // ---- the pools at one moment, with a square for each thread
 
-function gridOf(width, view, ctx) {
+// A card for each design. Reports come last, next to their database.
+function cardsOf(room, view, { narrow }) {
   const lanes = view.lanes.filter((lane) => view.shown.includes(lane.key)).reverse();
-  const columns = Math.max(ctx.narrow ? 20 : 10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
-  const room = ctx.narrow ? width - 12 : width / 2 - 150;
-  const cell = Math.min(ctx.narrow ? 14 : 28, room / columns);
-  let y = 36;
+  const width = narrow ? room - 2 : room / 2 - 8;
+  const columns = Math.max(10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
+  const cell = Math.min(24, (width - POOL_X - 20) / columns);
+  let bottom = -27;
   return lanes.map((lane, i) => {
-    const top = ctx.narrow ? y : 36;
-    y = top + 44;
-    const boxes = lane.pools.map((pool) => {
-      const box = { pool, top: y + (ctx.narrow ? 22 : 10), height: Math.ceil(pool.threads / columns) * cell };
-      y = box.top + box.height + (ctx.narrow ? 6 : 14);
+    const top = narrow ? bottom + 28 : 1;
+    bottom = top + (narrow ? 52 : 62);
+    const boxes = lane.pools.toSorted((a, b) => a.classes.includes(1) - b.classes.includes(1)).map((pool) => {
+      const box = { pool, y: bottom, height: Math.max(30 * pool.classes.length, Math.ceil(pool.threads / columns) * (narrow ? Math.min(cell, 11) : cell) + 6) };
+      bottom += box.height + 8;
       return box;
     });
-    return { lane, boxes, columns, cell, top, bottom: y, left: ctx.narrow ? 6 : 6 + i * width / 2 };
+    return { lane, boxes, columns, cell, top, bottom, width, left: narrow ? 1 : 1 + i * (width + 14) };
   });
 }
 
-function showThreads(g, ctx, { lane, columns, cell, left }, { pool, top, height }, at, down) {
-  const { words } = ctx;
-  const holders = pool.classes.flatMap((kind, i) => Array(pool.busy[i][at]).fill(KINDS[kind])).reverse();
-  const squares = Array.from({ length: pool.threads }, (_, n) => rectangle(left + (n % columns) * cell + cell / 4, top + Math.floor(n / columns) * cell + cell / 4, cell / 2, cell / 2));
-  const spot = holders.length >= pool.threads ? `full-${lane.key}` : null;
-  mark(g, "rect", "wall", { x: left - 2, y: top - 2, width: Math.min(columns, pool.threads) * cell + 4, height: height + 4, rx: 7, class: "fl-bulkhead-wall", "data-spot": spot });
-  const hueOf = (kind) => `fl-hue-${{ api: 1, reports: down ? "failed" : 0 }[kind] ?? 0}`;
-  for (const kind of ["slots", ...KINDS]) {
-    const d = squares.filter((_square, n) => (holders[n] ?? "slots") === kind).join("");
-    mark(g, "path", kind, { d, "stroke-width": round(cell / 3), class: `fl-bulkhead-square ${kind === "slots" ? "" : hueOf(kind)}` });
-  }
-  const nameOf = (kind) => (down && KINDS[kind] === "reports" ? words.stuck : words.classes[kind]);
-  const labels = pool.classes.map((kind, i) => [KINDS[kind], `${nameOf(kind)}: ${pool.busy[i][at]}`]).filter(([kind], i) => kind !== "admin" || i === 0);
-  if (pool.waiting[at]) labels.push(["queue", `${words.waiting}: ${pool.waiting[at]}`]);
-  let [x, y] = ctx.narrow ? [left, top - 8] : [left + columns * cell + 12, top + 14];
-  marks(g, "labels", labels, ([kind]) => kind, (one, [kind, text]) => {
-    mark(one, "text", "text", { x, y, class: `fl-node-title ${hueOf(kind)}`, "data-workload": kind }, text);
-    if (ctx.narrow) x += widthOf(text, 600, 13) + 10;
-    else y += 20;
+// Each workload's requests flow through the queue into the threads, or bounce off.
+function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height }, { at, time, down }) {
+  const hues = [1, down ? "failed" : 2, 0].map((hue) => `fl-bulkhead-solid fl-hue-${hue}`);
+  const [api, reports, admin] = hues.map((hue, kind) => Array(pool.busy[pool.classes.indexOf(kind)]?.[at] ?? 0).fill(hue));
+  const free = Array(Math.max(0, pool.threads - api.length - reports.length - admin.length)).fill("fl-bulkhead-free");
+  const [x, queued] = [left + POOL_X, (height - 12) * pool.waiting[at] / (pool.queue || 1)];
+  const pitch = (height - 6) / Math.ceil(pool.threads / columns);
+  mark(g, "rect", "wall", { x, y, width: columns * cell + 6, height, rx: 7, class: "fl-bulkhead-wall" });
+  marks(g, "threads", [...api, ...admin, ...free, ...reports], (_look, n) => n, (one, look, n) => mark(one, "rect", "thread", {
+    x: round(x + 3 + (n % columns + 0.08) * cell), y: round(y + 3 + (Math.floor(n / columns) + 0.08) * pitch), width: 0.84 * cell, height: 0.84 * pitch, rx: cell / 5, class: look,
+  }));
+  mark(g, "rect", "queue", { x: x - 24, y, width: 18, height, rx: 5, class: "fl-bulkhead-free" });
+  mark(g, "path", "queued", { d: queued ? `M${x - 15} ${y + height - 8}v${-queued}` : "", class: "fl-bulkhead-queued" });
+  marks(g, "inlets", [0, 2, 1].filter((kind) => pool.classes.includes(kind)), String, (inlet, kind, i) => {
+    const level = y + (i + 0.5) * height / pool.classes.length + 7;
+    const count = ctx.simple ? "" : ` ${pool.busy[pool.classes.indexOf(kind)][at]}`;
+    const spaced = (count) => Array.from({ length: count }, (_dot, n) => (n / count + time / 3) % 1);
+    const bouncing = lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean) ? spaced(2) : [];
+    mark(inlet, "text", "name", { x: left + 16, y: level - 10, class: `fl-node-title ${hues[kind]}` }, ctx.words.classes[kind] + count);
+    mark(inlet, "path", "wire", { d: `M${left + 16} ${level}H${x - 29}m-5 -5l5 5l-5 5`, class: "fl-bulkhead-wall" });
+    mark(inlet, "path", "requests", { d: shapes("dot", spaced(Math.min([6, 3, 1][kind], Math.ceil(ctx.params[`${KINDS[kind]}_rate`]))).map((share) => [left + 20 + share * (POOL_X - 58), level]), 4), class: hues[kind] });
+    mark(inlet, "path", "rejected", { d: shapes("cross", bouncing.map((share) => [x - 32 - 28 * share, level + (ctx.simple ? -10 - 12 * share : 8)]), 4), class: "fl-shape-failed", style: "stroke-width: 2.6" });
   });
-  const queue = Array.from({ length: ctx.narrow ? 0 : pool.waiting[at] }, (_, n) => [x + 3 + (n % 17) * 7, y - 10 + Math.floor(n / 17) * 7]);
-  mark(g, "path", "queue", { d: shapes("dot", queue.filter(([, py]) => py < top + height + 12), 2.6), class: "fl-bulkhead-mixed" });
 }
+
+const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => card.bottom)) + (ctx.narrow ? 66 : 80);
 
 const snapshot = {
-  height: (width, view, ctx) => Math.max(...gridOf(width, view, ctx).map((grid) => grid.bottom)) + 4,
+  height: (width, view, ctx) => sceneHeight(width, view, ctx) + (ctx.simple ? 0 : 2 * BAND_PX),
+  draw: drawTrouble,
   cursor: false,
 
   tick(view, ctx) {
-    const { words, params } = ctx;
+    const { svg, words, params, narrow } = ctx;
+    const height = sceneHeight(ctx.width, view, ctx);
     const before = params.hang_s ? params.hang_start_s / 2 : 0;  // without a hang, any load would answer the question
     const time = ctx.revealed ? ctx.time : before;
     const at = Math.floor(time / view.step_s + 1e-9);
     const down = time >= params.hang_start_s && time < params.hang_start_s + params.hang_s;
-    drawShape(mark(ctx.svg, "g", "database", { transform: "translate(20 18)", "data-spot": "database" }), { shape: "database", hue: 1, down }, 12);
-    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
-    mark(ctx.svg, "text", "state", { x: 42, y: 22, class: `fl-node-title ${down ? "fl-wrong" : ""}` }, state);
-    marks(ctx.svg, "designs", gridOf(ctx.width, view, ctx), ({ lane }) => lane.key, (g, grid) => {
-      const { lane, left, top } = grid;
-      const lost = sum(lane.lost[0].slice(0, at));
-      const after = lane.first_lost_s - params.hang_start_s;
-      const errors = lost && down && after >= 0 && ctx.asked() === "main" ? words.fails_after : words.so_far;
-      mark(g, "text", "name", { x: left, y: top + 20, class: "fl-big" }, `${lane.name}: ${ctx.say(words.size, { n: sum(lane.pools.map((pool) => pool.threads)) })}`);
-      mark(g, "text", "errors", { x: left, y: top + 40, class: `fl-big fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(errors, { lost: ctx.number(lost), n: ctx.number(after, 1) }));
-      marks(g, "pools", grid.boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, grid, box, at, down));
+    marks(svg, "designs", cardsOf(ctx.width, view, ctx), ({ lane }) => lane.key, (g, card) => {
+      const { lane, left, top, width, bottom, boxes } = card;
+      const [lost, x] = [sum(lane.lost[0].slice(0, at)), left + POOL_X + card.columns * card.cell / 2];
+      const heading = width < 350 ? "fl-strong" : "fl-big";
+      mark(g, "rect", "card", { x: left, y: top, width, height: narrow ? bottom - top + 2 : height - 74, rx: 12, class: "fl-card" });
+      mark(g, "path", "link", { d: narrow ? "" : `M${x} ${bottom - 8}V${height - 54}Q${x} ${height - 42} ${x + 12 * Math.sign(ctx.width / 2 - x)} ${height - 42}H${ctx.width / 2}`, class: "fl-bulkhead-wall" });
+      mark(g, "text", "name", { x: left + 16, y: top + 25, class: heading }, lane.name);
+      mark(g, "text", "errors", { x: left + width - 14, y: top + 25, "text-anchor": "end", class: `${heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
+      const queue = ctx.simple ? words.waiting : `${words.waiting}: ${sum(lane.pools.map((pool) => pool.waiting[at]))}`;
+      for (const [key, middle, text] of [["queue", left + POOL_X - 22, queue], ["size", x, ctx.say(words.size, { n: sum(lane.pools.map((pool) => pool.threads)) })]]) {
+        mark(g, "text", key, { x: middle, y: boxes[0].y - 8, "text-anchor": "middle", class: "fl-node-title fl-soft" }, text);
+      }
+      marks(g, "pools", boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, card, box, { at, time, down }));
+      callout(ctx, g, "callout", ctx.arrived && ctx.step?.lane === lane.key && ctx.step.says, { x, y: bottom - 8, side: "below" });
     });
+    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
+    drawShape(mark(svg, "g", "database", { transform: `translate(${narrow ? [24, height - 19] : [ctx.width / 2, height - 42]})` }), { shape: "database", hue: 2, down }, 17);
+    mark(svg, "text", "state", { ...(narrow ? { x: 52, y: height - 14 } : { x: ctx.width / 2, y: height - 5 }), "text-anchor": narrow ? "start" : "middle", class: `fl-node-title ${down ? "fl-wrong" : ""}` }, state);
   },
 };
 
@@ -279,7 +125,7 @@ const IDLE = { wide: [112, 190], narrow: [84, 116], row: 36, bar: 16 };
 const idleRows = (view) => view.lanes.flatMap((lane) => [{ lane }, ...lane.pools.map((pool) => ({ pool }))]);
 
 const idle = {
-  height: (_width, view, ctx) => (ctx.narrow ? Math.min(RUN.height, 64 + idleRows(view).length * IDLE.row) : RUN.height),
+  height: (_width, view, ctx) => (ctx.narrow ? Math.min(CHART_PX, 64 + idleRows(view).length * IDLE.row) : CHART_PX),
   cursor: false,
 
   draw(view, ctx) {
@@ -287,7 +133,7 @@ const idle = {
     const [left, right] = ctx.narrow ? IDLE.narrow : IDLE.wide;
     const keyLeft = ctx.narrow ? 0 : left;
     const rows = idleRows(view);
-    const step = Math.min(IDLE.row, (RUN.height - 60) / rows.length);
+    const step = Math.min(IDLE.row, (CHART_PX - 60) / rows.length);
     const x = scale(0, Math.max(...rows.map(({ pool }) => (pool ? Math.max(pool.threads, Math.min(pool.enough, 100)) : 0))), left, width - right);
     mark(ctx.svg, "text", "title", { x: keyLeft, y: 12, class: "fl-soft" }, words.busy);
     mark(ctx.svg, "text", "seconds", { x: width, y: 12, "text-anchor": "end", class: "fl-soft" }, words.idle_seconds);
@@ -317,7 +163,7 @@ const ERLANG = { left: 36, top: 34 };
 const erlangOf = (ctx) => (ctx.narrow ? { right: 42, bottom: 254, table: 314 } : { right: 226, bottom: 350, table: 12 });
 
 const erlang = {
-  height: RUN.height,
+  height: CHART_PX,
   cursor: false,
 
   draw(view, ctx) {
@@ -364,4 +210,4 @@ function drawCurves(ctx, curves, loads, { x, y, at }) {
   mark(svg, "path", "point-key", { d: shapes("diamond", [[width - widthOf(words.measured) - 12, table - 4]], 4.5), class: "fl-bulkhead-point" });
 }
 
-export const picture = { views: { pools: snapshot, run, idle, erlang } };
+export const picture = { views: { pools: snapshot, idle, erlang } };

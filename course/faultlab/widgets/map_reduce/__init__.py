@@ -1,9 +1,6 @@
 """The MapReduce panel: which task runs on which worker and when, and what makes everybody wait.
 
-1. Each worker is a row, each task a bar in it. How a bar ends is drawn.
-2. A line marks the moment at which the results of all map tasks are there: reduce begins. Another one marks the best
-   case, with equal workers, equal keys and no death.
-3. Worker B is slow, worker D dies where its row is dragged, and the first reduce task has the most frequent key.
+Worker B is slow, worker D dies where its row is dragged, and the first reduce task has the most frequent key.
 
 The rules are those of `faultlab.models.map_reduce`.
 """
@@ -43,7 +40,7 @@ class MapReducePanel(Panel):
                 slider("dies_s", _("Worker D crash time"), NEVER_S, 0, NEVER_S, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Each row is a worker, and each bar is a task."),
+            "reading": _("Free workers take tasks in alphabetical order. Reduce starts after the last map task."),
             "featured": "copies",
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
@@ -59,10 +56,9 @@ class MapReducePanel(Panel):
         return {
             "workers": [chr(ord("A") + n) for n in range(params["workers"])],
             "bars": [list(vars(bar).values()) for bar in bars],
-            "guide": _steps(bars, params["dies_s"]),
+            "guide": _steps(bars, params["dies_s"], best_s),
             "reduce_s": reduce_begins_s(bars),
             "best_s": best_s,
-            "known_s": min(TASK_S, params["dies_s"]),
             "time_end_s": next(limit_s for limit_s in AXIS_ENDS_S if whole_s <= limit_s),
             "rest_s": whole_s,
             "events": sorted({moment for bar in bars for moment in (bar.begin_s, bar.end_s)}),
@@ -100,27 +96,22 @@ def job_of(params: Mapping[str, Any]) -> Job:
     )
 
 
-def _steps(bars: Sequence[Bar], dies_s: float) -> list[Json]:
-    phases = (
-        (MAP, reduce_begins_s(bars), _("Reduce can't start until {worker} finishes the last map task, at {n} s.")),
-        (REDUCE, end_s(bars), _("The job ends when {worker} finishes the last reduce task, at {n} s.")),
-    )
-    first_s = {(bar.kind, bar.task): bar.begin_s for bar in sorted(bars, key=lambda bar: -bar.begin_s)}
-    repeats = [bar for bar in bars if bar.begin_s > first_s[bar.kind, bar.task] and bar.end != BEATEN]
-    steps = []
-    for kind, at_s, text in phases:
-        finished = [bar for bar in bars if bar.kind == kind and bar.end_s <= at_s and bar.end not in (BEATEN, DIED)]
-        last = max(finished, key=lambda bar: bar.end_s)
-        caption = text.format(worker=chr(ord("A") + last.worker), n=in_s(at_s))
-        spots = repeats if kind == REDUCE and repeats else [last]
-        steps.append(
-            step(caption, at_s, spot=" ".join(f"{bar.kind}-{bar.task}-{bar.worker}" for bar in spots), key=kind == MAP)
-        )
+def _steps(bars: Sequence[Bar], dies_s: float, best_s: float) -> list[Json]:
+    reduce_s = reduce_begins_s(bars)
+    maps = [bar for bar in bars if bar.kind == MAP and bar.end_s <= reduce_s and bar.end not in (BEATEN, DIED)]
+    *_earlier, previous, last = sorted(maps, key=lambda bar: bar.end_s)
+    name = chr(ord("A") + last.worker)
+    text = _("A free worker takes the next task, however slow that worker is.")
+    steps = [step(text, last.begin_s + 2, says=_("{name} takes a task", name=name), worker=last.worker, travel_ms=4000)]
+    text = _("Reduce can't start until {worker} finishes the last map task, at {n} s.", worker=name, n=in_s(reduce_s))
+    says = _("Everyone waits for {name}", name=name) if previous.end_s < last.end_s else ""
+    # Just before the phase ends, so that its last task is still unfinished.
+    steps.append(step(text, reduce_s - 0.01, key=True, says=says, worker=last.worker))
     if dies_s < min(NEVER_S, end_s(bars)):
-        steps.append(
-            step(_("D crashes at {n} s, and its local disk goes with it.", n=in_s(dies_s)), dies_s, spot=WASTED)
-        )
-    return steps
+        text = _("D crashes at {n} s, and its local disk goes with it.", n=in_s(dies_s))
+        steps.append(step(text, dies_s, says=_("Crashed"), worker=MORTAL))
+    says = _("{n} s: {more}% longer", n=in_s(end_s(bars)), more=round(100 * (end_s(bars) / best_s - 1)))
+    return [*steps, step("", end_s(bars), says=says, travel_ms=4000)]
 
 
 def end_s(bars: Sequence[Bar]) -> float:
@@ -149,8 +140,8 @@ def in_s(seconds: float) -> str:
 def slow_question() -> Json:
     return question(
         _(
-            "Five workers run 20 map tasks, then 10 reduce tasks, at 3 s each. If worker B is four times slower, "
-            "how much longer does the job take?"
+            "Five workers run 20 map tasks, then 10 reduce tasks, at 3 s each, but B is four times slower. "
+            "How much longer does the job take?"
         ),
         [
             ("little", _("Up to 20% longer")),
@@ -240,13 +231,12 @@ def what_shortens_reduce(now_s: float, workers_s: float, copies_s: float) -> dic
 
 def words() -> Json:
     return {
-        "speed": _("{n}% speed"),
+        "workers": _("Workers"),
         "dies": _("Worker D crash time"),
         "never": _("No crash"),
         "seconds": _("{n} s"),
-        "begins": _("Reduce start: {n} s"),
+        "progress": _("{phase}: {n}/{all} done"),
         "best": _("Healthy job: {n} s"),
-        "end": _("This job: {n} s"),
         "copy": _("copy"),
         "rerun": _("rerun"),
         "idle": _("waiting"),

@@ -1,57 +1,65 @@
-// The tasks of a MapReduce job: a row for each worker, with a line where reduce begins.
+// The tasks of a MapReduce job: the progress of each phase, and a row for each worker.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { clamp, cover, draggable, grip, mark, marks, round, widthOf } from "../kit/drawing.js";
+import { draggable, grip, mark, marks, round, widthOf } from "../kit/drawing.js";
 
-const ROWS = { top: 42, height: 280 };
+const ROWS = { top: 114, height: 220 };
 const BOTTOM = ROWS.top + ROWS.height;
 const [SLOW, MORTAL] = [1, 3];
 
 function lanes(view) {
   const step = ROWS.height / view.workers.length;
-  const bar = Math.min(42, Math.round(step - 7));
+  const bar = Math.min(36, Math.round(step - 7));
   return { bar, topOf: (i) => round(ROWS.top + i * step + (step - bar) / 2) };
 }
 
-function drawWorker(g, ctx, { bar, topOf }, name, i) {
-  const { words, say, x, params, view } = ctx;
+const hueOf = ({ params }, kind, worker) => (worker === SLOW && params.speed_percent < 100 ? "failed" : { map: 1, reduce: 2 }[kind]);
+const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
+
+// A square for each task of a phase, which is solid once the task is done.
+function drawPhase(g, ctx, kind, time) {
+  const bars = ctx.view.bars.filter((one) => one[0] === kind);
+  const tasks = [...new Set(bars.map((one) => one[1]))];
+  const done = bars.filter(([, , , , end, how]) => end <= time && (how === "done" || (how === "wasted" && time < ctx.params.dies_s))).length;
+  const split = ctx.width * (ctx.narrow ? 0.5 : 0.645);
+  const [left, width] = kind === "map" ? [1, split - 7] : [split + 6, ctx.width - split - 7];
+  const columns = ctx.narrow ? 10 : tasks.length;
+  const cell = Math.min(26, (width - 25) / columns);
+  mark(g, "rect", "card", { x: left, y: 1, width, height: 68, rx: 12, class: "fl-card" });
+  mark(g, "text", "name", { x: left + 14, y: 24, class: ctx.narrow ? "fl-node-title" : "fl-big" }, ctx.say(ctx.words.progress, { phase: { map: "Map", reduce: "Reduce" }[kind], n: done, all: tasks.length }));
+  marks(g, "tasks", tasks, String, (task, _task, i) => mark(task, "rect", "square", {
+    x: left + 14 + (i % columns) * cell, y: 35 + Math.floor(i / columns) * cell, width: cell - 3, height: cell - 3, rx: cell / 5, opacity: i < done ? 1 : 0.22, class: `fl-map_reduce-task fl-hue-${hueOf(ctx, kind)}`,
+  }));
+}
+
+function drawWorker(g, ctx, { bar, topOf }, name, i, time) {
+  const { words, x, params, view } = ctx;
   const y = topOf(i);
-  const slow = i === SLOW && params.speed_percent < 100;
-  const down = i === MORTAL && ctx.revealed && view.bars.some((one) => ["died", "wasted"].includes(one[5])) && params.dies_s <= ctx.time;
-  drawShape(mark(g, "g", "node", { transform: `translate(22 ${y + bar / 2})` }), { text: name, hue: slow ? "failed" : 1, down }, bar / 2);
-  mark(g, "text", "speed", { x: 50, y: y + bar / 2 + 4, class: "fl-wrong" }, slow && !ctx.narrow ? say(words.speed, { n: params.speed_percent }) : "");
-  marks(g, "waits", ctx.revealed && !down ? [view.reduce_s, view.rest_s] : [], String, (wait, until) => {
+  const down = i === MORTAL && view.bars.some((one) => ["died", "wasted"].includes(one[5])) && params.dies_s <= time;
+  mark(g, "rect", "track", { x: x(0), y, width: x.range[1] - x(0), height: bar, rx: 6, class: "fl-card" });
+  drawShape(mark(g, "g", "node", { transform: `translate(${x(0) - 26} ${y + bar / 2})` }), { text: name, hue: hueOf(ctx, "map", i), down }, bar / 2);
+  marks(g, "waits", down ? [] : [view.reduce_s, view.rest_s], String, (wait, until) => {
     const since = Math.max(0, ...view.bars.filter(([, , worker, begin]) => worker === i && begin < until).map((one) => one[4]));
-    const width = Math.max(0, x(until) - x(since) - 2);
+    const width = Math.max(0, x(Math.min(time, until)) - x(since) - 2);
     mark(wait, "rect", "wait", { x: x(since) + 1, y, width, height: bar, rx: 6, class: "fl-map_reduce-idle" });
-    mark(wait, "text", "idle", { x: x(since) + width / 2, y: y + bar / 2 + 4, "text-anchor": "middle", class: "fl-wrong" }, width > widthOf(words.idle) + 6 ? words.idle : "");
+    centered(wait, "idle", width > widthOf(words.idle, 600, 13) + 8 ? words.idle : "", x(since) + width / 2, y + bar / 2 + 4, "fl-node-title fl-soft");
   });
 }
 
-// How a task ended is told after the bet.
-function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how]) {
-  const { x } = ctx;
-  const [from, to, y] = [x(begin), x(end), topOf(worker)];
-  const seen = ctx.revealed ? how : "done";
-  const box = { x: round(from + 0.8), y, width: round(Math.max(1, to - from - 1.6)), height: bar, rx: 6 };
-  mark(g, "rect", "bar", { ...box, class: `fl-map_reduce-${kind} fl-map_reduce-${seen}`, "data-spot": `${kind}-${task}-${worker} ${seen}` });
+function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], time) {
+  const { x, words } = ctx;
+  const [from, to, y] = [x(begin), x(Math.min(end, time)), topOf(worker)];
+  const seen = ctx.revealed && time >= (how === "wasted" ? ctx.params.dies_s : end) ? how : "done";
+  mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: bar, rx: 6, class: `fl-map_reduce-task fl-hue-${{ done: hueOf(ctx, kind, worker), beaten: 0 }[seen] ?? "failed"}` });
   const earlier = ctx.view.bars.find((one) => one[0] === kind && one[1] === task && one[3] < begin);
-  const repeat = earlier && ctx.words[earlier[4] > begin ? "copy" : "rerun"];
-  const status = ctx.words.ends[seen] ?? repeat;
-  const fitted = (...texts) => texts.find((text) => widthOf(text) + 3 <= to - from) ?? "";
-  const name = ctx.simple ? fitted(kind, kind[0].toUpperCase()) : fitted(`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`);
-  const lines = status && bar > 32 ? [name, fitted(status, seen === "done" ? "↻" : "✗")] : [name];
-  marks(g, "lines", lines, (_text, i) => i, (row, text, i) =>
-    mark(row, "text", "line", { x: round((from + to) / 2), y: y + bar / 2 + 12 + 16 * i - 8 * lines.length, "text-anchor": "middle" }, text));
-}
-
-function drawMoment(parent, ctx, key, at, y, look) {
-  const place = round(ctx.x(at));
-  const text = ctx.say(ctx.words[key], { n: ctx.number(at, 1) });
-  const half = widthOf(text, 600, 15) / 2;
-  const g = mark(parent, "g", key, { display: ctx.step && ctx.time < at - 0.01 && "none" });
-  mark(g, "path", "line", { d: y < ROWS.top ? `M${place} ${y - 12}V${BOTTOM}` : `M${place} ${ROWS.top}V${BOTTOM + 3}`, class: `fl-map_reduce-${key}` });
-  mark(g, "text", "label", { x: clamp(y < ROWS.top ? place - half - 6 : place, half, ctx.width - half), y, "text-anchor": "middle", class: `fl-halo ${look}` }, text);
+  const status = words.ends[seen] ?? (earlier && words[earlier[4] > begin ? "copy" : "rerun"]);
+  const n = ctx.number(Math.min(end, time) - begin, 1);
+  const length = ctx.say(words.seconds, { n });
+  const names = ctx.simple ? [`${kind} · ${length}`, length, n] : [`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`];
+  const texts = status ? [`${names[0]} ${status}`, status, seen === "done" ? "↻" : "✗"] : names;
+  const routine = ctx.simple && !status && begin > 0 && to - from < x(4) - x(0);
+  centered(g, "name", texts.find((text) => !routine && widthOf(text, 600, 13) + 8 <= to - from) ?? "", (from + to) / 2, y + bar / 2 + 4, "fl-node-title fl-map_reduce-on");
 }
 
 function drawDeath(view, ctx, { bar, topOf }) {
@@ -60,8 +68,8 @@ function drawDeath(view, ctx, { bar, topOf }) {
   const [y, end] = [topOf(MORTAL), x.range[1]];
   const never = value === max;
   const at = never ? end : x(value);
-  const group = mark(svg, "g", "death", { class: never ? "fl-answer" : null });
-  mark(group, "rect", "dead", { x: round(at), y, width: round(end - at), height: bar, rx: 6, class: "fl-map_reduce-dead" });
+  const group = mark(svg, "g", "death", { class: never ? "fl-answer" : null, display: ctx.simple && "none" });
+  mark(group, "rect", "dead", { x: round(at), y, width: round(end - at), height: bar, rx: 6, class: "fl-map_reduce-idle" });
   draggable(grip(group, "grip", at, y + bar / 2, bar + 4), {
     label: words.dies, value, min, max, step, text: never ? words.never : say(words.seconds, { n: number(value, 1) }),
     at: (px) => (px > end - 4 ? max : x.invert(px)), set: (wanted) => { ctx.set("dies_s", wanted); ctx.redraw(); },
@@ -69,25 +77,29 @@ function drawDeath(view, ctx, { bar, topOf }) {
 }
 
 export const picture = {
-  height: BOTTOM + 20,
-  left: (_width, { narrow }) => (narrow ? 50 : 140),
-  cursor: () => [ROWS.top, BOTTOM],
-
-  draw(view, ctx) {
-    const { svg, x } = ctx;
-    const places = lanes(view);
-    const moments = mark(svg, "g", "moments", { class: "fl-answer" });
-    const shown = ctx.revealed ? view.bars : view.bars.filter(([, , , begin]) => begin < view.known_s);
-    marks(svg, "bars", shown, ([, , worker, begin]) => `${worker} ${begin}`, (g, bar) => drawBar(g, ctx, places, bar));
-    drawMoment(moments, ctx, "begins", view.reduce_s, BOTTOM + 17, "fl-node-title");
-    drawMoment(moments, ctx, "end", view.rest_s, 14, view.rest_s > view.best_s ? "fl-big fl-wrong" : "fl-big");
-    drawMoment(moments, ctx, "best", view.best_s, 35, "fl-big fl-good");
-    const from = x(Math.max(0, ...view.bars.filter(([, , , begin]) => begin < view.known_s).map((bar) => bar[4]))) + 4;
-    cover(ctx, { x: from, y: ROWS.top, width: x.range[1] - from, height: ROWS.height });
-    drawDeath(view, ctx, places);
-  },
+  height: BOTTOM + 30,
+  left: (_width, { narrow, simple }) => (narrow || simple ? 46 : 110),
+  openAxis: true,
+  // In the simple view, the bars grow with time, so there's nothing to veil.
+  cursor: (_view, ctx) => [ctx.simple ? BOTTOM : ROWS.top, BOTTOM],
 
   tick(view, ctx) {
-    marks(ctx.svg, "workers", view.workers, (name) => name, (g, name, i) => drawWorker(g, ctx, lanes(view), name, i));
+    const { svg, x, words, revealed } = ctx;
+    const places = lanes(view);
+    const time = revealed ? ctx.time : 0;
+    const until = revealed && ctx.simple ? time : Infinity;
+    const shown = view.bars.filter(([, , , begin]) => (revealed ? begin < until : begin === 0));
+    marks(svg, "phases", ["map", "reduce"], String, (g, kind) => drawPhase(g, ctx, kind, time));
+    mark(svg, "text", "title", { x: 3, y: ROWS.top - 8, class: "fl-node-title" }, words.workers);
+    marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, places, name, i, time));
+    marks(svg, "bars", shown, ([, , worker, begin]) => `${worker} ${begin}`, (g, bar) => drawBar(g, ctx, places, bar, until));
+    mark(svg, "path", "best", { d: `M${x(0)} ${BOTTOM + 9}v12m0 -6H${x(view.best_s)}m0 -6v12`, class: "fl-map_reduce-best" });
+    mark(svg, "text", "best-name", { x: x(view.best_s) + 8, y: BOTTOM + 20, class: "fl-node-title fl-good" }, ctx.say(words.best, { n: ctx.number(view.best_s, 1) }));
+    mark(svg, "path", "now", { d: ctx.step ? `M${round(x(time))} ${ROWS.top}V${BOTTOM}` : "", class: "fl-map_reduce-now" });
+    drawDeath(view, ctx, places);
+    const { says, worker } = ctx.step ?? {};
+    const room = ctx.width - x(time) - 12;
+    const beside = { x: x(time) + 4, y: places.topOf(worker) + places.bar / 2, side: "right", width: room };
+    callout(ctx, svg, "callout", ctx.arrived && says, worker === undefined || room < 90 ? { x: x(time), y: ROWS.top + 1 } : beside);
   },
 };

@@ -57,7 +57,7 @@ class RegionsPanel(Panel):
                 ),
             ],
             "presets": presets(),
-            "reading": _("One region goes down at minute 0."),
+            "reading": _("A region can serve up to 100% load. Shedding means rejecting the rest."),
             "time": {"end_s": DURATION_MIN},
             "words": words(),
         }  # fmt: skip
@@ -156,14 +156,12 @@ def words() -> Json:
         "servers": _("Scale-up complete"),
         "now": _("{share}% at {n} min"),
         "lost": _("✗ {n} min of traffic lost"),
-        "served": _("At {time} min, {n}% succeed"),
+        "before": _("Before the outage"),
+        "after": _("{n} min into the outage"),
         "region": _("Region {n}"),
         "load": _("{n}% load"),
         "down": _("Outage"),
-        "own": _("own traffic"),
-        "moved": _("from Region 1"),
-        "excess": _("over capacity"),
-        "missed": _("Failed requests"),
+        "users": _("Users"),
         "answered": _("Successful requests"),
     }
 
@@ -199,15 +197,22 @@ def _cured(params: Mapping[str, Any], cure: str) -> Outage:
 
 def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     """The steps for each question."""
-    down = step(_("One of the two active regions goes down, so half of all requests fail."), active.back_min)
-    load = round(100 * active.reached(LATER_MIN) / active.capacity(LATER_MIN))
-    moved = _("As cached DNS records expire, clients move to the other region. Its load reaches {n}%.", n=load)
-    later = [down, step(moved, LATER_MIN, key=True)]
+    text = _("One of the two active regions goes down, so half of all requests fail.")
+    down = step(text, active.back_min, says=_("Requests still come here"), tone="failed")
+    text = _("As their cached DNS records expire, users switch to Region 2.")
+    halfway_min = min(LATER_MIN / 2, active.back_min + active.preparation.ttl_min / 2)
+    moving = step(text, halfway_min, says=_("Filling up"), level=70)
+    capacity = active.capacity(LATER_MIN)
+    load, served = (round(100 * share / capacity) for share in (active.reached(LATER_MIN), active.served(LATER_MIN)))
+    text = _("Region 2 now carries both regions' users, and its load reaches {n}%.", n=load)
+    says = _("{n}% over capacity", n=load - 100) if load > 100 else ""
+    later = [down, moving, step(text, LATER_MIN, key=True, says=says, tone="failed", level=105, travel_ms=6000)]
+    result = _("Serves {n} out of {all}", n=served, all=load)
     waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
     queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))
     return {
-        "later": later,
-        "short": [*later, step(_("The success rate is back to 95%."), active.until(ENOUGH))],
+        "later": [*later, step("", LATER_MIN, says=result, level=62)],
+        "short": [down, moving | {"key": True}, step("", active.until(ENOUGH))],
         "times": [down, step(waits, passive.back_min, spot="lost-0", key=True)],
         "help": [down, step(queues, faster.scaled_min, spot="lost-1", key=True)],
     }

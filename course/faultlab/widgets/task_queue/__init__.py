@@ -1,11 +1,5 @@
 """The task-queue panel: a controller hands mails to workers, and customers get none, one or two.
 
-1. Each worker is a row, each task a bar in it, with the number of the customer who is to get the mail. How a bar ends
-   is drawn: done, broken off by the worker's death, done without a report, or recognised as done already.
-2. The line under a bar is the queue's patience with it. Where the line ends, the task is handed out again.
-3. The envelopes show what each customer has received so far. This is what the questions are about.
-4. Worker C dies and comes back where its row is dragged.
-
 The rules are those of `faultlab.models.task_queue`.
 """
 
@@ -73,8 +67,6 @@ class TaskQueuePanel(Panel):
             "workers": list(WORKERS),
             "attempts": attempts(found, work),
             "mails": [arrivals(found, work, task) for task in range(CUSTOMERS)],
-            "down": [params["dies_s"], params["away_s"]],
-            "known_s": trouble_s(found, work),
             "time_end_s": next(end_s for end_s in AXIS_ENDS_S if found.end_s <= end_s),
             "rest_s": found.end_s,
             "events": sorted({moment for one in found.attempts for moment in (one.begin_s, one.end_s)}),
@@ -125,7 +117,7 @@ def arrivals(found: Outcome, work: Work, task: int) -> list[float]:
 
 
 def trouble_s(found: Outcome, work: Work) -> float:
-    """Until when everything goes well: so much can be seen before the bet."""
+    """Until when everything goes well."""
     ended_s = [one.end_s for one in found.attempts if one.end in (DIED, UNHEARD, REPEATED)]
     return min([work.tasks_s[0], *ended_s, *([work.patience_s] if work.late else [])])
 
@@ -224,19 +216,29 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
 
 
 def _steps(found: Outcome, work: Work) -> list[Step]:
-    start = _("Each worker acks its task on receipt, and the queue deletes it.")
+    text, says = _("Each worker acks its task as soon as it takes it."), _("Acked, so deleted")
     if work.late:
-        start = _("The queue keeps each task until a worker finishes it and sends an ack.")
-    faults = {DIED: _("Worker {name} crashes in the middle of task {n}."),
-              UNHEARD: _("Worker {name} sends email {n}, but its ack is lost.")}  # fmt: skip
-    notable = [(faults[one.end], one) for one in found.attempts if one.end in faults]
+        text = _("The queue keeps each task until a worker finishes it and sends an ack.")
+        says = _("Hidden, not deleted")
+    steps = [step(text, trouble_s(found, work) * 0.7, says=says)]
+    crash = _("The queue still has a copy") if work.late else _("The only copy is lost")
+    faults = {
+        DIED: (_("Worker {name} crashes in the middle of task {n}."), crash, "workers"),
+        UNHEARD: (_("Worker {name} sends email {n}, but its ack is lost."), _("Email sent"), "inboxes"),
+    }
+    notable = [(one, one.end_s, *faults[one.end]) for one in found.attempts if one.end in faults]
     retries = [one for i, one in enumerate(found.attempts) if any(one.task == old.task for old in found.attempts[:i])]
-    notable += [(_("The timeout expires with no ack, so worker {name} runs task {n} again."), r) for r in retries[:1]]
-    steps = [step(start, trouble_s(found, work) / 2)]
-    for i, (text, one) in enumerate(notable):
+    text = _("The timeout expires with no ack, so worker {name} runs task {n} again.")
+    notable += [(one, (one.begin_s + one.end_s) / 2, text, _("Second run"), "workers") for one in retries[:1]]
+    for i, (one, at_s, text, says, row) in enumerate(notable):
         caption = text.format(name=WORKERS[one.worker], n=one.task + 1)
-        steps.append(step(caption, one.end_s, spot=f"task-{one.task}-{one.begin_s:g}", key=i == 0))
-    return [*steps, step(_("The workers finish after {s} s.", s=in_seconds(found.end_s)), found.end_s)]
+        column = one.worker if row == "workers" else one.task
+        steps.append(step(caption, at_s, key=i == 0, says=says, row=row, column=column, travel_ms=4000))
+    task = next(iter(found.lost), notable[0][0].task if notable else 0)
+    count = found.effects[task]
+    says = _("Emails received: {n}", n=count) if count else _("Never sent")
+    tone = "ok" if count == 1 else "failed"
+    return [*steps, step("", found.end_s, says=says, tone=tone, row="inboxes", column=task, travel_ms=6000)]
 
 
 def in_seconds(moment_s: float) -> str:
@@ -261,22 +263,14 @@ def told_mails(found: Outcome) -> str:
 def words() -> Json:
     return {
         "worker": _("Worker {name}"),
-        "down": _("Down"),
+        "down": _("Worker C downtime"),
         "dies": _("Worker C crash time"),
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
-        "mails": _("Emails"),
-        "queue": _("Queue"),
-        "ack": _("ack sent"),
-        "deleted": _("Deleted before the crash"),
-        "unsent": _("Never sent"),
-        "ends": {
-            DIED: _("Crashed"),
-            UNHEARD: _("Sent, ack lost"),
-            REPEATED: _("Duplicate skipped"),
-        },
-        "patience": _("Visibility timeout"),
-    }  # fmt: skip
+        "crashed": _("Crashed at {n} s"),
+        "inboxes": _("Customers' inboxes"),
+        "queue": _("Task queue"),
+    }
 
 
 def task_queue_panel(**params: Any) -> TaskQueuePanel:

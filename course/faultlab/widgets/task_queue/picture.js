@@ -1,97 +1,91 @@
-// Tasks on workers: a row for each worker, a bar for each attempt; above them what every customer has got at the cursor.
+// Emails travel from the queue through the workers to the customers, and acks travel back.
 
-import { clamp, draggableStretch, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
-import { secondsOf } from "../kit/time.js";
+import { callout } from "../kit/_callout.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { clamp, draggableStretch, mark, marks, round } from "../kit/drawing.js";
 
-const LANE = { top: 164, bar: 36, step: 62 };
-const HEIGHT = LANE.top + 3 * LANE.step;
-const [QUEUE_Y, MAIL_Y] = [28, 84];
+const ROWS = { queue: 54, workers: 180, inboxes: 292 };
+const HEIGHT = 384;
+const TRAVEL_S = 0.3;
 const MORTAL = 2;
-const SIGNS = { done: "✓", died: "✕", unheard: "?", repeated: "=" };
 
-const laneTop = (i) => LANE.top + i * LANE.step;
+const label = (g, key, text, [x, y], look) => mark(g, "text", key, { x, y: y + 5, "text-anchor": "middle", class: look }, text);
+const placeOf = (ctx, row, i) => [10 + (i + 0.5) * (ctx.width - 20) / ctx.view[row === "workers" ? row : "mails"].length, ROWS[row]];
+const between = (from, to, share) => from.map((value, i) => round(value + (to[i] - value) * clamp(share, 0, 1)));
+const wire = ([x1, y1], [x2, y2]) => `M${x1} ${y1}C${x1} ${y2 - 30} ${x2} ${y1 + 30} ${x2} ${y2}`;
 
-// Centers a text on `x`, as far as the picture's edges allow.
-function label(g, ctx, key, text, x, y, look = "") {
-  const half = widthOf(text, 600, look.includes("fl-big") ? 15 : 12) / 2;
-  mark(g, "text", key, { x: round(clamp(x, half, ctx.width - half)), y, "text-anchor": "middle", class: look }, text);
+// `look` is a hue, or "empty" for the outline of a missing envelope.
+function drawEnvelope(parent, ctx, key, place, look, text) {
+  const half = ctx.narrow ? 15 : 28;
+  const g = mark(parent, "g", key, { transform: `translate(${place})`, class: `fl-task_queue-envelope fl-hue-${look}`, "data-look": look });
+  mark(g, "rect", "paper", { x: -half, y: -17, width: 2 * half, height: 34, rx: 6 });
+  mark(g, "path", "flap", { d: `M${4 - half} -13L0 -4L${half - 4} -13` });
+  label(g, "text", text, [0, look === "empty" ? -1 : 6], look === "empty" ? "fl-soft" : "fl-big");
 }
 
-// When the queue gets an attempt's ack.
-function ackTime([, , begin, end, kind], { params }) {
-  if (params.acknowledged === "early") return begin;
-  return kind === "died" || kind === "unheard" ? Infinity : end;
+// A task's column: its slot in the queue, and its customer's inbox.
+function drawTask(g, ctx, mails, task, time) {
+  const { params } = ctx;
+  const [slot, inbox] = [placeOf(ctx, "queue", task), placeOf(ctx, "inboxes", task)];
+  const [, , begin, end, , givenUp] = ctx.view.attempts.findLast((one) => one[0] === task && one[2] < time) ?? [];
+  const deleted = givenUp === null && time >= (params.acknowledged === "early" ? begin + 2 * TRAVEL_S : end);
+  const left = begin === undefined || deleted ? 0 : Math.max(0, 1 - (time - begin) / params.patience_s);
+  const count = mails.filter((at) => at <= time).length;
+  const [queued, received] = [left ? 0 : 1, count > 1 ? "failed" : "ok"];
+  drawEnvelope(g, ctx, "slot", slot, deleted ? "empty" : queued, deleted ? "ack" : task + 1);
+  mark(g, "path", "timeout", { d: left && params.acknowledged === "late" ? `M${slot[0] - 15} ${slot[1] + 23}h${30 * left}` : "", class: "fl-timer" });
+  drawEnvelope(g, ctx, "inbox", inbox, count ? received : "empty", count > 1 ? `×${count}` : task + 1);
+  drawShape(mark(g, "g", "customer", { transform: `translate(${inbox[0]} ${inbox[1] + 40})` }), { shape: "client", hue: count ? received : 0, down: !mails.length && end <= time }, 20);
 }
 
-function drawAttempt(g, ctx, attempt, time) {
-  const [task, worker, begin, end, kind, givenUp] = attempt;
-  const { x, words } = ctx;
-  const [from, to, y] = [x(begin), x(Math.min(end, time)), laneTop(worker)];
-  const state = end <= time ? kind : "running";
-  const text = [`${task + 1} ${SIGNS[state] ?? ""}`, `${task + 1}`].find((one) => widthOf(one, 600, 15) + 4 <= to - from) ?? "";
-  mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 3)), height: LANE.bar, rx: 8, "data-spot": `task-${task}-${begin}`, class: `fl-task_queue-${state}` });
-  label(g, ctx, "word", text, (from + to) / 2, y + 23, "fl-big");
-  const acked = ackTime(attempt, ctx) <= time;
-  const ackX = clamp(x(ackTime(attempt, ctx)), from + 8, to - 10);
-  mark(g, "path", "ack", { d: acked ? SHAPES.dot(ackX, y, 4.5) : "", class: "fl-task_queue-ack" });
-  // Only the first attempt of each kind is labeled.
-  const isFirst = (test) => ctx.view.attempts.find(test) === attempt;
-  const first = isFirst((one) => one[4] === kind);
-  label(g, ctx, "acked", acked && first && kind !== "repeated" ? words.ack : "", ackX, y - 9, "fl-strong");
-  const ending = (first && words.ends[state]) || "";
-  label(g, ctx, "end", ending, to, acked && kind === "died" ? y + LANE.bar + 19 : y - 8, `fl-big ${kind === "repeated" ? "fl-good" : "fl-wrong"}`);
-  const expired = isFirst((one) => one[5] !== null) && givenUp <= time;
-  mark(g, "path", "patience", { d: expired ? `M${round(from + 2)} ${y + LANE.bar + 5}H${round(x(givenUp))}m-4 -4l4 4l-4 4` : "", class: "fl-task_queue-patience" });
-  label(g, ctx, "timeout", expired ? words.patience : "", (from + x(givenUp)) / 2, y + LANE.bar + 19);
-}
-
-// A task's column: whether the queue still has it, and the emails that its customer has received.
-function drawTask(g, ctx, task, time) {
-  const { view, words } = ctx;
-  const left = ctx.narrow ? 0 : ctx.x.range[0];
-  const pitch = (ctx.width - left) / view.mails.length;
-  const [x, width] = [left + (task + 0.5) * pitch, Math.min(42, pitch - 6)];
-  const attempts = view.attempts.filter(([one]) => one === task);
-  const count = view.mails[task].filter((at) => at <= time).length;
-  const lost = !view.mails[task].length && attempts.every(([, , , end]) => end <= time);
-  const deleted = attempts.every((one) => one[5] !== null || ackTime(one, ctx) <= time);
-  const empty = lost ? "fl-task_queue-lost" : "fl-task_queue-empty";
-  mark(g, "rect", "task", { x: x - width / 2, y: QUEUE_Y, width, height: 32, rx: 8, class: deleted ? empty : "fl-task_queue-running" });
-  label(g, ctx, "number", `${task + 1}`, x, QUEUE_Y + 21, deleted ? "fl-soft fl-task_queue-deleted" : "fl-big");
-  mark(g, "path", "envelope", { d: `M${x - width / 2} ${MAIL_Y}h${width}v26h${-width}zl${width / 2} 15l${width / 2} -15`, class: count ? "fl-task_queue-done fl-task_queue-mail" : empty });
-  label(g, ctx, "cause", lost ? words.deleted : "", Math.max(x, 180), QUEUE_Y - 9, "fl-big fl-wrong");
-  const duplicates = count > 1 ? `×${count}` : "";
-  label(g, ctx, "result", lost ? words.unsent : duplicates, x, MAIL_Y + 46, "fl-big fl-wrong");
+function drawWorker(g, ctx, name, i, time) {
+  const { params, view, narrow } = ctx;
+  const [place, radius] = [placeOf(ctx, "workers", i), narrow ? 28 : 38];
+  const own = view.attempts.filter((one) => one[1] === i && one[2] < time);
+  // The result recalls the crash that lost an email.
+  const culprit = ctx.step?.final && ctx.arrived ? own.find((one) => !view.mails[one[0]].length) : null;
+  const down = i === MORTAL && time > 0 && time >= params.dies_s && time < params.dies_s + params.away_s;
+  const [task = i, , begin = 0, end = 0, kind] = culprit ?? own.at(-1) ?? [];
+  const [slot, inbox] = [placeOf(ctx, "queue", task), placeOf(ctx, "inboxes", task)];
+  const [busy, lost] = [time < end, (down || culprit) && kind === "died"];
+  const look = lost ? "failed" : 1;
+  const route = wire(slot, place) + (lost ? "" : wire(place, inbox));
+  const node = mark(g, "g", "node", { transform: `translate(${place})` });
+  mark(mark(ctx.svg, "g", "wires"), "path", name, { d: busy || lost || !time ? route : "", class: `fl-task_queue-wire fl-hue-${look}` });
+  drawShape(node, { hue: 1, down }, radius);
+  mark(node, "circle", "progress", { r: radius + 5, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
+  mark(node, "text", "name", { x: radius + (narrow ? 10 : 16), y: 5, class: "fl-big" }, ctx.width < 780 ? name : ctx.say(ctx.words.worker, { name }));
+  const [taken, sent] = [(time - begin) / TRAVEL_S, kind === "died" ? 0 : 1 - (end - time) / TRAVEL_S];
+  drawEnvelope(g, ctx, "task", busy ? between(between(slot, place, taken), inbox, sent) : place, busy || lost ? look : "empty", busy || lost ? task + 1 : "");
+  label(g, "crash", culprit ? ctx.say(ctx.words.crashed, { n: ctx.number(end, 1) }) : "", [place[0], place[1] + radius + 12], "fl-node-title fl-wrong");
+  const ack = kind === "unheard" ? "✕ ack" : "↑ ack";
+  const acked = params.acknowledged === "early" ? taken - 1 : sent / (kind === "unheard" ? 2 : 1);
+  label(g, "ack", acked > 0 && acked < 1 && !down ? ack : "", between(place, slot, acked), `fl-big fl-halo ${kind === "unheard" ? "fl-wrong" : "fl-good"}`);
 }
 
 export const picture = {
-  height: HEIGHT,
+  height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 0 : 52),
   left: (_width, { narrow }) => (narrow ? 22 : 100),
-  // In the simple view, the bars grow with time, so there's nothing to veil.
-  cursor: (_view, ctx) => [ctx.simple ? HEIGHT : LANE.top - 22, HEIGHT],
-  timeline: (panel) => Object.defineProperty(secondsOf(panel), "end", { get: () => (panel.simple ? panel.view.rest_s : panel.timeEnd()) }),
+  cursor: false,
 
   tick(view, ctx) {
-    const { svg, words, x, narrow, say } = ctx;
-    const now = ctx.revealed ? ctx.time + 1e-9 : view.known_s * 0.9;
-    const until = ctx.revealed && !ctx.simple ? view.time_end_s : now;
-    mark(svg, "text", "queue", { y: QUEUE_Y + (narrow ? -9 : 21), class: narrow ? "fl-strong" : "fl-big" }, words.queue);
-    mark(svg, "text", "mails", { y: MAIL_Y + (narrow ? -6 : 18), class: narrow ? "fl-strong" : "fl-big" }, words.mails);
-    marks(svg, "tasks", view.mails, (_mails, i) => i, (g, _mails, i) => drawTask(g, ctx, i, now));
-    marks(svg, "workers", view.workers, (name) => name, (g, name, i) => {
-      mark(g, "text", "name", { y: laneTop(i) + 23, class: narrow ? "fl-strong" : "fl-big" }, narrow ? name : say(words.worker, { name }));
-      mark(g, "path", "line", { d: `M${x.range[0]} ${laneTop(i) + LANE.bar / 2}H${x.range[1]}`, class: "fl-grid" });
-    });
-    const [from, length] = view.down;
-    const [left, right] = [from, from + length].map((t) => Math.min(x(t), x.range[1]));
-    const y = laneTop(MORTAL);
-    mark(svg, "rect", "down", { x: round(left), y, width: round(Math.max(0, right - left - 2)), height: LANE.bar, rx: 8, class: "fl-task_queue-down" });
-    label(svg, ctx, "down-word", widthOf(words.down) + 16 < right - left ? words.down : "", (left + right) / 2, y + 22);
-    marks(svg, "attempts", view.attempts.filter(([, , begin]) => begin + 1e-6 < until), ([task, , begin]) => `${task} ${begin}`, (g, attempt) => drawAttempt(g, ctx, attempt, until));
-    draggableStretch(ctx, "handles", {
-      from: "dies_s", length: "away_s", y: y + LANE.bar / 2, height: LANE.bar + 8, labels: [words.dies, words.back],
-      text: (n) => say(words.seconds, { n: ctx.number(n, 1) }),
-    });
-    mark(svg, "g", "handles", { class: length ? null : "fl-answer", display: ctx.simple ? "none" : null });
+    const { svg, words, x, width, params } = ctx;
+    const time = ctx.revealed ? ctx.time : 0;
+    const seconds = (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) });
+    for (const [key, y, height, baseline] of [["queue", 1, 84, 25], ["inboxes", 261, 122, 371]]) {
+      mark(svg, "rect", key, { x: 1, y, width: width - 2, height, rx: 12, class: "fl-card" });
+      mark(svg, "text", `${key}-name`, { x: width / 2, y: baseline, "text-anchor": "middle", class: "fl-big" }, words[key]);
+    }
+    mark(svg, "text", "clock", { x: width - 16, y: 25, "text-anchor": "end", class: "fl-node-title fl-soft fl-answer" }, seconds(time));
+    mark(svg, "g", "wires");
+    marks(svg, "tasks", view.mails, (_mails, i) => i, (g, mails, i) => drawTask(g, ctx, mails, i, time));
+    marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, name, i, time));
+    const { says, tone, row = "queue", column = 0 } = ctx.step ?? {};
+    const [tipX, tipY] = placeOf(ctx, row, column);
+    callout(ctx, svg, "callout", ctx.arrived && says, { x: tipX, y: tipY + { queue: 28, workers: 44, inboxes: -26 }[row], side: row === "inboxes" ? "above" : "below", tone });
+    const handles = mark(svg, "g", "handles", { display: ctx.simple && "none" });
+    mark(handles, "text", "name", { x: x(0), y: HEIGHT + 18, class: "fl-strong" }, words.down);
+    mark(handles, "path", "down", { d: `M${x(params.dies_s)} ${HEIGHT + 38}H${Math.min(x(params.dies_s + params.away_s), x.range[1])}`, class: "fl-node-cross" });
+    draggableStretch(ctx, "handles", { from: "dies_s", length: "away_s", y: HEIGHT + 38, height: 24, labels: [words.dies, words.back], text: seconds });
   },
 };

@@ -332,7 +332,9 @@ class TimeoutsPanel(Panel):
         latency = answers(params["tail"] / 100, params["tail_s"], params["seed"])
         told = self._told(chain, tree, findings, params["propagate"])
         about_tail = (params["tail"], params["tail_s"]) != (100 * TAIL_SHARE, TAIL_S)
+        rings = _("Each ring is a timer for one try. When it fills up, that layer gives up.")
         return {
+            "reading": None if about_tail else rings,
             "subject": "latency" if about_tail else "chain",
             "guide": _latency_guide(params, latency) if about_tail else _chain_guide(chain, tree),
             "featured": None if about_tail else "propagate",
@@ -342,6 +344,7 @@ class TimeoutsPanel(Panel):
                     "control": f"{key}_s",
                     "timeout_s": level.timeout_s,
                     "attempts": level.attempts,
+                    "pause_s": level.backoff_s,
                     "status": s,
                 }
                 for key, name, level, s in zip(self.level_keys, self.level_names, chain, status, strict=True)
@@ -403,10 +406,7 @@ class TimeoutsPanel(Panel):
     def _told_of_work(self, tree: CallTree) -> str:
         values = {"name": self.level_names[-1], "work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
         if tree.wasted_s > 1e-9:
-            return _(
-                "“{name}” did {wasted} s of work that no caller was waiting for.",
-                **values,
-            )
+            return _("{name}: {wasted} s of work that no caller was waiting for.", **values)
         return _("The “{name}” layer worked for {work} s, and none of that work was wasted.", **values)
 
     def _told_of_the_end(self, chain: Sequence[Level], tree: CallTree) -> str:
@@ -476,18 +476,21 @@ class TimeoutsPanel(Panel):
 
 def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
     first = first_to_fire(chain, tree)
-    text = _("The request passes down the layers, and each one waits for the layer below it.")
-    steps = [step(text, until=0.6 * (first.end_s if first else tree.took_s))]
-    if first:
-        text = _("At {t} s, “{name}” is the first to time out.", t=seconds(first.end_s), name=first.level)
-        steps.append(step(text, until=first.end_s, spot=f"limit-{first.depth}"))
-    text = _("At {t} s, “{name}” gets a response.") if tree.answered else _("At {t} s, “{name}” gets an error.")
-    steps.append(step(text.format(t=seconds(tree.took_s), name=chain[0].name), until=tree.took_s, key=True))
+    text = _("Each layer calls the next one and waits, with its own timer running.")
+    first_s = first.end_s if first else tree.took_s
+    steps = [step(text, until=0.8 * first_s, depth=tree.bottom, says=_("No response yet"))]
+    if first and first_s < tree.took_s:
+        text = _("The first attempt fails, but a retry follows, so the layers above keep waiting.")
+        steps.append(step(text, until=first_s, depth=first.depth, says=_("Gives up at {n} s", n=seconds(first_s))))
+    quitters = [span.depth for span in tree.spans if span.end_s == tree.took_s and gave_up(chain[span.depth], span)]
     end_s = max(span.end_s for span in tree.spans)
-    text = _("Every layer has stopped by then.")
-    if end_s > tree.took_s:
-        text = _("The layers below don't know that, so work continues until {t} s.", t=seconds(end_s))
-    return [*steps, step(text)]
+    text = _("The client gets a response.") if tree.answered else _("The client gets an error, and every layer stops.")
+    if end_s > tree.took_s and not tree.answered:
+        text = _("The client gets an error, but nobody tells the layers that are still working.")
+    says = _("Gives up at {n} s", n=seconds(tree.took_s)) if quitters else ""
+    steps.append(step(text, until=tree.took_s, key=True, depth=min(quitters, default=0), says=says))
+    stops_s = max(span.end_s for span in tree.spans if span.depth == tree.bottom)
+    return [*steps, step("", until=end_s, depth=tree.bottom, says=_("Works until {n} s", n=seconds(stops_s)))]
 
 
 def _latency_guide(params: Mapping[str, Any], latency: Answers) -> list[Step]:
@@ -510,11 +513,11 @@ def _words() -> dict[str, Any]:
         "drag": _("Timeout: {name}"),
         "answered": _("Success"),
         "waiting": _("Waiting"),
-        "working": _("Working"),
         "attempt": _("Try {n}"),
-        "gives_up": _("Gives up at {n} s"),
+        "tries": _("{n} tries, {pause} s apart"),
         "gave_up": _("Timeout"),
         "error": _("Error"),
+        "error_at": _("Error at {n} s"),
         "orphaned": _("Wasted work"),
         "wasted": _("Wasted work: {n} s"),
         "nothing_wasted": _("✓ No wasted work"),
@@ -616,10 +619,7 @@ def _tail_preset() -> dict[str, Any]:
     return preset(
         "tail",
         _("Tail latency"),
-        _(
-            "Drag the timeout to see the trade-off. A short timeout cuts off healthy calls, and a long one wastes "
-            "time on hung calls."
-        ),
+        _("A short timeout cuts off healthy calls, and a long one wastes time on hung calls."),
         question=question(text, options, name="tail"),
         timeout_s=0.3,
         tail_s=0.5,

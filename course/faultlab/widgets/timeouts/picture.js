@@ -1,6 +1,8 @@
 // The timeouts picture: above, one call down a chain of levels; below, many answer times and a timeout that is dragged along them.
 // The tree of calls is a view of its own, too, where many attempts have room.
 
+import { callout } from "../kit/_callout.js";
+import { drawShape } from "../kit/_cluster/view.js";
 import {
   axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
@@ -38,7 +40,7 @@ const extra = (ctx, part) => (ctx.narrow ? NARROW[part] : 0);
 
 function treeFrame(view, ctx, row = TREE.row + extra(ctx, "name")) {
   // While a timeout is dragged the axis stays as it is: otherwise it would run away under the pointer.
-  if (!ctx.held || !ctx.end) ctx.end = ctx.simple ? 1.02 * Math.max(...view.spans.map((span) => span[3])) : view.end_s;
+  if (!ctx.held || !ctx.end) ctx.end = view.end_s;
   const [right, bottom] = [ctx.width - RIGHT, view.levels.length * row];
   // Until the prediction, the names stay on the left, beside the bars.
   const stacked = ctx.narrow && ctx.revealed;
@@ -64,26 +66,24 @@ function lanesOf(spans) {
 function drawTree(svg, view, ctx, frame) {
   const { x, right, stacked, row, bottom, axis } = frame;
   marks(svg, "levels", view.levels, (_level, depth) => depth, (g, level, depth) => {
-    const middle = ctx.simple ? frame.barOf(depth) + frame.bar / 2 : depth * row + 15;
+    const middle = depth * row + 15;
     const given = ctx.say(ctx.words.timeout, { n: ctx.number(level.timeout_s, 2) }) + attemptsOf(level);
     mark(g, "text", "name", { x: 0, y: middle - 3, class: "fl-strong" }, stacked ? "" : fitting(level.name, LEFT - 6, 600));
     mark(g, "text", "given", { x: 0, y: middle + 12, class: "fl-soft" }, stacked ? "" : given);
   });
   const answer = mark(svg, "g", "calls", { class: "fl-answer" });
   const shown = ticks(0, ctx.end, 6);
-  axisX(answer, "axis", x, { y: axis, values: shown, format: (v) => (v === shown.at(-1) ? seconds(ctx, v) : ctx.number(v, 2)), grid: ctx.simple ? 0 : axis });
+  axisX(answer, "axis", x, { y: axis, values: shown, format: (v) => (v === shown.at(-1) ? seconds(ctx, v) : ctx.number(v, 2)), grid: axis });
   const deadline = ctx.params.propagate ? round(Math.min(x(view.levels[0].timeout_s), right)) : null;
   mark(answer, "path", "deadline", { d: deadline ? `M${deadline} ${row}V${bottom}` : "", class: "fl-timeouts-deadline" });
-  // Each step uncovers the calls up to its own moment.
-  const until = ctx.step?.until ?? ctx.end;
-  const spans = mark(answer, "g", "spans", { class: "fl-timeouts-spans", style: `clip-path: inset(0 ${round(ctx.width - x(until) - 5)}px 0 0) view-box` });
+  const spans = mark(answer, "g", "spans");
   const ends = drawSpans(spans, view, ctx, frame);
   marks(answer, "limits", view.levels, (_level, depth) => depth, (g, level, depth) => drawLimit(g, ctx, frame, level, depth));
   for (const [kind, shape, list] of [["answered", "dot", ends.a], ["error", "diamond", ends.f], ["gave-up", "box", ends.t]]) {
     mark(spans, "path", kind, { d: list.map(([px, py, r]) => SHAPES[shape](px, py, round(r))).join(""), class: `fl-timeouts-${kind}` });
   }
-  drawWasted(mark(answer, "g", "waste", { display: until < ctx.end ? "none" : null }), view, ctx, frame);
-  drawLegend(mark(answer, "g", "key", { display: ctx.simple ? "none" : null }), ctx, axis + TREE.legend);
+  drawWasted(answer, view, ctx, frame);
+  drawLegend(answer, ctx, axis + TREE.legend);
   const budget = scale(0, Math.max(...view.levels.map((level) => level.timeout_s)), 0, right - LEFT);
   marks(svg, "budgets", ctx.revealed ? [] : view.levels, (_level, depth) => depth, (g, level, depth) =>
     mark(g, "rect", "bar", { x: LEFT, y: frame.barOf(depth), width: budget(level.timeout_s), height: frame.bar, rx: 6, class: "fl-timeouts-budget" }));
@@ -100,17 +100,19 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     const [y, tall] = [round(barOf(depth) + lanes[i] * height), round(Math.max(1.2, height - (most[depth] > 1 ? 1 : 0)))];
     const [from, to] = [Math.min(x(start), right), Math.min(x(end), right)];
     const heard = Math.min(alone === null ? to : x(alone), right);
-    const name = ctx.words[depth === view.levels.length - 1 ? "working" : "waiting"];
-    const label = view.levels[depth].attempts > 1 ? ctx.say(ctx.words.attempt, { n: attempt }) : name;
-    for (const [left, width, look, text] of [[from, heard - from, "bar", label], [heard, to - heard, "orphan", ""]]) {
-      if (width > 0) bars.push({ x: round(left), y, width: round(Math.max(1, width - 1)), height: tall, rx: 6, class: `fl-timeouts-${look}` });
-      if (tall > 14 && Math.min(width, x(ctx.step?.until ?? end) - left) > widthOf(text) + 4) labels.push([text, left + Math.min(10, (width - widthOf(text)) / 2), y + tall / 2 + 4]);
-    }
+    const innermost = depth === view.levels.length - 1;
+    const tries = ctx.simple ? view.spans.slice(0, i + 1).filter((span) => span[0] === depth).length : attempt;
+    const label = innermost || view.levels[depth].attempts > 1 ? ctx.say(ctx.words.attempt, { n: tries }) : ctx.words.waiting;
+    const box = (left, look) => ({ x: round(left), y, width: round(Math.max(1, to - left - 1)), height: tall, class: `fl-timeouts-${look}` });
+    bars.push(box(from, "bar"));
+    if (heard < to) bars.push(box(heard, "orphan"));
+    const text = [label, innermost ? `${tries}` : ""].find((one) => widthOf(one, 600, 13) + 12 < to - from);
+    if (tall > 14 && text) labels.push([text, from + 7, y + tall / 2 + 4]);
     if (ctx.simple || height < TREE.marked) return;
     if (x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
   });
-  marks(parent, "bars", bars, (_bar, i) => i, (g, box) => mark(g, "rect", "box", box));
-  marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y }, text));
+  marks(parent, "bars", bars, (_bar, i) => i, (g, box) => mark(g, "rect", "box", { ...box, rx: 4 }));
+  marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y, class: "fl-node-title fl-timeouts-on" }, text));
   return ends;
 }
 
@@ -119,16 +121,13 @@ function drawLimit(g, ctx, { x, left, right, stacked, row, barOf }, level, depth
   const value = ctx.params[level.control];
   const at = round(Math.min(x(value), right));
   const top = barOf(depth) - 15;
-  const quiet = ctx.simple && (level.status === "idle" || value > (ctx.step?.until ?? ctx.end));
-  mark(g, "path", "stem", { d: quiet ? "" : `M${at} ${top + 3}V${(depth + 1) * row - 1}`, class: "fl-timeouts-stem", "data-spot": `limit-${depth}` });
+  mark(g, "path", "stem", { d: `M${at} ${top + 3}V${(depth + 1) * row - 1}`, class: "fl-timeouts-stem" });
   const word = depth === 0 && ctx.params.propagate ? ctx.words.deadline : ctx.words.status[level.status];
-  const fires = ctx.simple && ["first", "fires"].includes(level.status);
-  const text = fires ? ctx.say(ctx.words.gives_up, { n: ctx.number(value, 2) }) : `${seconds(ctx, value)} · ${word}`;
+  const text = `${seconds(ctx, value)} · ${word}`;
   const className = `fl-timeouts-${level.status}`;
-  beside(mark(g, "g", "label", { display: quiet ? "none" : null }), "word", at, top + 11, stacked && !fires ? seconds(ctx, value) + attemptsOf(level) : text, { x, className });
-  mark(g, "text", "name", { x: left + 6, y: top + (quiet ? 10 : -2), class: "fl-strong fl-halo" }, stacked ? level.name : "");
-  mark(g, "text", "status", { x: ctx.width, y: top - 2, "text-anchor": "end", class: `fl-halo ${className}` }, stacked && !quiet && !fires ? word : "");
-  mark(g, "g", "handle", { display: ctx.simple ? "none" : null });
+  beside(g, "word", at, top + 11, stacked ? seconds(ctx, value) + attemptsOf(level) : text, { x, className });
+  mark(g, "text", "name", { x: left + 6, y: top - 2, class: "fl-strong fl-halo" }, stacked ? level.name : "");
+  mark(g, "text", "status", { x: ctx.width, y: top - 2, "text-anchor": "end", class: `fl-halo ${className}` }, stacked ? word : "");
   const { min, max, step } = controlOf(ctx, level.control);
   draggable(grip(g, "handle", at, top + 9, 13), {
     label: ctx.say(ctx.words.drag, { name: level.name }), value, min, max, step, text, at: (px) => x.invert(px),
@@ -163,6 +162,53 @@ function drawLegend(parent, ctx, y) {
     mark(g, "text", "word", { x: round(at + 13), y, class: "fl-soft" }, text);
     at += widthOf(text) + 28;
   });
+}
+
+// A layer at the moment `until`. Its ring fills as its timeout runs out.
+function drawLayer(g, ctx, level, depth, until) {
+  const { view, words, narrow } = ctx;
+  const [pitch, radius] = [(narrow ? 264 : ctx.width) / view.levels.length, narrow ? 14 : 30];
+  const [x, y] = narrow ? [26, (depth + 0.5) * pitch] : [(depth + 0.5) * pitch, 78];
+  const [, , start, end, outcome, alone] = view.spans.findLast((span) => span[0] === depth && span[2] <= until && span[3] >= until) ?? view.spans.findLast((span) => span[0] === depth && span[2] <= until);
+  const orphan = alone !== null && until > alone && until <= end;
+  const hue = orphan ? "failed" : Number(until < end);
+  const innermost = depth === view.levels.length - 1;
+  const node = mark(g, "g", "node", { transform: `translate(${x} ${y})` });
+  const ring = { r: radius + 7, pathLength: 1, transform: "rotate(-90)" };
+  const elapsed = Math.min(until, end) - start;
+  mark(node, "path", "call", { d: innermost || narrow ? "" : `M${radius + 18} 0H${pitch - radius - 18}m-7 -6l7 6l-7 6`, class: `fl-timeouts-call fl-hue-${hue}` });
+  mark(node, "circle", "track", { ...ring, class: "fl-timer-track" });
+  mark(node, "circle", "timer", { ...ring, "stroke-dasharray": `${elapsed / level.timeout_s} 1`, class: `fl-timeouts-timer fl-hue-${outcome === "t" && until >= end ? "failed" : hue}` });
+  if (!depth || innermost) drawShape(node, { shape: depth ? "database" : "client", hue }, depth ? 0.7 * radius : radius);
+  else drawShape(node, { hue, text: narrow ? "" : seconds(ctx, elapsed, 1) }, radius - 2);
+  const tries = level.attempts > 1 && !narrow ? ctx.say(words.tries, { n: level.attempts, pause: ctx.number(level.pause_s, 2) }) : "";
+  const lines = [level.name, ctx.say(words.timeout, { n: ctx.number(level.timeout_s, 2) }) + (narrow ? attemptsOf(level) : ""), tries];
+  lines.forEach((text, i) => mark(node, "text", `line${i}`, { x: narrow ? 32 : 0, y: (narrow ? -4 : 63) + 18 * i, "text-anchor": narrow ? "start" : "middle", class: `${i || pitch < 140 ? "fl-node-title" : "fl-big"} ${i ? "fl-soft" : ""}` }, text));
+  const edge = 66 + Math.max(...lines.map((text) => widthOf(text, 600, 13)));
+  const tip = narrow ? { x: edge, y, side: "right", width: ctx.width - edge - 8 } : { x, y: y - radius - 13 };
+  callout(ctx, g, "callout", ctx.step?.depth === depth && ctx.step.says, tip);
+}
+
+// The layers, and under them the outermost one's wait against the innermost one's work.
+function drawChain(g, view, ctx) {
+  const { narrow, width, height } = ctx;
+  const until = ctx.step?.until ?? view.guide[0].until / 2;
+  const [top, left, right, last] = [narrow ? 272 : 206, narrow ? 16 : LEFT, width - 24, view.levels.length - 1];
+  const [x, bar] = [scale(0, view.end_s, left, right), narrow ? 26 : 36];
+  const barOf = (depth) => top + (depth ? 100 : 52) - bar;
+  marks(g, "layers", view.levels, (_level, depth) => depth, (layer, level, depth) => drawLayer(layer, ctx, level, depth, until));
+  mark(g, "rect", "card", { x: 1, y: top, width: width - 2, height: height - top - 1, rx: 12, class: "fl-card" });
+  marks(g, "tracks", [0, last], String, (track, depth) => {
+    mark(track, "rect", "track", { x: left, y: barOf(depth), width: right - left, height: bar, rx: 4, class: "fl-timeouts-track" });
+    mark(track, "text", "name", { x: 16, y: barOf(depth) + (narrow ? -6 : 23), class: "fl-node-title" }, fitting(view.levels[depth].name, narrow ? width : 100, 600));
+  });
+  axisX(g, "axis", x, { y: top + 134, values: ticks(0, view.end_s, 4), format: (n) => seconds(ctx, n) });
+  const spans = view.spans.filter(([depth, , start]) => [0, last].includes(depth) && start < until).map((span) => span.with(3, Math.min(span[3], until)));
+  drawSpans(mark(g, "g", "spans", { class: "fl-timeouts-spans", style: `clip-path: inset(0 ${round(width - x(until))}px 0 0) view-box` }), { ...view, spans }, ctx, { x, right, bar, barOf });
+  const errors = until >= view.took_s && !view.answered ? [ctx.say(ctx.words.error_at, { n: ctx.number(view.took_s, 2) }), ctx.words.error] : [];
+  const error = errors.find((text) => x(view.took_s) + 8 + widthOf(text, 600, 13) < right) ?? "";
+  mark(g, "text", "error", { x: x(view.took_s) + 8, y: barOf(0) + bar / 2 + 4, class: "fl-node-title fl-wrong" }, error);
+  drawWasted(mark(g, "g", "waste", { display: !ctx.step?.final && "none" }), view, ctx, { x, left, right, bottom: top + 103 });
 }
 
 // ---- many answers
@@ -280,12 +326,12 @@ const heightOf = (_width, view, ctx) => view.levels.length * (TREE.row + extra(c
 // The opening view has only the half that the scenario asks about.
 const run = {
   make,
-  height: (width, view, ctx) => (ctx.simple ? 332 + 2 * extra(ctx, "costs") : heightOf(width, view, ctx)),
+  height: (width, view, ctx) => (ctx.simple ? 372 + 3 * extra(ctx, "costs") : heightOf(width, view, ctx)),
   draw(view, ctx) {
-    const halves = ctx.simple ? [view.subject] : ["chain", "latency"];
-    const row = ctx.simple ? (ctx.height - TREE.bracket - TAIL.axis) / view.levels.length : undefined;
+    const halves = ctx.simple ? [view.subject] : ["tree", "latency"];
     marks(ctx.svg, "halves", halves, String, (g, half) => {
-      if (half === "chain") drawTree(g, view, ctx, treeFrame(view, ctx, row));
+      if (half === "chain") drawChain(g, view, ctx);
+      else if (half === "tree") drawTree(g, view, ctx, treeFrame(view, ctx));
       else drawAnswers(g, view, ctx);
     });
   },
