@@ -1,4 +1,4 @@
-"""The panel of the stack: what the names say at the time cursor, and the trouble that is dragged."""
+"""The panel of the stack: what the scenes show at the time cursor, and the trouble that is dragged."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ def params_of(panel) -> dict:
     return evaluate(panel, "(p) => p.faultlab.params")
 
 
-def test_the_names_of_the_rows_follow_the_time_cursor(stage):
+def test_the_scenes_follow_the_time_cursor(stage):
     panel = opened(stage, "stack_panel", "reveal=True")
     before = panel.get_attribute("data-seq")
-    now = panel.locator(".fl-stack-now")
+    now = panel.locator("text.fl-huge")
     panel.locator('[data-action="time"]').fill("10")
     calm = now.all_text_contents()
     panel.locator('[data-action="time"]').fill("40")
-    assert now.all_text_contents() != calm and "Successes 0" in now.all_text_contents()
-    assert panel.locator("svg.fl-picture text", has_text="Queue 60").count() == 1
+    assert now.all_text_contents() != calm and now.last.text_content() == "0%"
+    assert panel.locator(".fl-stack-late").count() == 1
     assert panel.get_attribute("data-seq") == before and not stage.complaints
 
 

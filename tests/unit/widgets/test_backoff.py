@@ -50,8 +50,8 @@ def test_every_scenario_has_an_answer_that_does_not_hang_on_the_seed(preset, cam
 def test_the_picture_has_every_write_of_the_time_shown_and_counts_it_in_the_load():
     view = backoff_panel(span="0").view
     for side in view["sides"]:
-        assert len(side["won"]) == view["clients"]
-        assert len(side["won"]) + len(side["lost"]) == sum(side["load"]) == side["calls"]
+        assert len(side["writes"]) == view["clients"]
+        assert sum(map(len, side["writes"])) == sum(side["load"]) == side["calls"]
         assert len(side["load"]) == LOAD_BINS
     assert len(json.dumps(view, allow_nan=False)) < 60_000
 

@@ -10,10 +10,11 @@ from faultlab import widgets
 @pytest.mark.parametrize(
     ("name", "params", "expected"),
     [
-        ("breaker", {}, ["At 19.3 s, breaker A has counted", "At 49.4 s, it goes half-open", "49.5 s, a probe succ"]),
+        ("breaker", {"other": "numbers", "recovery_s": 3, "recovery_b_s": 60}, ["The other one is still waiting"]),
         ("breaker", {"outage_s": 0}, ["Breaker A never opened."]),
-        ("backoff", {"span": "5"}, ["835 ms in group A and 86 ms in group B", "89 in group A and 100 in group B"]),
-        ("stack", {}, ["A sends 12 req/s and B sends 40", "A sends 13, and B sends 51"]),
+        ("backoff", {}, ["come back in a wave", "Group B has finished"]),
+        ("stack", {}, ["only 4 req/s", "adds 28 req/s", "already gave up"]),
+        ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
         ("bulkhead", {}, ["“Reports” pool runs out", "they fail (shared pool)"]),
         ("timeouts", {}, ["At 10 s, “DB driver” is the first", "work continues until 15 s"]),
         ("timeouts", {"propagate": True}, ["Every layer has stopped"]),
@@ -28,12 +29,16 @@ def test_captions_have_the_values_of_the_run(name, params, expected):
 
 def test_a_broken_breaker_gets_its_error_as_the_caption():
     view = widgets.breaker_panel(lambda clock, **settings: 1 / 0).view
-    assert [(step["text"], step["lane"]) for step in view["guide"]] == [(view["notice"], 1)]
+    assert [(step["text"], step["lane"]) for step in view["guide"][:-1]] == [(view["notice"], 1)]
 
 
-def test_the_last_stack_callouts_say_which_system_recovers():
-    callouts = widgets.stack_panel().view["guide"][-1]["callouts"]
-    assert callouts == [["13 req/s: recovers", "fl-good"], ["51 req/s: doesn't recover", "fl-wrong"]]
+def test_the_breaker_steps_stop_at_its_changes_of_state():
+    steps = widgets.breaker_panel().view["guide"]
+    assert [round(step["at"], 1) for step in steps] == [19.3, 31.6, 49.4, 61.8, 90]
+
+
+def test_the_last_stack_step_points_at_the_overloaded_system():
+    assert list(widgets.stack_panel().view["guide"][-1]["says"]) == ["B"]
 
 
 @pytest.mark.parametrize(("threshold", "expected"), [(5, "few"), (10, "most")])
@@ -42,7 +47,7 @@ def test_the_calls_that_reach_the_service_are_counted(threshold, expected):
     assert expected in view["answers"]["reach"].values()
 
 
-@pytest.mark.parametrize(("name", "expected"), [("stack", "After the fault"), ("timeouts", "gets an error")])
+@pytest.mark.parametrize(("name", "expected"), [("stack", "gave up"), ("timeouts", "gets an error")])
 def test_the_key_step_is_the_one_that_decides_the_outcome(name, expected):
     [key] = [step for step in getattr(widgets, f"{name}_panel")().view["guide"] if step["key"]]
     assert expected in key["text"]

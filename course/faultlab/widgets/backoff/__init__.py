@@ -1,7 +1,7 @@
 """The backoff panel: many clients want to write the same row, and wait in different ways after each lost race.
 
-Two strategies run on the same clients and the same network, one above the other on one time axis. Every write is a mark
-in the row of its client, and below stands the load that the server sees. A second view says how long each strategy
+Two strategies run on the same clients and the same network, one above the other on one time axis. Every client is a dot
+that approaches the database, and below is the load that it sees. A second view says how long each strategy
 waits, and what it costs as the number of clients grows. The rules of the contention are those of
 `faultlab.models.backoff`.
 
@@ -19,7 +19,7 @@ from functools import cache, lru_cache
 from itertools import pairwise
 from typing import Any
 
-from faultlab.i18n import _, ngettext, number, plural_forms
+from faultlab.i18n import _, ngettext, number
 from faultlab.models import backoff
 from faultlab.models.retry import STRATEGIES, Delays, Fixed
 from faultlab.widgets.kit._guide import Step, step
@@ -52,7 +52,7 @@ COSTS: dict[str, tuple[tuple[float, ...], tuple[float, ...]]] = {
 }
 LOAD_BINS = 50
 WAITS, WAIT_RUNS = 10, 6  # so many waits in a row are shown, of so many clients
-WRITES_SHOWN_MAX = 4_000
+WRITES_SHOWN_MAX = 4_000  # unused here, but part of an earlier release's API
 ATTEMPTS_OF_A_RETRY_MAX = 400
 # What the questions offer: a share in percent after so many seconds, calls in all, calls of one client.
 THROUGH_S, SHARES_GUESSED = 5, (25, 50, 100)
@@ -191,7 +191,7 @@ class BackoffPanel(Panel):
         return {
             "title": _("Backoff and jitter"),
             "question": _who_is_sooner(),
-            "reading": _("Each mark is how long a client waits before its next retry."),
+            "reading": _("Each dot is a client. The longer its wait, the farther it is from the database."),
             "featured": "a",
             "views": {"curves": _("Strategy comparison")},
             "controls": [
@@ -291,10 +291,7 @@ def short_names() -> dict[str, str]:
 
 
 def _who_is_sooner() -> dict[str, Any]:
-    text = _(
-        "Many clients update one row at once. After a conflict, each waits as shown below and retries. Jitter makes "
-        "the wait random. Which group finishes first?"
-    )
+    text = _("Clients compete to update one row. Jitter randomizes their retry delays. Which group finishes first?")
     return question(
         text, [("A", _("Group A")), ("B", _("Group B")), ("same", _("Both at about the same time"))], name="sooner"
     )
@@ -339,14 +336,15 @@ def _presets() -> list[dict[str, Any]]:
 
 def _words() -> dict[str, Any]:
     return {
-        "load": _("Calls per {width} ms"),
+        "load": _("Writes over time (log scale)"),
         "groups": [_("Group A"), _("Group B")],
-        "won": _("Clients finished"),
-        "lost": _("Each client's conflicts"),
-        "total": plural_forms("{n} call, finished in {time} s", "{n} calls, finished in {time} s"),
-        "now": plural_forms("{done} of {clients} finished, {n} call", "{done} of {clients} finished, {n} calls"),
+        "database": _("Database"),
+        "won": _("{n} done"),
+        "waiting": _("{n} waiting to retry"),
+        "made": _("calls: {n}"),
+        "range": _("For example, retry {n} waits {range} s"),
         "done": _("All done in {time} s"),
-        "idle": _("← Server idle {n} ms"),
+        "idle": _("idle"),
         "waits": _("Delay (s)"),
         "attempt": _("Retry number"),
         "published": _("The charts below always use a 5 ms base delay and a 2 s cap."),
@@ -376,42 +374,31 @@ def _waits(strategy: Delays) -> dict[str, Any]:
 
 
 def _side(name: str, result: backoff.Contention, end_s: float) -> dict[str, Any]:
-    """What the picture needs of one run, cut at `end_s`: writes in order, and the load in `LOAD_BINS` intervals."""
-    shown = [(client, round(at_s, 4), won) for client, at_s, won in result.writes if at_s <= end_s][:WRITES_SHOWN_MAX]
+    """What the picture needs of one run: each client's writes, and the load in `LOAD_BINS` intervals up to `end_s`."""
+    writes: dict[int, list[float]] = {}
     load = [0] * LOAD_BINS
-    for _client, at_s, _won in shown:
-        load[min(LOAD_BINS - 1, int(at_s / end_s * LOAD_BINS))] += 1
-    return {
-        "name": name,
-        "won": [[c, t] for c, t, won in shown if won],
-        "lost": [[c, t] for c, t, won in shown if not won],
-        "idle": _longest_gap(result, end_s),
-        "load": load,
-        "calls": result.calls,
-        "finish_s": round(result.finish_s, 3),
-    }
-
-
-def _longest_gap(result: backoff.Contention, end_s: float) -> tuple[float, float]:
-    """The longest pause between writes. It ignores the last quarter of the clients, who are too few to contend."""
-    wins = _events(result, end_s)[: math.ceil(0.75 * result.clients)]
-    times = [at_s for _client, at_s, _won in result.writes if wins and at_s <= wins[-1]]
-    return max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
+    for client, at_s, _won in result.writes:
+        writes.setdefault(client, []).append(round(at_s, 4))
+        load[min(LOAD_BINS - 1, int(at_s / end_s * LOAD_BINS))] += at_s <= end_s
+    finish_s = round(result.finish_s, 3)
+    return {"name": name, "writes": list(writes.values()), "load": load, "calls": result.calls, "finish_s": finish_s}
 
 
 def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[Step]:
-    gaps = [_longest_gap(result, end_s) for result in (a, b)]
-    a_ms, b_ms = (number(1000 * (to_s - from_s)) for from_s, to_s in gaps)
-    waits = _("After each conflict, a client waits. Jitter picks a random delay from the shaded range.")
-    idle = _("Until 75% of clients finish, the server's longest idle gap is {a} ms in group A and {b} ms in group B.")
-    done = _("After {t} s, the number of finished clients is {a} in group A and {b} in group B.")
-    if max(a.finish_s, b.finish_s) <= end_s:
-        done = _("The clients keep retrying until every write has gone through.")
-    return [
-        step(waits, 0, delays=True),
-        step(idle.format(a=a_ms, b=b_ms), max(to_s for _from, to_s in gaps), spot="idle-0 idle-1", key=True),
-        step(done.format(t=number(end_s, 1), a=len(_events(a, end_s)), b=len(_events(b, end_s))), end_s),
-    ]
+    slower = int(b.finish_s > a.finish_s)
+    text = _("All the clients write at once. When writes conflict, the losers wait and retry.")
+    steps = [step(text, min(0.045, end_s), side=0, says=_("Only one write wins"))]
+    # Look for a pause while most of the slower group is still waiting.
+    wins = _events((a, b)[slower], end_s)[: a.clients // 2]
+    times = [at_s for _client, at_s, _won in (a, b)[slower].writes if wins and at_s <= wins[-1]]
+    from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
+    if to_s - from_s > 0.1:
+        text = _("Clients with similar delays come back in a wave, only to conflict again.")
+        steps.append(step(text, 0.9 * from_s + 0.1 * to_s, key=True, side=slower, says=_("Idle until the next wave")))
+    if 0 < (first_s := min(a.finish_s, b.finish_s)) < 0.9 * min(end_s, max(a.finish_s, b.finish_s)):
+        text = _("Group {name} has finished, while the other group waits out its delays.", name="BA"[slower])
+        steps.append(step(text, first_s, side=slower, says=_("Not done yet")))
+    return [one | {"travel_ms": 4000} for one in [*steps, step("", end_s)]]
 
 
 def _events(result: backoff.Contention, end_s: float) -> list[float]:

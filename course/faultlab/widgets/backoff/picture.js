@@ -1,81 +1,96 @@
-// Two backoff strategies, one above the other. Each client has a row, in order of finishing, so the successes form a curve.
+// Two groups of clients approach a database, each client as far away as its next retry. Below them is the load over time.
 // The second view has the waits, and what they cost when more clients contend.
 
+import { callout } from "../kit/_callout.js";
+import { drawShape } from "../kit/_cluster/view.js";
 import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
-const SIDE = { top: 42, floor: 160, load: 44, height: 180 };
+const LANES = 6;  // rows of waiting clients
+const EXAMPLE_RETRY = 8;
+const HISTORY = { head: 30, row: 40, height: 116 };
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
 const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
 const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
 // On a phone, headings take a second line.
 const extraLine = (ctx) => (ctx.narrow ? 18 : 0);
-const topOf = (ctx, i) => i * SIDE.height + (i + 1) * extraLine(ctx);
+const topOf = (ctx, i) => i * (142 + extraLine(ctx));
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 
-function drawSide(g, view, ctx, side) {
-  const { x, words } = ctx;
-  const [left, right] = x.range;
-  const bottom = SIDE.floor - (ctx.simple ? 0 : SIDE.load);
-  const y = scale(0, view.clients, bottom, SIDE.top);
-  const order = [...new Set([...side.won, ...side.lost].map(([client]) => client))];
-  const at = ([client, t]) => [x(t), y(order.indexOf(client) + 1)];
-  const curve = `M${left} ${bottom}${side.won.map(at).map(([px, py]) => `H${round(px)}V${round(py)}`).join("")}H${Math.min(x(side.finish_s), right)}`;
-  axisY(g, "axis", y, { x: left, values: [0, view.clients], grid: right - left });
-  mark(g, "path", "area", { d: `${curve}V${bottom}z`, class: "fl-backoff-band fl-backoff-won" });
-  mark(g, "path", "lost", { d: shapes("dot", side.lost.map(at), ctx.narrow ? 1.4 : 2.2), class: "fl-backoff-lost" });
-  mark(g, "path", "won", { d: curve, class: "fl-backoff-curve fl-backoff-won" });
-  // Both have the same scale, so that their loads can be compared.
-  const most = Math.max(1, ...view.sides.flatMap((one) => one.load));
-  const height = scale(0, most, 0, SIDE.load - 8);
-  const width = (right - left) / side.load.length;
-  const bars = side.load.map((n, bin) => `M${round(left + bin * width)} ${SIDE.floor}v${-round(height(n))}h${round(width * 0.86)}V${SIDE.floor}z`);
-  const load = mark(g, "g", "load", { display: ctx.simple ? "none" : null });
-  const label = ctx.say(words.load, { width: ctx.number((view.time_end_s / side.load.length) * 1000) });
-  mark(load, "path", "bars", { d: bars.join(""), class: "fl-backoff-load" });
-  mark(load, "text", "name", { x: right - 8, y: bottom + 22, "text-anchor": "end", class: "fl-soft fl-halo" }, `${label}: 0–${Math.max(...side.load)}`);
+const label = (g, key, text, x, y, look = "fl-node-title", anchor = "middle") => mark(g, "text", key, { x: round(x), y, "text-anchor": anchor, class: look }, text);
+
+// Where the waiting clients are. Those that would overlap line up behind each other.
+function placesOf(waits, x, pitch) {
+  return [...Array(LANES).keys()].flatMap((lane) => {
+    const lined = waits.filter((wait, client) => wait >= 0 && client % LANES === lane).sort((a, b) => a - b);
+    let front = x(0) + pitch;
+    return lined.map((wait, n) => {
+      const farthest = x.range[1] + (lined.length - 1 - n) * pitch;
+      front = Math.min(Math.max(x(wait), farthest), front - pitch);
+      return [front, (lane - (LANES - 1) / 2) * 9.5];
+    });
+  });
 }
 
-// What has happened up to the cursor stands beside the name.
-function showCount(g, view, ctx, i) {
-  const side = view.sides[i];
-  const before = (writes) => writes.reduce((n, [, t]) => n + (t <= ctx.time), 0);
-  const done = before(side.won);
-  const { x, words } = ctx;
-  const finished = ctx.time >= side.finish_s - 1e-3;
-  let text = ctx.say(finished ? words.total : words.now, { done, clients: view.clients, n: finished ? side.calls : done + before(side.lost), time: ctx.number(side.finish_s, 2) });
-  if (ctx.simple && ["sooner", "through"].includes(ctx.asked())) text = finished ? ctx.say(words.done, { time: ctx.number(side.finish_s, 1) }) : `${words.won}: ${done}`;
-  const top = topOf(ctx, i);
-  const floor = top + SIDE.floor - (ctx.simple ? 0 : SIDE.load);
-  const end = Math.min(x(side.finish_s), x.range[1]);
-  const look = side.finish_s > view.sides[1 - i].finish_s ? "fl-wrong" : "fl-good";
-  mark(g, "text", "name", { x: 0, y: top + 15 - extraLine(ctx), class: ctx.narrow ? "fl-strong fl-halo" : "fl-big fl-halo" }, `${words.groups[i]}: ${side.name}`);
-  mark(g, "text", "count", { x: finished ? Math.min(Math.max(end, 590), x.range[1]) : x.range[1], y: top + 32 - extraLine(ctx), "text-anchor": "end", class: `fl-big fl-halo ${finished ? look : ""}` }, text);
-  mark(g, "path", "end", { d: finished ? shapes("dot", [[end, top + SIDE.top]], 6) : "", class: "fl-backoff-drawn fl-backoff-won" });
-  mark(g, "text", "lost", { x: x.range[0], y: top + SIDE.top - 7, class: "fl-strong fl-wrong fl-halo" }, `● ${words.lost}`);
-  mark(g, "text", "won", { x: Math.max(end - 8, 200), y: floor - 8, "text-anchor": "end", class: "fl-strong fl-good" }, finished ? words.won : "");
-  const [from, to] = side.idle.map(x);
-  const idle = mark(g, "g", "idle", { display: ctx.simple && ctx.time >= side.idle[1] ? null : "none" });
-  const label = ctx.say(words.idle, { n: ctx.number(1000 * (side.idle[1] - side.idle[0])) });
-  mark(idle, "rect", "gap", { x: from, y: top + SIDE.top, width: to - from, height: SIDE.floor - SIDE.top - 24, rx: 4, class: "fl-backoff-band", "data-spot": `idle-${i}` });
-  mark(idle, "text", "name", { x: Math.min(to + 8, ctx.width - widthOf(label, 600)), y: floor - 34, class: "fl-strong" }, label);
+function showGroup(card, view, ctx, side, i) {
+  const { words, width, narrow, revealed, time } = ctx;
+  mark(card, "rect", "card", { y: topOf(ctx, i), width, height: topOf(ctx, 1) - 10, rx: 12, class: "fl-card" });
+  label(card, "name", `${words.groups[i]}: ${side.name}`, 16, topOf(ctx, i) + (narrow ? 20 : 26), narrow ? "fl-strong" : "fl-big", "start");
+  const g = mark(card, "g", "scene", { transform: `translate(0 ${topOf(ctx, i) + 70 + extraLine(ctx)})` });
+  const [gate, database, home, pitch] = narrow ? [width - 124, width - 98, width - 42, 5.4] : [width - 304, width - 250, width - 106, 9];
+  const x = scale(0, 0.05 + Math.max(...view.waits.map((waits) => waits?.bounds.at(-1)[1] ?? 0)), gate - 8, 22);
+  // Before the prediction, the clients are spread over the range of one wait, to show the strategy.
+  const [low, high] = view.waits[i]?.bounds[EXAMPLE_RETRY - 1] ?? [0, 0];
+  const waits = side.writes.map((times, client) => (revealed ? (times.find((t) => t > time) ?? -1) - time : low + (high - low) * (client * 0.618 % 1)));
+  const done = waits.filter((wait) => wait < 0).length;
+  mark(g, "path", "track", { d: `M24 -32H${gate - 6}l12 32l-12 32H24q-8 0 -8 -8v-48q0 -8 8 -8`, fill: "var(--fl-ground-2)" });
+  mark(g, "path", "clients", { d: shapes("dot", placesOf(waits, x, pitch), pitch * 0.43), fill: `var(--fl-${"ab"[i]})` });
+  drawShape(mark(g, "g", "database", { transform: `translate(${database} 0)` }), { shape: "database", hue: 1 }, narrow ? 16 : 28);
+  const columns = narrow ? 10 : 20;
+  const cell = Math.min(pitch, 63 / Math.ceil(view.clients / columns));
+  const seats = waits.map((_wait, n) => [home + (n % columns - (columns - 1) / 2) * cell, ((Math.ceil(view.clients / columns) - 1) / 2 - Math.floor(n / columns)) * cell]);
+  mark(g, "path", "seats", { d: shapes("dot", seats.slice(done), cell * 0.43), fill: "var(--fl-line-soft)" });
+  mark(g, "path", "done", { d: shapes("dot", seats.slice(0, done), cell * 0.43), fill: "var(--fl-ok)" });
+  const range = [...new Set([low, high])].map((wait) => ctx.number(wait, 3)).join("–");
+  const calls = ctx.simple && ctx.asked() === "sooner" ? "" : ` · ${ctx.say(words.made, { n: side.writes.flat().filter((t) => t <= time).length })}`;
+  label(g, "waiting", revealed ? ctx.say(words.waiting, { n: waits.length - done }) + calls : ctx.say(words.range, { n: EXAMPLE_RETRY, range }), 16, 51, narrow ? "" : "fl-node-title", "start");
+  label(g, "store", narrow ? "" : words.database, database, 51);
+  label(g, "count", ctx.say(words.won, { n: done }), narrow ? width - 12 : home, 51, "fl-node-title fl-good", narrow ? "end" : "middle");
+  const look = `${gate < 400 ? "fl-big" : "fl-huge"} ${side.finish_s > view.sides[1 - i].finish_s ? "fl-wrong" : "fl-good"}`;
+  label(g, "result", done === view.clients ? ctx.say(words.done, { time: ctx.number(side.finish_s, 1) }) : "", gate / 2 + 8, gate < 400 ? 5 : 9, look);
+  callout(ctx, g, "callout", ctx.arrived && ctx.step?.side === i && ctx.step.says, { x: ctx.step?.key ? database : gate - 40, y: narrow ? -26 : -29 });
 }
 
-const showsDelays = (ctx) => !ctx.revealed || ctx.step?.delays;
+function showLoad(g, view, ctx, side, i) {
+  const { x } = ctx;
+  const floor = topOf(ctx, 2) + HISTORY.head + (i + 1) * HISTORY.row - 5;
+  const height = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), 0, HISTORY.row - 6);
+  const width = (x.range[1] - x.range[0]) / side.load.length;
+  const played = ctx.simple ? ctx.time : x.domain[1];
+  const until = ctx.revealed ? played : 0;
+  const end = until > side.finish_s - 1e-3 ? Math.min(x(side.finish_s) + width, x.range[1]) : x.range[1];
+  const bars = side.load.filter((_n, bin) => x(0) + bin * width < x(until)).map((n, bin) => `M${round(x(0) + bin * width)} ${floor}v${-round(height(n + 1))}h${round(width * 0.86)}V${floor}z`);
+  label(g, "name", ctx.narrow ? "AB"[i] : ctx.words.groups[i], 16, floor - 10, "fl-node-title", "start");
+  mark(g, "rect", "track", { x: x(0), y: floor - 34, width: end - x(0), height: 34, rx: 4, fill: "var(--fl-ground-2)", opacity: 0.5 });
+  mark(g, "path", "bars", { d: bars.join(""), fill: `var(--fl-${"ab"[i]})` });
+  // A gap is three or more empty intervals between writes.
+  const busy = [...bars.keys()].filter((bin) => side.load[bin]);
+  const gaps = busy.map((bin, n) => [busy[n - 1] + 1, bin]).filter(([from, to]) => to - from >= 3);
+  marks(g, "gaps", gaps, String, (one, [from, to]) => {
+    const [left, room] = [x(0) + from * width, (to - from - 0.14) * width];
+    mark(one, "rect", "gap", { x: left, y: floor - 34, width: room, height: 34, rx: 4, fill: "var(--fl-failed)", opacity: 0.18 });
+    label(one, "word", widthOf(ctx.words.idle, 600, 13) < room || from === gaps.at(-1)[0] ? ctx.words.idle : "", left + room / 2, floor - (ctx.narrow ? 20 : 13), "fl-node-title fl-wrong");
+  });
+}
 
 const run = {
-  height: (_width, _view, ctx) => topOf(ctx, 1) + SIDE.height - 6,
-  cursor: (_view, ctx) => (showsDelays(ctx) ? [0, 0] : [topOf(ctx, 0) + SIDE.top - 4, ctx.height]),
-
-  draw(view, ctx) {
-    const delays = showsDelays(ctx);
-    drawWaits(mark(ctx.svg, "g", "delays", { class: "fl-backoff-delays", display: delays ? null : "none" }), view, ctx, ctx.height - 40);
-    marks(ctx.svg, "sides", delays ? [] : view.sides, (_side, i) => i, (g, side, i) =>
-      drawSide(mark(g, "g", "chart", { transform: `translate(0 ${topOf(ctx, i)})` }), view, ctx, side));
-    mark(ctx.svg, "rect", "time-veil");  // created early, so that it doesn't hide the labels
-  },
+  height: (_width, _view, ctx) => topOf(ctx, 2) + HISTORY.height + 1,
+  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [topOf(ctx, 2) + HISTORY.head, ctx.height]),
 
   tick(view, ctx) {
-    marks(ctx.svg, "counts", showsDelays(ctx) ? [] : view.sides, (_side, i) => i, (g, _side, i) => showCount(g, view, ctx, i));
+    marks(ctx.svg, "groups", view.sides, (_side, i) => i, (g, side, i) => showGroup(g, view, ctx, side, i));
+    mark(ctx.svg, "rect", "history", { y: topOf(ctx, 2), width: ctx.width, height: HISTORY.height, rx: 12, class: "fl-card" });
+    label(ctx.svg, "load", ctx.words.load, 16, topOf(ctx, 2) + 21, "fl-soft", "start");
+    marks(ctx.svg, "loads", view.sides, (_side, i) => i, (g, side, i) => showLoad(g, view, ctx, side, i));
   },
 };
 
@@ -138,4 +153,4 @@ const curves = {
   },
 };
 
-export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.simple || ctx.narrow ? 36 : 100) };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 36 : 100), right: 20, openAxis: true };

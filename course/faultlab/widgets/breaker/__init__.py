@@ -255,10 +255,7 @@ class BreakerPanel(Panel):
             preset(
                 "flapping",
                 _("Alternating failures"),
-                _(
-                    "Each success resets the consecutive failure count, so it never exceeds 1. A sliding window "
-                    "counts every failure."
-                ),
+                _("Each success resets a consecutive count, but a sliding window counts every failure."),
                 question=self._which_opens(
                     _(
                         "Every other call to a service fails. Given the settings shown below, "
@@ -370,21 +367,29 @@ class BreakerPanel(Panel):
             "states": {state: _(words) for state, words in STATE_WORDS.items()},
             "service": _("Service"),
             "client": _("Client"),
+            "calls": _("Calls"),
+            "direct": _("Direct"),
+            "via": _("Via {name}"),
             "rejected": _("rejected calls"),
-            "totals": {"s": _("Successes"), "f": _("Errors"), "c": "404", "r": _("Rejections")},
-            "up": _("Service is up"),
+            "breaker": _("Breaker is {state}"),
+            "totals": {"s": _("{n} succeeded"), "f": _("{n} failed"), "c": "{n} × 404", "r": _("{n} rejected")},
+            "results": {
+                "opens": _("Breaker trips"),
+                "serves": _("Successful calls"),
+                "reach": _("reached the service during the outage"),
+            },
+            "reached": _("{n} of {all} calls"),
+            "up": _("Healthy"),
             "error_rate": _("{share}% error rate"),
-            "trips": _("Breaker trips"),
-            "lost": _("{n} rejected needlessly"),
-            "reached": _("{n} of {all} reached the service"),
+            "lost": _("Rejected after the service recovered"),
+            "spared": _("The breaker stopped the other {n}"),
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),
             "in_window": _("Failure count: {n} of {threshold}"),
             "in_a_row": _("Consecutive failures: {n} of {threshold}"),
             "share": _("Failure rate: {share}% ({n} of {calls})"),
-            "nothing": _("All calls go to the service"),
-            "next_probe": _("Next probe in {seconds} s"),
+            "next_probe": _("Tries again in {seconds} s"),
             "probe_due": _("The next call will be a probe"),
             "probing": _("Probe in progress"),
             "stopped": _("Stopped by an error"),
@@ -397,8 +402,7 @@ class BreakerPanel(Panel):
         calls = client_calls(params)
         fates = "".join(fate(call) for call in calls)
         lanes = [self._lane_a(params, calls), self._lane_b(params, calls)]
-        for lane, title in zip(lanes, (_("Breaker A"), _("Breaker B")), strict=True):
-            lane["title"] = title
+        for lane in lanes:
             lane["counts"] = count(lane, fates)
         a, b = (lane["counts"] for lane in lanes)
         events = sorted({t for lane in lanes for t, _to, _state in lane["ribbon"] if t > 0} | {c.at_s for c in calls})
@@ -511,45 +515,41 @@ class BreakerPanel(Panel):
 
 def _guide(lanes: Sequence[Mapping[str, Any]], other: str) -> list[Step]:
     """The steps for one breaker or both. A learner's class gets them to itself."""
-    followed = {"none": [0], "mine": [1]}.get(other, [0, 1])
-    captions = {
-        model.THRESHOLD_REACHED: _("At {t} s, breaker {name} has counted too many failures, so it opens."),
-        model.PROBE_SUCCEEDED: _("At {t} s, a probe succeeds, so breaker {name} closes and calls flow again."),
+    opens = _("The failures reach the threshold, so the breaker opens and cuts off the calls.")
+    reopens = _("After its wait, the breaker tries one call, a probe (◆), and opens again.")
+    closes = _("A probe (◆) succeeds, so this breaker closes.")
+    stories = {
+        model.THRESHOLD_REACHED: (opens, _("Too many failures")),
+        model.PROBE_FAILED: (reopens, _("The probe failed")),
+        model.PROBE_SUCCEEDED: (closes, _("Calls flow again")),
     }
     if other == "none":
-        captions[model.RECOVERY_ELAPSED] = _("At {t} s, it goes half-open and lets one call through as a probe.")
-        captions[model.PROBE_FAILED] = _("The probe fails, so breaker {name} opens again.")
+        probes = _("After its wait, the breaker lets one call through to test the service.")
+        stories[model.RECOVERY_ELAPSED] = (probes, _("One call is the probe"))
     if other == "mine":
         # The class may be wrong, so report what it did without claiming why.
-        captions = dict.fromkeys([*EVENT_WORDS, ""], _("At {t} s, your breaker is {state}."))
+        stories = dict.fromkeys([*EVENT_WORDS, ""], (_("At {t} s, your breaker is {state}."), ""))
     steps: list[Step] = []
-    for index in followed:
-        lane, unused = lanes[index], dict(captions)
+    for index in {"none": [0], "mine": [1]}.get(other, [0, 1]):
+        lane = lanes[index]
         for before, (start_s, end_s, state) in pairwise(lane["ribbon"]):
-            caption = unused.pop(EVENT_OF.get((before[2], state), ""), None)
-            if caption is None:
-                continue
-            text = caption.format(t=text_number(start_s, 1), name=lane["name"], state=_(STATE_WORDS[state]))
-            middle_s = (start_s + end_s) / 2
-            # After closing, wait for the calls to start flowing.
-            at_s = min(start_s + 4, middle_s) if state == model.CLOSED else start_s
-            key = not any(one["key"] for one in steps)
-            steps.append(step(text, at_s, spot=state, key=key, lane=index))
-            if key and other != "mine":
-                text = _("While breaker {name} is open, calls fail fast and never reach the service.")
-                steps.append(step(text.format(name=lane["name"]), middle_s, lane=index))
+            caption, says = stories.pop(EVENT_OF.get((before[2], state), ""), ("", ""))
+            text = caption.format(t=text_number(start_s, 1), state=_(STATE_WORDS[state]))
+            later_s = min(start_s + 12.3, (start_s + end_s) / 2)
+            key = caption == (closes if other == "numbers" else opens)
+            waiting = any(a <= later_s < b and now == model.OPEN for a, b, now in lanes[1 - index]["ribbon"])
+            if caption == closes and waiting:
+                text += " " + _("The other one is still waiting to probe.")
+            if text:
+                steps.append(step(text, later_s if state == model.CLOSED else start_s, key=key, lane=index, says=says))
+            if key and other == "none":
+                text = _("While the breaker is open, calls fail fast and never reach the service.")
+                steps.append(step(text, later_s, lane=index, says=_("Calls are rejected here")))
         if lane["broken"] or not lane["counts"]["opened"]:
-            steps.append(step(_notice(lane) or _openings(lane), lane["end_s"], lane=index))
+            at_s = lane["end_s"] if lane["broken"] else (0.7 + 0.15 * index) * DURATION_S
+            steps.append(step(_notice(lane) or _openings(lane), at_s, lane=index))
     steps.sort(key=lambda one: one["at"])
-    if len(steps) > 2 and steps[0]["at"] == steps[1]["at"] and other != "mine":
-        text = _("At {t} s, both breakers have counted too many failures, so they open.")
-        steps[:2] = [steps[0] | {"text": text.format(t=text_number(steps[0]["at"], 1))}]
-        if recovery := next((one for one in steps if one["spot"] == model.CLOSED), None):
-            steps[0]["key"], recovery["key"] = False, True
-    if other != "mine" and len(steps) < 5:
-        text = _("The breaker starts out closed: it lets calls through and counts the failures.")
-        steps.insert(0, step(text, 0.9 * min(steps[0]["at"], 20), spot=model.CLOSED))
-    return [one | {"travel_ms": 4000} for one in steps]
+    return [*(one | {"since": one["at"] - 6, "travel_ms": 3500} for one in steps), step("", DURATION_S)]
 
 
 def _openings(lane: Mapping[str, Any]) -> str:

@@ -1,25 +1,26 @@
 // The circuit-breaker picture: calls moving through a switch, the state machine that operates it, and each breaker's history.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clamp, cover, draggableStretch, hideWordsFrom, mark, marks, round, SHAPES, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, clamp, draggableStretch, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
-const Y = { wire: 26, names: 62, states: 136, service: 216 };
-const SWITCH_PX = 26;
-const TRAVEL_S = 4;  // from the client to the breaker, exaggerated so that the eye can follow a call
-const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -26 }, HALF_OPEN: { column: 1, hue: 0, angle: 0 } };
-const MARK_OF = { s: ["ok", "dot"], f: ["failed", "cross"], c: ["client", "triangle"], r: ["rejected", "box"] };
+const GAP_PX = 10;
+const SIGNS = { s: "✓", f: "✕", c: "✕", r: "" };
+const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -28 }, HALF_OPEN: { column: 1, hue: 3, angle: 0 } };
 
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 const lanesOf = (view, ctx) => (ctx.simple ? view.lanes.filter(hasBreaker) : view.lanes);
-// A comparison opens with just the two histories.
-const compares = (ctx) => ctx.simple && ctx.view.lanes.every(hasBreaker);
-const serviceTop = (ctx) => (compares(ctx) ? 6 : Y.service);
-function laneTop(ctx, index) {
-  const height = (ctx.simple ? 100 : 68) + (ctx.narrow ? 36 : 0);
-  return compares(ctx) ? 52 + index * (height + 34) : Y.service + 34 + index * height;
+const isDown = ({ outage: [start, length] }, time) => time >= start && time < start + length;
+
+// One or two cards, side by side or stacked, above the history. `zoom` scales the scene on a card.
+function layoutOf(view, ctx) {
+  const count = lanesOf(view, ctx).length;
+  const compact = ctx.narrow && ctx.simple && count === 2;
+  const [height, row] = compact ? [158, 26] : [count === 1 && !ctx.narrow ? 270 : 236, 34];
+  const width = ctx.narrow ? ctx.width : (ctx.width + GAP_PX) / count - GAP_PX;
+  const history = (height + GAP_PX) * (ctx.narrow ? count : 1);
+  return { compact, width, height, row, history, zoom: compact ? 0.72 : clamp(width / 400, 0.8, 1.3), bottom: history + (count + 1) * row + (ctx.narrow ? 46 : 52) };
 }
-const ribbonOf = (ctx, top) => ({ y: top + (ctx.narrow ? 42 : 23), height: compares(ctx) ? 40 : 26 });
-const bottomOf = (view, ctx) => laneTop(ctx, lanesOf(view, ctx).length);
 
 // ---- where a lane stands at a moment
 
@@ -29,191 +30,193 @@ const hasBreaker = (lane) => lane.rule.kind !== "none";
 const segmentAt = (lane, time) => lane.ribbon.findLast(([start]) => start <= time + 1e-9) ?? lane.ribbon[0];
 
 // The results that the breaker's rule counts at `time`, as a string of letters.
-function countedAt(view, lane, time) {
-  const [since] = segmentAt(lane, time);
+function countedAt(view, lane, since, time) {
   const oldest = time - (lane.rule.window_s ?? Infinity);
   const counts = (at) => at >= since && at + view.latency_s <= time + 1e-9 && at + view.latency_s > oldest + 1e-9;
   return [...lane.outcomes].filter((letter, i) => letter !== "r" && counts(view.calls[i])).join("");
 }
 
+// The breaker's status in words, and its meter: how many slots there are, and how many are filled.
 function standing(view, ctx, lane, time) {
-  const counted = countedAt(view, lane, time);
+  // At the moment of opening, the meter still shows the count that caused it.
+  const before = segmentAt(lane, time - 0.01);
+  const [start, , state] = before[2] === "CLOSED" ? before : segmentAt(lane, time);
+  const counted = countedAt(view, lane, start, time);
   const failures = [...counted].filter((letter) => letter === "f").length;
   const { rule } = lane;
   const { words } = ctx;
-  const [start, , state] = segmentAt(lane, time);
-  if (lane.broken && time >= lane.end_s) return words.stopped;
+  if (lane.broken && time >= lane.end_s) return [words.stopped, 0, 0];
   if (state === "OPEN") {
     const left = start + rule.recovery_s - time;
-    return left > 0 ? ctx.say(words.next_probe, { seconds: ctx.number(left, 1, true) }) : words.probe_due;
+    return [left > 0 ? ctx.say(words.next_probe, { seconds: Math.ceil(left - 1e-6) }) : words.probe_due, 1, left / rule.recovery_s];
   }
-  if (state === "HALF_OPEN") return words.probing;
-  if (rule.kind === "row") return ctx.say(words.in_a_row, { n: counted.split("s").at(-1).length, threshold: rule.threshold });
-  const calls = counted.length;
-  if (rule.kind === "rate") return ctx.say(words.share, { n: failures, calls, share: calls ? Math.round((failures / calls) * 100) : 0 });
-  return ctx.say(words.in_window, { n: failures, threshold: rule.threshold });
+  if (state === "HALF_OPEN") return [words.probing, 1, 0];
+  const streak = counted.split("s").at(-1).length;
+  if (rule.kind === "row") return [ctx.say(words.in_a_row, { n: streak, threshold: rule.threshold }), rule.threshold, streak];
+  const share = failures / Math.max(1, counted.length);
+  if (rule.kind === "rate") return [ctx.say(words.share, { n: failures, calls: counted.length, share: Math.round(100 * share) }), 1, share];
+  return [ctx.say(words.in_window, { n: failures, threshold: rule.threshold }), rule.threshold, failures];
 }
 
-function drawCalls(g, letters, size, placeOf) {
-  for (const [letter, [role, shape]] of Object.entries(MARK_OF)) {
-    const points = [...letters].map((one, i) => one === letter && placeOf(i)).filter(Boolean);
-    mark(g, "path", letter, { d: shapes(shape, points, size), class: `fl-breaker-mark-${role}` });
+// The client, the switch, and the service, `reach` apart around the origin of `g`.
+function drawCircuit(g, view, ctx, lane, time, reach) {
+  const state = segmentAt(lane, time)[2];
+  const [, slots, filled] = standing(view, ctx, lane, time);
+  // Calls are evenly spaced, and far slower than real ones, so that the eye can follow them.
+  const places = reach > 220 ? [0, 1, 2, 3, 4] : [0, 1, 2];
+  const pitch = (reach - 90) / places.length;
+  const size = Math.min(9, pitch * 0.4);
+  const last = view.calls.findLastIndex((at) => at <= time + 1e-6);
+  const [previous, next] = [view.calls[last] ?? 0, view.calls[last + 1] ?? Infinity];
+  const moved = clamp((time - previous) / (next - previous), 0, 1);
+  mark(g, "path", "wire", { d: `M${38 - reach} 0H${reach}`, class: "fl-breaker-wire" });
+  mark(g, "path", "coming", { d: shapes("dot", places.map((n) => [(moved - n - 1) * pitch - 50, 0]), size), class: "fl-breaker-call" });
+  for (const letter of "sfcr") {
+    const ages = places.filter((n) => lane.outcomes[last - n] === letter).map((n) => n + moved);
+    // A rejected call bounces off the breaker.
+    const points = ages.map((age) => (letter === "r" ? [-66 - age * pitch * 0.72, 22 + 36 * age / (age + 2)] : [67 + age * pitch, 0]));
+    mark(g, "path", letter, { d: shapes("dot", points, letter === "r" ? size * 0.8 : size), class: `fl-breaker-${letter}` });
+    mark(g, "path", `${letter}-sign`, { d: letter === "f" ? shapes("cross", points, size * 0.36) : "", class: "fl-breaker-sign" });
   }
-}
-
-function drawSwitch(g, state, x, y) {
-  const lever = mark(g, "g", "switch", { transform: `translate(${x} ${y})`, class: `fl-breaker-switch fl-hue-${STATES[state].hue}` });
-  mark(lever, "path", "arm", { d: `M0 0h${2 * SWITCH_PX}`, style: `rotate: ${STATES[state].angle}deg` });
-  mark(lever, "path", "contacts", { d: shapes("dot", [[0, 0], [2 * SWITCH_PX, 0]], 2) });
-}
-
-function showCircuit(view, ctx, lane, time) {
-  const g = mark(ctx.svg, "g", "circuit", { display: compares(ctx) ? "none" : null, transform: `translate(${ctx.width / 2} 0)` });
-  const reach = Math.min(320, ctx.width / 2 - 36);
-  const down = time >= view.outage[0] && time < view.outage[0] + view.outage[1];
-  mark(g, "path", "wire", { d: `M${20 - reach} ${Y.wire}H${-SWITCH_PX}M${SWITCH_PX} ${Y.wire}H${reach}`, class: "fl-wire" });
-  drawSwitch(g, segmentAt(lane, time)[2], -SWITCH_PX, Y.wire);
-  const size = clamp(reach / TRAVEL_S / ctx.params.rate / 3, 2, 6);
-  const places = view.calls.map((at) => (time - at) / TRAVEL_S * reach - SWITCH_PX);
-  const coming = places.filter((x) => x > 20 - reach && x < -SWITCH_PX);
-  if (segmentAt(lane, time)[2] === "HALF_OPEN") coming.push(2 * SWITCH_PX);
-  mark(g, "path", "coming", { d: shapes("dot", coming.map((x) => [x, Y.wire]), size), class: "fl-breaker-call" });
-  drawCalls(g, lane.outcomes, size, (i) => {
-    if (time < view.calls[i] + view.latency_s - 1e-9 || places[i] > reach - 3 * SWITCH_PX) return null;
-    return lane.outcomes[i] === "r" ? [-2 * SWITCH_PX - places[i], Y.wire + 15] : [places[i] + 2 * SWITCH_PX, Y.wire];
+  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[68, 0]], size * 1.7) : "", class: "fl-breaker-probe" });
+  const box = mark(g, "g", "breaker", { class: `fl-hue-${STATES[state].hue}` });
+  mark(box, "rect", "housing", { x: -54, y: -44, width: 108, height: 86, rx: 16, class: "fl-breaker-housing" });
+  mark(box, "path", "contacts", { d: `M-51 0H-32M32 0H51${shapes("dot", [[-32, 0], [32, 0]], 3)}`, class: "fl-breaker-switch" });
+  mark(box, "path", "arm", { d: "M0 0h64", style: `translate: -32px; rotate: ${STATES[state].angle}deg`, class: "fl-breaker-switch" });
+  marks(box, "meter", [...Array(slots).keys()], String, (one, i) => {
+    const slot = { x: round(-40 + i * 83 / slots), y: 18, width: round(83 / slots - 3), height: 13, rx: 4 };
+    mark(one, "rect", "slot", { ...slot, class: "fl-card" });
+    mark(one, "rect", "filled", { ...slot, width: round(slot.width * clamp(filled - i, 0, 1)), class: "fl-breaker-f" });
   });
-  const rejecting = !ctx.narrow && places.some((x, i) => lane.outcomes[i] === "r" && x > -SWITCH_PX && x < reach / 2);
-  centered(g, "rejected", rejecting ? `← ${ctx.words.rejected}` : "", -0.56 * reach, Y.names, "fl-soft");
-  drawShape(mark(g, "g", "client", { transform: `translate(${-reach} ${Y.wire + 2})` }), { shape: "client" }, 28);
-  drawShape(mark(g, "g", "service", { transform: `translate(${reach} ${Y.wire})` }), { hue: 1, down }, 21);
-  [ctx.words.client, lane.title, ctx.words.service].forEach((name, i) => centered(g, `name${i}`, name, (i - 1) * reach, Y.names, "fl-node-title"));
+  drawShape(mark(g, "g", "client", { transform: `translate(${-reach} 2)` }), { shape: "client", hue: 1 }, 34);
+  drawShape(mark(g, "g", "service", { transform: `translate(${reach} 0)` }), { hue: 1, down: isDown(view, time) }, 25);
 }
 
-function showMachine(view, ctx, lane, time) {
-  const g = mark(ctx.svg, "g", "machine", { display: compares(ctx) ? "none" : null, transform: `translate(${ctx.width / 2} ${Y.states})` });
-  const half = ctx.narrow ? 48 : 66;
-  const pitch = Math.min(200, ctx.width / 2 - half - 8);
+function showScene(g, view, ctx, lane, time) {
+  const { compact, width, height, zoom } = layoutOf(view, ctx);
+  const { words, step } = ctx;
+  const [middle, y, reach] = [width / 2, compact ? 96 : height / 2 + 4, width / 2 - Math.max(40, 46 * zoom)];
+  const [state, [status]] = [words.states[segmentAt(lane, time)[2]], standing(view, ctx, lane, time)];
+  const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${lane.rule.label}` : lane.rule.label;
+  centered(g, "title", title, middle, compact ? 20 : 28, widthOf(title, 600, 15) < width - 24 ? "fl-big" : "fl-strong");
+  drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
+  centered(g, "rejected", width > 700 && lane.outcomes[view.calls.findLastIndex((at) => at < time) - 1] === "r" ? words.rejected : "", middle - reach * 0.62, y + 92, "fl-soft fl-breaker-note");
+  centered(g, "client", words.client, middle - reach, y + 25 * zoom + (compact ? 14 : 20), "fl-node-title");
+  centered(g, "service", words.service, middle + reach, y + 25 * zoom + (compact ? 14 : 20), "fl-node-title");
+  const during = [...lane.outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
+  const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
+  const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}`, reach: reached }[ctx.asked()];
+  const says = ctx.arrived && view.lanes[step?.lane] === lane && step.says;
+  let lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), status];
+  if (compact && result) lines = [`${lines[1]}: ${result}`, ""];
+  centered(g, "state", compact && says ? "" : lines[0], middle, compact ? 52 : y + 42 * zoom + 32, result && !compact ? "fl-huge" : "fl-big");
+  centered(g, "status", lines[1], middle, y + 42 * zoom + (compact ? 21 : 52), "fl-soft fl-breaker-note");
+  callout(ctx, g, "callout", says, { x: middle, y: y - 44 * zoom - 2, width });
+}
+
+function showMachine(card, view, ctx, lane, time) {
+  const { width, height } = layoutOf(view, ctx);
+  const g = mark(card, "g", "machine", { transform: `translate(${width / 2} ${height / 2 - 8})` });
+  const half = 45;
+  const pitch = width / 2 - half - 10;
   const segment = segmentAt(lane, time);
   const previous = lane.ribbon[lane.ribbon.indexOf(segment) - 1]?.[2];
-  centered(g, "counter", standing(view, ctx, lane, time), 0, -55, "fl-answer");
   // Each transition's path, and the position of its label.
   const edges = {
-    "CLOSED>OPEN": [`M${14 - pitch} -21Q${-pitch / 2} -38 -14 -23`, -pitch / 2 - 14, -34],
-    "OPEN>HALF_OPEN": [`M14 -21Q${pitch / 2} -38 ${pitch - 14} -23`, pitch / 2 + 14, -34],
+    "CLOSED>OPEN": [`M${14 - pitch} -21Q${-pitch / 2} -38 -14 -23`, -pitch / 2 - 24, -38],
+    "OPEN>HALF_OPEN": [`M14 -21Q${pitch / 2} -38 ${pitch - 14} -23`, pitch / 2 + 18, -38],
     "HALF_OPEN>OPEN": [`M${pitch - 14} 21Q${pitch / 2} 38 14 23`, pitch / 2 + 4, 43],
-    "HALF_OPEN>CLOSED": [`M${pitch + 24} 19V42q0 14 -14 14H${-pitch - 10}q-14 0 -14 -14V22`, -pitch / 2 - 12, 50],
+    "HALF_OPEN>CLOSED": [`M${pitch + 24} 19V42q0 14 -14 14H${-pitch - 10}q-14 0 -14 -14V22`, 0, 73],
   };
   marks(g, "edges", view.transitions, ([, event]) => event, (edge, [from, event, to]) => {
     const [d, x, y] = edges[`${from}>${to}`];
     const taken = from === previous && to === segment[2];
     mark(edge, "path", "line", { d, class: "fl-breaker-edge", "data-taken": taken, "marker-end": arrowHead(ctx, "plain") });
-    centered(edge, "label", taken || !ctx.step ? ctx.words.events[event] : "", x, y, taken ? "fl-strong" : "fl-soft");
+    centered(edge, "label", ctx.words.events[event], x, y, taken ? "fl-strong" : "fl-soft");
   });
   for (const [state, { column, hue }] of Object.entries(STATES)) {
     const pill = mark(g, "g", state, { class: `fl-node fl-hue-${hue}`, "data-lead": state === segment[2], "data-spot": state });
     mark(pill, "rect", "shape", { x: column * pitch - half, y: -16, width: 2 * half, height: 32, rx: 16, class: "fl-node-shape" });
-    centered(pill, "name", ctx.words.states[state], column * pitch, 5, "fl-strong fl-breaker-state");
+    centered(pill, "name", ctx.words.states[state], column * pitch, 5, "fl-strong");
   }
 }
 
-function drawStretch(g, [left, right, word, hue], { y, height }) {
-  mark(g, "rect", "bar", { x: round(left), y, width: round(Math.max(0, right - left - 1)), height, rx: 6, class: `fl-node-shape fl-breaker-bar fl-hue-${hue}` });
-  centered(g, "word", widthOf(word, 600, 13) + 8 < right - left ? word : "", (left + right) / 2, y + height / 2 + 4.5, "fl-node-title");
+// A row of the history. Each block is labeled with the first of its `texts` that fits.
+function drawRow(g, ctx, name, blocks, y, height) {
+  const { x } = ctx;
+  mark(g, "text", "name", { x: x.range[0] - 10, y: y + height / 2 + 4.5, "text-anchor": "end", class: "fl-node-title" }, name);
+  mark(g, "rect", "track", { x: x.range[0], y, width: x.range[1] - x.range[0], height, rx: 5, fill: "var(--fl-ground-2)" });
+  marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts }) => {
+    const width = Math.max(1, x(to) - x(from) - 1);
+    mark(one, "rect", "block", { x: round(x(from)), y, width: round(width), height, rx: Math.min(5, width / 3), class: `fl-breaker-${look}` });
+    centered(one, "text", texts.find((text) => widthOf(text, 600, 13) + Math.min(10, 2 * text.length) < width) ?? "", x(from) + width / 2, y + height / 2 + 4.5, "fl-node-title");
+  });
 }
 
-function drawOutage(view, ctx) {
-  const { x, words } = ctx;
-  const [start, length] = view.outage;
-  const [left, right] = [x(start), x(Math.min(start + length, x.domain[1]))];
-  const y = serviceTop(ctx);
-  const calm = ctx.params.failing ? ctx.say(words.error_rate, { share: ctx.params.failing }) : words.up;
-  const parts = length ? [[x.range[0], left, calm, 1], [left, right, words.outage, "failed"], [right, x.range[1], calm, 1]] : [[...x.range, calm, 1]];
-  marks(ctx.svg, "outage", parts, (_part, i) => i, (g, part) => drawStretch(g, part, { y, height: compares(ctx) ? 30 : 22 }));
+// The calls up to `time`. Neighbors with the same outcome share a block, unless the outage starts or ends between them.
+function blocksOf(view, ctx, lane, time) {
+  const calls = view.calls.filter((at, i) => at + view.latency_s <= time + 1e-6 && lane.outcomes[i]);
+  const starts = [...calls.keys()].filter((i) => lane.outcomes[i] !== lane.outcomes[i - 1] || isDown(view, calls[i]) !== isDown(view, calls[i - 1]));
+  return starts.map((first, i) => {
+    const [n, look] = [(starts[i + 1] ?? calls.length) - first, lane.outcomes[first]];
+    const texts = n > (ctx.params.failing ? 8 : 3) * ctx.params.rate ? [ctx.say(ctx.words.totals[look], { n }), `${SIGNS[look]} ${n}`.trim(), `${n}`] : [];
+    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, n, look, texts };
+  });
+}
+
+function showHistory(view, ctx, time) {
+  const { x, words, svg } = ctx;
+  const { history, row, bottom } = layoutOf(view, ctx);
+  const [top, lanes] = [history + (ctx.narrow ? 14 : 20), lanesOf(view, ctx)];
+  const [from, to] = [view.outage[0], Math.min(view.outage[0] + view.outage[1], x.domain[1])];
+  const up = { from: 0, to: x.domain[1], look: "up", texts: [ctx.params.failing ? ctx.say(words.error_rate, { share: ctx.params.failing }) : words.up] };
+  mark(svg, "rect", "history", { y: history, width: ctx.width, height: bottom - history - 1, rx: 12, class: "fl-card" });
+  drawRow(mark(svg, "g", "service"), ctx, words.service, from < to ? [{ ...up, to: from }, { from, to, look: "down", texts: [words.outage] }, { ...up, from: to }] : [up], top, row - 6);
+  marks(svg, "lanes", lanes, (lane) => lane.name, (g, lane, i) => {
+    const [y, until] = [top + (i + 1) * row, ctx.simple || !ctx.revealed ? time : x.domain[1]];
+    const blocks = blocksOf(view, ctx, lane, until);
+    const probes = lane.ribbon.filter(([start, , state]) => state === "HALF_OPEN" && start <= until);
+    if (lane.broken && ctx.revealed) blocks.push({ from: lane.end_s, to: x.domain[1], look: "down", texts: [words.stopped] });
+    const route = hasBreaker(lane) ? ctx.say(words.via, lane) : words.direct;
+    drawRow(g, ctx, lanes.length > 1 ? route : words.calls, blocks, y, row - 6);
+    mark(g, "path", "probes", { d: shapes("diamond", probes.map(([start]) => [x(start), y]), ctx.narrow ? 5 : 6), class: "fl-breaker-probe" });
+    // Explore underlines the time spent open, and outlines the window in which failures count.
+    const detailed = ctx.revealed && !ctx.simple;
+    const open = lane.ribbon.filter(([, , state]) => detailed && state === "OPEN");
+    const oldest = x(Math.max(0, time - (lane.rule.window_s ?? 0)));
+    mark(g, "path", "open", { d: open.map(([start, end]) => `M${x(start)} ${y + row - 9}H${x(end)}v3H${x(start)}z`).join(""), class: "fl-breaker-f" });
+    mark(g, "rect", "window", { x: oldest, y: y - 2, width: detailed ? x(time) - oldest : 0, height: row - 2, rx: 5, class: "fl-breaker-edge" });
+    // The result points at the rejections that the question is about: those during the outage, or those after it.
+    const shields = ctx.asked() === "reach";
+    const rejected = blocks.filter((block) => block.look === "r" && block.from >= from && isDown(view, block.from) === shields);
+    const shown = ctx.step?.final && ctx.arrived && from < to && ctx.asked() !== "opens" && lane === lanes.at(-1) && rejected.length === 1;
+    const [block = up] = rejected;
+    callout(ctx, g, "callout", shown && (shields ? ctx.say(words.spared, block) : words.lost), { x: x((block.from + block.to) / 2), y: y + row - 8, side: "below" });
+  });
   draggableStretch(ctx, "handles", {
-    from: "outage_start_s", length: "outage_s", y: y + 11, height: 22, labels: [words.outage_start, words.outage_end],
-    text: (n) => ctx.say(words.seconds, { n }),
+    from: "outage_start_s", length: "outage_s", y: top + 14, height: 28, labels: [words.outage_start, words.outage_end], text: (n) => ctx.say(words.seconds, { n }),
   });
-  mark(ctx.svg, "g", "handles", { display: ctx.simple ? "none" : null });
+  mark(svg, "g", "handles", { display: ctx.simple ? "none" : null });
 }
 
-function showLane(parent, view, ctx, lane, top) {
-  const { x, words } = ctx;
-  const { y, height } = ribbonOf(ctx, top);
-  const until = ctx.step && !ctx.step.final ? ctx.time : x.domain[1];
-  const known = x(ctx.params.failing ? 0 : view.outage[0]);
-  const g = mark(parent, "g", "history", { class: "fl-breaker-history", style: `--fl-unseen: ${ctx.width - known}px` });
-  const all = lane.broken ? [...lane.ribbon, [lane.end_s, x.domain[1], "stopped"]] : lane.ribbon;
-  const segments = all.filter(([start]) => start <= until);
-  marks(g, "ribbon", segments, (_segment, i) => i, (one, [start, end, state]) => {
-    const word = hasBreaker(lane) ? words.states[state] ?? words.stopped : words.nothing;
-    drawStretch(one, [x(start), x(Math.min(end, until)), word, STATES[state]?.hue ?? 0], { y, height });
-  });
-  // A probe is too brief to show as a bar.
-  const probes = segments.filter(([, , state]) => state === "HALF_OPEN").map(([start]) => [x(start), y + height / 2]);
-  mark(g, "path", "probes", { d: shapes("diamond", probes, ctx.narrow ? 4 : 6), class: "fl-breaker-call" });
-  const rows = ctx.narrow ? 3 : 1;
-  const size = clamp(0.36 * rows * (x.range[1] - x.range[0]) / view.calls.length, 1.3, ctx.narrow ? 2.6 : 3.2);
-  const finished = [...lane.outcomes].filter((_letter, i) => view.calls[i] + view.latency_s <= until + 1e-9);
-  drawCalls(g, finished, size, (i) => [x((Math.floor(i / rows) + 0.5) * rows / ctx.params.rate), y + height + 10 + (i % rows) * 8]);
-  cover(ctx, { parent, x: known, y, width: x.range[1] - known, height: height + 14 });
-  hideWordsFrom(g, known - 24);
-  const now = mark(g, "g", "now", { display: compares(ctx) && x(until) + 76 < ctx.width ? null : "none" });
-  const status = standing(view, ctx, lane, until);
-  drawSwitch(now, segmentAt(lane, until)[2], x(until) + 16, y + 28);
-  mark(now, "text", "status", { x: x(until) + 84, y: y + 26, class: "fl-node-title" }, x(until) + 84 + widthOf(status, 600, 13) < ctx.width ? status : "");
-  showTotals(parent, view, ctx, lane, top);
-  marks(g, "callout", ctx.step?.final ? [calloutOf(view, ctx, lane)] : [], () => 0, (one, [text, look, times]) => {
-    const [left, right] = times.length ? [x(times[0]) - 3, x(times.at(-1)) + 4] : x.range;
-    const [below, half] = [y + height + 11 + 8 * rows, widthOf(text, 600, 15) / 2];
-    mark(one, "path", "bracket", { d: times.length ? `M${left} ${below}v5H${right}v-5` : "", class: "fl-breaker-edge" });
-    centered(one, "text", text, clamp((left + right) / 2, half, ctx.width - half), below + 23, `fl-big ${look}`);
-  });
-}
-
-// The answer to the question, its style, and the times of the calls that it's about.
-function calloutOf(view, ctx, { outcomes, counts }) {
-  if (ctx.asked() === "opens") return [`${ctx.words.trips}: ${counts.opened}`, "", []];
-  if (ctx.asked() === "serves") {
-    const lost = view.calls.filter((_at, i) => outcomes[i] === "r" && view.fates[i] === "s");
-    return [ctx.say(ctx.words.lost, { n: lost.length }), lost.length ? "fl-wrong" : "fl-good", lost];
-  }
-  const during = view.calls.filter((at) => at >= view.outage[0] && at < view.outage[0] + view.outage[1]);
-  const n = during.filter((at) => outcomes[view.calls.indexOf(at)] !== "r").length;
-  return [ctx.say(ctx.words.reached, { n, all: during.length }), "", during];
-}
-
-function showTotals(g, view, ctx, lane, top) {
-  mark(g, "text", "name", { x: ctx.narrow ? 0 : 10, y: top + 14, class: ctx.narrow ? "fl-strong fl-halo" : "fl-node-title fl-halo" }, `${lane.name}: ${lane.rule.label}`);
-  const counted = ctx.x(Math.max(0, ctx.time - (lane.rule.window_s ?? 0)));
-  mark(g, "rect", "window", { x: counted, y: ribbonOf(ctx, top).y + 29, width: ctx.simple ? 0 : ctx.x(ctx.time) - counted, height: 14, rx: 4, class: "fl-breaker-window fl-answer" });
-  const letters = [...lane.outcomes].filter((_letter, i) => ctx.step?.final || view.calls[i] + view.latency_s <= ctx.time + 1e-9);
-  const y = top + (ctx.narrow ? 33 : 14);
-  let x = ctx.width + 20;
-  marks(g, "totals", [..."rcfs"].filter((letter) => ctx.revealed && letters.includes(letter)), String, (one, letter) => {
-    const [role, shape] = MARK_OF[letter];
-    const text = `${ctx.words.totals[letter]}: ${letters.filter((other) => other === letter).length}`;
-    x -= widthOf(text) + 22;
-    mark(one, "path", "sign", { d: SHAPES[shape](x - 8, y - 4, 3.6), class: `fl-breaker-mark-${role}` });
-    mark(one, "text", "count", { x: round(x), y, class: "fl-halo" }, text);
-  });
-}
-
-// Both breakers' histories, under the state machine of the one that `laneOf` picks.
-const viewOf = (laneOf) => ({
-  height: (_width, view, ctx) => bottomOf(view, ctx),
-  cursor: (view, ctx) => (ctx.simple ? [0, 0] : [laneTop(ctx, 0) + 19, bottomOf(view, ctx)]),
-  empty: (view, ctx) => !hasBreaker(laneOf(view, ctx)),
-  draw: drawOutage,
+// The panel opens with a scene for each breaker. Explore shows the scene and the state machine of one.
+const viewOf = (index) => ({
+  height: (_width, view, ctx) => layoutOf(view, ctx).bottom,
+  cursor: (view, ctx) => (ctx.simple ? [0, 0] : [layoutOf(view, ctx).history, ctx.height]),
+  empty: (view) => !hasBreaker(view.lanes[index]),
 
   tick(view, ctx) {
-    const time = ctx.revealed ? ctx.time : Math.min(TRAVEL_S, view.outage[0], ...view.lanes.map((lane) => (lane.ribbon[0]?.[1] ?? 0) / 2));
-    showCircuit(view, ctx, laneOf(view, ctx), time);
-    showMachine(view, ctx, laneOf(view, ctx), time);
-    marks(ctx.svg, "lanes", lanesOf(view, ctx), (lane) => lane.name, (g, lane, i) => showLane(g, view, ctx, lane, laneTop(ctx, i)));
+    const { width, height } = layoutOf(view, ctx);
+    const lastCalm = view.calls.findLast((at) => !ctx.params.failing && at < view.outage[0]) ?? -view.latency_s;
+    const time = ctx.revealed ? ctx.time : lastCalm + view.latency_s;
+    const cards = ctx.simple ? lanesOf(view, ctx).map((lane) => [showScene, lane]) : [showScene, showMachine].map((show) => [show, view.lanes[index]]);
+    marks(ctx.svg, "cards", cards, (_card, i) => `${ctx.simple} ${i}`, (g, [show, lane], i) => {
+      const card = mark(g, "g", "card", { transform: ctx.narrow ? `translate(0 ${i * (height + GAP_PX)})` : `translate(${i * (width + GAP_PX)} 0)` });
+      mark(card, "rect", "ground", { width, height, rx: 12, class: "fl-card" });
+      show(card, view, ctx, lane, time);
+    });
+    showHistory(view, ctx, time);
   },
 });
 
-export const picture = {
-  left: (_width, ctx) => (ctx.simple || ctx.narrow ? 10 : 100),
-  views: { run: viewOf((view, ctx) => view.lanes[ctx.step?.lane ?? 0]), second: viewOf((view) => view.lanes[1]) },
-};
+export const picture = { left: (_width, ctx) => (ctx.narrow || ctx.simple ? 78 : 100), right: 16, openAxis: true, views: { run: viewOf(0), second: viewOf(1) } };

@@ -16,6 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
+from statistics import fmean
 from typing import Any
 
 from faultlab.i18n import N_, _, ngettext, plural_forms
@@ -45,6 +46,7 @@ THRESHOLD, WINDOW_S, RECOVERY_S = 5, 10, 5
 SHARE, CALLS_MIN = 0.5, 10
 SLOW_FACTOR = 5
 AT_ONCE_S = 3.0
+_AVERAGE_S = 15
 
 ORDERS = {
     "plain": ("timeout",),
@@ -182,11 +184,12 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
     clients = case.workload.clients
     from_s, to_s = trouble_of(params)
     after_s = from_s if params["trouble"] in ("herd", "errors") else to_s
+    order = in_plain_words(case, params)[1].lower() if len(case.order) < 3 else order_words(params[f"order_{lane}"])
     extras = [word for key, word in (("jitter", _("jitter")), ("budget", _("budget"))) if params[f"{key}_{lane}"]]
     return {
         "name": lane.upper(),
         "frames": nested(case, params, lane),
-        "patterns": " + ".join([order_words(params[f"order_{lane}"]), *extras]),
+        "patterns": " + ".join([order, *extras]),
         "plain": in_plain_words(case, params),
         "breaker": "breaker" in case.order,
         "first": [sent - again for sent, again in zip(run.sent, run.retries, strict=True)],
@@ -233,7 +236,8 @@ class StackPanel(Panel):
             "presets": self._presets(),
             "parts": {"retries": self._retries(), "cures": self._cures()},
             "words": self._words(),
-            "reading": _("Both systems get the same requests (bars), and have the same capacity (dashed line)."),
+            "reading": _("Requests wait in a queue, and fail if they outlast the timeout."),
+            "views": {"nesting": _("Nesting order")},
             "featured": "attempts",
             "time": {"end_s": DURATION_S, "speeds": [2, 5, 15]},
         }
@@ -250,7 +254,6 @@ class StackPanel(Panel):
             ["run", "words"],
             title=_("Retries during a slowdown"),
             question={**self._when_back(), "text": asked},
-            plain=True,
         )
 
     @staticmethod
@@ -259,7 +262,7 @@ class StackPanel(Panel):
         return part(
             ["jitter", "budget", "breaker"],
             ["order_b", "jitter_b", "budget_b", "attempts", "queue", "start_s", "length_s"],
-            ["run", "numbers", "words"],
+            ["run", "nesting", "numbers", "words"],
             title=_("Stopping a retry storm"),
         )
 
@@ -321,10 +324,7 @@ class StackPanel(Panel):
         return preset(
             "bulkhead",
             _("Bulkhead placement"),
-            _(
-                "In B, a request keeps its slot between attempts, which limits the total load. In A, it frees the "
-                "slot after each attempt."
-            ),
+            _("In B, a request keeps its slot between attempts, which limits the total load."),
             question=self._which_back(
                 _(
                     "A service slows down for 10 s. The bulkhead is inside the retry loop in A and outside it in B. "
@@ -347,10 +347,7 @@ class StackPanel(Panel):
             preset(
                 "budget",
                 _("Retry budget"),
-                _(
-                    "The budget limits B's retries to about 10% of its traffic, so the load stays below capacity and "
-                    "the queue drains."
-                ),
+                _("The budget limits B's retries to about 10% of its traffic, so the queue drains."),
                 question=self._which_back(
                     _(
                         "A service slows down for 10 s. Both systems retry, but only B has a retry budget. "
@@ -413,10 +410,7 @@ class StackPanel(Panel):
             preset(
                 "down",
                 _("Service outage"),
-                _(
-                    "A's breaker counts every failed attempt. B's breaker counts a failure only when all of a "
-                    "request's attempts fail."
-                ),
+                _("A's breaker counts every failed attempt, but B's counts only failed requests."),
                 question=self._who_opens_first(),
                 trouble="down",
                 order_a="retry-breaker",
@@ -426,10 +420,7 @@ class StackPanel(Panel):
             preset(
                 "flaky",
                 _("Flaky service"),
-                _(
-                    "A's breaker trips on errors that retries would have hidden. Try the 50% failure threshold under "
-                    "Explore."
-                ),
+                _("A's breaker trips on errors that retries would have hidden."),
                 question=self._who_serves_more(),
                 trouble="errors",
                 order_a="retry-breaker",
@@ -499,18 +490,16 @@ class StackPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "service": _("Service"),
-            "capacity": _("Capacity limit"),
+            "capacity": _("Service limit"),
+            "load": _("Load"),
             "can": _("capacity: {n} req/s"),
-            "per_second": _("Requests/s"),
-            "first": _("First attempts"),
-            "retries": _("Retries"),
-            "good": _("Successes"),
-            "working": _("Requests succeed"),
-            "failing": _("Requests fail"),
-            "queue": _("Queue"),
-            "failures": _("Errors"),
+            "clients": _("Clients"),
+            "rate": _("{n}/s"),
+            "first": _("{n} req/s"),
+            "retries": plural_forms("+ {n} retry/s", "+ {n} retries/s"),
+            "good": _("succeed"),
+            "wait": _("{s} s queue"),
             "breakers": _("Tripped"),
-            "open": _("open"),
             "systems": [_("System A"), _("System B")],
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
             "trouble_down": _("Outage"),
@@ -532,12 +521,13 @@ class StackPanel(Panel):
             "trouble": [params["trouble"], from_s, to_s],
             "capacity": capacity_steps(params),
             "clients": params["clients"],
+            "average_s": _AVERAGE_S,
             "queue_max": params["queue"],
             "herd": params["herd"],
             "errors": params["errors"],
             "events": list(range(1, DURATION_S + 1)),
             "rest_s": min(DURATION_S - 1, (from_s if params["trouble"] == "errors" else to_s) + 15),
-            "guide": _guide(lanes, from_s, to_s),
+            "guide": _guide(lanes, params),
             "answers": answers(lanes),
             "columns": ["A", "B"],
             "numbers": [
@@ -557,29 +547,31 @@ class StackPanel(Panel):
         }
 
 
-def _guide(lanes: Sequence[Mapping[str, Any]], from_s: float, to_s: float) -> list[Step]:
-    """The load before, during, and after the fault. A spike has no duration, so it gets the next five seconds."""
-    start, end = int(from_s), int(to_s if to_s > from_s else from_s + 5)
-    phases = [
-        (0, start, _("At first, A sends {a} req/s and B sends {b}, to a service that can handle {most}.")),
-        (start, end, _("During the fault, A sends {a} req/s and B sends {b}, including any retries.")),
-        (end, DURATION_S, _("After the fault, the service can handle {most} req/s. A sends {a}, and B sends {b}.")),
-    ]
+def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> list[Step]:
+    """The fault, the retries that it causes, and what they do to B's queue. A spike gets the next five seconds."""
+    from_s, to_s = trouble_of(params)
+    start, end, b = int(from_s), int(to_s if to_s > from_s else from_s + 5), lanes[1]
     steps = []
-    for since, until, caption in phases:
-        if since < until:
-            a, b = (sum(lane["first"][since:until] + lane["retries"][since:until]) / (until - since) for lane in lanes)
-            text = caption.format(a=round(a), b=round(b), most=round(WORKERS / SERVICE_S))
-            callouts = [[_("{n} req/s", n=round(rate)), ""] for rate in (a, b)]
-            spot = "fault" if since == start else ""
-            steps.append(step(text, until, key=until == DURATION_S, spot=spot, callouts=callouts))
-    if end < DURATION_S:
-        for callout, lane in zip(steps[-1]["callouts"], lanes, strict=True):
-            verdict, look = _("recovers"), "fl-good"
-            if lane["facts"]["back_s"] is None:
-                verdict, look = _("doesn't recover"), "fl-wrong"
-            callout[:] = f"{callout[0]}: {verdict}", look
-    return steps
+    if params["trouble"] in ("slow", "down") and end > start + 3 and to_s > from_s:
+        text = _("In both systems, the service can now handle only {n} req/s.", n=round(capacity_steps(params)[1][1]))
+        steps.append(step(text, start + 3, points="service", says={"A": _("Capacity drops")}))
+    shown = min(end, start + 20)
+    if retries := int(fmean(b["retries"][start:shown][-_AVERAGE_S:]) + 0.5):
+        text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
+        says = _("Retries, despite jitter") if params["jitter_b"] else _("Retries pile on")
+        steps.append(step(text, shown, points="load", says={"B": says}))
+    if (later := end + 12) < DURATION_S:
+        text, says = _("After the fault, B's queue is short enough to beat the timeout."), _("Served in time")
+        if b["queue"][later - 1] * SERVICE_S / WORKERS > params["timeout_s"]:
+            text = _("B's service is back at full speed, but it's answering clients that already gave up.")
+            says = _("Requests expire in the queue")
+        steps.append(step(text, later, key=True, points="queue", says={"B": says}))
+    stuck = {}
+    for lane in lanes:
+        load = fmean(lane["first"][-_AVERAGE_S:]) + fmean(lane["retries"][-_AVERAGE_S:])
+        if lane["facts"]["back_s"] is None and load > WORKERS / SERVICE_S + 1:
+            stuck[lane["name"]] = _("{n}/s in, only {most}/s out")
+    return [one | {"travel_ms": 3500} for one in [*steps, step("", DURATION_S, points="queue", says=stuck)]]
 
 
 def capacity_steps(params: Mapping[str, Any]) -> list[list[float]]:

@@ -1,54 +1,34 @@
-// The picture of the stack: both stacks as nested frames, and under them the trouble and what each stack makes of it, on the time bar.
+// A card for each system, with its clients, queue, and service, above their load over time. A second view shows how the patterns nest.
 
-import { axisY, clamp, cover, draggableStretch, legend, line, mark, marks, paragraph, round, scale, shapes, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { clamp, draggableStretch, mark, marks, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
-const FRAMES = { row: [19, 26], inset: 6, foot: 4, left: 20, height: 112 };
+const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };
 const TROUBLE_PX = 22;
-const LANE = { height: 138, gap: 16, head: 20, queue: 20, space: 6, counted: 10, breakers: 22 };
-const LABEL_PX = 18;
+const BREAKERS_PX = 14;
+const ROWS = 4;  // of requests in flight, and of slots in the queue
 // More than this many times the capacity is cut off, with the number written on the bar.
 const LOAD_MAX_FACTOR = 5;
 
-const secondAt = (view, time) => clamp(Math.floor(time + 1e-9), 0, view.lanes[0].first.length - 1);
-
-// On a phone, the series are named in one line at the top, unless there are breaker rows to label.
-const hasKey = (ctx) => ctx.simple && ctx.narrow && !ctx.view?.lanes.some((lane) => lane.breaker);
-const framesOf = (lane, ctx) => (ctx.spec.plain ? [lane.plain] : lane.frames);
-
-// On a phone, the two stacks are drawn one above the other.
-function layoutOf(view, ctx) {
-  const deepest = Math.max(...view.lanes.map((lane) => framesOf(lane, ctx).length));
-  const row = clamp(Math.floor((FRAMES.height - deepest * FRAMES.foot) / (deepest + 1)), ...FRAMES.row);
-  const stack = deepest * (row + FRAMES.foot) + row + 8;
-  const frames = ctx.narrow ? 2 * stack + 4 : FRAMES.height + 8;
-  const trouble = ctx.simple ? 6 + LABEL_PX * hasKey(ctx) : frames;
-  const breakers = view.lanes.some((lane) => lane.breaker) ? LANE.space + LANE.counted + LANE.breakers : 0;
-  const first = trouble + TROUBLE_PX + 4;
-  const height = LANE.height + (ctx.simple ? LABEL_PX : 0) + (ctx.narrow ? 2 * LABEL_PX : 0);
-  return { row, stack, trouble, breakers, first, height, bottom: first + 2 * height + LANE.gap };
-}
-
-// The vertical positions of a lane's rows. If neither lane has a breaker, the load chart gets that room.
-function rowsOf(view, ctx, i) {
-  const { breakers, first, height } = layoutOf(view, ctx);
-  const top = first + i * (height + LANE.gap);
-  const floor = top + height - breakers;
-  const queue = [floor - LANE.queue, floor];
-  const load = [top + LANE.head + (ctx.narrow ? 2 * LABEL_PX : 4), queue[0] - LANE.space];
-  return { top, bottom: top + height, load, queue, counted: floor + LANE.space, breakers: breakers ? top + height - LANE.breakers : null };
-}
+// Below this width, labels take two lines.
+const isTight = (ctx) => ctx.width < 760;
+const topOf = (ctx, i) => i * (136 + (isTight(ctx) ? 14 : 0) + (ctx.narrow ? 18 : 0));
+const rowOf = (ctx) => (ctx.narrow ? 44 : 50);
+const label = (g, key, text, x, y, look = "", anchor = "middle") => mark(g, "text", key, { x: round(x), y: round(y), "text-anchor": anchor, class: `fl-node-title ${look}` }, text);
+const mean = (values, from, to) => values.slice(from, to).reduce((sum, n) => sum + n, 0) / (to - from);
 
 // ---- the stacks as nested frames
 
 function drawFrames(view, ctx) {
-  const { row, stack } = layoutOf(view, ctx);
+  const { row } = FRAMES;
   const width = ctx.narrow ? ctx.width - 1 : (ctx.width - 20) / 2;
-  const [dx, dy] = ctx.narrow ? [0, stack] : [width + 20, 0];
+  const [dx, dy] = ctx.narrow ? [0, FRAMES.height] : [width + 20, 0];
   view.lanes.forEach((lane, i) => {
-    const g = mark(ctx.svg, "g", `frames-${lane.name}`, { transform: `translate(${round(i * dx)} ${1 + i * dy})`, display: ctx.simple ? "none" : null });
+    const g = mark(ctx.svg, "g", `frames-${lane.name}`, { transform: `translate(${round(i * dx)} ${1 + i * dy})` });
     mark(g, "text", "name", { x: 0, y: 16, class: `fl-stack-name fl-stack-${lane.name}` }, lane.name);
-    const depth = framesOf(lane, ctx).length;
-    const layers = [...framesOf(lane, ctx), ["service", `→ ${ctx.words.service}`, ctx.say(ctx.words.can, { n: ctx.number(view.capacity[0][1]) })]];
+    const depth = lane.frames.length;
+    const layers = [...lane.frames, ["service", `→ ${ctx.words.service}`, ctx.say(ctx.words.can, { n: ctx.number(view.capacity[0][1]) })]];
     marks(g, "layers", layers, (_layer, level) => level, (layer, [kind, title, detail], level) => {
       const x = FRAMES.left + level * FRAMES.inset;
       mark(layer, "rect", "frame", {
@@ -66,15 +46,16 @@ function drawFrames(view, ctx) {
 function drawTrouble(view, ctx) {
   const { x, words } = ctx;
   const [kind, from, to] = view.trouble;
-  const { trouble: top } = layoutOf(view, ctx);
+  const top = topOf(ctx, 2) + 6;
   const g = mark(ctx.svg, "g", "trouble");
+  mark(g, "rect", "card", { y: top - 6, width: ctx.width, height: ctx.height - top + 5, rx: 12, class: "fl-card" });
+  label(g, "unit", x(from) > widthOf(words.load, 600, 13) + 20 ? words.load : "", 16, top + 15, "fl-soft", "start");
   const [left, right] = [round(x(from)), round(x(to))];
   const text = ctx.say(words[`trouble_${kind}`], { n: view.herd, share: ctx.number(view.errors) });
-  mark(g, "rect", "shade", { x: left, y: top, width: Math.max(widthOf(text, 600) + 16, right - left), height: TROUBLE_PX, rx: 6, class: "fl-stack-shade" });
-  mark(g, "text", "word", { x: Math.min(left + 8, ctx.width - widthOf(text, 600)), y: top + 15, class: "fl-strong" }, text);
-  mark(g, "text", "unit", { x: 0, y: top + 15, class: "fl-soft" }, left > widthOf(words.per_second) - 4 ? words.per_second : "");
+  mark(g, "rect", "shade", { x: left, y: top, width: Math.max(8, right - left), height: ctx.height - top - 7, rx: 6, class: "fl-stack-shade" });
+  mark(g, "text", "word", { x: Math.min((widthOf(text, 600) + 16 < right - left ? left : right) + 12, ctx.width - widthOf(text, 600)), y: top + 15, class: "fl-strong" }, text);
   draggableStretch(ctx, "handles", {
-    from: "start_s", length: "length_s", y: top + TROUBLE_PX + 6, height: 18, labels: [words.start, words.end], text: (n) => ctx.say(words.seconds, { n }),
+    from: "start_s", length: "length_s", y: top + TROUBLE_PX / 2, height: 18, labels: [words.start, words.end], text: (n) => ctx.say(words.seconds, { n }),
   });
   const handles = mark(ctx.svg, "g", "handles", { display: ctx.simple || kind === "errors" ? "none" : null });
   mark(handles, "g", "end", { display: kind === "herd" ? "none" : null });
@@ -84,136 +65,111 @@ function drawTrouble(view, ctx) {
 
 // One path for all bars of a kind: from `bases` up to `tops`, a bar for each second.
 function bars(x, y, bases, tops) {
-  const width = x(1) - x(0) - 1;
-  return tops.map((top, i) => (top > bases[i] ? `M${round(x(i) + 0.5)} ${round(y(bases[i]))}V${round(y(top))}h${round(width)}V${round(y(bases[i]))}z` : "")).join("");
+  const width = x(1) - x(0);
+  return tops.map((top, i) => (top > bases[i] ? `M${round(x(i))} ${round(y(bases[i]))}V${round(y(top))}h${round(width)}V${round(y(bases[i]))}z` : "")).join("");
 }
 
-function steps(x, y, values) {
-  return values.map((v, i) => `${i ? "V" : `M${round(x(0))} `}${round(y(v))}H${round(x(i + 1))}`).join("");
-}
-
-function drawLoad(g, view, ctx, lane, loadMax, [top, bottom]) {
+function drawLoad(g, view, ctx, lane, seconds, [top, bottom]) {
   const { x } = ctx;
-  const y = scale(0, loadMax, bottom, top);
-  axisY(mark(g, "g", "scale"), "axis", y, { x: x.range[0], values: [1, 3].map((n) => n * view.capacity[0][1]).filter((v) => y(v) > top + 4) });
-  const [from, to] = view.trouble.slice(1).map(x);
-  mark(g, "rect", "fault", { x: from, y: top + 4, width: Math.max(8, to - from), height: bottom - top - 4, rx: 6, class: "fl-stack-shade", "data-spot": "fault" });
-  const cut = (v) => Math.min(v, loadMax);
-  const sum = lane.first.map((n, i) => n + lane.retries[i]);
-  mark(g, "path", "first", { d: bars(x, y, lane.first.map(() => 0), lane.first.map(cut)), class: "fl-stack-first" });
-  mark(g, "path", "retries", { d: bars(x, y, lane.first.map(cut), sum.map(cut)), class: "fl-stack-retries" });
-  const limits = [...view.capacity, [x.domain[1], view.capacity.at(-1)[1]]];
-  mark(g, "path", "capacity", { d: limits.map(([t, v], i) => `${i ? `H${round(x(t))}V` : `M${round(x(t))} `}${round(y(v))}`).join(""), class: "fl-stack-capacity" });
-  mark(g, "path", "good", { d: ctx.simple ? "" : steps(x, y, lane.good.map(cut)), class: "fl-stack-good" });
-  mark(g, "text", "limit", { x: x(0) + 3, y: y(view.capacity[0][1]) - 8 }, hasKey(ctx) ? ctx.words.capacity : "");
-  // Bars that are cut off say how high they are, from the highest down, as far as there is room.
-  const shown = [];
-  for (const i of sum.map((_, n) => n).filter((n) => sum[n] > loadMax).sort((a, b) => sum[b] - sum[a])) {
-    if (shown.every((other) => Math.abs(x(other) - x(i)) > 44)) shown.push(i);
-  }
-  marks(g, "cut", shown, (i) => i, (one, i) => mark(one, "text", "n", { x: round(x(i + 1) + 3), y: top + 11, class: "fl-halo fl-answer" }, `↑ ${ctx.number(sum[i])}`));
+  const usual = view.capacity[0][1];
+  const loadOf = (one) => one.first.map((n, i) => n + one.retries[i]);
+  const most = clamp(Math.max(...view.lanes.flatMap(loadOf)), usual * 1.5, usual * LOAD_MAX_FACTOR);
+  const y = scale(0, most, bottom, top);
+  const shown = (values) => values.slice(0, seconds).map((n) => Math.min(n, most));
+  mark(g, "path", "floor", { d: `M${x(0)} ${bottom}H${x.range[1]}`, class: "fl-wire" });
+  mark(g, "path", "first", { d: bars(x, y, lane.first.map(() => 0), shown(lane.first)), class: "fl-stack-first", opacity: 0.7 });
+  mark(g, "path", "retries", { d: bars(x, y, shown(lane.first), shown(loadOf(lane))), class: "fl-stack-retries", opacity: 0.7 });
+  mark(g, "path", "good", { d: ctx.simple ? "" : `M${x(0)} ${bottom}${shown(lane.good).map((n, i) => `V${round(y(n))}H${round(x(i + 1))}`).join("")}`, class: "fl-stack-good" });
+  mark(g, "path", "capacity", { d: `M${x(0)} ${y(usual)}${view.capacity.map(([t, n]) => `H${round(x(t))}V${round(y(n))}`).join("")}H${x.range[1]}`, class: "fl-stack-capacity" });
+  mark(g, "text", "limit", { x: x(0), y: y(usual) - 6, class: "fl-soft" }, lane.name === "B" && bottom - top > 30 && x(view.trouble[1]) - x(0) > widthOf(ctx.words.capacity) ? ctx.words.capacity : "");
+  const peak = Math.max(0, ...loadOf(lane).slice(0, seconds));
+  label(g, "peak", peak > most ? `${peak} ↑` : "", x(loadOf(lane).indexOf(peak)) - 4, top + 12, "fl-halo", "end");
 }
 
-function drawQueue(g, view, ctx, lane, [top, bottom]) {
+// Every client's breaker is a row: a bar while it's open, and a diamond for the probe. Ticks are the failures that were counted.
+function drawBreakers(g, view, ctx, lane, seconds, top) {
   const { x } = ctx;
-  const y = scale(0, Math.max(1, view.queue_max), bottom, top);
-  mark(g, "path", "floor", { d: `M${x.range[0]} ${bottom}H${x.range[1]}`, class: "fl-tick" });
-  mark(g, "path", "area", { d: `${line([[x(0), bottom], ...lane.queue.map((n, i) => [x(i + 1), y(n)])])}V${bottom}z`, class: "fl-stack-queue" });
+  const row = BREAKERS_PX / view.clients;
+  const stretches = (state) => lane.ribbon.filter((one) => one[3] === state && one[1] < seconds);
+  const open = stretches(1).map(([client, from, to]) => `M${round(x(from))} ${round(top + client * row)}H${round(x(Math.min(to, seconds)))}v${round(row)}H${round(x(from))}z`);
+  mark(g, "path", "open", { d: open.join(""), fill: "var(--fl-open)" });
+  mark(g, "path", "probes", { d: shapes("diamond", stretches(2).map(([client, from]) => [x(from), top + (client + 0.5) * row]), clamp(row / 2, 2, 6)), class: "fl-stack-probe" });
+  mark(g, "path", "failures", { d: shapes("bar", lane.failures.filter((t) => t < seconds).map((t) => [x(t), top]), 2), class: "fl-stack-failure" });
+  label(g, "name", open.length && !ctx.narrow ? ctx.words.breakers : "", 16, top + 12, "fl-wrong", "start");
 }
 
-// What users see: the stretches in which most requests succeed or fail.
-function showOutcomes(g, ctx, lane, [top, bottom]) {
-  const until = ctx.revealed ? ctx.time : ctx.x.domain[1];
-  const failing = lane.good.map((n, i) => n === 0 || lane.failed[i] > n);
-  const starts = [...failing.keys()].filter((i) => ctx.simple && i < until && failing[i] !== failing[i - 1]);
-  marks(g, "outcomes", starts, String, (one, start, i) => {
-    const [x, width] = [ctx.x(start), ctx.x(starts[i + 1] ?? until) - ctx.x(start)];
-    const [hue, sign, word] = failing[start] ? ["failed", "✕", ctx.words.failing] : ["ok", "✓", ctx.words.working];
-    const text = [`${sign} ${word}`, sign].find((label) => widthOf(label, 600) + 6 < width) ?? "";
-    mark(one, "rect", "bar", { x, y: top, width: Math.max(0, width - 1), height: bottom - top, rx: 6, class: "fl-stack-outcome", fill: `var(--fl-${hue})` });
-    mark(one, "text", "word", { x: x + width / 2, y: top + 14, "text-anchor": "middle", class: x + width / 2 + widthOf(text, 600) / 2 < ctx.x(ctx.view.trouble[1]) ? "fl-strong" : "fl-strong fl-answer" }, text);
+// One dot for each request per second. New requests take the top row, and retries share the others.
+function drawTraffic(g, ctx, [first, retries], [left, right], jitter) {
+  const dots = (count, rows, top, scatter) => Array.from({ length: Math.min(count, 24 * rows) }, (_, n) => {
+    const share = (Math.floor(n / rows) + scatter * (n * n * 0.618 % 1)) / Math.min(24, Math.ceil(count / rows));
+    return [left + 8 + (share + ctx.time / 6) % 1 * (right - left - 20), top + 12 * (n % rows)];
   });
+  mark(g, "path", "track", { d: `M${left + 6} -27H${right - 6}l10 27l-10 27H${left + 6}q-8 0 -8 -8v-38q0 -8 8 -8`, fill: "var(--fl-ground-2)" });
+  mark(g, "path", "first", { d: shapes("dot", dots(first, 1, retries ? -18 : 0, 0), ctx.narrow ? 2.6 : 4.6), class: "fl-stack-first" });
+  mark(g, "path", "retries", { d: shapes("dot", dots(retries, ROWS - 1, -6, jitter ? 0.7 : 0), ctx.narrow ? 2.6 : 4.6), class: "fl-stack-retries" });
 }
 
-// Every client's breaker is a row: empty while closed, a bar while open, a diamond for the probe.
-function drawBreakers(g, view, ctx, lane, rows) {
-  const { x, words } = ctx;
-  const shown = lane.breaker && rows.breakers !== null;
-  const row = LANE.breakers / view.clients;
-  const bar = clamp(row - 0.6, 0.8, 20);
-  const rowY = (client) => rows.breakers + (client + 0.5) * row;
-  const stretches = lane.ribbon.filter((r) => r[3] === 1);
-  const open = stretches.map(([client, from, to]) => {
-    const width = round(Math.max(1, x(to) - x(from)));
-    return `M${round(x(from))} ${round(rowY(client) - bar / 2)}h${width}v${round(bar)}h${-width}z`;
-  });
-  const probes = lane.ribbon.filter((r) => r[3] === 2).map(([client, from]) => [x(from), rowY(client)]);
-  mark(g, "rect", "ground", { x: x.range[0], y: rows.breakers, width: x.range[1] - x.range[0], height: LANE.breakers, class: "fl-stack-closed", display: shown ? null : "none" });
-  mark(g, "path", "open", { d: open.join(""), class: "fl-stack-open" });
-  mark(g, "path", "probes", { d: shapes("diamond", probes, clamp(row / 2 + 1, 2.5, 6)), class: "fl-stack-probe" });
-  mark(g, "path", "failures", { d: shapes("bar", lane.failures.map((t) => [x(t), rows.counted + 4]), 4), class: "fl-stack-failure" });
-  const alone = view.clients === 1 ? stretches.filter(([, from, to]) => x(to) - x(from) > widthOf(words.open, 600) + 8) : [];
-  marks(g, "words", alone, ([, from]) => from, (one, [, from, to]) => {
-    mark(one, "text", "word", { x: round((x(from) + x(to)) / 2), y: rows.breakers + 15, "text-anchor": "middle", class: "fl-strong" }, words.open);
-  });
+// The system after `seconds`. As in the captions, rates are recent averages that restart when the fault begins or ends.
+function showScene(g, view, ctx, lane, seconds) {
+  const { words, narrow, params, step } = ctx;
+  const [clients, pipe, gate, front, service, result] = (narrow ? [0.08, 0.15, 0.45, 0.8, 0.89, 0.89] : [0.06, 0.115, 0.42, 0.715, 0.78, 0.91]).map((share) => share * ctx.width);
+  const since = [0, ...view.trouble.slice(1)].findLast((t) => t < seconds);
+  const rates = [lane.first, lane.retries].map((values) => Math.round(mean(values, Math.max(since, seconds - view.average_s), seconds)));
+  const [, capacity] = view.capacity.findLast(([from]) => from < seconds);
+  const queued = lane.queue[seconds - 1];
+  const wait = capacity ? queued / capacity : 0;
+  const late = wait > params.timeout_s;
+  drawShape(mark(g, "g", "clients", { transform: `translate(${clients} 2)` }), { shape: "client", hue: 1 }, narrow ? 24 : 36);
+  drawTraffic(g, ctx, rates, [pipe, gate - 8], params[`jitter_${lane.name.toLowerCase()}`]);
+  const pitch = (front - gate - 6) / Math.max(15, Math.ceil(view.queue_max / ROWS));
+  const head = (gate + 6 + front + pitch * Math.ceil(view.queue_max / ROWS)) / 2;
+  const slots = Array.from({ length: view.queue_max }, (_, n) => [head - (Math.floor(n / ROWS) + 0.5) * pitch, 14 * (n % ROWS) - 21]);
+  mark(g, "path", "free", { d: shapes("dot", slots.slice(queued), Math.min(5.6, pitch * 0.4)), fill: "none", class: "fl-wire" });
+  mark(g, "path", "queued", { d: shapes("dot", slots.slice(0, queued), Math.min(5.6, pitch * 0.44)), fill: late ? "var(--fl-failed)" : "var(--fl-accent)" });
+  const node = { text: ctx.say(words.rate, { n: capacity }), hue: capacity < view.capacity[0][1] ? "failed" : 1, down: !capacity };
+  drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), node, narrow ? 22 : 28);
+  const tight = isTight(ctx);
+  const pair = (key, x, ...parts) => parts.forEach(([text, look], n) =>
+    mark(label(g, key, null, x, 46), "tspan", n, { class: look, x: tight ? x : null, dx: tight ? 0 : 6 * n, dy: tight ? 16 * n : 0 }, text));
+  pair("rates", (narrow ? gate : pipe + gate) / 2, [ctx.say(words.first, { n: rates[0] }), "fl-stack-first"], [rates[1] ? ctx.say(words.retries, { n: rates[1] }) : "", "fl-stack-retries"]);
+  pair("wait", (gate + front) / 2, [ctx.say(words.wait, { s: ctx.number(wait, 1) }), late && "fl-stack-late"], [`(${lane.plain[2]})`, "fl-stack-detail"]);
+  // A spike or random errors are judged by all their requests, and other faults by the latest ones.
+  const judged = ["herd", "errors"].includes(view.trouble[0]) ? since : Math.max(0, seconds - 2);
+  const [good, failed] = [lane.good, lane.failed].map((values) => mean(values, judged, seconds));
+  const [share, look] = [`${Math.round(100 * good / (good + failed || 1))}%`, good > failed ? "fl-good" : "fl-wrong"];
+  label(g, "share", share, result, narrow ? 46 : 10, narrow ? look : `fl-huge ${look}`);
+  label(g, "unit", words.good, result, narrow ? 62 : 46, "fl-soft");
+  const spot = { queue: (gate + front) / 2, service }[step?.points];
+  const says = ctx.arrived && spot && ctx.say(step.says[lane.name] ?? "", { n: rates[0] + rates[1], most: capacity });
+  marks(g, "names", narrow && says ? [] : [[words.clients, Math.max(clients, 42)], [words.service, service]], String, (one, [text, x]) => label(one, "name", text, x, narrow ? -36 : 46, "fl-soft"));
+  callout(ctx, g, "callout", says, { x: spot, y: -27 });
 }
 
-// ---- labels at the end of each series, with the values at the cursor under Explore
-
-function showNames(view, ctx, i) {
-  const { words, revealed } = ctx;
-  const lane = view.lanes[i];
-  const rows = rowsOf(view, ctx, i);
-  const second = secondAt(view, ctx.time);
-  const g = mark(ctx.svg, "g", `names-${lane.name}`);
-  const now = { first: lane.first[second], retries: lane.retries[second], good: lane.good[second], capacity: view.capacity.findLast(([from]) => from <= (ctx.simple ? 0 : second))[1] };
-  const heading = ctx.simple ? `${words.systems[i]}: ${ctx.spec.plain ? lane.plain[1].toLowerCase() : lane.patterns}` : lane.name;
-  paragraph(g, "name", heading, { x: 0, y: rows.top + 14, width: ctx.width, className: ctx.narrow ? "fl-strong fl-halo" : "fl-big fl-halo" });
-  showOutcomes(mark(ctx.svg, "g", `lane-${lane.name}`), ctx, lane, rows.queue);
-  const [callout, look] = ctx.time >= ctx.step?.at ? ctx.step.callouts[i] : ["", ""];
-  const place = !ctx.narrow && ctx.time < 0.7 * ctx.x.domain[1] ? { x: ctx.x(ctx.time) + widthOf(callout, 600, 15) + 12, y: rows.load[0] + 16 } : { x: ctx.width, y: rows.load[0] - 8 };
-  mark(g, "text", "callout", { ...place, "text-anchor": "end", class: `fl-big fl-halo ${look}` }, callout);
-  const y = scale(0, ctx.loadMax, rows.load[1], rows.load[0]);
-  const ends = { first: revealed ? lane.first.at(-1) / 2 : 0, capacity: view.capacity[0][1] };
-  if (!ctx.simple) ends.good = lane.good.at(-1);
-  if (revealed && lane.retries.some(Boolean)) ends.retries = lane.first.at(-1) + lane.retries.at(-1) / 2;
-  const labels = [["queue", rows.queue[1] - 5, lane.queue[second]]];
-  Object.entries(ends).sort((a, b) => a[1] - b[1]).forEach(([key, value], n, all) => {
-    const highest = rows.load[0] + 14 * (all.length - n) - 4;
-    labels.push([key, clamp(y(value) + 4, highest, labels.at(-1)[1] - 14), now[key]]);
-  });
-  if (lane.breaker) labels.push(["failures", rows.counted + 8, ""], ["breakers", rows.breakers + 15, lane.open[second]]);
-  marks(g, "labels", !hasKey(ctx) && (revealed || ctx.simple) ? labels.slice(ctx.simple ? 1 : 0) : [], ([key]) => key, (one, [key, at, value]) =>
-    mark(one, "text", "name", { x: ctx.x.range[1] + 6, y: round(at), class: "fl-stack-now", "data-series": key }, ctx.simple && key !== "capacity" ? words[key] : `${words[key]} ${value}`));
-}
-
-export const picture = {
-  height: (_width, view, ctx) => layoutOf(view, ctx).bottom + 6,
-  left: (_width, ctx) => (ctx.simple || ctx.narrow ? 32 : 100),
-  right: (_width, ctx) => (hasKey(ctx) ? 16 : widthOf(ctx.words.first) + 36),
-  cursor: (view, ctx) => [layoutOf(view, ctx).trouble + TROUBLE_PX, ctx.height - 2],
-
-  draw(view, ctx) {
-    const usual = view.capacity[0][1];
-    const highest = Math.max(...view.lanes.flatMap((lane) => lane.first.map((n, i) => n + lane.retries[i])), usual * 1.5);
-    ctx.loadMax = Math.min(highest * 1.04, usual * LOAD_MAX_FACTOR);
-    const key = [["fl-stack-first", ctx.words.first], ["fl-stack-retries", ctx.words.retries]];
-    legend(ctx.svg, "key", hasKey(ctx) ? key : [], { y: 0, width: ctx.width });
-    drawFrames(view, ctx);
-    const [left, right] = [ctx.x(view.trouble[1]), ctx.x.range[1]];
-    view.lanes.forEach((lane, i) => {
-      const rows = rowsOf(view, ctx, i);
-      const g = mark(ctx.svg, "g", `lane-${lane.name}`, { class: "fl-stack-lane", style: `--fl-unseen: ${ctx.width - left}px` });
-      drawLoad(g, view, ctx, lane, ctx.loadMax, rows.load);
-      drawQueue(mark(g, "g", "queue", { display: ctx.simple ? "none" : null }), view, ctx, lane, rows.queue);
-      drawBreakers(mark(g, "g", "breakers", { class: "fl-answer" }), view, ctx, lane, rows);
-      cover(ctx, { x: left, y: rows.load[0], width: right - left, height: rows.bottom - rows.load[0], key: `cover-${lane.name}` });
-    });
-    mark(ctx.svg, "rect", "time-veil");  // created early, so that it doesn't hide the labels
-    drawTrouble(view, ctx);
-  },
+const run = {
+  height: (width, _view, ctx) => topOf({ width, narrow: ctx.narrow }, 2) + TROUBLE_PX + 2 * rowOf(ctx) + 8,
+  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [topOf(ctx, 2) + TROUBLE_PX + 6, ctx.height]),
+  draw: drawTrouble,
 
   tick(view, ctx) {
-    view.lanes.forEach((_lane, i) => showNames(view, ctx, i));
+    const seconds = clamp(Math.ceil((ctx.revealed ? ctx.time : view.trouble[1]) - 1e-9), 1, ctx.x.domain[1]);
+    const known = ctx.simple || !ctx.revealed ? seconds : ctx.x.domain[1];
+    const height = rowOf(ctx) - 7 - (view.lanes.some((lane) => lane.breaker) ? BREAKERS_PX : 0);
+    marks(ctx.svg, "lanes", view.lanes, (lane) => lane.name, (one, lane, i) => {
+      const g = mark(one, "g", "card", { transform: `translate(0 ${topOf(ctx, i)})` });
+      const heading = `${isTight(ctx) ? lane.name : ctx.words.systems[i]}: ${lane.patterns}`;
+      mark(g, "rect", "ground", { width: ctx.width, height: topOf(ctx, 1) - 10, rx: 12, class: "fl-card" });
+      label(g, "name", heading, 16, ctx.narrow ? 20 : 26, ctx.narrow ? "" : "fl-big", "start");
+      const top = topOf(ctx, 2) + TROUBLE_PX + 2 + i * rowOf(ctx);
+      label(one, "row", ctx.narrow ? lane.name : ctx.words.systems[i], 16, top + height - 3, "", "start");
+      drawLoad(mark(one, "g", "load"), view, ctx, lane, known, [top, top + height]);
+      drawBreakers(mark(one, "g", "breakers"), view, ctx, lane, known, top + height + 2);
+      const says = ctx.arrived && ctx.step?.points === "load" && seconds < 40 && ctx.step.says[lane.name];
+      callout(ctx, one, "callout", says, { x: ctx.x(seconds) + 2, y: top + 10, side: "right" });
+      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow ? 86 : 68})` }), view, ctx, lane, seconds);
+    });
   },
 };
+
+const nesting = { height: 2 * FRAMES.height, cursor: false, draw: drawFrames };
+
+export const picture = { left: (_width, ctx) => (ctx.narrow ? 36 : 104), right: 20, openAxis: true, views: { run, nesting } };
