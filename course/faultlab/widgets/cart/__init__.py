@@ -18,13 +18,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field
+from math import isfinite
 from typing import Any
 
 from faultlab._compat import old_signature
 from faultlab.i18n import N_, _
 from faultlab.models.cart import CounterCart, LastWriterCart, UnionCart
 from faultlab.models.clocks import VectorClock
-from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
+from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider, text_number
 from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
 
 PHONE, TABLET = DEVICES = ("phone", "tablet")
@@ -56,7 +57,7 @@ _STEP_TEXTS = {
     SET: N_("{device} sets the quantity of {item} to {n}."),
     REMOVE: N_("{device} removes {item} from the cart."),
     OFFLINE: N_("{device} goes offline."),
-    ONLINE: N_("{device} comes back online."),
+    ONLINE: N_("{device} reconnects and sends its cart."),
 }
 ITEM_TITLES = {"milk": N_("milk"), "tea": N_("tea"), "bread": N_("bread")}
 
@@ -438,7 +439,7 @@ class CartPanel(StepsPanel):
         )
         both = _(
             "The cart has 1 carton of milk. Offline, the phone and the tablet each add another. "
-            "How many are there after the server merges the two carts?"
+            "How many cartons are there after they sync?"
         )
         removed = _(
             "The cart has 2 cartons of milk. Offline, the tablet removes the milk and the phone adds 1 carton. "
@@ -488,9 +489,8 @@ class CartPanel(StepsPanel):
             "asks": _("How much {item}?"),
             "settle": _("{at}: set the quantity of {item} to {n}"),
             "unsent": _("Not synced: {listed}"),
-            "stamp": _("timestamp {clock} s"),
-            "discarded": _("✗ Discarded"),
-            "all_sent": _("All changes synced"),
+            "stamp": _("Saved at {clock} s"),
+            "discarded": _("discarded"),
         }
 
     # -------- what happens
@@ -498,15 +498,9 @@ class CartPanel(StepsPanel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         merge, steps = params["merge"], params["steps"]
         run, yardstick = played(merge, steps, params["skew"], self.learner), meant(merge, steps)
-        pauses = [i for i in range(1, len(steps)) if (steps[i]["do"] in CHANGES) != (steps[i - 1]["do"] in CHANGES)]
-        guide = _captions([_action(step) for step in steps], pauses)
-        for one in guide:
-            done = steps[: one["at"]]
-            earlier = played(merge, done, params["skew"], self.learner)
-            one["devices"] = [screen(earlier, meant(merge, done), name) for name in DEVICES]
-            one["merged"] = screen(earlier, meant(merge, done), SERVER)
         return {
-            "guide": guide,
+            "guide": self._guide(params),
+            "edited": max((i for i, step in enumerate(steps, 1) if step["do"] != ONLINE), default=0),
             "strategy": _(TITLES[merge]),
             "devices": [screen(run, yardstick, name) for name in DEVICES],
             "server": contents(run.last[SERVER]["items"]),
@@ -520,11 +514,35 @@ class CartPanel(StepsPanel):
             "log": [in_words(step, run.frames[i]) for i, step in enumerate(run.done, 1)],
         }
 
+    def _guide(self, params: Mapping[str, Any]) -> list[Step]:
+        merge, steps = params["merge"], params["steps"]
+        first = next((i for i, step in enumerate(steps) if step["do"] == OFFLINE), 0)
+        guide = _captions([_action(step) for step in steps], range(first + 2, len(steps)))
+        for one in guide:
+            done = steps[: one["at"]]
+            run, yardstick = played(merge, done, params["skew"], self.learner), meant(merge, done)
+            *one["devices"], one["merged"] = (screen(run, yardstick, name) for name in (*DEVICES, SERVER))
+            if not any([*run.online.values(), *run.unsent.values()]):
+                one["text"] = _("Both devices go offline, each with its own copy of the cart.")
+            elif run.unsent[done[-1]["at"]]:
+                one["text"] += " " + _("The server and the other device don't know about it.")
+        if merge == LWW and len(guide) > 1 and steps[-1]["do"] == ONLINE:
+            guide[-1]["text"] += " " + _("The server keeps only one of the two.")
+            guide[-1]["says"] = _beats(cart["stamp"][0] for cart in guide[-2]["devices"] if "stamp" in cart)
+        return guide
+
+
+def _beats(stamps_s: Iterable[float]) -> str:
+    texts = [text_number(at_s) for at_s in sorted(set(stamps_s)) if isfinite(at_s)]
+    return _("{newer} s beats {older} s", newer=texts[1], older=texts[0]) if len(texts) == 2 else ""
+
 
 def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
     """What the screen of a device shows. Who has set which quantity, the yardstick knows."""
     frame = run.last[name]
     rows = [{"item": item, "title": _(ITEM_TITLES[item]), "quantity": run.shown(name, item)} for item in ITEMS]
+    for item, row in zip(ITEMS, rows, strict=True):
+        row["missing"] = max(0, min(wanted(yardstick, name).get(item, [0])) - run.shown(name, item))
     questions = []
     for item, quantities in sorted(frame["conflicts"].items()):
         settings = yardstick.carts[name].settings(item)
@@ -536,7 +554,7 @@ def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
     if isinstance(cart := getattr(run.carts[name], "cart", None), LastWriterCart) and cart.stamp[1]:
         shown["stamp"] = cart.stamp
     if any(gone_wrong(run, yardstick, name).values()):
-        shown["wrong"] = _("✗ Should be {items}", items=meant_contents(yardstick, name))
+        shown["wrong"] = _("Should be {items}", items=meant_contents(yardstick, name))
     return {**shown, "rows": rows, "questions": questions, "unsent": unsent}
 
 

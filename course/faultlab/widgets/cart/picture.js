@@ -1,8 +1,16 @@
 // The cart on the phone and the tablet, and what the server makes of the two. Under Explore, the devices can be edited.
 
-import { arrowHead, clipped, makePressable, mark, marks, setAttributes, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { drawMessage, zigzag } from "../kit/_cluster/view.js";
+import { clipped, makePressable, mark, marks, setAttributes, widthOf } from "../kit/drawing.js";
 
-const SCREEN = { width: 290, height: 178, pad: 12, head: 34, row: 26 };
+// Each icon is 40 by 56 px, centered on the origin.
+const ICONS = {
+  milk: "M-17 28v-38l6 -11v-7h22v7l6 11v38zM-17 -10h34M-11 -21h22M0 -1q-14 19 0 19t0 -19",
+  tea: "M-20 -8h30v4h4a8 9 0 0 1 0 18h-4q-1 14 -15 14t-15 -16zM-8 -8v12h-4v9h8v-9h-4M10 1v8h3a3 4 0 0 0 0 -8z",
+  bread: "M-16 28v-27c-10 -8 -2 -19 16 -19s26 11 16 19v27zM-7 6l10 -8M-5 16l11 -9",
+};
+const inOneRow = (width) => width > 720;
 
 // ---- what can be done next; which item on which device, the browser alone knows
 
@@ -34,43 +42,57 @@ function actions(view, ctx) {
 
 // ---- what is there now
 
-function drawScreen(g, device, { view, ctx, left, top, width }) {
-  const { words } = ctx;
-  const { pad } = SCREEN;
-  const inner = width - 2 * pad;
-  setAttributes(g, { transform: `translate(${left} ${top})` });
-  mark(g, "rect", "case", { x: 1, y: 1, width: width - 2, height: SCREEN.height - 2, rx: 14, class: `fl-cart-case ${device.online ? "" : "fl-cart-alone"}` });
-  mark(g, "text", "name", { x: pad, y: 23, class: "fl-big" }, device.title);
-  const now = chosen(view, ctx);
-  marks(g, "rows", device.rows, ({ item }) => item, (one, row, i) => {
-    const y = SCREEN.head + i * SCREEN.row;
-    const asked = device.questions.some(({ item }) => item === row.item);
-    const is = now.device === device && now.row === row;
-    mark(one, "rect", "room", { x: pad - 5, y, width: inner + 10, height: SCREEN.row - 2, rx: 6 });
-    mark(one, "text", "item", { x: pad + 2, y: y + 16, class: row.quantity ? "fl-strong" : "fl-soft" }, row.title);
-    mark(one, "text", "quantity", { x: width - pad - 4, y: y + 17, "text-anchor": "end", class: row.quantity ? "fl-big" : "fl-soft" }, `${row.quantity}${asked ? " ?" : ""}`);
-    one.flClass = `fl-boxed fl-cart-row ${is ? "fl-cart-now" : ""}`;
-    makePressable(one, "fl-press", `${device.title}: ${row.title} ${row.quantity}`, () => { ctx.chosen = { at: device.name, item: row.item }; ctx.redraw(); }, { pressed: is });
+// `units` has the look of each icon: who added it, or that it's lost.
+function drawRow(g, row, units, { y, width, height }) {
+  const stacked = height > 70;
+  const room = stacked ? width - 24 : width - 104;
+  const size = Math.min(1.3, (height - (stacked ? 30 : 5)) / 56, room / 46 / Math.max(1, units.length));
+  const middle = y + height / 2 - (stacked ? 11 : 0);
+  const label = stacked ? { x: width / 2, y: middle + 28 * size + 19, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
+  mark(g, "text", "item", { ...label, class: stacked ? "fl-big" : null }, `${row.title} ×${row.quantity}`);
+  marks(g, "units", units, (look, i) => `${look} ${i}`, (unit, look, i) => {
+    setAttributes(unit, { transform: `translate(${width - 12 - room / 2 + (i - (units.length - 1) / 2) * 46 * size} ${middle}) scale(${size})` });
+    mark(unit, "path", "icon", { d: ICONS[row.item], class: `fl-cart-item fl-cart-${look}` });
   });
-  const below = SCREEN.head + device.rows.length * SCREEN.row + 14;
-  drawQuestion(g, device, { view, ctx, y: below });
-  const { unsent, wrong } = device;
-  const settled = device.online ? words.all_sent : words.offline;
-  const status = unsent.length ? ctx.say(words.unsent, { listed: unsent.join(", ") }) : wrong || settled;
-  const count = device.questions.length ? 1 : 3;
-  const text = count === 1 && status === words.all_sent ? "" : status;
-  clipped(g, "status", text, { x: pad, y: below + (count > 1 ? 6 : 43), width: inner, count, className: status === wrong ? "fl-strong fl-wrong" : "fl-soft" });
+}
+
+function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
+  const { view, words } = ctx;
+  const isDevice = cart.name !== "server";
+  const inset = height > 220 ? 14 : 0;
+  const centered = (key, text, top, look) => mark(g, "text", key, { x: width / 2, y: top, "text-anchor": "middle", class: look }, text);
+  setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-cart-${cart.name}` });
+  const lid = 6 + inset / 2;
+  const [rx, ry, trim] = { phone: [26, 26, `M${width / 2 - 18} 7h36`], tablet: [12, 12, `M${width / 2} 10h0`], server: [width / 2, lid, `M0 ${lid}a${width / 2} ${lid} 0 0 0 ${width} 0`] }[cart.name];
+  mark(g, "rect", "case", { width, height, rx, ry, class: "fl-cart-case" });
+  mark(g, "path", "trim", { d: trim, class: "fl-cart-case" });
+  centered("name", cart.title, 32 + 1.3 * inset, "fl-big fl-cart-name");
+  centered("stamp", cart.stamp ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", height - 14 - inset, inset ? "fl-big" : "fl-strong");
+  const unsent = cart.unsent.join(", ");
+  const status = unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : unsent;
+  clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: 50 + 1.5 * inset, width: width - 30, count: 1, className: "fl-cart-label fl-cart-name" });
+  const rows = cart.rows.filter(({ item }) => !ctx.simple || view.steps.some((step) => step.item === item));
+  const top = 58 + 1.5 * inset;
+  const pitch = (height - top - inset - (cart.questions.length ? 52 : 32)) / rows.length;
+  marks(g, "rows", rows, ({ item }) => `${item} ${ctx.simple}`, (one, row, i) => {
+    const editable = isDevice && !ctx.simple;
+    if (editable) mark(one, "rect", "room", { x: 10, y: top + i * pitch + 1, width: width - 20, height: pitch - 2, rx: 6 });
+    drawRow(one, cart.questions[0]?.item === row.item ? { ...row, quantity: "?" } : row, unitsOf(cart, row), { y: top + i * pitch, width, height: pitch });
+    const choose = () => { ctx.chosen = { at: cart.name, item: row.item }; ctx.redraw(); };
+    if (editable) makePressable(one, "fl-press fl-cart-row", `${cart.title}: ${row.title} ${row.quantity}`, choose, { pressed: chosen(view, ctx).row === row });
+  });
+  drawQuestion(g, cart, { view, ctx, y: height - 38 - inset, width });
 }
 
 // A device that has heard of two settings asks; its answers are pressed on its screen.
-function drawQuestion(parent, device, { view, ctx, y }) {
+function drawQuestion(parent, device, { view, ctx, y, width: room }) {
   const { words, say } = ctx;
   const [asked] = device.questions;
-  mark(parent, "text", "asks", { x: SCREEN.pad, y, class: "fl-strong" }, asked ? say(words.asks, { item: asked.title }) : "");
-  let x = SCREEN.pad;
+  mark(parent, "text", "asks", { x: 12, y }, asked ? say(words.asks, { item: asked.title }) : "");
+  let x = 12;
   const answers = asked ? [...asked.quantities.filter(({ to }) => to), { to: 0 }] : [];
   marks(parent, "settle", answers, ({ to }) => to, (g, { to: n, who }) => {
-    const text = n ? `${n}${who && !ctx.narrow ? ` (${who})` : ""}` : "✕";
+    const text = n ? `${n}${who && room > 240 ? ` (${who})` : ""}` : "✕";
     const width = Math.ceil(widthOf(text)) + 14;
     mark(g, "rect", "box", { x, y: y + 6, width, height: 22, rx: 6 });
     mark(g, "text", "answer", { x: x + width / 2, y: y + 21, "text-anchor": "middle" }, text);
@@ -84,53 +106,50 @@ function drawQuestion(parent, device, { view, ctx, y }) {
 
 // ---- the two copies and their merge
 
-const deviceHeight = (ctx) => (ctx.simple ? 128 : SCREEN.height);
-
-function drawCopy(g, cart, { view, ctx, x, y, width, hue, note }) {
-  setAttributes(g, { transform: `translate(${x - width / 2} ${y})` });
-  mark(g, "rect", "case", { width, height: 128, rx: 16, class: `fl-cart-copy fl-cart-copy-${hue}` });
-  mark(g, "text", "name", { x: 12, y: 24, class: "fl-big" }, cart.title);
-  const corner = width < 240 ? { x: 12, y: 41, "text-anchor": "start" } : { x: width - 12, y: 24, "text-anchor": "end" };
-  mark(g, "text", "stamp", { ...corner, class: "fl-strong" }, cart.stamp ? ctx.say(ctx.words.stamp, { clock: cart.stamp[0] }) : "");
-  const rows = cart.rows.filter(({ quantity }) => quantity && !(ctx.simple && cart.questions.length));
-  const units = rows.flatMap(({ title, quantity }) => (quantity === 1 || quantity * rows.length * 68 < width ? Array(quantity).fill(title) : `${title} ×${quantity}`));
-  let left = 12;
-  marks(g, "units", units, (_title, i) => i, (unit, title) => {
-    const wide = widthOf(title, 600) + (ctx.narrow ? 6 : 22);
-    mark(unit, "path", "carton", { d: `M${left} 96v-38l7 -10h${wide - 14}l7 10v38z`, class: "fl-cart-item" });
-    mark(unit, "text", "title", { x: left + wide / 2, y: 80, "text-anchor": "middle", class: "fl-strong" }, title);
-    left += wide + 5;
-  });
-  drawQuestion(g, ctx.simple ? cart : { questions: [] }, { view, ctx, y: 60 });
-  clipped(g, "note", note, { x: 12, y: 118, width: width - 16, count: 1, className: `fl-strong ${hue === "failed" ? "fl-wrong" : ""}` });
+// The boxes of the phone, the tablet, and the server, and the link from each device to the server.
+function layoutOf({ width }) {
+  const box = (from, to, y, height) => ({ x: 4 + from * (width - 8), y, width: (to - from) * (width - 8), height });
+  if (inOneRow(width)) {
+    const link = (from, to) => ({ start: { x: from * width, y: 150 }, head: { x: to * width, y: 150 }, angle: from < to ? 0 : 180 });
+    return { boxes: [box(0, 0.205, 4, 290), box(0.735, 1, 4, 290), box(0.315, 0.625, 4, 290)], links: [link(0.222, 0.305), link(0.719, 0.636)] };
+  }
+  const links = [0.22, 0.75].map((share) => ({ start: { x: share * width, y: 190 }, head: { x: share * width, y: 226 }, angle: 90 }));
+  return { boxes: [box(0, 0.44, 4, 176), box(0.49, 1, 4, 176), box(0.08, 0.92, 232, 168)], links };
 }
 
-// In the last step, the devices still show the carts that they sent, so that the merge can be compared with its inputs.
+// While they sync, the devices still show the carts that they sent, so that the merge can be compared with its inputs.
 function drawMerge(view, ctx) {
-  const before = view.guide.at(-2);
-  const step = (ctx.revealed ? ctx.step : before) ?? view;
-  const merged = before && step.at === view.steps.length && view.steps.at(-1).do === "online";
-  const devices = (merged ? before : step).devices ?? view.devices;
-  const server = step.merged ?? view.merged;
-  const [middle, y] = [ctx.width / 2, deviceHeight(ctx)];
-  const width = Math.min(SCREEN.width, middle - 4);
-  const g = mark(ctx.svg, "g", "carts", { class: !before && "fl-answer" });
-  marks(g, "devices", devices, ({ name }) => `${name} ${ctx.simple}`, (one, cart, i) => {
-    const x = middle + (i ? 1 : -1) * Math.min(160, middle - width / 2);
-    const { online } = merged ? step.devices[i] : cart;
-    const lost = online && cart.unsent.length && String(cart.stamp) !== String(server.stamp);
-    if (ctx.simple) drawCopy(mark(one, "g", "cart"), cart, { view, ctx, x, y: 2, width, hue: lost ? "failed" : 1, note: cart.unsent.join(", ") });
-    else drawScreen(mark(one, "g", "cart"), cart, { view, ctx, left: x - width / 2, top: 0, width });
+  const apart = view.guide.find(({ at }) => at === view.edited);
+  const step = [ctx.revealed ? ctx.step : apart, view].find((one) => one?.devices);
+  const sent = step.at > apart?.at ? apart : step;
+  const { merged } = step;
+  const winners = sent.devices.filter((cart, i) => step.devices[i].online && String(cart.stamp) === String(merged.stamp));
+  const judged = ctx.revealed && (step.final || !ctx.simple);
+  function unitsOf(cart, { item, quantity, missing }) {
+    const count = ({ rows }) => rows.find((row) => row.item === item).quantity;
+    const sources = (cart === merged ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
+    const added = sources.flatMap((one) => Array(Math.max(0, count(one) - count(sent.merged))).fill(one.name)).slice(0, quantity);
+    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(judged ? missing : 0).fill("lost")].slice(0, 12);
+  }
+  const { boxes, links } = layoutOf(ctx);
+  const g = mark(ctx.svg, "g", "carts", { class: !apart && "fl-answer" });
+  marks(g, "links", links, (_link, i) => i, (one, link, i) => {
+    const { online } = step.devices[i];
+    const lost = online && !winners.includes(sent.devices[i]);
+    const [x, y] = [(link.start.x + link.head.x) / 2, (link.start.y + link.head.y) / 2];
+    const [dx, dy] = inOneRow(ctx.width) ? [0, 22] : [18, 0];
     const state = online ? ctx.words.online : ctx.words.offline;
-    mark(one, "path", "link", { d: `M${x} ${y + 6}v16m0 28v${ctx.narrow ? 20 : 40}`, class: `fl-cart-line ${online ? "" : "fl-cart-alone"}`, "marker-end": arrowHead(ctx, "plain") });
-    mark(one, "text", "state", { x, y: y + 41, "text-anchor": "middle", class: `fl-big ${lost || !online ? "fl-wrong" : "fl-good"}` }, lost ? ctx.words.discarded : state);
+    drawMessage(mark(one, "g", "arrow"), { ...link, share: 1, lost, hue: online && !lost ? i + 1 : 0 });
+    mark(one, "path", "cut", { d: online ? "" : zigzag([{ x: x - dx, y: y - dy }, { x: x + dx, y: y + dy }]), class: "fl-barrier" });
+    mark(one, "text", "state", { x: x + (i ? -1.4 : 1.4) * dx, y: dx ? y + 4 : y - 32, "text-anchor": dx ? ["start", "end"][i] : "middle", class: lost || !online ? "fl-strong fl-wrong" : "fl-strong" }, lost ? ctx.words.discarded : state);
   });
-  mark(g, "text", "strategy", { x: middle, y: y + 86, "text-anchor": "middle", class: "fl-big" }, view.strategy);
-  drawCopy(mark(g, "g", "server"), server, { view, ctx, x: middle, y: y + 96, width: Math.min(ctx.width, 400), hue: server.wrong ? "failed" : 1, note: server.wrong ?? "" });
+  marks(g, "carts", [...sent.devices, merged], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
+  const { x, y, width, height } = boxes[2];
+  callout(ctx, g, "says", judged ? merged.wrong : ctx.step?.says, { x: x + width / 2, y: y + height - 3, side: "below", tone: judged ? "failed" : "plain" });
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => deviceHeight(ctx) + 228,
+  height: (width) => (inOneRow(width) ? 328 : 436),
   actions,
   draw: drawMerge,
 
