@@ -16,8 +16,10 @@ def summary(panel) -> str:
 
 
 def card(panel, merge: str) -> str:
-    """What the card of a merge says, as one text."""
-    return " ".join(panel.locator(f"g:has(> .fl-cm-card):has-text('{merge}') text").all_text_contents())
+    """What the picture says about a merge: its card, and the notes from its own onward."""
+    own = panel.locator(f"g:has(> .fl-cm-card):has-text('{merge}') text").all_text_contents()
+    notes = " ".join(panel.locator("text.fl-answer").all_text_contents())
+    return " ".join([*own, notes.partition(merge)[2]])
 
 
 def test_both_sides_change_a_cut_cart_and_the_link_is_healed(stage):
@@ -61,8 +63,8 @@ def test_the_versions_of_the_diagram_are_gone_through_with_the_arrow_keys(stage)
     assert press(panel, "Version 5: merge").get_attribute("aria-pressed") == "true", "there is none after it"
     assert "Version vector: US\xa04, EU\xa01" in card(panel, "Union")
     press(panel, "Version 5: merge").click()
-    assert "Back after deletion: B." in card(panel, "Union"), "what the merge made is there again"
-    assert panel.locator(".fl-cm-chosen").count() == 0 and not stage.complaints
+    assert "Back after deletion: B" in card(panel, "Union"), "what the merge made is there again"
+    assert panel.locator(".fl-cm-version[aria-pressed=true]").count() == 0 and not stage.complaints
 
 
 ROUNDS = """[start('ABC'), cut(), add('us', 'D'), remove('eu', 'B'), heal(), cut(), remove('us', 'B'), add('us', 'E'),

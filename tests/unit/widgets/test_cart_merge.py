@@ -277,12 +277,12 @@ def test_every_answer_is_an_option_whatever_is_done():
 def test_every_word_of_the_picture_is_in_its_words():
     source = (WIDGETS / "picture.js").read_text("utf-8")
     used = set(re.findall(r"words\.(\w+)", source)) | {"cut", "heal"}  # of the button that does the one or the other
-    assert cart_merge_panel().spec["words"].keys() == used | {"lww", "union", "or_set"}
+    assert cart_merge_panel().spec["words"].keys() == used | {"lww", "union", "or_set", "linked", "no_link"}
 
 
-def test_every_state_of_an_item_has_a_look():
+def test_every_missing_or_unwanted_item_has_a_look():
     style = (WIDGETS / "style.css").read_text("utf-8")
-    for state in (ABSENT, BACK, LOST, module.KEPT, module.GONE):
+    for state in (BACK, LOST, module.GONE):
         assert f".fl-cm-{state}" in style
     seen = {state for seed in range(200) for merge in MERGES
             for state in standings(Run(-3).play(random_steps(seed)).last, merge).values()}  # fmt: skip

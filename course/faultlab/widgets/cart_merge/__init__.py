@@ -28,10 +28,10 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
-from faultlab.i18n import N_, _, plural_forms
+from faultlab.i18n import N_, _
 from faultlab.models.cart import LastWriterCart, UnionCart
 from faultlab.models.crdt import ORSet
-from faultlab.widgets.cart import Immutable, Versioned
+from faultlab.widgets.cart import Immutable, Versioned, _beats
 from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import number, outcome, preset, question, slider, text_number
 from faultlab.widgets.kit.steps import Step, StepsPanel
@@ -366,11 +366,11 @@ class CartMergePanel(StepsPanel):
             "again": _("Resend messages"),
             "no_link": _("partitioned"),
             "before": _("Initial cart"),
-            "several": plural_forms("{n} variant", "{n} variants"),
+            "linked": _("reconnected"),
             "merge": _("merge"),
-            LWW: _("Compares the carts' timestamps"),
-            UNION: _("Treats each cart as a set of items"),
-            OR_SET: _("Tags each addition with a unique ID"),
+            LWW: _("Picks the newer cart"),
+            UNION: _("Combines the two carts"),
+            OR_SET: _("Tracks adds and removes"),
             "once_more": _("resend"),
             "version": _("Version {n}: {what}"),
             "choose": _("Reconnect the regions to merge their carts, or click a version to see its metadata."),
@@ -382,13 +382,15 @@ class CartMergePanel(StepsPanel):
         steps = checked_all(params["steps"])
         run = Run(params["skew"]).play(steps)
         found = [verdict(run, merge) for merge in MERGES] if run.connected else None
+        healed = next((step for step in reversed(run.done) if "winner" in step), {})
         return {
             "regions": [region(run, at) for at in REGIONS],
             "connected": run.connected,
             "may_repeat": run.connected and run.sent is not None,
             "picture": picture(run),
             "results": found,
-            "guide": _steps(run, found or []),
+            "guide": _steps(found or [], healed.get("stamps_s", {})),
+            "winner": healed.get("winner"),
             "meant": meant_text(run) if run.connected else "",
             "answers": answers(run),
             "columns": [_(MERGE_TITLES[merge]) for merge in MERGES],
@@ -398,15 +400,14 @@ class CartMergePanel(StepsPanel):
         }
 
 
-def _steps(run: Run, results: Sequence[Mapping[str, Any]]) -> list[_guide.Step]:
-    """The carts before the merge, and then one strategy at a time."""
-    changes = "; ".join(wished(run))
-    text = _("During the partition, each region changes its own cart: {changes}.", changes=changes)
-    steps = [_guide.step(text, cards=0)] if changes else []
+def _steps(results: Sequence[Mapping[str, Any]], stamps_s: Mapping[str, float]) -> list[_guide.Step]:
+    """One strategy at a time."""
+    usual = {OR_SET: _("An OR-Set tags every addition, and drops it only if someone removes it.")}
+    steps = []
     for i, one in enumerate(results, 1):
-        text = f"{one['title']}. {one['lines'][-1]['text']}"
-        kind = one["lines"][0]["kind"]
-        steps.append(_guide.step(text, key=kind in (LOST, BACK), cards=i))
+        text = usual.get(one["merge"], one["lines"][-1]["text"])
+        says = _beats(stamps_s.values()) if one["merge"] == LWW else ""
+        steps.append(_guide.step(text, key=one["lines"][0]["kind"] in (LOST, BACK), cards=i, says=says))
     return steps
 
 
@@ -569,7 +570,7 @@ def lost_because(step: Mapping[str, Any]) -> str:
         return _("LWW discards a write whose timestamp is lower than the cart's.")
     winner = step["winner"]
     newer, older = (seconds(step["stamps_s"][at]) for at in sorted(REGIONS, key=lambda at: at != winner))
-    return _("The {at} cart wins on timestamp ({newer} vs. {older}), so LWW discards the other.",
+    return _("The {at} cart wins on timestamp ({newer} vs. {older}), so the other is discarded.",
              at=TITLES[winner], newer=newer, older=older)  # fmt: skip
 
 
@@ -605,11 +606,12 @@ def answers(run: Run) -> dict[str, Any]:
         "The merged cart is {lww} with LWW, {union} with a union, and {or_set} with an OR-Set.",
         **{merge: "{" + listed(carts[merge]) + "}" for merge in MERGES},
     )
+    lossy = _("Last writer wins keeps only the newer cart, so it loses {items}.", items=listed(gone[LWW]))
     keep = "one" if gone[UNION] else "two" if gone[LWW] else "all"
     lost = {"": "none", "D": "us", "E": "eu"}.get("".join(gone[LWW]), "other")
     left = {(True, True): "both", (True, False): "B", (False, True): "C", (False, False): "none"}
     return {
-        "keep": outcome(keep, verdict(run, LWW)["lines"][-1]["text"]),
+        "keep": outcome(keep, lossy if gone[LWW] else shown),
         "union": outcome(carts[UNION] if carts[UNION] in ("ACD", "ABCD", "AC") else "other", shown),
         "lost": outcome(lost, shown),
         "or_set": outcome(left["B" in carts[OR_SET], "C" in carts[OR_SET]], shown),
