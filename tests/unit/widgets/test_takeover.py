@@ -68,6 +68,8 @@ def test_a_message_that_no_server_can_read_is_told_too(message):
 
 
 def test_the_steps_show_a_lagging_replica_overwriting_a_longer_log():
-    promoted, copied = shown("next")["guide"][-2:]
-    assert promoted["text"] == "The controller promotes B. Log lengths are 8 on A, 4 on B, and 8 on C."
-    assert copied["text"].endswith("8 on A, 4 on B, and 4 on C.")
+    view = shown("next")
+    behind, _crash, promoted, copied = view["guide"]
+    assert behind["says"] == {"node": "B", "text": "Has 4 of 8 writes"}
+    assert promoted["key"] and promoted["says"] == {"node": "B", "text": "Promoted with a short log"}
+    assert [len(log) for at_s, log in view["logs"]["C"] if at_s <= copied["at"]][-2:] == [8, 4]

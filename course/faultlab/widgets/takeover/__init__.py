@@ -1,6 +1,6 @@
 """The primary is silent, and a controller puts another server in its place: what becomes of the changes?
 
-1. The cluster view groups each log's writes by the server that took them. The timeline shows each server's role.
+1. The cluster view shows which servers have each write. The timeline shows each server's role.
 2. A change is written every half second. Every other writer asks the controller who leads; the others keep A's address
    until A refuses. So an old primary goes on being asked.
 3. A change is lost if it was acknowledged and the newest primary does not have it in the end.
@@ -137,25 +137,19 @@ def written(trace: Trace) -> list[Write]:
 
 
 def row_of(trace: Trace, name: str) -> Json:
-    """A server's life: from when to when it was up, led or not, and in which epoch; and how long its log was."""
+    """A server's life: from when to when it was up, led or not, and in which epoch."""
     now: Json = {"status": "up", "role": "", "epoch": 1}
-    log: Json = {"length": 0, "epoch": 1}
     parts: list[list[Any]] = []
-    logs: list[list[Any]] = []
     for index, (at_s, kind, node, *_rest) in enumerate(trace.rows):
         if node != name:
             continue
         fields = trace.changes.get(index, {})
         now |= {key: fields[key] for key in ("role", "epoch") if key in fields}
         now |= {"status": {"crash": "down", "pause": "still", "start": "up", "resume": "up"}.get(kind, now["status"])}
-        log |= {"length": len(fields["log"])} if isinstance(fields.get("log"), list) else {}
-        log |= {"epoch": fields["log_epoch"]} if isinstance(fields.get("log_epoch"), int) else {}
         state = [now["status"], now["role"] == PRIMARY, now["epoch"]]
         if not parts or parts[-1][1:] != state:
             parts.append([round(at_s, 3), *state])
-        if not logs or logs[-1][1:] != [*log.values()]:
-            logs.append([round(at_s, 3), *log.values()])
-    return {"name": name, "parts": parts, "log": logs}
+    return {"name": name, "parts": parts}
 
 
 def decided(trace: Trace) -> list[Json]:
@@ -226,8 +220,8 @@ class TakeoverPanel(Panel):
                     choice("what", _("Failure type"), DIES,
                            [(DIES, _("Process crash")), (CUT_OFF, _("Network partition")),
                             (STILL, _("Process pause"))], menu=True),
-                    slider("from_s", _("Outage start"), 4.0, 3.0, 8.0, 0.5, _("s"), drawn=True),
-                    slider("silent_s", _("Outage duration"), 8.0, 0.5, 12.0, 0.5, _("s"), drawn=True),
+                    slider("from_s", _("Outage start"), 4.0, 3.0, 8.0, 0.5, _("s")),
+                    slider("silent_s", _("Outage duration"), 8.0, 0.5, 12.0, 0.5, _("s")),
                 ),
                 *group(
                     _("Replication"),
@@ -307,41 +301,41 @@ def _messages(trace: Trace) -> list[Json]:
 
 
 def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> list[Step]:
-    def add(text: str, at_s: float, spot: str, key: bool = False) -> None:
-        steps.append(step(text, at_s, spot=spot, key=key, since=at_s - 0.3))
+    def add(text: str, at_s: float, node: str = "", says: str = "", key: bool = False) -> None:
+        steps.append(step(text, at_s, key=key, since=at_s - 0.3, says={"node": node, "text": says}))
 
-    def lengths(at_s: float) -> str:
-        a, b, c = ([len(log) for since_s, log in _log_history(trace, name) if since_s <= at_s][-1] for name in SERVERS)
-        return _("Log lengths are {a} on A, {b} on B, and {c} on C.", a=a, b=b, c=c)
+    def holds(name: str) -> str:
+        n, total = (len(trace.at(from_s - 0.01)[server].get("log", ())) for server in (name, FIRST))
+        return _("Has {n} of {total} writes", n=n, total=total)
 
     steps: list[Step] = []
     from_s, back_s = params["from_s"], min(END_S, params["from_s"] + params["silent_s"])
-    start = _("Replica B stops receiving writes.") if params["behind"] else _("A copies each write to both replicas.")
-    add(f"{start} {lengths(from_s - 0.05)}", from_s - 0.05, "row-B")
+    start = _("Writes stop reaching B, but A keeps acknowledging them.")
+    add(start if params["behind"] else _("A copies each write to both replicas."), from_s - 0.05, "B", holds("B"))
     lead = next((one for one in led(trace) if one.server != FIRST), None)
     outage = {
         DIES: _("The primary, A, crashes."),
         CUT_OFF: _("A partition cuts off A, but clients can still reach it."),
         STILL: _("The primary, A, freezes."),
     }
-    add(outage[params["what"]], from_s + 0.1, "node-A")
+    add(outage[params["what"]], from_s + 0.1, FIRST, _("Not responding"))
     if params["away"]:
-        add(_("The controller is down, so nothing can replace A."), back_s - 0.05, f"node-{CONTROLLER}", key=True)
+        add(_("The controller is down, so nothing can replace A."), back_s - 0.05, key=True)
     elif lead is None:
-        add(_("No failover happens, so A remains the primary."), back_s - 0.05, f"node-{CONTROLLER}", key=True)
+        add(_("No failover happens, so A remains the primary."), back_s - 0.05, key=True)
     else:
         promoted = _("The controller promotes {server}.", server=lead.server)
-        add(f"{promoted} {lengths(lead.at_s)}", lead.at_s + 0.001, f"row-{lead.server}", key=True)
+        says = holds(lead.server) if holds(lead.server) == holds(FIRST) else _("Promoted with a short log")
+        if params["decides"] == "hasty":
+            promoted = _("The controller promotes the next server in its list without comparing logs.")
+        add(promoted, lead.at_s + 0.001, lead.server, says, key=True)
         if params["what"] == CUT_OFF and lead.at_s < back_s - 0.1:
-            add(_("A hasn't heard about the failover and still takes writes."), back_s - 0.05, "row-A")
+            add(_("A hasn't heard about the failover and still takes writes."), back_s - 0.05)
         else:
-            other = "C" if lead.server == "B" else "B"
-            sent = _("{server} sends its own log to the other servers.", server=lead.server)
-            add(f"{sent} {lengths(lead.at_s + 0.1)}", lead.at_s + 0.1, f"row-{other}")
+            add(_("{server} sends its own log to the other servers.", server=lead.server), lead.at_s + 0.1)
     if back_s < END_S and (lead is None or any(write.fate == LOST and write.at_s > from_s for write in writes)):
-        rejoined = _("A rejoins the cluster.")
-        add(f"{rejoined} {lengths(back_s + 0.45)}", back_s + 0.45, "row-A")
-    return steps
+        add("", back_s + 0.45)
+    return steps if steps[-1]["key"] else [*steps[:-1], steps[-1] | {"text": ""}]
 
 
 def _summary(acknowledged: int, lost: int, both_s: float) -> str:
@@ -376,12 +370,8 @@ def _words() -> Json:
         "primary": _("Primary"),
         "replica": _("Replica"),
         "clients": _("Clients"),
-        "logs": _("Writes in each log"),
-        "open": _("Dashed: not acknowledged."),
-        "via": _("via {server}"),
+        "logs": _("Writes (✓ acknowledged)"),
         "lost": _("Writes lost: {n}"),
-        "erased": _("removed"),
-        "missed": _("never got the rest"),
         "stalled": _("link stalled"),
         "overwrite": _("copy my log"),
         "orders": {"ask": _("health check"), "seal": _("seal"), "lead": _("promote")},
@@ -393,8 +383,6 @@ def _words() -> Json:
         "lead": _("Promote {server}"),
         "sealed": _("Seal, then promote {server}"),
         "silent": {DIES: _("A is down"), CUT_OFF: _("A is partitioned"), STILL: _("A is paused")},
-        "from": _("Outage start"),
-        "to": _("Outage end"),
         "seconds": _("{n} s"),
         "fates": {
             ACKNOWLEDGED: _("Acked and kept"),
@@ -485,8 +473,8 @@ def _answers(params: Mapping[str, Any], writes: Sequence[Write], leads: Sequence
         default=None,
     )
     gone = ngettext(
-        "The cluster lost {n} acknowledged write, because it isn't in the log of the new primary, {server}.",
-        "The cluster lost {n} acknowledged writes, because they aren't in the log of the new primary, {server}.",
+        "Replicas must match the new primary, {server}, whose log is missing {n} acknowledged write.",
+        "Replicas must match the new primary, {server}, whose log is missing {n} acknowledged writes.",
         lost, server=leader.server,
     ) if lost else _("No acknowledged writes were lost.")  # fmt: skip
     return {

@@ -1,16 +1,17 @@
 // The cluster during a failover, and a timeline of the servers' roles, the controller's decisions, and each write's outcome.
 
+import { callout } from "../kit/_callout.js";
 import { clusterView } from "../kit/_cluster/view.js";
-import { arrowHead, clamp, draggableStretch, hatch, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, hatch, mark, marks, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const ROW = { top: 30, step: 48, band: 22 };
-const PLACES = { A: [0.5, 0.28], B: [0.24, 0.58], C: [0.76, 0.58], controller: [0.5, 0.82] };
+const ROW = { top: 10, step: 48, band: 22 };
+const PLACES = { A: [0.54, 0.25], B: [0.18, 0.74], C: [0.86, 0.74], controller: [0.09, 0.25], clients: [0.9, 0.25] };
 const HOP_S = 0.05;
 const FATES = ["acknowledged", "lost", "refused", "unanswered"];
 
-// On a phone, every row has its label above it instead of beside it, starting with the outage's grips.
+// On a phone, every row has its label above it instead of beside it.
 const labelHeight = ({ narrow }) => (narrow ? 16 : 0);
-const rowTop = (i, ctx) => ROW.top + i * ROW.step + (i + 2) * labelHeight(ctx);
+const rowTop = (i, ctx) => ROW.top + i * ROW.step + (i + 1) * labelHeight(ctx);
 const controllerY = (ctx) => rowTop(3, ctx) + (ctx.narrow ? 6 : 18);
 const fateY = (i, ctx) => controllerY(ctx) + (ctx.narrow ? 60 + i * 40 : 34 + i * 18);
 const at = (list, time) => list.findLast(([from]) => from <= time + 1e-9) ?? list[0];
@@ -78,19 +79,6 @@ function drawFates(g, view, ctx) {
   }, server));
 }
 
-// How long A is silent, beside the grips or between them; on a phone, above them.
-function drawSilence(ctx) {
-  const { svg, x, words, params } = ctx;
-  const text = `${words.silent[params.what]}: ${ctx.say(words.seconds, { n: ctx.number(params.silent_s, 1) })}`;
-  const [from, to] = [x(params.from_s), x(Math.min(params.from_s + params.silent_s, x.domain[1]))];
-  const half = widthOf(text) / 2;
-  const inside = ctx.narrow || to - from > 2 * half + 30;
-  mark(svg, "text", "silence", { x: round(inside ? clamp((from + to) / 2, half, ctx.width - half) : from - 18), y: ctx.narrow ? 11 : 14, "text-anchor": inside ? "middle" : "end" }, text);
-  draggableStretch(ctx, "silence-ends", {
-    from: "from_s", length: "silent_s", y: 12 + labelHeight(ctx), height: 20, labels: [words.from, words.to], text: (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) }),
-  });
-}
-
 const timeline = {
   height: (_width, _view, ctx) => fateY(FATES.length - 1, ctx) + 18,
   cursor: (_view, ctx) => [rowTop(0, ctx) - 4, ctx.height - 6],
@@ -103,85 +91,96 @@ const timeline = {
     marks(run, "rows", view.rows, (row) => row.name, (g, row, i) => drawServer(g, row, i, ctx));
     drawController(mark(run, "g", "controller"), view, ctx);
     drawFates(mark(svg, "g", "fates", { class: "fl-answer" }), view, ctx);
-    drawSilence(ctx);
   },
 };
 
-// A log is too long to show write by write, so similar writes between two faults share a box. Each server numbers the writes it took.
-function batchesOf(writes, time, lost, { view, params, words, say }) {
-  const faults = [params.from_s, ...view.cuts.map(([from]) => from).filter((from) => from < params.from_s)];
-  const batches = [];
-  const stored = (server) => view.writes.filter((write, i) => write[1] === server && view.logs[server].some(([, log]) => log.includes(i)));
-  for (const write of writes) {
-    const [asked, server, , done] = write;
-    const look = { note: server === "A" ? "" : say(words.via, { server }), hue: lost.includes(write) ? "failed" : 1, open: (done ?? Infinity) > time };
-    const key = JSON.stringify([look, faults.map((from) => asked < from)]);
-    if (batches.at(-1)?.key !== key) batches.push({ ...look, key, first: stored(server).indexOf(write) + 1, count: 0 });
-    batches.at(-1).count += 1;
-  }
-  return batches.map(({ first, count, ...look }) => ({ ...look, text: count > 1 ? `${first}–${first + count - 1}` : String(first) }));
-}
+// Before the prediction, the picture shows the moment just before A fails.
+const momentOf = (ctx) => (ctx.revealed ? ctx.time : ctx.params.from_s - 0.05);
 
 function messagesAt(time, view, words) {
-  const requests = view.writes.map(([asked, to]) => ({ at_s: asked - HOP_S, from: `clients-${to}`, to }));
+  const requests = view.writes.map(([asked, to]) => ({ at_s: asked - HOP_S, from: "clients", to }));
   const linger = ({ from }) => (from === "controller" ? 0.11 : 0.25);  // seconds on screen
-  return [...view.messages, ...requests].filter((one) => one.at_s < time && time < one.at_s + linger(one)).map((message) => {
+  return [...view.messages, ...requests].filter((one) => one.at_s + 0.002 < time && time < one.at_s + linger(one)).map((message) => {
     const order = message.from === "controller" ? view.decisions.find(({ at_s }) => at_s === message.at_s) : null;
     const text = ["B", "C"].includes(message.from) && !message.lost ? words.overwrite : words.orders[order?.kind];
-    return { ...message, share: (time - message.at_s) / HOP_S, hue: order ? 0 : 1, text };
+    return { ...message, share: (time - message.at_s) / HOP_S, hue: { controller: 0, B: 2, C: 2 }[message.from] ?? 1, text };
   });
 }
 
 function sceneOf(view, ctx) {
   const { words, say, params } = ctx;
-  const time = ctx.revealed ? ctx.time : 1.95;  // just before the earliest fault
+  const time = momentOf(ctx);
   const press = (label, name, value) => ctx.revealed && { label, act: () => ctx.set(name, value) };
   const servers = view.rows.map(({ name, parts }) => {
     const [, status, lead, n] = at(parts, time);
     const epoch = ctx.simple && ctx.asked() === "gone" ? "" : say(words.epoch, { n });
-    const labels = { text: name, title: lead ? words.primary : words.replica, note: status === "up" ? epoch : words[status] };
-    return { name, shape: "database", place: PLACES[name], hue: 1, lead, down: status !== "up", ...labels };
+    const labels = status === "up" ? { title: lead ? words.primary : words.replica, note: epoch } : { title: words[status] };
+    return { name, text: name, shape: "database", place: PLACES[name], hue: lead && name !== "A" ? 2 : 1, lead, down: status !== "up", ...labels };
   });
   const other = params.what === "dies" ? "still" : "dies";
   servers[0].press = press(words.silent[other], "what", other);
-  const clients = servers.filter(({ lead, note }) => lead && note !== words.down).map(({ name }) => ({ name: `clients-${name}`, shape: "client", near: name, title: words.clients }));
   const controller = { name: "controller", title: words.controller, text: "⚙", place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
-  const cuts = view.cuts.findLast(([from]) => from <= time)?.[1] ?? [];
+  const cuts = view.cuts.findLast(([from]) => from <= time && !servers[0].down)?.[1] ?? [];
   const links = [
     { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
     { from: "A", to: "C", press: press(words.silent.cut, "what", params.what === "cut" ? "dies" : "cut") },
     { from: "B", to: "C" },
+    { from: "A", to: "controller" },
   ];
-  // An acknowledged write isn't lost while a running server still has it.
-  const logOf = (name) => at(view.logs[name], time)[1].map((i) => view.writes[i]);
-  const held = servers.filter(({ down }) => !down).flatMap(({ name }) => logOf(name));
-  const lost = view.writes.filter((write) => write[2] === "lost" && write[3] <= time && !held.includes(write));
-  const rows = servers.map(({ name }) => {
-    const once = view.logs[name].filter(([from]) => from <= time).flatMap(([, log]) => log.map((i) => view.writes[i]));
-    const erased = batchesOf(lost.filter((write) => once.includes(write) && !logOf(name).includes(write)), time, lost, ctx);
-    const behind = lost.length && name === "B" && params.behind && !erased.length && logOf(name).every(([, server]) => server === "A");
-    return { name, text: behind ? words.missed : "", entries: [...batchesOf(logOf(name), time, lost, ctx), ...erased.map((batch) => ({ ...batch, gone: true, note: words.erased }))] };
-  });
-  const waiting = held.some(([asked, , , done]) => asked + 1 < time && time < (done ?? Infinity));
   return {
-    nodes: [...servers, controller, ...clients],
+    nodes: [...servers, controller, { name: "clients", shape: "client", place: PLACES.clients, title: words.clients }],
     links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })),
-    messages: messagesAt(time, view, words),
-    table: { title: words.logs, legend: waiting && !lost.length ? words.open : "", rows },
+    messages: messagesAt(time, view, words).filter(({ from, lost }) => !(lost && ["B", "C"].includes(from))),
     barrier: params.what === "cut" ? null : words.stalled,
-    loss: lost.length ? say(words.lost, { n: lost.length }) : "",
-    clock: say(words.seconds, { n: ctx.number(time, 1, true) }),
-    hint: ctx.revealed ? words.hint : "",
+    clock: ctx.simple && ctx.asked() !== "again" ? "" : say(words.seconds, { n: ctx.number(time, 1, true) }),
+    hint: ctx.step?.final || (ctx.revealed && !ctx.simple) ? words.hint : "",
   };
 }
 
-const base = clusterView(sceneOf, { height: 360, narrowHeight: 270 });
+// A column for each write: whether it was acknowledged, and which servers have it.
+function drawLogs(view, ctx, { x, y, width, pitch }) {
+  const { svg, words } = ctx;
+  const time = momentOf(ctx);
+  const names = view.rows.map(({ name }) => name);
+  const has = (name, write) => at(view.logs[name], time)[1].includes(write);
+  const had = (name, write, until) => view.logs[name].some(([from, log]) => from <= until && log.includes(write));
+  const writes = [...view.writes.keys()].filter((write) => names.some((name) => had(name, write, Math.max(time, view.guide.at(-1).at))));
+  writes.sort((a, b) => view.writes[a][1].localeCompare(view.writes[b][1]));
+  const running = view.rows.filter(({ parts }) => at(parts, time)[1] === "up").map(({ name }) => name);
+  const acked = writes.filter((write) => ["acknowledged", "lost"].includes(view.writes[write][2]) && view.writes[write][3] <= time);
+  // An acknowledged write isn't lost while a running server still has it.
+  const lost = acked.filter((write) => view.writes[write][2] === "lost" && !running.some((name) => has(name, write)));
+  const cell = (width - 52) / Math.max(8, writes.length);
+  const column = (write) => x + 40 + (writes.indexOf(write) + 0.5) * cell;
+  const rowY = (i) => y + 22 + (i + 1.6) * pitch;
+  const [wide, tall] = [0.86 * cell - 2, Math.min(34, pitch - 6)];
+  mark(svg, "rect", "card", { x, y, width, height: 4.3 * pitch + 54, rx: 12, class: "fl-card" });
+  mark(svg, "text", "title", { x: x + 16, y: y + 10 + pitch / 3, class: "fl-node-title" }, words.logs);
+  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${rowY(-0.85)}l${wide / 6} 5l${wide / 3} -11`, class: "fl-takeover-check" }));
+  marks(svg, "logs", names, String, (row, name, i) => {
+    mark(row, "text", "name", { x: x + 16, y: rowY(i) + 5, class: "fl-big" }, name);
+    marks(row, "writes", writes, String, (g, write, k) => {
+      const stored = had(name, write, time);
+      const erased = stored && !has(name, write);
+      const hue = view.writes[write][1] === "A" ? 1 : 2;
+      const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${running.includes(name) ? hue : "0 fl-takeover-offline"}`;
+      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": !acked.includes(write) });
+      mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
+      const number = stored && cell > 22 ? String(k + 1) : "";
+      mark(g, "text", "number", { y: 5, "text-anchor": "middle", class: cell > 30 ? "fl-big" : "fl-strong" }, erased ? "✕" : number);
+    });
+  });
+  callout(ctx, svg, "loss", lost.length && ctx.say(words.lost, { n: lost.length }), { x: (column(lost[0]) + column(lost.at(-1))) / 2, y: rowY(2.45), side: "below", tone: "failed" });
+}
+
+const nodes = clusterView(sceneOf, { height: 320, narrowHeight: 238 });
 const cluster = {
-  ...base,
+  cursor: false,
+  height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 182 : 0),
   tick(view, ctx) {
-    base.tick(view, ctx);
-    const underLogs = ctx.narrow ? { x: 0, y: 391 } : { x: ctx.width - Math.min(300, ctx.width * 0.33), y: 286 };
-    mark(ctx.svg, "text", "loss", { ...underLogs, class: "fl-big fl-wrong" }, sceneOf(view, ctx).loss);
+    const width = ctx.narrow ? ctx.width : Math.round(0.54 * ctx.width);
+    nodes.tick(view, Object.create(ctx, { width: { value: width } }));
+    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 242, width, pitch: 29 } : { x: width + 16, y: 8, width: ctx.width - width - 17, pitch: 60 });
   },
 };
 
