@@ -1,7 +1,6 @@
 """Replicas that lag, and what somebody sees who reads from them: Rob calls himself Robert, and reloads his page.
 
-1. On the timeline, each line is the length of a server's log. Downwards the gap between two lines is the lag in
-   changes, sideways in seconds. A light bar is a writer who waits for the answer.
+1. The table shows each server's log. A dashed entry is a write that hasn't been acknowledged yet.
 2. Each like on Rob's page is a change, and so is his new name. A page shows what its server had at that moment.
 3. A page breaks a promise where Rob's own change is missing that was acknowledged, or where it shows less than the page
    before.
@@ -117,7 +116,6 @@ class ReplicationPanel(Panel):
             "controls": self._controls(),
             "presets": self._presets(),
             "reading": _("The primary takes every write and copies it to the replicas."),
-            "views": {"cluster": _("Cluster"), "run": _("Timeline")},
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }
@@ -144,9 +142,9 @@ class ReplicationPanel(Panel):
             *group(
                 _("Read replicas"),
                 choice("stuck", _("Stalled replicas"), "C", [("C", "C"), ("both", _("B and C"))]),
-                slider("way_s", _("Replication delay to C"), 2.0, 0.1, 4.0, 0.1, _("s")),
-                slider("stuck_from_s", _("Replication stall start"), 5.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
-                slider("stuck_s", _("Replication stall duration"), 0.0, 0.0, 10.0, 0.5, _("s"), drawn=True),
+                slider("way_s", _("Replica lag"), 2.0, 0.1, 4.0, 0.1, _("s")),
+                slider("stuck_from_s", _("Stall start"), 5.0, 0.0, 10.0, 0.5, _("s")),
+                slider("stuck_s", _("Stall length"), 0.0, 0.0, 10.0, 0.5, _("s")),
             ),
             *group(
                 _("Application"),
@@ -236,9 +234,7 @@ class ReplicationPanel(Panel):
         about_reads = not (params["quiet"] or params["gone"]) and params["copies"] == "1"
         steps = _read_steps(pages) if about_reads else _write_steps(run, params)
         reloads = _reloads(pages) if about_reads and params["reads"] == "same" and not params["stuck_s"] else []
-        if reloads:
-            text = _("Rob reloads {after} s after saving, and the replica returns “{name}”.")
-            steps[1:] = [step(text.format(**one), one["at_s"], key=one is reloads[0]) for one in reloads]
+        steps = _reload_steps(reloads) if reloads else steps
         return {
             "reloads": reloads,
             "guide": sorted(_stall_steps(params) + steps, key=lambda one: one["at"]),
@@ -339,6 +335,14 @@ def _in_words(page: Read) -> str:
     return f"{shown} {violations[page.broken]}" if page.broken else shown
 
 
+def _reload_steps(reloads: Sequence[Json]) -> list[Step]:
+    early = _("Rob reloads {after} s after saving, while “Robert” is still on its way to the replica.")
+    late = _("The replica has caught up, so the next reload shows the new name.")
+    steps = [step(early.format(**one), one["at_s"], key=one is reloads[0], note=_("Replica still has “Rob”"))
+             for one in reloads[:-1]]  # fmt: skip
+    return [*steps, step(late, reloads[-1]["at_s"], note=_("The write has arrived"))]
+
+
 def _stall_steps(params: Mapping[str, Any]) -> list[Step]:
     texts = {"C": _("Replication to C stalls."), "both": _("Replication to both replicas stalls.")}
     return [step(texts[params["stuck"]], params["stuck_from_s"])] if params["stuck_s"] else []
@@ -379,30 +383,25 @@ def _words() -> Json:
         "client": _("Rob"),
         "new_name": _("Robert"),
         "logs": _("Logs"),
-        "entries": _("♥ is a like, and ✎ is the new name."),
+        "entries": _("♥ like, ✎ new name"),
         "lacks": _("{n} behind"),
         "waiting": _("Waiting for replicas"),
-        "length": _("Log length"),
         "lag": _("C's lag: {n} s"),
         "age": _("Last write age: {n} s"),
         "seconds": _("{n} s"),
-        "pages": _("What Rob sees on each reload"),
-        "source": _("from {server}"),
-        "renamed": _("Name changed to {name}", name=_("Robert")),
         "hint": _("Click A to fail its disk, or a link to stall it."),
         "stuck": {"C": _("C stalled"), "both": _("B and C stalled")},
-        "stuck_from": _("Replication stall start"),
-        "stuck_to": _("Replication stall end"),
         "lost": _("Acked but lost: {n}"),
         "gone": _("Disk failure"),
-        "stale": _("stale"),
+        "stale": _("old name"),
+        "fresh": _("new name"),
         "stalled": _("link stalled"),
         "old_name": _("Rob"),
         "save": _("save “Robert”"),
-        "copy": _("copy takes {n} s"),
-        "reload": _("reload"),
+        "copy": _("lag {n} s"),
+        "reload": _("Reload after {after} s"),
         "after": _("after {after} s"),
-        "old": _("Stale reloads: {n}"),
+        "old": _("Within the {n} s lag"),
     }
 
 
@@ -411,7 +410,7 @@ def _words() -> Json:
 
 def _how_many_old() -> Json:
     return question(
-        _("Rob changes his name to Robert and reloads his page every 1.5 s. The page reads from replica C, which "
+        _("Rob changes his name to Robert, then reloads every 1.5 s from a replica that "
           "lags by 2 s. How many reloads still show his old name?"),
         [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))],
         name="old",
@@ -444,9 +443,9 @@ def _answers(run: Replay, pages: Sequence[Read], lost: Sequence[int], params: Ma
     primary = sum(page.server == "primary" for page in pages)
     return {
         "old": outcome(_few(len(old)), ngettext(
-            "Rob sees his old name on {n} reload after saving. Writes take {lag} s to reach replica C.",
-            "Rob sees his old name on {n} reloads after saving. Writes take {lag} s to reach replica C.",
-            len(old), lag=text_number(params["way_s"], 1))),
+            "Rob sees his old name on {n} reload after saving. Writes take {lag} s to reach the replica.",
+            "Rob sees his old name on {n} reloads after saving. Writes take {lag} s to reach the replica.",
+            len(old), lag=text_number(params["way_s"], 1 if params["way_s"] % 1 else 0))),
         "broken": outcome(_few(broken), ngettext(
             "{n} read violated a session guarantee.", "{n} reads violated a session guarantee.", broken)
             if broken else _("No reads violated a session guarantee.")),

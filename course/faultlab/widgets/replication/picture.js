@@ -1,11 +1,9 @@
-// The cluster with the pages that Rob sees, and a timeline of each log's length and C's lag.
+// The cluster with the pages that Rob sees.
 
+import { callout } from "../kit/_callout.js";
 import { clusterView } from "../kit/_cluster/view.js";
-import { clamp, draggableStretch, hatch, line, mark, marks, round, scale, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, clamp, mark, marks, round, setAttributes, shapes } from "../kit/drawing.js";
 
-const LOGS = { top: 40, bottom: 240 };
-const LAG = { top: 290, bottom: 340 };
-const PAGES_PX = 98;
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
 const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.24, 0.27] };
 const SERVERS = ["A", "B", "C"];
@@ -13,98 +11,6 @@ const SERVERS = ["A", "B", "C"];
 const showsPages = (view, ctx) => view.about_reads || !ctx.simple;
 const aboutName = (view, ctx) => ctx.simple && view.reloads.length > 0;
 const lengthAt = (log, t) => log.findLast(([at]) => at <= t + 1e-9)?.[1] ?? 0;
-
-// A log as steps: [moment, length] -> corners.
-function steps(log, end) {
-  const points = [];
-  log.forEach(([at, n], i) => {
-    if (i) points.push([at, log[i - 1][1]]);
-    points.push([at, n]);
-  });
-  return [...points, [end, log.at(-1)[1]]];
-}
-
-function drawLogs(view, ctx, y) {
-  const { svg, x, words, params } = ctx;
-  const [start, end] = x.range;
-  const last = view.gone_s ?? x.domain[1];
-  const stuck = params.stuck_s > 0;
-  const [from, to] = [x(params.stuck_from_s), x(Math.min(params.stuck_from_s + params.stuck_s, x.domain[1]))];
-  const ground = mark(svg, "g", "ground");
-  mark(ground, "rect", "stuck", { x: from, y: LOGS.top - 8, width: to - from, height: LOGS.bottom - LOGS.top + 8, fill: hatch(ctx, "stuck", { gap: 9 }), display: stuck ? null : "none" });
-  mark(ground, "line", "base", { x1: start, x2: end, y1: y(0), y2: y(0), class: "fl-tick" });
-  mark(ground, "line", "renamed", { x1: start, x2: end, y1: y(view.saved), y2: y(view.saved), class: "fl-replication-renamed" });
-  mark(ground, "text", "renamed-word", { x: end, y: y(view.saved) + 15, "text-anchor": "end", class: "fl-soft fl-halo" }, words.renamed);
-  mark(ground, "text", "title", { x: 0, y: LOGS.top + 16, class: "fl-strong fl-halo" }, words.length);
-  const waits = mark(svg, "g", "waits", { class: "fl-answer" });
-  marks(waits, "bars", view.writes, (_write, i) => i, (g, [asked, done], i) => {
-    const until = x(Math.min(done ?? x.domain[1], x.domain[1]));
-    mark(g, "rect", "bar", { x: round(x(asked)), y: round(y(i + 1) - 4), width: round(until - x(asked)), height: 8, class: "fl-replication-wait" });
-  });
-  const blocked = view.writes.findIndex(([asked, done]) => done - asked > 2);
-  mark(waits, "text", "label", { x: end, y: y(blocked + 1) - 6, "text-anchor": "end", class: "fl-halo" }, blocked < 0 ? "" : words.waiting);
-  const lines = mark(svg, "g", "lines");
-  for (const name of SERVERS) {
-    const until = name === "A" ? last : x.domain[1];
-    const d = line(steps(view.logs[name], until).map(([at, n]) => [x(at), y(n)]));
-    mark(lines, "path", name, { d, class: `fl-replication-log fl-replication-${name}${name === "A" ? "" : " fl-answer"}` });
-  }
-  // Whoever ends on the same step shares a place.
-  const ends = new Map();
-  for (const name of SERVERS) {
-    const n = view.logs[name].at(-1)[1];
-    ends.set(n, [...(ends.get(n) ?? []), name]);
-  }
-  marks(svg, "ends", [...ends], ([n]) => n, (g, [n, names]) => mark(g, "text", "names", { x: end + 4, y: y(n) + 4, class: "fl-strong fl-answer" }, names.join("")));
-}
-
-function drawLag(view, ctx) {
-  const { svg, x } = ctx;
-  const most = Math.max(2, ...view.lag.C, ...view.age);
-  const y = scale(0, most, LAG.bottom, LAG.top);
-  const points = (values) => values.map((value, i) => [x(i * view.step_s), y(value)]);
-  const [start, end] = x.range;
-  const group = mark(svg, "g", "lag", { class: "fl-answer" });
-  mark(group, "path", "true", { d: `${line([[start, y(0)], ...points(view.lag.C), [end, y(0)]])}z`, class: "fl-replication-lag" });
-  mark(group, "path", "age", { d: line(points(view.age)), class: "fl-replication-age" });
-}
-
-// Beside the grips of the stretch, on the side that has room; on a phone, above them.
-function drawStuckWord(ctx) {
-  const { x, words, params } = ctx;
-  const text = `${words.stuck[params.stuck]}: ${ctx.say(words.seconds, { n: ctx.number(params.stuck_s, 1) })}`;
-  const from = x(params.stuck_from_s) - 24;
-  const to = x(Math.min(params.stuck_from_s + params.stuck_s, x.domain[1])) + 24;
-  const half = widthOf(text) / 2;
-  const beside = from - 2 * half > x.range[0] ? from - half : to + half;
-  const at = ctx.narrow ? clamp((from + to) / 2, half, ctx.width - half) : beside;
-  mark(ctx.svg, "text", "stuck-word", { x: round(at), y: ctx.narrow ? 11 : LOGS.top - 10, "text-anchor": "middle", class: "fl-soft" }, text);
-}
-
-const timeline = {
-  height: LAG.bottom + 6,
-
-  draw(view, ctx) {
-    const { svg, x, words } = ctx;
-    const y = scale(0, Math.max(11, view.writes.length), LOGS.bottom, LOGS.top);
-    drawLogs(view, ctx, y);
-    drawLag(view, ctx);
-    mark(svg, "path", "lost", { d: shapes("cross", view.lost.map((n) => [x(view.writes[n - 1][1]), y(n)]), 4), class: "fl-shape-failed" });
-    drawStuckWord(ctx);
-    draggableStretch(ctx, "stuck-ends", {
-      from: "stuck_from_s", length: "stuck_s", y: LOGS.top - 14, height: 20, labels: [words.stuck_from, words.stuck_to],
-      text: (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) }),
-    });
-  },
-
-  tick(view, ctx) {
-    marks(ctx.svg, "values", [["lag", view.lag.C], ["age", view.age]], ([name]) => name, (g, [name, values], i) => {
-      const y = LOGS.bottom + 22 + 16 * i;
-      mark(g, "path", "look", { d: `M8 ${y - 4}h14`, class: `fl-replication-${name}` });
-      mark(g, "text", "value", { x: 28, y }, ctx.say(ctx.words[name], { n: ctx.number(values[Math.round(ctx.time / view.step_s)], 1, true) }));
-    });
-  },
-};
 
 function linkTo(name, time, ctx) {
   const { stuck, stuck_from_s, stuck_s } = ctx.params;
@@ -129,7 +35,6 @@ function messagesAt(time, view, ctx, links) {
 }
 
 function sceneOf(view, ctx) {
-  if (aboutName(view, ctx)) return renameScene(view, ctx);
   const { words, say, params } = ctx;
   const time = ctx.revealed ? ctx.time : view.writes[view.saved - 1][0];
   const length = (name) => lengthAt(view.logs[name], time);
@@ -142,6 +47,7 @@ function sceneOf(view, ctx) {
   Object.assign(a, { title: words.primary, lead: true, down, press: ctx.revealed && { label: words.gone, act: () => ctx.set("gone", !params.gone) } });
   if (entries.some(({ open }) => open)) a.note = words.waiting;
   if (down) a.note = say(words.lost, { n: view.lost.length });
+  if (!ctx.simple) c.title = say(words.lag, { n: ctx.number(view.lag.C[Math.round(time / view.step_s)], 1, true) });
   if (params.quiet) c.note = say(words.age, { n: ctx.number(view.age[Math.round(time / view.step_s)], 1, true) });
   const links = ["B", "C"].map((name) => linkTo(name, time, ctx));
   const rows = SERVERS.map((name) => ({ name, entries: entries.slice(0, length(name)), text: length(name) < entries.length ? say(words.lacks, { n: entries.length - length(name) }) : "" }));
@@ -156,63 +62,86 @@ function sceneOf(view, ctx) {
   };
 }
 
+const renamePlaces = ({ narrow }) => (narrow ? [0.05, 0.3, 5 / 6] : [0.07, 0.36, 5 / 6]);
+
 // Only what the question about Rob's name needs: one write, one replica, and his reloads.
-function renameScene(view, ctx) {
-  const { words, params } = ctx;
+const renaming = clusterView((_view, ctx) => {
+  const { words } = ctx;
+  const [client, primary, replica] = renamePlaces(ctx).map((x) => ({ place: [x, 0.45], shape: "database", hue: 1 }));
+  return {
+    nodes: [{ ...client, name: "client", shape: "client", title: words.client }, { ...primary, name: "A", title: words.primary, lead: true }, { ...replica, name: "C", title: words.replica }],
+    links: [linkTo("C", ctx.time, ctx)],
+    messages: [
+      { from: "client", to: "A", hue: 1, share: 1, text: !ctx.narrow && words.save },
+      { from: "A", to: "C", hue: 1, share: 1 },
+    ],
+  };
+}, { height: 140, narrowHeight: 140 });
+
+// Each server holds a name tag, and a copy of the new one travels to the replica.
+function drawRename(view, ctx) {
+  const { svg, words, narrow, step } = ctx;
   const [saved] = view.writes[view.saved - 1];
   const time = ctx.revealed ? ctx.time : saved;
-  const server = (name, role, x) => {
-    const fresh = lengthAt(view.logs[name], time) >= view.saved;
-    return { name, text: name, shape: "database", hue: 1, lead: name === "A", place: [x, 0.26], title: `${role}: ${fresh ? words.new_name : words.old_name}` };
-  };
-  const page = view.reloads.findLast(({ at_s }) => at_s - HOP_S < time);
-  const messages = [
-    { from: "client", to: "A", hue: 1, text: words.save, share: time / saved },
-    { from: "A", to: "C", hue: 1, text: ctx.say(words.copy, { n: ctx.number(params.way_s, 1) }), share: (time - saved) / params.way_s },
-  ];
-  if (page) messages.push({ from: "C", to: "client", hue: page.broken ? "failed" : "ok", text: `${words.reload}: ${page.name}`, share: 1 + (time - page.at_s) / HOP_S });
-  const inset = ctx.narrow ? 0.08 : 0.2;
-  return {
-    nodes: [server("A", words.primary, inset), server("C", words.replica, 1 - inset), { name: "client", shape: "client", title: words.client, place: [0.5, 0.8] }],
-    links: [linkTo("C", time, ctx)],
-    messages: messages.filter(({ share }) => share >= 0),
-  };
-}
-
-function drawPages(g, view, ctx) {
-  const { words, say } = ctx;
-  const brief = aboutName(view, ctx);
-  const pages = brief ? view.reloads : view.pages;
-  const tight = ctx.narrow && !brief;
-  const top = ctx.height - PAGES_PX + 8;
-  const pitch = (ctx.width - 8) / pages.length;
-  const old = brief && ctx.step?.final && pages.filter(({ broken }) => broken).length;
-  mark(g, "text", "title", { x: 9, y: top - 10, class: old ? "fl-big fl-wrong" : "fl-node-title" }, old ? say(words.old, { n: old }) : words.pages);
-  marks(g, "cards", pages, (page) => page.at_s, (card, page, i) => {
-    const seen = ctx.revealed && (ctx.step?.final || page.at_s <= ctx.time + 1e-9);
-    const stale = seen && Boolean(page.broken);
-    let texts = tight ? [page.name, `♥${page.likes}`, page.server] : [view.profiles[page.length], say(words.source, page)];
-    if (stale) texts.push(tight ? "⚠" : `⚠ ${words.stale}`);
-    if (brief) texts = [`${stale ? "✕" : "✓"} ${page.name}`, say(words.after, page)];
-    if (!seen) texts = ["?"];
-    const gap = ctx.narrow ? 2 : 10;
-    mark(card, "rect", "card", { x: 4 + i * pitch + gap / 2, y: top, width: pitch - gap, height: 66, rx: 10, class: "fl-replication-card", "data-seen": seen, "data-stale": stale, "data-spot": `page-${i}` });
-    const heading = brief ? "fl-big" : "fl-node-title";
-    marks(card, "lines", texts, (_text, n) => n, (row, text, n) =>
-      mark(row, "text", "text", { x: 4 + (i + 0.5) * pitch, y: top + 38 + (n - (texts.length - 1) / 2) * (tight ? 15 : 19), "text-anchor": "middle", class: n || tight ? null : heading }, text));
+  const [, from, to] = renamePlaces(ctx).map((share) => share * ctx.width);
+  const [card, tag] = narrow ? [80, 54] : [124, 86];
+  const [written, copied] = ["A", "C"].map((name) => lengthAt(view.logs[name], time) >= view.saved);
+  const moving = from + tag + clamp((time - saved) / ctx.params.way_s, 0, 1) * (to - from - 2 * tag);
+  marks(svg, "cards", [from, to], (_x, i) => i, (g, x) => mark(g, "rect", "card", { x: x - card / 2, y: 1, width: card, height: 143, rx: 12, class: "fl-card" }));
+  renaming.tick(view, ctx);
+  const lag = { n: ctx.number(ctx.params.way_s, 1) };
+  mark(svg, "text", "lag", { x: (from + to) / 2, y: 38, "text-anchor": "middle", class: "fl-big" }, ctx.say(words.copy, lag));
+  const tags = [[from, written], [to, copied], ...(time > saved && !copied ? [[moving, true, 63]] : [])];
+  marks(svg, "tags", tags, (_tag, i) => i, (g, [x, fresh, y = 118]) => {
+    setAttributes(g, { transform: `translate(${round(x)} ${y})`, class: `fl-entry fl-hue-${Number(fresh)}` });
+    mark(g, "rect", "tag", { x: -tag / 2, y: -13, width: tag, height: 26, rx: 13 });
+    mark(g, "text", "name", { y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, fresh ? words.new_name : words.old_name);
   });
+  const pitch = drawPages(view, ctx, view.reloads, 196, 116);
+  const latest = view.reloads.findLastIndex(({ at_s }) => at_s <= time + 1e-9);
+  marks(svg, "reads", view.reloads, ({ at_s }) => at_s, (g, _page, i) =>
+    mark(g, "path", "read", { d: `M${to} 145v24H${(i + 0.5) * pitch}v22`, class: "fl-replication-read", "data-now": i === latest, "marker-end": arrowHead(ctx, "plain") }));
+  const stale = view.reloads.filter(({ broken }) => broken).length;
+  const summed = step?.final && stale > 0;
+  mark(svg, "path", "brace", { d: summed ? `M6 318v7H${stale * pitch - 6}v-7` : "", class: "fl-shape-failed" });
+  const at = summed ? { x: stale * pitch / 2, y: 326, tone: "failed" } : { x: (latest + 0.5) * pitch, y: 316 };
+  callout(ctx, svg, "verdict", summed ? ctx.say(words.old, lag) : ctx.arrived && step?.note, { ...at, side: "below" });
 }
 
-const alone = clusterView(sceneOf, { height: 320, narrowHeight: 250 });
-const abovePages = clusterView(sceneOf, { height: 290, narrowHeight: 226 });
+// Each reload is a small browser window. Returns the distance between two windows.
+function drawPages(view, ctx, pages, top, height) {
+  const { words, say, narrow } = ctx;
+  const brief = aboutName(view, ctx);
+  const pitch = ctx.width / pages.length;
+  const width = pitch - (narrow ? 4 : 12);
+  marks(ctx.svg, "pages", pages, (page) => page.at_s, (g, page, i) => {
+    const seen = ctx.revealed && (ctx.step?.final || page.at_s <= ctx.time + 1e-9);
+    const centered = (key, text, y, look) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look }, text);
+    const [sign, look] = page.broken ? ["✗", "fl-wrong"] : ["✓", "fl-good"];
+    const middle = height / 2 + 13;
+    setAttributes(g, { transform: `translate(${(i + 0.5) * pitch - width / 2} ${top})`, "data-spot": `page-${i}` });
+    mark(g, "rect", "window", { width, height, rx: 10, class: "fl-card" });
+    mark(g, "path", "bar", { d: `M0 26v-16q0 -10 10 -10h${width - 20}q10 0 10 10v16z`, class: `fl-replication-bar ${seen ? look : ""}` });
+    mark(g, "path", "buttons", { d: width > 230 ? shapes("dot", [[14, 13], [25, 13], [36, 13]], 3.5) : "", class: "fl-replication-buttons" });
+    centered("address", brief ? say(width > 180 ? words.reload : words.after, page) : `↻ ${seen ? page.server : ""}`, 18, narrow ? null : "fl-node-title");
+    mark(g, "path", "loading", { d: seen ? "" : `M${width * 0.3} ${middle - 10}h${width * 0.4}m0 20m${-width * 0.4} 0h${width * 0.25}`, class: "fl-replication-loading" });
+    centered("name", seen ? page.name : "", middle - 2, brief && width > 100 ? `fl-huge ${look}` : look);
+    const detail = brief ? words[page.broken ? "stale" : "fresh"] : `♥${page.likes}`;
+    centered("detail", seen ? `${sign} ${detail}` : "", middle + 20, `${narrow ? "" : "fl-big"} ${look}`);
+  });
+  return pitch;
+}
 
-const cluster = {
+const servers = clusterView(sceneOf, { height: 280, narrowHeight: 228 });
+
+export const picture = {
   cursor: false,
-  height: (width, view, ctx) => (showsPages(view, ctx) ? abovePages.height(width, view, ctx) + PAGES_PX : alone.height(width, view, ctx)),
-  tick(view, ctx) {
-    (showsPages(view, ctx) ? abovePages : alone).tick(view, ctx);
-    marks(ctx.svg, "pages", showsPages(view, ctx) ? [view] : [], () => "pages", (g) => drawPages(g, view, ctx));
-  },
+  height: (width, view, ctx) => (aboutName(view, ctx) ? 362 : servers.height(width, view, ctx) + (showsPages(view, ctx) ? 90 : 0)),
+  // The two scenes draw into separate groups, so that neither leaves marks behind.
+  tick: (view, outer) => marks(outer.svg, "scene", [aboutName(view, outer)], String, (svg, brief) => {
+    const ctx = Object.create(outer, { svg: { value: svg } });
+    if (brief) return drawRename(view, ctx);
+    servers.tick(view, ctx);
+    drawPages(view, ctx, showsPages(view, ctx) ? view.pages : [], ctx.height - 102, 82);
+  }),
 };
-
-export const picture = { views: { cluster, run: timeline }, left: (_width, { narrow }) => (narrow ? 8 : 144), right: 34 };
