@@ -119,7 +119,8 @@ def test_what_the_tiles_and_the_sentence_say_of_one_run_agrees():
 
 def test_the_captions_follow_the_run():
     view = bank_panel().view
-    assert view["answers"]["primary"]["callout"] == "Downtime: 6 min"
-    assert view["failover_steps"][1]["text"] == "Waiting for the failover decision: 2 min."
+    assert [step["at"] for step in view["failover_steps"]] == [3, 5, 7, 8]
+    assert bank_panel(recovery=True).view["answers"]["primary"]["because"].endswith("down for 155 s.")
+    assert bank_panel(reads=True).view["failover_steps"] == [], "standbys keep serving reads"
     captions = {step["at"]: step["text"] for step in view["steps"]}
     assert captions[2] == "2:00 — Primary crash." and "serves 0%" in captions[4] and "Split-brain" in captions[8]

@@ -39,7 +39,7 @@ from faultlab.models.bank.demand import (
 )
 from faultlab.models.bank.money import LOST, MADE, TWICE, WRONGS
 from faultlab.models.bank.play import GOOD, SOUND, UNTIL_S, Design, Run, longest
-from faultlab.models.bank.recovery import BACK_S, DECIDE, FAR, HERE, ZONE
+from faultlab.models.bank.recovery import BACK_S, DECIDE, FAR, HERE, NOTICE, PROMOTE, ZONE
 from faultlab.widgets.bank.parts import CHANGES, NAMES, PARTS, played, replaced_in
 from faultlab.widgets.bank.told import in_numbers, kinds, moment, requirements, story, usd_text, words
 from faultlab.widgets.kit._guide import step
@@ -141,10 +141,7 @@ class BankPanel(Panel):
         held = requirements(run)
         return {
             "steps": _steps(run),
-            "failover_steps": [
-                step(f"{words()['phases'][name]}: {duration((to_s - from_s) / 60)}.", to_s / 60, key=name == DECIDE)
-                for _fault, name, from_s, to_s in phases(run)
-            ],
+            "failover_steps": _failover_steps(run),
             "served": changes((_served(run, at_s) for at_s in range(UNTIL_S)), 0.005),
             "featured": _REMEDIES.get(faults[0].kind) if faults else None,
             "requirements": held,
@@ -297,7 +294,7 @@ def events(run: Run) -> list[float]:
 
 def how_long() -> Json:
     return question(
-        _("The primary database crashes. An engineer has to notice, decide, and switch to the standby by hand. "
+        _("The primary database crashes, and an engineer switches to the standby by hand. "
           "How long is the bank down?"),
         [("short", _("Under 2 minutes")), ("some", _("2 to 5 minutes")), ("long", _("Over 5 minutes"))],
         name="primary",
@@ -380,9 +377,9 @@ def no_service(run: Run) -> Json:
     down_s = longest(all(second.served[line] < NOBODY for line in CHANNELS) for second in run.seconds)
     told = _("At least one channel keeps working throughout the run.")
     if down_s:
-        told = _("The bank is completely down for {span}.", span=duration(down_s / 60))
-    callout = _("Downtime: {span}", span=duration(down_s / 60))
-    return outcome("short" if down_s < 120 else "some" if down_s <= 300 else "long", told) | {"callout": callout}
+        span = _("{n} s", n=down_s) if down_s % 60 else duration(down_s / 60)
+        told = _("The bank is completely down for {span}.", span=span)
+    return outcome("short" if down_s < 120 else "some" if down_s <= 300 else "long", told) | {"down_s": down_s}
 
 
 def working_channels(run: Run) -> Json:
@@ -465,6 +462,22 @@ def _served(run: Run, at_s: int) -> float:
     return sum(second.arriving[line] * second.served[line] for line in LINES) / sum(second.arriving.values())
 
 
+def _failover_steps(run: Run) -> list[Json]:
+    """A step for each phase of the failover, if a single crash takes the whole bank down for exactly that long."""
+    found, down_s = phases(run), no_service(run)["down_s"]
+    if [fault.kind for fault in run.faults] != [DATABASE] or not found or down_s != found[-1][3] - found[0][2]:
+        return []
+    told = {
+        NOTICE: (_("The primary crashes, but no alert fires until health checks fail."), HERE, _("Crash detected")),
+        DECIDE: (_("Requests keep failing while the engineer investigates."), ZONE, _("Healthy but unused")),
+        PROMOTE: (_("The standby is promoted, but the bank hasn't reconnected."), "bank", _("Uses the old address")),
+    }
+    ends = {name: to_s / 60 for _fault, name, _from_s, to_s in found}
+    steps = [step(text, ends[name], key=name == DECIDE, says={"node": node, "text": says})
+             for name, (text, node, says) in told.items() if name in ends]  # fmt: skip
+    return [*steps, step("", max(ends.values()), says={"node": "bank", "text": _("Recovery begins"), "tone": "ok"})]
+
+
 def _steps(run: Run) -> list[Json]:
     """The captions. Their times are in minutes, like the axis."""
     events = [(fault.at_s, kinds()[fault.kind]) for fault in run.faults]
@@ -477,7 +490,7 @@ def _steps(run: Run) -> list[Json]:
     later_s = min(UNTIL_S - 1, span_of(run)[0] + LATER_S)
     share = _served(run, later_s)
     impact = _("At {time}, the bank serves {n}% of requests.", time=moment(later_s), n=round(100 * share))
-    return [*steps, step(impact, later_s / 60, spot="node-bank" if share < GOOD else "money", key=True)]
+    return [*steps, step(impact, later_s / 60, key=True)]
 
 
 def log(run: Run) -> list[str]:

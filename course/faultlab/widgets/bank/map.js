@@ -109,7 +109,6 @@ function drawServer(g, ctx, now, { place, x, y, width }) {
   const leads = state === "leads" || state === "second";
   const off = state === "dead" || state === "silent";
   mark(g, "rect", "box", { x, y, width, height: 50, rx: 5, class: `fl-bank-box${off || state === "second" ? " fl-bank-down" : ""}${leads ? " fl-bank-leads" : ""}` });
-  mark(g, "rect", "inner", { x: x + 3.5, y: y + 3.5, width: width - 7, height: 43, rx: 3, class: "fl-bank-inner", display: leads ? null : "none" });
   const lag = state === "follows" && view.bank.lag_s[place] ? at(view.bank.lag_s[place], now.second) : null;
   const below = lag === null ? "" : lag ? ctx.say(words.behind, { n: lag }) : words.current;
   mark(g, "text", "state", { x: x + width / 2, y: y + (below ? 22 : 30), "text-anchor": "middle", class: "fl-strong fl-halo" }, `${off ? "✗ " : ""}${words.servers[state]}`);
@@ -133,12 +132,10 @@ function drawRegions(g, ctx, now, top) {
   const half = (east - left - 3 * GAP) / 2;
   const y = top + 30;
   const places = [["here", left + GAP, half], ["zone", left + 2 * GAP + half, half], ["region", west + GAP - 1, width - west - 2 * GAP + 1]];
-  for (const [place, x, wide] of places) {
-    const one = mark(g, "g", place);
+  marks(g, "servers", places, ([place]) => `${place} ${place === now.leader}`, (one, [place, x, wide]) => {
     drawServer(one, ctx, now, { place, x, y, width: wide });
     if (place === now.leader) failsWhenPressed(one, "database", ctx, now);
-    else letGo(one);
-  }
+  });
   const cut = failing("cut");
   const cable = mark(g, "g", "cable");
   mark(cable, "rect", "target", { x: east, y: top + 2, width: west - east, height, class: "fl-target" });
@@ -159,13 +156,6 @@ function wayTo({ x, width }, from, top, ctx) {
   if (x === left + GAP) return [[from, y], [x - 2, y]];
   const [below, middle] = [top + 91, x + width / 2];
   return [[from, below], [middle, below], [middle, top + 82]];
-}
-
-// What was the primary cannot be pressed any more.
-function letGo(node) {
-  for (const name of ["role", "tabindex", "aria-label", "aria-pressed", "aria-disabled"]) node.removeAttribute(name);
-  node.flKnown = {};
-  if (node.flPress) node.flPress = { act: () => {}, keys: null };
 }
 
 const BREAKERS = { closed: ["dot", "fl-shape-ok"], open: ["box", "fl-bank-open"], none: ["dot", "fl-bank-none"] };

@@ -1,22 +1,22 @@
 // The control room: the requirements on top, the bank at the cursor, and under it fifteen minutes of failures and of what was answered.
 
 import { clusterView } from "../kit/_cluster/view.js";
-import { band, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 import { addFault, at, drawMap, mapLayout } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
 const LINE_ROW = 15;
-const PHASE_ROW = 23;
 const SCENE_PX = 226;
 const SERVICES = { "slow fraud": "fraud", "slow bureau": "bureau", silence: "processor", errors: "processor" };
 
-const isAboutDowntime = (ctx) => ctx.simple && !ctx.spec.reveal && ctx.asked() === "primary";
+const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
+const isAboutDowntime = (ctx) => ctx.simple && !ctx.spec.reveal && ctx.asked() === "primary" && ctx.view.failover_steps.length > 0;
 
 // The y coordinates of the parts. In a narrow panel, the requirements take two rows, and labels get lines of their own.
 function layoutOf(ctx) {
   const { narrow, params } = ctx;
-  if (ctx.simple) return { lines: SCENE_PX + 30, bottom: SCENE_PX + 30 + (isAboutDowntime(ctx) ? 5 : 4) * PHASE_ROW + 6 };
+  if (ctx.simple) return { lines: SCENE_PX + 40, bottom: SCENE_PX + (narrow && isAboutDowntime(ctx) ? 178 : 138) };
   const headline = narrow ? 124 : 68;
   const map = headline + (narrow ? 40 : 8);
   const faults = map + mapLayout(ctx).height + 8;
@@ -139,7 +139,7 @@ function drawAnswered(ctx) {
   const g = mark(svg, "g", "answered", { class: "fl-answer" });
   let rows = Object.entries(view.bank.lines);
   if (ctx.simple) rows = ["channels", "surge"].includes(ctx.asked()) ? rows.slice(0, 4) : [["all", view]];
-  const pitch = isAboutDowntime(ctx) ? PHASE_ROW : (end - lines) / rows.length;
+  const pitch = (end - lines) / rows.length;
   marks(g, "lines", rows, ([name]) => name, (one, [, { served }], i) => {
     const [top, bottom] = [lines + i * pitch + 1, lines + (i + 1) * pitch - 1];
     let d = "";
@@ -156,42 +156,83 @@ function drawAnswered(ctx) {
   cover(ctx, { x: place(ctx, 0), y: lines, width: ctx.x.range[1] - place(ctx, 0), height: end - lines });
   marks(svg, "names", rows, ([name]) => name, (one, [name], i) =>
     mark(one, "text", "name", { y: lines + (i + 0.5) * pitch + 4, class: ctx.simple ? "fl-node-title" : "fl-soft" }, words.lines[name] ?? words.requests));
-  const phases = isAboutDowntime(ctx) ? view.phases.filter(([of]) => of === view.phases[0][0]) : [];
-  const row = (end - lines - pitch - 4) / Math.max(4, phases.length);
-  marks(svg, "phases", phases, ([, name]) => name, (one, [, name, from, to], i) => {
-    const [x, y, width] = [place(ctx, from), lines + pitch + 4 + i * row, place(ctx, to) - place(ctx, from)];
-    const text = ctx.revealed && ctx.time >= to - 0.5 ? `${ctx.number((to - from) / 60, 2)} ${words.minutes}` : "";
-    mark(one, "text", "name", { y: y + row / 2 + 3 }, words.steps[name]);
-    mark(one, "rect", "bar", { x, y, width, height: row - 3, rx: 5, class: "fl-answer fl-band-0" });
-    mark(one, "text", "length", { x: x + (width > 60 ? width / 2 + 20 : -4), y: y + row / 2 + 3, "text-anchor": "end", class: "fl-strong" }, text);
+}
+
+// Each phase of the failover is a stopwatch, and together they add up to the downtime.
+function drawStopwatches({ phases }, ctx) {
+  const { svg, words, narrow, width } = ctx;
+  const { time } = momentOf(ctx);
+  const pitch = (width - (narrow ? 0 : 170)) / phases.length;
+  const radius = narrow ? 19 : 25;
+  const signs = [...phases.slice(1).map(() => "+"), narrow ? "" : "="];
+  const card = mark(svg, "g", "stopwatches", { transform: `translate(0 ${SCENE_PX + 6})`, class: "fl-bank-watches" });
+  const span = (s) => (s % 60 ? ctx.say(words.seconds, { n: s }) : `${s / 60} ${words.minutes}`);
+  mark(card, "rect", "card", { width, height: ctx.height - SCENE_PX - 7, rx: 12, class: "fl-card" });
+  marks(card, "phases", phases, ([, name]) => name, (g, [, name, from, to], i) => {
+    setAttributes(g, { transform: `translate(${(i + 0.5) * pitch} ${radius + 24})` });
+    mark(g, "path", "case", { d: `${SHAPES.dot(0, 0, radius)}M0 ${-radius}v-7m-5 0h10M0 0V${7 - radius}`, class: "fl-bank-watch" });
+    mark(g, "circle", "elapsed", { r: radius / 2 - 2, "stroke-width": radius - 4, pathLength: Math.max(120, to - from), "stroke-dasharray": `${clamp(time - from, 0, to - from)} 9999`, class: "fl-bank-elapsed" });
+    mark(g, "text", "length", { y: radius + 24, class: "fl-big" }, span(to - from));
+    paragraph(g, "name", capitalized(words.steps[name]), { x: 0, y: radius + 43, width: pitch - 4 });
+    mark(g, "text", "sign", { x: pitch / 2, y: 8, class: "fl-huge fl-soft" }, time >= phases.at(-1)[3] ? signs[i] : "");
   });
+  svg.style.setProperty("--fl-bank-travel", -0.18 - 0.29 * time / 60);
+  const down = Math.round(clamp(time, phases[0][2], phases.at(-1)[3]) - phases[0][2]);
+  mark(card, "text", "total", { x: narrow ? width * 0.68 : width - 85, y: narrow ? 158 : 58, class: `fl-huge ${down ? "fl-wrong" : "fl-soft"}` }, span(down));
+  mark(card, "text", "name", { x: narrow ? width * 0.3 : width - 85, y: narrow ? 154 : 98, class: "fl-big" }, words.downtime);
 }
 
 function drawOpening(view, ctx) {
   overview.tick(view, ctx);
+  if (isAboutDowntime(ctx)) return drawStopwatches(view, ctx);
   drawAnswered(ctx);
   const { kept, limit, value } = view.requirements.find(({ name }) => name === "money");
   const money = kept ? `✓ ${ctx.spec.views.money}: ${limit.toLowerCase()}` : `✗ ${limit}: ${value}`;
   const n = Math.round(100 * (1 - at(view.served, view.rest_s)));
   let text = ["channels", "cut"].includes(ctx.asked()) ? `${n ? "✗" : "✓"} ${ctx.say(ctx.words.failing, { n })}` : money;
   if (ctx.asked() === "surge") text = view.answers.surge.answer === "never" ? `✗ ${ctx.words.stuck}` : "";
-  if (isAboutDowntime(ctx)) text = view.answers.primary.callout;
   const look = `${text.startsWith("✓") ? "fl-good" : "fl-wrong"} ${widthOf(text, 600, 15) < ctx.width ? "fl-big" : ""}`;
-  mark(ctx.svg, "text", "verdict", { x: ctx.width * (isAboutDowntime(ctx) ? 0.61 : 0.5), y: SCENE_PX + 21, "text-anchor": "middle", class: look, "data-spot": "money" }, ctx.step?.final ? text : "");
+  mark(ctx.svg, "text", "verdict", { x: ctx.width / 2, y: SCENE_PX + 29, "text-anchor": "middle", class: look }, ctx.step?.final ? text : "");
+}
+
+function failoverScene({ phases }, ctx) {
+  const { words, narrow } = ctx;
+  const { second } = momentOf(ctx);
+  const done = (phase) => phases.some(([, name, , to]) => name === phase && second >= to);
+  const crashed = second >= phases[0][2];
+  const target = second < phases.at(-1)[3] ? "here" : "zone";
+  const down = crashed && target === "here";
+  const manual = phases.some(([, name]) => name === "decide");
+  const request = { share: 1, hue: down ? "failed" : 1 };
+  return {
+    nodes: [
+      { name: "clients", shape: "client", title: words.clients, note: down && `✗ ${words.errors}`, hue: request.hue, place: [0.07, 0.5] },
+      { name: "bank", text: words.bank, hue: request.hue, place: [narrow ? 0.33 : 0.3, 0.5] },
+      { name: "here", shape: "database", title: capitalized(words.servers[crashed ? "dead" : "leads"]), hue: 1, lead: true, down: crashed, place: [0.6, 0.25] },
+      { name: "zone", shape: "database", title: capitalized(words.servers[done("promote") ? "leads" : "follows"]), hue: 1, lead: done("promote"), place: [0.6, 0.74] },
+      { name: "operator", ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2, lead: done("notice"), place: [0.9, 0.5] },
+    ],
+    links: [{ from: "here", to: "zone" }, { from: "clients", to: "bank" }, { from: "bank", to: target }],
+    messages: [
+      { from: "clients", to: "bank", ...request },
+      { from: "bank", to: target, ...request, lost: down },
+      ...(done("notice") ? [{ from: "operator", to: done(phases[1][1]) ? "zone" : "here", share: 1, hue: 2, text: !narrow && done("promote") && words.steps.promote }] : []),
+    ],
+  };
 }
 
 // The opening view: the path of a request, and only the services that fail in this run.
 const overview = clusterView((view, ctx) => {
+  if (isAboutDowntime(ctx)) return failoverScene(view, ctx);
   const { words, say, params } = ctx;
   const { second, leader, faults } = momentOf(ctx);
   const [pool] = Object.values(view.bank.pools).map(({ used, size }) => ({ n: at(used, second), all: size })).sort((a, b) => b.n / b.all - a.n / a.all);
-  const plain = isAboutDowntime(ctx) && params.faults.every(({ kind }) => kind === "database") && leader !== "region";
-  const servers = plain ? [["here", [0.84, 0.28]], ["zone", [0.84, 0.72]]] : [["here", [0.12, 0.72]], ["zone", [0.5, 0.72]], ["region", [0.88, 0.72]]];
+  const servers = [["here", [0.12, 0.72]], ["zone", [0.5, 0.72]], ["region", [0.88, 0.72]]];
   const databases = servers.map(([name, place]) => {
     const state = at(view.servers[name], second);
     const role = { hue: state === "second" ? "failed" : 1, lead: ["leads", "second"].includes(state), down: ["dead", "silent"].includes(state) };
     const region = name === "region" ? "us-west-2" : "us-east-1";
-    return { name, note: !plain && region, shape: "database", title: words.servers[state], place, ...(plain && state === "second" ? { title: words.replaced } : role) };
+    return { name, note: region, shape: "database", title: words.servers[state], place, ...role };
   });
   const service = [...faults, ...params.faults].find(({ kind }) => kind in SERVICES);
   const look = faults.includes(service) ? { title: words.kinds[service.kind], text: "!", hue: "failed" } : { title: words.services[SERVICES[service?.kind]], hue: 1 };
@@ -199,12 +240,12 @@ const overview = clusterView((view, ctx) => {
   const has = (kind) => faults.some((fault) => fault.kind === kind);
   const partitioned = params.faults.some(({ kind }) => kind === "cut");
   const west = partitioned && !service ? [{ name: "west", shape: "client", title: "us-west-2", place: [0.88, 0.24], above: false }] : [];
-  const showsPool = !plain && !partitioned;
+  const showsPool = !partitioned;
   const targets = [...services, ...databases.filter(({ name, lead }) => lead || name === leader)];
   return {
     nodes: [
-      { name: "clients", shape: "client", title: words.clients, note: has("surge") && words.kinds.surge, place: [0.12, plain ? 0.5 : 0.24], above: false },
-      { name: "bank", text: words.bank, title: showsPool && `${words.connections}: ${say(words.used, pool)}`, hue: showsPool && pool.n >= 0.98 * pool.all ? "failed" : 1, place: [0.5, plain ? 0.5 : 0.24] },
+      { name: "clients", shape: "client", title: words.clients, note: has("surge") && words.kinds.surge, place: [0.12, 0.24], above: false },
+      { name: "bank", text: words.bank, title: showsPool && `${words.connections}: ${say(words.used, pool)}`, hue: showsPool && pool.n >= 0.98 * pool.all ? "failed" : 1, place: [0.5, 0.24] },
       ...databases, ...services, ...west,
     ],
     links: [{ from: "here", to: "zone" }, ...databases.slice(2).map(({ name }) => ({ from: "zone", to: name, cut: has("cut") })), ...west.map(() => ({ from: "bank", to: "west", cut: has("cut") }))],
@@ -217,7 +258,7 @@ const overview = clusterView((view, ctx) => {
 }, { height: SCENE_PX, narrowHeight: SCENE_PX });
 
 // The opening view and Explore draw into separate groups, so that neither leaves marks behind.
-const inLayer = (ctx, draw) => marks(ctx.svg, "layer", [ctx.simple], String, (svg) => draw(Object.create(ctx, { svg: { value: svg } })));
+const inLayer = (ctx, draw) => marks(ctx.svg, "layer", [[ctx.simple, isAboutDowntime(ctx)]], String, (svg) => draw(Object.create(ctx, { svg: { value: svg } })));
 
 const bank = {
   height: (_width, _view, ctx) => layoutOf(ctx).bottom + 2,
@@ -307,8 +348,7 @@ function timeline(panel) {
 export const picture = {
   left: (_width, ctx) => (ctx.narrow ? 88 : 174) + (ctx.narrow && ctx.simple ? 48 : 0),
   prepare(view, ctx) {
-    view.guide = isAboutDowntime(ctx) && view.phases.length ? view.failover_steps : view.steps;
-    view.time_end_s = isAboutDowntime(ctx) && view.phases.at(-1)?.[3] < 600 ? 600 : null;
+    view.guide = isAboutDowntime(ctx) ? view.failover_steps : view.steps;
   },
   timeline,
   views: { bank, money },
