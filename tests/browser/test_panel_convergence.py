@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.panels import act_and_wait, choose_scenario, evaluate, flaws, opened, picture_of, press, seen, show_view
+from tests.panels import act_and_wait, choose_scenario, evaluate, flaws, opened, picture_of, press, seen
 from tests.waiting import until
 
 
@@ -79,16 +79,10 @@ def test_the_ends_of_the_cut_are_moved(stage):
 def test_a_pair_with_the_same_updates_is_marked_as_equal_or_not(stage):
     panel = opened(stage, "convergence_panel", "reveal=True")
     choose(panel, "primary")
-    show_view(panel, "states")
-    assert (
-        panel.locator(".fl-convergence-bad circle").count() == 2 and panel.locator(".fl-convergence-bar").count() >= 1
-    )
+    assert panel.locator(".fl-convergence-bad circle").count() == 2
     assert "doesn't guarantee strong" in summary(panel)
-    show_view(panel, "run")
     choose(panel, "strong")
     assert panel.locator(".fl-convergence-good circle").count() == 2
-    show_view(panel, "states")
-    assert panel.locator(".fl-convergence-bar").count() == 0
     choose(panel, "last")
     assert "The replicas didn't converge" in summary(panel) and not stage.complaints
 

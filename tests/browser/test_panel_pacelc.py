@@ -61,5 +61,6 @@ def test_a_cut_shows_where_the_same_design_goes(stage):
     assert panel.locator("path.fl-pacelc-leads[d^='M']").count() == 1
     assert "us region is partitioned" in summary(panel) and panel.locator(".fl-pacelc-cut[d^='M']").count() == 2
     check(panel, "on_cut", "refuse")
-    assert panel.locator("text.fl-wrong").count() == 2, "us gets nothing"
+    show_view(panel, "cluster")
+    assert panel.locator("svg.fl-picture").get_by_text("rejected", exact=True).count() == 2, "us gets nothing"
     assert not stage.complaints

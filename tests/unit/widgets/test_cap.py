@@ -113,7 +113,7 @@ def test_with_ap_the_same_calls_are_all_answered_and_contradict_each_other():
     assert row(panel, "Successful requests") == row(panel, "Requests")
     assert texts(panel, "stale") == ["E x→1"]
     assert set(texts(panel, "blamed")) == {"A x=1", "B x=2", "E x→1"}
-    assert panel.view["cap"]["verdict"]["at_s"] == 3.0
+    assert panel.account.history[panel.account.verdict.operations[0]].returned_s == 3.0
     assert "Every request to a running node succeeded" in panel.view["summary"]
 
 
@@ -123,7 +123,7 @@ def test_after_healing_ap_agrees_and_one_acknowledged_write_is_gone():
     assert texts(panel, "lost") == ["B x=3"] and row(panel, "Acknowledged writes lost") == [1]
     # A gossip by the timer and one message more, or even what was under way when the network was healed.
     assert 0 < panel.account.healing_s < 0.6
-    assert panel.view["cap"]["lost"]["at_s"] == pytest.approx(5.0 + panel.account.healing_s)
+    assert panel.account.lost_at() == pytest.approx(5.0 + panel.account.healing_s)
 
 
 def test_a_write_that_has_begun_is_silent_until_the_heal_though_others_read_it():
@@ -387,7 +387,7 @@ def test_a_class_that_does_nothing_is_not_available():
 
 def test_a_class_that_answers_nonsense_is_told_so():
     panel = cap_panel(Parrot)
-    assert panel.view["cap"]["verdict"]["reason"] == "The read E x→polly returned a value that no client had written."
+    assert panel.account.reason() == "The read E x→polly returned a value that no client had written."
     assert "can't show" in panel.view["notice"] and not panel.view["cap"]["shows_values"]
     assert panel.view["answers"]["majority"]["answer"] == ""
     assert "error" not in cap_panel(Strange).view
@@ -430,31 +430,30 @@ def test_every_sentence_is_filled_in_in_both_languages(name, request):
 
 def test_the_steps_end_with_the_write_that_is_lost():
     view = cap_panel(part="coasts").view
-    assert [step["text"] for step in view["guide"][1:]] == [
+    assert [step["text"] for step in view["guide"][:-1]] == [
         "The network splits, isolating D and E.",
-        "A client asks B to write x = 2. B acknowledges the write.",
-        "A client asks E to write x = 3. E acknowledges the write.",
-        "The network heals.",
-        "The replicas sync up, and x = 3 overwrites every other value.",
+        "Ann writes 2 to B. B acknowledges the write.",
+        "Bob writes 3 to E. E acknowledges the write.",
+        "The network heals, and the replicas have to agree on a single value.",
     ]
-    assert view["callout"] == "Acknowledged, then lost: x = 2"
-    assert {who for _event, who, look in view["cluster"]["looks"] if look["note"] == "was x = 2"} == {0, 1, 2}
+    assert [one["asked"] for one in view["requests"] if one["lost"]] == ["writes 2 to B"]
+
+
+def test_a_rejected_read_heard_only_from_its_own_side():
+    assert [name for _event, name in cap_panel().view["requests"][-1]["acks"]] == ["E", "D"]
 
 
 def test_an_isolated_writer_can_confirm_only_its_own_copy():
-    assert cap_panel(preset="begun").view["callout"] == "Needs 3 confirmations, has 1"
+    view = cap_panel(preset="begun").view
+    last = view["guide"][-1]
+    ann, bob = ([name for event, name in one["acks"] if event <= last["events"][1]] for one in view["requests"])
+    assert ann == ["A"] and len(bob) == 3 and last["blocked"] == "A" and len(last["messages"]) == 4
 
 
 @pytest.mark.parametrize(
-    ("preset", "ending"),
-    [
-        ("majority", "E rejects the request."),
-        ("ap_cut", "E returns 1."),
-        ("naive", "E returns ∅."),
-        ("moved", "B acknowledges the write."),
-        ("begun", "A still hasn't responded to the write."),
-    ],
+    ("preset", "result"),
+    [("majority", "rejected"), ("ap_cut", "stale: 1"), ("naive", "stale: ∅"), ("moved", "✓ acknowledged")],
 )
-def test_the_last_step_answers_the_question(preset, ending):
-    last = cap_panel(preset=preset).view["guide"][-1]
-    assert last["key"] and last["text"].endswith(ending)
+def test_the_last_step_answers_the_question(preset, result):
+    view = cap_panel(preset=preset).view
+    assert [one["result"] for one in view["requests"] if one["end"] == view["guide"][-1]["events"][1]] == [result]

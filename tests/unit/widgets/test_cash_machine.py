@@ -27,8 +27,8 @@ class Generous(Node):
 
 def test_the_same_customers_meet_every_limit():
     view = cash_machine_panel(limit=2_000).view
-    assert view["limits"][2] == ["2000", 0, 5_000]
-    refused, overdrafts = zip(*(found for _limit, *found in view["limits"]), strict=True)
+    refused, overdrafts = ([int(n.replace(",", "")) for n in row["values"]] for row in view["numbers"][1:3])
+    assert (refused[2], overdrafts[2]) == (0, 5_000)
     assert list(refused) == sorted(refused, reverse=True)
     assert list(overdrafts) == sorted(overdrafts)
 
@@ -39,8 +39,10 @@ def test_a_machine_of_the_learners_runs_in_the_place_of_the_model():
     generous = cash_machine_panel(Generous, limit=0).view
     assert {kind for *_when, kind in generous["customers"]} == {"alone"}
     model = cash_machine_panel(Generous, program="model").view
-    assert model["limits"] == cash_machine_panel().view["limits"]
+    assert model["numbers"] == cash_machine_panel().view["numbers"]
 
 
 def test_the_key_caption_compares_the_two_balances():
-    assert "shows 1,000, but the real balance is −5,000" in cash_machine_panel().view["guide"][1]["text"]
+    view = cash_machine_panel().view
+    assert [step["says"] for step in view["guide"][1:]] == ["Unaware of 6,000 paid offline", "Overdrawn by 5,000"]
+    assert "10,000 − 9,000 approved − 6,000 paid offline = −5,000" in view["summary"]

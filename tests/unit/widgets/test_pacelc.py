@@ -137,6 +137,6 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 
 def test_the_steps_follow_a_write_to_its_quorum():
-    local, quorum = pacelc_panel().view["guide"]
-    assert local["hops"] == [] and quorum["hops"] == [["eu", "us"], ["eu", "asia"]]
-    assert "waits for Europe, United States, and Asia: 186 ms." in quorum["text"]
+    local, quorum, _result = pacelc_panel().view["guide"]
+    assert [lane["text"] for lane in local["lanes"]] == ["new", "old", "old", "old"]
+    assert (quorum["awaited"], quorum["says"], quorum["latency"]) == (3, "Last reply: 80 + 80 ms", "186 ms")

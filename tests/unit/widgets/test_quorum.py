@@ -218,4 +218,6 @@ def test_the_example_read_is_stale_only_without_overlap():
         last = quorum_panel(w=size, r=size).view["guide"][-1]
         wrote, asked = ({one["name"] for one in last["nodes"] if one.get(key)} for key in ("in_write", "in_read"))
         assert len(wrote) == len(asked) == size and wrote.isdisjoint(asked) == bool(stale)
-        assert last["tally"] == f"Stale reads: {stale} of 80"
+        assert last["tally"] == f"{stale} of 80"
+        has = {one["name"] for one in last["nodes"] if one["value"]}
+        assert wrote <= has and has.isdisjoint(asked) == bool(stale)

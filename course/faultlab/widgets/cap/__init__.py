@@ -158,7 +158,7 @@ def _before_the_heal(account: Account) -> dict[str, str]:
     returned_s = one.operation.returned_s
     in_time = returned_s is not None and returned_s < heal_s
     if returned_s is not None and not in_time and account.heal_event is not None:
-        return outcome(OPEN, _("A needs replies from a majority, so it can't respond until the partition heals."))
+        return outcome(OPEN, _("Node A needs a majority to confirm, so it can't respond until the partition heals."))
     return outcome(one.status if in_time else OPEN, told(account, index))
 
 
@@ -183,7 +183,7 @@ def told_plainly(account: Account) -> str:
     """How a run ends, for those who have not heard of nodes and registers."""
     if account.final is None:
         return _("At the end of the run, the replicas hold different values.")
-    return _("At the end of the run, every replica holds x = {value}.", value=account.final)
+    return _("A fixed rule picks {value}, which silently overwrites every other value.", value=account.final)
 
 
 def told_lost(account: Account) -> str:
@@ -241,10 +241,8 @@ STORIES: dict[str, Story] = {
         2.9,
         partial(_what_comes, node="E", do=READ, at_s=3.0, values={2: "new", 1: "old"}),
         N_("CP: partition"),
-        N_("E can't reach a quorum, so it rejects the read to avoid returning a stale value. A, B, and C form a "
-           "majority and keep serving requests."),
-        N_("In a CP register, a partition separates D and E from A, B, and C. Node B then changes x from 1 to 2. "
-           "How does E handle a read?"),
+        N_("E can't reach a majority, so it rejects the read rather than risk a stale value."),
+        N_("A CP register needs a majority. Ann writes 2 while D and E are cut off. How does E handle a read?"),
         OPTIONS,
     ),
     "ap_cut": Story(
@@ -254,12 +252,8 @@ STORIES: dict[str, Story] = {
         2.9,
         partial(_what_comes, node="E", do=READ, at_s=3.0, values={2: "new", 1: "old"}),
         N_("AP: partition"),
-        N_("An AP register responds from the local replica. E stays available, but its client gets a stale value "
-           "and has no way to tell."),
-        N_(
-            "In an AP register, a partition separates D and E from A, B, and C. Node B then changes x from 1 to 2. "
-            "How does E handle a read?"
-        ),
+        N_("E stays available, but Bob gets a stale value and has no way to tell."),
+        N_("An AP register needs no majority. Ann writes 2 while D and E are cut off. How does E handle a read?"),
         OPTIONS,
     ),
     "ap_heal": Story(
@@ -269,12 +263,8 @@ STORIES: dict[str, Story] = {
         4.9,
         _what_remains,
         N_("AP: conflicting writes"),
-        N_("Both writes got version 2, and ties go to the node whose name sorts last. E beats B, so the later write "
-           "was discarded."),
-        N_(
-            "On opposite sides of a partition, E acknowledges x = 2 and, 0.8 s later, B acknowledges x = 3. Which "
-            "value survives once the partition heals?"
-        ),
+        N_("Both writes got version 2, and the tie went to E by name, so the later write was lost."),
+        N_("During a partition, Bob writes 2, and then Ann writes 3. Which value survives once it heals?"),
         {"first": N_("The earlier value, 2"), "second": N_("The later value, 3"),
          "apart": N_("Each side keeps its own")},
     ),
@@ -286,10 +276,7 @@ STORIES: dict[str, Story] = {
         partial(_what_comes, node="B", do=WRITE, at_s=4.0, values={None: ANSWERED}),
         N_("CP: moving partition"),
         N_("B is now on the majority side, so it reaches a quorum and accepts the write."),
-        N_(
-            "B rejected a write while A and B were partitioned from C, D, and E. Now only A is partitioned from the "
-            "rest. How does B handle a new write?"
-        ),
+        N_("B rejected a write while A and B were cut off. Now only A is. How does B handle a new write?"),
         {ANSWERED: N_("It reports success"), REFUSED: N_("It returns an error"), OPEN: N_("It doesn't respond")},
     ),
     "begun": Story(
@@ -299,11 +286,8 @@ STORIES: dict[str, Story] = {
         1.54,
         _before_the_heal,
         N_("CP: interrupted write"),
-        N_("A can't report a failure either, because the other nodes may already have x = 2."),
-        N_(
-            "Writes need a majority. Node A has just sent x = 2 to the others when a partition isolates it. How "
-            "does it respond to the client while the partition lasts?"
-        ),
+        N_("It can't report a failure either: Bob has already read the 2."),
+        N_("Node A sends out Ann's write and is then cut off. How does it respond during the partition?"),
         {ANSWERED: N_("It reports success"), REFUSED: N_("It says the write failed"), OPEN: N_("It doesn't respond")},
         {"latency_ms": SLOW_MS},
     ),
@@ -315,12 +299,8 @@ STORIES: dict[str, Story] = {
         0.33,
         partial(_what_comes, node="E", do=READ, at_s=0.34, values={1: "new", None: "old"}),
         N_("Naive: healthy network"),
-        N_("Network delay alone can cause a stale read. Without versions, two concurrent writes also leave the "
-           "replicas with different values."),
-        N_(
-            "In a naive register, each node keeps the last value it receives. Messages take about 150 ms. A "
-            "acknowledges x = 1. How does E handle a read 40 ms later?"
-        ),
+        N_("Network delay alone can cause a stale read."),
+        N_("Messages take about 150 ms, and A acknowledges a write at once. How does E handle a read 40 ms later?"),
         {"new": N_("It returns 1"), "old": N_("It returns ∅ (empty)"), REFUSED: N_("It returns an error")},
         {"latency_ms": SLOW_MS, "until_s": 3.0},
     ),
@@ -331,12 +311,8 @@ STORIES: dict[str, Story] = {
         1.9,
         _is_it_available,
         N_("CP: node crashes"),
-        N_(
-            "CAP requires responses only from running nodes, and A, B, and C still form a quorum. Crash C at 4 s to "
-            "see the effect of losing quorum."
-        ),
-        N_("Two of a CP register's five nodes have crashed, but the network is healthy. Is the register still "
-           "available by the CAP definition?"),
+        N_("CAP requires responses only from running nodes, and A, B, and C still form a quorum."),
+        N_("Two of a CP register's five nodes have crashed. Is it still available by the CAP definition?"),
         {"yes": N_("Yes"), "no": N_("No")},
     ),
     "yours": Story(
@@ -346,10 +322,8 @@ STORIES: dict[str, Story] = {
         SLIDER_MAX_S,
         _does_it_object,
         N_("Free play"),
-        N_("CP stays linearizable because any two quorums overlap. Under Explore, add partitions and requests, "
-           "and compare with AP."),
-        N_("In this scenario, you choose the partitions, reads, and writes. Can any combination make a CP register "
-           "violate linearizability?"),
+        N_("CP stays linearizable because any two quorums overlap."),
+        N_("Under Explore, you choose the partitions and requests. Can a CP register violate linearizability?"),
         {"yes": N_("Yes"), "no": N_("No")},
     ),
 }  # fmt: skip
@@ -369,10 +343,7 @@ COASTS: dict[str, Story] = {
         _what_became_of_both,
         N_("Writes on both coasts"),
         N_("Accepting writes on both sides cost an acknowledged write."),
-        N_(
-            "Each node stores one value of x. During a partition, node B acknowledges x = 2, and node E "
-            "acknowledges x = 3. What happens to the two writes when the link comes back?"
-        ),
+        N_("Five replicas store one number, and each coast changes it. What happens when the link comes back?"),
         {"both": N_("Both writes are kept"), "one": N_("One write is lost"), "apart": N_("Each coast keeps its own")},
         {"until_s": COASTS_UNTIL_S},
     ),
@@ -383,12 +354,8 @@ COASTS: dict[str, Story] = {
         35.9,
         _what_the_other_coast_sees,
         N_("Read on the other coast"),
-        N_("No messages cross the partition, so E can't know that its value is out of date. It returns the new "
-           "value only after the link comes back."),
-        N_(
-            "During a partition, a client on the West Coast changes x from 1 to 2. Both coasts keep serving "
-            "requests. How does node E on the East Coast handle a read?"
-        ),
+        N_("No messages cross the partition, so E can't know that its value is out of date."),
+        N_("Both coasts keep serving during a partition, and Ann changes 1 to 2. How does E handle Bob's read?"),
         {"new": N_("It returns 2"), "old": N_("It returns 1"), REFUSED: N_("It returns an error")},
         {"until_s": COASTS_UNTIL_S},
     ),
@@ -400,12 +367,8 @@ COASTS: dict[str, Story] = {
         BACK_S - 0.1,
         _whose_remains,
         N_("Uneven write traffic"),
-        N_("Each write increments a version number, and the highest version wins. The East Coast wrote more often, "
-           "so the most recent write was lost."),
-        N_(
-            "During a partition, the East Coast writes 2, 3, and 4 to x. The West Coast then writes 5. Which value "
-            "do the replicas hold after the link comes back?"
-        ),
+        N_("The highest version wins, and Bob wrote more often, so the most recent write was lost."),
+        N_("Bob writes 2, 3, and 4, and then Ann writes 5. Which value remains when the link comes back?"),
         {"last": N_("5 on both coasts"), "earlier": N_("4 on both coasts"),
          "apart": N_("5 in the west, 4 in the east")},
         {"until_s": COASTS_UNTIL_S},
@@ -505,7 +468,7 @@ class CapPanel(PlayerPanel):
                 kind = partial(APRegister, COASTS_GOSSIP_S)
             self._made[key] = dict.fromkeys(names, kind)
         latency_s = params["latency_ms"] / 1000
-        self._ops = checked(params["ops"])
+        self._ops, self._quorums = checked(params["ops"]), params["register"] == "cp"
         run = Scenario(
             params["until_s"],
             seed=params["seed"],
@@ -549,7 +512,7 @@ class CapPanel(PlayerPanel):
     def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
         run = (self._ops, list((trace.scenario or {}).get("faults", ())))
         presets = (name for name, one in self.stories.items() if (list(one.ops), fault_list(one.faults)) == run)
-        return cap_story(self.account, next(presets, ""), coast_words()["sides"] if self.coasts else [])
+        return cap_story(self.account, next(presets, ""), self._quorums)
 
 
 def _among(faults: Sequence[Fault], names: set[str]) -> Iterator[Fault]:
@@ -570,12 +533,6 @@ def picture(account: Account, params: Mapping[str, Json]) -> dict[str, Json]:
         "ops": [bar(account, i) for i in range(len(account.seen))],
         "held": [[event, places[name], *held] for event, name, held in account.held],
         "shows_values": account.shows_values,
-        "verdict": {
-            "status": account.verdict.status,
-            "at_s": account.history[account.verdict.operations[0]].returned_s if account.blamed else None,
-            "reason": account.reason(),
-        },
-        "lost": {"texts": account.texts(account.lost or ()), "at_s": account.lost_at()},
         "cuts": cuts(params, account.trace.nodes, account.trace.end_s),
     }
 
@@ -651,10 +608,7 @@ def notice(account: Account) -> str | None:
                 n=EVENTS_MAX,
             )
     if not account.shows_values:
-        return _(
-            "The panel can't show the nodes' values. To see them, have each node store its data in a dict attribute "
-            "that maps keys to values."
-        )
+        return _("The panel can't show the nodes' values. Store them in a dict attribute that maps keys to values.")
     return None
 
 
@@ -730,6 +684,10 @@ def words() -> dict[str, Json]:
     """What the panel's own parts say."""
     return {
         "hide_after_s": {name: story.hide_after_s for name, story in (STORIES | COASTS).items()},
+        "idle": _("no request yet"),
+        "clients": [_("Ann"), _("Bob")],
+        "card": {"waiting": _("waiting"), "lost": _("Write lost"), "blocked": _("Replies lost")},
+        "acks": _("{node} needs {all} OKs"),
         "ops_max": OPS_MAX,
         "with": _("has quorum"),
         "without": _("no quorum"),

@@ -2,49 +2,48 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from typing import Any
 
 from faultlab.i18n import _
-from faultlab.widgets.cap.account import ANSWERED, NOTHING, WRITE, Account
+from faultlab.sim.trace import Trace
+from faultlab.widgets.cap.account import ANSWERED, NOTHING, WRITE, Account, Seen
 from faultlab.widgets.kit.player._looks import in_words
 from faultlab.widgets.kit.player._story import Moment, faults, guide
 
-COAST_PLACES = {"A": (0.38, 0.34), "B": (0.2, 0.55), "C": (0.38, 0.76), "D": (0.71, 0.34), "E": (0.71, 0.76)}
+SIDE_PLACES = {"A": (0.33, 0.27), "B": (0.1, 0.5), "C": (0.33, 0.76), "D": (0.67, 0.27), "E": (0.9, 0.5)}
+FAN_PLACES = {"A": (0.16, 0.5), "B": (0.66, 0.18), "C": (0.84, 0.38), "D": (0.84, 0.62), "E": (0.66, 0.82)}
 # A preset's steps stop at the request that its question is about, so the final frame shows the answer.
 LAST_REQUEST_S = {"majority": 3.0, "moved": 4.0, "begun": 2.4, "naive": 0.34, "crashes": 3.0, "reader": 36.0}
 REPLICATION_S = 0.4
 
 
-def cap_story(account: Account, preset: str, coasts: list[str]) -> dict[str, Any]:
-    """`preset` is empty once the learner has changed its requests or faults."""
+def cap_story(account: Account, preset: str, quorums: bool) -> dict[str, Any]:
+    """`preset` is empty once the learner has changed its requests or faults. `quorums` is for the CP register."""
     trace = account.trace
     last_s = LAST_REQUEST_S.get(preset, trace.end_s)
-    moments = list(faults(trace))
+    moments, requests = list(faults(trace)), []
     starts = [one.first for one in moments] + [one.event for one in account.seen]
-    for index, one in enumerate(account.seen):
+    # In a preset with faults, the first write only sets the initial value.
+    for one in account.seen[1 if preset and moments else 0 :]:
         if one.operation.call[0] == WRITE or not preset or one.operation.called_s == last_s:
-            moments += _request(account, index, starts)
+            requests.append(_request(account, one) | {"acks": _acks(trace, one) if quorums else None})
+            moments += _moments(trace, one, requests[-1], starts)
     if lost_s := account.lost_at():
         moments.append(_overwrite(account, trace.index_at(lost_s)))
-    moments = [one for one in moments if trace.rows[one.first][0] <= last_s]
-    last = max((moment.last for moment in moments), default=-1)
-    for one in account.seen:
-        if one.operation.call[0] == WRITE and one.event < last < one.end:
-            call = {"event": one.event, "client": _("Client"), "node": one.node, "text": _("pending")}
-            text = _("{node} still hasn't responded to the write.", node=one.node)
-            for moment in moments:
-                if moment.first > one.event and not moment.calls:
-                    moment.calls = [call]
-            lost = {row[4] for row in trace.rows[one.event : last] if row[1] == "lose"}
-            replies = [sent.number for sent in trace.of("send") if sent.other == one.node and sent.number in lost]
-            moments.append(Moment("blocked", text, last, last, messages=replies, calls=[call]))
-    if moments:
-        max(reversed(moments), key=lambda one: one.last).key = True
-    texts = {"lost": f"x = {account.final}", "blocked": "OK"}
-    labels = {str(n): [texts.get(one.kind) or one.calls[0]["text"], 0] for one in moments for n in one.messages}
-    cluster = _cluster(account, coasts) | {"messages": labels}
-    return {"cluster": cluster, "guide": guide(trace, moments), "callout": _callout(account, moments)}
+    moments = sorted((one for one in moments if trace.rows[one.first][0] <= last_s), key=lambda one: one.last)
+    steps = guide(trace, moments)
+    for one, moment in zip(steps, moments, strict=True):
+        if moment.kind == "blocked":
+            for shown in [one, steps[-1]] if preset else [one]:
+                shown.update(messages=moment.messages, blocked=moment.node)
+        elif lost_s and moment.last == account.heal_event:
+            one["text"] = _("The network heals, and the replicas have to agree on a single value.")
+            one["says"] = {"node": "D", "text": _("Room for one value")}
+    if preset and len(steps) > 1:
+        steps[-2]["key"], steps[-1]["text"] = True, ""
+    hues = {sent.number: 1 + (sent.node > "C") for sent in trace.of("send")}
+    labels = {str(n): ["", "ok" if m.kind == "blocked" else hues.get(n)] for m in moments for n in m.messages}
+    return {"cluster": _cluster(account) | {"messages": labels}, "guide": steps, "requests": requests}
 
 
 def _overwrite(account: Account, event: int) -> Moment:
@@ -52,71 +51,70 @@ def _overwrite(account: Account, event: int) -> Moment:
     arrivals = [at for at, _name, (x, _tag) in account.held if x == account.final and at > (account.heal_event or 0)]
     messages = [row[4] for at in arrivals if (row := account.trace.rows[at])[1] == "deliver"]
     text = _("The replicas sync up, and x = {value} overwrites every other value.", value=account.final)
-    spot = " ".join(f"node-{account.seen[index].node}" for index in account.lost or ())
-    return Moment("lost", text, event, event, spot=spot, messages=messages)
+    return Moment("lost", text, event, event, messages=messages)
 
 
-def _lost_values(account: Account) -> list[str]:
-    return [str(account.history[index].call[2]) for index in account.lost or ()]
+def _acks(trace: Trace, one: Seen) -> list[tuple[int, str]]:
+    """The event at which each node first confirms a request to the CP register, starting with the coordinator."""
+    rows = trace.rows[one.event :]
+    serial = next((row[5][1] for row in rows[1:2] if row[1:3] == ("send", one.node)), None)
+    wanted = ("tag" if one.operation.failed else "stored", serial)  # A rejected request ends in its first phase.
+    replies = {row[4] for row in rows if row[1] == "send" and row[3] == one.node and row[5][:2] == wanted}
+    first = {one.node: one.event} if serial else {}
+    for event, row in enumerate(rows, one.event):
+        if row[1] == "deliver" and row[4] in replies:
+            first.setdefault(row[3], event)
+    return [(event, name) for name, event in first.items()]
 
 
-def _callout(account: Account, moments: list[Moment]) -> str:
-    if any(one.kind == "lost" for one in moments):
-        return _("Acknowledged, then lost: x = {values}", values=", ".join(_lost_values(account)))
-    total = len(account.trace.nodes)
-    blocked = {number for one in moments if one.kind == "blocked" for number in one.messages}
-    heard = total - len({sent.node for sent in account.trace.of("send") if sent.number in blocked})
-    needed = total // 2 + 1
-    return _("Needs {needed} confirmations, has {n}", n=heard, needed=needed) if heard < needed else ""
-
-
-def _request(account: Account, index: int, starts: list[int]) -> Iterator[Moment]:
-    """One step for a request and its response, or two if something else happens in between."""
-    one, trace = account.seen[index], account.trace
-    if one.operation.call[0] == WRITE:
-        value = one.operation.call[2]
-        asked, result = _("write {value}", value=value), f"✓ x = {value}"
-        request = _("A client asks {node} to write x = {value}.", node=one.node, value=value)
-        response = _("{node} acknowledges the write.", node=one.node)
-    else:
-        value = NOTHING if one.operation.result is None else in_words(one.operation.result)
-        asked, result = _("read x"), _("got {value}", value=value)
-        request = _("A client reads x from {node}.", node=one.node)
-        response = _("{node} returns {value}.", node=one.node, value=value)
+def _request(account: Account, one: Seen) -> dict[str, Any]:
+    """A request as its client sees it. Ann uses A, B, and C, and Bob uses D and E."""
+    index, side, writes = account.seen.index(one), int(one.node > "C"), one.operation.call[0] == WRITE
+    value = one.operation.call[2] if writes else one.operation.result
+    facts = {"node": one.node, "value": NOTHING if value is None else in_words(value)}
+    asked, result, response = _("reads from {node}"), _("sees {value}"), _("{node} returns {value}.")
+    if writes:
+        asked, result = _("writes {value} to {node}"), _("✓ acknowledged")
+        response = _("{node} acknowledges the write.")
     if index in account.stale:
-        result = _("stale: {value}", value=value)
+        result = _("stale: {value}")
     if one.status != ANSWERED:
-        result, response = _("rejected"), _("{node} rejects the request.", node=one.node)
-    call = {"event": one.event, "client": _("Client"), "node": one.node, "text": asked}
-    hue = "ok" if one.status == ANSWERED and index not in account.stale else "failed"
-    reply = call | {"event": one.end, "text": result, "reply": True, "hue": hue}
+        result, response = _("rejected"), _("{node} rejects the request.")
+    texts = {"asked": asked.format(**facts), "result": result.format(**facts), "response": response.format(**facts)}
+    good = one.status == ANSWERED and index not in account.stale
+    lost = account.trace.index_at(account.lost_at() or 0) if index in (account.lost or ()) else None
+    return {"side": side, "node": one.node, "event": one.event, "end": one.end, "good": good, "lost": lost, **texts}
+
+
+def _moments(trace: Trace, one: Seen, request: dict[str, Any], starts: list[int]) -> list[Moment]:
+    """One step for a request and its response, or more if something else happens in between."""
+    text = f"{_('Bob') if request['side'] else _('Ann')} {request['asked']}."
     following = min((start for start in starts if start > one.event), default=len(trace) - 1)
-    interrupted = any(one.event < start < one.end and trace.rows[start][1] != "request" for start in starts)
-    moment = Moment("call", f"{request} {response}", one.event, one.end, spot=f"node-{one.node}", calls=[call, reply])
-    if interrupted or one.end < 0:
-        moment.text, moment.last, moment.calls = request, one.event, [call]
+    waits = one.end < 0 or any(one.event < start < one.end and trace.rows[start][1] != "request" for start in starts)
+    moment = Moment("call", text if waits else f"{text} {request['response']}", one.event, one.end)
+    if waits:
+        moment.last = one.event
     if one.operation.call[0] == WRITE:
         moment.linger_s = min(REPLICATION_S, 0.7 * max(0, trace.rows[following][0] - trace.rows[moment.last][0]))
-    rows = trace.rows[one.event : trace.index_at(trace.rows[moment.last][0] + moment.linger_s) + 1]
-    moment.messages = [row[4] for row in rows if row[1:3] == ("send", one.node)]
-    yield moment
-    if interrupted:
-        yield Moment("call", response, one.end, one.end, spot=moment.spot, calls=[reply])
+    end_s = trace.rows[moment.last][0] + moment.linger_s
+    moment.messages = [row[4] for row in trace.rows[one.event :] if row[1:3] == ("send", one.node) and row[0] < end_s]
+    found = [moment]
+    replies = {row[4] for row in trace.rows[one.event : following] if row[1] == "send" and row[3] == one.node}
+    if waits and (cut := {at: row[4] for at, row in enumerate(trace.rows) if row[1] == "lose" and row[4] in replies}):
+        text = _("Other nodes have answered, but {node} has no way to know that.", node=one.node)
+        found.append(Moment("blocked", text, min(cut), max(cut), one.node, messages=[*cut.values()]))
+    if waits and one.end >= 0:
+        found.append(Moment("call", request["response"], one.end, one.end))
+    return found
 
 
-def _cluster(account: Account, coasts: list[str]) -> dict[str, Any]:
+def _cluster(account: Account) -> dict[str, Any]:
     names = account.trace.nodes
-    empty = f"x = {NOTHING if account.shows_values else '?'}"
-    nodes: dict[str, Any] = {name: {"shape": "database", "title": empty} for name in names}
-    for name, _coast in zip(names, coasts, strict=False):
-        nodes[name]["place"] = COAST_PLACES[name]
-    writes = [one.operation for one in account.seen if one.operation.call[0] == WRITE]
-    hues = {str(write.call[2]): hue for hue, write in enumerate(writes)}
-    previous: dict[str, str] = {}
-    looks = []
-    for at, name, (x, _tag) in account.held:
-        replaced = x == account.final and previous.get(name) in _lost_values(account)
-        note = _("was x = {value}", value=previous[name]) if replaced else ""
-        looks.append([at, names.index(name), {"title": f"x = {x}", "note": note, "hue": hues.get(x)}])
-        previous[name] = x
+    cuts = [row[5] for row in account.trace.rows if row[1] == "cut" and len(row[5]) > 4]
+    places = FAN_PLACES if any(all("A" in pair for pair in cut) for cut in cuts) else SIDE_PLACES
+    empty = NOTHING if account.shows_values else "?"
+    nodes = {name: {"shape": "database", "title": name, "text": empty, "place": places[name]} for name in names}
+    writes = [one for one in account.seen[1:] if one.operation.call[0] == WRITE]
+    hues = {str(one.operation.call[2]): {"hue": 1 + (one.node > "C"), "lead": True} for one in writes}
+    looks = [[at, names.index(name), {"text": x[:6], **hues.get(x, {})}] for at, name, (x, _tag) in account.held]
     return {"nodes": nodes, "looks": looks}

@@ -1,7 +1,9 @@
 // CAP in the trace player: a row for each node with what it holds and what its client heard, and the partition between the rows.
 // With `spec.plain` the nodes are on two coasts, and majorities and tags are left out.
 
-import { fill, html, mark, marks } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { clamp, fill, html, mark, marks, setAttributes } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";
 import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
@@ -76,19 +78,49 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
   remove: () => ctx.set("ops", ctx.params.ops.filter((_, k) => k !== i)),
 }));
 
-function annotated(cluster) {
-  const height = (...given) => cluster.height(...given) + 16;
+// A client's card: its latest request, the result, and a slot for each confirmation that the request needs.
+function drawClient(g, side, request, width, { words, narrow, player: { index, trace }, ...ctx }) {
+  const text = (key, y, content, look) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look }, content || "");
+  const done = request?.end >= 0 && request.end <= index;
+  const acks = request?.acks?.filter(([event]) => event <= index);
+  const slots = Array.from({ length: acks ? Math.floor(trace.nodes.length / 2) + 1 : 0 }, (_slot, i) => acks[i]?.[1]);
+  const [top, pitch] = narrow ? [22, 18] : [98, 24];
+  const lost = index >= (request?.lost ?? Infinity);
+  mark(g, "rect", "card", { width, height: narrow ? 114 : 236, rx: 12, class: "fl-card", display: ctx.spec.plain && !narrow && "none" });
+  drawShape(mark(g, "g", "person", { transform: narrow ? `translate(${width / 2 - 34} 17)` : `translate(${width / 2} 50)` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 14 : 42);
+  text("name", top, words.clients[side], "fl-big");
+  text("asked", top + pitch, request?.asked ?? words.idle, narrow || !request ? "fl-node-title fl-soft" : "fl-big");
+  text("result", top + 2 * pitch, done ? request.result : ctx.revealed && request && words.card.waiting, `fl-node-title ${done && request.good ? "fl-good" : "fl-wrong"} ${lost ? "fl-cap-lost" : ""}`);
+  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, all: slots.length }), narrow ? null : "fl-node-title");
+  callout({ ...ctx, narrow, width }, g, "lost", lost && words.card.lost, { x: width / 2, y: top + 2 * pitch + 8, side: "below", tone: "failed" });
+  marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
+    setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 98 : 205})`, "stroke-dasharray": !name && "4 3" });
+    drawShape(slot, { text: name, lead: name, hue: name && "ok" }, narrow ? 11 : 16);
+  });
+}
+
+function withClients(cluster) {
   function tick(view, ctx) {
-    const coasts = ctx.spec.plain ? [[ctx.words.sides[0], 0, 0.51], [ctx.words.sides.at(-1), 0.58, 0.42]] : [];
-    marks(ctx.svg, "coasts", coasts, ([name]) => name, (g, [name, left, share]) => {
-      mark(g, "rect", "region", { x: left * ctx.width, y: 22, width: share * ctx.width, height: ctx.height - 62, rx: 14, class: "fl-cap-coast" });
-      mark(g, "text", "name", { x: left * ctx.width + 10, y: ctx.narrow ? 38 : 44, class: ctx.narrow ? "fl-strong" : "fl-big" }, name);
+    const { svg, narrow, width, words } = ctx;
+    const [margin, card, high] = [narrow ? 0 : 168, narrow ? width / 2 - 12 : 148, cluster.height(width, view, ctx) - 18];
+    marks(svg, "coasts", ctx.spec.plain ? [words.sides[0], words.sides.at(-1)] : [], String, (g, name, i) => {
+      mark(g, "rect", "region", { x: i * (width / 2 + 12), width: width / 2 - 12, height: narrow ? high : high - 4, rx: 12, class: "fl-card" });
+      mark(g, "text", "name", { x: i ? width - 12 : 12, y: 24, "text-anchor": i ? "end" : null, class: "fl-big" }, name);
     });
-    cluster.tick(view, ctx);
-    const text = ctx.revealed && (ctx.step?.key || ctx.step?.final) ? view.callout : "";
-    mark(ctx.svg, "text", "callout", { x: ctx.width / 2, y: ctx.height - 20, "text-anchor": "middle", class: "fl-big fl-wrong" }, text);
+    marks(svg, "clients", [0, 1], String, (g, side) => {
+      const request = view.requests.findLast((one) => one.side === side && one.event <= ctx.player.index);
+      drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 118})` }), side, request, card, ctx);
+      marks(g, "arrow", request && !narrow ? [view.cluster.nodes[request.node].place] : [], () => "arrow", (arrow, [x, y]) => {
+        const start = { x: side ? width - card : card, y: clamp(y * high, high / 2 - 60, high / 2 + 60) };
+        const head = { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
+        drawMessage(arrow, { start, head, share: 1, hue: side + 1, angle: Math.atan2(head.y - start.y, head.x - start.x) * 180 / Math.PI });
+      });
+    });
+    cluster.tick(view, Object.create(ctx, { svg: { value: mark(svg, "g", "cluster", { transform: `translate(${margin} 0)` }) }, width: { value: width - 2 * margin }, simple: { value: false } }));
+    const [x, y] = view.cluster.nodes[ctx.step?.blocked]?.place ?? [];
+    callout(ctx, svg, "blocked", ctx.arrived && x && words.card.blocked, { x: margin + x * (width - 2 * margin), y: y * high - (y < 0.5 ? 56 : 34), width: 120, tone: "failed" });
   }
-  return { ...cluster, height, tick };
+  return { ...cluster, tick, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 126 : 0) };
 }
 
 const LAST_S = 4;
@@ -96,7 +128,7 @@ const SIGNS = ["answered", "refused", "open", "blamed"];
 
 export function picture() {
   const player = playerPicture({
-    first: { cluster: annotated(makeCluster()), run: makeRun() },
+    first: { cluster: withClients(makeCluster()), run: makeRun() },
     after: calls,
     planned,
     prepare(view, { player: one }) {

@@ -4,7 +4,7 @@
    the bank and always reaches it; the line to the others is dead as long as the picture says.
 2. Below is the one account that they all draw from: what is left in truth, and what the bank knows. The gap is what
    the machines have paid and not reported yet.
-3. A table shows the same customers at every limit. A low one refuses people who have the money, a high one pays out
+3. Metrics shows the same customers at every limit. A low one refuses people who have the money, a high one pays out
    what is not there.
 
 The rules are those of `faultlab.models.cash_machine`. A machine of yours takes the place of the model if it keeps them:
@@ -67,8 +67,8 @@ class CashMachinePanel(Panel):
                 slider("dead_s", _("Partition duration"), 40, 0, 50, 0.2, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("An offline ATM can't check the balance, so it dispenses cash up to its stand-in limit."),
-            "views": {"cluster": _("ATMs"), "run": _("Timeline"), "limits": _("All limits")},
+            "reading": _("An offline ATM can't check the balance, so it pays out up to its limit in total."),
+            "views": {"cluster": _("ATMs"), "run": _("Timeline")},
             "featured": "limit",
             "time": {"end_s": UNTIL_S, "speeds": [1, 4, 12]},
             "words": words(),
@@ -87,7 +87,6 @@ class CashMachinePanel(Panel):
             "dead": [params["dead_from_s"], min(UNTIL_S, params["dead_from_s"] + params["dead_s"])],
             "balance": found.balance,
             "books": found.books,
-            "limits": [[name, one.refused_with_money, one.overdraft] for name, one in days.items()],
             "events": sorted({at_s for one in found.withdrawals for at_s in (one.asked_s, one.told_s) if at_s}),
             "rest_s": min(UNTIL_S, params["dead_from_s"] + params["dead_s"]),
             "answers": answers(found, shorter, params),
@@ -141,8 +140,7 @@ def name_of(machine: str) -> str:
 def how_deep() -> Json:
     sums = [grouped(n) for n in (2_000, 2_001, 6_000)]
     return question(
-        _("Customers keep withdrawing from an account that holds {opening}. Three of four ATMs go offline, each "
-          "with a stand-in limit of {limit}. How large is the overdraft?", opening=grouped(10_000), limit=sums[0]),
+        _("Customers keep drawing on one account, and three ATMs go offline. How large is the overdraft?"),
         [("none", _("No overdraft")), ("one", _("Up to {n}", n=sums[0])),
          ("some", _("{a} to {b}", a=sums[1], b=sums[2])), ("more", _("More than {n}", n=sums[2]))],
         name="deep",
@@ -173,7 +171,7 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("deep", _("Three offline ATMs"),
-               _("The overdraft can't exceed the stand-in limit × the number of offline ATMs.")),
+               _("The overdraft can't exceed the limit × the number of offline ATMs.")),
         preset("had", _("Zero limit"),
                _("A zero limit prevents overdrafts but turns away customers who have the money."),
                had, limit="0", machines=2, opening=6_000),
@@ -214,29 +212,28 @@ def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Js
 
 
 def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
-    def balances(text: str, at_s: float, **more: Any) -> Step:
-        known, left = (grouped([n for since, n in one if since <= at_s][-1]) for one in (found.books, found.balance))
-        shown = _("The bank shows {known}, but the real balance is {left}.", known=known, left=left)
-        if known == left:
-            shown = _("The balance is now {left}.", left=left)
-        return step(f"{text} {shown}", at_s, **more)
-
+    overdraft = _("Overdrawn by {n}", n=grouped(found.overdraft)) if found.overdraft else _("No overdraft")
+    result = step("", UNTIL_S, says=overdraft, tone="failed" if found.overdraft else "ok")
     if start_s == end_s:
-        return [balances(_("Every ATM stays online."), UNTIL_S)]
-    steps = [
-        balances(_("A partition cuts off all but one ATM."), start_s),
-        balances(_("Offline ATMs decide alone."), end_s - 0.01, spot="node-bank", key=True),
-    ]
-    if end_s < UNTIL_S:
-        reports = found.books[-1][0] > end_s
-        steps.append(balances(_("The partition heals, so the ATMs can report."), UNTIL_S, reports=reports))
-    return steps
+        return [result]
+    known, left = ([n for since, n in one if since < end_s][-1] for one in (found.books, found.balance))
+    text, says = _("Only the online ATM can still ask the bank."), _("Balance is correct")
+    if known > left:
+        text = _("Offline ATMs pay on their own, while the bank lets the online ATM spend the same money.")
+        says = _("Unaware of {n} paid offline", n=grouped(known - left))
+    elif known < left:
+        says = _("{n} too low", n=grouped(left - known))
+    first = _("Until the partition, the bank checks every withdrawal and debits it at once.")
+    cut = step(first, start_s, says=_("The link goes down"), tip="wall")
+    return [cut, step(text, end_s - 0.01, key=True, says=says, travel_ms=6000), result]
 
 
 def told_balance(found: Day) -> str:
     alone = sum(one.amount for one in found.withdrawals if one.paid and one.alone)
-    return _("Offline ATMs dispensed {alone} in stand-in mode, and the final balance is {balance}.",
-             balance=grouped(found.balance[-1][1]), alone=grouped(alone))  # fmt: skip
+    opening, left = found.balance[0][1], found.balance[-1][1]
+    sums = {"opening": opening, "paid": opening - left - alone, "alone": alone, "left": left}
+    text = _("With all cash counted: {opening} − {paid} approved − {alone} paid offline = {left}.")
+    return text.format_map({name: grouped(n) for name, n in sums.items()})
 
 
 def numbers(days: list[Day]) -> list[Json]:
@@ -296,13 +293,8 @@ def _wrongs(found: Day) -> Iterator[str]:
 
 def words() -> Json:
     return {
-        "bank": _("Bank"),
-        "balance": _("balance: {n}"),
         "online": _("online"),
-        "alone": _("paid offline"),
-        "approves": _("approves"),
-        "report": _("report"),
-        "opening": _("Opening balance"),
+        "limit": _("limit"),
         "totals": {"paid": _("Approved by bank"), "alone": _("Paid offline"), "denied": _("Wrongly declined")},
         "home": _("Online ATM"),
         "machine": _("ATM {n}"),
@@ -319,9 +311,6 @@ def words() -> Json:
         "left": _("Actual balance"),
         "known": _("Bank's balance"),
         "unreported": _("Not yet reported"),
-        "limits": _("Stand-in limit"),
-        "overdraft": _("Overdraft"),
-        "choose": _("Limit: {limit}. Declined despite funds: {denied}. Overdraft: {overdraft}."),
     }  # fmt: skip
 
 

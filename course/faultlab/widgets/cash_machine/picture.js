@@ -1,14 +1,14 @@
-// ATMs in three views: their links to the bank, a timeline of customers and the account, and what other limits would have done.
+// ATMs in two views: the bank and the cash that each ATM has paid, and a timeline of customers and the account.
 
-import { clusterView } from "../kit/_cluster/view.js";
-import { draggableStretch, hatch, inLines, line, makePressable, mark, marks, round, scale, SHAPES, ticks, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { drawShape, zigzag } from "../kit/_cluster/view.js";
+import { clamp, draggableStretch, hatch, inLines, line, mark, marks, round, scale, setAttributes, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
 const ROWS = { top: 12, home: 32, far: 56, bottom: 152, most: 30 };
 const SIGNS_Y = 170;
 // In a narrow panel, the legends are above the account instead of beside it.
 const WIDE = { account: { top: 196, bottom: 300 } };
 const NARROW = { now: 254, account: { top: 316, bottom: 420 } };
-const LIMITS = { top: 44, row: 36 };
 const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
 const LOOKS = {
   paid: ["dot", 5, "fl-cash_machine-paid"], alone: ["diamond", 6.5, "fl-cash_machine-alone"],
@@ -115,76 +115,69 @@ function drawNow(view, ctx) {
   });
 }
 
-// ---- the same customers with other limits
+// ---- the scene
 
-function drawLimits(view, ctx) {
-  const { svg, words, params, width } = ctx;
-  const box = (i) => ({ x: 1, y: LIMITS.top + i * LIMITS.row, width: width - 2, height: LIMITS.row - 4 });
-  const cell = (i, k) => ({ x: round((k + 0.5) * width / 3), y: box(i).y + 20 });
-  marks(svg, "names", [words.limits, words.became.denied, words.overdraft], (_text, k) => k, (g, text, k) =>
-    marks(g, "lines", inLines(text, width / 3), (_line, i) => i, (one, part, i) => mark(one, "text", "name", { x: cell(0, k).x, y: 16 + 15 * i, "text-anchor": "middle" }, part)));
-  marks(svg, "limits", view.limits, ([name]) => name, (g, [name, denied, overdraft], i) => {
-    const limit = name === "none" ? "∞" : ctx.number(Number(name));
-    const chosen = name === params.limit;
-    g.flClass = "fl-answer fl-boxed";
-    mark(g, "rect", "box", { ...box(i), rx: 6, class: `fl-cash_machine-limit ${chosen ? "fl-cash_machine-chosen" : ""}` });
-    [limit, ctx.number(denied), ctx.number(overdraft)].forEach((text, row) => mark(g, "text", `n${row}`, {
-      ...cell(i, row), "text-anchor": "middle", class: row === 0 || text !== "0" ? "fl-strong" : "fl-soft",
-    }, text));
-    makePressable(g, "fl-press fl-told", ctx.say(words.choose, { limit, denied, overdraft }), () => ctx.set("limit", name), { pressed: chosen });
+function drawNote(g, kind, x, y, width) {
+  setAttributes(g, { transform: `translate(${round(x)} ${round(y)}) scale(${width / 50})`, class: "fl-cash_machine-note", "data-kind": kind });
+  mark(g, "rect", "paper", { x: -25, y: -14, width: 50, height: 28, rx: 4 });
+  mark(g, "path", "print", { d: `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10` });
+}
+
+// The balance that the bank knows of, with a banknote for each withdrawal that it covers or lacks.
+function drawBank({ svg, width, narrow, ...ctx }, known, amount) {
+  const count = Math.max(ctx.params.opening, Math.abs(known)) / amount;
+  const left = narrow ? 14 : 230;
+  const pitch = Math.min(58, (width - left - 14) / count);
+  mark(svg, "rect", "card", { width, height: narrow ? 106 : 76, rx: 12, class: "fl-card" });
+  mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", class: "fl-cash_machine-case" });
+  mark(svg, "text", "name", { x: 80, y: 28, class: "fl-node-title" }, ctx.words.known);
+  mark(svg, "text", "balance", { x: 80, y: 59, class: known < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, known));
+  const notes = Array.from({ length: count }, () => "spent").fill(known < 0 ? "owed" : "paid", 0, Math.abs(known) / amount);
+  marks(svg, "account", notes, (_kind, i) => i, (g, kind, i) => drawNote(g, kind, left + (i + 0.5) * pitch, narrow ? 84 : 38, pitch * 0.9));
+}
+
+function drawAtm(g, name, served, offline, ctx) {
+  const { words, narrow, params: { limit } } = ctx;
+  const screen = offline ? [words.limit, limit === "none" ? "∞" : ctx.number(Number(limit))] : [words.online, "✓"];
+  mark(g, "path", "wire", { d: `M0 0V${narrow ? -76 : -88}`, class: "fl-cash_machine-wire", "data-cut": offline });
+  mark(g, "rect", "case", { x: narrow ? -32 : -40, width: narrow ? 64 : 80, height: narrow ? 98 : 116, rx: 10, class: "fl-cash_machine-case" });
+  mark(g, "rect", "screen", { x: -28, y: 10, width: 56, height: 44, rx: 5, class: "fl-card" });
+  mark(g, "path", "keys", { d: "M-15 65h8m3 0h8m3 0h8m-30 8h8m3 0h8m3 0h8M-22 87h44", class: "fl-cash_machine-keys" });
+  screen.forEach((text, i) => mark(g, "text", `line${i}`, { y: 27 + 19 * i, "text-anchor": "middle", class: i ? "fl-big" : null }, text));
+  mark(g, "text", "name", { y: 138, "text-anchor": "middle", class: "fl-node-title" }, narrow ? "" : name);
+  drawShape(mark(g, "g", "customer", { transform: "translate(-62 98)", display: ctx.width < 180 * ctx.view.machines.length && "none" }), { shape: "client" }, 28);
+  marks(g, "cash", served.filter(({ kind }) => kind === "paid" || kind === "alone"), (_one, i) => i, (note, { kind, age }, i) => {
+    const [dx, dy] = narrow ? [30 * (i % 2) - 15, 28 + 19 * Math.floor(i / 2)] : [62, 18 - 22 * i];
+    const moved = ctx.step && ctx.arrived ? 1 : clamp(age / 1.5, 0, 1);
+    drawNote(note, kind, dx * moved, 87 + dy * moved, narrow ? 29 : 37);
   });
 }
 
-const nowOf = (view, ctx) => (ctx.revealed ? ctx.time : view.dead[0]);
-const isOffline = (view, ctx) => nowOf(view, ctx) >= view.dead[0] && nowOf(view, ctx) < view.dead[1];
-const cashOf = (view, ctx, wanted, names = view.machines) =>
-  view.amount * view.customers.filter(([name, , told, kind]) => ctx.revealed && told !== null && told <= ctx.time && kind === wanted && names.includes(name)).length;
-
-function sceneOf(view, ctx) {
-  const { words } = ctx;
-  const known = at(view.books, ctx.revealed ? ctx.time : 0);
-  const bank = { name: "bank", shape: "database", text: words.bank, title: ctx.say(words.balance, { n: signed(ctx, known) }), hue: known < 0 ? "failed" : 1, lead: true, place: [0.5, 0.22] };
-  const machines = view.machines.map((name, i) => {
-    const cash = cashOf(view, ctx, "alone", [name]);
-    if (!i) return { name, text: "ATM", title: words.online, hue: 1, place: [0.11, 0.22] };
-    return { name, text: ctx.narrow ? "ATM" : `ATM ${name}`, title: ctx.number(cash), note: words.alone, hue: cash && "failed", place: [(i - 0.5) / (view.machines.length - 1), 0.76] };
+function drawScene(view, ctx) {
+  const { svg, words, narrow, width, step } = ctx;
+  const now = ctx.revealed ? ctx.time : 0;
+  const cut = ctx.revealed ? now >= view.dead[0] && now < view.dead[1] : view.dead[0] < view.dead[1];
+  const served = view.customers.map(([name, , told, kind]) => ({ name, kind, age: now - (told ?? Infinity) })).filter(({ age }) => age >= 0);
+  const [pitch, top] = [width / view.machines.length, narrow ? 182 : 164];
+  drawBank(ctx, at(view.books, now), view.amount);
+  marks(svg, "atms", view.machines, String, (g, name, i) => {
+    setAttributes(g, { transform: `translate(${round((i + 0.5) * pitch)} ${top})` });
+    drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, served.filter((one) => one.name === name), cut && i > 0, ctx);
   });
-  const links = machines.slice(0, isOffline(view, ctx) ? 1 : undefined).map(({ name }) => ({ from: name, to: "bank" }));
-  const messages = ctx.step?.reports ? machines.slice(1).map(({ name }) => ({ from: name, to: "bank", share: ctx.time - view.dead[1], text: words.report, hue: "failed" })) : [];
-  if (ctx.revealed && known > 0 && !ctx.step?.reports) messages.push({ from: "bank", to: view.machines[0], share: 1, text: ctx.narrow ? "" : words.approves, hue: 1 });
-  return { nodes: [bank, ...machines], links, messages: messages.filter(({ share }) => share > 0) };
-}
-
-const cluster = clusterView(sceneOf, { height: 330, narrowHeight: 240 });
-
-// The ATMs, and a waterfall chart from the opening balance to the actual one.
-function drawBank(view, ctx) {
-  const { svg, words, narrow, params: { opening } } = ctx;
-  const [left, top, pitch, width] = narrow ? [8, 270, 43, ctx.width] : [ctx.width - 310, 50, 70, ctx.width - 340];
-  cluster.tick(view, { ...ctx, width });
-  const zigzag = Array.from({ length: isOffline(view, ctx) ? width / 9 - 6 : 0 }, (_, i) => [30 + 9 * i, (narrow ? 116 : 160) + 8 * (i % 2)]);
-  mark(svg, "path", "wall", { d: line(zigzag), class: "fl-barrier" });
-  mark(svg, "text", "cut", { x: width - 30, y: narrow ? 104 : 148, "text-anchor": "end", class: "fl-node-title fl-wrong" }, zigzag.length ? ctx.spec.labels.partition : "");
-  const [paid, alone, denied] = ["paid", "alone", "denied"].map((kind) => cashOf(view, ctx, kind));
-  const rest = opening - paid - alone;
-  const x = scale(ctx.revealed ? Math.min(0, view.balance.at(-1)[1]) : 0, Math.max(1, opening, denied), left, ctx.width - 14);
-  const offline = denied && !alone ? [words.totals.denied, 0, denied] : [words.totals.alone, opening - paid, -alone];
-  const rows = [[words.opening, 0, opening], [words.totals.paid, opening, -paid], offline, [words.left, 0, rest]];
-  marks(svg, "sums", rows, (_row, i) => i, (g, [text, from, change], i) => {
-    const [y, bad] = [top + i * pitch, i === 2 || (i === 3 && rest < 0)];
-    const look = `${narrow ? "fl-node-title" : "fl-big"} ${bad && change ? "fl-wrong" : ""}`;
-    const known = ctx.revealed || i === 0;
-    mark(g, "text", "name", { x: left, y, class: look }, i === 3 && bad ? words.overdraft : text);
-    mark(g, "text", "sum", { x: x.range[1], y, "text-anchor": "end", class: look }, known ? signed(ctx, change || 0) : "?");
-    mark(g, "path", "zero", { d: known ? `M${x(0)} ${y + 5}v${pitch * 0.36 + 4}` : "", class: "fl-cash_machine-zero" });
-    mark(g, "rect", "bar", { x: x(Math.min(from, from + change)), y: y + 7, width: known ? Math.abs(x(change) - x(0)) : 0, height: pitch * 0.36, rx: 6, fill: `var(--fl-${bad ? "failed" : "accent"})` });
+  mark(svg, "path", "wall", { d: cut ? zigzag([{ x: 1.2 * pitch, y: top - 24 }, { x: width - 0.2 * pitch, y: top - 24 }]) : "", class: "fl-barrier" });
+  marks(svg, "totals", ["paid", ctx.params.limit === "0" ? "denied" : "alone"], String, (g, kind, i) => {
+    const [x, y] = narrow ? [50, 374 + 25 * i] : [width / 2 - 260 + 290 * i, 332];
+    drawNote(mark(g, "g", "note"), kind, x, y, 32);
+    mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${ctx.number(view.amount * served.filter((one) => one.kind === kind).length)}`);
   });
+  const tips = { wall: { x: Math.min(2 * pitch, 0.75 * width), y: top - 32 }, bank: { x: narrow ? pitch : 184, y: narrow ? 102 : 70, side: "below", width: narrow ? width : 156 } };
+  callout(ctx, svg, "says", ctx.arrived && step?.says, { ...tips[step?.tip ?? "bank"], tone: step?.tone });
 }
 
 export const picture = {
   left: (_width, ctx) => (ctx.narrow ? 92 : 190),
   views: {
-    cluster: { ...cluster, height: (_width, _view, ctx) => (ctx.narrow ? 426 : 334), tick: drawBank },
+    cluster: { cursor: false, height: (_width, _view, ctx) => (ctx.narrow ? 412 : 346), tick: drawScene },
     run: {
       height: (_width, _view, ctx) => layoutOf(ctx).account.bottom + 10,
       tick: drawNow,
@@ -194,6 +187,5 @@ export const picture = {
         drawAccount(view, ctx);
       },
     },
-    limits: { height: (_width, view) => LIMITS.top + view.limits.length * LIMITS.row, cursor: false, draw: drawLimits },
   },
 };

@@ -156,8 +156,8 @@ class ConvergencePanel(Panel):
                 slider("cut_to", _("Partition end"), 0, 0, END_S, 0.5, _("s"), drawn=True),
                 hidden_list("writes", three_in_a_row()),
             ],
-            "reading": _("Each row shows a replica's value over time. Each ▾ is a write, and arrows are gossip."),
-            "views": {"run": _("Replicas"), "states": _("Distinct states")},
+            "reading": _("To gossip is to send your state to a peer. Each row shows a replica's value over time."),
+            "views": {"run": _("Replicas")},
             "time": {"end_s": END_S, "speeds": [1, 2, 5]},
             "presets": self._presets(),
             "words": self._words(),
@@ -205,7 +205,7 @@ class ConvergencePanel(Panel):
         )
         return [
             preset("source", _("Single writer"),
-                   _("Replicas differ while writes spread, and converge once the writes stop.")),
+                   _("Once writes stop, each hop waits at most one gossip round, so the replicas soon agree.")),
             preset("last", _("Last to arrive wins"),
                    _("Writes arrive in different orders, so the merge rule must not depend on order."),
                    agree, replicas=4, rule=LAST, writes=two_at_once()),
@@ -216,8 +216,7 @@ class ConvergencePanel(Panel):
                    _("Replicas differ until they learn A's order, so this isn't strong eventual consistency."),
                    promise, replicas=4, rule=PRIMARY, topology=ALL, gossip=2.5, writes=beside_the_primary()),
             preset("strong", _("Grow-only set"),
-                   _("A set doesn't depend on the order of its writes, so the same writes always produce the same "
-                     "state. That's strong eventual consistency."),
+                   _("The same writes in any order give the same set: that's strong eventual consistency."),
                    sets, replicas=4, rule=SET, topology=ALL, gossip=2.5, writes=beside_the_primary()),
             preset("gossip", _("Faster gossip"),
                    _("More frequent gossip speeds up convergence at the cost of more messages."),
@@ -241,8 +240,6 @@ class ConvergencePanel(Panel):
             "wrote": _("write {value}"),
             "converged": _("Converged in {s} s"),
             "not_converged": _("Not converged after {s} s"),
-            "states": _("Distinct states"),
-            "unequal": _("Same writes, different values: {s} s"),
         }  # fmt: skip
 
     # -------- what happens
@@ -317,18 +314,19 @@ def _guide(seen: Seen) -> list[Step]:
         held = {name: [look.shown for look in looks if look.at_s <= at_s][-1] for name, looks in run.looks.items()}
         return ", ".join(f"{name} = {_said(shown)}" for name, shown in held.items())
 
-    after_s = run.last_write_s() + STEP_S
-    steps = [step(_("Just after the last write, {values}.", values=values(after_s)), after_s)]
+    last_s = run.last_write_s()
+    says = run.updates and {"node": max(run.updates, key=lambda one: one.at_s).at, "text": _("Last write")}
+    text = _("A write changes only one replica at first, so {values}.", values=values(last_s + STEP_S))
+    steps = [step(text, last_s + STEP_S, key=not seen.unequal, says=says or None)]
     if gossip := min(tells(run), key=lambda one: one["at_s"], default=None):
         text = _("{node} passes what it knows to {other} by gossip.", node=gossip["from"], other=gossip["to"])
-        steps.append(step(text, gossip["at_s"] + STEP_S))
+        steps.append(step(text, gossip["at_s"] + STEP_S, says={"node": gossip["to"], "text": _("Catches up")}))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
     if seen.pair:
         steps.append(step(pair_text(seen.pair), seen.pair.at_s, spot="pair", key=bool(seen.unequal)))
-    text = _("In the end, {values}.", values=values(END_S))
     end_s = min(END_S, max(seen.converged_s or END_S, *(one["at"] for one in steps)) + 2)
-    return [*steps, step(text, end_s, spot="pair" if seen.unequal else "", key=not seen.unequal)]
+    return [*steps, step("", end_s, spot="pair" if seen.unequal else "")]
 
 
 def spans(run: Run) -> list[list[float]]:

@@ -1,17 +1,17 @@
-// Convergence: a band for each replica shows its value over time, with the messages that brought something new. A second view counts
-// the distinct states, and shows when two replicas had received the same writes but held different values.
+// Convergence: the replicas, and a band for each that shows its value over time, with the messages that brought something new.
 
-import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, axisY, clamp, draggable, fitting, grip, hatch, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { clusterView, hueClass, zigzag } from "../kit/_cluster/view.js";
+import { arrowHead, axisX, clamp, draggable, fitting, grip, mark, marks, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
 const ROWS = { top: 58, bottom: 264, height: 34 };
-const CURVE = { top: 30, bottom: 180 };
-const UNEQUAL = { top: 240, height: 20 };
 
-const rowY = (view, i) => ROWS.top + i * (ROWS.bottom - ROWS.top) / (view.names.length - 1);
+const rowY = (view, i) => ROWS.top + i * ((view.bottom ?? ROWS.bottom) - ROWS.top) / (view.names.length - 1);
 const rowOf = (view, name) => rowY(view, view.names.indexOf(name));
+const hueOf = (view, shown) => (shown ? view.states.indexOf(shown) + 1 : 0);
+const shownAt = (view, name, time) => view.bands[name].findLast((part) => part.from_s <= time + 1e-9).shown;
 const control = (ctx, name) => ctx.spec.controls.find((one) => one.name === name);
 
 // ---- what the learner writes
@@ -50,7 +50,7 @@ function drawWrite(g, item, view, ctx) {
   setAttributes(g, { transform: `translate(${round(ctx.x(item.s))} ${rowOf(view, item.at)})` });
   mark(g, "rect", "target", { x: -9, y: -20, width: 18, height: 22, class: "fl-target" });
   mark(g, "path", "sign", { d: "M-5 -7h10l-5 8z" });
-  mark(g, "text", "value", { x: 0, y: -9, "text-anchor": "middle", class: "fl-strong fl-halo" }, crowded ? String(item.value) : text);
+  mark(g, "text", "value", { x: 0, y: -12, "text-anchor": "middle", class: "fl-strong fl-halo" }, crowded ? String(item.value) : text);
   if (ctx.simple) return setAttributes(g, { class: g.flClass });
   draggable(g, {
     label: ctx.say(ctx.words.moment, { value: item.value, at: item.at }), value: item.s, min: 0, max: view.end_s, step: view.step_s,
@@ -67,16 +67,15 @@ function drawWrite(g, item, view, ctx) {
 
 // ---- the cut: from when to when is dragged above the rows
 
-function drawCut(view, ctx) {
+function drawCut(svg, view, ctx) {
   const { x, words } = ctx;
   const { cut_from: from, cut_to: to } = ctx.params;
   const { top } = CUT;
-  const group = mark(ctx.svg, "g", "cut");
+  const group = mark(svg, "g", "cut");
   const [start, end] = [round(x(from)), round(x(Math.max(from, to)))];
   const middle = (rowY(view, Math.floor(view.names.length / 2) - 1) + ROWS.height + rowY(view, Math.floor(view.names.length / 2))) / 2;
   mark(group, "rect", "time", { x: start, y: top, width: end - start, height: rowY(view, view.names.length - 1) + ROWS.height - top, class: "fl-convergence-cut" });
-  const zigzag = Array.from({ length: Math.round((end - start) / 8) }, (_, i) => [start + 4 + 8 * i, middle + (i % 2 ? 4 : -4)]);
-  mark(group, "path", "wall", { d: line(zigzag), class: "fl-barrier" });
+  mark(group, "path", "wall", { d: view.cut ? zigzag([{ x: start, y: middle }, { x: Math.max(end, start + 9), y: middle }]) : "", class: "fl-barrier" });
   const text = view.cut ? `${words.cut}: ${view.cut.one} | ${view.cut.other}` : words.no_cut;
   mark(group, "text", "word", { x: clamp(start, 0, ctx.width - widthOf(text)), y: top - 8, class: view.cut ? "fl-wrong" : "fl-soft" }, view.cut || !ctx.simple ? text : "");
   const grips = mark(group, "g", "grips", { display: ctx.simple ? "none" : null });
@@ -96,20 +95,20 @@ function drawCut(view, ctx) {
 
 // ---- the rows
 
-function drawRows(view, ctx, until = view.end_s) {
+function drawRows(svg, view, ctx, until = view.end_s) {
   const { x } = ctx;
-  drawCut(view, ctx);
-  const group = mark(ctx.svg, "g", "rows");
+  drawCut(svg, view, ctx);
+  const group = mark(svg, "g", "rows");
   marks(group, "lanes", view.names, (name) => name, (g, name, i) => {
-    drawShape(mark(g, "g", "node", { transform: `translate(18 ${rowY(view, i) + ROWS.height / 2})` }), { shape: "database", text: name, hue: 1 }, 17);
+    mark(g, "text", "name", { x: x(0) - 22, y: rowY(view, i) + 22, class: "fl-big" }, name);
     mark(g, "rect", "lane", { x: x(0), y: rowY(view, i), width: x.range[1] - x(0), height: ROWS.height, rx: 8, class: "fl-convergence-cut" });
   });
   const answer = mark(group, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
   const parts = view.names.flatMap((name) => view.bands[name].map((part) => ({ ...part, y: rowOf(view, name) })));
   marks(answer, "shown", parts.filter((part) => part.shown && part.from_s < until), (_part, i) => i, (g, { from_s, to_s, shown, y }) => {
-    const width = Math.max(1, x(Math.min(to_s, until)) - x(from_s) - 2);
-    const final = view.converged_s === null ? 5 : 2;
-    mark(g, "rect", "box", { x: x(from_s), y, width, height: ROWS.height, rx: 8, class: `fl-band-${to_s === view.end_s && ctx.revealed ? final : 0}` });
+    const width = Math.max(1, x(Math.min(to_s, until)) - x(from_s) - 4);
+    setAttributes(g, { class: `fl-entry ${hueClass(hueOf(view, shown))}` });
+    mark(g, "rect", "box", { x: x(from_s), y, width, height: ROWS.height, rx: 8 });
     mark(g, "text", "word", { x: x(from_s) + width / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, widthOf(shown, 600, 15) < width ? shown : "");
   });
   // From the edge of the one band to the edge of the other.
@@ -117,11 +116,10 @@ function drawRows(view, ctx, until = view.end_s) {
     const [a, b] = [rowOf(view, one.from), rowOf(view, one.to)];
     const [y1, y2] = b > a ? [a + ROWS.height, b] : [a, b + ROWS.height];
     mark(g, "line", "line", { x1: round(x(one.sent_s)), y1, x2: round(x(one.at_s)), y2, class: "fl-convergence-tells", "marker-end": arrowHead(ctx, "plain") });
-    mark(g, "text", "word", { x: x(one.at_s) + 6, y: y1 + Math.sign(b - a) * 36, class: "fl-node-title fl-soft" }, one === view.tells[0] && view.names.length === 3 ? ctx.words.gossip : "");
   });
   drawPair(answer, { ...view, pair: view.pair?.at_s <= until && view.pair }, ctx);
   marks(answer, "verdict", ctx.revealed && until >= (view.converged_s ?? view.end_s) ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx));
-  marks(group, "writes", view.writes, (item) => `${item.index} ${ctx.simple}`, (g, item) => drawWrite(g, item, view, ctx));
+  marks(group, "writes", view.writes, (item) => item.index, (g, item) => drawWrite(g, item, view, ctx));
 }
 
 // Two replicas that have received the same: = in the same state, ≠ in different ones.
@@ -138,61 +136,69 @@ function drawPair(parent, { pair, ...view }, ctx) {
 }
 
 // A bracket from the last write, or the end of a later partition, to convergence.
-function drawVerdict(g, { converged_s: at, end_s: end, last_write_s: wrote, cut }, ctx) {
+function drawVerdict(g, view, ctx) {
+  const { converged_s: at, end_s: end, last_write_s: wrote, cut } = view;
   const from = Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0);
-  const [sign, words, className] = at === null ? ["✗", ctx.words.not_converged, "fl-wrong"] : ["✓", ctx.words.converged, "fl-good"];
-  const text = `${sign} ${ctx.say(words, { s: ctx.number(at === null ? end : at - from, 1) })}`;
-  const width = widthOf(text, 600, 15);
-  mark(g, "path", "moment", { d: at === null ? "" : `M${ctx.x(from)} ${HEIGHT - 38}v10H${ctx.x(at)}v-10`, class: "fl-convergence-good" });
-  mark(g, "text", "verdict", { x: clamp(ctx.x((from + (at ?? end)) / 2) - width / 2, 8, ctx.width - width - 8), y: HEIGHT - 10, class: `fl-big ${className}` }, text);
+  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 7;
+  const text = ctx.say(at === null ? ctx.words.not_converged : ctx.words.converged, { s: ctx.number(at === null ? end : at - from, 1) });
+  mark(g, "path", "moment", { d: at === null ? "" : `M${ctx.x(from)} ${y - 5}v5H${ctx.x(at)}v-5`, class: "fl-convergence-good" });
+  callout(ctx, g, "verdict", text, { x: ctx.x((from + (at ?? end)) / 2), y, side: "below", tone: at === null ? "failed" : "ok" });
 }
 
-// The same rows up to the cursor, without the idle time after convergence.
-function drawCloseUp(view, ctx) {
-  const settled = ctx.revealed ? view.converged_s ?? Infinity : view.last_write_s + 3;
-  const end = Math.min(view.end_s, Math.ceil(Math.max(settled, view.cut?.to_s ?? 0) + 0.7));
-  const x = scale(0, end, 44, ctx.width - 20);
-  const setup = ctx.asked() === "when" ? view.last_write_s : 0;
-  axisX(mark(ctx.svg, "g", "axis", { display: ctx.simple ? null : "none" }), "x", x, { y: HEIGHT, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
-  if (ctx.simple) drawRows(view, { ...ctx, x }, Math.min(end, ctx.revealed ? ctx.time : setup));
+// The replicas at one moment, with the gossip that carries news.
+const ring = clusterView((view, { time, params, words }) => {
+  const { names } = view;
+  const nodes = names.map((name, i) => {
+    const shown = shownAt(view, name, time);
+    const angle = 2 * Math.PI * i / names.length;
+    const place = [0.5 + 0.38 * Math.sin(angle), 0.56 - 0.3 * Math.cos(angle)];
+    return { name, place, shape: "database", title: name, text: shown.length > 7 ? "" : shown, note: shown.length > 7 && shown.length < 16 && shown, lead: shown, hue: hueOf(view, shown) };
+  });
+  const news = view.tells.filter((one) => one.sent_s < time && time < one.at_s).map((one) => ({ ...one, share: (time - one.sent_s) / (one.at_s - one.sent_s), hue: hueOf(view, shownAt(view, one.from, one.sent_s)) }));
+  const split = time >= params.cut_from && time < params.cut_to;
+  const links = names.flatMap((from, i) => names.slice(i + 1).map((to) => ({ from, to, cut: split && view.cut?.one.includes(from) !== view.cut?.one.includes(to) })));
+  if (params.topology !== "ring" || split) return { nodes, links, messages: news };
+  return { nodes, messages: [...names.map((to, i) => ({ from: names.at(i - 1), to, share: 1, text: i === 2 && words.gossip })), ...news] };
+}, { height: HEIGHT, narrowHeight: 176 });
+
+// The replicas and their rows up to the cursor, without the idle time after convergence. A phone has room for a ring of three only.
+function drawCloseUp(g, view, ctx) {
+  const settled = ctx.revealed ? view.converged_s ?? Infinity : 0;
+  const end = Math.min(view.end_s, Math.ceil(Math.max(settled, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
+  const setup = ctx.asked() === "when" ? view.last_write_s + view.step_s : 0;
+  const time = Math.min(end, ctx.revealed ? ctx.time : setup);
+  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 156] : [ctx.width * 0.38, 0];
+  const x = scale(0, end, left + 38, ctx.width - 20);
+  marks(g, "ring", left || top ? [view] : [], () => "ring", (svg) => ring.tick(view, { ...ctx, svg, time, width: left ? left - 12 : ctx.width }));
+  mark(g, "rect", "card", { x: left, y: top && top + 26, width: ctx.width - left, height: ctx.height - (top && top + 26), rx: 12, class: "fl-card" });
+  axisX(g, "x", x, { y: ctx.height - 28, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
+  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 110 }, { ...ctx, x }, time);
 }
 
 // Under Explore: each replica's value at the cursor, which a short band has no room for.
 function drawValues(view, ctx) {
   marks(ctx.svg, "values", ctx.simple || !ctx.revealed ? [] : view.names, (name) => name, (g, name, i) => {
-    const { shown } = view.bands[name].findLast((part) => part.from_s <= ctx.time + 1e-9);
+    const shown = shownAt(view, name, ctx.time);
     mark(g, "text", "value", { x: ctx.x(view.end_s), y: rowY(view, i) - 5, "text-anchor": "end", class: "fl-soft", "data-abridged": true }, fitting(`${name} = ${shown || ctx.words.nothing}`, 90));
   });
-}
-
-function drawStates(view, ctx) {
-  const { svg, x, words } = ctx;
-  const y = scale(0, view.names.length, CURVE.bottom, CURVE.top);
-  axisY(svg, "y", y, { x: x(0), label: words.states, values: view.names.map((_name, i) => i + 1), grid: x(view.end_s) - x(0) });
-  const points = view.curve.flatMap(([at, count], i) => [[x(at), y(count)], [x(view.curve[i + 1]?.[0] ?? view.end_s), y(count)]]);
-  mark(svg, "path", "line", { d: line(points), class: "fl-convergence-curve" });
-  marks(svg, "bars", view.unequal, (_span, i) => i, (g, [from, to]) => mark(g, "rect", "bar", {
-    x: round(x(from)), y: UNEQUAL.top, width: Math.max(1, round(x(to) - x(from))), height: UNEQUAL.height, fill: hatch(ctx, "unequal"), class: "fl-convergence-bar",
-  }));
-  paragraph(svg, "unequal", ctx.say(words.unequal, { s: ctx.number(view.unequal_s, 1) }), { x: 0, y: UNEQUAL.top - 24, width: ctx.width, className: "fl-halo" });
 }
 
 export function picture() {
   let context;
   const run = {
-    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 24 : 0),
+    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 28 + 60 * ctx.narrow : 0),
     // The close-up has its own time axis.
     get cursor() { return !context?.simple && (() => [ROWS.top - 1, HEIGHT]); },
-    draw: (view, ctx) => ctx.simple || drawRows(view, ctx),
+    draw: (view, ctx) => marks(ctx.svg, "whole", ctx.simple ? [] : [view], () => "rows", (svg) => drawRows(svg, view, ctx)),
     tick(view, ctx) {
       drawValues(view, ctx);
-      drawCloseUp(view, ctx);
+      marks(ctx.svg, "near", ctx.simple ? [view] : [], () => "rows", (g) => drawCloseUp(g, view, ctx));
     },
   };
   return {
     left: 44,
     actions,
-    views: { run, states: { height: HEIGHT, draw: drawStates } },
+    views: { run },
     build(panel) { context = panel.ctx; },
     restart(ctx) { ctx.chosen = null; },
   };

@@ -32,17 +32,17 @@ from faultlab.models.pacelc import (
     Conditions,
     Design,
     Run,
-    leader_of,
     letters,
     mean_by_leader_ms,
     nearest,
+    one_way_ms,
     quantile,
+    side_of,
     simulate_design,
     way_of,
 )
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, group, number, outcome, preset, question, slider, text_number
-from faultlab.widgets.kit.player._story import listed
 
 EVERYWHERE, NOBODY = "all", "none"
 DOTS = 20
@@ -132,7 +132,7 @@ class PacelcPanel(Panel):
                 slider("batch", _("Replication interval"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
             ],
             "views": {"cluster": _("Regions"), "run": _("Trade-off"), "boxes": _("PACELC classes")},
-            "reading": _("Each region has a replica. A write waits for W replicas, and a read waits for R."),
+            "reading": _("Each loop is a round trip to a replica. A stale read is one that returns the old value."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -207,13 +207,10 @@ class PacelcPanel(Panel):
     @staticmethod
     def _words() -> Json:
         return {
-            "times": _("Latency by region (ms)"),
+            "meters": {"time": _("Latency:"), "old": _("Stale reads:")},
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
-            "median": _("median"),
-            "tail": _("p99"),
-            "refused": _("rejected"),
             "partly": _("{share}% rejected"),
             "mean": _("Mean read/write latency (ms)"),
             "stale": _("Stale reads (%)"),
@@ -229,9 +226,8 @@ class PacelcPanel(Panel):
             "consistent": _("In a partition: consistency (PC)"),
             "yours": _("Current"),
             "leads": _("primary"),
-            "source": _(
-                "Daniel Abadi classified these databases in 2012, based on their default settings at the time."
-            ),
+            "local": _("local replica"),
+            "source": _("Daniel Abadi classified these databases in 2012, by their defaults at the time."),
             "none": _("100% rejected ({what})"),
         }
 
@@ -244,12 +240,13 @@ class PacelcPanel(Panel):
         cut = None if params["cut"] == NOBODY else params["cut"]
         under = replace(plain, cut=cut)
         told, cut_told = figures(design, plain), figures(design, under) if cut else None
+        delays = ", ".join(f"{a}–{b} {ms:.0f}" for (a, b), ms in ONE_WAY_MS.items())
         return {
             "rows": (cut_told or told)["rows"], "cut": cut, "leader": None if design.route == OWN else design.leader,
             "point": point(design, told), "cut_point": point(design, cut_told) if cut_told else None,
             "group": repr(plain), "box": letters(design),
             "systems": {box: list(names) for box, names in SYSTEMS.items()},
-            "links": [[*pair, ms] for pair, ms in ONE_WAY_MS.items()],
+            "reading": _("One-way delays (ms): {delays}.", delays=delays) if design.route == ALL else None,
             "answers": answers(design, plain, under),
             "columns": [_("No partition"), _("{region} partitioned", region=cut)] if cut else [],
             "numbers": numbers(told, cut_told),
@@ -287,30 +284,38 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
             steps[1] = _request(replace(design, w=3), conditions, WRITE)
         elif design.route == ALL and (best := best_leader(design, conditions)[0]) != design.leader:
             steps[1] = _request(replace(design, leader=best), conditions, WRITE)
-    return [*steps[:-1], steps[-1] | {"key": True, "spot": "bar-1"}]
+    return [steps[0], steps[1] | {"key": True}, steps[1] | {"text": ""}]
 
 
 def _request(design: Design, conditions: Conditions, kind: str) -> Step:
     region = conditions.cut if conditions.cut in conditions.clients else conditions.clients[0]
-    told, name, what = figures(design, conditions), name_of(design), {WRITE: _("write"), READ: _("read")}
-    if design.route == OWN:
-        name = f"W = {design.w}" if kind == WRITE else f"R = {design.r}"
+    told, way = figures(design, conditions), way_of(region, kind, design, conditions)
     ms = next(row["p50"] for row in told["rows"] if (row["region"], row["kind"]) == (region, kind))
-    places = PacelcPanel._words()["regions"]
-    facts = {"design": name, "request": what[kind], "ms": in_ms(ms)}
-    text, hops = _("With {design}, the {request} can't reach the replicas it needs.", **facts), []
-    if way := way_of(region, kind, design, conditions):
-        quorum = nearest(way.place, [copy[0] for copy in way.copies])[: way.needed]
-        hops = [[a, b] for a, b in [(region, way.place), *((way.place, one) for one in quorum)] if a != b]
-        facts["names"] = listed([places[one] for one in quorum])
-        text = _("With {design}, the {request} waits for {names}: {ms} ms.", **facts)
-        if not hops:
-            text = _("With {design}, the {request} needs only the local replica: {ms} ms.", **facts)
-    leaders = [leader_of(one, design, conditions.cut) for one in REGIONS if design.route != OWN]
-    label = what[kind] if way else f"✗ {what[kind]}"
-    bar = {"label": f"{name}: {what[kind]}", "ms": ms, "latency": _("{ms} ms", **facts) if ms else _("rejected")}
-    bar["stale"] = _("stale reads: {share}", share=percent(told["stale"]))
-    return step(text, region=region, hops=hops, leaders=leaders, result=label) | bar
+    places, place = PacelcPanel._words()["regions"], way.place if way else region
+    side = side_of(place, conditions.cut)
+    names = sorted(nearest(place), key=lambda one: one not in side)
+    lanes: list[Json] = [{"name": one, "ms": int(one_way_ms(place, one)), "cut": one not in side} for one in names]
+    lanes = [one | {"leads": design.route != OWN and one["name"] == design.leader} for one in lanes]
+    awaited = way.needed if way else 0
+    for i, lane in enumerate(lanes if kind == WRITE else []):
+        # Outside the quorum, a typical write first waits half a replication interval.
+        in_time = awaited and not lane["cut"] and conditions.batch_ms / 2 + lane["ms"] < 2 * lanes[awaited - 1]["ms"]
+        lane["text"] = _("new") if i < awaited or in_time else _("old")
+    label, needed = (_("Write, W = {n}"), design.w) if kind == WRITE else (_("Read, R = {n}"), design.r)
+    if design.route == ALL and kind == WRITE and not conditions.cut:
+        label, ms = _("Mean via {region}", region=place), told["mean_ms"]
+    client = _("Client: {region}", region=places[region])
+    if place != region:
+        client += _(", via the primary {ms} ms away", ms=int(one_way_ms(region, place)))
+    text, says = _("The request can't reach the replicas it needs."), ""
+    if awaited == 1:
+        text, says = _("One reply is enough, even if other replicas hold a different value."), _("Replies at once")
+    elif awaited:
+        text = _("The messages go out together, so the farthest of the {n} replicas sets the pace.", n=awaited)
+        says = _("Last reply: {ms} + {ms} ms", ms=lanes[awaited - 1]["ms"])
+    card: Json = {"label": label.format(n=needed), "latency": _("{ms} ms", ms=in_ms(ms)) if ms else _("rejected")}
+    card |= {"ms": ms, "share": told["stale"], "stale": percent(told["stale"])}
+    return step(text, says=says, client=client, lanes=lanes, awaited=awaited) | card
 
 
 # -------- predictions
@@ -338,8 +343,9 @@ def _three_copies(design: Design, plain: Conditions) -> dict[str, str]:
     one, three = (figures(replace(design, route=OWN, w=w), eu)[WRITE]["p50"] for w in (1, 3))
     more = three - one
     kind = "same" if more < 1 else "less" if more <= 100 else "more" if more <= 200 else "most"
-    because = _("The median rises from {one} to {three} ms: {far} ms to Asia, {far} ms back, and random delays.",
-                one=text_number(one), far=round(ONE_WAY_MS["eu", "asia"]), three=text_number(three))  # fmt: skip
+    far = round(ONE_WAY_MS["eu", "asia"])
+    because = _("A typical write takes {far} ms to Asia + {far} ms back + {rest} ms of other delays = {three} ms.",
+                far=far, rest=text_number(three - 2 * far), three=text_number(three))  # fmt: skip
     return outcome(kind, because)
 
 
@@ -437,7 +443,7 @@ SENTENCES = {
 
 
 def log(told: Mapping[str, Any], cut_told: Mapping[str, Any] | None, cut: str | None) -> list[str]:
-    """A sentence for each row of the picture, without the cut and with it."""
+    """A sentence for each region and kind of request, without the cut and with it."""
     runs = [(_("no partition"), told)] + ([(_("{region} partitioned", region=cut), cut_told)] if cut_told else [])
     return [_sentence(where, row) for where, one in runs for row in one["rows"]]
 

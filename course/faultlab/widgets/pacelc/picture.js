@@ -1,22 +1,21 @@
-// PACELC in three views: a request's path between the regions, every design tried as a point above the latencies by region, and
-// the four classes.
+// PACELC in three views: a request's round trips to the regions, every design tried as a point, and the four classes.
 
-import { clusterView } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { drawShape, zigzag } from "../kit/_cluster/view.js";
+import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const TRADE = { right: 20, top: 28, bottom: 200, least: 0.8, most: 1000 };
-const STRIP = { top: 276, height: 160, rowMax: 32, least: 0.5, most: 3000 };
-// On a phone, the chart's legend goes below it, which moves the latencies `down`.
+const TRADE = { right: 20, top: 28, bottom: 300, least: 0.8, most: 1000 };
+// On a phone, the chart's legend goes below it.
 const WIDE = {
-  trade: { left: 296 }, keys: { y: 40, width: 244 }, strips: { left: 108, right: 106, median: 56, down: 0 },
+  trade: { left: 296 }, keys: { y: 40, width: 244 },
   boxes: { left: 136, top: 30, row: 120, label: 0, source: 50 },
 };
 const NARROW = {
-  trade: { left: 34 }, keys: { y: 256 }, strips: { left: 102, right: 74, median: 44, down: 86 },
+  trade: { left: 34 }, keys: { y: 356 },
   boxes: { left: 0, top: 66, row: 144, label: 28, source: 76 },
 };
 const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
-const PLACES = { us: [0.16, 0.72], eu: [0.36, 0.22], asia: [0.9, 0.22], oce: [0.72, 0.79] };
+const RACE = { pitch: 58, farthestMs: 140, slowdown: 14 };
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
 function triedOf(view, ctx) {
@@ -27,42 +26,54 @@ function triedOf(view, ctx) {
   return tried;
 }
 
-function sceneOf(view, ctx) {
-  const { words } = ctx;
-  const { region, hops, leaders, result } = ctx.step ?? view.guide[0];
-  const distance = (a, b) => view.links.find((link) => link.includes(a) && link.includes(b))[2];
-  const nodes = Object.entries(PLACES).map(([name, place]) => {
-    const lead = leaders.includes(name);
-    const involved = lead || !ctx.step || [region, ...hops.flat()].includes(name);
-    return { name, place, lead, shape: "database", hue: involved ? 1 : 0, text: view.leader || !ctx.simple ? name : "", title: words.regions[name], note: lead ? words.leads : "" };
-  });
-  nodes.push({ name: "client", shape: "client", near: region, title: ctx.step ? result : "" });
-  // Outside a step, the arrows only give the distances. With a primary, any of them can matter.
-  const open = view.links.filter((link) => !link.includes(view.cut) && (view.leader || !ctx.simple || link.includes(region)));
-  const arrows = ctx.step ? hops : open;
-  let unit = ctx.narrow ? `2 × {ms} ${words.ms}` : words.one_way;
-  if (arrows.length > 3) unit = `{from}–{to} {ms} ${words.ms}`;
-  const messages = arrows.map(([from, to]) => ({ from, to, share: 1, text: ctx.say(unit, { from, to, ms: distance(from, to) }), hue: ctx.step ? 1 : 0 }));
-  const links = view.links.filter(() => view.cut).map(([from, to]) => ({ from, to, cut: [from, to].includes(view.cut) }));
-  return { nodes, links, messages: [...messages, { from: "client", to: region, share: 1, hue: 1 }] };
+// A round trip to one replica, as long as the replica is far. All dots move at the same speed.
+function drawLane(g, { name, ms, cut, text, leads }, awaited, x, ctx) {
+  const [left, end] = [x(0) - 56, x(ms)];
+  const d = `M${left} -11H${end - 41}a11 11 0 0 1 0 22H${left}`;
+  setAttributes(g, { "data-awaited": awaited, style: `--trip: ${300 + 2 * ms * RACE.slowdown}ms` });
+  mark(g, "path", "track", { d: `${d}m7 -5l-7 5l7 5`, class: "fl-pacelc-track" });
+  mark(g, "circle", "dot", { r: 8, style: `offset-path: path("${d}")`, class: "fl-pacelc-dot" });
+  mark(g, "path", "wall", { d: cut ? zigzag([{ x: left + 20, y: -24 }, { x: left + 20, y: 24 }]) : "", class: "fl-barrier" });
+  mark(g, "path", "reply", { d: SHAPES.dot(left - 25, 8, 13) + (awaited ? "m8 0l4 4l7 -8" : ""), class: "fl-pacelc-slot" });
+  drawShape(mark(g, "g", "node", { transform: `translate(${end} 0)` }), { shape: "database", text: ctx.revealed ? text : "", hue: Number(awaited || !ctx.revealed), lead: awaited }, 24);
+  mark(g, "text", "name", { x: end + 33, y: -2, class: "fl-big" }, leads && !ctx.narrow && ms < RACE.farthestMs ? `${ctx.words.regions[name]}, ${ctx.words.leads}` : ctx.words.regions[name]);
+  mark(g, "text", "far", { x: end + 33, y: 16, class: "fl-node-title fl-soft" }, ms ? ctx.say(ctx.narrow ? `2 × {ms} ${ctx.words.ms}` : ctx.words.one_way, { ms }) : ctx.words.local);
 }
 
-const map = clusterView(sceneOf, { height: 340, narrowHeight: 270 });
-
-// The map, and a bar for the latency of each request that the steps have followed so far.
-function drawRegions(view, ctx) {
-  const [left, top, pitch] = ctx.narrow ? [8, 290, 76] : [ctx.width - 270, 90, 110];
-  const reached = ctx.step ? view.guide.findIndex(({ label }) => label === ctx.step.label) : Infinity;
-  map.tick(view, { ...ctx, width: ctx.narrow ? ctx.width : left - 24 });
-  marks(ctx.svg, "bars", view.guide.slice(0, ctx.revealed || !view.leader ? 2 : 1), (_one, i) => i, (g, { label, ms, latency, stale }, i) => {
-    const known = ctx.revealed && i <= reached;
-    const width = known && ms ? Math.max(4, 170 * ms / Math.max(...view.guide.map((one) => one.ms))) : 0;
-    setAttributes(g, { transform: `translate(${left} ${top + i * pitch})`, "data-spot": `bar-${i}` });
-    mark(g, "text", "label", { class: ctx.narrow ? "fl-node-title" : "fl-big" }, label);
-    mark(g, "rect", "bar", { y: 8, width, height: 24, rx: 6, class: "fl-pacelc-read" });
-    mark(g, "text", "ms", { x: width && width + 8, y: 25, class: known && !ms ? "fl-big fl-wrong" : "fl-big" }, known ? latency : "?");
-    mark(g, "text", "stale", { y: 48 }, known ? stale : "");
+function drawRace(view, ctx) {
+  const { svg, narrow, width, step } = ctx;
+  const { lanes, awaited, client, label } = step ?? view.guide[0];
+  const [top, home, half] = [narrow ? 44 : 0, narrow ? 42 : 168, width / 2 - 6];
+  const far = widthOf(ctx.say(ctx.words.one_way, { ms: 100 }), 600, 13) + 38;
+  const x = scale(0, RACE.farthestMs, home + 60, width - (narrow ? 116 : far));
+  mark(svg, "rect", "home", { y: top, width: home, height: 4 * RACE.pitch + 12, rx: 12, class: "fl-card" });
+  drawShape(mark(svg, "g", "client", { transform: narrow ? "translate(21 20)" : "translate(66 100)" }), { shape: "client", hue: 1, lead: true }, narrow ? 26 : 46);
+  setAttributes(mark(svg, "g", "who"), { "text-anchor": narrow ? null : "middle" });
+  paragraph(svg, "who", client, { ...(narrow ? { x: 50, y: 20, width: width - 80 } : { x: 66, y: 152, width: 100 }), className: "fl-strong fl-node-title" });
+  marks(svg, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) => {
+    setAttributes(g, { transform: `translate(0 ${top + 33 + i * RACE.pitch})` });
+    drawLane(g, lane, ctx.revealed && i < awaited, x, ctx);
   });
+  const cards = ctx.height - 106;
+  marks(svg, "cards", view.guide.slice(0, ctx.revealed || !view.leader ? 2 : 1), (_one, i) => i, (g, one, i) => {
+    const known = ctx.revealed && (!i || !step || label === one.label);
+    setAttributes(g, { transform: `translate(${i * (half + 12)} ${cards})` });
+    mark(g, "rect", "card", { width: half, height: 106, rx: 12, class: "fl-card" });
+    mark(g, "text", "label", { x: 14, y: 25, class: narrow ? "fl-strong" : "fl-big" }, one.label);
+    const longest = Math.max(RACE.farthestMs, ...view.guide.map(({ ms }) => ms));
+    const meters = [["time", one.latency, one.ms / longest, known], ["old", one.stale, one.share, known && (!step || step.final)]];
+    marks(g, "meters", meters, ([kind]) => kind, (row, [kind, value, share, shown], k) => {
+      const bar = narrow ? { x: 14, y: 52 + 35 * k, width: half - 28, height: 8, rx: 4 } : { x: 122, y: 40 + 31 * k, width: half - 216, height: 20, rx: 6 };
+      const y = bar.y + (narrow ? -6 : 15);
+      mark(row, "text", "name", { x: 14, y, class: narrow ? null : "fl-node-title fl-soft" }, narrow && shown && !k && !one.awaited ? "" : ctx.words.meters[kind]);
+      mark(row, "rect", "track", { ...bar, fill: "var(--fl-ground-2)" });
+      mark(row, "rect", "bar", { ...bar, width: shown && share ? Math.max(4, share * bar.width) : 0, fill: k ? "var(--fl-failed)" : "var(--fl-accent)" });
+      mark(row, "text", "value", { x: half - 14, y, "text-anchor": "end", class: narrow ? "fl-strong" : "fl-big" }, shown ? value : "");
+    });
+  });
+  let tip = { x: label === view.guide[0].label ? 50 : width - 60, y: cards + 6 };
+  if (!narrow && lanes[awaited - 1]?.ms < RACE.farthestMs) tip = { x: x(lanes[awaited - 1].ms) + far + 60 * lanes[awaited - 1].leads, y: 33 + (awaited - 1) * RACE.pitch, side: "right", width: 176 };
+  callout(ctx, svg, "says", step?.says, tip);
 }
 
 // ---- every design a point
@@ -137,41 +148,6 @@ function drawKeys(parent, view, ctx, joined) {
   });
 }
 
-// ---- latencies, region by region
-
-function drawStrips(view, ctx) {
-  const { words, width } = ctx;
-  const { left, right, median, down } = layoutOf(ctx).strips;
-  const bottom = STRIP.top + STRIP.height;
-  const pitch = Math.min(STRIP.rowMax, STRIP.height / view.rows.length);
-  const x = logScale(STRIP.least, STRIP.most, left, width - right);
-  const columns = [width - median, width - 2];
-  const group = mark(ctx.svg, "g", "strips", { transform: `translate(0 ${down})` });
-  mark(group, "text", "title", { x: 0, y: STRIP.top - 9, class: "fl-strong" }, words.times);
-  axisX(group, "axis", x, { y: bottom, values: [1, 10, 100, 1000], grid: STRIP.height, format: (v) => ctx.number(v) });
-  [`| ${words.median}`, `△ ${words.tail}`].forEach((text, i) => mark(group, "text", `head${i}`, { x: columns[i], y: STRIP.top - 9, "text-anchor": "end", class: "fl-soft" }, text));
-  marks(group, "rows", view.rows, (row) => `${row.region} ${row.kind}`, (g, row, i) => {
-    setAttributes(g, { transform: `translate(0 ${STRIP.top + (i + 0.5) * pitch})` });
-    const first = row.kind === "read";
-    mark(g, "path", "rule", { d: first ? `M0 ${-pitch / 2}H${width}` : "", class: "fl-pacelc-rule" });
-    mark(g, "text", "region", { x: 0, y: 4.5, class: "fl-strong" }, first ? `${row.region === view.cut ? "✗ " : ""}${row.region}` : "");
-    mark(g, "text", "kind", { x: left - 10, y: 4.5, "text-anchor": "end", class: "fl-soft" }, words[row.kind]);
-    drawTimes(mark(g, "g", "answer", { class: "fl-answer" }), row, ctx, { x, columns });
-  });
-}
-
-function drawTimes(g, row, ctx, { x, columns }) {
-  const answered = row.dots.length > 0;
-  const points = row.dots.map((ms) => [x(ms), 0]);
-  mark(g, "path", "span", { d: answered ? line([points[0], points.at(-1)]) : "", class: "fl-pacelc-span" });
-  mark(g, "path", "dots", { d: shapes("dot", points, 3.5), class: `fl-pacelc-dots fl-pacelc-${row.kind}` });
-  mark(g, "path", "median", { d: answered ? SHAPES.bar(x(row.p50), 0, 8) : "", class: "fl-pacelc-median" });
-  mark(g, "path", "tail", { d: answered ? SHAPES.triangle(x(row.p99), 0, 5) : "", class: "fl-pacelc-tail" });
-  mark(g, "text", "p50", { x: columns[0], y: 4.5, "text-anchor": "end", class: "fl-strong" }, answered ? ctx.number(row.p50) : "");
-  const last = answered ? ctx.number(row.p99) : `✗ ${ctx.words.refused}`;
-  mark(g, "text", "p99", { x: columns[1], y: 4.5, "text-anchor": "end", class: answered ? null : "fl-strong fl-wrong" }, last);
-}
-
 // ---- the four boxes
 
 function drawBoxes(view, ctx) {
@@ -197,14 +173,8 @@ function drawBoxes(view, ctx) {
 export const picture = {
   prepare: triedOf,
   views: {
-    cluster: { ...map, height: (_width, _view, ctx) => (ctx.narrow ? 424 : 344), tick: drawRegions },
-    run: {
-      height: (_width, _view, ctx) => layoutOf(ctx).strips.down + STRIP.top + STRIP.height + 20,
-      draw(view, ctx) {
-        drawTrade(view, ctx);
-        drawStrips(view, ctx);
-      },
-    },
+    cluster: { height: (_width, _view, ctx) => (ctx.narrow ? 432 : 364), draw: drawRace },
+    run: { height: (_width, _view, ctx) => TRADE.bottom + (ctx.narrow ? 160 : 50), draw: drawTrade },
     boxes: {
       height(_width, _view, ctx) {
         const { top, row, label, source } = layoutOf(ctx).boxes;

@@ -196,6 +196,8 @@ def ring(trace: Trace, replicas: Sequence[str], calls: Sequence[Mapping[str, Any
 
 # -------- how old reads are
 
+_Pair = tuple[bool, list[str], list[str], set[str]]
+
 
 @lru_cache(maxsize=64)
 def measured(n: int, r: int, w: int, t_ms: float, seed: int) -> tuple[int, int]:
@@ -205,8 +207,8 @@ def measured(n: int, r: int, w: int, t_ms: float, seed: int) -> tuple[int, int]:
 
 
 @lru_cache(maxsize=64)
-def _sample(n: int, r: int, w: int, t_ms: float, seed: int) -> list[tuple[bool, list[str], list[str]]]:
-    """For each write and the read after it: whether the read was stale, and the two quorums."""
+def _sample(n: int, r: int, w: int, t_ms: float, seed: int) -> list[_Pair]:
+    """For each write and the read after it: whether the read was stale, the two quorums, and who had the write."""
     calls = [call for i in range(WRITES) for call in ((WRITE, KEY, i), (READ, KEY))]
     # A client beside the last node of the ring, which is no replica: all four ways lead over the network.
     client = Client("c", calls, preference_list(NODES, KEY, n)[-1], FIRST_S, pause_s=t_ms / 1000, timeout_s=60.0)
@@ -220,7 +222,9 @@ def _sample(n: int, r: int, w: int, t_ms: float, seed: int) -> list[tuple[bool, 
         for value in range(len(ends) // 4):
             a, b, c, d = ends[4 * value : 4 * value + 4]
             stale = events[d].detail[1] != value
-            pairs.append((stale, _waited_for(events[a:b], 0, b - a, ()), _waited_for(events[c:d], 0, d - c, ())))
+            puts = {e.number for e in events[a:b] if e.kind == "send" and e.at_s == events[a].at_s}
+            had = {e.node for e in events[a : b if stale else d] if e.kind == "deliver" and e.number in puts}
+            pairs.append((stale, _waited_for(events[a:b], 0, b - a, ()), _waited_for(events[c:d], 0, d - c, ()), had))
     return pairs
 
 
@@ -309,7 +313,7 @@ class QuorumPanel(StepsPanel):
                        [("strict", _("Strict")), ("sloppy", _("Sloppy"))]),
                 toggle("repair", _("Read repair"), True),
             ],
-            "reading": _("Each request waits only for the replicas that respond first."),
+            "reading": _("A request goes to all replicas and waits for the fastest. A message takes 1–200 ms."),
             "views": {"chart": _("Fresh reads")},
             "featured": "r",
             "presets": self._presets(),
@@ -319,57 +323,34 @@ class QuorumPanel(StepsPanel):
     @staticmethod
     def _how_old() -> dict[str, Any]:
         options = [("none", _("None at all")), ("some", _("Up to a third")), ("many", _("More than a third"))]
-        return question(
-            _(
-                "A write goes to every replica, and each message takes 1–200 ms. A client reads as soon as the write "
-                "is acknowledged. How many such reads are stale?"
-            ),
-            options,
-            name="old",
-        )
+        text = _("A client reads as soon as a write is acknowledged. How many such reads are stale?")
+        return question(text, options, name="old")
 
     def _presets(self) -> list[dict[str, Any]]:
         seen = [("1", _("The new value")), ("nothing", _("No value")), ("no", _("A timeout error"))]
-        cy = question(
-            _(
-                "W = R = 2, and read repair is off. A write reaches only replica A and times out, but one read sees "
-                "it. Then A goes down. What does the next read return?"
-            ),
-            seen,
-            name="last",
-        )
-        bob = question(
-            _(
-                "W = R = 2, and the quorum is sloppy. A write is acknowledged while B and C are down. Then "
-                "A goes down, and B and C restart. What does a read return?"
-            ),
-            seen,
-            name="last",
-        )
+        cy = _("A write reaches only A, one read sees it without repair, and A fails. What does the next read return?")
+        bob = _("A sloppy write succeeds with B and C down. They restart, and A fails. What does a read return?")
         held = [("yes", _("Yes")), ("no", _("No"))]
         third = question(_("Replica {node} misses a write while it's down. It restarts, and a client reads the key. "
                            "Does {node} have the value half a second later?",
                            node=THREE), held, name="third")  # fmt: skip
         return [
             preset("one_one", _("Consistency level ONE"),
-                   _("Unless R + W > N, a read can miss every replica that has the write.")),
+                   _("To always overlap, the write and the read must wait for more than 3 replicas in total.")),
             preset("overlap", _("Consistency level QUORUM"),
                    _("The two quorums always share a replica."),
                    self._how_old(), w=2, r=2),
             preset("not_linearizable", _("Timed-out write"),
-                   _(
-                    "R + W > N covers only acknowledged writes. This one timed out, so one read sees it and a later "
-                    "read doesn't."),
-                   cy, w=2, r=2, repair=False, steps=seen_and_missed()),
+                   _("R + W > N covers only acknowledged writes, and this one timed out."),
+                   question(cy, seen, name="last"), w=2, r=2, repair=False, steps=seen_and_missed()),
             preset("stand_in", _("Sloppy quorum"),
                    _("A hint on another node counted toward W, so the quorums don't overlap even though R + W > N."),
-                   bob, w=2, r=2, quorum="sloppy", steps=stand_in()),
+                   question(bob, seen, name="last"), w=2, r=2, quorum="sloppy", steps=stand_in()),
             preset("repair", _("Restarted replica"),
                    _("The coordinator sends the newest value to any replica that returned a stale one."),
                    third, w=2, r=2, steps=behind()),
             preset("all", _("Consistency level ALL"),
-                   _("With W = N, one failed replica makes every write time out. The write isn't rolled back, so "
-                     "reads can still see it."),
+                   _("With W = N, one failed replica makes every write time out, though reads may still see it."),
                    question(_("N = W = 3, and one replica is down. A client sends a write. Is it acknowledged?"),
                             held, name="written"),
                    w=3, r=1, steps=[down(THREE), write(SPARE[0]), wait(), read(SPARE[1])]),
@@ -389,11 +370,13 @@ class QuorumPanel(StepsPanel):
             "other": _("not a replica"),
             "is_down": _("down"),
             "hint": _("hint for"),
-            "empty": _("empty"),
-            "write_set": _("Write waits for {w}"),
-            "read_set": _("Read waits for {r}"),
+            "old": _("old"),
+            "new": _("new"),
+            "write_set": _("Write waits for {w} of {n}"),
+            "read_set": _("Read waits for {r} of {n}"),
             "both": _("overlap"),
-            "slow": _("still in flight"),
+            "trials": _("Reads to try"),
+            "stale": _("Stale reads"),
             "fresh": _("Fresh reads (no failures)"),
             "after": _("Time since acknowledgment (ms)"),
             "measured": _("Measured"),
@@ -416,19 +399,21 @@ class QuorumPanel(StepsPanel):
         calls, verdict = calls_of(trace, steps, replicas), linearizable(trace.history())
         nodes = ring(trace, replicas, calls)
         chart = staleness(n, r, w, params["t"], params["seed"])
-        if steps == plain():
-            guide = _sample_steps(replicas, _sample(n, r, w, params["t"], params["seed"]))
+        calls = [{**call, "text": call_text(call), "result": _result(call)} for call in calls]
+        pairs = _sample(n, r, w, params["t"], params["seed"]) if steps == plain() else []
+        if pairs:
+            guide = _sample_steps(replicas, pairs)
         else:
             # A call can outlast its own step, and its caption has to wait for the response.
             pauses = [max(call["step"], bisect_left(times_s(steps), call["at_s"] or 0)) for call in calls]
             guide = _captions(log(steps, calls), pauses)
             for one in guide:
                 earlier = play(steps[: one["at"]], params["seed"], **options)
-                made = [{**call, "text": call_text(call)} for call in calls if call["step"] <= one["at"]]
+                made = [call for call in calls if call["step"] <= one["at"]]
                 one.update(nodes=ring(earlier, replicas, made), calls=made)
         return {
             "n": n, "w": w, "r": r, "nodes": nodes, "chart": chart, "guide": guide,
-            "calls": [{**call, "text": call_text(call)} for call in calls], "linearizable": verdict.status,
+            "calls": calls, "sample": [pair[0] for pair in pairs] or None, "linearizable": verdict.status,
             "overlap": [node["name"] for node in nodes if node["in_write"] and node["in_read"]],
             "answers": answers(nodes, calls, chart),
             "numbers": numbers(n, r, w, nodes, chart, trace),
@@ -438,24 +423,30 @@ class QuorumPanel(StepsPanel):
         }  # fmt: skip
 
 
-def _sample_steps(replicas: Sequence[str], pairs: Sequence[tuple[bool, list[str], list[str]]]) -> list[_guide.Step]:
+def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guide.Step]:
     """One of the measured reads, stale if any was, and then all of them."""
-    sample = [pair[0] for pair in pairs]
-    stale, wrote, asked = pairs[sample.index(any(sample))]
-    unconfirmed = {"value": None, "text": _("no ack"), "sent": True}
-    nodes = [{"name": name, "place": i, **unconfirmed} for i, name in enumerate(replicas, 1)]
-    nodes = [one | {"value": 1, "text": _("new"), "in_write": True} if one["name"] in wrote else one for one in nodes]
-    calls: list[Step] = [{"do": WRITE, "answered": True, "text": _("✓ acknowledged")}]
+    stale, wrote, asked, reached = max(pairs, key=lambda pair: pair[0])
+    nodes = [{"name": name, "place": i, "sent": True, "in_write": name in wrote} for i, name in enumerate(replicas, 1)]
+    nodes = [one | {"value": 1 if one["name"] in reached else None} for one in nodes]
+    calls: list[Step] = [{"do": WRITE, "answered": True, "quorum": wrote, "result": _("✓ acknowledged")}]
     text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
-    first = _guide.step(text, nodes=nodes, calls=calls)
-    seen = {"in_read": True, "stale": True, "text": _("still old")} if stale else {"in_read": True}
-    nodes = [one | seen if one["name"] in asked else one for one in nodes]
-    calls = [*calls, {"do": READ, "answered": not stale, "text": _("✗ stale value") if stale else _("✓ new value")}]
-    text = _("The read hears first from {names} and returns the newest value there.", names=", ".join(asked))
+    first = _guide.step(text, nodes=nodes, calls=calls, node=wrote[0], says=_("First to confirm"))
+    nodes = [one | {"in_read": True, "stale": stale} if one["name"] in asked else one for one in nodes]
+    text, result = _("The read hears first from {names} and returns the newest value there."), _("✓ new value")
     if stale:
-        text = _("The read reaches {names} before the write does, so it returns the old value.", names=", ".join(asked))
-    tally = _("Stale reads: {n} of {all}", n=sum(sample), all=len(sample))
-    return [first, _guide.step(text, key=True, nodes=nodes, calls=calls, sample=sample, tally=tally)]
+        text = _("The read reaches {names} before the write does, so it returns the old value.")
+        result = _("✗ stale value")
+    calls = [*calls, {"do": READ, "answered": not stale, "quorum": asked, "result": result}]
+    says = _("Write not here yet") if stale else _("First to reply")
+    second = _guide.step(text.format(names=", ".join(asked)), nodes=nodes, calls=calls, node=asked[0], says=says)
+    tally = _("{n} of {all}", n=sum(pair[0] for pair in pairs), all=len(pairs))
+    return [first, second | {"key": True}, second | {"text": "", "tally": tally}]
+
+
+def _result(call: Mapping[str, Any]) -> str:
+    if not call["answered"]:
+        return _("no quorum")
+    return _("✓ acknowledged") if call["do"] == WRITE else _("sees {value}", value=call["value"] or "∅")
 
 
 CALLS = {
@@ -479,7 +470,7 @@ def answers(
     nodes: Sequence[Mapping[str, Any]], calls: Sequence[Mapping[str, Any]], chart: Mapping[str, Any]
 ) -> dict[str, Any]:
     share = chart["old"] / chart["reads"]
-    old = _("The write and the read can wait for different replicas, so the read can miss the write.")
+    old = _("The write has a head start, but a read that overtakes it finds the old value.")
     if chart["bound"] == 1:
         old = _("Every read reaches a replica that has the write.")
     said = ". ".join(call_text(call) for call in calls) + "."

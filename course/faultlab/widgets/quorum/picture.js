@@ -1,9 +1,11 @@
 // N, W, and R: the nodes that a write and a read waited for. The second view charts how often reads are fresh.
 
-import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, axisY, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { between } from "../kit/_cluster/layout.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { axisX, axisY, line, makePressable, mark, marks, round, scale, setAttributes, SHAPES } from "../kit/drawing.js";
 
-const ROWS = { write: 30, nodes: 140, read: 278, foot: 336 };
+const ROWS = { write: 0, nodes: 162, read: 284, card: 56, foot: 340 };
 const CHART = { left: 44, right: 14, top: 30, bottom: 266, keys: 322 };
 
 // ---- what can be done next, at the node that is selected (the browser alone knows which)
@@ -22,28 +24,28 @@ function actions(view, ctx) {
 
 // ---- the quorums
 
-function drawNode(g, node, x, ctx) {
-  const { words, say, revealed, simple } = ctx;
-  const radius = ctx.narrow ? 22 : 34;
-  const both = revealed && node.in_write && node.in_read;
-  const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})`, "data-spot": node.in_read && "latest" });
-  drawShape(press, { shape: "database", text: node.name, down: revealed && node.down, hue: node.stale ? "failed" : Number(!revealed || node.value !== null) }, radius);
-  let held = node.text ?? (node.value === null ? words.empty : `= ${node.value}`);
-  if (node.hints?.length) held = `${ctx.narrow ? "✉" : words.hint} ${node.hints.join(", ")}`;
+function drawNode(g, node, { x, middle, radius }, ctx) {
+  const { words, say, simple } = ctx;
+  const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})` });
+  const has = node.value !== null;
+  const age = has ? words.new : words.old;
+  const held = ctx.view.sample && simple ? age : String(node.value ?? "∅");
+  drawShape(press, { shape: "database", text: held, down: node.down, lead: has || node.stale, hue: node.stale ? "failed" : Number(has) }, radius);
   const role = node.place ? say(words.replica, { n: node.place }) : words.other;
-  const place = { x, y: ROWS.nodes + radius + 20, "text-anchor": "middle" };
-  mark(g, "text", "held", { ...place, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${node.stale ? "fl-wrong" : ""}` }, revealed ? held : "");
-  mark(g, "text", "role", { ...place, y: place.y + 16, class: "fl-soft" }, ctx.narrow || both || (simple && node.place) ? "" : role);
-  mark(g, "text", "both", { ...place, y: place.y + 16, class: "fl-good" }, both ? words.both : "");
-  const client = ctx.width / 2 + (x - ctx.width / 2) / 10;
-  const write = line([[client, ROWS.write + 26], [x, ROWS.nodes - radius - 8]]);
-  const arrow = { class: "fl-quorum-arrow fl-answer", "marker-end": arrowHead(ctx, "plain") };
-  mark(g, "path", "slow", { d: node.sent || (node.place && !revealed) ? write : "", class: "fl-quorum-slow" });
-  const letter = mark(g, "g", "letter", { transform: `translate(${(client + x) / 2} ${(ROWS.write + ROWS.nodes - radius + 18) / 2})`, display: !node.stale && "none" });
-  mark(letter, "path", "envelope", { d: "M-12 -8h24v16h-24zl12 9l12 -9", class: "fl-node-shape fl-hue-1" });
-  mark(letter, "text", "late", { x: x < client ? -20 : 20, y: -6, "text-anchor": x < client ? "end" : "start", class: "fl-big fl-wrong" }, node.stale && !ctx.narrow && ctx.view.r === 1 ? words.slow : "");
-  mark(g, "path", "write", { ...arrow, d: node.in_write ? write : "" });
-  mark(g, "path", "read", { ...arrow, d: node.in_read ? line([[x, place.y + (node.stale ? 10 : 22)], [client, ROWS.read - 32]]) : "" });
+  let note = node.place || ctx.narrow ? "" : role;
+  if (node.in_write && node.in_read) note = words.both;
+  if (node.hints?.length) note = `${ctx.narrow ? "✉" : words.hint} ${node.hints.join(", ")}`;
+  const below = ROWS.nodes + radius + 19;
+  mark(g, "text", "name", { x, y: below, "text-anchor": "middle", class: "fl-big" }, node.name);
+  mark(g, "text", "note", { x, y: below + 16, "text-anchor": "middle" }, note);
+  const port = middle + (x - middle) / 4;
+  const write = { start: { x: port, y: ROWS.card + 4 }, end: { x, y: ROWS.nodes - radius - 8 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
+  const read = { start: { x, y: below + (note ? 24 : 9) }, end: { x: port, y: ROWS.read - 6 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
+  marks(g, "ways", [write, read], ({ shown }, i) => `${i} ${shown}`, (way, { start, end, shown, share, hue }) => {
+    mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
+    const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
+    if (shown) drawMessage(mark(way, "g", "message"), { start, head: between(start, end, share), angle, share, hue });
+  });
   if (simple) return;
   makePressable(press, "fl-press fl-quorum-pick", say(words.node, { name: node.name, what: node.down ? `${role}, ${words.is_down}` : role }), () => {
     ctx.chosen = node.name;
@@ -51,27 +53,53 @@ function drawNode(g, node, x, ctx) {
   }, { pressed: node.name === (ctx.chosen ?? ctx.view.nodes[0].name) });
 }
 
-function drawQuorums(view, ctx) {
-  const { words, width, revealed } = ctx;
-  const scene = ctx.step?.nodes ? ctx.step : view;
-  const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((step) => step.nodes[i]?.hints?.length)));
-  const pitch = Math.min(230, width / nodes.length);
-  marks(ctx.svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, round(width / 2 + (i - (nodes.length - 1) / 2) * pitch), ctx));
-  marks(ctx.svg, "clients", ["write", "read"], (kind) => kind, (g, kind) => {
-    const call = revealed ? scene.calls.findLast((one) => one.do === kind) : null;
-    const good = call?.answered && (kind === "write" || call.value !== null);
-    setAttributes(g, { transform: `translate(${width / 2} ${ROWS[kind]})` });
-    drawShape(g, { shape: "client", hue: call && (good ? "ok" : "failed") }, 32);
-    mark(g, "text", "title", { x: -30, "text-anchor": "end", class: "fl-big" }, ctx.say(words[`${kind}_set`], view));
-    paragraph(g, "result", call?.text, { x: 30, y: ctx.narrow && call?.step ? -14 : 0, width: width / 2 - 30, className: `fl-strong ${scene.calls[0]?.step || ctx.narrow ? "" : "fl-big"} ${good ? "fl-good" : "fl-wrong"}` });
+// A client, with a slot for each reply that it waits for.
+function drawClient(g, kind, call, ctx) {
+  const needed = kind === "write" ? ctx.view.w : ctx.view.r;
+  const good = call?.answered && (kind === "write" || call.value !== null);
+  mark(g, "rect", "card", { x: -160, width: 320, height: ROWS.card, rx: 12, class: "fl-card" });
+  drawShape(mark(g, "g", "person", { transform: "translate(-132 29)" }), { shape: "client", lead: true, hue: kind === "write" ? 1 : 2 }, 26);
+  mark(g, "text", "title", { x: -106, y: call ? 24 : 33, class: needed > 2 ? "fl-node-title" : "fl-big" }, ctx.say(ctx.words[`${kind}_set`], ctx.view));
+  mark(g, "text", "result", { x: -106, y: 43, class: `fl-node-title ${good ? "fl-good" : "fl-wrong"}` }, call?.result ?? "");
+  const radius = needed > 3 ? 10 : 15;
+  marks(g, "slots", Array.from({ length: needed }, (_slot, i) => call?.quorum[i]), (_name, i) => i, (slot, text, i) => {
+    setAttributes(slot, { transform: `translate(${152 - (needed - i - 0.5) * 2.2 * radius} 28)`, "stroke-dasharray": !text && "4 3" });
+    drawShape(slot, { text, lead: text, hue: text && (good ? "ok" : "failed") }, radius);
   });
-  const sample = ctx.step?.final ? [...scene.sample ?? []].sort((a, b) => b - a) : [];
-  const verdict = ctx.simple ? ctx.step?.final && scene.tally : words[view.linearizable];
-  mark(ctx.svg, "text", "verdict", { x: width / 2, y: ROWS.foot, "text-anchor": "middle", class: "fl-node-title fl-answer" }, verdict || "");
-  const gap = Math.min(15, width / 41);
-  marks(ctx.svg, "sample", sample, (_stale, i) => i, (g, stale, i) => mark(g, "path", "read", {
-    d: SHAPES[stale ? "cross" : "dot"](width / 2 + (Math.floor(i / 2) - 19.5) * gap, ROWS.foot + 15 + (i % 2) * gap, gap * 0.3), class: stale ? "fl-shape-failed" : "fl-shape-ok",
-  }));
+}
+
+function drawSample(g, sample, ctx) {
+  const [left, top, columns] = ctx.narrow ? [0, ROWS.foot + 10, 27] : [ctx.width - 224, 0, 8];
+  const pitch = (ctx.width - left - 28) / columns;
+  const known = ctx.step?.final;
+  mark(g, "rect", "card", { x: left, y: top, width: ctx.width - left, height: ctx.height - top, rx: 12, class: "fl-card" });
+  mark(g, "text", "title", { x: left + 16, y: top + 25, class: "fl-node-title" }, known ? ctx.words.stale : ctx.words.trials);
+  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: ctx.narrow ? top + 25 : 60, class: ctx.narrow ? "fl-big" : "fl-huge" }, known ? ctx.step.tally : String(sample.length));
+  marks(g, "reads", known ? sample.map((stale) => (stale ? "failed" : "ok")) : sample.map(() => "untried"), (_look, i) => i, (one, look, i) => {
+    const [x, y] = [left + 14 + (i % columns + 0.5) * pitch, top + (ctx.narrow ? 42 : 92) + Math.floor(i / columns) * (ctx.narrow ? 12 : pitch)];
+    mark(one, "path", "read", { d: SHAPES[look === "failed" ? "cross" : "dot"](x, y, pitch * 0.29), class: `fl-quorum-read fl-shape-${look}` });
+  });
+}
+
+function drawQuorums(view, ctx) {
+  const { svg, step, revealed } = ctx;
+  const blank = { calls: [], nodes: view.nodes.map(({ name, place }) => ({ name, place, value: null })) };
+  const scene = revealed ? { ...view, ...step } : blank;
+  const sample = ctx.simple && view.sample;
+  const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((one) => one.nodes[i]?.hints?.length)));
+  const middle = (ctx.width - (sample && !ctx.narrow ? 240 : 0)) / 2;
+  const pitch = Math.min(200, 2 * middle / nodes.length);
+  const placeOf = (i) => ({ x: round(middle + (i - (nodes.length - 1) / 2) * pitch), middle, radius: Math.min(36, pitch * 0.42) });
+  setAttributes(marks(svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, placeOf(i), ctx)), { "data-untimed": true });
+  marks(svg, "clients", ["write", "read"], String, (g, kind) => {
+    setAttributes(g, { transform: `translate(${middle} ${ROWS[kind]})` });
+    drawClient(g, kind, scene.calls.findLast((one) => one.do === kind), ctx);
+  });
+  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, sample, ctx));
+  mark(svg, "text", "verdict", { x: middle, y: ROWS.foot + 17, "text-anchor": "middle", class: "fl-node-title fl-answer" }, ctx.simple ? "" : ctx.words[view.linearizable]);
+  const { x, radius } = placeOf(nodes.findIndex(({ name }) => name === step?.node));
+  const side = x > middle + 1 ? -1 : 1;
+  callout(ctx, svg, "says", pitch > 180 && step?.says, { x: x + side * (radius + 3), y: ROWS.nodes, side: side > 0 ? "right" : "left", width: 100 });
 }
 
 // ---- how old reads are
@@ -102,7 +130,7 @@ function drawChart(view, ctx) {
 
 export const picture = {
   actions,
-  views: { run: { height: 372, draw: drawQuorums }, chart: { height: 372, draw: drawChart } },
+  views: { run: { height: (_width, _view, ctx) => ROWS.foot + (ctx.narrow ? 88 : 20 * !ctx.simple), draw: drawQuorums }, chart: { height: 372, draw: drawChart } },
 
   restart(ctx) {
     ctx.chosen = null;
