@@ -318,14 +318,14 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
         CUT_OFF: _("A partition cuts off A, but clients can still reach it."),
         STILL: _("The primary, A, freezes."),
     }
-    add(outage[params["what"]], from_s + 0.1, FIRST, _("Not responding"))
+    add(outage[params["what"]], from_s + 0.1, "" if params["what"] == CUT_OFF else FIRST, _("Not responding"))
     if params["away"]:
         add(_("The controller is down, so nothing can replace A."), back_s - 0.05, key=True)
     elif lead is None:
         add(_("No failover happens, so A remains the primary."), back_s - 0.05, key=True)
     else:
         promoted = _("The controller promotes {server}.", server=lead.server)
-        says = holds(lead.server) if holds(lead.server) == holds(FIRST) else _("Promoted with a short log")
+        says = _("New primary") if holds(lead.server) == holds(FIRST) else _("Promoted with a short log")
         if params["decides"] == "hasty":
             promoted = _("The controller promotes the next server in its list without comparing logs.")
         add(promoted, lead.at_s + 0.001, lead.server, says, key=True)

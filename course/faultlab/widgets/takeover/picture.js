@@ -125,7 +125,7 @@ function sceneOf(view, ctx) {
     { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
     { from: "A", to: "C", press: press(words.silent.cut, "what", params.what === "cut" ? "dies" : "cut") },
     { from: "B", to: "C" },
-    { from: "A", to: "controller" },
+    ...["A", "B"].map((from) => ({ from, to: "controller" })),
   ];
   return {
     nodes: [...servers, controller, { name: "clients", shape: "client", place: PLACES.clients, title: words.clients }],
