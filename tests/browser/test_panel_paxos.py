@@ -18,12 +18,7 @@ class Mine(Acceptor):
 def paxos(stage):
     """Show a Paxos panel in the page that all these tests share; afterwards the browser has nothing to complain of."""
 
-    def timeline(arguments, before=""):
-        panel = opened(stage, "paxos_panel", arguments, before=before)
-        show_view(panel, "run")
-        return panel
-
-    yield timeline
+    yield lambda arguments, before="": opened(stage, "paxos_panel", arguments, before=before)
     assert not stage.complaints
 
 
@@ -38,15 +33,8 @@ def texts(panel) -> str:
     )
 
 
-def rows(panel) -> list[str]:
-    """The rows, as a screen reader tells them."""
-    return evaluate(panel, "(p) => [...p.querySelectorAll('[data-shown=run] [role=img]')].map((g) => g.ariaLabel)")
-
-
-def drawn(panel, style: str) -> int:
-    """How many shapes of this kind the run has, the signs above it apart."""
-    paths = panel.locator(f"[data-shown=run] .fl-px-hue path.{style}")
-    return sum(bool(path.get_attribute("d")) for path in paths.all())
+def filled_slots(panel) -> list[str]:
+    return panel.locator("[data-shown=cluster] .fl-entry").all_text_contents()
 
 
 def test_the_messages_carry_their_phases_and_the_ballots_their_names(paxos):
@@ -62,12 +50,9 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
     panel = paxos('preset="adopted", reveal=True')
     seq = panel.get_attribute("data-seq")
     seek(panel, 0.015)
-    assert rows(panel)[2] == "a1: promised 1.p1, accepted –"
-    seek(panel, 0.03)
-    assert "a1: promised 1.p1, accepted x 1.p1" in rows(panel)
-    seek(panel, 0.125)
-    assert (drawn(panel, "fl-px-quorum"), drawn(panel, "fl-px-won")) == (2, 2)
-    assert texts(panel).count("reports x") == 2, "a1 and a2 are in both quorums"
+    assert filled_slots(panel) == ["a1", "a2", "a3"]
+    seek(panel, 0.035)
+    assert filled_slots(panel)[3:] == ["a1", "a2"], "the accept message to a3 is lost"
     assert panel.get_attribute("data-seq") == seq
 
 
@@ -81,7 +66,6 @@ def test_the_cluster_shows_the_result_only_after_the_prediction(stage):
 
 def test_a_violation_shows_at_its_event_and_not_before(paxos):
     panel = paxos('preset="forgetful", reveal=True')
-    assert "reports no value" in texts(panel)
     show_view(panel, "findings")
     panel.locator('[data-finding="Agreement"]').click()
     show_view(panel, "cluster")
@@ -92,32 +76,24 @@ def test_a_violation_shows_at_its_event_and_not_before(paxos):
 
 def test_a_fault_by_hand_and_a_rule_left_out_break_agreement_together(paxos):
     panel = paxos('preset="adopted", reveal=True, rule="disk"')
-    assert "✓ y" not in texts(panel)
+    assert "y is chosen" not in texts(panel)
     for moment, fault in ((0.05, "crash"), (0.06, "restart")):
         for node in ("a1", "a2"):
             seek(panel, moment)
             panel.locator('[data-action="target"]').select_option(label=f"node {node}")
             act_and_wait(panel, lambda fault=fault: panel.locator(f'[data-do="{fault}"]').click())
     seek(panel, 0.16)
-    assert "✓ x" in texts(panel) and "✓ y" in texts(panel)
+    assert "x is chosen" in texts(panel) and "y is chosen" in texts(panel)
     act_and_wait(panel, lambda: panel.locator('[data-control="rule"] select').select_option("none"))
-    assert "✓ y" not in texts(panel)
+    assert "y is chosen" not in texts(panel)
     shared = shared_scenario(panel)
     assert shared["panel"] == "paxos" and len(shared["params"]["faults"]) == 6
-
-
-def test_a_row_that_goes_to_another_role_keeps_nothing_of_the_old_one(paxos):
-    panel = paxos('preset="alone", reveal=True')
-    assert rows(panel)[1].startswith("a1: promised")
-    act_and_wait(panel, lambda: panel.locator('[data-control="proposers"] input').nth(2).check(force=True))
-    assert [row[:2] for row in rows(panel)] == ["p1", "p2", "p3", "a1", "a2", "a3"]
-    assert texts(panel).count("acceptor") == 3
 
 
 def test_the_learners_class_runs_in_the_picture_even_if_it_raises(paxos):
     panel = paxos('acceptor=Mine, preset="alone", reveal=True', RAISING)
     seek(panel, 0.04)
-    assert "✓ x" not in texts(panel) and "crashed" in texts(panel)
+    assert "x is chosen" not in texts(panel) and "crashed" in texts(panel)
     act_and_wait(panel, lambda: panel.locator('[data-control="rule"] select').select_option("disk"))
     seek(panel, 0.04)
-    assert "✓ x" in texts(panel), "a class of the model stands in for the broken one"
+    assert "x is chosen" in texts(panel), "a class of the model stands in for the broken one"

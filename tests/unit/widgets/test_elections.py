@@ -185,9 +185,9 @@ def test_a_control_that_is_not_there_is_named():
         elections_panel(level=3)
 
 
-def test_the_key_step_marks_the_fastest_range(whole):
-    key, best = whole.view["guide"][-1], min(whole.view["graphs"]["levels"], key=lambda curve: curve["median"])
-    assert f"{best['name']}, a new leader typically takes {best['median']} ms" in key["text"]
+def test_the_last_step_marks_the_fastest_range(whole):
+    last, best = whole.view["guide"][-1], min(whole.view["graphs"]["levels"], key=lambda curve: curve["median"])
+    assert (last["row"], last["remark"]) == (best["name"], "Fastest")
 
 
 def test_short_timeouts_need_more_elections(whole):

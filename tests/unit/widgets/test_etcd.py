@@ -121,8 +121,7 @@ def test_everything_has_a_russian_word():
 
 
 def test_the_steps_follow_the_recorded_outage():
-    assert [one["text"] for one in etcd_panel(RUN).view["guide"]] == [
-        "Writes stop when we kill etcd-1.",
-        "etcd-3 times out, starts an election, and wins it.",
-        "Writes succeed again after 1.23 s.",
-    ]
+    view = etcd_panel(RUN).view
+    assert [one["says"]["node"] for one in view["guide"]] == ["etcd-1", "etcd-3", "etcd-3", "etcd-3"]
+    assert view["guide"][-1]["says"]["text"] == "Elected in 4 ms"
+    assert view["answers"]["gap"]["because"] == "etcd-3 took over after 1.12 s, and a write succeeded 0.11 s later."

@@ -249,5 +249,5 @@ def test_every_word_of_the_picture_is_in_its_words():
     assert words.keys() == used | computed
 
 
-def test_the_key_caption_counts_the_votes():
-    assert "(C: attack, L2: attack, L3: retreat). Decision: attack." in generals_panel().view["guide"][-1]["text"]
+def test_the_key_step_points_at_the_liar():
+    assert [one["says"]["node"] for one in generals_panel(traitors=["L2"]).view["guide"] if one["key"]] == ["L2"]

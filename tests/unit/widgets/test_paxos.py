@@ -328,12 +328,12 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
     ("preset", "index", "words"),
     [
         ("lost", 1, "p1 gets promises from 2 of 3 acceptors."),
-        ("adopted", 5, "so it must propose x"),
-        ("stubborn", 5, "x was already accepted, but proposes y anyway"),
-        ("duel", 3, "0 of 3 acceptors accept x. It's rejected by a1, a2, and a3"),
-        ("hasty", 3, "accept x, despite a promise to a higher ballot. That's a majority"),
-        ("forgetful", 5, "a2 restarts. It has forgotten"),
-        ("mended", -1, "p2 hears from 3 of 3 acceptors that they accepted y."),
+        ("adopted", 4, "so it must propose x"),
+        ("stubborn", 4, "x was already accepted, but proposes y anyway"),
+        ("duel", 2, "x is rejected by a1, a2, and a3"),
+        ("hasty", 2, "x from ballot #1, breaking their promise to #2"),
+        ("forgetful", 4, "a2 restarts. It has forgotten"),
+        ("mended", -2, "3 of 3 acceptors accept y."),
     ],
 )
 def test_the_captions_tell_what_the_nodes_did(preset, index, words):
@@ -342,4 +342,4 @@ def test_the_captions_tell_what_the_nodes_did(preset, index, words):
 
 def test_each_ballot_of_a_duel_is_outbid_by_the_next():
     ballots = paxos_panel().view["cluster"]["ballots"][:2]
-    assert {name: fates[-1][1] for name, _hue, fates in ballots} == {"#1": "✗ outbid by #2", "#2": "✗ outbid by #3"}
+    assert {card["name"]: card["fate"] for card in ballots} == {"#1": "Outbid by #2", "#2": "Outbid by #3"}

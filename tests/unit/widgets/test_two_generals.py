@@ -114,7 +114,7 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 
 def test_the_captions_name_the_uncertain_general_and_the_risk():
-    _order, lost, result = two_generals_panel().view["guide"]
-    assert "B can't tell whether message 2 arrived" in lost["text"]
+    _order, lost, _dawn, result = two_generals_panel().view["guide"]
+    assert "B can't tell whether his messenger arrived" in lost["text"]
     assert result["blind"] == "B"
     assert two_generals_panel(lost=0).view["guide"][-1]["text"].endswith(f"is {0.8 * 0.2:.0%}.")

@@ -91,18 +91,19 @@ def _next_run(range_s: Range, broadcast_ms: int, seed: int) -> Iterator[None]:
 
 @lru_cache(maxsize=KEPT_MAX)
 def _starts_ms(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> list[float]:
-    """Replay the median run to find when each of its elections started. Empty if it elected no one."""
+    """Replay the median run to find when each of its elections started. A livelock is cut off after a second."""
     known = _TIMES[range_s, broadcast_ms, seed][:runs]
-    if median(known) == math.inf:
-        return []
+    length_s = median_low(known) if median_low(known) < math.inf else 1.0
     run: Any = f"{seed}/{known.index(median_low(known))}/0"
     crash_s = sim.stream(run, "crash").uniform(0, range_s[0] / 2)
     nodes: dict[str, Any] = {name: partial(Survivor, i, range_s, []) for i, name in enumerate("BCDE", 1)}
     network = sim.Network(Uniform(broadcast_ms / 3000, broadcast_ms / 1500))
-    trace = sim.simulate({"A": LastHeartbeat} | nodes, crash_s + median_low(known) + 1e-6, seed=run, network=network)
+    trace = sim.simulate({"A": LastHeartbeat} | nodes, crash_s + length_s + 1e-6, seed=run, network=network)
     won = max(one.detail[1] for one in trace.of("send") if one.detail[0] == "append_entries")
     starts = {one.detail[1]: one.at_s for one in reversed(trace.of("send")) if one.detail[0] == "request_vote"}
-    return sorted(round(1000 * (at_s - crash_s), 1) for term, at_s in starts.items() if term <= won)
+    return sorted(
+        round(1000 * (at_s - crash_s), 1) for term, at_s in starts.items() if term <= won or length_s not in known
+    )
 
 
 def wanted(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> int:
@@ -152,7 +153,8 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Each bar is a typical run. Timers start together before the crash, so votes can split (✗)."),
+            "reading": _("Each lane is a typical run. Timers start just before the crash, and a node with a short log "
+                         "can't win."),
             "featured": "broadcast_ms",
             "controls": [
                 choice("shown", _("Comparison"), "levels", shown, menu=True),
@@ -218,7 +220,7 @@ class ElectionsPanel(Panel):
     @staticmethod
     def _shortest() -> dict[str, Json]:
         options = [(str(place), range_text(range_s)) for place, range_s in enumerate(LEVELS_S)]
-        text = _("A round trip takes {ms} ms. Which timeouts replace a crashed leader fastest?", ms=BROADCAST_MS)
+        text = _("Votes take {ms} ms to collect. Which timeouts replace a crashed leader fastest?", ms=BROADCAST_MS)
         return question(text, options, name="level")
 
     @classmethod
@@ -299,16 +301,25 @@ class ElectionsPanel(Panel):
 
 
 def _guide(params: Mapping[str, Json], times: Mapping[Range, Sequence[float]]) -> list[Step]:
-    """Uncover the rows from the usual timeouts to the riskiest, and end on the one that the question is about."""
+    """Uncover the usual timeouts, then the riskiest, and then the rest."""
     rows = SPREADS_S if params["shown"] == "spreads" else LEVELS_S
-    focus = min(rows, key=lambda one: median(times[one] or [math.inf]))
+    safe, risky = map(range_text, (rows[-1], rows[0]))
+    fastest = range_text(min(rows, key=lambda one: median(times[one] or [math.inf])))
+    why = _("A timer that runs out before the votes return starts another election.")
+    result = step("", row=fastest, remark=_("Fastest"), tone="ok")
+    usual, trouble = _("A long wait"), _("Little time to vote")
     if params["shown"] == "spreads":
-        focus = own_range(params) if own_range(params) in rows else rows[0]
-    elif params["broadcast_ms"] == SLOW_BROADCAST_MS:
-        focus = rows[1]
-    order = [one for one in (rows[-1], rows[0]) if one != focus]
-    steps = [step(line(one, times[one]), rows=list(map(range_text, order[: i + 1]))) for i, one in enumerate(order)]
-    return [*steps, step(line(focus, times[focus]), spot=f"range-{rows.index(focus)}", key=True)]
+        usual, trouble = _("Timers far apart"), _("Votes keep splitting")
+        why = _("When timers run out together, each node votes for itself.")
+    if params["shown"] == "spreads" or params["broadcast_ms"] == SLOW_BROADCAST_MS:
+        asked = rows[1] if params["shown"] == "levels" else rows[0]
+        result = step("", row=range_text(own_range(params) if own_range(params) in rows else asked))
+        result["remark"] = _("Our timeouts")
+    return [
+        step(line(rows[-1], times[rows[-1]]), rows=[safe], row=safe, remark=usual),
+        step(why, rows=[safe, risky], row=risky, remark=trouble, tone="failed", key=True),
+        result,
+    ]
 
 
 def _by_when(times_s: Sequence[float]) -> str:
@@ -374,7 +385,10 @@ def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, tota
 def elections_words() -> dict[str, Json]:
     return {
         "x": _("Time without a leader (ms, log scale)"),
-        "parts": [_("timeout"), _("failed elections"), _("elected")],
+        "stages": [_("Leader crashes"), _("A timer runs out"), _("An election may fail"), _("New leader")],
+        "timeout": _("Timeout"),
+        "waiting": _("timer"),
+        "over": _("> {limit} s", limit=round(UNTIL_S)),
         "y": _("Election timeout"),
         "own": _("your range"),
         "median": _("median {ms} ms"),

@@ -1,21 +1,17 @@
 // A row for each range of election timeouts, with a bar for its median run. Explore has a dot for each run, and a line that reads
 // how many had a leader by then. While Python has not run everything yet, the picture asks for more.
 
+import { callout } from "../kit/_callout.js";
+import { drawShape } from "../kit/_cluster/view.js";
 import { axisX, clamp, draggable, logScale, mark, marks, paragraph, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
 const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };
 const X_MS = [20, 10000];
+const RACE = { top: 96, longestMs: 1000 };
+const STAGES = [{ down: true }, { hue: 1 }, { hue: "failed", text: "✗" }, { hue: "ok", text: "✓" }];
 const CURSOR_STEP = 1.05;
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
-const curvesOf = (view, ctx) => view.graphs[ctx.params.shown].slice(0, ctx.simple ? view.standard : undefined);
-
-// The share of a curve's runs that had a leader within so many milliseconds.
-function shareWithin(curve, ms) {
-  let count = 0;
-  while (count < curve.ms.length && curve.ms[count] <= ms) count++;
-  return curve.runs ? count / curve.runs : 0;
-}
 
 function drawRuns(g, curve, view, ctx) {
   const { words } = ctx;
@@ -27,57 +23,79 @@ function drawRuns(g, curve, view, ctx) {
   mark(g, "path", "runs", { d: shapes("dot", dots, 3), class: "fl-el-runs" });
   mark(g, "path", "median", { d: failed ? SHAPES.cross(x(null), 8, 7) : SHAPES.bar(x(curve.median), 8, 9), class: failed ? "fl-el-failed" : "fl-el-median" });
   mark(g, "text", "label", { x: clamp(x(curve.median), PLOT.left + half, ctx.width - half - 8), y: -6, "text-anchor": "middle", class: `fl-answer fl-strong fl-halo ${failed ? "fl-wrong" : ""}` }, text);
-  mark(g, "text", "share", { x: ctx.width, y: 14, "text-anchor": "end", class: "fl-answer fl-el-share" }, `${Math.round(100 * shareWithin(curve, ctx.strokeMs))}%`);
+  mark(g, "text", "share", { x: ctx.width, y: 14, "text-anchor": "end", class: "fl-answer fl-el-share" }, `${Math.round(100 * curve.ms.filter((ms) => ms <= ctx.strokeMs).length / curve.runs)}%`);
   marks(g, "published", view.published.filter(([name]) => name === curve.name), ([name]) => name, (one, [range, ms, share]) => {
     mark(one, "path", "sign", { d: SHAPES.diamond(x(ms), 8, 7), class: "fl-el-paper" });
     mark(one, "title", "title", {}, ctx.say(words.published, { range, ms: ctx.number(ms), n: ctx.number(100 * share) }));
   });
 }
 
-// The wait for the first timeout, then each election. Only the last one succeeds.
-function drawBar(g, curve, view, ctx, row) {
-  const { words } = ctx;
-  const medians = curvesOf(view, ctx).map(({ median }) => median);
-  const x = (ms) => PLOT.left + ms / Math.max(1, ...medians) * (ctx.width - PLOT.left - 90);
-  const starts = curve.median === null ? [] : [0, ...view.starts[row] ?? []];
-  marks(g, "parts", starts, (_ms, i) => i, (one, ms, i) => {
-    const kind = i && (i === starts.length - 1 ? 2 : 1);
-    const width = Math.max(1, x(starts[i + 1] ?? curve.median) - x(ms) - 2);
-    const text = [words.parts[kind], ["", "✗", "✓"][kind]].find((label) => widthOf(label, 600) + 4 < width);
-    mark(one, "rect", "box", { x: x(ms), y: -9, width, height: 34, rx: 6, class: `fl-band-${[0, 5, 2][kind]}` });
-    mark(one, "text", "text", { x: x(ms) + width / 2, y: 12, "text-anchor": "middle", class: "fl-strong" }, starts.length > 1 && text ? text : "");
+// The wait for the first timeout, then each election. Only the last one can succeed.
+function drawLane(g, { name, median }, starts, x, finished, ctx) {
+  const end = x(median ?? Infinity);
+  const edges = [x(0), ...starts.map(x).filter((px) => px < end), end];
+  mark(g, "text", "name", { x: 16, y: ctx.narrow ? -20 : 5, class: ctx.narrow ? "fl-node-title" : "fl-big" }, name);
+  mark(g, "rect", "track", { x: x(0), y: -14, width: x(Infinity) - x(0), height: 28, rx: 7, class: "fl-el-track" });
+  marks(g, "parts", edges.slice(0, finished ? -1 : 1), (_px, i) => `${i} ${finished}`, (one, left, i) => {
+    const election = median !== null && i === starts.length ? STAGES[3] : STAGES[2];
+    const { hue, text = ctx.words.waiting } = i ? election : STAGES[1];
+    const width = Math.max(1, edges[i + 1] - left - 4);
+    setAttributes(one, { class: `fl-entry fl-hue-${hue} ${finished ? "fl-el-part" : ""}`, style: `animation-delay: ${3 * (left - x(0))}ms; animation-duration: ${3 * width}ms` });
+    mark(one, "rect", "box", { x: left, y: -13, width, height: 26, rx: 6 });
+    mark(one, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-node-title" }, widthOf(text, 600, 13) + 2 < width ? text : "");
   });
-  const total = starts.length ? ctx.say(words.ms, { ms: ctx.number(curve.median) }) : words.never;
-  mark(g, "text", "total", { x: x(curve.median) + 6, y: 13, class: starts.length ? "fl-big" : "fl-strong fl-wrong" }, total);
-  mark(g, "text", "why", { x: x(starts[1] ?? 0), y: -14, class: `fl-wrong ${ctx.narrow ? "fl-strong" : "fl-big"}` }, row === 0 && starts.length > 2 ? `${words.parts[1]}: ${starts.length - 2}` : "");
+  const total = median === null ? ctx.words.over : ctx.say(ctx.words.ms, { ms: ctx.number(median) });
+  mark(g, "text", "total", { x: ctx.width - 14, y: 5, "text-anchor": "end", class: ctx.step?.tone === "ok" && ctx.step.row === name ? "fl-big fl-good" : "fl-big" }, finished ? total : "");
+  const at = end < ctx.width / 2 ? { x: end + 4, y: 0, side: "right", width: x(Infinity) - end } : { x: Math.max(end * 0.78, 186), y: -12 };
+  callout(ctx, g, "says", finished && ctx.step?.row === name && ctx.step.remark, { ...at, tone: ctx.step?.tone });
 }
 
-function drawRows(view, ctx) {
-  const { svg, words } = ctx;
-  const curves = curvesOf(view, ctx);
-  const pitch = (PLOT.bottom - PLOT.top) / curves.length;
-  const [done, total] = view.runs;
-  mark(svg, "text", "title", { x: 8, y: 14, class: "fl-strong fl-soft" }, words.y);
-  mark(svg, "text", "progress", { x: ctx.width, y: 14, "text-anchor": "end", class: "fl-soft" }, done < total ? ctx.say(words.progress, { done: ctx.number(done), n: total }) : "");
-  axisX(mark(svg, "g", "axis", { display: ctx.simple ? "none" : null }), "x", xOf(ctx), { y: PLOT.bottom, label: words.x, values: [20, 100, 1000, 10000], format: (v) => ctx.number(v), grid: PLOT.bottom - PLOT.top });
-  marks(svg, "rows", curves, (curve) => curve.name, (g, curve, i) => {
-    // The usual timeouts are a baseline for the prediction.
-    const shown = (ctx.revealed || i === view.standard - 1) && curve.runs && (ctx.step?.rows?.includes(curve.name) ?? true);
-    setAttributes(g, { transform: `translate(0 ${round(PLOT.top + (i + 0.5) * pitch)})`, "data-spot": `range-${i}` });
-    mark(g, "path", "track", { d: shown && ctx.simple ? "" : `M${PLOT.left} 8H${ctx.width - PLOT.right}`, class: "fl-tick" });
-    mark(g, "text", "name", { x: 8, y: 12, class: ctx.narrow ? "fl-strong" : "fl-big" }, curve.name);
-    mark(g, "text", "own", { x: 8, y: -4, class: "fl-soft" }, curve.own && !ctx.simple ? words.own : "");
-    marks(g, "runs", shown ? [curve] : [], () => ctx.simple, (one) => (ctx.simple ? drawBar : drawRuns)(one, curve, view, ctx, i));
+function drawRace(view, ctx, svg) {
+  const { width } = ctx;
+  const curves = view.graphs[ctx.params.shown].slice(0, view.standard);
+  const longest = Math.min(RACE.longestMs, Math.max(...curves.map(({ median }) => median ?? Infinity)));
+  const left = ctx.narrow ? 16 : 132;
+  const x = (ms) => round(left + Math.min(1, ms / longest) * (width - left - 92));
+  marks(svg, "stages", STAGES, (_look, i) => i, (g, look, i) => {
+    setAttributes(g, { transform: `translate(${(i + 0.5) * width / 4} 26)`, "text-anchor": "middle" });
+    drawShape(g, { ...look, lead: true }, 22);
+    mark(g, "path", "clock", { d: i === 1 ? `${SHAPES.dot(0, 0, 13)}M0 -7V0l5 4` : "", class: "fl-el-clock" });
+    mark(g, "path", "next", { d: i ? `M${32 - width / 4} 0H-32m-6 -5l6 5l-6 5` : "", fill: "none", class: "fl-tick" });
+    paragraph(g, "name", ctx.words.stages[i], { x: 0, y: 41, width: width / 4 - 8, className: ctx.narrow ? "fl-strong" : "fl-node-title" });
   });
+  mark(svg, "rect", "card", { y: RACE.top, width, height: ctx.height - RACE.top, rx: 12, class: "fl-card" });
+  mark(svg, "text", "title", { x: 16, y: RACE.top + 26, class: "fl-node-title fl-soft" }, ctx.narrow ? ctx.words.timeout : ctx.words.y);
+  mark(svg, "text", "unit", { x: width - 14, y: RACE.top + 26, "text-anchor": "end", class: "fl-node-title fl-soft" }, ctx.words.stroke);
+  marks(svg, "lanes", curves, ({ name }) => name, (g, curve, i) => {
+    setAttributes(g, { transform: `translate(0 ${round(ctx.height - 30 - (curves.length - 1 - i) * (ctx.narrow ? 248 : 192) / (curves.length - 1))})` });
+    // Until the simulation is done, a lane shows only its minimum timeout.
+    const finished = view.starts[i] && ctx.revealed && (ctx.step?.rows?.includes(curve.name) ?? true);
+    drawLane(g, curve, view.starts[i] ?? [parseInt(curve.name, 10)], x, finished, ctx);
+  });
+}
+
+function drawRows(view, ctx, svg) {
+  const { words } = ctx;
+  const curves = view.graphs[ctx.params.shown];
+  const pitch = (PLOT.bottom - PLOT.top) / curves.length;
+  mark(svg, "text", "title", { x: 8, y: 14, class: "fl-strong fl-soft" }, words.y);
+  axisX(svg, "x", xOf(ctx), { y: PLOT.bottom, label: words.x, values: [20, 100, 1000, 10000], format: (v) => ctx.number(v), grid: PLOT.bottom - PLOT.top });
+  marks(svg, "rows", curves, (curve) => curve.name, (g, curve, i) => {
+    setAttributes(g, { transform: `translate(0 ${round(PLOT.top + (i + 0.5) * pitch)})` });
+    mark(g, "text", "name", { x: 8, y: 12, class: ctx.narrow ? "fl-strong" : "fl-big" }, curve.name);
+    mark(g, "text", "own", { x: 8, y: -4, class: "fl-soft" }, curve.own ? words.own : "");
+    marks(g, "runs", ctx.revealed && curve.runs ? [curve] : [], () => "runs", (one) => drawRuns(one, curve, view, ctx));
+  });
+  showStroke(svg, ctx);
 }
 
 // The stroke, and what it reads.
-function showStroke(ctx) {
+function showStroke(parent, ctx) {
   const { words } = ctx;
   const ms = ctx.strokeMs;
   const x = xOf(ctx);
   const at = round(x(ms));
-  const g = mark(ctx.svg, "g", "stroke", { class: "fl-answer", display: ctx.simple ? "none" : null });
+  const g = mark(parent, "g", "stroke", { class: "fl-answer" });
   mark(g, "path", "line", { d: `M${at} ${PLOT.top}V${PLOT.bottom}`, class: "fl-cursor" });
   const knob = mark(g, "circle", "knob", { cx: at, cy: PLOT.bottom, r: 8 });
   knob.flClass = "fl-el-knob";
@@ -89,7 +107,7 @@ function showStroke(ctx) {
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => PLOT.bottom + (ctx.simple ? 10 : 100),
+  height: (_width, _view, ctx) => (ctx.simple && !ctx.narrow ? 380 : 456),
 
   build(panel) {
     panel.ctx.askForMore = () => queueMicrotask(() => { if (!panel.link.busy) panel.link.ask(panel.params); });
@@ -101,7 +119,8 @@ export const picture = {
 
   draw(view, ctx) {
     ctx.strokeMs ??= 400;
-    drawRows(view, ctx);
-    showStroke(ctx);
+    const [done, total] = view.runs;
+    marks(ctx.svg, "stage", [ctx.simple], String, (g) => (ctx.simple ? drawRace : drawRows)(view, ctx, g));
+    mark(ctx.svg, "text", "progress", { x: ctx.width - 14, y: ctx.height - 4, "text-anchor": "end", class: "fl-soft" }, done < total ? ctx.say(ctx.words.progress, { done: ctx.number(done), n: total }) : "");
   },
 };

@@ -1,7 +1,6 @@
 """The etcd panel: one run of a real cluster, as its client and its members' logs tell it.
 
-1. Above, a lane for each member: who led in which term, who stood for election, who was killed. Below, what the client
-   tried: writes, linearizable reads, serializable reads, each with what became of it. Both stand on one time bar.
+1. The cluster is drawn above a timeline of its leaders and of the client's writes and reads.
 2. A bracket over the writes is a time in which none succeeded, measured from the signal to the first answer after it.
 3. Nothing is computed anew: the panel shows a `Recording` of `faultlab.live`, one just played or the one of the
    package, and says in one line which.
@@ -72,10 +71,7 @@ class EtcdPanel(Panel):
                 preset(
                     "majority",
                     _("Quorum loss"),
-                    _(
-                        "Without a quorum, the leader steps down. It can still serve serializable reads, which may be "
-                        "stale."
-                    ),
+                    _("A lone node serves only local reads, which may be stale."),
                     asked["alone"],
                     part=MOST,
                 ),
@@ -218,8 +214,8 @@ def _questions(limit_s: float) -> dict[str, dict[str, Any]]:
     return {
         "gap": question(
             _(
-                "By default, etcd sends heartbeats every 100 ms, and a follower times out after missing 10–20. We kill "
-                "the leader of three nodes. How long are writes unavailable?"
+                "Followers give up on a leader after missing 10–20 heartbeats, sent 100 ms apart. "
+                "If we kill the leader, how long do writes stop?"
             ),
             [
                 ("short", _("Under {s} s", s=text_number(GAPS_S[0][1], 1))),
@@ -230,10 +226,7 @@ def _questions(limit_s: float) -> dict[str, dict[str, Any]]:
             name="gap",
         ),
         "alone": question(
-            _(
-                "Both followers in a three-node etcd cluster are killed, leaving only the leader. Which requests "
-                "still succeed?"
-            ),
+            _("We kill both followers. Which requests still succeed?"),
             [
                 (BOTH, _("All reads and writes")),
                 (LINEAR, _("All reads, but no writes")),
@@ -262,35 +255,44 @@ def _words() -> dict[str, Any]:
             "candidate": _("candidate, term {n}"),
             "pre-candidate": _("pre-vote, term {n}"),
             "down": _("killed"),
-            "waiting": _("waiting for the timeout"),
         },
-        "timeout": _("timeout"),
+        "waiting": _("waiting {n} s"),
+        "heartbeats": _("heartbeats"),
+        "leader": _("Leader"),
+        "nobody": _("No leader for {n} s"),
         "writes": _("Client writes"),
         "linearizable": _("Linearizable reads"),
         "serializable": _("Serializable reads"),
         "gap": _("No writes for {n} s"),
-        "unanswered": _("No response"),
-        "failed": _("✕ No response: {n}"),
-        "applied": _("⊗ Applied anyway: {n}"),
     }
 
 
 def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
     killed_s = max(event.at_s for event in run.of(KILL) if event.at_s <= outage.to_s)
-    steps = [step(_("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed)), killed_s)]
-    for event, text in zip(told(run), log(run), strict=True):
-        if not brief and killed_s < event.at_s <= outage.to_s and (event.kind == RESTART or event.role == LEADER):
-            won = _("{node} times out, starts an election, and wins it.", node=event.who)
-            steps.append(step(won if event.role == LEADER else text, event.at_s, spot=event.who))
-    resumed = _("Writes succeed again after {s} s.", s=seconds(outage.length_s))
-    return [*steps, step(resumed, min(run.end_s, outage.to_s + AFTER_S), spot="applied" if brief else "", key=True)]
+    says = {"node": outage.killed[0], "text": _("Goes silent"), "tone": "failed"}
+    steps = [step(_("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed)), killed_s, says=says)]
+    _old, new = led_before_and_after(run, outage)
+    end_s = min(run.end_s, outage.to_s + AFTER_S)
+    if new and not brief:
+        why, text = _("Without heartbeats, the followers wait out their timeouts."), _("Timer running out")
+        if len(outage.killed) > 1:
+            why, text = _("One node of three is no majority, so it waits for a restart."), _("No quorum")
+        steps.append(step(why, killed_s + 0.7 * (new.at_s - killed_s), key=True, says={"node": new.who, "text": text}))
+        won = _("{node} times out, starts an election, and wins it.", node=new.who)
+        began_s = max((at for at, _term in lane(run, new.who)["candidacies"] if at <= new.at_s), default=new.at_s)
+        says = {"node": new.who, "text": _("Elected in {ms} ms", ms=round(1000 * (new.at_s - began_s))), "tone": "ok"}
+        return [*steps, step(won, new.at_s, says=says), step("", end_s, says=says)]
+    explained = brief and outage == run.outages()[0]
+    ringed = _("A cross is a write that timed out. A ring means that it was applied anyway.")
+    return [*steps, step(ringed if explained else "", end_s, key=explained)]
 
 
 def _gap_sentence(run: Any, outage: Any) -> str:
     old, new = led_before_and_after(run, outage)
     if old is None or new is None:
         return _("Writes were unavailable for {s} s.", s=seconds(outage.length_s))
-    return _("Writes were unavailable for {s} s, until {new} took over.", s=seconds(outage.length_s), new=new.who)
+    wait, rest = seconds(new.at_s - outage.from_s), seconds(outage.to_s - new.at_s)
+    return _("{new} took over after {wait} s, and a write succeeded {rest} s later.", new=new.who, wait=wait, rest=rest)
 
 
 def _alone_sentence(run: Any, outage: Any) -> str:

@@ -1,118 +1,100 @@
-// The picture of a run of etcd: a lane for each member above, the client's attempts below, on one time bar.
+// A run of etcd: the cluster at the cursor, above a timeline of its leaders and the client's requests.
 
-import { drawShape } from "../kit/_cluster/view.js";
-import { cover, hideWordsFrom, inLines, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { clusterView } from "../kit/_cluster/view.js";
+import { clamp, inLines, mark, marks, paragraph, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
-const LEFT = 172;
-const LANE = { top: 20, height: 60, bar: 44 };
-const ROW = { gap: 52, height: 44, narrow: 58 };
+const CLUSTER_PX = 220;
+const PLACES = [[0.5, 0.33], [0.27, 0.65], [0.73, 0.65]];
+const NARROW_PLACES = [[0.5, 0.29], [0.13, 0.68], [0.87, 0.68]];
 
-const rowsTop = (view) => LANE.top + view.members.length * LANE.height + ROW.gap - 18;
-const rowHeight = (ctx) => (ctx.narrow ? ROW.narrow : ROW.height);
 // Only the question about losing the quorum involves reads.
-const rowCount = (ctx) => (ctx.simple && ctx.params.part !== "most" ? 1 : 3);
-const bottomOf = (view, ctx) => rowsTop(view) + rowCount(ctx) * rowHeight(ctx);
-const within = (view, t) => t >= view.from_s - 1e-9 && t <= view.to_s + 1e-9;
+const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
+const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 120 + 42 * index : 108 + 30 * index);
+const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 24;
+const nowOf = (view, ctx) => (ctx.revealed ? ctx.time + 1e-9 : view.covered_s - 1e-3);
 
-// ---- the members
-
-function drawLane(parent, view, ctx, member, index) {
-  const { x, words, say } = ctx;
-  const y = LANE.top + index * LANE.height;
-  const g = mark(parent, "g", member.name);
-  mark(g, "text", "name", { x: ctx.narrow ? 0 : 52, y: y + 27, class: "fl-node-title" }, member.name);
-  // From the leader's crash on, a follower is only waiting for its election timeout.
+function sceneOf(view, ctx) {
+  const now = nowOf(view, ctx);
   const [[killed]] = view.outages;
-  const split = ([from, to, role, term]) => (role === "follower" && from < killed && killed < to ? [[from, killed, role, term], [killed, to, "waiting", term]] : [[from, to, role, term]]);
-  const stretches = member.stretches.flatMap(split).filter(([from, to]) => to > view.from_s && from < view.to_s);
-  marks(g, "stretches", stretches, (s) => s[0], (one, [from, to, role, term]) => {
-    const [left, right] = [Math.max(x(from), x.range[0]), Math.min(x(to), x.range[1])];
-    const kind = role === "pre-candidate" ? "candidate" : role;
-    const down = kind === "down";
-    mark(one, "rect", "bar", { x: round(left), y, width: round(Math.max(0, right - left - 2)), height: LANE.bar, rx: 8, class: `fl-etcd-${kind}` });
-    const name = words.roles[role].split(",")[0];
-    const texts = down || ctx.simple ? [name, role === "waiting" ? words.timeout : ""] : [say(words.roles[role], { n: term }), name, String(term)];
-    const inset = down ? 24 : 10;
-    const seen = ctx.revealed ? right : Math.min(right, x(view.covered_s) - 8);  // the rest is under the lid
-    const text = texts.find((t) => widthOf(t, 700, 13) + inset + 4 <= seen - left) ?? "";
-    mark(one, "text", "word", { x: round(left + inset), y: y + 27, class: `fl-node-title fl-etcd-word-${kind}` }, text);
+  const nodes = view.members.map(({ name, stretches, candidacies }, i) => {
+    const [from, to, role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
+    const note = ctx.say(ctx.words.roles[role], { n: term });
+    const node = { name, text: String(i + 1), title: name, note: ctx.simple ? note.split(",")[0] : note, place: (ctx.narrow ? NARROW_PLACES : PLACES)[i], hue: 1, lead: role === "leader", down: role === "down" };
+    if (role !== "follower" || from > killed || now < killed) return node;
+    // The recording only has the length of a timeout that expired.
+    if (candidacies.some(([at]) => at === to)) node.timer = (to - now) / (to - killed);
+    return { ...node, note: ctx.say(ctx.words.waiting, { n: ctx.number(now - killed, 2, true) }) };
   });
-  const signs = (name, times, shape, dy, r) => {
-    const points = times.filter((t) => within(view, t)).map((t) => [x(t) + (name === "kill" ? 9 : 0), y + dy]);
-    mark(g, "path", name, { d: shapes(shape, points, r), class: `fl-etcd-${name}` });
-  };
-  signs("candidacy", ctx.simple ? [] : member.candidacies.map((c) => c[0]), "diamond", -7, 5);
-  signs("kill", member.kills, "cross", LANE.bar / 2, 6);
+  const messages = nodes.filter(({ lead }) => lead).flatMap((leader) => nodes.filter(({ down }) => !down).map(({ name }) => ({ from: leader.name, to: name, share: 1, hue: 1, text: ctx.words.heartbeats })));
+  return { nodes, messages, links: nodes.map(({ name }, i) => ({ from: name, to: nodes.at(i - 1).name })) };
 }
 
-// ---- the client: what was answered is a dot where the answer came; what was not, a line from the request to where it was given up,
-// and a cross, in a ring if it was carried out all the same
-
-function drawAttempts(parent, view, ctx, index, [key, attempts]) {
-  const { x, words } = ctx;
-  const y = rowsTop(view) + (index + 1) * rowHeight(ctx) - 28;
-  const display = index < rowCount(ctx) ? null : "none";
-  const g = mark(parent, "g", key, { display });
-  mark(g, "path", "line", { d: `M${x.range[0]} ${y}H${x.range[1]}`, class: "fl-tick" });
-  const shown = attempts.filter(([at, end]) => within(view, at) && within(view, end));
-  const points = (those) => those.map(([, end]) => [x(end), y]);
-  const lost = shown.filter((a) => !a[2]);
-  const counted = !ctx.simple || ctx.params.part === "whole";  // elsewhere, it would give away that scenario's answer
-  const applied = lost.filter((a) => counted && a[3]);
-  mark(g, "path", "waited", { d: lost.map(([at, end]) => `M${round(x(at) + 2)} ${y}H${round(x(end))}`).join(""), class: "fl-etcd-waited" });
-  mark(g, "path", "ring", { d: shapes("dot", points(applied), 8), class: "fl-etcd-ring", "data-spot": "applied" });
-  mark(g, "path", "lost", { d: shapes("cross", points(lost), 4), class: "fl-shape-failed" });
-  mark(g, "path", "ok", { d: shapes("dot", points(shown.filter((a) => a[2])), ctx.narrow || ctx.params.part !== "one" ? 3.5 : 6), class: "fl-shape-ok" });
-  const counts = [[counted ? words.failed : words.unanswered, lost.length], [words.applied, applied.length]];
-  const label = counts.filter(([, n]) => n).map(([text, n]) => ctx.say(text, { n })).join(" · ");
-  const left = Math.min(x(lost[0]?.[0] ?? 0), ctx.width - widthOf(label));
-  mark(ctx.svg, "text", `${key}-counts`, { x: round(left), y: y + 25, display, class: "fl-answer" }, label);
-  // Over the lid, which would cut off a name that's above its row.
-  mark(ctx.svg, "text", key, { x: 0, y: ctx.narrow ? y - 12 : y + 4, display, class: "fl-node-title" }, words[key]);
+function drawTrack(g, name, y, ctx) {
+  const [left, right] = ctx.x.range;
+  setAttributes(g, { transform: `translate(0 ${y})` });
+  mark(g, "rect", "track", { x: left, y: -11, width: right - left, height: 22, rx: 11, class: "fl-etcd-track" });
+  mark(g, "text", "name", { x: 16, y: ctx.narrow ? -17 : 5, class: "fl-node-title" }, name);
 }
 
-function drawGaps(parent, view, ctx) {
-  const top = rowsTop(view);
-  const shown = view.outages.filter(([from, to]) => within(view, from) && within(view, to));
-  marks(parent, "gaps", shown, (o) => o[0], (g, [from, to]) => {
-    const [left, right] = [round(ctx.x(from)), round(ctx.x(to))];
-    mark(g, "path", "bracket", { d: `M${left} ${top + 3}v-8H${right}v8`, class: "fl-etcd-bracket" });
-    const n = ctx.number(to - from, 2, true);
-    const text = ctx.say(ctx.words.gap, { n });
-    const crowded = ctx.narrow && shown.length > 1 && widthOf(text, 600) > right - left;
-    mark(g, "text", "length", { x: round((left + right) / 2), y: top - 14, "text-anchor": "middle", class: "fl-big fl-wrong", display: ctx.step && ctx.time < to ? "none" : null }, crowded ? `${n} ${ctx.spec.labels.seconds}` : text);
+// Draws the part of a span that has happened, with the first of `texts` that fits.
+function drawSpan(g, [from, to], texts, hue, view, ctx) {
+  const left = ctx.x(clamp(from, view.from_s, view.to_s));
+  const width = Math.max(0, ctx.x(Math.min(to, nowOf(view, ctx), view.to_s)) - left - 3);
+  setAttributes(g, { class: `fl-entry fl-hue-${hue}`, "data-open": hue === "failed" });
+  mark(g, "rect", "bar", { x: round(left), y: -12, width: round(width), height: 24, rx: 6 });
+  mark(g, "text", "word", { x: round(left + width / 2), y: 5, "text-anchor": "middle", class: "fl-node-title" }, texts.find((text) => widthOf(text, 600, 13) + 6 < width) ?? "");
+}
+
+function drawLeaders(g, view, ctx) {
+  const terms = view.members.flatMap(({ name, stretches }) => stretches.filter(([, , role]) => role === "leader").map(([from, to]) => ({ name, from, to })));
+  drawTrack(g, ctx.words.leader, CLUSTER_PX + (ctx.narrow ? 40 : 27), ctx);
+  marks(g, "terms", terms.sort((a, b) => a.from - b.from), ({ from }) => from, (one, { name, from, to }, i) => {
+    const next = Math.min(terms[i + 1]?.from ?? to, nowOf(view, ctx));
+    const n = ctx.number(next - to, 2, true);
+    drawSpan(mark(one, "g", "led"), [from, to], [name], 1, view, ctx);
+    drawSpan(mark(one, "g", "none"), [to, next], [ctx.say(ctx.words.nobody, { n }), `${n} ${ctx.spec.labels.seconds}`], "failed", view, ctx);
   });
 }
 
-const sourceTop = (view, ctx) => bottomOf(view, ctx) + 24;
+// A response is a dot, and a timeout is a cross, in a ring if the write was applied anyway.
+function drawAttempts(g, attempts, view, ctx) {
+  const shown = attempts.filter(([at, end]) => at >= view.from_s && end <= nowOf(view, ctx));
+  const points = (wanted) => shown.filter(wanted).map(([at, end, ok]) => [ctx.x(ok ? end : (at + end) / 2), 0]);
+  const size = ctx.narrow || ctx.params.part !== "one" ? 3.5 : 7;
+  const ringed = !ctx.simple || ctx.params.part === "whole";  // elsewhere, it would give away that scenario's answer
+  mark(g, "path", "ring", { d: shapes("dot", points(([, , ok, applied]) => ringed && !ok && applied), size + 4), class: "fl-etcd-ring" });
+  mark(g, "path", "lost", { d: shapes("cross", points(([, , ok]) => !ok), size * 0.8), class: "fl-shape-failed" });
+  mark(g, "path", "ok", { d: shapes("dot", points(([, , ok]) => ok), size), class: "fl-shape-ok" });
+}
+
+const cluster = clusterView(sceneOf, { height: CLUSTER_PX, narrowHeight: CLUSTER_PX });
 
 export const picture = {
-  height: (width, view, ctx) => sourceTop(view, ctx) + (ctx.simple ? 0 : 17 * inLines(view.source, width).length) - 10,
-  left: (_width, ctx) => (ctx.narrow ? 50 : LEFT),
-  cursor: (view, ctx) => [LANE.top - 12, bottomOf(view, ctx)],
+  height: (width, view, ctx) => bottomOf(ctx) + (ctx.simple ? 2 : 8 + 17 * inLines(view.source, width).length),
+  left: (_width, ctx) => (ctx.narrow ? 16 : Math.max(ctx.simple ? 0 : 172, ...rowsOf(ctx).map((row) => widthOf(ctx.words[row], 600, 13) + 32))),
+  right: 16,
+  cursor: (_view, ctx) => [ctx.simple ? bottomOf(ctx) : CLUSTER_PX, bottomOf(ctx)],
 
   // A part of the run begins later than at 0.
   timeline: (panel) => Object.defineProperty(secondsOf(panel), "start", { get: () => panel.view.from_s }),
 
-  draw(view, ctx) {
-    const { x } = ctx;
-    const g = mark(ctx.svg, "g", "run");
-    const from = Math.max(x.range[0], x(view.covered_s) - 8);
-    cover(ctx, { x: from, y: 0, width: x.range[1] - from + 8, height: bottomOf(view, ctx) + 2 });
-    view.members.forEach((member, i) => drawLane(g, view, ctx, member, i));
-    [["writes", view.writes], ["linearizable", view.reads[0]], ["serializable", view.reads[1]]].forEach((row, i) => drawAttempts(g, view, ctx, i, row));
-    hideWordsFrom(g, from);
-    paragraph(ctx.svg, "source", ctx.simple ? "" : view.source, { x: 0, y: sourceTop(view, ctx), width: ctx.width, className: "fl-soft" });
-  },
-
   tick(view, ctx) {
-    drawGaps(mark(ctx.svg, "g", "gaps", { class: "fl-answer" }), view, ctx);
-    const time = ctx.revealed ? ctx.time : view.from_s;
-    marks(ctx.svg, "nodes", ctx.narrow ? [] : view.members, ({ name }) => name, (g, { name, stretches }, i) => {
-      const role = stretches.findLast(([from]) => from <= time + 1e-9)?.[2];
-      const node = mark(g, "g", "node", { transform: `translate(24 ${LANE.top + i * LANE.height + LANE.bar / 2})`, "data-spot": name });
-      drawShape(node, { hue: 1, lead: role === "leader", down: role === "down" }, 18);
+    const { svg, x, words } = ctx;
+    cluster.tick(view, ctx);
+    mark(svg, "rect", "card", { y: CLUSTER_PX, width: ctx.width, height: bottomOf(ctx) - CLUSTER_PX, rx: 12, class: "fl-card" });
+    drawLeaders(mark(svg, "g", "leaders"), view, ctx);
+    marks(svg, "rows", rowsOf(ctx), String, (g, row, i) => {
+      drawTrack(g, words[row], rowY(i, ctx), ctx);
+      drawAttempts(g, [view.writes, ...view.reads][i], view, ctx);
     });
+    marks(svg, "gaps", view.outages.filter(([from]) => from >= view.from_s && from + 0.1 < nowOf(view, ctx)), String, (g, [from, end]) => {
+      const to = Math.min(end, nowOf(view, ctx));
+      const n = ctx.number(to - from, 2, true);
+      const text = ctx.params.part === "whole" ? `${n} ${ctx.spec.labels.seconds}` : ctx.say(words.gap, { n });
+      mark(g, "path", "bracket", { d: `M${round(x(from))} ${CLUSTER_PX + 90}v-6H${round(x(to))}v6`, class: "fl-shape-failed" });
+      mark(g, "text", "length", { x: round(x((from + to) / 2)), y: CLUSTER_PX + 75, "text-anchor": "middle", class: `fl-wrong ${ctx.narrow || to < end ? "fl-big" : "fl-huge"}` }, text);
+    });
+    paragraph(svg, "source", ctx.simple ? "" : view.source, { x: 0, y: bottomOf(ctx) + 18, width: ctx.width, className: "fl-soft" });
   },
 };

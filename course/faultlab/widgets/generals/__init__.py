@@ -205,7 +205,7 @@ class GeneralsPanel(Panel):
             "question": self._what_do_they_do(),
             "controls": self._controls(),
             "views": {"run": _("Generals"), "heard": _("Messages"), "lies": _("All strategies")},
-            "reading": _("Each arrow is an order, sent by the commander or passed on by a lieutenant."),
+            "reading": _("A traitor can say anything. Under Explore, click a general to switch his loyalty."),
             "presets": self._presets(),
             "words": self._words(),
         }
@@ -229,7 +229,7 @@ class GeneralsPanel(Panel):
             preset(
                 "lieutenant",
                 _("4 generals, lying lieutenant"),
-                _("Each loyal lieutenant hears the true order twice and the lie once, so the majority is correct."),
+                _("With four generals, two true reports outvote one lie. With three, it would be a tie."),
             ),
             preset(
                 "commander",
@@ -248,7 +248,7 @@ class GeneralsPanel(Panel):
             preset(
                 "six",
                 _("6 generals, 2 traitors"),
-                _("These lies are harmless, but others aren't. Under Explore, click “Show worst case”."),
+                _("These lies are harmless, but others aren't: two traitors call for seven generals."),
                 question=self._is_there_a_lie(6, 2),
                 n=6,
                 m="2",
@@ -306,11 +306,8 @@ class GeneralsPanel(Panel):
             "lieutenant": _("lieutenant"),
             "from": _("from {name}"),
             "decisions": {ATTACK: _("attacks"), RETREAT: _("retreats")},
-            "lie": _("lie: {order}"),
-            "relay": _("relays: {order}"),
-            "score": _("votes: {won} to {lost}"),
-            "votes": _("What the loyal ones heard"),
-            "hint": _("Click a general to switch his loyalty."),
+            "votes": _("{name} hears"),
+            "undecided": _("Undecided"),
             "hears": _("Recipient"),
             "how": _("On the Messages tab, click a traitor's message to change it."),
             "is_lie": _("this is a lie"),
@@ -380,8 +377,16 @@ def _guide(s: Scenario) -> list[Step]:
     if s.kind == SIGNED:
         rounds[1:] = [_("A lieutenant who receives a new order signs it and forwards it to the others.")] * M_MAX
         rule = _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats.")
-    steps = [step(text, round=n) for n, text in enumerate(rounds[: s.m + 1], 1)]
-    return steps + [step(f"{rule} {_grounds(s, name)}", spot=f"row-{name}", key=True) for name in s.loyal[:1]]
+    steps = [step(text, round=n, honest=n == 2) for n, text in enumerate(rounds[: s.m + 1], 1)]
+    steps[0]["says"] = {"node": COMMANDER, "text": _("Gives the order")}
+    if liars := [one["path"][-1] for one in s.said() if one["lie"] and len(one["path"]) == 2]:
+        says = {"node": liars[0], "text": _("Tells a lie"), "tone": "failed"}
+        text = _("{name} misreports the order, and the others can't tell who is lying.", name=liars[0])
+        steps.insert(2, step(text, round=2, lying=True, says=says))
+    steps[-1]["key"] = True
+    if s.kind == SIGNED or not liars:
+        steps[-1]["text"] += f" {rule}"
+    return [*steps, step("")]
 
 
 def _case(traitors: list[str], lies: Mapping[Entry, Any]) -> dict[str, Any]:

@@ -6,19 +6,17 @@ import { clamp, html, inLines, line, makePressable, mark, marks, paragraph, roun
 
 const TREE = { left: 1, top: 24, height: 398, leaf: 24, inner: 46, between: 4 };
 const HUES = { attack: 1, retreat: "failed" };
-// With four generals in a diamond, no arrows to L1 cross.
-const DIAMOND = { C: [0.5, 0.2], L1: [0.5, 0.75], L2: [0.13, 0.45], L3: [0.87, 0.45] };
+// With the fourth general inside a triangle, no arrows cross.
+const TRIANGLE = { C: [0.5, 0.17], L1: [0.13, 0.82], L2: [0.87, 0.82], L3: [0.5, 0.53] };
+const CAMP = { height: 368, narrowHeight: 264 };
 const ROW = 26;
 const TABLE = { left: 70, top: 128, cell: 80, row: 40 };
 const GLYPH = { attack: "▲", retreat: "▽" };
 
 // ---- what the browser alone decides: whose words are looked at, and up to which round; the last step is the decision
 
-// Before the bet the last round in which somebody lies is seen: the question is about these lies.
-const firstStep = (view, ctx) => (ctx.revealed ? Infinity : Math.max(...view.said.filter((m) => m.lie).map((m) => m.path.length)));
-
 function looking(view, ctx) {
-  const { step = ctx.step?.round ?? firstStep(view, ctx), lieutenant } = (!ctx.simple && ctx.looking) || {};
+  const { step = ctx.step?.round ?? (ctx.revealed ? Infinity : 1), lieutenant } = (!ctx.simple && ctx.looking) || {};
   const last = view.m + 2;
   const names = view.names.slice(1);
   const loyal = names.find((name) => !view.traitors.includes(name)) ?? names[0];
@@ -98,44 +96,68 @@ function generalOf(name, view, ctx, decided) {
   const traitor = view.traitors.includes(name);
   const label = ctx.say(words[traitor ? "make_loyal" : "make_traitor"], { name });
   const press = (ctx.revealed || !ctx.simple) && { label, act: () => toggleTraitor(name, view, ctx) };
-  const node = { name, text: name, lead: name === "C", note: name === "C" ? words.commander : words.lieutenant, press, place: view.n === 4 && DIAMOND[name] };
-  if (traitor) return { ...node, title: words.traitor, note: name === "C" ? node.note : "", hue: "failed" };
-  const order = name === "C" ? view.order : decided && view.decisions[name];
-  if (name === "C" || !order) return { ...node, hue: HUES[order] };
-  const tree = view.trees?.[name];
-  const votes = tree ? [tree.heard, ...tree.children.map(({ value }) => value)] : [];
-  const won = votes.filter((vote) => vote === order).length;
-  const note = tree ? ctx.say(words.score, { won, lost: votes.length - won }) : node.note;
-  return { ...node, title: words.decisions[order], note, hue: view.ic1 && view.ic2 ? "ok" : HUES[order] };
+  const node = { name, text: name, press, place: view.n <= 4 && TRIANGLE[name] };
+  if (traitor) return { ...node, title: words.traitor, hue: "failed", lead: true };
+  if (name === "C") return { ...node, title: words.commander, hue: 1, lead: true };
+  if (!decided) return { ...node, title: words.lieutenant, hue: 1 };
+  return { ...node, title: words.decisions[view.decisions[name]], hue: view.ic1 && view.ic2 ? "ok" : 0 };
 }
 
-// The votes that a lieutenant has by this step. Many votes only fit as totals.
-function votesOf(name, view, { words, say, narrow, width }, step) {
-  const direct = view.said.filter((m) => m.to === name && m.path.length <= step && (m.path.length <= 2 || !view.trees));
-  const valuesOf = (m) => (view.trees && m.path.length === 2 && step > 2 ? [view.trees[name].children.find(({ path }) => same(path, m.path)).value] : m.says);
-  const entries = direct.flatMap((m) => valuesOf(m).map((order) => ({ text: words.orders[order], note: narrow ? m.path.at(-1) : say(words.from, { name: m.path.at(-1) }), hue: HUES[order] })));
-  if (view.n <= 4 && entries.length <= (narrow || width > 780 ? 3 : 2)) return { name, entries };
-  const totals = Object.entries(HUES).map(([order, hue]) => ({ hue, order, count: entries.filter((entry) => entry.hue === hue).length }));
-  return { name, entries: totals.filter(({ count }) => count).map(({ order, hue, count }) => ({ text: words.orders[order], note: `×${count}`, hue })) };
-}
+// The lies of a round arrive one step after its true reports.
+const hasArrived = ({ path, lie }, step, ctx) => path.length < step || (path.length === step && !(lie && ctx.step?.honest));
 
 function campOf(view, ctx) {
-  const { words, revealed } = ctx;
-  const { step, last, names, lieutenant } = looking(view, ctx);
-  // After the first round, the arrows follow one lieutenant. If a sender told him several things, the arrow shows a lie,
-  // or else the first.
-  const said = view.said.filter((m) => (m.says.length || m.lie) && ((m.path.length === 1 && (step === 1 || view.n <= 4)) || (m.to === lieutenant && m.path.length <= (revealed || m.lie ? step : 1))));
+  const { words } = ctx;
+  const { step, last, lieutenant } = looking(view, ctx);
+  // In a large camp, the arrows follow one lieutenant. If a sender told him several things, the arrow shows a lie, or else the first.
+  const followed = ({ path, to }) => (view.n > 4 ? step === 1 || to === lieutenant : path.length === 1 || !view.traitors.includes(to));
+  const current = ({ path, lie }) => !ctx.step?.round || (path.length === step && (lie || !ctx.step.lying));
+  const said = view.said.filter((m) => (m.says.length || m.lie) && followed(m) && hasArrived(m, step, ctx) && current(m));
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
-  const messages = [...byLink.values()].map(({ path, to, says, lie }) => {
-    const order = inWords(says, ctx);
-    const truth = path.length > 1 && !ctx.narrow ? ctx.say(words.relay, { order }) : order;
-    return { from: path.at(-1), to, share: 1, text: lie ? ctx.say(words.lie, { order }) : truth, hue: lie ? "failed" : HUES[says[0]] };
+  const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, text: inWords(says, ctx), hue: HUES[says[0]] }));
+  const decided = ctx.revealed && step === last;
+  const verdict = ["ic2", "ic1"].find((name) => decided && !view[name]);
+  const nodes = view.names.map((name) => generalOf(name, view, ctx, decided));
+  const links = view.n > 4 ? [] : view.names.flatMap((from, i) => view.names.slice(i + 1).map((to) => ({ from, to })));
+  return { nodes, links, messages, says: verdict ? { node: view.ic2 ? lieutenant : "C", text: `✗ ${words[verdict]}`, tone: "failed" } : ctx.step?.says };
+}
+
+// A lieutenant's card has a slot for each vote or, with signatures, for each different order.
+function drawCard(g, name, view, ctx, { width, height }) {
+  const { step, last } = looking(view, ctx);
+  const heard = view.said.filter((m) => m.to === name);
+  const tree = view.trees?.[name];
+  const votes = tree
+    ? [tree, ...tree.children].map((node, i) => [heard.find((m) => same(m.path, node.path)), i && step > 2 ? node.value : node.heard])
+    : view.known[name].map((order) => [heard.find((m) => m.says.includes(order)), order]);
+  const pitch = Math.min(54, (height * 0.8 - 36) / votes.length);
+  mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
+  mark(g, "text", "title", { x: width / 2, y: 25, class: "fl-big" }, ctx.say(ctx.words.votes, { name }));
+  marks(g, "votes", votes, (_vote, i) => i, (slot, [message, order], i) => {
+    const [arrived, from] = [hasArrived(message, step, ctx), message.path.at(-1)];
+    setAttributes(slot, { transform: `translate(0 ${36 + i * pitch})`, class: arrived ? `fl-entry fl-hue-${HUES[order]}` : "fl-generals-empty" });
+    mark(slot, "rect", "box", { x: 14, width: width - 28, height: pitch * 0.82, rx: 8 });
+    mark(slot, "text", "vote", { x: width / 2, y: pitch * 0.41 + 5, class: width > 170 && pitch > 24 ? "fl-big" : "fl-strong" }, arrived ? `${from}: ${ctx.words.orders[order]}` : ctx.say(ctx.words.from, { name: from }));
   });
-  const rows = names.filter((name) => !view.traitors.includes(name)).map((name) => votesOf(name, view, ctx, revealed ? step : 1));
-  const nodes = view.names.map((name) => generalOf(name, view, ctx, revealed && step === last));
-  const verdicts = ["ic1", "ic2"].filter((name) => !view[name]).map((name) => `✗ ${words[name]}`);
-  const table = rows.length ? { title: words.votes, rows, legend: revealed && step === last ? verdicts.join(" ") : "" } : null;
-  return { nodes, messages, table, hint: revealed && !ctx.simple ? words.hint : "" };
+  const won = votes.filter(([, order]) => order === view.decisions[name]).length;
+  const decision = `${ctx.words.orders[view.decisions[name]]} ${tree ? `${won}:${votes.length - won}` : ""}`;
+  const look = `${!ctx.narrow && widthOf(decision, 700, 26) < width - 16 ? "fl-huge" : "fl-big"} ${view.ic1 && view.ic2 ? "fl-good" : "fl-wrong"}`;
+  const decided = ctx.revealed && step === last;
+  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: decided ? look : "fl-node-title fl-soft" }, decided ? decision : ctx.words.undecided);
+}
+
+const camp = clusterView(campOf, CAMP);
+
+function drawCamp(view, ctx) {
+  const { names, lieutenant } = looking(view, ctx);
+  const shown = [...new Set([lieutenant, ...names])].filter((name) => !view.traitors.includes(name)).slice(0, 2).sort();
+  const card = ctx.narrow ? { top: 268, width: ctx.width / 2 - 6, height: 180 } : { top: 62, width: ctx.width * 0.22, height: 252 };
+  const inset = ctx.narrow ? 0 : card.width + 8;
+  camp.tick(view, { ...ctx, svg: mark(ctx.svg, "g", "camp", { transform: `translate(${inset} 0)` }), width: ctx.width - 2 * inset });
+  marks(ctx.svg, "cards", shown, String, (g, name, i) => {
+    setAttributes(g, { transform: `translate(${i * (ctx.width - card.width)} ${card.top})`, "text-anchor": "middle" });
+    drawCard(g, name, view, ctx, card);
+  });
 }
 
 // ---- what one lieutenant hears
@@ -278,7 +300,7 @@ function drawTable(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: clusterView(campOf, { height: 350, narrowHeight: 290 }),
+    run: { height: (_width, _view, ctx) => (ctx.narrow ? 450 : 368), draw: drawCamp },
     heard: {
       height: TREE.top + TREE.height + 20,
       // One group for each kind of messages, so that the other leaves nothing behind.

@@ -4,11 +4,9 @@
     paxos_panel(preset="adopted")              a value that must be adopted
     paxos_panel(MyProposer, MyAcceptor)        one's own classes in the place of the model's
 
-1. The timeline has a row for each node. A proposer's bar is hollow in phase 1 and full in phase 2; an acceptor's row
-   has its promises (round) and what it accepted (square). Each ballot has one hue and one name. An outline joins the
-   promises that counted, another one a majority that has accepted: then a value is chosen.
-2. Where a later ballot's promises meet an earlier ballot's acceptances, an arrow says what is told there: that acceptor
-   is in both quorums. The messages with their phases (1a prepare, 1b promise, 2a accept, 2b accepted) are a view.
+1. Beside the cluster, each ballot has a card whose slots show which acceptors promised and which accepted. An acceptor
+   that accepted on one card and promised on the next is in both quorums.
+2. Another view shows the messages with their phases (1a prepare, 1b promise, 2a accept, 2b accepted).
 3. The invariants are those of `models/paxos.py`, asked with all messages remembered (`judge_remembering`).
 4. A rule can be left out (`LEFT_OUT`), and faults added by hand: break it.
 
@@ -117,8 +115,8 @@ class PaxosPanel(PlayerPanel):
             "controls": controls(),
             "presets": presets(),
             # For readers who know the two rules, and nothing of waiting and losing yet.
-            "parts": {"rules": part(RULES, ["rule"], ["cluster", "run", "messages", "words"])},
-            "views": {"cluster": _("Nodes"), "run": _("Ballots"), "findings": _("Invariants")},
+            "parts": {"rules": part(RULES, ["rule"], ["cluster", "messages", "words"])},
+            "views": {"cluster": _("Nodes"), "findings": _("Invariants")},
             "reading": _("A value is chosen once a majority of the acceptors accept it."),
             "words": words(),
         }
@@ -327,18 +325,11 @@ def _duels() -> Iterator[dict[str, Json]]:
         "duel",
         _("Competing proposers"),
         _("Each proposer outbids the other before its accept arrives. This is a livelock."),
-        main_question(
-            _(
-                "p1 wants x, and p2 starts {apart} ms later with y. Messages take {latency} ms, and each proposer "
-                "retries with a higher ballot after {ms} ms. Which value is chosen?",
-                ms=IMPATIENT_MS,
-                latency=LATENCY_MS,
-                apart=DUEL_APART_MS,
-            )
-        ),
+        main_question(_("Promises take {need} ms to collect, and p1 and p2 take turns starting a ballot "
+                        "every {ms} ms. Which value is chosen?", need=2 * LATENCY_MS, ms=DUEL_APART_MS)),
         backoff_ms=0,
         **duel,
-    )
+    )  # fmt: skip
     yield preset(
         "mended",
         _("Randomized retries"),
@@ -626,28 +617,13 @@ def reason(sentence: str) -> str:
 def words() -> dict[str, Json]:
     """What the picture says."""
     return {
-        "proposer": _("proposer"),
-        "acceptor": _("acceptor"),
-        "phases": {
-            model.IDLE: "",
-            model.PREPARING: _("phase 1"),
-            model.PROPOSING: _("phase 2"),
-            model.WAITING: _("backing off"),
-            model.DONE: _("finished"),
-        },
-        "promised": _("promised"),
-        "accepted": _("accepted"),
-        "refusal": _("rejection"),
-        "quorum": _("quorum"),
-        "won": _("chosen"),
-        "ballots": _("Ballots"),
-        "nothing_chosen": _("Nothing is chosen"),
-        "conflict": _("✗ Conflicting choices: {values}"),
+        "ballot": _("Ballot {name}"),
+        "promises": _("Promised"),
+        "accepts": _("Accepted"),
+        "conflict": _("Conflict: {values}"),
+        "broke": _("Broke a promise"),
+        "needs": _("needs {q} of {total}"),
         "chosen": _("{value} is chosen"),
-        "tells": _("reports {value}"),
-        "tells_nothing": _("reports no value"),
-        "knows": _("learned {value}"),
-        "row_acceptor": _("{node}: promised {promised}, accepted {value} {ballot}"),
     }
 
 

@@ -34,26 +34,40 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
         if voted and trace.changes.get(fault.last, {}).get("accepted_ballot") == NO_BALLOT:
             fault.text += " " + _("It has forgotten what it accepted.")
             fault.spot, fault.key = f"node-{fault.node}", True
+    callouts = {}
     for ballot in [one for one in ballots if one in first or one in winners]:
+        # The cards show the replies, so they only get steps where they matter.
+        kinds = {"prepare", "accept"}
+        if len(ballots) == 1 or any(one.accepted_by for one in ballots if one.ballot < ballot.ballot):
+            kinds.add("promise")
         for kind, ends in batches[ballot.ballot].items():
-            if kind in ("prepare", "promise", "accept") or (kind == "accepted" and _senders(trace, ends)):
-                text, spot, key = _caption(trace, ballot, kind, ends, names)
+            if kind in kinds or (kind == "accepted" and len(winners) == 1 and _senders(trace, ends)):
+                text, says = _caption(trace, ballot, kind, ends, names)
+                if kind == "accept" and ballot in winners and ballot.chosen_at > min(w.chosen_at for w in winners):
+                    says = _says(ballot.proposer, _("A second winner"), "failed")
                 numbers = [trace.rows[event][4] for event in ends]
-                moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], spot=spot, key=key, messages=numbers))
+                callouts[ends[-1]] = says
+                key = says["tone"] == "failed" and not any(one.key for one in moments)
+                key |= kind == "promise" and (len(ballots) == 1 or ballot.taken_from != NO_BALLOT)
+                moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], key=key, messages=numbers))
     labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
-    history = [[names[one.ballot], HUES.get(one.proposer), sorted(_fates(trace, one, names))] for one in ballots]
-    return {
-        "cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": history},
-        "guide": guide(trace, moments),
-    }
+    cards = [_card(trace, one, names) for one in ballots]
+    steps = [one | {"says": callouts.get(one["events"][1])} for one in guide(trace, moments)]
+    if steps and steps[-1]["says"]:
+        steps[-1]["text"] = ""
+    return {"cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": cards}, "guide": steps}
+
+
+def _says(node: str, text: str, tone: str = "plain") -> dict[str, str]:
+    return {"node": node, "text": text, "tone": tone}
 
 
 def _senders(trace: Trace, ends: list[int]) -> set[str]:
     return {trace.rows[event][3] for event in ends if trace.rows[event][1] == "deliver"}
 
 
-def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names: Names) -> tuple[str, str, bool]:
-    """What a batch of messages led to, where to look, and whether to pause there."""
+def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names: Names) -> tuple[str, dict[str, str]]:
+    """What a batch of messages led to, as a caption and a callout."""
     node, value, total = ballot.proposer, shown(ballot.value), len(acceptors_of(trace))
     senders = _senders(trace, ends)
     facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": len(senders), "total": total}
@@ -61,23 +75,26 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names
     promised = max(_promise(before[name]) for name in acceptors_of(trace))
     if kind == "prepare":
         text = _("{node} starts ballot {ballot} and asks for promises to reject lower ballots.", **facts)
-        if NO_BALLOT < promised < ballot.ballot:
-            text += " " + _("It outranks ballot {ballot}.", ballot=names[promised])
-        return text, "", False
+        if NO_BALLOT < promised < ballot.ballot and ballot.at.get("promise"):
+            text = _("{node} starts the higher ballot {ballot}, so the acceptors promise it instead.", **facts)
+            return text, _says(node, _("Outbids {ballot}", ballot=names[promised]))
+        return text, _says(node, _("Goes first") if promised == NO_BALLOT else "")
     if kind == "accepted":
-        return _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts), "", False
+        text = _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts)
+        return text, _says(node, "")
     if kind == "promise":
         text = _("{node} gets promises from {count} of {total} acceptors.", **facts)
-        return f"{text} {_proposal(ballot)}".strip(), f"node-{node}", ballot.taken_from != NO_BALLOT
-    facts["count"] = len(ballot.accepted_by)
+        heard = _("Hears of no value") if ballot.taken_from == NO_BALLOT else _("Hears of an earlier value")
+        return f"{text} {_proposal(ballot)}".strip(), _says(node, heard)
+    facts |= {"count": len(ballot.accepted_by), "higher": names[promised]}
     text = _("{count} of {total} acceptors accept {value}.", **facts)
-    if refused := ballot.at.get("refused in 2"):
-        text += " " + _("It's rejected by {names}, which promised a higher ballot.", names=listed(sorted(refused)))
-    elif any(_promise(before[name]) > ballot.ballot for name in ballot.accepted_by):
-        text = _("{count} of {total} acceptors accept {value}, despite a promise to a higher ballot.", **facts)
-    if ballot.is_chosen:
-        text += " " + _("That's a majority, so {value} is chosen.", value=value)
-    return text, f"ballot-{names[ballot.ballot]}", True
+    if not ballot.is_chosen and (refused := sorted(ballot.at.get("refused in 2", ()))):
+        text = _("{value} is rejected by {names}, which promised a higher ballot.", names=listed(refused), **facts)
+        return text, _says(node, _("Too late for {ballot}", **facts), "failed")
+    if any(_promise(before[name]) > ballot.ballot for name in ballot.accepted_by):
+        text = _("Acceptors take {value} from ballot {ballot}, breaking their promise to {higher}.", **facts)
+        return text, _says(node, _("Should have been rejected"), "failed")
+    return text, _says(node, _("Has a majority") if ballot.is_chosen else "", "ok")
 
 
 def _proposal(ballot: BallotView) -> str:
@@ -126,21 +143,15 @@ def _looks(trace: Trace, ballots: Sequence[BallotView], name: str) -> Iterator[t
             yield event, learned if changed["chosen"] is not None else {}
 
 
-def _fates(trace: Trace, ballot: BallotView, names: Names) -> Iterator[tuple[int, str, str]]:
-    """What the list of ballots says about this one: from which event, the text, and its class."""
-    facts = {"node": ballot.proposer, "value": shown(ballot.value)}
-    yield min((ballot.at.get("promise") or ballot.at["prepare"]).values()), _("{node} asks for promises", **facts), ""
-    for event in ballot.at.get("accept", {}).values():
-        yield event, _("{node} proposes {value}", **facts), ""
-    for name, event in (ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {})).items():
-        if not ballot.is_chosen:
-            yield event, _("✗ outbid by {ballot}", ballot=names[_promise(trace.state(event)[name])]), "fl-wrong"
+def _card(trace: Trace, ballot: BallotView, names: Names) -> dict[str, Any]:
+    """A ballot's name and hue, its fate, the event that settled it, and whether it won through a broken promise."""
+    card = {"name": names[ballot.ballot], "hue": HUES.get(ballot.proposer), "ended": None}
     if ballot.is_chosen:
-        promised = _promise(trace.state(ballot.chosen_at - 1)[trace.rows[ballot.chosen_at][2]])
-        if promised > ballot.ballot:
-            yield ballot.chosen_at, _("{value} is chosen, breaking a promise", **facts), "fl-wrong"
-        else:
-            yield ballot.chosen_at, _("{value} is chosen", **facts), "fl-good"
+        card["broken"] = _promise(trace.state(ballot.chosen_at - 1)[trace.rows[ballot.chosen_at][2]]) > ballot.ballot
+        return card | {"ended": ballot.chosen_at, "fate": _("{value} is chosen", value=shown(ballot.value))}
+    for name, event in (ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {})).items():
+        card |= {"ended": event, "fate": _("Outbid by {ballot}", ballot=names[_promise(trace.state(event)[name])])}
+    return card
 
 
 def _cluster(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:

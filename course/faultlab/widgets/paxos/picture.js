@@ -1,15 +1,20 @@
-// Paxos in the trace player: the cluster, the timeline with its ballots and quorums, then the messages with their phases.
+// Paxos in the trace player: the cluster with a card for each ballot, then the messages with their phases.
 
-import { fill, mark, marks, setAttributes } from "../kit/drawing.js";
+import { fill, mark, marks, setAttributes, SHAPES } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";
 import { playerPicture } from "../kit/player/player.js";
 import { firstThatFits } from "../kit/player/space.js";
-import { ballotsAt, happened, hueOf } from "./ballots.js";
-import { makeRun } from "./run.js";
 
 const PHASES = { "1a": "1a prepare", "1b": "1b promise", "2a": "2a accept", "2b": "2b accepted", refusal: "nack" };
+const HUES = 4;
 
-// Phases, ballots and values, as `space.js` wants them. The bars have words, for the lanes of the timeline.
+const hueOf = (place) => `fl-px-hue fl-px-hue-${place % HUES}`;
+// The event at which a node did something in a ballot, or -1.
+const happened = (ballot, what, who) => ballot.at[what]?.[who] ?? -1;
+// The nodes that had done it by event `index`.
+const doneBy = (ballot, what, index) => Object.keys(ballot.at[what] ?? {}).filter((who) => ballot.at[what][who] <= index);
+
+// Phases, ballots and values, as `space.js` wants them.
 function lookOf(trace, flow, words) {
   const label = (m, room) => {
     const phase = flow.messages[m.number]?.[0];
@@ -22,11 +27,11 @@ function lookOf(trace, flow, words) {
   flow.ballots.forEach((ballot, place) => {
     const opened = happened(ballot, "prepare", ballot.proposer);
     const proposed = happened(ballot, "accept", ballot.proposer);
-    const bar = (from, to, phase, text) => bars.push({ who: trace.nodes.indexOf(ballot.proposer), from, to, text, style: `${hueOf(place)} fl-px-bar fl-px-bar-${phase}` });
+    const bar = (from, to, phase) => bars.push({ who: trace.nodes.indexOf(ballot.proposer), from, to, style: `${hueOf(place)} fl-px-bar fl-px-bar-${phase}` });
     // A ballot that was given up may still gather promises: its bar ends where the proposer was done with it.
     const inTime = proposed >= 0 && (ballot.ended < 0 || proposed <= ballot.ended);
-    bar(opened, inTime ? proposed : ballot.ended, 1, ballot.name);
-    if (inTime) bar(proposed, ballot.ended, 2, ballot.value);
+    bar(opened, inTime ? proposed : ballot.ended, 1);
+    if (inTime) bar(proposed, ballot.ended, 2);
     notes.set(opened, [ballot.name]);
     if (proposed >= 0) notes.set(proposed, [`${ballot.name}: ${ballot.value}`, ballot.value]);
     if (ballot.chosen >= 0) rules.push({ event: ballot.chosen, style: "fl-px-rule", words: [fill(words.chosen, { value: ballot.value }), `✓ ${ballot.value}`] });
@@ -36,31 +41,52 @@ function lookOf(trace, flow, words) {
 
 const cluster = makeCluster();
 
-// The nodes, with the latest ballots and what became of them.
+// One phase of a ballot, with a slot for each acceptor's answer.
+function drawSlots(g, { label, yes, no }, { ballot, hue, broken }, ctx, width) {
+  const { acceptors } = ctx.view.flow;
+  const pitch = Math.min(46, (width - (width > 260 ? 144 : 84)) / acceptors.length);
+  mark(g, "text", "label", { x: 12, y: 17, class: ctx.narrow ? null : "fl-node-title fl-soft" }, label);
+  marks(g, "slots", acceptors, String, (slot, name, i) => {
+    const [agreed, refused] = [yes, no].map((what) => doneBy(ballot, what, ctx.player.index).includes(name));
+    const look = `fl-entry fl-hue-${agreed && !(broken && yes === "accepted") ? hue : "failed"}`;
+    const text = pitch > 21 ? name : String(i + 1);
+    const x = width - 8 - (acceptors.length - i) * pitch;
+    setAttributes(slot, { class: agreed || refused ? look : "fl-px-empty", "data-open": refused && !agreed });
+    mark(slot, "rect", "box", { x, width: pitch * 0.84, height: 24, rx: 7 });
+    mark(slot, "text", "sign", { x: x + pitch * 0.42, y: 16.5, "text-anchor": "middle", class: pitch > 30 ? "fl-node-title" : null }, agreed ? text : "");
+    mark(slot, "path", "cross", { d: refused && !agreed ? SHAPES.cross(x + pitch * 0.42, 12, 4) : "", class: "fl-shape-failed" });
+  });
+}
+
+// The nodes, and a card for each of the latest ballots. Each proposer's first card is there from the start.
 function drawBallots(view, ctx) {
   const { words, narrow, player: { index } } = ctx;
-  const small = ctx.width < 760 || !ctx.simple;
-  const [left, top, pitch] = narrow ? [8, 318, 30] : [ctx.width - (small ? 296 : 330), 70, 54];
-  cluster.tick(view, { ...ctx, width: narrow ? ctx.width : left - 20 });
-  const rows = view.cluster.ballots.map(([name, hue, fates], place) => ({ name, hue, place, fate: fates.findLast(([event]) => event <= index) }));
-  const latest = rows.filter(({ fate }) => fate).slice(narrow ? -3 : -4);
-  mark(ctx.svg, "text", "title", { x: left, y: top - 14, class: "fl-big" }, narrow ? "" : words.ballots);
-  const values = [...new Set(ballotsAt(view.flow, index).filter((one) => one.chosen).map((one) => one.ballot.value))];
-  marks(ctx.svg, "ballots", latest, ({ place }) => place, (g, { name, hue, place, fate: [, text, look] }, i) => {
-    setAttributes(g, { transform: `translate(${left + 18} ${top + (i + (narrow ? 0 : 0.5)) * pitch})`, "data-spot": `ballot-${name}` });
-    const chip = mark(g, "g", "chip", { class: `fl-entry fl-hue-${hue}` });
-    mark(chip, "rect", "box", { x: -18, y: -pitch * 0.33, width: 36, height: pitch * 0.66, rx: 7 });
-    mark(chip, "text", "name", { y: 4.5, "text-anchor": "middle", class: "fl-node-title" }, name);
-    mark(g, "text", "fate", { x: 28, y: 5, class: `${small ? "fl-strong" : "fl-big"} ${values.length > 1 && look === "fl-good" ? "fl-wrong" : look}` }, ctx.simple ? text : `${view.flow.ballots[place].name}: ${text}`);
+  const width = narrow ? ctx.width / 2 - 4 : Math.max(250, ctx.width * 0.34);
+  cluster.tick(view, { ...ctx, width: narrow ? ctx.width : ctx.width - width - 16 });
+  const all = view.cluster.ballots.map((card, place) => ({ ...card, ballot: view.flow.ballots[place], over: card.ended !== null && card.ended <= index }));
+  const opened = all.filter(({ ballot }) => ballot.order[0] === 1 || doneBy(ballot, "promise", index).length);
+  const ended = all.filter(({ over }) => over);
+  const cards = (ctx.step?.final && ended.length ? ended : opened).slice(narrow ? -2 : -3);
+  const values = new Set(ended.filter(({ ballot }) => ballot.chosen >= 0).map(({ ballot }) => ballot.value));
+  const conflict = values.size > 1 && !narrow && cards.length < 3 ? fill(words.conflict, { values: [...values].join(" ≠ ") }) : "";
+  mark(ctx.svg, "text", "conflict", { x: ctx.width - width / 2, y: 350, "text-anchor": "middle", class: `fl-wrong ${ctx.simple ? "fl-huge" : "fl-big"}` }, conflict);
+  marks(ctx.svg, "ballots", cards, ({ name }) => name, (g, card, i) => {
+    const [x, y] = narrow ? [i * (width + 8), 306] : [ctx.width - width, 196 + (i - cards.length / 2) * 124];
+    const look = card.ballot.chosen >= 0 && values.size === 1 && !card.broken ? "fl-good" : "fl-wrong";
+    const needs = fill(words.needs, { q: view.flow.majority, total: view.flow.acceptors.length });
+    const phases = [{ label: words.promises, yes: "promise", no: "refused in 1" }, { label: card.over && card.broken && width > 260 ? words.broke : words.accepts, yes: "accepted", no: "refused in 2" }];
+    const corner = narrow ? { x: 12, y: 105 } : { x: width - 14, y: 26, "text-anchor": "end" };
+    setAttributes(g, { transform: `translate(${x} ${y})` });
+    mark(g, "rect", "card", { width, height: 114, rx: 12, class: "fl-card" });
+    mark(g, "text", "name", { x: 12, y: narrow ? 21 : 26, class: `fl-big fl-px-name fl-hue-${card.hue}` }, ctx.simple ? fill(words.ballot, card) : `${card.name} (${card.ballot.name})`);
+    mark(g, "text", "fate", { "text-anchor": null, ...corner, class: card.over ? `${width > 260 ? "fl-big" : "fl-strong"} ${look}` : "fl-soft" }, card.over ? card.fate : needs);
+    phases.forEach((phase, row) => drawSlots(mark(g, "g", row, { transform: `translate(0 ${(narrow ? 30 : 43) + row * 32})` }), phase, card, ctx, width));
   });
-  let verdict = ctx.step?.final && !values.length ? words.nothing_chosen : "";
-  if (values.length > 1) verdict = fill(words.conflict, { values: values.join(" ≠ ") });
-  mark(ctx.svg, "text", "verdict", { x: left, y: top + latest.length * pitch + (narrow ? 6 : 32), class: "fl-big fl-wrong" }, verdict);
 }
 
 export const picture = () => ({
   ...playerPicture({
-    first: { cluster: { ...cluster, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 124 : 0), tick: drawBallots }, run: makeRun() },
+    first: { cluster: { ...cluster, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 124 : 0), tick: drawBallots } },
     receive(view, spec) {
       spec.player.hide_after_s = view.hide_after_s;
       view.trace.look = lookOf(view.trace, view.flow, spec.words);

@@ -88,7 +88,7 @@ class TwoGeneralsPanel(Panel):
                 hidden_list("lost", [{"number": 2}]),
                 hidden_list("rules", []),
             ],
-            "reading": _("The generals win only if both attack. Click a message to drop it."),
+            "reading": _("They win only if both attack, but the enemy can capture a messenger (✗)."),
             "views": {"run": _("Messages"), "ends": _("All outcomes")},
             "presets": self._presets(),
             "words": self._words(),
@@ -106,7 +106,7 @@ class TwoGeneralsPanel(Panel):
             preset(
                 "two",
                 _("One acknowledgment"),
-                _("B sees the same thing either way, so he attacks in both cases."),
+                _("Another acknowledgment wouldn't help, because it could be lost too."),
             ),
             preset(
                 "three",
@@ -140,7 +140,7 @@ class TwoGeneralsPanel(Panel):
     @staticmethod
     def _who_attacks(text: str = "") -> dict[str, Any]:
         options = [("both", _("Both generals")), ("A", _("Only A")), ("B", _("Only B")), ("none", _("Neither general"))]
-        text = text or _("A general attacks unless he's still waiting for a message. Who attacks here?")
+        text = text or _("A general attacks at dawn unless he's still waiting for a message. Who attacks?")
         return question(text, options, name="who")
 
     @staticmethod
@@ -154,8 +154,8 @@ class TwoGeneralsPanel(Panel):
 
     def _words(self) -> dict[str, Any]:
         return {
-            "order": _("1: attack at dawn"),
-            "understood": _("{n}: acknowledged"),
+            "order": _("1: Let's attack"),
+            "understood": _("{n}: Got it"),
             "not_sent": _("{n}: not sent"),
             "lose": _("Drop message {n}"),
             "deliver": _("Deliver lost message {n}"),
@@ -177,7 +177,10 @@ class TwoGeneralsPanel(Panel):
             "demand_c": _("B doesn't attack without hearing from A."),
             "one_alone": _("One attacks alone"),
             "general": _("General {name}"),
-            "alone": _("alone"),
+            "alone": _("attacks alone"),
+            "victory": _("Victory"),
+            "defeat": _("Defeat"),
+            "enemy": _("Enemy"),
         }
 
     # -------- what happens
@@ -221,15 +224,17 @@ class TwoGeneralsPanel(Panel):
 
 
 def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> list[Step]:
-    steps = [] if lost == 1 else [step(_("B gets the order, but A doesn't know that yet."), sent=1)]
     final = lost or last
     sender = A if final % 2 else B
-    text = _("{name} can't tell whether message {n} arrived.", name=sender, n=final)
-    steps.append(step(f"{_loss(lost)} {text}", spot=f"message-{final}", key=True, sent=final))
+    order = step(_("B gets the order, but A doesn't know that yet."), sent=1, speaker=B, thought=_("Got the order"))
+    text = _("{name} can't tell whether his messenger arrived.", name=sender)
+    doubt = step(f"{_loss(lost)} {text}", key=True, sent=final, speaker=sender, thought=_("Did it get through?"))
+    steps = [doubt] if final == 1 else [order, doubt]
+    if lost == last:
+        dawn = step(_("Dawn comes, and each general acts on what he has heard.") + " " + _who(attackers))
+        return [*steps, dawn, step("", blind=sender, speaker=sender, thought=_("Looks the same"))]
     text = _("If {loss}% of messengers are captured, the risk of a lone attack is {risk}.", loss=loss, risk=risk)
-    if lost:
-        text = _("Had the message arrived, {name} would have seen the same thing.", name=sender) if lost == last else ""
-    return [*steps, step(f"{_who(attackers)} {text}", blind=sender if lost == last else None)]
+    return [*steps, step("" if lost else text)]
 
 
 def _lost(number_: int) -> list[dict[str, int]]:
@@ -260,7 +265,7 @@ def answers(last: int, now: Mapping[str, Any]) -> dict[str, Any]:
     if now["lost"] == last and names == [A if last % 2 else B]:
         who = _("{name} attacks alone because he can't know that his last message didn't arrive.", name=names[0])
     return {
-        "who": outcome("both" if len(names) == 2 else names[0] if names else "none", f"{_loss(now['lost'])} {who}"),
+        "who": outcome("both" if len(names) == 2 else names[0] if names else "none", who),
         "rules": outcome("yes" if good else "no", because),
     }
 

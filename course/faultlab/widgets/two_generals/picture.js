@@ -1,9 +1,12 @@
 // The two generals: the messages between them, and a second view with every way that the protocol can end.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, html, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES } from "../kit/drawing.js";
+import { arrowHead, clamp, html, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES } from "../kit/drawing.js";
 
-const VALLEY = { top: 78, height: 380, narrowHeight: 430 };
+const CASTLE = "M-34 0v-52h7v6h6v-6h7v20h7v-6h14v6h7v-20h7v6h6v-6h7v52h-26v-12a8 8 0 0 0 -16 0v12z";
+const ENVELOPE = "M-17 -11h34v22h-34zm34 0l-17 13l-17 -13";
+const MOON = "M4 -14a14 14 0 1 0 10 20a13 13 0 0 1 -10 -20z";
 const ENDS = { top: 22, height: 322, row: 25, pitch: 58, columns: [0.1, 0.33, 0.56, 0.75, 0.86] };
 const NAMES = ["A", "B"];
 
@@ -34,56 +37,71 @@ function actions(view, ctx) {
 
 // ---- the messages
 
-// The last steps set the run beside the one in which the lost message arrives.
+// The last step sets the run beside the one in which the lost message arrives.
 function drawValley(view, ctx) {
-  const compared = ctx.step?.blind && (!ctx.narrow || view.last <= 2);
+  const compared = ctx.step?.blind && (!ctx.narrow || view.last <= 3);
   const cases = compared ? [view.now, view.rows[view.lost]] : [view.now];
   const [columns, rows] = ctx.narrow ? [1, cases.length] : [cases.length, 1];
-  const [width, height] = [ctx.width / columns, (ctx.height - 26) / rows];
-  marks(ctx.svg, "cases", cases, (_one, i) => i, (g, one, i) => {
-    setAttributes(g, { transform: `translate(${(i % columns) * width} ${(i % rows) * height})`, "text-anchor": "middle" });
-    mark(g, "rect", "card", { x: 4, width: width - 8, height: height - 6, rx: 14, class: "fl-two-card" });
-    mark(g, "text", "title", { x: width / 2, y: 56, class: "fl-big fl-soft" }, compared ? ctx.words.cases[i] : "");
-    drawCase(g, { ...view, ...one }, ctx, width, height - 52);
+  const [width, height] = [(ctx.width + 12) / columns - 12, (ctx.height + 12) / rows - 12];
+  marks(ctx.svg, "cases", cases, (_one, i) => `${i} ${width} ${height}`, (g, one, i) => {
+    setAttributes(g, { transform: `translate(${(i % columns) * (width + 12)} ${(i % rows) * (height + 12)})`, "text-anchor": "middle" });
+    drawCase(g, { ...view, ...one }, { ...ctx, width, height });
+    const [x, anchor] = ctx.step?.blind === "A" ? [width - 16, "end"] : [16, "start"];
+    mark(g, "text", "title", { x, y: 28, "text-anchor": anchor, class: "fl-big" }, compared ? ctx.words.cases[i] : "");
+    const [result, look] = one.attackers.length === 2 ? [ctx.words.victory, "fl-good"] : [ctx.words.defeat, "fl-wrong"];
+    const roomy = compared && !ctx.narrow && view.last <= 2;
+    mark(g, "text", "result", { x, y: 60, "text-anchor": anchor, class: `fl-huge ${look}` }, roomy && one.attackers.length ? result : "");
   });
-  mark(ctx.svg, "text", "same", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", class: "fl-big fl-wrong" }, compared ? ctx.say(ctx.words.same, { name: ctx.step.blind }) : "");
 }
 
-function drawCase(parent, view, ctx, width, bottom) {
-  const { words, step } = ctx;
-  const hills = [-1, 1].map((side) => width / 2 + side * Math.min(230, width * 0.31));
+function drawCase(parent, view, ctx) {
+  const { words, step, width, height } = ctx;
+  const size = clamp(width / 500, 0.7, 1.3);
+  const top = clamp(height - 110 - 100 * size, 44, height * 0.42);
+  const [middle, reach, summit, floor] = [width / 2, width * 0.35, top + 66 * size, height - 26];
   const decided = ctx.revealed && !step?.sent;
-  const alone = view.attackers.length === 1;
-  marks(parent, "generals", NAMES, (name) => name, (g, name, i) => {
+  const [hue, className, attack] = view.attackers.length === 1 ? ["failed", "fl-wrong", words.alone] : ["ok", "fl-good", words.attacks];
+  const slope = (drop) => `c${width * 0.12} 0 ${width * 0.06} ${drop} ${width * 0.2} ${drop}`;
+  mark(parent, "rect", "sky", { width, height, rx: 12, class: "fl-card" });
+  mark(parent, "path", "hills", { d: `M0 ${summit + 20}Q${width * 0.06} ${summit} ${width * 0.18} ${summit}${slope(floor - summit)}H${width * 0.62}${slope(summit - floor)}Q${width * 0.94} ${summit} ${width} ${summit + 20}V${height - 12}q0 12 -12 12H12q-12 0 -12 -12z`, class: "fl-two-hills" });
+  mark(parent, "path", "castle", { d: CASTLE, transform: `translate(${middle} ${floor}) scale(${size})`, class: "fl-two-castle" });
+  mark(parent, "text", "enemy", { x: middle, y: floor + 18, class: "fl-node-title" }, words.enemy);
+  marks(parent, "camps", [-1, 1], String, (g, side, i) => {
+    const [name, x] = [NAMES[i], middle + side * reach];
     const attacks = decided && view.attackers.includes(name);
-    const [hue, className] = alone ? ["failed", "fl-wrong"] : ["ok", "fl-good"];
+    const look = { shape: "client", lead: true, hue: attacks ? hue : i + 1 };
     const idle = view.natural ? words.waits : words.stays;
-    const decision = attacks ? words.attacks : idle;
-    setAttributes(g, { transform: `translate(${round(hills[i])} 0)` });
-    drawShape(mark(g, "g", "person", { transform: "translate(0 56)" }), { shape: "client", hue: attacks ? hue : 1 }, 34);
-    mark(g, "text", "name", { y: 23, class: "fl-big" }, ctx.say(words.general, { name }));
-    mark(g, "path", "line", { d: `M0 ${VALLEY.top}V${bottom}`, class: "fl-two-life" });
-    mark(g, "text", "decision", { y: bottom + 18, class: `fl-big ${attacks ? className : "fl-soft"}` }, decided ? decision : "?");
-    mark(g, "text", "alone", { y: bottom + 36, class: "fl-big fl-wrong" }, attacks && alone ? words.alone : "");
+    const decision = attacks ? attack : idle;
+    const [armyX, armyY] = attacks ? [middle + side * 76 * size, floor - 11 * size] : [x, summit + 58 + 16 * size];
+    const army = mark(g, "g", "army", { style: `transform: translate(${armyX}px, ${armyY}px) scale(${size})`, class: "fl-two-army" });
+    for (const dx of [-24, 0, 24]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0)` }), look, 17);
+    drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
+    mark(g, "text", "name", { x, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
+    mark(g, "text", "decision", { x, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, decided ? decision : "");
+    callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name && step.thought, { x, y: top, width: top > 60 ? Math.max(96, width / 4) : width });
   });
+  const pitch = Math.min(64, 66 * size, (floor - 52 * size - 40) / view.last);
+  const first = Math.max(42, summit + 20 - pitch * view.last);
+  const light = decided ? SHAPES.dot(0, 0, 15) : MOON;
+  mark(parent, "path", "light", { d: first > 70 && !step?.blind ? light : "", transform: `translate(${middle} 36)`, class: "fl-two-light" });
   const numbers = Array.from({ length: step?.sent ?? view.last }, (_unused, i) => i + 1);
-  marks(parent, "messages", numbers, (n) => n, (g, n) => drawMessage(g, n, { view, ctx, hills, pitch: (bottom - VALLEY.top) / view.last }));
+  marks(parent, "messages", numbers, (n) => `${n} ${n === step?.sent}`, (g, n) => {
+    setAttributes(g, { transform: `translate(${middle} ${round(first + (n - 0.5) * pitch)})` });
+    drawMessage(g, n, { view, ctx, reach: reach - 30 - 18 * size, size: Math.min(size, pitch / 58) });
+  });
 }
 
-function drawMessage(g, n, { view, ctx, hills, pitch }) {
-  const [from, to] = n % 2 ? hills : [...hills].reverse();
-  const way = Math.sign(to - from);
-  const y = VALLEY.top + (n - 0.5) * pitch;
+function drawMessage(g, n, { view, ctx, reach, size }) {
+  const way = n % 2 ? 1 : -1;
   const lost = n === view.lost;
   const unsent = view.lost > 0 && n > view.lost;
-  const middle = (from + to) / 2;
-  const end = lost ? middle + way * 26 : to - way * 4;
-  g.flClass = `fl-two-message${lost ? " fl-two-lost" : ""}`;
-  mark(g, "rect", "target", { x: hills[0] + 10, y: round(y - 14), width: hills[1] - hills[0] - 20, height: 32, rx: 6, class: "fl-two-target", "data-spot": `message-${n}` });
-  mark(g, "path", "line", { d: unsent ? "" : `M${from + way * 2} ${round(y + 11)}H${round(end)}`, "marker-end": lost ? null : arrowHead(ctx, "plain") });
-  mark(g, "path", "cross", { d: lost ? SHAPES.cross(middle + way * 34, y + 11, 6) : "", class: "fl-two-cross" });
-  const text = unsent ? ctx.words.not_sent : n === 1 ? ctx.words.order : ctx.words.understood;
-  mark(g, "text", "word", { x: middle, y: round(y), "text-anchor": "middle", class: unsent ? "fl-soft" : "fl-big" }, ctx.say(text, { n }));
+  g.flClass = `fl-two-message fl-hue-${lost ? "failed" : 2 - n % 2}`;
+  mark(g, "rect", "target", { x: -reach, y: -40 * size, width: 2 * reach, height: 58 * size, rx: 6, class: "fl-target" });
+  mark(g, "path", "line", { d: unsent ? "" : `M${-way * reach} 0H${lost ? 0 : way * reach}`, class: "fl-two-road", "marker-end": lost ? null : arrowHead(ctx, "plain") });
+  mark(g, "path", "letter", { d: unsent ? "" : ENVELOPE, style: `--fl-from: ${-way * reach}px; translate: ${lost ? 0 : way * (reach - 36)}px; scale: ${size}`, class: "fl-two-letter", "data-moving": n === ctx.step?.sent });
+  mark(g, "path", "cross", { d: lost ? SHAPES.cross(way * 36 * size, 0, 8 * size) : "", class: "fl-node-cross" });
+  const text = n === 1 ? ctx.words.order : ctx.words.understood;
+  mark(g, "text", "word", { y: round(-20 * size), class: reach > 140 ? "fl-big" : "fl-node-title" }, ctx.say(unsent ? ctx.words.not_sent : text, { n }));
   // After the loss a message is not sent: losing it first makes it the one that is lost.
   makePressable(g, "fl-press", ctx.say(lost ? ctx.words.deliver : ctx.words.lose, { n }), () => lose(n, view, ctx), { pressed: lost });
 }
@@ -129,7 +147,7 @@ function drawEnds(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: (_width, _view, ctx) => (ctx.narrow ? VALLEY.narrowHeight : VALLEY.height), draw: drawValley },
+    run: { height: (_width, _view, ctx) => (ctx.narrow ? 430 : 350), draw: drawValley },
     ends: { height: (_width, view) => belowTop(view) + 78, draw: drawEnds },
   },
 
