@@ -91,4 +91,6 @@ def test_a_runbook_that_cannot_be_followed_is_refused_in_one_line(steps, why):
 def test_the_captions_follow_the_run():
     guides = failover_panel(changed=[]).view["guides"]
     assert "at 8 min" in guides["clients"][1]["text"]
-    assert failover_panel(book="in_turn").view["guides"]["shorter"][1]["text"] == "Every step is on that path."
+    cuts = failover_panel().view["guides"]["shorter"][1:-1]
+    ends = {one["cut"]: one["times"]["check"]["end"] for one in cuts}
+    assert ends == {"start applications": 14, "tell customers": 14, "fence": 13}

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from faultlab.models.backup_plan import LOG
 from faultlab.widgets import places_panel
 from faultlab.widgets.kit.panel import defaults_of
@@ -54,6 +56,9 @@ def test_a_log_without_a_backup_brings_nothing_back_and_fewer_copies_cost_less()
 
 
 def test_the_captions_follow_the_run():
-    struck, backup, wal = (step["text"] for step in places_panel().view["guide"])
-    assert "2 of 5" in struck and backup.startswith("The warm backup") and "WAL" in wal
-    assert [text for *_rest, text in places_panel().view["steps"]] == ["33 min", "13 min"]
+    view = places_panel().view
+    struck, backup, wal, result = view["guide"]
+    assert "2 of its backups" in struck["text"] and "5 s" in result["says"]
+    assert [view["steps"][one["phases"] - 1]["total"] for one in (struck, backup, wal)] == ["1 min", "34 min", "36 min"]
+    load = view["steps"][1]
+    assert backup["says"] == "500 GB at 15 GB/min" and 60 * (load["to"] - load["from"]) == pytest.approx(500 / 15)

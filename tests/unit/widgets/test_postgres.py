@@ -60,7 +60,7 @@ def test_the_panel_needs_no_client_of_postgresql():
     subprocess.run([sys.executable, "-c", code], check=True, timeout=60)
 
 
-def test_playback_pauses_when_the_primary_is_killed():
+def test_playback_pauses_just_before_the_primary_is_killed():
     view = postgres_panel().view
     (key,) = (one for one in view["guide"] if one["key"])
-    assert (key["text"], round(key["at"], 4)) == ("The primary, east, is killed.", view["zero_s"])
+    assert key["says"] == "Acknowledged, but not copied" and 0 < view["zero_s"] - key["at"] < 0.001

@@ -18,10 +18,11 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from faultlab.i18n import N_, _, ngettext
+from faultlab.i18n import number as written
 from faultlab.models import backup as model
 from faultlab.models.backup import CHANGED_GB, DAY_H, DIFFERENTIAL, FULL, INCREMENTAL, STRATEGIES, Backup, Recovery
 from faultlab.models.objectives import Policy
-from faultlab.widgets.kit._guide import step
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -167,8 +168,8 @@ class BackupPanel(Panel):
             "title": _("Full, incremental, and differential backups"),
             "chance": False,
             "question": self._loses_most(
-                _("A 100 GB database is backed up at 10 GB/h, starting at midnight each day. Its disk fails at 4:00 "
-                  "on Friday. Which strategy loses the most data?")
+                _("Backups start at midnight and copy 10 GB an hour. The disk fails on Friday at 4:00. Which strategy "
+                  "loses the most data?")
             ),
             "controls": [
                 slider("at", _("Disk failure"), FRI + 4, STEP_H, int(WEEK_H) - STEP_H, STEP_H, drawn=True),
@@ -179,7 +180,7 @@ class BackupPanel(Panel):
                 hidden_list("damage", []),
             ],
             "presets": self._presets(),
-            "reading": _("Each bar is one night's backup. Click one to corrupt it."),
+            "reading": _("Each cylinder is one night's backup."),
             "featured": "log",
             "words": self._words(),
         }  # fmt: skip
@@ -254,13 +255,9 @@ class BackupPanel(Panel):
             "damaged": _("corrupt"),
             "unfinished": _("still being written"),
             "later": _("not written yet"),
-            "replayed": _("WAL replay"),
-            "lost": _("Data loss: {n} h"),
+            "lost": _("{n} h lost"),
             "gb": _("{n} GB"),
-            "short": {"damaged": _("corrupted"), "unfinished": _("unfinished"), "used": _("restored")},
-            "lost_short": _("{n} h lost"),
-            "takes": _("{n} h to write"),
-            "kept": _("No data loss"),
+            "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
 
     # -------- what happens
@@ -271,14 +268,8 @@ class BackupPanel(Panel):
         weeks = {strategy: case.copies(strategy) for strategy in STRATEGIES}
         ways = {strategy: case.restored(copies) for strategy, copies in weeks.items()}
         shown, notice = self._shown(case, weeks, ways)
-        rules = {
-            FULL: _("A full backup copies everything, so it takes the longest to write."),
-            INCREMENTAL: _("An incremental copies only the changes since the night before."),
-            DIFFERENTIAL: _("A differential copies the changes since Monday's full backup."),
-        }
-        worst = max(shown, key=lambda kind: case.lost_h(shown[kind]), default=None)
         return {
-            "guide": [step(rules[kind], key=kind == worst, row=STRATEGIES.index(kind)) for kind in shown],
+            "guide": _steps(case, weeks, shown),
             "at_h": case.at_h,
             "rows": [row(case, strategy, weeks[strategy], shown) for strategy in STRATEGIES],
             "pieces": pieces(case),
@@ -313,6 +304,27 @@ class BackupPanel(Panel):
         return found, wrong[0] if wrong else None
 
 
+def _steps(case: Case, weeks: Weeks, ways: Ways) -> list[Step]:
+    """A step per strategy, ending with the one that loses the most."""
+    rules = {
+        FULL: _("A restore from full backups uses only the last complete one (green)."),
+        INCREMENTAL: _("A restore from incrementals loads Monday's backup, then each day's changes (green)."),
+        DIFFERENTIAL: _("A restore from differentials loads Monday's backup and the latest changes (green)."),
+    }
+    order = sorted(ways, key=lambda kind: case.lost_h(ways[kind]))
+    steps = []
+    for n, kind in enumerate(order, 1):
+        last, way = weeks[kind][int(case.at_h // DAY_H)], ways[kind]
+        takes = written(last.ready_h - last.state_h, 1)
+        says, tone = _("Saved in {n} h", n=takes), "ok"
+        if last.ready_h > case.at_h:
+            says, tone = _("Needs {n} h, gets {had} h", n=takes, had=text_number(case.at_h % DAY_H)), "failed"
+        elif not way or last not in way.links:
+            says, tone = _("Not restored"), "failed"
+        steps.append(step(rules[kind], key=n == len(order), kind=kind, waiting=order[n:], says=says, tone=tone))
+    return [*steps, step("")]
+
+
 def row(case: Case, strategy: str, copies: Sequence[Backup], ways: Ways) -> dict[str, Any]:
     """What a row shows: its copies, which of them are restored, and what that leads to."""
     way = ways.get(strategy)
@@ -320,8 +332,7 @@ def row(case: Case, strategy: str, copies: Sequence[Backup], ways: Ways) -> dict
         "kind": strategy,
         "copies": [
             {"at": copy.state_h, "gb": copy.size_gb, "state": state(case, copy),
-             "done": min(1.0, max(0.0, case.at_h - copy.state_h) * case.speed_gb_h / copy.size_gb),
-             "base": None if copy.base is None else copies[int(copy.base)].state_h}
+             "done": min(1.0, max(0.0, case.at_h - copy.state_h) * case.speed_gb_h / copy.size_gb)}
             for copy in copies
         ],
         "room_gb": sum(copy.size_gb for copy in copies),

@@ -1,14 +1,17 @@
-// Three weeks of copies under each other, on one axis. A copy is a bar as wide as it takes to write; an arc leads to the copy on which it
-// builds. When the disk dies, what is restored lights up, and under it stands how far the log leads on and what is lost.
+// A card per strategy, with a cylinder for each night's backup. The track under them shows what's recovered and what's lost.
 
-import { axisX, clamp, draggableMoment, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { draggableMoment, makePressable, mark, marks, paragraph, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const DAY_H = 24;
 const WEEK_H = 7 * DAY_H;
-const ROWS = { top: 38, height: 104, base: 72, strip: 82, stripHeight: 18 };
+const TOP = 52;
 
-const rowTop = (i) => ROWS.top + i * ROWS.height;
-const logTop = (ctx) => rowTop(3) + (ctx.view.pieces.length ? 16 : -18);
+// Without room at the sides, a card has its title above the backups and its result below them.
+const isStacked = (ctx) => ctx.width < 760 || !ctx.simple;
+const cardHeight = (ctx) => (isStacked(ctx) ? 114 : 98) + (ctx.narrow ? 12 : 0);
+const rowTop = (ctx, i) => TOP + i * (cardHeight(ctx) + 8);
+const cylinder = (r, height) => `M${-r} ${-height}a${r} 5 0 0 1 ${2 * r} 0V0a${r} 5 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} 5 0 0 1 ${-2 * r} 0`;
 
 const momentOf = (h, { words, say }) => say(words.moment, { day: words.days[Math.floor(h / DAY_H) % 7], hour: h % DAY_H });
 
@@ -25,83 +28,62 @@ function pressable(g, i, label, act, pressed) {
   makePressable(g, "fl-press", label, act, { pressed, tabindex: i ? -1 : 0, keys: { ArrowLeft: go(-1), ArrowRight: go(1) } });
 }
 
-function drawCopy(g, copy, i, { row, x, base, ctx }) {
+function drawCopy(g, copy, i, { row, x, known, ctx }) {
   const { words, say } = ctx;
-  const height = ctx.narrow ? 28 : 36;
-  const hours = copy.gb / ctx.params.speed;
-  const wide = Math.max(3, x(Math.min(hours, DAY_H - 1)) - x(0));
-  const left = round(x(copy.at));
+  const [radius, tallest] = isStacked(ctx) ? [16, 16] : [24, 30];
+  const height = 2 + tallest * Math.min(1, copy.gb / ctx.params.full);
   const gb = ctx.number(copy.gb, copy.gb < 10 ? 1 : 0);
-  mark(g, "rect", "target", { x: left - 11, y: base - height - 14, width: wide + 22, height: height + 16, class: "fl-target" });
-  mark(g, "rect", "bar", { x: left, y: base - height, width: wide, height, rx: 2, class: `fl-backup-bar fl-backup-${ctx.revealed && row.chain.includes(copy.at) ? "lit" : copy.state}` });
   const damaged = copy.state === "damaged";
-  const unfinished = ctx.revealed && copy.state === "unfinished";
-  let label = ctx.narrow && (!ctx.simple || ctx.params.damage.length) ? "" : say(words.gb, { n: gb });
-  if (damaged || unfinished) label = words.short[copy.state];
-  else if (ctx.revealed && !ctx.narrow && copy.at === row.chain.at(-1)) label = words.short.used;
-  const half = widthOf(label) / 2;
-  const limit = copy.at > ctx.view.at_h ? ctx.width : x(ctx.view.at_h) - 4;
-  const center = unfinished ? Math.min(limit + 8 + half, ctx.width - half) : clamp(left + wide / 2, half, limit - half);
-  mark(g, "text", "gb", { x: center, y: base - height - 5, "text-anchor": "middle", class: damaged || unfinished ? "fl-halo fl-wrong" : "fl-halo" }, label);
-  mark(g, "text", "hours", { x: left + wide + 6, y: base - 10, class: "fl-node-title fl-wrong" }, unfinished && !ctx.narrow && left + wide + 130 < ctx.width ? say(words.takes, { n: ctx.number(hours, 1) }) : "");
-  mark(g, "path", "cross", { d: damaged ? SHAPES.cross(left + wide / 2, base - height / 2, 7) : "", class: "fl-backup-cross" });
+  const done = known || copy.at + DAY_H / 2 < ctx.view.at_h ? copy.done : 0;
+  const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} 66)`, class: (known || damaged) && `fl-backup-${row.chain.includes(copy.at) ? "used" : copy.state}` });
+  mark(icon, "rect", "target", { x: -radius - 2, y: -42, width: 2 * radius + 4, height: 48, class: "fl-target" });
+  mark(icon, "path", "outline", { d: done < 1 ? cylinder(radius, height) : "", class: "fl-backup-outline" });
+  mark(icon, "path", "written", { d: cylinder(radius, height * done), opacity: done ? 1 : 0, class: "fl-backup-written" });
+  const size = known && copy.state === "unfinished" ? `${ctx.number(copy.gb * done)}/${gb}` : gb;
+  mark(icon, "text", "gb", { y: -height - 10, "text-anchor": "middle", class: !isStacked(ctx) && "fl-node-title" }, x(DAY_H) - x(0) < (size === gb ? 50 : 80) ? size : say(words.gb, { n: size }));
+  mark(icon, "path", "cross", { d: damaged ? SHAPES.cross(0, -height / 2, 7) : "", class: "fl-backup-cross" });
   const name = say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb });
   mark(g, "title", "title", {}, `${name}: ${words[copy.state]}`);
   pressable(g, i, `${name}: ${words[copy.state]}`, () => flip(ctx, row.kind, copy.at), damaged);
 }
 
-// From each copy to the one on which it builds.
-function drawLinks(g, row, { x, base }) {
-  const arcs = row.copies.filter((copy) => copy.base !== null && copy.state !== "later");
-  marks(g, "links", arcs, (copy) => copy.at, (one, copy) => {
-    const [from, to] = [x(copy.at), x(copy.base)];
-    const d = `M${round(from)} ${base + 2}Q${round((from + to) / 2)} ${round(base + 8 + ((copy.at - copy.base) / WEEK_H) * 12)} ${round(to)} ${base + 2}`;
-    mark(one, "path", "lit", { d, class: row.chain.includes(copy.at) ? "fl-backup-lit-link" : "fl-backup-link" });
-  });
-}
-
-// How far the log leads on from the restored copy, and what is lost.
-function drawStrip(g, row, { x, y, at, ctx }) {
-  const { words, say } = ctx;
-  const [restored, reached, failed] = [row.chain.at(-1) ?? 0, row.reached_h, at].map(x);
-  mark(g, "rect", "replayed", { x: restored, y, width: reached - restored, height: ROWS.stripHeight, rx: 4, class: "fl-backup-replayed" });
-  mark(g, "rect", "lost", { x: reached, y, width: failed - reached, height: ROWS.stripHeight, rx: 4, class: "fl-backup-lost" });
-  const amount = say(ctx.narrow ? words.lost_short : words.lost, { n: ctx.number(row.lost_h) });
-  const loss = ctx.narrow || row.lost_h ? amount : words.kept;
-  const [size, look] = ctx.narrow ? [12, "fl-strong"] : [15, "fl-big"];
+function drawResult(g, row, ctx) {
+  const { words, say, width } = ctx;
+  const aboutLoss = ctx.simple && ctx.asked() === "loses" && row.chain.length;
   const worst = row.lost_h && ctx.view.rows.every((other) => other.lost_h <= row.lost_h);
-  const room = widthOf(loss, 600, size) + 6;
-  const left = [failed + 6, restored - room, failed - room].find((start) => start >= 0 && start + room <= ctx.width) ?? 0;
-  mark(g, "text", "loss", { x: left, y: y + 14, class: `fl-halo fl-backup-loss ${look} ${worst ? "fl-wrong" : ""}` }, loss);
-  mark(g, "text", "replay", { x: restored + 4, y: y + 13 }, restored + widthOf(words.replayed) + 8 < (left < restored ? reached : Math.min(left, reached)) ? words.replayed : "");
+  const loss = row.planned && !(ctx.simple && ctx.asked() === "fastest") ? say(words.lost, { n: ctx.number(row.lost_h) }) : "";
+  const size = !isStacked(ctx) && aboutLoss && widthOf(say(words.lost, { n: WEEK_H }), 700, 26) < 160 ? "fl-huge" : "fl-node-title";
+  mark(g, "text", "loss", { x: width - 14, y: isStacked(ctx) ? 106 : 58, "text-anchor": "end", class: `fl-backup-loss ${size} ${worst ? "fl-wrong" : ""}` }, loss);
+  mark(g, "text", "found", isStacked(ctx) ? { x: 14, y: 106, "text-anchor": "start" } : { x: width - 14, y: 38, "text-anchor": "end" }, aboutLoss ? "" : row.found.at(-1));
 }
 
-function drawRow(g, whole, i, { x, at, ctx }) {
-  const { words, say, step, narrow } = ctx;
-  const pending = step && !step.final && i > step.row;
-  const row = pending ? { ...whole, chain: [], found: [], planned: false } : whole;
-  const top = rowTop(i);
-  const base = top + ROWS.base;
+function drawRow(g, row, x, ctx) {
+  const { words, step, view: { at_h } } = ctx;
+  const stacked = isStacked(ctx);
+  const known = ctx.revealed && !step?.waiting?.includes(row.kind);
   const title = words.titles[row.kind];
-  mark(g, "text", "title", { y: top + 10, class: narrow ? "fl-strong fl-halo" : "fl-big fl-halo" }, ctx.simple ? title : say(words.room, { title, gb: ctx.number(row.room_gb) }));
-  const aboutSpeed = ctx.simple && ctx.asked() === "fastest";
-  const wideAt = ctx.simple ? 250 : 410;
-  const place = narrow ? { x: 0, y: top + 25 } : { x: wideAt, y: top + 10 };
-  const look = aboutSpeed && !narrow ? "fl-big" : "";
-  mark(g, "text", "found", { ...place, class: `fl-answer fl-halo ${look}` }, ctx.simple && ctx.asked() === "loses" && row.chain.length ? "" : row.found.at(-1) ?? "");
-  mark(g, "line", "base", { x1: 0, x2: ctx.width, y1: base, y2: base, class: "fl-tick" });
-  drawLinks(mark(g, "g", "arcs", { class: "fl-answer" }), row, { x, base });
-  const copies = row.copies.filter((copy) => !ctx.simple || (copy.state !== "later" && (ctx.revealed || copy.at + DAY_H / 2 < at)));
-  marks(g, "copies", copies, (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { row, x, base, ctx }));
-  marks(g, "strip", row.planned && ctx.revealed && !aboutSpeed ? [row] : [], () => "strip", (strip) => drawStrip(strip, row, { x, y: top + ROWS.strip, at, ctx }));
+  mark(g, "rect", "card", { width: ctx.width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
+  const heading = ctx.simple ? title : ctx.say(words.room, { title, gb: ctx.number(row.room_gb) });
+  const below = paragraph(g, "title", heading, { x: 14, y: stacked ? 20 : 42, width: stacked ? ctx.width : 140, className: stacked ? "fl-strong" : "fl-node-title" });
+  paragraph(g, "about", stacked && known ? "" : words.about[row.kind], { x: 14, y: stacked ? 106 : below + 2, width: stacked ? ctx.width : 156, className: "fl-soft" });
+  marks(g, "copies", row.copies.filter((copy) => !ctx.simple || copy.at <= at_h), (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { row, x, known, ctx }));
+  const restored = row.chain.at(-1) ?? 0;
+  const spans = { track: [0, at_h], restored: [0, restored], replayed: [restored, row.reached_h], lost: [row.reached_h, at_h] };
+  marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]], n) =>
+    mark(one, "rect", "span", { x: x(from), y: 79, width: !n || (known && row.planned) ? x(to) - x(from) : 0, height: 8, rx: 2, class: `fl-backup-span fl-backup-${name}` }));
+  mark(g, "path", "failure", { d: SHAPES.bar(x(at_h), 83, 7), class: "fl-backup-cross" });
+  marks(g, "result", known && step?.kind !== row.kind ? [row] : [], () => "result", (one) => drawResult(one, row, ctx));
+  const last = x(at_h - at_h % DAY_H);
+  const at = stacked ? { x: last, y: 86, side: "below" } : { x: last + 32, y: 54, side: "right", width: ctx.width - last - 50 };
+  callout(ctx, g, "says", step?.kind === row.kind && step.says, { ...at, tone: step?.tone });
 }
 
 function drawLog(view, { x, ctx }) {
   const { words, say } = ctx;
   const group = mark(ctx.svg, "g", "log");
-  const y = logTop(ctx);
-  mark(group, "text", "name", { y: y - 5, class: "fl-strong fl-halo" }, view.pieces.length ? words.log : "");
-  marks(group, "pieces", view.pieces, (piece) => piece.at, (g, piece, i) => {
+  const y = rowTop(ctx, 3) + 14;
+  mark(group, "text", "name", { x: x(0), y: y - 5, class: "fl-strong" }, view.pieces.length ? words.log : "");
+  marks(group, "pieces", view.pieces.filter((piece) => piece.at < x.domain[1]), (piece) => piece.at, (g, piece, i) => {
     const [left, width] = [round(x(piece.at)) + 1, round(x(12) - x(0)) - 2];
     mark(g, "rect", "piece", { x: left, y, width, height: 16, rx: 3, class: `fl-backup-piece fl-backup-${piece.state}` });
     mark(g, "path", "cross", { d: piece.state === "damaged" ? SHAPES.cross(left + width / 2, y + 8, 5) : "", class: "fl-backup-cross" });
@@ -111,29 +93,19 @@ function drawLog(view, { x, ctx }) {
   });
 }
 
-// The moment at which the disk dies, through all rows.
-function drawMoment(ctx, x) {
-  const { words } = ctx;
-  const { at } = ctx.params;
-  const here = round(x(at));
-  const group = mark(ctx.svg, "g", "moment");
-  mark(mark(ctx.svg, "g", "under"), "line", "line", { x1: here, x2: here, y1: 24, y2: logTop(ctx) + 18, class: "fl-backup-moment" });
-  const text = momentOf(at, ctx);
-  draggableMoment(ctx, group, "at", { x, y: 24, label: words.dies, text });
-}
-
 export const picture = {
-  height: (_width, _view, ctx) => logTop(ctx) + 42,
+  height: (width, view, ctx) => rowTop({ ...ctx, width }, 3) + (view.pieces.length ? 32 : 0),
 
   draw(view, ctx) {
-    const early = ctx.simple && !view.pieces.length && view.at_h < 5 * DAY_H;
-    const days = ctx.words.days.slice(0, early ? 6 : 7);
-    const x = scale(0, early ? 5.5 * DAY_H : WEEK_H, 16, ctx.width);
-    const bottom = logTop(ctx);
-    axisX(ctx.svg, "days", x, { y: bottom + 20, values: days.map((_day, i) => i * DAY_H), format: (h) => days[h / DAY_H] });
-    mark(ctx.svg, "g", "under");  // the line of the moment: names and numbers stand above it
-    marks(ctx.svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, at: view.at_h, ctx }));
+    const { svg, words, width } = ctx;
+    const endH = ctx.simple ? [4.25 * DAY_H, 5 * DAY_H, WEEK_H].find((hours) => hours > view.at_h) : WEEK_H;
+    const x = isStacked(ctx) ? scale(0, endH, 34, width - 18) : scale(0, endH, 204, width - 184);
+    marks(svg, "days", words.days.slice(0, Math.ceil(endH / DAY_H)), String, (g, day, i) =>
+      mark(g, "text", "day", { x: x(i * DAY_H), y: TOP - 7, "text-anchor": "middle", class: "fl-node-title fl-soft" }, day));
+    marks(svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(mark(g, "g", "card", { transform: `translate(0 ${rowTop(ctx, i)})` }), row, x, ctx));
     drawLog(view, { x, ctx });
-    drawMoment(ctx, x);
+    // The opening view zooms to the failure, so its axis would run away from a pointer that drags it.
+    const moment = mark(svg, "g", "moment", { class: "fl-backup-moment", "pointer-events": ctx.simple && "none" });
+    draggableMoment(ctx, moment, "at", { x, y: 24, label: words.dies, text: momentOf(ctx.params.at, ctx) });
   },
 };

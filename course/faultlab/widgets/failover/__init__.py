@@ -257,8 +257,8 @@ class FailoverPanel(Panel):
                 "path",
                 _("Critical path"),
                 _("Only steps on the critical path affect the total time."),
-                question(_("You can shorten one step of this runbook by a minute. Which step should you pick to "
-                           "finish the failover sooner?"), options, name="shorter"),
+                question(_("You can cut a minute from one of the three highlighted steps. Which one makes the "
+                           "failover finish sooner?"), options, name="shorter"),
             ),
             preset(
                 "sum",
@@ -321,23 +321,21 @@ class FailoverPanel(Panel):
         if until:
             told = _("The failover takes {whole} min, including penalties and the DNS TTL. Its critical path is "
                      "{path}.", **values)  # fmt: skip
-        chain = _("The solid steps wait for each other. This longest chain is the critical path.")
-        slack = _("Pale steps aren't on that path, so shortening them saves no time.")
-        if len(path) == len(steps):
-            slack = _("Every step is on that path.")
+        chain = _guide.step(
+            _("The blue steps wait for each other, and they form the longest chain."), says=_("Critical path")
+        )
         spread = _(
             "Across all runs, it takes {low} to {high} min.", low=minutes_text(runs[0]), high=minutes_text(runs[-1])
         )
         moving = _(
             "Clients start moving at {n} min, each when its cached DNS record expires.", n=minutes_text(redirect)
         )
-        details = {"shorter": slack, "sum": spread, "kept": spread, "clients": moving}
+        details = {"sum": spread, "kept": spread, "clients": moving}
+        guides = {name: [chain, _guide.step(text, spot=name, key=True)] for name, text in details.items()}
         return {
-            "guides": {name: [_guide.step(chain), _guide.step(text, spot=name, key=True)]
-                       for name, text in details.items()},
+            "guides": guides | {"shorter": [chain, *self._cuts(steps)]},
             "rows": self._rows(steps, timed, path),
             "whole_min": whole_min,
-            "saved_min": {step.name: saved_min(steps, step.name, until) for step in steps},
             "runs": runs,
             "clients": [[redirect + after, share] for after, share in curve],
             "end_min": axis_end_min(max(1.15 * whole_min, model.total(timed), runs[int(0.98 * len(runs))], 1.1 * rto)),
@@ -364,6 +362,25 @@ class FailoverPanel(Panel):
                 changed[entry.get("step")] = _checked_minutes(str(entry.get("step")), entry.get("minutes"))
         steps = [replace(step, minutes=changed.get(step.name, step.minutes)) for step in self.books[params["book"]]]
         return tuple(replace(step, owner=_("One person")) if params["alone"] and step.owner else step for step in steps)
+
+    def _cuts(self, steps: Sequence[Step]) -> list[_guide.Step]:
+        """Shorten each step that the question offers, ending with the one that saves the most."""
+        minutes = {step.name: step.minutes for step in steps}
+        cuts = []
+        for saved, name in sorted((saved_min(steps, name), name) for name in ASKED if name in minutes):
+            timed = model.schedule(steps, minutes | {name: max(0.0, minutes[name] - 1)})
+            times = {key: {"begin": one.begin, "end": one.end} for key, one in timed.items()}
+            text = _(
+                "Cut a minute from “{step}”, and the finish still waits for the blue chain.", step=self._named(name)
+            )
+            look = {"says": _("No time saved"), "tone": "failed"}
+            if saved:
+                text = _(
+                    "Cut a minute from “{step}”, and the rest of the chain starts earlier.", step=self._named(name)
+                )
+                look = {"says": _("Saves {n} min", n=minutes_text(saved)), "tone": "ok"}
+            cuts.append(_guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved) | look)
+        return [*cuts, *(last | {"text": "", "key": False} for last in cuts[-1:])]
 
     def _named(self, name: str) -> str:
         return self.names.get(name, name)
@@ -400,7 +417,7 @@ class FailoverPanel(Panel):
         shorter = [name for name, less in saved.items() if less > 0]
         whole = minutes_text(whole_min)
         if len(shorter) == 1:
-            because = _("“{step}” is on the critical path.", step=self._named(shorter[0]))  # fmt: skip
+            because = _("“{step}” is on the longest chain, the critical path.", step=self._named(shorter[0]))
         elif saved and not shorter:
             because = _("The runbook still takes {whole} min, whichever of these steps you shorten.", whole=whole)
         else:
@@ -478,9 +495,7 @@ def _words() -> dict[str, Any]:
         "on_time": _("{share}% on time"),
         "plan": _("Estimate: {n} min"),
         "clients": _("Client migration"),
-        "path": _("Critical path"),
-        "useful": _("Would cut {before} min to {after}"),
-        "useless": _("no time saved"),
+        "finish": _("Done in {n} min"),
         "moved_share": "{share}%",
     }
 

@@ -1,11 +1,12 @@
 // The failover picture: the steps of a runbook in time; under them, on the same axis, many runs of it, and the clients that follow.
 
-import { arrowHead, axisX, clamp, cover, draggable, fitting, grip, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { arrowHead, axisX, clamp, clipped, draggable, fitting, grip, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
-const OWNERS = 116;
-const NAMES = 154;
-const RIGHT = 22;
-const TOP = 24;
+const OWNERS = 112;
+const NAMES = 184;
+const RIGHT = 28;
+const TOP = 38;
 const CHART_HEIGHT = 92;
 const BARS = 40;
 const STEP_MIN = 0.5;
@@ -17,49 +18,60 @@ function layout(view, { narrow, simple, asked }) {
   const opening = { shorter: [], clients: ["clients"] }[asked()] ?? ["runs"];
   const charts = simple ? opening : ["runs", "clients"];
   const owners = narrow || simple ? 0 : OWNERS;
-  const stepsHeight = charts.length ? 216 : 316;
+  const roomy = narrow ? 378 : 306;
+  const stepsHeight = charts.length ? 216 : roomy;
   const high = stepsHeight / view.rows.length;
-  // A step that nothing waits for goes next to its prerequisite, where no arrows cross it.
-  const anchor = (row) => (view.rows.some(({ waits }) => waits.some(([from]) => view.rows[from] === row)) ? row : view.rows[row.before] ?? row);
-  const byStart = view.rows.toSorted((a, b) => a.begin - b.begin || b.end - a.end);
-  const order = owners ? view.rows : byStart.toSorted((a, b) => byStart.indexOf(anchor(a)) - byStart.indexOf(anchor(b)) || a.critical - b.critical);
-  const chartsTop = TOP + stepsHeight;
+  // Side branches go above the critical path and dead ends below it, so that arrows don't cross bars.
+  const isDeadEnd = (row) => !row.critical && !view.rows.some(({ waits }) => waits.some(([from]) => view.rows[from] === row));
+  const order = owners ? view.rows : view.rows.toSorted((a, b) => isDeadEnd(a) - isDeadEnd(b) || a.begin - b.begin || a.critical - b.critical || b.end - a.end);
+  const chartsTop = TOP + stepsHeight + 6;
+  const lines = narrow && high > 32 ? 2 : 1;
   return {
-    charts, owners, high, chartsTop, left: owners + NAMES, bottom: chartsTop + charts.length * CHART_HEIGHT,
+    charts, owners, high, chartsTop, lines, left: lines > 1 ? 112 : Math.max(NAMES, owners + 164), bottom: chartsTop + charts.length * CHART_HEIGHT,
     bar: Math.min(26, round(high - 6)), yOf: (n) => round(TOP + (order.indexOf(view.rows[n]) + 0.5) * high),
   };
 }
 
-function drawStep(g, ctx, { x, yOf, bar, owners }, row, n) {
+function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines }, row, n) {
+  const { step, narrow } = ctx;
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
-  const critical = ctx.revealed && row.critical;
-  mark(g, "text", "owner", { y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
-  mark(g, "text", "name", { x: owners, y: y + 4, class: critical ? "fl-failover-critical" : null }, fitting(row.name, NAMES - 4));
-  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-critical": critical });
-  mark(body, "rect", "bar", { x: round(from), y: round(y - bar / 2), width: round(Math.max(1, to - from)), height: bar, rx: 6 });
-  const judged = (ctx.step?.key || ctx.step?.final) && ctx.question().options.some(({ value }) => value === row.step);
-  const saves = judged && row.step === ctx.view.answers.shorter.answer;
-  const length = inMinutes(ctx, row.end - row.begin);
-  const verdicts = judged && !critical ? [`${length} · ✗ ${ctx.words.useless}`, `✗ ${length}`] : [];
-  const text = [...verdicts, length, ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
-  const [before, after] = [0, ctx.view.saved_min[row.step]].map((saved) => ctx.number(ctx.view.whole_min - saved, 1));
-  const gain = ctx.narrow ? `✓ −${inMinutes(ctx, ctx.view.saved_min[row.step])}` : `✓ ${ctx.say(ctx.words.useful, { before, after })}`;
-  mark(g, "text", "gain", { x: from - 8, y: y + 5, "text-anchor": "end", class: "fl-big fl-good" }, saves && ctx.step.final ? gain : "");
-  mark(body, "text", "minutes", { x: round((from + to) / 2), y: y + 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
-  const named = critical && ctx.simple && ctx.asked() === "shorter" && to + widthOf(ctx.words.path, 600, 15) + 20 < x.range[1];
-  mark(g, "text", "path", { x: to + 12, y: y + 4, class: "fl-failover-critical fl-big" }, named && !row.begin ? ctx.words.path : "");
+  const planned = ctx.view.rows[n];
+  const isCut = step?.cut === row.step;
+  const offered = !ctx.revealed && ctx.question().options.some(({ value }) => value === row.step);
+  mark(g, "rect", "lane", { x: 6, y: y - high / 2, width: isCut || offered ? ctx.width - 12 : 0, height: high, rx: 8, class: "fl-failover-lane" });
+  mark(g, "text", "owner", { x: 12, y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
+  const width = left - owners - (narrow || owners ? 18 : 36);
+  clipped(g, "name", row.name, { x: owners + 14, y: y + (lines > 1 && widthOf(row.name) > width ? -4 : 4), width, count: lines, className: ctx.simple && !narrow ? "fl-node-title" : null });
+  mark(g, "rect", "before", { x: to + 1, y: y - bar / 2 + 1, width: isCut ? Math.max(0, x(planned.end) - to - 1) : 0, height: bar - 2, rx: 6, class: "fl-failover-cut" });
+  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-slack": ctx.revealed && !row.critical, style: `translate: ${round(from)}px ${y}px` });
+  mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
+  const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
+  mark(body, "text", "minutes", { x: round((to - from) / 2), y: 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
 }
 
-// From the end of what a step waits for to its beginning.
-function drawWaits(g, view, ctx, { x, yOf, bar }, row, n) {
+// An arrow drops into a step that starts right away, and runs along its own row when there's time to spare.
+function drawWaits(g, ctx, { x, yOf, bar, rows }, row, n) {
   marks(g, "waits", row.waits, ([from, kind]) => `${from} ${kind}`, (wait, [from, kind]) => {
-    const [start, end] = [x(view.rows[from].end), x(row.begin) + 4];
+    const [start, end, down] = [x(rows[from].end), x(row.begin), Math.sign(yOf(n) - yOf(from))];
     const heavy = ctx.revealed && row.critical && row.before === from;
-    const d = `M${round(start)} ${yOf(from)}H${round(end)}V${round(yOf(n) + (yOf(from) < yOf(n) ? -1 : 1) * (bar / 2 + 1))}`;
-    const look = `fl-failover-wait fl-failover-${kind}${heavy ? " fl-failover-heavy" : ""}`;
-    mark(wait, "path", "arrow", { d, "marker-end": arrowHead(ctx, "wait"), class: look });
+    const direct = `M${Math.max(x(rows[from].begin) + 2, start - 18)} ${yOf(from)}V${yOf(n) - 6 * down}q0 ${6 * down} 6 ${6 * down}H${end - 1}`;
+    const slack = `M${start} ${yOf(from)}H${end + 2}q6 0 6 ${6 * down}V${yOf(n) - down * (bar / 2 + 1)}`;
+    mark(wait, "path", "arrow", { d: end > start ? slack : direct, "marker-end": arrowHead(ctx, heavy ? "path" : "wait"), class: `fl-failover-wait fl-failover-${kind}`, "data-critical": heavy });
   });
+}
+
+// What the guide says about the step that it shortens, and the time that this saves.
+function drawGain(g, view, ctx, { x, yOf, bar, rows, left, bottom, limit }) {
+  const { says, cut, final, tone } = ctx.step;
+  const n = cut ? rows.findIndex((row) => row.step === cut) : rows.findIndex((row) => row.critical);
+  const room = x(rows[n].begin) - left;
+  let at = { x: x(rows[n].end) + 6, y: yOf(n), side: "right", width: x.range[1] - x(rows[n].end) - 20 };
+  if (cut) at = room > 90 ? { x: left + room - 22, y: yOf(n), side: "left", width: room - 14 } : { x: x(rows[n].end + 0.5), y: yOf(n) - bar / 2 - 1 };
+  callout(ctx, g, "says", says, { ...at, tone });
+  mark(g, "rect", "saved", { x: x(limit.minutes), y: 10, width: cut ? x(view.whole_min) - x(limit.minutes) : 0, height: bottom - 10, fill: "var(--fl-ok)", opacity: 0.22 });
+  const gain = `${ctx.number(view.whole_min, 1)} → ${inMinutes(ctx, limit.minutes)}`;
+  mark(g, "text", "gain", { x: x(limit.minutes) - 12, y: ctx.narrow ? 52 : 58, "text-anchor": "end", class: `fl-good ${ctx.narrow ? "fl-big" : "fl-huge"}` }, cut && final ? gain : "");
 }
 
 // The end of a bar: how long the step takes.
@@ -90,11 +102,10 @@ function drawRuns(parent, view, ctx, { x, left, top, limit }, rto) {
   }).join("");
   mark(parent, "path", "in-time", { d: bars(left, rto), class: "fl-failover-in-time" });
   mark(parent, "path", "late", { d: bars(rto, x.range[1]), class: "fl-failover-late" });
-  mark(parent, "path", "base", { d: `M${left} ${base}H${x.range[1]}`, class: "fl-failover-rule" });
   const kept = view.runs.filter((t) => t <= limit.minutes).length / view.runs.length;
   const share = (100 * kept).toLocaleString("en", { maximumFractionDigits: 0, roundingMode: "halfEven" });  // as Python rounds it
   besideRto(parent, "kept", rto, top + 18, ctx.say(limit.met, { share }), ctx);
-  mark(parent, "text", "count", { y: top + 72, class: "fl-soft" }, ctx.say(ctx.words.runs, { n: view.runs.length }));
+  mark(parent, "text", "count", { x: 14, y: top + 72, class: "fl-soft" }, ctx.say(ctx.words.runs, { n: view.runs.length }));
 }
 
 // The curve is made of straight parts, so what lies between two of its points can be read off.
@@ -116,30 +127,31 @@ function drawClients(parent, view, ctx, { x, top, bottom }, rto) {
 }
 
 function besideRto(parent, key, rto, y, text, ctx) {
-  const before = rto + 10 + widthOf(text, 600) > ctx.width - RIGHT && rto > ctx.width / 2;
-  mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: "fl-strong fl-halo", "data-spot": key !== "word" && ctx.asked() }, text);
+  const before = rto + 10 + widthOf(text, 600, 13) > ctx.width - RIGHT && rto > ctx.width / 2;
+  mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: ctx.simple && ctx.asked() === "shorter" ? "fl-big" : "fl-node-title fl-halo", "data-spot": key !== "word" && ctx.asked() }, text);
 }
 
 // The line that runs are measured against: the RTO, unless the question is about the runbook's own length.
-function limitOf(view, { simple, asked, words, params, say, number }) {
-  const own = simple && { shorter: words.plan, sum: words.plan }[asked()];
-  const minutes = own ? view.whole_min : params.rto_min;
+function limitOf(view, { simple, asked, words, params, say, number, step }) {
+  const own = simple && { shorter: words.finish, sum: words.plan }[asked()];
+  const minutes = own ? view.whole_min - (step?.saved_min ?? 0) : params.rto_min;
   return { minutes, text: say(own || words.rto, { n: number(minutes, 1) }), met: own ? words.on_time : words.kept };
 }
 
-function drawRto(group, ctx, { x, bottom, limit: { text } }, rto) {
+function drawRto(group, ctx, { x, bottom, charts, limit: { text } }, rto) {
   const { words, params, spec } = ctx;
   const { min, max, step } = spec.controls.find((control) => control.name === "rto_min");
-  mark(group, "path", "line", { d: `M${round(rto)} 2V${bottom}`, class: "fl-failover-rto" });
-  besideRto(group, "word", rto, 12, text, ctx);
+  mark(group, "path", "line", { d: `M${round(rto)} 10V${bottom}`, class: "fl-failover-rto" });
+  besideRto(group, "word", rto, 24, text, ctx);
+  mark(group, "path", "flag", { d: charts.length ? "" : `M${round(rto)} 10l20 8l-20 8z`, class: "fl-failover-rto", fill: "var(--fl-text-2)" });
   if (ctx.simple) return;
-  draggable(grip(group, "handle", rto, 9, 16), {
+  draggable(grip(group, "handle", rto, 18, 16), {
     label: words.rto_label, value: params.rto_min, min, max, step, text, at: (px) => x.invert(px), set: (v) => ctx.set("rto_min", v),
   });
 }
 
 export const picture = {
-  height: (_width, view, ctx) => layout(view, ctx).bottom + 24,
+  height: (_width, view, ctx) => layout(view, ctx).bottom + 30,
   prepare: (view, ctx) => Object.assign(view, { guide: view.guides[ctx.asked()], featured: ctx.asked() === "clients" ? "ttl_min" : "alone" }),
 
   // While something is dragged the axis stays as it is: otherwise it would run away under the pointer.
@@ -157,19 +169,24 @@ export const picture = {
     if (!charts.length) ctx.end = Math.max(1, view.whole_min, ...view.rows.map((row) => row.end));
     const at = scale(0, ctx.end, left, right);
     const x = Object.assign((t) => at(Math.min(t, ctx.end)), at);  // what is later lies at the edge
-    const frame = { ...places, x, limit: limitOf(view, ctx) };
+    const rows = view.rows.map((row) => ({ ...row, ...ctx.step?.times?.[row.step] }));
+    const frame = { ...places, x, rows, limit: limitOf(view, ctx) };
     const rto = x(frame.limit.minutes);
+    mark(svg, "rect", "card", { width: ctx.width, height: ctx.height, rx: 12, class: "fl-card" });
     axisX(svg, "axis", at, { y: bottom, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
-    marks(svg, "arrows", view.rows, (row) => row.step, (g, row, n) => drawWaits(g, view, ctx, frame, row, n));
-    marks(svg, "steps", view.rows, (row) => row.step, (g, row, n) => drawStep(g, ctx, frame, row, n));
+    const keyOf = (row) => `${row.step} ${ctx.simple} ${ctx.width}`;  // a new layout isn't animated
+    for (const critical of [false, true]) {
+      marks(svg, `arrows ${critical}`, rows.filter((row) => row.critical === critical), keyOf, (g, row) => drawWaits(g, ctx, frame, row, rows.indexOf(row)));
+    }
+    marks(svg, "steps", rows, keyOf, (g, row, n) => drawStep(g, ctx, frame, row, n));
     marks(svg, "limit", [ctx.simple], String, (g) => drawRto(g, ctx, frame, rto));
     marks(svg, "charts", charts, String, (g, name, i) => {
       const top = chartsTop + i * CHART_HEIGHT;
       const [title, drawChart] = name === "runs" ? [words.done, drawRuns] : [words.clients, drawClients];
-      mark(g, "text", "title", { y: top + 56, class: "fl-strong" }, title);
+      mark(g, "text", "title", { x: 14, y: top + 56, class: "fl-strong" }, title);
       drawChart(mark(g, "g", "answer", { class: "fl-answer" }), view, ctx, { ...frame, top }, rto);
-      cover(ctx, { x: left, y: top + 4, width: right - left, height: CHART_HEIGHT - 6, parent: g });
     });
+    marks(svg, "gain", ctx.step ? [view] : [], () => "gain", (g) => drawGain(g, view, ctx, frame));
     marks(svg, "ends", ctx.simple ? [] : view.rows, (row) => row.step, (g, row, n) => drawEnd(g, ctx, frame, row, n));
   },
 };

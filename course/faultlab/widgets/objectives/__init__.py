@@ -32,7 +32,7 @@ from faultlab.models.objectives import (
     is_about_a_key,
     worst_case,
 )
-from faultlab.widgets.kit._guide import step
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,
@@ -147,7 +147,7 @@ class ObjectivesPanel(Panel):
                 slider("people", _("Time to detect and decide"), 18, 0, 240, 6, _("min"), more=True),
             ],
             "presets": self._presets(),
-            "reading": _("Each cylinder is a backup, and the bar under it shows when it's being written."),
+            "reading": _("Each block is an hour of writes. The database can fail at any moment."),
             "featured": "every",
             "words": self._words(),
         }  # fmt: skip
@@ -179,7 +179,7 @@ class ObjectivesPanel(Panel):
                           left, name="left")  # fmt: skip
         return [
             preset("daily", _("Nightly backups"),
-                   _("A 24-hour limit on data loss (the RPO) needs backups more often than daily.")),
+                   _("Daily backups can lose more than a day of data.")),
             preset("promise", _("Large database"),
                    _("Loading the backup alone uses up the entire RTO."),
                    question(both, which, name="broken"), log="hour", size=1000, speed=200, rpo=1, rto=5),
@@ -197,11 +197,15 @@ class ObjectivesPanel(Panel):
             "incident": _("Incident"),
             "hour": _("just before hour {n}"),
             "hours": _("{n} h"),
-            "states": {"intact": _("backup"), "used": _("restored"), "unfinished": _("unfinished")},
+            "writes": _("Writes to the database"),
+            "backup": _("Snapshot"),
+            "complete": _("Fully saved"),
+            "unfinished": _("Still saving"),
+            "replay": _("WAL replay"),
             "between": _("{n} h between backups"),
-            "log": _("WAL replay"),
-            "lost": _("Data loss: {span}"),
-            "away": _("Downtime: {span}"),
+            "takes": _("Takes {n} h to save"),
+            "loss": _("Data loss: {span}"),
+            "downtime": _("Downtime: {span}"),
             "phases": {name: _(text) for name, text in PHASES.items()},
         }
 
@@ -213,16 +217,10 @@ class ObjectivesPanel(Panel):
         (loss_h, downtime_h), notice = self._worst(how, here)
         rpo_h, rto_h = params["rpo"], params["rto"]
         begins = [n * how.every_h for n in range(math.ceil(END_H / how.every_h))]
-        lost = _("Everything written in the last {span} before the incident is lost.", span=span(here.loss_h))
-        phase, phase_h = max(here.phases, key=lambda one: one[1])
-        slowest = _(
-            "The longest part of the downtime is “{phase}”: {span}.", phase=_(PHASES[phase]), span=span(phase_h)
-        )
         return {
-            "steps": [step(". ".join(restored(how, here)) + ".", spot="used"), step(lost, spot="loss", key=True),
-                      step(slowest, spot=phase)],
+            "steps": _steps(how, here),
             "at_h": here.at_h, "end_h": END_H, "copies": [[begin, begin + how.takes_h] for begin in begins],
-            "log_every_h": how.log_every_h, "copy_h": here.copy_h, "state_h": here.state_h,
+            "copy_h": here.copy_h, "state_h": here.state_h,
             "loss": {"h": here.loss_h, "text": span(here.loss_h), **promised("RPO", rpo_h, here.loss_h, loss_h)},
             "downtime": {"h": here.downtime_h, "text": span(here.downtime_h),
                          **promised("RTO", rto_h, here.downtime_h, downtime_h)},
@@ -235,7 +233,7 @@ class ObjectivesPanel(Panel):
             ],
             "summary": _("This incident causes {loss} of data loss and {downtime} of downtime.",
                          loss=span(here.loss_h), downtime=span(here.downtime_h)),
-            "log": [f"{_(PHASES[name])}: {span(hours)}" for name, hours in here.phases],
+            "log": [*restored(how, here), *(f"{_(PHASES[name])}: {span(hours)}" for name, hours in here.phases)],
             "notice": notice,
         }  # fmt: skip
 
@@ -262,6 +260,20 @@ class ObjectivesPanel(Panel):
             if here_h > most_h + 1e-6:
                 return most, _(message, most=span(most_h), actual=span(here_h))
         return most, None
+
+
+def _steps(how: Policy, here: Incident) -> list[Step]:
+    saved = _("A backup holds only what was written before it started, at hour {n}.", n=plain(here.copy_h))
+    next_h = here.copy_h + how.every_h
+    failed = _("The database fails before the next backup is complete.")
+    phase, phase_h = max(here.phases, key=lambda one: one[1])
+    slowest = _("The longest part of the downtime is “{phase}”: {span}.", phase=_(PHASES[phase]), span=span(phase_h))
+    return [
+        step(saved, now_h=here.copy_h + how.takes_h, hour=here.copy_h, says=_("Green writes are safe"), tone="ok"),
+        step(failed, key=True, hour=next_h, says=_("Can't be restored") if next_h < here.at_h else "", tone="failed"),
+        step(slowest, spot=phase),
+        step(""),
+    ]
 
 
 def promised(name: str, promise_h: float, here_h: float, worst_h: float) -> dict[str, Any]:

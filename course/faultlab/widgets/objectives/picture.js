@@ -1,97 +1,101 @@
-// Backups and an incident on a timeline, with the data that's lost. Below them, the phases of the downtime.
+// A database's writes, hour by hour, and the backups that save them. Below them, the phases of the downtime.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { axisX, band, clamp, cover, draggableMoment, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
+import { clamp, draggableMoment, mark, marks, scale, widthOf } from "../kit/drawing.js";
 
-const LINE = { handle: 24, copies: 80, writing: 110, loss: 122, axis: 146, result: 192, radius: 24 };
-const LARGE = { handle: 24, copies: 104, writing: 152, loss: 216, axis: 256, result: 239, radius: 36 };
-const DOWNTIME = { result: 236, phases: 266, row: 22, names: 170 };
+const WRITES = { top: 70, bottom: 110 };
+const DOWNTIME = { top: 232, row: 20 };
 
 const showsDowntime = (ctx) => !ctx.simple || ctx.spec.reveal || ctx.asked() !== "most";
+const hours = (ctx, n) => ctx.say(ctx.words.hours, { n: ctx.number(n, 1) });
 
-function drawCopies(view, ctx, x, levels) {
-  const radius = Math.min(levels.radius, ctx.width / 14, (x(ctx.params.every) - x(0)) * 0.4);
-  marks(ctx.svg, "copies", view.copies.filter(([begin]) => x.domain[0] <= begin && begin < view.at_h), ([begin]) => begin, (g, [begin, ready]) => {
-    const used = ctx.revealed && begin === view.copy_h;
-    const unfinished = ctx.revealed && ready >= view.at_h;
-    const copy = mark(g, "g", "copy", { transform: `translate(${round(x(begin))} ${levels.copies})` });
-    drawShape(copy, { shape: "database", hue: 1, lead: used, down: unfinished }, radius);
-    const pitch = x(ctx.params.every) - x(0);
-    let label = pitch > 110 ? ctx.words.states[unfinished ? "unfinished" : "intact"] : "";
-    if (used) label = ctx.words.states.used;
-    const left = Math.min(-widthOf(label, 600) / 2, x(view.at_h) - x(begin) - widthOf(label, 600) - 6);
-    mark(copy, "text", "state", { x: Math.max(-x(begin), left), y: -radius - 8, class: unfinished ? "fl-strong fl-wrong" : "fl-strong" }, label);
-    mark(g, "rect", "writing", { x: x(begin), y: levels.writing, width: x(ready) - x(begin) - 1, height: 6, rx: 3, fill: "var(--fl-accent)" });
+function drawWrites(view, ctx, x, { failed, judged }) {
+  const [from, to] = x.domain;
+  const starts = Array.from({ length: to - from }, (_hour, i) => from + i);
+  marks(ctx.svg, "writes", starts, String, (g, hour) => {
+    let state = judged ? "lost" : "written";
+    if (ctx.revealed && hour + 0.5 < view.state_h) state = hour < view.copy_h ? "saved" : "replayed";
+    if (ctx.revealed && hour >= (ctx.step?.now_h ?? view.at_h)) state = "later";
+    mark(g, "rect", "hour", { x: x(hour) + 1, y: WRITES.top, width: (x(1) - x(0)) * 0.84, height: WRITES.bottom - WRITES.top, rx: (x(1) - x(0)) / 5, class: "fl-objectives-hour", "data-state": state, style: `--delay: ${20 * (hour - from)}ms` });
+    const ticked = hour % 12 === 0 && !(failed && Math.abs(x(hour) - x(view.at_h)) < 22);
+    mark(g, "text", "tick", { x: x(hour), y: WRITES.top - 8, "text-anchor": "middle", class: "fl-soft" }, ticked ? hours(ctx, hour) : "");
   });
 }
 
-// Where the incident lies.
-function drawIncident(ctx, x, levels) {
-  const { words, say, params: { at } } = ctx;
-  const group = mark(ctx.svg, "g", "incident", { class: !showsDowntime(ctx) && "fl-answer" });
-  const text = say(words.hour, { n: ctx.number(at, 1) });
-  const here = round(x(at));
-  mark(group, "line", "line", { x1: here, x2: here, y1: levels.handle, y2: levels.axis, class: "fl-objectives-incident" });
-  draggableMoment(ctx, group, "at", { x, y: levels.handle, label: words.incident, text });
-}
-
-function drawResult(g, ctx, { text, kept, always, promise }, title, [x, y]) {
-  const left = clamp(x, 0, ctx.width - widthOf(`✓ ${promise}`) - 40);
-  mark(g, "text", "title", { x: left, y, class: `fl-big ${kept ? "" : "fl-wrong"}` }, ctx.say(title, { span: text }));
-  mark(g, "text", "promise", { x: left, y: y + 18, class: always ? "fl-good" : "fl-wrong" }, `${always ? "✓" : "✗"} ${promise}`);
-}
-
-function drawDowntime(g, { downtime, phases }, ctx) {
-  const x = scale(0, Math.max(downtime.h, downtime.promise_h), DOWNTIME.names, ctx.width - 16);
-  drawResult(g, ctx, downtime, ctx.words.away, [0, DOWNTIME.result]);
-  let elapsed = 0;
-  marks(g, "phases", phases.filter(([, hours]) => hours), ([name]) => name, (row, [name, hours, text], i) => {
-    const y = DOWNTIME.phases + i * DOWNTIME.row;
-    mark(row, "text", "name", { y: y + 13 }, `${ctx.words.phases[name]}: ${text}`);
-    mark(row, "rect", "bar", { x: x(elapsed), y, width: Math.max(1.5, x(hours) - x(0)), height: 17, rx: 3, fill: "var(--fl-accent)", "data-spot": name });
-    elapsed += hours;
-  });
-  mark(g, "path", "limit", { d: `M${x(downtime.promise_h)} ${DOWNTIME.phases}V${ctx.height - 14}`, class: "fl-objectives-limit" });
-  mark(g, "text", "rto", { x: x(downtime.promise_h), y: ctx.height - 2, "text-anchor": "middle", class: "fl-strong" }, "RTO");
+function drawBackup(g, [begin, ready], ctx, x, { failed, radius, y }) {
+  const { view, words } = ctx;
+  const used = ctx.revealed && begin === view.copy_h;
+  const unfinished = failed && ready >= view.at_h;
+  mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.bottom + 8}V${y - radius - 4}`, class: "fl-objectives-snapshot" });
+  drawShape(mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})` }), { shape: "database", hue: used ? "ok" : 1, lead: used, down: unfinished }, radius);
+  let name = used ? words.complete : words.backup;
+  if (unfinished) name = words.unfinished;
+  mark(g, "text", "name", { x: Math.max(40, x(begin)), y: y + radius + 19, "text-anchor": "middle", class: "fl-node-title" }, x(ctx.params.every) - x(0) > 84 ? name : "");
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
-function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x) {
-  const { words, say, params, step } = ctx;
-  const next = Math.min(at_h, copy_h + params.every);
-  const spans = [[copy_h, next], [next, at_h]].filter(([from, to]) => from < to);
-  marks(g, "spans", spans, (_span, i) => i, (one, [from, to], i) => {
-    const texts = [[words.between, words.hours][next < at_h ? i : 1], words.hours].map((text) => say(text, { n: ctx.number(to - from, 1) }));
-    mark(one, "path", "bracket", { d: `M${x(from) + 1} 168v10H${x(to) - 2}v-10`, fill: "none", stroke: "var(--fl-accent)", "stroke-width": 2 });
-    mark(one, "text", "length", { x: Math.min((x(from) + x(to)) / 2, x(to) - 18), y: 199, "text-anchor": "middle", class: "fl-big fl-halo" }, texts.find((text) => widthOf(text, 600, 15) < x(to) - x(from) + 14) ?? "");
+function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { failed, judged }) {
+  const next = Math.min(at_h, copy_h + ctx.params.every);
+  const spans = [[copy_h, next], [next, at_h]].filter(([from, to]) => from < to && state_h === copy_h);
+  marks(g, "spans", failed ? spans : spans.slice(0, 1), (_span, i) => i, (one, [from, to], i) => {
+    const texts = [ctx.say(ctx.words.between, { n: ctx.params.every }), hours(ctx, to - from)].slice(to - from === ctx.params.every ? 0 : 1);
+    mark(one, "path", "bracket", { d: `M${x(from) + 7} 118v8H${x(to) - (i ? 0 : 7)}v-8`, class: "fl-objectives-bracket" });
+    mark(one, "text", "length", { x: i ? x(from) + 12 : (x(from) + x(to)) / 2, y: 147, "text-anchor": i ? "start" : "middle", class: "fl-big" }, texts.find((text) => i || widthOf(text, 600, 15) + 24 < x(to) - x(from)) ?? "");
   });
-  const lost = mark(g, "g", "lost", { class: "fl-answer", display: step?.spot === "used" && "none" });
-  const text = say(words.lost, { span: loss.text });
-  const half = widthOf(text, 600, 15) / 2;
-  mark(lost, "rect", "bar", { x: x(state_h), y: LARGE.loss, width: x(at_h) - x(state_h), height: 34, rx: 6, class: "fl-band-1" });
-  mark(lost, "text", "text", { x: clamp((x(state_h) + x(at_h)) / 2, half, x(at_h) - half - 6), y: LARGE.result, "text-anchor": "middle", class: "fl-big" }, text);
+  const sum = spans.length > 1 ? `${spans.map(([from, to]) => ctx.number(to - from, 1)).join(" + ")} = ${loss.text}` : loss.text;
+  mark(g, "text", "sum", { x: ctx.width / 2, y: 296, "text-anchor": "middle", class: `fl-wrong ${ctx.narrow ? "fl-big" : "fl-huge"}` }, judged ? ctx.say(ctx.words.loss, { span: sum }) : "");
+}
+
+function drawDowntime(g, view, ctx) {
+  const { downtime, phases } = view;
+  const [left, top] = ctx.narrow ? [14, DOWNTIME.top + 88] : [290, DOWNTIME.top + 14];
+  const x = scale(0, Math.max(downtime.h, downtime.promise_h), left + 180, ctx.width - 22);
+  mark(g, "rect", "card", { y: DOWNTIME.top, width: ctx.width, height: ctx.height - DOWNTIME.top, rx: 12, class: "fl-card" });
+  marks(g, "results", ["loss", "downtime"], String, (one, key, i) => {
+    const { text, kept, always, promise } = view[key];
+    const y = DOWNTIME.top + (ctx.narrow ? 22 + 40 * i : 36 + 52 * i);
+    mark(one, "text", "title", { x: 14, y, class: kept || !ctx.revealed ? "fl-big" : "fl-big fl-wrong" }, ctx.say(ctx.words[key], { span: ctx.revealed ? text : "–" }));
+    mark(one, "text", "promise", { x: 14, y: y + 17, class: `fl-answer ${always ? "fl-good" : "fl-wrong"}` }, `${always ? "✓" : "✗"} ${promise}`);
+  });
+  let elapsed = 0;
+  marks(g, "phases", phases.filter(([, length]) => length), ([name]) => name, (row, [name, length, text], i) => {
+    const y = top + i * DOWNTIME.row;
+    mark(row, "text", "name", { x: left, y: y + 12 }, ctx.words.phases[name] + (ctx.revealed ? `: ${text}` : ""));
+    mark(row, "rect", "track", { x: x(0), y, width: x.range[1] - x(0), height: 15, rx: 4, fill: "var(--fl-ground-2)" });
+    mark(row, "rect", "bar", { x: x(elapsed), y, width: Math.max(1.5, x(length) - x(0)), height: 15, rx: 4, fill: "var(--fl-accent)", class: "fl-answer", "data-spot": name });
+    elapsed += length;
+  });
+  mark(g, "path", "limit", { d: `M${x(downtime.promise_h)} ${top}V${ctx.height - 21}`, class: "fl-objectives-bracket fl-answer" });
+  mark(g, "text", "rto", { x: x(downtime.promise_h), y: ctx.height - 7, "text-anchor": "middle", class: "fl-strong fl-answer" }, "RTO");
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => (showsDowntime(ctx) ? DOWNTIME.phases + 5 * DOWNTIME.row + 12 : LARGE.axis + 30),
-  prepare(view, ctx) { view.guide = showsDowntime(ctx) ? view.steps : view.steps.slice(0, -1); },
+  height(_width, _view, ctx) {
+    if (!showsDowntime(ctx)) return 320;
+    return DOWNTIME.top + (ctx.narrow ? 206 : 136);
+  },
+  prepare(view, ctx) { view.guide = view.steps.filter((step) => showsDowntime(ctx) || !step.spot); },
 
   draw(view, ctx) {
-    const { svg, words, width } = ctx;
+    const { svg, words, width, step, params } = ctx;
     const full = showsDowntime(ctx);
-    const zoomed = !full && view.copy_h >= 24 && view.at_h <= 54;
-    const [from, to] = zoomed ? [22, 54] : [0, view.end_h];
-    const x = scale(from, to, 26, width - 16);
-    const levels = full ? LINE : LARGE;
-    axisX(svg, "hours", x, { y: levels.axis, values: [0, 12, 24, 36, 48, 60, 72].filter((n) => from <= n && n <= to), format: (n) => ctx.say(words.hours, { n }) });
-    drawIncident(ctx, x, levels);
-    drawCopies(view, ctx, x, levels);
-    marks(svg, "sum", full || !ctx.revealed ? [] : [view], () => "sum", (g) => drawSum(g, view, ctx, x));
-    const answer = mark(svg, "g", "answer", { class: "fl-answer", display: !full && "none" });
-    const { text } = view.loss;
-    band(answer, "bars", [[x(view.copy_h), x(view.state_h), words.log], [x(view.state_h), x(view.at_h), text]], { y: LINE.loss, known: [words.log, text] });
-    drawResult(mark(answer, "g", "loss", { "data-spot": full && "loss" }), ctx, view.loss, words.lost, [x(view.state_h), LINE.result]);
-    marks(answer, "downtime", showsDowntime(ctx) ? [view] : [], () => "downtime", (g) => drawDowntime(g, view, ctx));
-    cover(ctx, { x: 0, y: LINE.result - 14, width, height: full ? ctx.height - LINE.result + 14 : 70 });
+    const [from, to] = !full && view.copy_h >= 24 && view.at_h <= 54 ? [18, 54] : [0, view.end_h];
+    const x = scale(from, to, from ? 22 : 42, width - 22);
+    const radius = Math.min(full ? 20 : 36, x(view.copy_h) - 2, (x(params.every) - x(0)) * 0.4);
+    const scene = { radius, y: full ? 166 : 198, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
+    mark(svg, "rect", "card", { width, height: full ? DOWNTIME.top - 12 : ctx.height, rx: 12, class: "fl-card" });
+    mark(svg, "text", "title", { x: 22, y: 43, class: "fl-node-title" }, x(params.at) > widthOf(words.writes, 600, 13) + 34 ? words.writes : "");
+    drawWrites(view, ctx, x, scene);
+    const copies = view.copies.filter(([begin]) => from <= begin && begin < view.at_h);
+    marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(mark(g, "g", "copy", { class: copy[0] >= step?.now_h && "fl-objectives-later" }), copy, ctx, x, scene));
+    const replayed = scene.failed && x(Math.min(view.state_h, view.copy_h + params.every)) - x(view.copy_h) > 84;
+    mark(svg, "text", "replay", { x: x(view.copy_h) + 8, y: WRITES.bottom + 18 }, replayed ? words.replay : "");
+    const incident = mark(svg, "g", "incident", { display: !full && !scene.failed && "none" });
+    mark(incident, "path", "line", { d: `M${x(params.at)} 38V${WRITES.bottom + 4}`, class: "fl-objectives-incident" });
+    draggableMoment({ ...ctx, width: width - 10 }, incident, "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
+    marks(svg, "result", [full], String, (g) => (full ? drawDowntime(g, view, ctx) : drawSum(g, view, ctx, x, scene)));
+    const { says, hour, tone } = step ?? { says: !ctx.revealed && ctx.say(words.takes, { n: ctx.number(params.takes, 1) }), hour: view.copy_h };
+    callout(ctx, svg, "says", !full && says, { x: clamp(x(hour), 20, width - 20), y: scene.y + radius + 28, side: "below", tone });
   },
 };

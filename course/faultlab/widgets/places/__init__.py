@@ -1,7 +1,7 @@
 """The map of copies: what lies where, what a disaster takes or makes useless, and what brings the data back.
 
 1. Three places: the zone in which the work is done, another zone of that region, another region. Each copy of one kind
-   of data is a card in its place: *hot* is a server that can take over, *warm* a backup that is loaded when it is
+   of data is drawn in its place: *hot* is a server that can take over, *warm* a backup that is loaded when it is
    needed, *cold* an archive that has to be woken first. The log leads a backup forward in time.
 2. The learner chooses the disaster and switches copies on and off. `models/backup_plan.py` says what is used. What is
    not used is struck out with its reason, which comes from the same model: each copy is tried alone.
@@ -15,6 +15,7 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from itertools import accumulate
 from typing import Any
 
 from faultlab.i18n import N_, _, ngettext, years
@@ -47,7 +48,7 @@ from faultlab.models.backup_plan import (
     suffer,
 )
 from faultlab.models.prices import DEEP, MONTH_D
-from faultlab.widgets.kit._guide import step
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,
@@ -159,29 +160,18 @@ class PlacesPanel(Panel):
             since = duration(disaster.since_h)
             loss["text"] = _("{loss} + {since} rolled back", loss=loss["text"], since=since)
             told += " " + _("Writes from the last {since} are also rolled back.", since=since)
-        struck = _(
-            "Backups that this incident makes unusable: {n} of {total}.",
-            n=sum(card["fate"] == STRUCK for card in cards),
-            total=len(on),
-        )
-        parts = [(_(STEPS[name]), hours) for name, hours in sorted(found.steps, key=lambda one: -one[1])[:1]]
-        parts += [(_("Other steps"), found.downtime_h - hours) for _name, hours in parts if found.copy]
-        actions = {
-            HOT: _("The hot backup is already running, so it takes over."),
-            WARM: _("The warm backup has to be loaded into a new database first."),
-            COLD: _("The cold backup has to be retrieved from the archive, then loaded."),
-            LOG: _("Replaying the write-ahead log (WAL) adds the writes made since that backup."),
-        }
-        used = [step(actions[card["kind"]], spot=f"card-{card['i']}") for card in cards if card["fate"] == USED]
+        ends = list(accumulate(hours for _name, hours in found.steps))
         return {
-            "guide": [step(struck, key=not used, pending=True), *(one | {"key": one is used[0]} for one in used)],
+            "guide": _steps(cards, found, disaster),
             "lost": list(disaster.lost),
-            "happened": _(HAPPENS[disaster.name]),
-            "data": {"name": _("Payments DB"), "size": _("{n} GB", n=written(TRANSACTIONS.size_gb))},
             "places": [[card for card in cards if card["place"] == place] for place in PLACES],
             "loss": loss,
             "downtime": measured(found.downtime_h, RTO_H),
-            "steps": [[name, hours, duration(hours)] for name, hours in parts],
+            "steps": [
+                {"from": end - hours, "to": end, "text": f"{_(STEPS[name])}: {duration(hours)}", "total": duration(end)}
+                for (name, hours), end in zip(found.steps, ends, strict=True)
+                if found.copy
+            ],
             "price": money(usd),
             "answers": {
                 "which": outcome(used_kind(found), told),
@@ -199,18 +189,44 @@ class PlacesPanel(Panel):
         }
 
 
+def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaster) -> list[Step]:
+    """In each step, `waiting` lists the backups that aren't in use yet, and `phases` counts the finished phases."""
+    actions = {
+        HOT: (_("The hot backup is already running, so it takes over."), _("Nothing to load")),
+        WARM: (
+            _("A warm backup is only a file, so all of it has to be loaded into a database."),
+            _("500 GB at 15 GB/min"),
+        ),
+        COLD: (_("The cold backup has to be retrieved from the archive, then loaded."), _("Waiting for the archive")),
+        LOG: (_("Replaying the write-ahead log (WAL) adds the writes made since that backup."), _("Catching up")),
+    }
+    used = [card for card in cards if card["fate"] == USED]
+    waiting = [card["i"] for card in used]
+    remote = bool(used) and used[0]["place"] == REGION
+    struck = _("The database fails, and the incident also takes out {n} of its backups.")
+    struck = struck.format(n=sum(card["fate"] == STRUCK for card in cards))
+    noticed = sum(name == "notice" for name, _hours in found.steps)
+    steps = [step(struck, key=not used, waiting=waiting, phases=noticed, says=_(HAPPENS[disaster.name]), tone="failed")]
+    for n, card in enumerate(used, 1):
+        text, says = actions[card["kind"]]
+        phases = len(found.steps) - 1 - len(waiting[n:])
+        steps.append(step(text, key=n == 1, waiting=waiting[n:], phases=phases, says=says))
+    back = _("Online, {loss} of data lost", loss=duration(found.loss_h))
+    steps.append(step("", waiting=[], says=back if used and used[0]["kind"] != HOT else "", tone="ok"))
+    return [steps[0], *(one | {"remote": remote} for one in steps[1:])]
+
+
 def presets(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
     return [
         preset("region", _("Region outage"),
-               _("Loading takes most of that time. Click the hot backup to turn it on and skip loading.")),
-        preset("damage", _("Data corruption"), _("WAL replay recovers every write up to the corruption. Turn off "
-                                                    "the WAL archive and compare."), asked["damage"],
-               disaster=DAMAGE.name, off=[]),
+               _("Without a hot backup, most of the downtime goes to loading data.")),
+        preset("damage", _("Data corruption"), _("WAL replay recovers every write up to the corruption."),
+               asked["damage"], disaster=DAMAGE.name, off=[]),
         preset("ransom", _("Ransomware attack"),
                _("You need a backup that's immutable (the padlock) and predates the break-in."),
                asked["ransom"], disaster=RANSOM.name, off=[]),
-        preset("unpractised", _("Untested backups"), _("The simulator assumes that an untested backup won't restore. "
-                                                  "Turn on regular restore tests and compare."), asked["unpractised"],
+        preset("unpractised", _("Untested backups"),
+               _("The simulator assumes that an untested backup won't restore."), asked["unpractised"],
                disaster=MISTAKE.name, practised=False, off=[]),
     ]  # fmt: skip
 
@@ -292,7 +308,6 @@ def measured(hours: float, allowed_h: float) -> dict[str, Any]:
     known = hours if math.isfinite(hours) else None
     return {
         "hours": known,
-        "allowed": allowed_h,
         "good": hours <= allowed_h,
         "text": duration(hours),
         "most": duration(allowed_h),
@@ -371,10 +386,7 @@ def questions() -> dict[str, dict[str, Any]]:
     ]
     return {
         "region": question(
-            _(
-                "The primary region goes down. The second region has no hot backup, but can load a 500 GB warm one "
-                "at 15 GB/min. How long is the downtime?"
-            ),
+            _("The primary region goes down, and backups load at 15 GB/min. How long is the downtime?"),
             downtimes,
             "downtime",
         ),
@@ -402,17 +414,15 @@ def questions() -> dict[str, dict[str, Any]]:
 def _words() -> dict[str, Any]:
     return {
         "titles": {kind: _(text) for kind, text in TITLES.items()},
-        "places": [_(PLACE_WORDS[place]) for place in PLACES],
+        "places": {place: _(text) for place, text in PLACE_WORDS.items()},
         "region": _("Primary region"),
         "why": {why: _(text) for why, text in WHY.items()},
-        "used": {
-            HOT: _("Promoted to primary"),
-            WARM: _("Restored"),
-            COLD: _("Restored"),
-            LOG: _("WAL replayed"),
-        },
+        "about": {HOT: _("Already running"), WARM: _("500 GB file"), COLD: _("Takes hours"), LOG: _("Latest writes")},
+        "databases": [_("Payments DB"), _("New database")],
+        "promoted": _("Promoted to primary"),
         "off": _("Turned off"),
-        "lost": _("Outage"),
+        "clock": _("Downtime"),
+        "zero": _("{n} min", n=0),
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),
         "downtime": _("Downtime: {t} (RTO {most})"),

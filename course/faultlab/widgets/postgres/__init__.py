@@ -1,8 +1,7 @@
 """The panel of a failover: what was measured when a real PostgreSQL primary was killed under its clients.
 
-1. Each server is a row, each client a line in it. A payment is a mark on the server that answered: confirmed and kept,
-   confirmed and lost, or without an answer.
-2. Between the rows runs the link that carries the log. While it is stuck, an asynchronous primary goes on confirming
+1. Under each server are the payments that it holds: acknowledged and kept, acknowledged and lost, or unanswered.
+2. Between them runs the link that carries the log. While it is stuck, an asynchronous primary goes on confirming
    alone, and a synchronous one keeps its clients waiting.
 3. Time is counted from the kill. The whole story is one stretch of it, the recovery another, which shows the phases:
    detection, decision, promotion, first payment.
@@ -61,7 +60,7 @@ class PostgresPanel(Panel):
             "title": _("PostgreSQL failover on real servers"),
             "chance": False,
             "question": presets[0]["question"],
-            "reading": _("Each green dot is a payment that a real PostgreSQL server acknowledged."),
+            "reading": _("Each dot is a payment on a real PostgreSQL server. Green ones are on both servers."),
             "views": {"run": _("Timeline")},
             "controls": controls,
             "presets": presets,
@@ -109,6 +108,13 @@ class PostgresPanel(Panel):
         if len(self.first) == 2:
             answers["compared"] = self._compared()
         compared = self.first.values() if len(self.first) == 2 and run.synchronous and params["part"] != WHOLE else ()
+        edges, names = moments[1:], [_(PHASES[name]) for name in run.phases()]
+        if params["part"] == WHOLE:
+            edges = [from_s, run.stuck_s, run.killed_s, run.first_write_s, to_s]
+            stalled = _("{s} s stall", s=text_number(run.killed_s - run.stuck_s, 1))
+            names = [_("In sync"), stalled, _("Downtime"), _("Serving again")]
+        spans = list(zip(edges, edges[1:], names, strict=False))
+        spans += [(run.killed_s, run.killed_s + self.runs[i - 1].recovery_s, run_name(self.runs, i)) for i in compared]
         return {
             "guide": _steps(run, [moment + shift_s for moment in moments], to_s + shift_s, params["part"]),
             "part": params["part"],
@@ -117,14 +123,13 @@ class PostgresPanel(Panel):
             "time_end_s": round(to_s + shift_s, 4),
             "events": [round(moment + shift_s, 4) for moment in moments],
             "servers": servers(run),
-            "clients": 1 + max(payment.client for payment in run.payments),
+            "synchronous": run.synchronous,
             "payments": [
-                [round(p.at_s + shift_s, 4), round(p.at_s + p.took_s + shift_s, 4), p.client,
+                [round(p.at_s + shift_s, 4), round(p.at_s + p.took_s + shift_s, 4),
                  servers(run).index(p.server), OUTCOMES.index(p.outcome)]
-                for p in run.payments
+                for p in sorted(run.payments, key=lambda p: p.at_s + p.took_s)
             ],
-            "phases": [_(PHASES[name]) for name in run.phases()],
-            "totals": [[run_name(self.runs, i), self.runs[i - 1].recovery_s] for i in compared],
+            "spans": [[begin + shift_s, end + shift_s, name] for begin, end, name in spans],
             "source": source(run),
             "answers": answers,
             "columns": [run_name(self.runs, i) for i in range(1, len(self.runs) + 1)],
@@ -231,23 +236,12 @@ def ask_compared() -> dict[str, Any]:
 
 def _words() -> dict[str, Any]:
     return {
-        "moments": [
-            _("Replication stalled"),
-            _("Primary killed"),
-            _("Failure detected"),
-            _("Fenced"),
-            _("Promoted"),
-            _("First payment"),
-        ],
-        "roles": {"primary": _("Primary"), "standby": _("Standby"), "dead": _("Down")},
-        "link": _("Copying"),
-        "stuck": _("Stalled for {s} s"),
-        "recovery": _("Phases"),
+        "roles": [[_("Primary"), _("Killed primary")], [_("Standby"), _("New primary")]],
+        "counts": [_("{n} only here"), _("Lost: {n}")],
+        "clients": _("Clients"),
+        "wires": [_("Payments"), _("Replication")],
         "ms": _("{n} ms"),
-        "lost": _("Acknowledged: {n}"),
-        "waiting": _("Clients wait"),
-        "missing": _("Payments lost: {n}"),
-        "unanswered": [_("No response"), _("Committed, no response")],
+        "unanswered": _("No response"),
     }
 
 
@@ -306,8 +300,17 @@ def _events(run: Failover) -> list[str]:
 def _steps(run: Failover, moments: Sequence[float], end_s: float, part: str) -> list[Step]:
     stalled, killed, detected, fenced, promoted, paid = map(step, _events(run), moments)
     if part == WHOLE:
-        return [stalled, killed | {"key": True}, promoted | {"at": end_s}]
-    return [killed, detected | {"key": True, "spot": "phase-0"}, fenced, promoted, paid | {"at": end_s}]
+        alone = _("The primary doesn't wait for the standby, so it keeps acknowledging payments.")
+        says = _("Acknowledged, but not copied")
+        if run.synchronous:
+            alone, says = _("The primary can't acknowledge a payment until the standby has it."), _("Clients wait")
+        return [
+            stalled | {"says": _("Nothing gets through"), "tone": "failed"},
+            step(alone, killed["at"] - 2e-4, key=True, says=says, server=0),
+            killed | {"at": detected["at"], "says": _("Its data is out of reach"), "server": 0, "tone": "failed"},
+            step("", end_s, says=_("Takes over with what it has"), server=1),
+        ]
+    return [killed, detected | {"key": True}, fenced, promoted, paid, step("", end_s)]
 
 
 def log(run: Failover, moments: Sequence[float]) -> list[str]:

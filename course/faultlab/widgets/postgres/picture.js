@@ -1,167 +1,85 @@
-// The picture of a failover: two servers, the link between them, and the clients' payments as they are answered, on one time bar.
+// Clients pay into the primary, which copies each payment to the standby. A card under each server holds the payments that it has.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, band, cover, hideWordsFrom, inLines, legend, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { clamp, mark, marks, paragraph, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
-const FLAG_ROW = 16;
-const ROW = { role: 44, lane: 20, pad: 8 };
-const LINK = 48;
-const TOTAL_PX = 24;
-const BAND = { gap: 16, height: 24 };
+const WIRE_Y = 72;
+const CARD_TOP = 114;
+const GRID_PX = 126;
+const PHASE_PX = 33;
 const [KEPT, LOST, FAILED, UNKNOWN] = [0, 1, 2, 3];
-const [STUCK, KILLED, NOTICED, FENCED, PROMOTED, FIRST] = [0, 1, 2, 3, 4, 5];  // in `view.events`
+const [STUCK, KILLED, PROMOTED, FIRST] = [0, 1, 4, 5];  // in `view.events`
 
-const laneHeight = (view) => (view.part === "whole" ? ROW.lane : ROW.lane / 2);
-const rowHeight = (view) => ROW.role + view.clients * laneHeight(view) + ROW.pad;
-const flagRows = ({ narrow, view }) => (narrow && view.part !== "whole" ? [0, 1, 2, 3] : [0, 1]);
-const topOf = (ctx) => FLAG_ROW * flagRows(ctx).length + 10;
-const rowTop = (ctx, server) => topOf(ctx) + server * (rowHeight(ctx.view) + LINK);
-const bandTop = (ctx) => rowTop(ctx, 1) + rowHeight(ctx.view) + BAND.gap;
-// The question about lost payments doesn't need the failover's timing.
-const isBrief = ({ simple, view }) => simple && view.part === "whole";
-const bottomOf = (ctx) => bandTop(ctx) + (isBrief(ctx) ? -8 : BAND.height + 18);
-const clip = (view, t) => Math.min(view.time_end_s, Math.max(view.from_s, t));
+const isWhole = (view) => view.part === "whole";
+const stripTop = (view) => CARD_TOP + (isWhole(view) ? 224 : 46);
+const bottomOf = (view) => stripTop(view) + (isWhole(view) ? 28 : view.spans.length * PHASE_PX);
 
-// ---- the moments, as flags: the word stands right of its pole or left of it, below or above, where it meets no other. In a
-// long recovery the last moments are so close that a word is left out: the band below has it.
-
-function flagsOf(view, ctx) {
-  const { x, words } = ctx;
-  const shown = view.part === "whole" ? [KILLED] : [KILLED, NOTICED, FENCED, PROMOTED, FIRST];
-  const placed = [];
-  for (const i of shown.toReversed()) {
-    const at = round(x(view.events[i]));
-    const width = widthOf(words.moments[i], 600);
-    const places = [at + 4, at - 4 - width].flatMap((left) => flagRows(ctx).map((row) => ({ i, at, left, right: left + width, row })));
-    const free = (one) => one.left >= 0 && one.right <= x.range[1] + 13 && placed.every((other) => other.row !== one.row || other.left > one.right + 6 || other.right + 6 < one.left);
-    placed.push(places.find(free) ?? { i, at, left: at, right: at, row: 0, full: true });
-  }
-  return placed;
+// The look of each payment on a server's card. A lost payment leaves a hole on the standby.
+function lookOf([, , server, kind], holder, promoted) {
+  if (server > holder) return "none";
+  if (kind === KEPT) return server ? "alone" : "kept";
+  if (holder === 0) return kind === LOST ? "alone" : "unanswered";
+  if (kind === UNKNOWN) return "unanswered";
+  return kind === LOST && promoted ? "lost" : "none";
 }
 
-function drawMoments(g, view, ctx) {
-  const flags = flagsOf(view, ctx);
-  const bottom = view.part === "whole" ? bandTop(ctx) - 4 : bandTop(ctx) + BAND.height;
-  const known = (i) => (i > KILLED ? "fl-answer" : "");
-  marks(g, "poles", flags, (flag) => flag.i, (one, { i, at, row }) => {
-    mark(one, "path", "pole", { d: `M${at} ${topOf(ctx) - 21 - row * FLAG_ROW}V${bottom}`, class: `fl-postgres-pole ${i === KILLED ? "fl-postgres-kill" : ""} ${known(i)}` });
+function drawServer(g, view, ctx, i, { now, passed, card, centers }) {
+  const { words, narrow } = ctx;
+  const left = narrow && !i ? 0 : centers[i] - card / 2;
+  const [down, lead] = i ? [false, passed(PROMOTED)] : [passed(KILLED), true];
+  drawShape(mark(g, "g", "icon", { transform: `translate(${centers[i]} ${WIRE_Y})` }), { shape: "database", text: view.servers[i], hue: 1, lead, down }, narrow ? 27 : 32);
+  mark(g, "rect", "card", { x: left, y: CARD_TOP, width: card, height: stripTop(view) - CARD_TOP - 12, rx: 12, class: "fl-card" });
+  mark(g, "text", "role", { x: left + card / 2, y: CARD_TOP + 23, class: "fl-big" }, words.roles[i][Number(i ? lead : down)]);
+  const payments = view.payments.filter(([, end, server, kind]) => isWhole(view) && end >= view.from_s && end <= view.time_end_s && (!ctx.simple || (!server && kind < FAILED)));
+  const rows = Math.ceil(Math.sqrt(Math.max(payments.length, 70) * GRID_PX / (card - 36)));
+  const cell = GRID_PX / rows;
+  const columns = Math.ceil((card - 36) / cell);
+  // An acknowledgment can reach its client just after the kill.
+  const paid = payments.filter(([, end, , kind]) => (kind === LOST ? Math.min(end, view.events[KILLED] - 1e-3) : end) < now);
+  marks(g, "payments", Array.from({ length: isWhole(view) ? rows * columns : 0 }), (_slot, n) => n, (one, _slot, n) => {
+    const look = paid[n] ? lookOf(paid[n], i, passed(PROMOTED)) : "none";
+    const d = SHAPES[look === "unanswered" ? "cross" : "dot"](left + card / 2 + (n % columns + 0.5 - columns / 2) * cell, CARD_TOP + 36 + (Math.floor(n / columns) + 0.5) * cell, cell * (look === "none" ? 0.16 : 0.36));
+    mark(one, "path", "payment", { d, class: `fl-postgres-${look}`, opacity: down ? 0.45 : 1 });
   });
-  marks(g, "words", flags, (flag) => flag.i, (one, { i, left, row, full }) => {
-    mark(one, "text", "word", { x: left, y: topOf(ctx) - 12 - row * FLAG_ROW, class: `fl-strong fl-halo ${known(i)}` }, full ? "" : ctx.words.moments[i]);
+  const n = paid.filter((payment) => payment[3] === LOST).length;
+  const counted = isWhole(view) && (i ? lead : n > 0);
+  const verdict = `${narrow || !ctx.simple ? "fl-big" : "fl-huge"} ${n ? "fl-wrong" : "fl-good"}`;
+  mark(g, "text", "count", { x: left + card / 2, y: stripTop(view) - 26, class: i ? verdict : "fl-big" }, counted ? ctx.say(words.counts[i], { n }) : "");
+}
+
+function drawWires(g, view, ctx, { now, passed, centers: [primary, standby] }) {
+  const paying = !passed(KILLED) && !(view.synchronous && passed(STUCK));
+  const wires = [[`M66 ${WIRE_Y}H${primary}`, paying], [`M${primary} ${WIRE_Y}H${standby}`, !passed(STUCK)]];
+  if (passed(FIRST) && !ctx.step?.says) wires.push([`M54 50C90 8 ${standby - 60} 0 ${standby} 50`, true]);
+  marks(g, "wires", wires, (_wire, i) => i, (one, [d, flowing], i) => {
+    mark(one, "text", "name", { x: i ? (primary + standby) / 2 : (primary + 34) / 2, y: WIRE_Y - 18, class: "fl-node-title" }, flowing && i < 2 && !ctx.narrow ? ctx.words.wires[i] : "");
+    mark(one, "path", "wire", { d, class: "fl-postgres-wire" });
+    mark(one, "path", "payments", { d: flowing ? d : "", class: "fl-postgres-flow", "stroke-dashoffset": -600 * now });
   });
+  mark(g, "path", "stall", { d: passed(STUCK) ? `M${(primary + standby) / 2 - 5} ${WIRE_Y - 24}${"l10 8l-10 8".repeat(3)}` : "", class: "fl-barrier" });
+  drawShape(mark(g, "g", "clients", { transform: `translate(34 ${WIRE_Y - 4})` }), { shape: "client", hue: 0 }, 30);
+  mark(g, "text", "name", { x: 34, y: WIRE_Y + 33, class: "fl-node-title" }, ctx.words.clients);
 }
 
-// ---- a server: what it is, from when to when, and its clients' lines
-
-function drawServer(g, view, ctx, server) {
-  const { x, words } = ctx;
-  const y = rowTop(ctx, server);
-  const [killed, promoted] = [view.events[KILLED], view.events[PROMOTED]];
-  const stretches = server === 0
-    ? [[view.from_s, killed, "primary"], [killed, view.time_end_s, "dead"]]
-    : [[view.from_s, promoted, "standby"], [promoted, view.time_end_s, "primary"]];
-  marks(g, `server${server}`, stretches, (_s, i) => i, (one, [from, to, role]) => {
-    const [left, right] = [x(clip(view, from)), x(clip(view, to))];
-    mark(one, "rect", "ground", {
-      x: round(left), y, width: round(Math.max(0, right - left - 2)), height: rowHeight(view), rx: 10, class: `fl-postgres-${role}`,
-    });
-    let visible = ctx.narrow && !ctx.revealed ? Math.min(right, x(killed)) : right;  // the rest is covered
-    if (from === view.from_s && view.part === "whole") visible = x(view.events[STUCK]);  // the stall has its own label
-    const fits = !(ctx.narrow && from === view.from_s) && widthOf(words.roles[role], 600, 13) + 12 <= visible - left;
-    mark(one, "text", "role", { x: round(left + 8), y: y + 24, class: "fl-node-title" }, fits ? words.roles[role] : "");
-  });
-}
-
-function drawLink(g, view, ctx) {
-  const { x, words, say } = ctx;
-  const y = rowTop(ctx, 0) + rowHeight(view);
-  const [stuck, killed] = [view.events[STUCK], view.events[KILLED]];
-  const arrows = [];
-  for (let at = x(view.from_s) + 12; at < x(clip(view, stuck)) - 5; at += 22) arrows.push(`M${round(at)} ${y + 6}v${LINK - 13}`);
-  marks(g, "arrows", arrows, (_a, i) => i, (one, d) => mark(one, "path", "arrow", { d, class: "fl-postgres-log", "marker-end": arrowHead(ctx, "log") }));
-  const [left, right] = [x(clip(view, stuck)), x(clip(view, killed))];
-  mark(g, "rect", "alone", { x: round(left), y: rowTop(ctx, 0), width: round(right - left), height: rowHeight(view), class: "fl-postgres-alone" });
-  mark(g, "text", "unknown", { x: round((left + right) / 2), y: y - 34, class: "fl-big" }, ctx.revealed ? "" : "?");
-  mark(g, "rect", "stuck", { x: round(left), y: y + 5, width: round(right - left), height: LINK - 10, rx: 10, class: "fl-postgres-stuck" });
-  const text = say(words.stuck, { s: ctx.number(killed - stuck, 1) });
-  const wrapped = inLines(text, right - left - 10, 600);
-  const lines = wrapped.length <= (ctx.narrow ? 2 : 1) && wrapped.every((one) => widthOf(one, 600) + 10 <= right - left) ? wrapped : [];
-  marks(g, "words", lines, (_line, i) => i, (one, part, i) => mark(one, "text", "word", {
-    x: round((left + right) / 2), y: y + LINK / 2 + 4 + 14 * (i - (lines.length - 1) / 2), "text-anchor": "middle", class: ctx.narrow ? "fl-strong fl-wrong" : "fl-big fl-wrong",
-  }, part));
-  paragraph(g, "name", words.link, { x: 0, y: y + LINK / 2 + 4, width: x.range[0] - 6, className: "fl-soft" });
-}
-
-// ---- the payments: a mark where the answer came, and a line for whoever had to wait. A lost payment leaves a hole in the standby's row.
-
-function drawPayments(g, view, ctx) {
-  const { x } = ctx;
-  const known = ctx.revealed ? Infinity : view.events[STUCK];
-  const shown = view.payments.filter(([, end]) => end <= known && x(end) > x.range[0] + 4 && x(end) < x.range[1] - 3);
-  const place = ([, end, client, server]) => [x(end), rowTop(ctx, server) + ROW.role + (client + 0.5) * laneHeight(view)];
-  const radius = ctx.narrow ? 1.8 : 4.2;
-  const of = (...kinds) => shown.filter((payment) => kinds.includes(payment[4])).map(place);
-  const lines = shown.filter(([at, end]) => x(end) - x(at) > 12).map((payment) => {
-    const [right, y] = place(payment);
-    return `M${round(x(clip(view, payment[0])))} ${y}H${round(right)}`;
-  });
-  // The standby has what its link still carried.
-  const copied = shown.filter(([, end, , server, kind]) => server === 0 && kind === KEPT && end <= view.events[KILLED]);
-  mark(g, "path", "copied", { d: shapes("dot", copied.map(([at, end, client]) => place([at, end, client, 1])), radius), class: "fl-shape-ok" });
-  mark(g, "path", "waited", { d: lines.join(""), class: "fl-postgres-waited" });
-  mark(g, "path", "kept", { d: shapes("dot", of(KEPT, LOST), radius), class: "fl-shape-ok" });
-  mark(g, "path", "lost", { d: shapes("dot", of(LOST).map(([px, y]) => [px, y + rowHeight(view) + LINK]), radius), class: "fl-postgres-lost fl-answer" });
-  mark(g, "path", "ring", { d: shapes("dot", isBrief(ctx) ? [] : of(UNKNOWN), 7), class: "fl-postgres-ring" });
-  mark(g, "path", "failed", { d: shapes("cross", isBrief(ctx) ? [] : of(FAILED, UNKNOWN), 4), class: "fl-shape-failed" });
-}
-
-// ---- below: the phases of the recovery
-
-function drawBand(g, view, ctx) {
-  const { x, words, say } = ctx;
-  const y = bandTop(ctx);
-  const whole = view.part === "whole";
-  const [killed, ...later] = view.events.slice(KILLED);
-  const parts = later.map((to, i) => [x(i ? later[i - 1] : killed), x(to), view.phases[i]]);
-  band(g, "phases", whole ? [] : parts, { y, height: BAND.height, known: view.phases });
-  mark(g, "rect", "spot", { x: parts[0][0], y, width: parts[0][1] - parts[0][0], height: BAND.height, fill: "none", "data-spot": "phase-0" });
-  mark(g, "text", "recovery", { x: 0, y: y + 16, class: "fl-soft" }, whole ? "" : words.recovery);
-  // How long each took stands below, where it does not run into the one before it.
-  let free = 0;
-  const durations = later.map((to, i) => say(words.ms, { n: ctx.number(1000 * (to - (i ? later[i - 1] : killed))) }));
-  const lengths = whole || ctx.narrow ? [] : parts.map(([from, to], i) => {
-    const text = durations[i];
-    const half = widthOf(text) / 2;
-    const at = Math.max((from + to) / 2, free + half);
-    free = at + half + 8;
-    return [at, at + half <= x.range[1] + 8 ? text : ""];
-  });
-  marks(g, "lengths", lengths, (_l, i) => i, (one, [at, text]) => mark(one, "text", "ms", { x: round(at), y: y + BAND.height + 16, "text-anchor": "middle" }, text));
-  // On a phone, the phases are too short for their labels, so a legend lists them.
-  const named = ctx.narrow && !whole ? view.phases.map((name, i) => [`fl-band fl-band-${i}`, `${name}: ${durations[i]}`]) : [];
-  return legend(g, "legend", named, { y: y + BAND.height + (named.length ? 18 : 0), width: ctx.width });
-}
-
-// Labels the stall in each server's row, and the payments that got no response.
-function drawOutcomes(g, view, ctx) {
-  const { x, words } = ctx;
-  const [left, right] = [x(clip(view, view.events[STUCK])), x(view.events[KILLED])];
-  const n = view.payments.filter((payment) => payment[4] === LOST).length;
-  const texts = [n ? words.lost : words.waiting, words.missing].map((text) => ctx.say(text, { n }));
-  const looks = ["", n ? "fl-wrong" : "fl-good"];
-  marks(g, "stall", view.part === "whole" ? texts : [], (_text, i) => i, (one, text, server) =>
-    mark(one, "text", "text", { x: ctx.narrow ? right - 6 : (left + right) / 2, y: rowTop(ctx, server) + 24, "text-anchor": ctx.narrow ? "end" : "middle", class: `${ctx.narrow ? "fl-node-title" : "fl-big"} ${looks[server]}` }, text));
-  const committed = view.payments.some((payment) => payment[4] === UNKNOWN);
-  const label = committed ? `✕ ${words.unanswered[0]}, ⊗ ${words.unanswered[1]}` : words.unanswered[0];
-  const after = Math.max(right, ...view.payments.filter((payment) => payment[3] === 0).map(([, end]) => x(end))) + 12;
-  paragraph(g, "unanswered", isBrief(ctx) ? "" : label, { x: after, y: rowTop(ctx, 0) + ROW.role + 14, width: ctx.width - after, className: "fl-halo" });
+// The whole run is one strip. The phases of the failover get a row each, because some are too short to hold a label.
+function drawSpan(g, view, ctx, [from, to, name], i, now) {
+  const [left, right, reached] = [from, to, clamp(now, from, to)].map((t) => ctx.x(Math.min(t, view.time_end_s)));
+  const whole = isWhole(view);
+  const y = stripTop(view) + (whole ? 0 : i * PHASE_PX);
+  const [start, end] = whole ? [left, right - 2] : ctx.x.range;
+  mark(g, "rect", "track", { x: start, y: y + 18, width: Math.max(0, end - start), height: 10, rx: 5, fill: "var(--fl-ground-2)" });
+  mark(g, "rect", "bar", { x: left, y: y + 18, width: now > from + 1e-3 ? Math.max(2, reached - left - 2) : 0, height: 10, rx: 5, fill: whole && i % 3 ? "var(--fl-failed)" : "var(--fl-accent)" });
+  const text = whole || now < Math.min(to, view.time_end_s) - 1e-3 ? name : `${name}: ${ctx.say(ctx.words.ms, { n: ctx.number(1000 * (to - from)) })}`;
+  mark(g, "text", "name", { x: start, y: y + 12, class: !ctx.narrow && "fl-node-title" }, widthOf(text) * (ctx.narrow ? 1 : 1.2) < end - start ? text : "");
 }
 
 export const picture = {
-  height: (_width, view, ctx) => bottomOf(ctx) + (isBrief(ctx) ? 0 : 30) + view.totals.length * TOTAL_PX,
-  left: (_width, { narrow }) => (narrow ? 68 : 116),
-  cursor: (_view, ctx) => [topOf(ctx) - 6, bottomOf(ctx)],
+  height: (_width, view, ctx) => bottomOf(view) + (ctx.simple ? 0 : 44),
+  left: (_width, { simple, narrow }) => (simple || narrow ? 8 : 116),
+  openAxis: true,
+  cursor: (view, ctx) => [ctx.simple ? bottomOf(view) : stripTop(view) + 16, bottomOf(view)],
 
   // Counted from the kill, which stands at a round number of seconds.
   timeline(panel) {
@@ -173,32 +91,20 @@ export const picture = {
   },
 
   draw(view, ctx) {
-    const { x } = ctx;
-    const g = mark(ctx.svg, "g", "run");
-    [0, 1].forEach((server) => drawServer(mark(g, "g", "servers"), view, ctx, server));
-    drawLink(mark(g, "g", "link"), view, ctx);
-    drawMoments(g, view, ctx);
-    drawPayments(mark(g, "g", "payments"), view, ctx);
-    const below = drawBand(mark(ctx.svg, "g", "band", { class: "fl-answer" }), view, ctx);
-    const from = x(view.events[KILLED]) + 2;
-    hideWordsFrom(mark(g, "g", "servers"), from);
-    cover(ctx, { x: from, y: topOf(ctx) - 6, width: x.range[1] - from + 8, height: bottomOf(ctx) - topOf(ctx) + 2 });
-    const totals = view.totals.map(([name, s]) => [x(view.zero_s), x(clip(view, view.zero_s + s)), `${name}: ${ctx.say(ctx.words.ms, { n: ctx.number(1000 * s) })}`]);
-    marks(mark(ctx.svg, "g", "band"), "totals", totals, (_total, i) => i, (row, total, i) => band(row, "total", [total], { y: below + 8 + i * TOTAL_PX, height: TOTAL_PX - 4 }));
-    const bottom = paragraph(ctx.svg, "source", ctx.simple ? "" : view.source, { x: 0, y: below + 22 + totals.length * TOTAL_PX, width: ctx.width, className: "fl-soft" });
-    if (!isBrief(ctx)) ctx.grow(bottom - 9);
+    const note = ctx.simple ? "" : `✕ ${ctx.words.unanswered}. ${view.source}`;
+    ctx.grow(paragraph(ctx.svg, "source", note, { x: 0, y: bottomOf(view) + 20, width: ctx.width, className: "fl-soft" }) - (note ? 9 : 20));
   },
 
   tick(view, ctx) {
-    const { time } = ctx;
-    const dead = ctx.revealed && time >= view.events[KILLED] - 1e-3;
-    const states = [{ lead: true, down: dead }, { lead: dead && time >= view.events[PROMOTED] - 1e-3 }];
-    states.forEach((state, i) => {
-      const g = mark(ctx.svg, "g", `server${i}`, { transform: `translate(30 ${rowTop(ctx, i) + rowHeight(view) / 2})` });
-      drawShape(g, { shape: "database", text: view.servers[i], hue: 1, ...state }, 27);
-    });
-    drawOutcomes(mark(ctx.svg, "g", "outcomes", { display: dead ? null : "none" }), view, ctx);
-    const payments = mark(mark(ctx.svg, "g", "run"), "g", "payments");
-    mark(payments, "path", "lost", { display: dead ? null : "none" });
+    const { svg, width, narrow, step } = ctx;
+    const now = ctx.revealed ? ctx.time : view.events[STUCK] - 1e-3;
+    const card = narrow ? width / 2 - 5 : (width - 116) / 2;
+    const centers = [narrow ? 128 : 100 + card / 2, width - card / 2];
+    const scene = { now, card, centers, passed: (event) => now >= view.events[event] - 1e-4 };
+    const g = mark(svg, "g", "scene", { "text-anchor": "middle" });
+    drawWires(g, view, ctx, scene);
+    marks(g, "servers", view.servers, (_name, i) => i, (one, _name, i) => drawServer(one, view, ctx, i, scene));
+    marks(svg, "spans", view.spans, (_span, i) => i, (one, span, i) => drawSpan(one, view, ctx, span, i, now));
+    callout(ctx, svg, "says", ctx.arrived && step?.says, { x: centers[step?.server] ?? (centers[0] + centers[1]) / 2, y: WIRE_Y - 36, tone: step?.tone });
   },
 };

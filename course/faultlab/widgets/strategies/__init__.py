@@ -66,13 +66,13 @@ def _dollars(usd: float) -> str:
 
 
 class StrategiesPanel(Panel):
-    """Four ways on one time line, and their prices; see the module's docstring."""
+    """Four strategies side by side; see the module's docstring."""
 
     topic = "strategies"
 
     def describe(self) -> Json:
         return {
-            "title": _("DR strategies: recovery time and cost"),
+            "title": _("Disaster recovery strategies"),
             "chance": False,
             "question": cheapest_of(_("$1,000")),
             "controls": [
@@ -90,7 +90,9 @@ class StrategiesPanel(Panel):
                 ),
             ],
             "presets": presets(),
-            "reading": _("Each strategy keeps more running in the second region than the one above it."),
+            "reading": _(
+                "The more you keep running in a second region, the higher the bill and the shorter an outage."
+            ),
             "views": {"run": _("Monthly cost"), "time": _("Downtime")},
             "words": words(),
         }
@@ -105,17 +107,21 @@ class StrategiesPanel(Panel):
                 "best": way == best["answer"]}
                 for way, one in found.items()]  # fmt: skip
         for one in ways:
-            one["bill"] = _dollars(one["usd"][0])
-            lost = _dollars(round(sum(one["usd"])) - round(one["usd"][0]))
-            text = _("{bill} + {usd} for outages ({span} down, {loss} of data lost)")
-            one["sum"] = text.format(bill=one["bill"], usd=lost, span=one["back_text"], loss=one["loss_text"])
+            bill, total = one["usd"][0], sum(one["usd"])
+            one["bill"], one["lost"] = _dollars(bill), _dollars(round(total) - round(bill))
+            one["costs"] = [[0, bill, _("Running cost")], [bill, total, _("Outage losses")]]
         bills = _("You pay for the second region every month, whether or not anything fails.")
-        losses = _("Now add the cost of one outage, spread over the months between outages.")
+        losses = _("Every hour of downtime or lost data costs an hour of revenue.")
+        share = _("{usd} once in {n} months", usd=_dollars(sum(costs[BACKUP][1:]) * months), n=months)
         backup, pilot, warm, active = (step(told(one), spot=one["way"]) for one in ways)
         return {
             "ways": ways,
             "guides": {
-                "cheapest": [step(bills, running=True), step(losses, spot=best["answer"], key=True)],
+                "cheapest": [
+                    step(bills, running=True, way=BACKUP, says=_("Cheapest if nothing fails")),
+                    step(losses, key=True, way=BACKUP, says=share, tone="failed"),
+                    step("", way=best["answer"], says=_("Lowest total"), tone="ok"),
+                ],
                 "times": [pilot, warm | {"key": True, "spot": f"{PILOT} {WARM}"}],
                 "data": [pilot, backup | {"key": True}],
                 "addresses": [warm, active | {"key": True}],
@@ -192,9 +198,9 @@ def words() -> Json:
     return {
         "phases": [_(name) for name in PHASES.values()],
         "region": _("Second region"),
-        "back": _("Time to 90% success rate"),
         "month": _("Monthly cost"),
-        "costs": [_("Running cost"), _("Outage losses")],
+        "monthly": _("{cost} per month"),
+        "rows": [_("Downtime"), _("Data loss"), _("Standby bill"), _("Outage cost")],
     }
 
 
@@ -226,11 +232,9 @@ def row(one: Outage) -> Json:
     phases: list[list[Any]] = [[phase.begin_min, phase.end_min, _(PHASES[phase.name])] for phase in one.phases]
     if back_min > one.back_min:
         phases.append([one.back_min, back_min, _("Partial service")])
-    begin, end, longest = max(phases, key=lambda phase: phase[1] - phase[0])
     return {
         "way": way, "name": _(NAMES[way]), "has": has[way], "phases": phases,
         "running": {WARM: one.preparation.running, ACTIVE: 1}.get(way, 0),
-        "longest": f"{longest}: {duration(end - begin)}",
         "back": back_min, "back_text": duration(back_min), "loss": one.loss_min, "loss_text": duration(one.loss_min),
     }  # fmt: skip
 
