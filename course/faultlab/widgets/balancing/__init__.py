@@ -364,12 +364,13 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     text = _("Requests in flight: {n} on {name}, and {mean} on average on the others.", n=own, name=name, mean=mean)
     got = {one["name"]: one["got"] for one in workers}
     received = got.pop(name)
-    share = _("{n}× the others' average", n=text_number(received * len(got) / max(1, sum(got.values())), 1))
+    average = sum(got.values()) / len(got)
+    share = _("{n}× the others' average", n=text_number(received / average, 1)) if average else ""
     says = _("Busier than the rest") if own > max(queues.values()) else ""
     if setting.trouble == "fails" and not own:
         text = _("An error takes almost no time, so C has nothing in flight.")
         says = _("Its errors count as load") if penalty_s else _("Looks idle")
-    start = _("Nobody tells the balancer about faults. It only follows its algorithm.")
+    start = _("The balancer runs no health checks, so any worker can get the next request.")
     # These scenarios ask about latency, so they end by comparing the algorithms.
     compare = setting.trouble in ("none", "slow")
     return [
