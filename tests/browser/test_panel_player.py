@@ -497,3 +497,35 @@ def test_two_views_of_a_panel_and_a_page_that_is_loaded_again_show_the_same_run(
 def test_a_run_with_loopback_latencies_opens_one_event_per_row(player, latency_s, mode):
     _notebook, panel = player(f"trace_panel(simulate(nodes, 1, network=Network(Constant({latency_s}))))")
     assert panel.locator('[data-action="mode"]').input_value() == mode
+
+
+CHALLENGE = """
+from faultlab.sim import Node, always, drop
+from faultlab.widgets import world_panel
+from faultlab.widgets.kit.panel import preset
+
+class Greeter(Node):
+    def on_start(self, ctx):
+        self.heard = self.late = False
+        ctx.broadcast("hi")
+        ctx.set_timer("check", 0.1)
+
+    def on_message(self, ctx, sender, message):
+        self.heard = True
+
+    def on_timer(self, ctx, timer):
+        self.late = not self.heard
+
+attempts = [preset("none", "No loss", "", faults=[]), preset("drop", "Drop it", "", faults=[drop("A", "B", 1)])]
+panel = world_panel({"A": Greeter, "B": Greeter}, 1, presets=attempts, story={"goal": "B waits"},
+                    properties=[always("on time", lambda s: not s["B"].get("late"))])
+panel
+"""
+
+
+def test_clicking_a_message_attempts_the_goal_and_clicking_again_undoes_it(notebook):
+    panel = notebook.show(CHALLENGE, "panel")
+    for heading in ("Goal met: B waits", "Goal: B waits (not met yet)"):
+        act_and_wait(panel, panel.get_by_role("button", name="Drop it").click)
+        assert heading in panel.text_content()
+    assert not notebook.complaints

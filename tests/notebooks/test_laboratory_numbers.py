@@ -232,3 +232,11 @@ def test_a_reader_on_each_replica_breaks_synchronous_replication_unless_b_serves
 def test_on_real_processes_bob_reads_the_write_after_a_is_killed(cells: dict[str, Any]) -> None:
     history = cells["processes"].history()
     assert [operation.result for operation in history] == [None, 1] and linearizable(history)
+
+
+def test_only_the_delayed_release_meets_the_lock_challenge(cells: dict[str, Any]) -> None:
+    panel = cells["world_panel"](cells["nodes"], 0.65, properties=cells["properties"], story=cells["story"])
+    assert panel.view["takeaway"] == cells["story"]["takeaway"]
+    for attempt in cells["attempts"]:
+        view = panel.view_of({"seed": 1, "faults": [fault.to_json() for fault in attempt["params"]["faults"]]})
+        assert view["goal"].startswith("✓") == (attempt["name"] == "release")

@@ -19,7 +19,7 @@ from faultlab.widgets.kit.player._story import listed
 
 # Without the loss the same run has 50.
 STUCK_MAX, HALF_MAX = 2, 40
-BEFORE_THE_LOSS_S, AT_THE_END_S, IN_THE_CUT_S = 0.02, 1.0, 2.0
+BEFORE_THE_LOSS_S, AT_THE_END_S, IN_THE_CUT_S = 0.03, 1.0, 2.0
 
 
 def predict_pongs() -> dict[str, Json]:
@@ -33,7 +33,13 @@ def predict_pongs() -> dict[str, Json]:
         "A sends the next ping on each pong. A round trip averages 20 ms. If only its second ping is lost, how many "
         "pongs will it get in one second?"
     )
-    return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S}
+    steps = [
+        ("B deliver 1", _("Replies with a pong"), _("The first ping gets through.")),
+        ("B lose 1", _("Nothing arrives"), _("The network drops the second ping and tells no one."), "key"),
+        ("A idle 1", _("Still waiting for a pong"), "", "failed"),
+    ]
+    story = {"steps": steps, "takeaway": _("Only a timeout can reveal a lost message.")}
+    return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S, "story": story}
 
 
 def _pongs(trace: Trace) -> Json:
@@ -44,8 +50,6 @@ def _pongs(trace: Trace) -> Json:
     )
     if answer == "stuck":
         because += " " + _("It has no timeout, so it never resends the lost ping.")
-        callout = _("A and B wait for each other forever")
-        return {"main": {**outcome(answer, because), "callout": callout, "good": False}}
     return {"main": outcome(answer, because)}
 
 
@@ -60,16 +64,24 @@ def predict_suspects() -> dict[str, Json]:
         "A node suspects any peer it hasn't heard from for 0.35 s. At 1 s, a network partition separates C from A "
         "and B. Which nodes does C suspect at 2 s?"
     )
-    return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 1.0}
+    steps = [
+        ("C deliver 2", _("Hears from A and B"), _("Every node sends the others a heartbeat ten times per second.")),
+        ("B timer 12", _("Can't hear C"), _("The partition blocks heartbeats in both directions.")),
+        ("C timer 13", _("Are they down?"), _("C hears only silence, just as if A and B had crashed."), "key"),
+        ("C suspects 2", _("Over 0.35 s of silence"), _("The timeouts expire on both sides of the partition.")),
+        ("C end 1", _("Wrong: no one crashed"), "", "failed"),
+    ]
+    takeaway = _("A timeout can't tell a partition from a crash.")
+    story = {"steps": steps, "labels": {"alive": _("I'm alive")}, "takeaway": takeaway}
+    return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 1.1, "story": story}
 
 
 def _suspicion(trace: Trace) -> Json:
     suspects = sorted(map(str, _kept(trace, IN_THE_CUT_S, "C", "suspects") or []))
     if not suspects:
         return {"main": outcome("nobody", _("At 2 s, C doesn't suspect anyone."))}
-    because = _("At 2 s, C suspects {names}. A timeout can't tell a partition from a crash.", names=listed(suspects))
-    callout = "" if trace.of("crash") else _("False alarm: A, B, and C are all running")
-    return {"main": {**outcome("both" if len(suspects) > 1 else "one", because), "callout": callout, "good": False}}
+    because = _("At 2 s, C suspects {names}, because their heartbeats stopped arriving.", names=listed(suspects))
+    return {"main": outcome("both" if len(suspects) > 1 else "one", because)}
 
 
 def _kept(trace: Trace, at_s: float, node: str, field: str) -> Plain:

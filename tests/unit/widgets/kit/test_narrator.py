@@ -59,8 +59,16 @@ def test_the_history_leaves_out_idle_nodes_and_marks_the_delayed_messages():
     trace = explore({**around(), CONTROLLER: HastyController}, safety(), timers=4).trace("one primary")
     history = narrate(trace)["history"]
     assert history["columns"] == ("east", "controller", "west")
-    assert [arrow["text"] for arrow in history["arrows"] if arrow["hue"] == "failed"] == ["ping: delayed"] * 3
-    assert (history["callout"], history["good"]) == ("east and west both accept writes", False)
+    assert [arrow["text"] for arrow in history["arrows"] if arrow["hue"] == "failed"] == ["ping"] * 3
+    assert [row["leaders"] for row in history["rows"][-2:]] == [["east"], ["east", "west"]]
+
+
+def test_an_authors_captions_apply_only_to_a_run_that_reaches_their_cues():
+    story = {"steps": [("A count 2", "Got it", "First.", "key"), ("B idle 1", "Waits", "Last.")], "takeaway": "So."}
+    trace = simulate(NODES, 1, faults=[drop("A", "B", 2)])
+    steps = trace_panel(trace, story=story).view["guide"]
+    assert [(step["text"], step["at"]) for step in steps] == [("First.", trace.of("deliver")[1].at_s), ("Last.", 1)]
+    assert "takeaway" not in trace_panel(simulate(NODES, 1), story=story).view
 
 
 def test_a_long_run_has_a_short_story():

@@ -219,6 +219,7 @@ def player_words() -> dict[str, str]:
         "partition": _("partition"),
         "before_all": _("Before the first event"),
         "event_of": _("event {i} of {n}"),
+        "time_down": _("Time ↓"),
         "step_unit": _("step"),
         "time_unit": _("s"),
         "mode": _("Time axis"),
@@ -496,10 +497,11 @@ class WorldPanel(PlayerPanel):
         faults: Schedule,
         fields: Sequence[str],
         hide_after_s: float,
+        story: Json = None,
         **params: Any,
     ) -> None:
         self._setup, self._title, self._question, self._presets = setup, title, question, list(presets)
-        self._answers, self._faults = answers, faults
+        self._answers, self._faults, self._script = answers, faults, story
         self.first_fields, self.hide_after_s = tuple(fields), hide_after_s
         super().__init__(**params)
 
@@ -516,6 +518,11 @@ class WorldPanel(PlayerPanel):
 
     def extra(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Json]:
         return error_notice(trace)
+
+    def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
+        # The author's steps describe the run with its original faults.
+        edited = list((trace.scenario or {}).get("faults", ())) != fault_list(self._faults)
+        return narrate(trace, self.first_fields, {**(self._script or {}), "steps": ()} if edited else self._script)
 
     def first_faults(self) -> Schedule:
         return self._faults
@@ -539,10 +546,11 @@ class TracePanel(Panel):
         start: int | None = None,
         hide_after_s: float = 0.0,
         reveal: bool = False,
+        story: Json = None,
     ) -> None:
         self.trace = trace
         self._given = {"title": title, "question": question, "fields": fields, "start": start, "hide": hide_after_s}
-        self._answers = answers
+        self._answers, self._script = answers, story
         super().__init__(reveal=reveal)
 
     def describe(self) -> dict[str, Json]:
@@ -550,7 +558,7 @@ class TracePanel(Panel):
         return still_spec(self.trace, given["title"], given["question"], given["fields"], given["start"], given["hide"])
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
-        story = narrate(self.trace, self._given["fields"])
+        story = narrate(self.trace, self._given["fields"], self._script)
         return still_view(self.trace, self._answers) | as_json(story) | error_notice(self.trace)
 
 
@@ -623,6 +631,7 @@ def trace_panel(
     start: int | None = None,
     hide_after_s: float = 0.0,
     reveal: bool = False,
+    story: Json = None,
 ) -> TracePanel:
     """Play a finished trace, timed or not (also one of `Trace.from_json`).
 
@@ -639,6 +648,7 @@ def trace_panel(
         start=start,
         hide_after_s=hide_after_s,
         reveal=reveal,
+        story=story,
     )
 
 
@@ -658,6 +668,7 @@ def world_panel(
     fields: Sequence[str] = (),
     hide_after_s: float = 0.0,
     reveal: bool = False,
+    story: Json = None,
 ) -> WorldPanel:
     """Run `nodes` (names to classes) for `until_s` seconds of virtual time, show the run, and let the learner add
     faults at the cursor. `faults` are there from the beginning and can be removed; a preset may bring its own
@@ -678,6 +689,7 @@ def world_panel(
         hide_after_s=hide_after_s,
         seed=seed,
         reveal=reveal,
+        story=story,
     )
 
 

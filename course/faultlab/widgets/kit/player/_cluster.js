@@ -2,7 +2,7 @@
 
 import { clusterView } from "../_cluster/view.js";
 import { clamp, fill, marks } from "../drawing.js";
-import { drawHistory, HISTORY_PX } from "./_history.js";
+import { drawHistory, historyHeight } from "./_history.js";
 import { addAtCursor, nowOf } from "./faults.js";
 import { below, cutsAt, inFlight, K, statusAt } from "./trace.js";
 
@@ -83,7 +83,7 @@ function messagesAt(player) {
     const over = own && guide.arrived && message.end >= 0 && message.end <= index;
     const share = over ? 1 : shareOf(player, message);
     const [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
-    if (share > 0) shown.set(own ? [from, to].sort().join("\n") : message, { from, to, share, text: message.lost && trace.nodes.length > 3 ? "" : text, hue, lost: message.lost });
+    if (share > 0) shown.set(own && !(message.lost && ctx.step.both_ways) ? [from, to].sort().join("\n") : message, { from, to, share, text: message.lost && trace.nodes.length > 3 ? "" : text, hue, lost: message.lost });
   }
   // Once a step is over, the messages that got through tell its story.
   const delivered = [...shown.values()].filter(({ lost, share }) => !lost && share >= 1);
@@ -125,7 +125,7 @@ export function makeCluster() {
   const showsHistory = (view, ctx) => Boolean(view.history && ctx.simple);
   return {
     ...cluster,
-    height: (width, view, ctx) => (showsHistory(view, ctx) ? HISTORY_PX : cluster.height(width, view, ctx)),
+    height: (width, view, ctx) => (showsHistory(view, ctx) ? historyHeight(ctx) : cluster.height(width, view, ctx)),
     tick: (view, ctx) => marks(ctx.svg, "stage", [showsHistory(view, ctx)], String, (g, history) => {
       if (history) drawHistory(g, view, ctx, sceneOf(view, ctx).nodes);
       else cluster.tick(view, Object.create(ctx, { svg: { value: g } }));

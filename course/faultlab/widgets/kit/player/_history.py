@@ -1,4 +1,4 @@
-"""A story as a sequence diagram: a column for each node that takes part, and a row for each moment with a caption."""
+"""A story as a sequence diagram: a column for each node that takes part, and a row for each moment that matters."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 
 from faultlab.i18n import _
 from faultlab.sim.trace import Trace
-from faultlab.widgets.kit.player._looks import ROLE_FIELDS, phrases
+from faultlab.widgets.kit.player._looks import ROLE_FIELDS, leads, phrases
 
 COLUMNS_MAX = 5
 
@@ -17,19 +17,24 @@ def history(
     trace: Trace, fields: Mapping[str, Sequence[str]], times: Sequence[float], arrows: Sequence[dict[str, Any]]
 ) -> dict[str, Any] | None:
     """What `_history.js` draws, or None if the cluster view suits the trace better."""
-    pairs = [(arrow["from"], arrow["to"]) for arrow in arrows if not arrow.get("brief")]
+    pairs = [(arrow["from"], arrow["to"]) for arrow in arrows]
     # Count requests twice, so that a client stands next to its server.
     pairs += [pair for pair in pairs if pair[0] in trace.clients]
     active = {name for row in trace.rows if row[1] != "start" for name in row[2:4]}
     names = [name for name in (*trace.nodes, *trace.clients) if name in active]
-    if not pairs or len(names) > COLUMNS_MAX:
+    # With as many links as nodes, the links form a loop, and arrows would tangle.
+    if not 0 < len(set(map(frozenset, pairs))) < len(names) <= COLUMNS_MAX:
         return None
     columns = min(permutations(names), key=lambda order: sum(abs(order.index(a) - order.index(b)) for a, b in pairs))
+    times = sorted({*times, *(arrow[end] or 0.0 for arrow in arrows for end in ("sent", "arrived"))})
     rows: list[dict[str, Any]] = []
     for at_s in times:
         event = trace.index_at(at_s)
-        states = {node: phrases(state, [*ROLE_FIELDS, *fields[node]]) for node, state in trace.state(event).items()}
-        rows.append({"at": at_s, "event": event, "states": states})
-    if len(times) > 1 and any(row[1] == "send" and times[-2] < row[0] < times[-1] for row in trace.rows):
-        rows.insert(-1, rows[-2] | {"at": (times[-2] + times[-1]) / 2, "note": _("and so on")})
-    return {"columns": columns, "rows": rows, "arrows": arrows}
+        nodes = trace.state(event).items()
+        states = {node: phrases(state, [*ROLE_FIELDS, *fields[node]]) for node, state in nodes}
+        rows.append({"at": at_s, "event": event, "states": states, "leaders": [n for n, one in nodes if leads(one)]})
+    if len(times) > 1 and sum(row[1] == "send" and times[-2] < row[0] < times[-1] for row in trace.rows) > 1:
+        rows[-1]["note"] = _("and so on")
+    row_at = {at_s: i for i, at_s in enumerate(times)}
+    arrows = [arrow | {end: row_at.get(arrow[end]) for end in ("sent", "arrived")} for arrow in arrows]
+    return {"columns": columns, "rows": rows, "arrows": arrows, "violated": bool(trace.violated)}

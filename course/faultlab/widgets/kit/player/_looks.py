@@ -24,6 +24,9 @@ PHRASES = {
     "suspects": (N_("suspects {value}"), N_("trusts all")),
     "voted_for": (N_("voted for {value}"), N_("hasn't voted")),
     "log": (N_("stores {value}"), N_("no data")),
+    "missed": (N_("unanswered: {value}"),) * 2,
+    "pings": (N_("pings received: {value}"),) * 2,
+    "pongs": (N_("pongs received: {value}"),) * 2,
 }
 ITEMS_MAX, VALUE_CHARS_MAX, NOTE_CHARS_MAX, NAME_CHARS_MAX = 5, 40, 22, 4
 FIELDS_MAX, CHANGES_MAX = 3, 200
@@ -67,12 +70,20 @@ def changing_fields(trace: Trace) -> dict[str, list[str]]:
     return fields
 
 
+def leads(state: Mapping[str, Plain]) -> bool:
+    """Whether a node is in a state that only one node should be in."""
+    roles = [word_among(state.get(field), ROLES) for field in ROLE_FIELDS]
+    return "leader" in roles or "primary" in roles or state.get("holds") is True
+
+
 def _look(node: str, state: Mapping[str, Plain], fields: Sequence[str]) -> dict[str, Any]:
     role = next((word_among(state[field], ROLES) for field in ROLE_FIELDS if field in state), None)
     title = [in_words(node)] if len(node) > NAME_CHARS_MAX else []
     title += [] if role is None else [in_words(role)]
     note = shorten("; ".join(phrases(state, fields)), NOTE_CHARS_MAX, placeholder="…")
-    return {"title": ": ".join(title), "note": note, "lead": role in ("leader", "primary")}
+    if not title:
+        return {"title": note, "hue": "failed" if state.get("suspects") else 1}
+    return {"title": ": ".join(title), "note": note, "lead": leads(state)}
 
 
 def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]:
@@ -90,3 +101,14 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]
             if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
                 nodes[node]["shape"] = "database"
     return {"nodes": nodes, "looks": looks}
+
+
+def table(trace: Trace, field: str, title: str, entry: str, slots: Sequence[str] = ()) -> dict[str, Any]:
+    """Each node's items in a field, padded with empty slots."""
+    logs = []
+    for event, changed in trace.changes.items():
+        if isinstance(items := changed.get(field), list | set):
+            entries = [{"text": entry.format(one), "hue": 1, "committed": -1} for one in sorted(map(in_words, items))]
+            entries += [{"text": text} for text in slots[len(entries) :]]
+            logs.append([event if trace[event].at_s else -1, trace.nodes.index(trace[event].node), 0, entries])
+    return {"logs": logs, "table": {"title": title}}

@@ -7,23 +7,24 @@ of the model checker is one turn and gets a caption. In a timed run, only the tu
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Any
 
 from faultlab.i18n import N_, _, number
 from faultlab.sim.node import label
 from faultlab.sim.trace import Trace
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.player._history import history
-from faultlab.widgets.kit.player._looks import ROLE_FIELDS, changing_fields, cluster, in_words, phrases
+from faultlab.widgets.kit.player._looks import ROLE_FIELDS, changing_fields, cluster, in_words, phrases, table
 from faultlab.widgets.kit.player._story import Moment, faults, guide, listed, violations
 from faultlab.wording import said
 
 TURNS_PER_FAULT, OPENING_TURNS, LEAD_UP_TURNS, SENTENCES_MAX = 8, 6, 3, 4
 EFFECTS = ("send", "reply", "refuse", "note", "error")
 DROPPED = "dropped by hand"
-CALLS = {"request": 0, "reply": "ok", "refuse": "failed"}
-MESSAGES = {"lead": N_("you're primary"), "promote": N_("you're primary"), "vote for me": N_("vote for me")}
+CALLS = {"request": 2, "reply": "ok", "refuse": "failed"}
+GOAL_OPEN, GOAL_MET = N_("Goal: {goal} (not met yet)"), N_("✓ Goal met: {goal}")
 SENTENCES = {
     "start": N_("{node} starts."),
     "send": N_("It sends “{what}” to {other}."),
@@ -39,16 +40,17 @@ SENTENCES = {
 }
 
 
-def narrate(trace: Trace, fields: Sequence[str] = ()) -> dict[str, Any]:
+def narrate(trace: Trace, fields: Sequence[str] = (), script: Mapping[str, Any] | None = None) -> dict[str, Any]:
     # Imported here because the Raft panel is built on the player.
     from faultlab.widgets.raft._story import raft_story
 
-    return raft_story(trace) or Narrator(trace, fields).story()
+    return raft_story(trace) or Narrator(trace, fields, script or {}).story()
 
 
 class Narrator:
-    def __init__(self, trace: Trace, fields: Sequence[str]) -> None:
-        self.trace, self.rows = trace, trace.rows
+    def __init__(self, trace: Trace, fields: Sequence[str], script: Mapping[str, Any]) -> None:
+        self.trace, self.rows, self.script = trace, trace.rows, script
+        self.labels: dict[str, str] = script.get("labels", {})
         asked = [field for field in fields if field not in ROLE_FIELDS]
         self.watched = {*ROLE_FIELDS, *asked}
         self.fields = dict.fromkeys(trace.nodes, asked) if fields else changing_fields(trace)
@@ -58,42 +60,85 @@ class Narrator:
         for copy in trace.of("duplicate"):
             self.sent[copy.number] = self.sent.get(copy.detail, 0)
         self.overtaken: set[int] = set()
+        newest: dict[tuple[str, str], int] = {}
+        for one in trace.of("deliver"):
+            newest[one.other, one.node] = max(one.number, newest.get((one.other, one.node), 0))
+            if one.number < newest[one.other, one.node]:
+                self.overtaken.add(one.number)
 
     def story(self) -> dict[str, Any]:
+        trace, script = self.trace, self.script
         starts = [event for event in range(len(self.rows)) if event == 0 or self.starts_turn(event)]
         turns = [range(*ends) for ends in pairwise([*starts, len(self.rows)])]
-        moments = list(self.steps(turns) if self.trace.untimed else self.highlights(turns))
-        scene = cluster(self.trace, self.fields)
-        steps = [one | {"messages": None} for one in guide(self.trace, moments)]
-        times = sorted({0.0, *(self.trace.end_s if one.kind == "end" else self.rows[one.last][0] for one in moments)})
-        arrows = list(self.arrows(times))
-        conclusion, callout = self.conclusion(arrows)
-        if diagram := history(self.trace, self.fields, times, arrows):
-            diagram |= {"callout": callout, "good": not self.trace.violated}
-        return {"cluster": scene, "history": diagram, "guide": steps, "conclusion": conclusion or None}
+        scripted = self.scripted()
+        every_turn = (self.moment(turn, turn is turns[-1]) for turn in turns if self.rows[turn[0]][0])
+        moments = every_turn if trace.untimed else self.highlights(turns)
+        steps = scripted or [one | {"messages": None} for one in guide(trace, moments)]
+        times = {0.0, *(one["at"] for one in steps)}
+        arrows = list(self.arrows(times, complete=bool(scripted) or "goal" in script))
+        scene = cluster(trace, self.fields) | (table(trace, *script["table"]) if "table" in script else {})
+        scene["messages"] = {n: [self.subject(self.sent.get(n, 0)), 1] for one in scripted for n in one["messages"]}
+        if diagram := history(trace, self.fields, sorted(times), arrows):
+            unnamed = [name for name in diagram["columns"] if scene["nodes"].get(name, {}).get("text") != name]
+            diagram["titles"] = {name: in_words(name) for name in unnamed} | self.labels
+        view = {"cluster": scene, "history": diagram, "guide": steps, "reading": script.get("setup")}
+        if "goal" in script:
+            view["goal"] = _(GOAL_MET if trace.violated else GOAL_OPEN, goal=script["goal"])
+        if scripted:
+            return view | {"conclusion": "", "takeaway": script.get("takeaway")}
+        return view | {"conclusion": self.conclusion()}
 
-    def arrows(self, times: Sequence[float]) -> Iterator[dict[str, Any]]:
-        """The messages that are sent or end at these times. A `brief` one is drawn only as it's sent."""
-        ends = {row[4]: row[:2] for row in self.rows if row[1] in ("deliver", "lose")}
+    def scripted(self) -> list[Step]:
+        """The author's steps, or none if the run doesn't reach their cues in order."""
+        trace, steps, first = self.trace, [], 0
+        for cue, says, text, *flags in self.script.get("steps", ()):
+            node, what, count = cue.split()
+            own = [event for event, row in enumerate(self.rows) if row[2] == node]
+            found = [event for event in own if what in (trace[event].kind, *trace.changes.get(event, ()))]
+            cued = [event for event in found[int(count) - 1 : int(count)] if event >= first]
+            if not (cued or what == "end" or (what == "idle" and first == len(trace))):
+                return []
+            at_s = trace[cued[0]].at_s if cued else trace.end_s
+            start, kinds = (cued[0], ["send"]) if what == "send" else (first, ["deliver", "lose"])
+            last = trace.index_at(at_s)
+            latest = {row[2:4]: row[4] for row in self.rows[start : last + 1] if row[1] in kinds}
+            callout = {"node": node, "text": says, "tone": "failed" if "failed" in flags else "plain"}
+            shown = {"events": [first, last], "messages": [*latest.values()], "says": callout, "both_ways": True}
+            since = min((trace[self.sent.get(message, 0)].at_s for message in latest.values()), default=None)
+            steps.append(step(text, at_s, key="key" in flags, since=since) | shown)
+            first = last + 1
+        return steps
+
+    def arrows(self, times: set[float], complete: bool) -> Iterator[dict[str, Any]]:
+        """The messages that are sent or end at these times. If `complete`, also the rest, except ignored repeats."""
+        ends = {row[4]: event for event, row in enumerate(self.rows) if row[1] in ("deliver", "lose")}
         # The link with the longest backlog is the likely cause of a violation.
         backlog = Counter(self.rows[event][2:4] for message, event in self.sent.items() if message not in ends)
         slow = [link for link, count in backlog.most_common(1) if count > 1 and self.trace.untimed]
+        last_s, seen = max(times), set()
         for event, (at_s, kind, node, other, message, _detail) in enumerate(self.rows):
-            end_s, fate = ends.get(message, (None, ""))
-            if kind not in ("send", "duplicate", *CALLS) or (at_s not in times and end_s not in times):
+            end_s, fate = self.rows[ends[message]][:2] if message in ends and kind not in CALLS else (at_s, "")
+            if kind not in ("send", "duplicate", *CALLS) or node == other or end_s > last_s:
                 continue
             what = self.subject(event)
-            arrow = {"from": node, "to": other, "sent": at_s, "arrived": end_s, "text": what, "hue": 1}
+            repeat = fate == "deliver" and (node, other, what) in seen and self.is_ignored(ends[message])
+            seen.add((node, other, what))
+            if not times & {at_s, end_s} and (not complete or (repeat and message not in self.overtaken)):
+                continue
+            arrow = {"from": node, "to": other, "sent": at_s, "arrived": end_s, "text": what, "number": message}
             if kind == "request":
-                yield arrow | {"from": other, "to": node, "arrived": at_s}
-            elif kind in CALLS:
-                yield arrow | {"arrived": at_s, "hue": CALLS[kind]}
+                arrow |= {"from": other, "to": node}
+            if kind in CALLS:
+                yield arrow | {"hue": CALLS[kind]}
             elif fate == "lose":
                 yield arrow | {"arrived": None, "lost": True, "hue": "failed", "text": _("{what}: lost", what=what)}
             elif message in self.overtaken or (not fate and (node, other) in slow):
-                yield arrow | {"late": what, "hue": "failed", "text": _("{what}: delayed", what=what)}
-            else:
-                yield arrow | {"brief": not fate or (at_s == times[-1] and end_s != at_s)}
+                yield arrow | {"late": True, "hue": "failed", "arrived": end_s if fate else None}
+            elif fate:
+                yield arrow | {"hue": 1}
+
+    def is_ignored(self, event: int) -> bool:
+        return event not in self.trace.changes and (event + 1 == len(self.rows) or self.starts_turn(event + 1))
 
     def starts_turn(self, event: int) -> bool:
         at_s, kind, _node, _other, message, detail = self.rows[event]
@@ -102,15 +147,13 @@ class Narrator:
 
     def subject(self, event: int) -> str:
         """The name of an event's message or timer, or the contents of its request or response."""
-        _at_s, kind, _node, _other, message, detail = self.rows[event]
+        _at_s, kind, _node, other, message, detail = self.rows[event]
         if kind in CALLS:
-            return "OK" if kind == "reply" and isinstance(detail[1], tuple | None) else in_words(detail[1])
-        if kind != "timer" and message in self.sent:
-            detail = self.rows[self.sent[message]][5]
-        name = label(detail)
-        if name in MESSAGES:
-            return _(MESSAGES[name])
-        return in_words(detail if name.startswith(("(", "[", "{")) else name)
+            name = "OK" if kind == "reply" and isinstance(detail[1], tuple | None) else in_words(detail[1])
+        else:
+            detail = self.rows[self.sent[message]][5] if kind != "timer" and message in self.sent else detail
+            name = in_words(detail if label(detail).startswith(("(", "[", "{")) else label(detail))
+        return self.labels.get(f"{name} to {other}", self.labels.get(name, name))
 
     def sentences(self, turn: range, late: bool) -> Iterator[str]:
         receivers = defaultdict(list)
@@ -130,32 +173,18 @@ class Narrator:
             changes = phrases(self.trace.changes.get(event, {}), [*ROLE_FIELDS, *self.fields.get(node, ())])
             if changes and kind != "start":
                 yield _("Its state is now “{changes}.”", changes=", ".join(changes))
-            elif kind == "deliver" and len(turn) == 1 and event not in self.trace.changes:
+            elif kind == "deliver" and self.is_ignored(event):
                 yield _("It ignores the message.")
 
-    def moment(self, turn: range, late: bool = False) -> Moment:
-        text = " ".join(list(self.sentences(turn, late))[:SENTENCES_MAX])
+    def moment(self, turn: range, key: bool) -> Moment:
         cause = self.trace[turn[0]]
-        return Moment(cause.kind, text, turn[0], turn[-1], spot=f"node-{cause.node}" if cause.kind != "lose" else "")
-
-    def steps(self, turns: list[range]) -> Iterator[Moment]:
-        newest: dict[tuple[str, str], int] = {}
-        for turn in turns:
-            overtaken = False
-            for event in turn:
-                kind, node, other, message = self.rows[event][1:5]
-                if kind == "deliver":
-                    newest[other, node] = max(message, newest.get((other, node), message))
-                    overtaken = message < newest[other, node]
-                    self.overtaken |= {message} if overtaken else set()
-            if self.rows[turn[0]][0]:
-                moment = self.moment(turn, overtaken)
-                moment.key = overtaken or turn is turns[-1]
-                yield moment
+        late = cause.kind == "deliver" and cause.number in self.overtaken
+        text = " ".join(list(self.sentences(turn, late))[:SENTENCES_MAX])
+        spot = f"node-{cause.node}" if cause.kind != "lose" else ""
+        return Moment(cause.kind, text, turn[0], turn[-1], spot=spot, key=key or late)
 
     def notable(self, turns: list[range]) -> Iterator[range]:
-        """The opening, every fault, the first turn that no one hears, and the first few changes to watched fields."""
-        lost = {row[4] for row in self.rows if row[1] == "lose"}
+        """The opening, every fault, and the first few changes to watched fields."""
         room, told_s = TURNS_PER_FAULT, -1.0
         for turn in turns:
             event = turn[0]
@@ -165,11 +194,7 @@ class Narrator:
                 yield turn
             elif room and (kind != "start" or len(turn) > 1):
                 changes = kind != "start" and self.watched.intersection(self.trace.changes.get(event, ()))
-                sent = {self.rows[one][4] for one in turn if self.rows[one][1] == "send"}
-                unheard = sent and sent <= lost and event > min(self.faults, default=0)
-                if unheard:
-                    lost.clear()
-                if changes or unheard or (turn in turns[:OPENING_TURNS] and at_s > told_s):
+                if changes or (turn in turns[:OPENING_TURNS] and at_s > told_s):
                     room, told_s = room - 1, at_s
                     yield turn
 
@@ -181,8 +206,8 @@ class Narrator:
         lead_up = turns[-LEAD_UP_TURNS:] if violation else []
         last = len(self.rows) - 1
         for turn in sorted({*self.notable(turns), *lead_up}, key=min):
-            moment, cause = self.moment(turn), self.trace[turn[0]]
-            moment.key = turn in lead_up[-1:] or cause.kind == "lose"
+            cause = self.trace[turn[0]]
+            moment = self.moment(turn, turn in lead_up[-1:] or cause.kind == "lose")
             if cause.kind in ("deliver", "lose"):
                 moment.first = self.sent.get(cause.number, moment.first)
             if moment.text:
@@ -192,27 +217,14 @@ class Narrator:
             rest_s = self.trace.end_s - self.rows[last][0]
             yield Moment("end", text, last, last, linger_s=rest_s)
 
-    def conclusion(self, arrows: Sequence[dict[str, Any]]) -> tuple[str, str]:
-        """The final caption, and the callout under the diagram."""
-        violated = [finding for finding in self.trace.findings if finding.status == "violated"]
-        if not violated and self.trace.errors:
-            return said(str(self.trace.errors[0])), ""
-        if not violated:
-            kinds = Counter(row[1] for row in self.rows)
-            totals = _("Messages delivered: {n}. Lost: {lost}.", n=kinds["deliver"], lost=kinds["lose"])
-            held = [said(one.name) for one in self.trace.findings if (one.kind, one.status) == ("always", "ok")]
-            return totals, _("“{name}” wasn't violated in this run", name=held[0]) if held else ""
-        finding = min(violated, key=lambda one: (one.event < 0, one.event))
-        text, because = (
-            _("The property “{name}” is violated", name=said(finding.name)),
-            said(finding.because).rstrip("."),
-        )
-        if not because:
-            states = self.trace.state(finding.event % len(self.rows)).items()
-            return f"{text}.", ", ".join(
-                f"{node} {one}" for node, state in states for one in phrases(state, self.fields[node])
-            )
-        if late := next((arrow for arrow in arrows if "late" in arrow), None):
-            names = {"what": late["late"], "node": late["from"], "other": late["to"], "result": because}
-            return _("The network delayed “{what}” from {node} to {other}, and now {result}.", **names), because
-        return f"{text}: {because}.", because
+    def conclusion(self) -> str:
+        if violated := [finding for finding in self.trace.findings if finding.status == "violated"]:
+            finding = min(violated, key=lambda one: (one.event < 0, one.event))
+            text = _("The property “{name}” is violated", name=said(finding.name))
+            return f"{text}: {said(finding.because).rstrip('.')}." if finding.because else f"{text}."
+        if self.trace.errors:
+            return said(str(self.trace.errors[0]))
+        if "goal" in self.script:
+            return _("That didn't work. Click the message again to undo it.")
+        kinds = Counter(row[1] for row in self.rows)
+        return _("Messages delivered: {n}. Lost: {lost}.", n=kinds["deliver"], lost=kinds["lose"])

@@ -64,8 +64,11 @@ class TracePlayer {
       spoken: () => `${player.clock()}, ${fill(player.words.event_of, { i: player.index + 1, n: player.trace?.n ?? 0 })}`,
       tickText: (t) => (player.trace?.untimed ? "" : player.ctx.number(player.mode === "rows" ? t + 1 : t, 4)),
       marks: () => player.happened(),
-      // A counterexample that opens at its violation shows the conclusion.
-      get placed() { return !player.rests && !(player.spec.start > 0 && player.index >= player.view.guide.at(-1)?.events[0]); },
+      // A question opens at the end of its setup. An attempt at a goal, or a counterexample that starts at its violation, opens at the conclusion.
+      get placed() {
+        const { rests, ctx, view, trace, spec, index } = player;
+        return !rests && ctx.revealed && !(view.goal && trace.faults.length) && !(spec.start > 0 && index >= view.guide.at(-1)?.events[0]);
+      },
       steps: () => player.view.guide.map((step) => (player.mode === "rows" ? { ...step, since: step.events[0] - 1, at: step.events[1] } : step)),
     };
   }
@@ -88,7 +91,7 @@ class TracePlayer {
     this.trace = trace;
     trace.roleField = roleField(trace, this.spec.roles);
     if (first || this.home) {
-      this.mode = trace.untimed || (first && isSparse(trace)) ? "rows" : this.mode;
+      this.mode = trace.untimed || this.view.goal || (first && isSparse(trace)) ? "rows" : this.mode;
       this.scale = usualScale(trace);
     }
     this.axis = new Axis(trace, this.mode, this.scale);
