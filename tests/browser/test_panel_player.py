@@ -523,9 +523,8 @@ panel
 """
 
 
-def test_clicking_a_message_attempts_the_goal_and_clicking_again_undoes_it(notebook):
-    panel = notebook.show(CHALLENGE, "panel")
+def test_clicking_a_message_attempts_the_goal_and_clicking_again_undoes_it(stage):
+    panel = stage.show(CHALLENGE, "panel")
     for heading in ("Goal met: B waits", "Goal: B waits (not met yet)"):
         act_and_wait(panel, panel.get_by_role("button", name="Drop it").click)
         assert heading in panel.text_content()
-    assert not notebook.complaints

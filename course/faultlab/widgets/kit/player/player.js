@@ -4,12 +4,10 @@
 //
 //   export const picture = () => playerPicture({
 //     first: { run: {...} }            views between the cluster and the messages; the cursor then rests where the run may be played to
-//     more: { promises: {...} }        views after the fields
 //     receive(view, spec)              what the topic adds to a new trace: `view.trace` is decoded already
 //     prepare(view, ctx)               what its views need of a new trace: `ctx.player` has it
-//     actions(view, ctx), after(...)   buttons of its own in the rail, above and below those for faults
+//     after(view, ctx)                 buttons of its own in the rail, below those for faults
 //     planned(ctx)                     what else was put into the run by hand: [{ at_s, text, remove() }]
-//     restart(ctx)                     a scenario was chosen
 //   });
 //
 // Its views are those of the shell. They read `ctx.player`: `trace` (trace.js), `index` (the event at the cursor), `pos`,
@@ -277,10 +275,10 @@ class TracePlayer {
 
 const switchedOff = (row) => (row.buttons ? { ...row, buttons: row.buttons.map((one) => ({ ...one, disabled: true })) } : { ...row, disabled: true });
 
-export function playerPicture({ first = {}, more = {}, receive = (view) => view, prepare = () => {}, actions = () => [], after = () => [], planned = () => [], restart = () => {} } = {}) {
+export function playerPicture({ first = {}, receive = (view) => view, prepare = () => {}, after = () => [], planned = () => [] } = {}) {
   const rests = Object.keys(first).length > 0;
   return {
-    views: { cluster: makeCluster(), ...first, messages: makeMessages(), ...more, fields: makeFields(), findings: makeFindings(), schedule: makeSchedule(planned) },
+    views: { cluster: makeCluster(), ...first, messages: makeMessages(), fields: makeFields(), findings: makeFindings(), schedule: makeSchedule(planned) },
     timeline(panel) {
       panel.ctx.player = new TracePlayer(panel);
       panel.ctx.player.rests = rests;
@@ -303,13 +301,10 @@ export function playerPicture({ first = {}, more = {}, receive = (view) => view,
       prepare(view, ctx);
     },
     // They are there before the bet, too, so that nothing jumps; but they would tell of the run.
-    actions: (view, ctx) => [...actions(view, ctx), ...faultActions(ctx), ...after(view, ctx)].map((row) => (ctx.revealed ? row : switchedOff(row))),
+    actions: (view, ctx) => [...faultActions(ctx), ...after(view, ctx)].map((row) => (ctx.revealed ? row : switchedOff(row))),
     revealed: (ctx) => { if (rests) ctx.player.seekPos(ctx.player.lastPos()); },
     signs: fillSigns,
-    restart(ctx) {
-      ctx.player.home = true;
-      restart(ctx);
-    },
+    restart(ctx) { ctx.player.home = true; },
     close(panel) { clearTimeout(panel.ctx.player.speaking); },
   };
 }

@@ -9,7 +9,6 @@
 //     lane(g, player, who, place)             drawn once for a trace: { x, top, middle, bottom }
 //     messages(player)                        those that are drawn between the rows
 //     over(svg, player, places)               what lies over all rows, such as handles
-//     order(trace)                            optional: the places of the nodes from top to bottom
 //     row                                     optional: how high a row may be
 //     narrowRow                               optional: the height of a row in a narrow panel
 //     namesCuts                               optional: false where the topic itself writes who is cut off from whom
@@ -24,7 +23,7 @@ const STRIP_PX = 22;
 
 export function makeRows({
   head = ROWS.above, above = () => {}, across = () => {}, side, told, lane = () => {}, messages = () => [], over = () => {},
-  order = (trace) => trace.nodes.map((_, i) => i), namesCuts = true, row: highest = ROWS.row, narrowRow = 64,
+  namesCuts = true, row: highest = ROWS.row, narrowRow = 64,
 }) {
   let drawn = "";
   function layoutOf(ctx) {
@@ -36,14 +35,10 @@ export function makeRows({
   }
   const places = (ctx) => {
     const { high, first } = layoutOf(ctx);
-    const { x } = ctx;
-    const found = [];
-    order(ctx.player.trace).forEach((who, row) => {
-      const top = first + row * high;
-      const middle = top + high / 2;
-      found[who] = { x, top, middle, bottom: top + high, high };
+    return ctx.player.trace.nodes.map((_name, who) => {
+      const top = first + who * high;
+      return { x: ctx.x, top, middle: top + high / 2, bottom: top + high, high };
     });
-    return found;
   };
   return {
     height: (_width, _view, ctx) => layoutOf(ctx).end,

@@ -12,7 +12,7 @@
 //   bars             [{ who, from, to, style }]: stretches of a node's line, from event to event (-1: to the end)
 //   rules            [{ event, style, words }]: lines across the picture, with words (a list, too) beside the last node
 
-import { clamp, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks, widthOf } from "../drawing.js";
+import { clamp, fitting, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks, widthOf } from "../drawing.js";
 import { below, groupsOf, indexAt, K, messagesBetween, OF_CLIENTS, roleAt, rolesOf, statusAt } from "./trace.js";
 
 export const SPACE = { gutter: 66, header: 44, right: 10, row: 26, lead: 0.62, pad: 18, label: 15, clientShare: 0.6 };
@@ -117,13 +117,6 @@ function headOf(points, size = 7) {
 // With some room around them.
 export const textWidth = (text) => widthOf(text) * 1.08 + 2;
 
-export function shortened(text, room) {
-  if (textWidth(text) <= room) return text;
-  const share = room / textWidth(text);
-  const kept = text.slice(0, Math.max(1, Math.floor(text.length * share) - 1));
-  return kept.length < 3 ? null : `${kept}…`;
-}
-
 // The first text that has room, or the last one.
 export const firstThatFits = (texts, room) => texts.find((text) => textWidth(text) <= room) ?? texts.at(-1);
 
@@ -200,8 +193,8 @@ class Words {
 
   put(taken, middle, y, gap, words, more) {
     const room = this.narrow ? Math.max(gap, NARROW_WORDS_PX) : gap;
-    const shown = shortened(words(room), room);
-    if (shown === null) return false;
+    const shown = fitting(words(room), (room - 2) / 1.08);
+    if (!shown) return false;
     const wide = textWidth(shown);
     const x = this.narrow ? clamp(middle, SPACE.gutter + wide / 2 - 6, this.width - wide / 2) : middle;
     const wanted = { x, y, wide, text: shown, ...more };
@@ -219,8 +212,7 @@ function cutSpans(trace, axis, left) {
   trace.cuts.forEach(([i, pairs], k) => {
     if (!pairs.some(([x, y]) => (x === a && y === b) || (x === b && y === a))) return;
     const end = trace.cuts[k + 1] ? axis.yOf(trace.cuts[k + 1][0]) : axis.length + SPACE.pad;
-    if (spans.length && spans.at(-1)[1] === axis.yOf(i) && spans.at(-1)[2] === pairs) spans.at(-1)[1] = end;
-    else spans.push([axis.yOf(i), end, pairs]);
+    spans.push([axis.yOf(i), end, pairs]);
   });
   return spans;
 }
@@ -314,7 +306,7 @@ export class SpaceDiagram {
       const client = i >= trace.nodes.length;
       if (client) mark(g, "path", "sign", { d: SHAPES.box(x, 13, 7), class: "fl-pl-client" });
       else nodeSign(g, ctx, { x, y: 13, r: 8, status: statusAt(trace, i, index), role: roleAt(trace, state, i, roleField) });
-      mark(g, "text", "name", { x: round(x), y: 38, "text-anchor": "middle", class: client ? "fl-soft" : "fl-strong" }, shortened(name, free - 6) ?? name.slice(0, 2));
+      mark(g, "text", "name", { x: round(x), y: 38, "text-anchor": "middle", class: client ? "fl-soft" : "fl-strong" }, fitting(name, free - 6, 600) || name.slice(0, 2));
     });
   }
 
@@ -380,7 +372,7 @@ export class SpaceDiagram {
       const at = [];
       for (let y = b.from + 20; text && y + textWidth(text) + 6 < b.to; y += every) at.push(y);
       marks(g, "words", at, (y) => y, (w, y) => mark(w, "text", "word", {
-        transform: `translate(${round(b.x + 4)} ${round(y - from + textWidth(text))}) rotate(-90)`, class: "fl-pl-halo fl-strong",
+        transform: `translate(${round(b.x + 4)} ${round(y - from + textWidth(text))}) rotate(-90)`, class: "fl-halo fl-strong",
       }, text));
     });
   }
@@ -392,7 +384,7 @@ export class SpaceDiagram {
     const whole = `${words.partition} ${groups}`;
     if (textWidth(whole) <= 200) return whole;
     const smallest = groups.split(" | ").sort((a, b) => a.length - b.length)[0];
-    return shortened(`${words.partition} ${smallest} | …`, 200);
+    return fitting(`${words.partition} ${smallest} | …`, 200);
   }
 
   drawLives(group, from, to) {
@@ -491,7 +483,7 @@ export class SpaceDiagram {
     const shown = past ? near.filter((w) => [w.event, w.end].every((i) => past.has(i) || i === index)) : near;
     marks(content, "words", shown, (w) => `${w.event} ${w.note ?? ""}`, (g, w) => {
       mark(g, "rect", "ground", { x: round(w.x - w.wide / 2), y: round(w.y - from - 7), width: round(w.wide), height: 14, rx: 4, class: "fl-pl-ground" });
-      mark(g, "text", "word", { x: round(w.x), y: round(w.y - from + 4), "text-anchor": "middle", class: `fl-pl-halo${w.note ? " fl-pl-note-word" : ""}` }, w.text);
+      mark(g, "text", "word", { x: round(w.x), y: round(w.y - from + 4), "text-anchor": "middle", class: `fl-halo${w.note ? " fl-pl-note-word" : ""}` }, w.text);
     });
   }
 

@@ -357,10 +357,9 @@ function whyLost(trace, i, words) {
   return known[why] ?? why;
 }
 
-const contents = (trace, message, short) =>
-  (short && ((short === "told" && trace.look?.told?.(message)) || trace.look?.label?.(message))) || (trace.texts[message.detail] ?? "");
+const contents = (trace, message, short) => (short && trace.look?.label?.(message)) || (trace.texts[message.detail] ?? "");
 
-// One event as a sentence; `short` says of a message what the topic calls it, and not all that is in it: "told" where there is room for words.
+// One event as a sentence; `short` says of a message what the topic calls it, and not all that is in it.
 export function eventText(trace, i, words, short = false) {
   const kind = KINDS[trace.kind[i]];
   let detail = trace.texts[trace.detail[i]] ?? "";
