@@ -238,5 +238,5 @@ def test_only_the_delayed_release_meets_the_lock_challenge(cells: dict[str, Any]
     panel = cells["world_panel"](cells["nodes"], 0.65, properties=cells["properties"], story=cells["story"])
     assert panel.view["takeaway"] == cells["story"]["takeaway"]
     for attempt in cells["attempts"]:
-        view = panel.view_of({"seed": 1, "faults": [fault.to_json() for fault in attempt["params"]["faults"]]})
+        view = panel.view_of({"seed": 1, **attempt["params"]})
         assert view["goal"].startswith("✓") == (attempt["name"] == "release")
