@@ -117,17 +117,13 @@ def test_a_model_is_looked_at_by_mouse_and_by_key_without_asking_python(stage):
     assert panel.locator(".fl-status").inner_text() == "" and not stage.complaints
 
 
-def test_each_verdict_has_a_shape_of_its_own(stage):
+def test_each_verdict_has_a_sign_of_its_own(stage):
     listed = [("A", "write", 1), ("A", "write", 2), ("B", "read", 2), ("B", "read", 1)]
     operations = [
         {"client": client, "kind": kind, "key": "x", "value": value, "from": 2 * i, "to": 2 * i + 1}
         for i, (client, kind, value) in enumerate(listed)
     ]
     panel = opened(stage, "history_panel", f"operations={operations!r}, reveal=True")
-    found = {}
-    for status in ("ok", "violated", "unknown"):
-        found[status] = panel.locator(f".fl-history-is-{status} .fl-history-box").first.get_attribute("d")
-    assert len(set(found.values())) == 3
     assert {text[0] for text in panel.locator(".fl-history-model").all_text_contents()} == {"✓", "✗", "?"}
 
 

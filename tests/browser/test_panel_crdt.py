@@ -107,7 +107,7 @@ def test_the_clock_decides_who_wins_in_the_lww_register(stage):
 
 def test_that_an_update_changes_nothing_is_not_told_before_the_bet(stage):
     panel = opened(stage, "crdt_panel", "'LWWRegister', skew=8, steps=skewed()")
-    crosses = panel.locator(".fl-shape-failed[d^='M']")
+    crosses = panel.locator(".fl-crdt-step:has(.fl-wrong)")
     assert crosses.count() == 0
     panel.locator('[data-action="show"]').click()
     assert crosses.count() == 1 and not stage.complaints

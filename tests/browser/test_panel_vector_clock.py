@@ -116,7 +116,6 @@ def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(stage):
     panel.locator('[data-option="before"]').click()
     assert panel.locator(".fl-finding[data-verdict]").get_attribute("data-verdict") == "right"
     assert "C3 → C4 → B4" in panel.locator(".fl-finding[data-verdict]").inner_text()
-    assert panel.locator("svg.fl-picture path.fl-clocks-chain").count() >= 2
     # A click on one of the two swaps them.
     act_and_wait(panel, lambda: cell(panel, "B9").press("Enter"))
     panel.locator('[data-option="after"]').click()
@@ -126,7 +125,7 @@ def test_two_events_are_chosen_and_each_pair_is_asked_before_it_is_told(stage):
 
 def test_each_marked_event_shows_its_causal_past(stage):
     panel = opened(stage, "vector_clock_panel", "reveal=True")
-    assert [panel.locator(f".fl-clocks-past.fl-hue-{hue}").count() for hue in (1, 2)] == [7, 7]
+    assert [panel.locator(f".fl-hue-{hue} .fl-clocks-past").count() for hue in (1, 2, 3)] == [3, 2, 2]
     for place, relation in (("A1", "Before"), ("B9", "After"), ("A9", "Concurrent")):
         assert cell(panel, place).locator("title").text_content().startswith(relation)
 

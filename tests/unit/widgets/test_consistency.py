@@ -49,12 +49,14 @@ def statuses(view):
 
 @pytest.mark.parametrize(("preset", "answer"), WHAT_SEPARATES.items())
 def test_each_scenario_separates_what_it_asks_about(preset, answer):
-    assert view_of(preset)["answers"][presets()[preset]["question"]["name"]]["answer"] == answer
+    question = presets()[preset]["question"] or history_panel().spec["question"]
+    assert view_of(preset)["answers"][question["name"]]["answer"] == answer
 
 
 def test_every_scenario_is_asked_about_and_none_is_missing_here():
     assert presets().keys() == WHAT_SEPARATES.keys()
-    assert {p["question"]["name"] for p in presets().values()} == {"/".join(pair) for pair in module.PAIRS}
+    questions = [p["question"] or history_panel().spec["question"] for p in presets().values()]
+    assert {one["name"] for one in questions} == {"/".join(pair) for pair in module.PAIRS}
 
 
 def test_the_history_shown_at_first_satisfies_every_model():
@@ -156,7 +158,7 @@ def test_an_answer_without_its_question_is_explained_by_the_causal_past():
     [
         (["A x>3 0-2"], "causal", "was never written: A x→3"),
         (["A x=1 0-1", "A x=1 2-3", "B x>1 4-5"], "causal", "written twice"),
-        (["A x=1 0-1", "B x>1 2-3", "B x=2 4-5", "C x>2 6-7", "C x>1 8-9"], "causal", "returned a stale value"),
+        (["A x=1 0-1", "B x>1 2-3", "B x=2 4-5", "C x>2 6-7", "C x>1 8-9"], "causal", "is stale"),
         (["A x>1 0-2", "A x=1 3-5"], "read your writes", "which the same client wrote later"),
         (["A x=1 0-1", "A x=2 2-3", "B x>2 4-5", "B x>1 6-7"], "monotonic reads", "doesn't show which"),
         (
@@ -275,4 +277,4 @@ def test_the_largest_history_has_its_verdicts():
 
 def test_the_key_step_is_the_read_that_violates_the_guarantee():
     steps = history_panel(part="sessions").view["guide"]
-    assert [step["text"] for step in steps if step["key"]] == ["Ann can't see the comment."]
+    assert [step["text"] for step in steps if step["key"]] == ["Ann is sent to replica 2 and can't see the comment."]

@@ -360,4 +360,4 @@ def test_the_steps_show_what_a_duplicate_does():
 
 
 def test_a_summing_counter_is_compared_with_the_correct_totals():
-    assert crdt_panel("SummedCounter").view["expected"] == ["3", "8", "0"]
+    assert crdt_panel("SummedCounter").view["likes"][-1][1] == {"A": 3, "B": 5, "C": 0}

@@ -83,7 +83,7 @@ def test_both_see_two_values_as_soon_as_they_have_heard_and_until_they_hear_of_t
 
 def test_siblings_that_nobody_settles_stay_and_lose_nothing():
     view = resolution_panel(settle="nobody").view
-    assert run(view, "siblings")["open"] and lost(view)["siblings"] == [] and view["settles"] is None
+    assert run(view, "siblings")["open"] and lost(view)["siblings"] == []
     assert "13 | 15" in run(view, "siblings")["text"]
 
 
@@ -149,5 +149,6 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 def test_the_steps_say_which_value_survives():
     for skew, value in ((0, 15), (-5, 13)):
-        last = resolution_panel(skew=skew).view["runs"][0]["guide"][-1]
-        assert last["key"] and last["text"].endswith(f"keeps {value}, whose timestamp is higher.")
+        steps = resolution_panel(skew=skew).view["runs"][0]["guide"]
+        assert steps[1]["key"] and steps[1]["says"] == f"B's clock says {6 + skew} s"
+        assert steps[3]["text"].endswith(f"keeps {value}.")

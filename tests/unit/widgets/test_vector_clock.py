@@ -143,21 +143,11 @@ def test_the_reason_is_the_chain_that_joins_the_two():
     assert back["answer"] == "after" and "A2 → B2 → B3 → C2 → C3" in back["because"]
 
 
-def test_the_chain_is_made_of_steps_and_messages_only():
-    view = view_of("chain")
-    arrivals = {(e["p"], e["at"]): e["from"] for e in view["events"] if e["from"]}
-    for one, two in itertools.pairwise(view["chain"]):
-        assert one["p"] == two["p"] or arrivals[two["p"], two["at"]] == one
-
-
 def test_the_reason_for_concurrent_events_names_what_each_knows_more_of():
     view = view_of("lamport")
     because = view["answers"]["relation"]["because"]
-    assert view["answers"]["relation"]["answer"] == "concurrent" and view["chain"] == []
-    assert (
-        "[0,0,0,2] has a higher entry for D, and [2,2,2,0] for A, B, C" in because
-        and "(2 and 6) don't show concurrency" in because
-    )
+    assert view["answers"]["relation"]["answer"] == "concurrent"
+    assert "X has heard more from D, and Y from A, B, C" in because and "(2 and 6) don't show concurrency" in because
 
 
 def test_without_messages_events_of_different_processes_are_concurrent():
@@ -312,7 +302,7 @@ def test_a_picture_may_be_full():
 
 def test_the_steps_follow_the_clock_and_the_marked_events():
     steps = vector_clock_panel().view["guide"]
-    assert steps[1]["text"].startswith("B receives [2,0,0]") and steps[1]["text"].endswith("[2,2,0].")
-    assert "event 1 isn't among them" in steps[3]["text"]
+    assert steps[1]["text"].startswith("The message carries [2,0,0]") and steps[1]["text"].endswith("[2,2,0].")
+    assert steps[3]["says"] == "Never heard of X" and steps[3]["text"].endswith("2 on A, 3 on B, 3 on C.")
     steps = vector_clock_panel(clocks="lamport", pair=[at("A", 0), at("C", 6)]).view["guide"]
-    assert steps[1]["text"].endswith(": 3.") and "including event 1" in steps[3]["text"]
+    assert steps[1]["text"].endswith(": 3.") and steps[3]["says"] == "Knows about X"

@@ -33,8 +33,8 @@ from faultlab.sim.history import (
     checked,
 )
 from faultlab.widgets.consistency.complaints import judged
+from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import Panel, hidden_list, number, outcome, part, preset, question
-from faultlab.widgets.kit.steps import _captions
 
 CLIENTS, KEYS = "ABCD", "xyz"
 MOMENTS, VALUES, OPERATIONS_MAX = 14, 4, 16
@@ -58,7 +58,7 @@ PROMISES = {
     "read your writes": N_("You always see your own writes"),
     "monotonic reads": N_("Once you see a write, you keep seeing it"),
     "monotonic writes": N_("Your writes are applied in order"),
-    "writes follow reads": N_("Your writes follow what you've read"),
+    "writes follow reads": N_("A write appears after what its author read"),
 }
 _VIOLATIONS = {
     "read your writes": N_("This violates read-your-writes: a user's read missed their own write."),
@@ -66,32 +66,14 @@ _VIOLATIONS = {
     "monotonic writes": N_("This violates monotonic writes: a user's second write is visible without the first."),
     "writes follow reads": N_("This violates writes follow reads: a write is visible without one it depends on."),
 }
-# The chapter doesn't define all of these models, so each question says how its two differ.
-_QUESTIONS = {
-    ("linearizable", "sequential"): N_(
-        "Linearizability respects real-time order, while sequential consistency respects only each client's own "
-        "order. Which does this history satisfy?"
-    ),
-    ("sequential", "causal memory"): N_(
-        "Sequential consistency requires one order for all clients, while causal memory allows a different causal "
-        "order for each. Which does this history satisfy?"
-    ),
-    ("causal memory", "causal convergence"): N_(
-        "Under causal memory, one order must explain all of a client's reads. Under causal convergence, all clients "
-        "must resolve conflicts alike. Which does this history satisfy?"
-    ),
-    ("causal memory", "causal"): N_(
-        "Causal consistency checks each read separately, while causal memory requires one order to explain all of a "
-        "client's reads. Which does this history satisfy?"
-    ),
-    ("causal", "PRAM"): N_(
-        "PRAM preserves the order of each client's writes. Causal consistency also preserves dependencies between "
-        "clients. Which does this history satisfy?"
-    ),
-    ("PRAM", "read your writes"): N_(
-        "PRAM requires everyone to see each client's operations in order. Read-your-writes covers only a client's "
-        "own writes. Which does this history satisfy?"
-    ),
+# The chapter doesn't define all of these models, so the picture does.
+_DEFINITIONS = {
+    "linearizable": N_("The order must follow real time"),
+    "sequential": N_("One order, keeping each client's own"),
+    "causal memory": N_("One causal order for each client"),
+    "causal convergence": N_("All clients resolve conflicts alike"),
+    "causal": N_("Each read respects its causal past"),
+    "PRAM": N_("Each client's writes are seen in order"),
 }
 PEOPLE = {"A": N_("Ann"), "B": N_("Bob"), "C": N_("Cleo"), "D": N_("Dan")}
 STATUS_WORDS = {OK: N_("satisfied"), VIOLATED: N_("violated"), UNKNOWN: N_("inconclusive")}
@@ -105,9 +87,7 @@ PATTERNS = {
     "ThinAirRead": N_("A read returned a value that was never written: {operations}."),
     "CyclicCO": N_("These operations form a causal cycle: {operations}."),
     "WriteCOInitRead": N_("The read {first} found no value, even though the write {rest} is in its causal past."),
-    "WriteCORead": N_(
-        "The read {first} returned a stale value, even though its causal past has a newer write: {rest}."
-    ),
+    "WriteCORead": N_("The read {first} is stale, because its causal past has a newer write: {rest}."),
     "CyclicCF": N_("Two reads saw concurrent writes in opposite orders: {operations}."),
     "WriteHBInitRead": N_("The read {first} missed the write {rest}, which must precede it."),
     "CyclicHB": N_("No single order of writes explains this client's reads: {operations}."),
@@ -188,11 +168,18 @@ def _verdict_text(editor: Editor, model: str) -> str:
     return _(_VERDICTS[verdict.status], model=_title(model)) + " " + reason(editor, verdict)
 
 
+def _check_text(editor: Editor, model: str) -> str:
+    if model == "sequential" and editor.verdicts[model].ok:
+        return _("Sequential consistency may slide one client's operations past another's until every read fits.")
+    if model == "linearizable":
+        return _("Under linearizability, an operation that has finished comes before any that starts later.")
+    return _verdict_text(editor, model)
+
+
 def reason(editor: Editor, verdict: Verdict) -> str:
     """A sentence on a verdict, in the learner's language."""
     if verdict.order is not None:
-        order = ", ".join(editor.text(index) for index in verdict.order)
-        return _("This order of operations explains every read: {order}.", order=order)
+        return _("This order of operations explains every read: {order}.", order=editor.texts(verdict.order))
     if verdict.status == OK:
         return _("The checker found no violation in this history.")
     if editor.people and verdict.status == VIOLATED:
@@ -209,11 +196,7 @@ def reason(editor: Editor, verdict: Verdict) -> str:
         client = editor.history[verdict.operations[0]].client
         return _("No order that respects real time explains what {client} reads.", client=client)
     if verdict.status == VIOLATED:
-        return _(
-            "No single order preserves each client's sequence and explains every read. The best attempt fails at "
-            "{operations}.",
-            operations=editor.texts(verdict.operations),
-        )
+        return _("No order that keeps each client's sequence explains {read}.", read=editor.texts(verdict.operations))
     return _("The checker reached its search limit without a result.")
 
 
@@ -247,12 +230,11 @@ class HistoryPanel(Panel):
             title=_("The four session guarantees"),
             question=complaints()[0]["question"],
             words=self._words() | {
-                "names": {name: _title(name) for name in PROMISES},
-                "promises": {name: _(text) for name, text in PROMISES.items()},
                 "people": {name: _(text) for name, text in PEOPLE.items()},
                 "own": _("{name}'s operation"),
                 "key": _("Data item"),
-                "stale": _("✗ reads a lagging replica"),
+                "replica": _("Replica {name}"),
+                "late": _("Slow copy"),
                 "signs": self._words()["signs"][3:],
             },
             plain=True,
@@ -261,26 +243,17 @@ class HistoryPanel(Panel):
     @staticmethod
     def _presets() -> list[dict[str, Any]]:
         return [
-            preset(
-                "turns",
-                _("No overlap"),
-                _("Every read returns the latest write, so all the models hold."),
-                question=_which("linearizable", "sequential"),
-            ),
+            preset("turns", _("No overlap"), _("Every read returns the latest write, so all the models hold.")),
             preset(
                 "stale",
                 _("One write, two reads"),
                 _("Sequential consistency ignores real time, so it allows stale reads."),
-                question=_which("linearizable", "sequential"),
                 operations=written("A x=1 0-3", "B x>0 5-7", "B x>1 9-11"),
             ),
             preset(
                 "dekker",
                 _("Two missed writes"),
-                _(
-                    "In any single order, one of the writes comes first, so at least one client would see the other's "
-                    "write."
-                ),
+                _("In any single order, one write comes first, so the other client would see it."),
                 question=_which("sequential", "causal memory"),
                 operations=written("A x=1 0-3", "A y>0 5-8", "B y=2 0-3", "B x>0 5-8"),
             ),
@@ -303,20 +276,14 @@ class HistoryPanel(Panel):
             preset(
                 "mind",
                 _("Flip-flopping reads"),
-                _(
-                    "B writes 2, reads 1, then reads 2. Each read is valid by itself, but no single order explains "
-                    "both."
-                ),
+                _("Each of B's reads is valid by itself, but no single order explains both."),
                 question=_which("causal memory", "causal"),
                 operations=written("A x=1 0-2", "A x>2 4-6", "B x=2 0-2", "B x>1 4-6", "B x>2 8-10"),
             ),
             preset(
                 "answer",
                 _("Reply without the question"),
-                _(
-                    "B wrote y after reading x, but C sees only y. PRAM allows this because the writes come from "
-                    "different clients."
-                ),
+                _("PRAM lets C see y without x, because different clients wrote them."),
                 question=_which("causal", "PRAM"),
                 operations=written("A x=1 0-2", "B x>1 3-5", "B y=2 6-8", "C y>2 9-11", "C x>0 12-14"),
             ),
@@ -337,9 +304,10 @@ class HistoryPanel(Panel):
             "own": _("Client {name}'s operation"),
             "write": _("Write"),
             "read": _("Read"),
-            "blamed": _("✗ violation"),
-            "stale": _("✗ misses the write"),
-            "order": _("satisfied by the numbered order"),
+            "promises": {name: _(text) for name, text in (PROMISES | _DEFINITIONS).items()},
+            "time": _("Real time →"),
+            "fits": _("This order explains every read"),
+            "fails": [_("This read misses a write"), _("This read doesn't fit")],
             "missed": _("empty"),
             "key": _("Register"),
             "value": _("Value"),
@@ -352,10 +320,7 @@ class HistoryPanel(Panel):
             "sessions": _("Session guarantees"),
             "signs": [
                 _("x=1 writes 1 to register x, x→1 is a read that returns 1, and x→∅ is a read that finds no value."),
-                _(
-                    "Select a model to see details. Operations that violate it are marked ⚠, and numbers show a valid "
-                    "order."
-                ),
+                _("Select a model: ⚠ marks the operations that violate it, and numbers show a valid order."),
                 _("Each arrow points from a stronger model to a weaker one that it implies."),
                 _("Use the arrow keys to move or resize the selected bar, and Delete to remove it."),
             ],
@@ -367,14 +332,10 @@ class HistoryPanel(Panel):
         editor = Editor(params["operations"], self.sessions)
         order = sorted(range(len(editor.history)), key=lambda i: editor.history[i].called_s)
         operations = _with_story(params["operations"]) if self.sessions else params["operations"]
-        listed = [operations[i] for i in order]
-        reads = [i for i, item in enumerate(listed, 1) if item["kind"] == READ]
-        guide = _captions([_sentence(item, self.sessions) for item in listed], [1, *reads])
-        blamed = [order.index(i) for one in editor.verdicts.values() if not one.ok for i in one.operations]
-        key = next(one for one in guide if one["at"] > max(blamed, default=len(order) - 1))
         return {
             "order": order,
-            "guide": [one | {"key": one is key} for one in guide],
+            "guide": _steps(operations),
+            "checks": {name: _check_text(editor, name) for name in editor.verdicts},
             "operations": [{**item, "text": label(one)} for item, one in zip(operations, editor.history, strict=True)],
             "clients": list(CLIENTS),
             "moments": MOMENTS,
@@ -396,7 +357,6 @@ class HistoryPanel(Panel):
             "numbers": numbers(editor),
             "summary": broken_promise(editor)["because"] if self.sessions else summary(editor),
             "log": [_verdict_text(editor, name) for name in editor.verdicts],
-            "notice": None,
         }
 
 
@@ -411,14 +371,18 @@ def _with_story(operations: list[dict[str, Any]]) -> list[dict[str, Any]]:
     return [one | {"verb": verbs[one["kind"], one["value"]], "noun": nouns[one["key"]]} for one in operations]
 
 
-def _sentence(item: Mapping[str, Any], people: bool) -> str:
-    text = N_("{who} reads {key} and gets {value}.") if item["value"] else N_("{who} reads {key} and finds nothing.")
-    if item["kind"] == WRITE:
-        text = N_("{who} writes {key} = {value}.")
-    client = item["client"]
-    if "noun" in item:
-        return _("{who} {verb} the {noun}.", who=_(PEOPLE[client]), verb=item["verb"], noun=item["noun"])
-    return _(text, who=_(PEOPLE[client]) if people else client, key=item["key"], value=item["value"])
+def _steps(operations: list[dict[str, Any]]) -> list[_guide.Step]:
+    """A step for each request of a story. For any other history, the picture makes a step for each model."""
+    if "noun" not in operations[0]:
+        return []
+    says = {(WRITE, 1): _("Saved here first"), (READ, 1): _("This replica has it"), (READ, 0): _("Not here yet")}
+    steps = []
+    for i, one in enumerate(operations):
+        n = 2 if one["kind"] == READ and (one["key"], one["value"]) != ("x", 1) else 1
+        client = one["client"]
+        text = _("{who} is sent to replica {n} and {verb} the {noun}.", who=_(PEOPLE[client]), n=n, **one)
+        steps.append(_guide.step(text, i, key=not one["value"], replica=n, says=says[one["kind"], one["value"]]))
+    return steps
 
 
 def complaints() -> list[dict[str, Any]]:
@@ -426,66 +390,52 @@ def complaints() -> list[dict[str, Any]]:
 
     def asked(text: str) -> dict[str, Any]:
         options = [*((name, _title(name)) for name in PROMISES), ("none", _("None of these"))]
-        return question(text, options, name="promise")
+        return question(text + " " + _("Which guarantee was violated, if any?"), options, name="promise")
 
     return [
         preset(
             "comment",
             _("Missing comment"),
             _("Ann's read went to a replica that didn't have her comment yet."),
-            asked(_("Ann posts a comment and reloads the page, but her comment isn't there. Which guarantee was "
-                    "violated, if any?")),
+            asked(_("Ann posts a comment and reloads the page, but her comment isn't there.")),
             operations=written("A x=1 0-3", "A x>0 5-8", "B x>1 6-9"),
         ),
         preset(
             "phone",
             _("Phone call"),
             _("The site doesn't know about the call, so nothing requires it to show Bob the comment right away."),
-            asked(
-                _("Ann posts a comment and calls Bob to tell him. He opens the page, but the comment isn't there. "
-                  "Which guarantee was violated, if any?")
-            ),
+            asked(_("Ann posts a comment and calls Bob. He opens the page, but the comment isn't there.")),
             operations=written("A x=1 0-3", "B x>0 5-7", "B x>1 10-12"),
         ),
         preset(
             "answer",
             _("Reply without the question"),
             _("Bob read the question before replying, so every replica should apply the question first."),
-            asked(
-                _("Ann posts a question. Bob reads it and replies. Cleo sees the reply but not the "
-                  "question. Which guarantee was violated, if any?")
-            ),
+            asked(_("Bob replies to Ann's question. Cleo sees the reply but not the question.")),
             operations=written("A x=1 0-2", "B x>1 3-5", "B y=1 6-8", "C y>1 9-11", "C x>0 12-14"),
         ),
         preset(
             "gone",
             _("Vanishing comment"),
             _("Bob's second read went to a replica that was further behind than the first."),
-            asked(_("Bob sees Ann's new comment. He reloads the page, and the comment is gone. Which guarantee was "
-                    "violated, if any?")),
+            asked(_("Bob sees Ann's new comment. He reloads the page, and the comment is gone.")),
             operations=written("A x=1 0-2", "B x>1 4-6", "B x>0 9-11"),
         ),
         preset(
             "album",
             _("Private album"),
-            _("Bob's replica applied Ann's writes out of order, so the photo appeared before the album became "
-              "private."),
-            asked(
-                _("Ann makes her album private, then adds a photo. Bob, a stranger, can see the photo. "
-                  "Which guarantee was violated, if any?")
-            ),
+            _("Bob's replica applied Ann's writes out of order."),
+            asked(_("Ann makes her album private, then adds a photo. Bob, a stranger, can see the photo.")),
             operations=written("A x=1 0-2", "A y=1 4-6", "B y>1 8-10", "B x>0 11-13"),
         ),
-    ]  # fmt: skip
+    ]
 
 
 def broken_promise(editor: Editor) -> dict[str, Any]:
     """The promise that was broken. Where there are several, no option is the right one."""
     broken = [name for name, verdict in editor.verdicts.items() if verdict.status == VIOLATED]
     if not broken:
-        return outcome(
-            "none", _("All four guarantees hold. None of them says how soon one user must see another user's write.")
-        )
+        return outcome("none", _("All four guarantees hold. None says how soon others must see a write."))
     told = " ".join(_(_VIOLATIONS[name]) for name in broken)
     return outcome(broken[0] if len(broken) == 1 else "", told)
 
@@ -509,11 +459,15 @@ def _which(first: str, second: str) -> dict[str, Any]:
         ("second", _("Only {name}", name=_(NAMES[second]))),
         ("neither", _("Neither model")),
     ]
-    return question(_(_QUESTIONS[first, second]), options, name=f"{first}/{second}")
+    text = _("Each model looks for an order of these requests that explains every read. Which one succeeds?")
+    return question(text, options, name=f"{first}/{second}")
 
 
 # The pairs that are asked about.
-PAIRS = tuple(_QUESTIONS)
+PAIRS = (
+    ("linearizable", "sequential"), ("sequential", "causal memory"), ("causal memory", "causal convergence"),
+    ("causal memory", "causal"), ("causal", "PRAM"), ("PRAM", "read your writes"),
+)  # fmt: skip
 
 
 def answers(editor: Editor) -> dict[str, Any]:

@@ -1,11 +1,12 @@
 // A history as bars that are dragged, and below it the map of the models with the verdict of each. With `spec.plain` the clients are
 // people, and below stand the four promises to one of them.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
-const openingLanes = (ctx) => (ctx.narrow ? { top: 22, lane: 76, bar: 44 } : { top: 24, lane: 92, bar: 56 });
+const OPENING = { top: 22, lane: 62, bar: 44 };
 const REASON_Y = 204;
 const MAP = { top: 234, row: 42, box: 28, frame: 19, guarantee: 36, height: 464 };
 // Where a model stands on the map: the middle of its box as a share of the width, and its row. Stronger is higher.
@@ -16,7 +17,7 @@ const STANDS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const VERDICT_PX = 46;
+const STORY = { replica: 48, top: 78, bottom: 190, height: 282 };
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
 // ---- what can be done: the browser alone knows which operation is chosen, and which model is looked at
@@ -25,7 +26,11 @@ const chosenOf = (ctx) => Math.min(ctx.chosen ?? 0, ctx.params.operations.length
 
 const nameOf = (ctx, client) => ctx.words.people?.[client] ?? client;
 const clientsOf = (view, ctx) => view.clients.filter((name) => !ctx.simple || view.operations.some(({ client }) => client === name));
-const modelsOf = (view, ctx) => (ctx.simple && !ctx.spec.plain ? ctx.question().name.split("/") : Object.keys(ctx.words.promises ?? view.models));
+const modelsOf = (view, ctx) => (ctx.simple && !ctx.spec.plain ? ctx.question().name.split("/") : Object.keys(view.models));
+const hueOf = (client, ctx) => ctx.view.clients.indexOf(client) + 1;
+const isStory = (view, ctx) => ctx.simple && "noun" in view.operations[0];
+const timeScale = (view, ctx) => scale(0, ctx.simple ? Math.max(...view.operations.map(({ to }) => to)) : view.moments, HISTORY.left, ctx.width - 8);
+const culpritOf = (model, view) => view.order.findLast((i) => model.operations.includes(i) && view.operations[i].kind === "read");
 const isJudged = (ctx) => ctx.revealed && (!ctx.step || ctx.step.final);
 
 function look(ctx, what) {
@@ -79,32 +84,27 @@ function roomOf(own, ctx) {
     Math.min(ctx.view.moments, ...others.filter((one) => one.from >= own.to).map((one) => one.from))];
 }
 
-function drawHistory(view, ctx) {
+function drawHistory(parent, view, ctx) {
   const { words, say } = ctx;
-  const { top, lane, bar } = ctx.simple ? openingLanes(ctx) : HISTORY;
-  const x = ctx.simple ? scale(-0.8, Math.max(...view.operations.map(({ to }) => to)) + (ctx.narrow && ctx.spec.plain ? 1.3 : 0.7), HISTORY.left, ctx.width) : scale(0, view.moments, HISTORY.left, ctx.width - 8);
+  const { top, lane, bar } = ctx.simple ? OPENING : HISTORY;
+  const x = timeScale(view, ctx);
   const clients = clientsOf(view, ctx);
   const yOf = (client) => top + clients.indexOf(client) * lane;
-  marks(ctx.svg, "clients", clients, (name) => name, (g, name) => {
+  mark(parent, "text", "time", { x: ctx.width - 4, y: 13, "text-anchor": "end", class: "fl-node-title fl-soft" }, ctx.simple ? words.time : "");
+  marks(parent, "clients", clients, (name) => name, (g, name) => {
     setAttributes(g, { transform: `translate(20 ${yOf(name) + bar / 2})` });
     mark(g, "line", "life", { x1: 24, x2: ctx.width - 22, class: "fl-history-life" });
-    drawShape(g, { shape: "client", hue: 1 }, bar * 0.55);
+    drawShape(g, { shape: "client", hue: hueOf(name, ctx), lead: true }, bar * 0.5);
     mark(g, "text", "name", { y: bar * 0.4 + 14, "text-anchor": "middle", class: "fl-strong" }, nameOf(ctx, name));
   });
   const told = isJudged(ctx) ? view.models[lookedAt(view, ctx)] : { operations: [], order: [] };
-  const shown = view.order.slice(0, ctx.step?.at);
-  const order = ctx.simple && isJudged(ctx) ? modelsOf(view, ctx).map((name) => view.models[name].order).find((one) => one.length) ?? [] : told.order;
-  const culprit = view.order.findLast((i) => told.operations.includes(i) && view.operations[i].kind === "read");
-  const linked = (order.length ? order : told.operations).map((i) => view.operations[i]);
-  const path = linked.map(({ from, to, client }) => [x((from + to) / 2), yOf(client) + bar / 2]).map(([px, py], i) => (i ? `H${px}V${py}` : `M${px} ${py}`));
-  mark(ctx.svg, "path", "link", { d: ctx.simple ? path.join("") : "", class: `fl-history-link fl-hue-${order.length ? "ok" : "failed"}` });
-  marks(ctx.svg, "bars", view.operations, (_operation, i) => `${i} ${ctx.simple}`, (g, operation, i) => {
+  marks(parent, "bars", view.operations, (_operation, i) => `${i} ${ctx.simple}`, (g, operation, i) => {
     const width = round(x(operation.to) - x(operation.from));
-    const blamed = ctx.simple ? i === culprit : told.operations.includes(i);
-    const place = order.indexOf(i);
+    const blamed = told.operations.includes(i);
+    const place = told.order.indexOf(i);
     g.flClass = `fl-history-bar fl-history-${operation.kind}${i === chosenOf(ctx) && !ctx.simple ? " fl-history-chosen" : ""}${blamed ? " fl-history-blamed" : ""}`;
-    setAttributes(g, { transform: `translate(${round(x(operation.from))} ${yOf(operation.client)})`, class: g.flClass, display: !shown.includes(i) && "none", "data-spot": i === shown.at(-1) && !isJudged(ctx) && "latest" });
-    if (ctx.simple) return drawRequest(g, operation, ctx, { left: x(operation.from), width, bar, blamed, place });
+    setAttributes(g, { transform: `translate(${round(x(operation.from))} ${yOf(operation.client)})`, class: g.flClass });
+    if (ctx.simple) return drawRequest(g, operation, ctx, { width });
     mark(g, "rect", "bar", { width, height: bar, rx: 6, class: "fl-history-body" });
     const middle = { x: round(width / 2), "text-anchor": "middle" };
     mark(g, "text", "word", { ...middle, y: bar / 2 + 5, class: "fl-strong" }, operation.text);
@@ -122,26 +122,67 @@ function drawHistory(view, ctx) {
     });
   });
   const own = view.operations[chosenOf(ctx)] ?? view.operations[0];
-  draggable(grip(mark(ctx.svg, "g", "grip", { display: ctx.simple && "none" }), "end", x(own.to), yOf(own.client) + HISTORY.bar / 2, 30), {
+  draggable(grip(mark(parent, "g", "grip", { display: ctx.simple && "none" }), "end", x(own.to), yOf(own.client) + HISTORY.bar / 2, 30), {
     label: words.end, text: say(words.span, own), value: own.to, min: own.from + 1, max: roomOf(own, ctx)[1], step: 1, at: x.invert, set: (to) => change(ctx, chosenOf(ctx), { to }),
   });
 }
 
-// The opening view spells an operation out, and its box grows to fit the words.
-function drawRequest(g, { kind, key, value, verb, noun }, ctx, { left, width, bar, blamed, place }) {
-  const { words } = ctx;
-  const lines = [verb ?? `${words[kind]} ${key}`, noun ?? String(value || words.missed)];
-  const wide = Math.max(width, widthOf(lines[0]) + 6, widthOf(lines[1], 600) + 6);
-  const middle = { x: width / 2, "text-anchor": "middle", class: ctx.narrow ? "fl-strong" : "fl-big" };
-  mark(g, "rect", "bar", { x: (width - wide) / 2, width: wide, height: bar, rx: 12, class: `fl-node-shape fl-hue-${blamed ? "failed" : 1}` });
-  mark(g, "text", "verb", { ...middle, y: bar / 2 - 5, class: null }, lines[0]);
-  mark(g, "text", "noun", { ...middle, y: bar / 2 + 13 }, lines[1]);
-  const replica = mark(g, "g", "replica", { transform: `translate(28 ${bar / 2})`, display: !(noun && ctx.revealed && width > widthOf(noun, 600, 15) + 100) && "none" });
-  drawShape(replica, { shape: "database", text: value ? "✓" : "✗", hue: blamed ? "failed" : value }, 15);
-  const note = value ? words.blamed : words.stale;
-  const x = Math.min(width / 2, ctx.width - left - widthOf(note, 600, 15) / 2);
-  mark(g, "text", "note", { ...middle, x, y: bar + 19, class: "fl-big fl-wrong fl-halo" }, blamed ? note : "");
-  drawShape(mark(g, "g", "place", { transform: `translate(${width} -6)`, display: place < 0 && "none" }), { text: String(place + 1), hue: "ok", lead: true }, 11);
+// An operation in its client's color, spelled out if there is room.
+function drawRequest(g, { client, kind, key, value, text }, ctx, { width, blamed }) {
+  const spelled = [ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
+  const lines = spelled.every((one) => widthOf(one, 600) < width) ? spelled : [client, text];
+  const box = mark(g, "g", "request", { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed || kind === "write" });
+  mark(box, "rect", "box", { width, height: OPENING.bar, rx: 10, class: "fl-node-shape" });
+  lines.forEach((one, i) => mark(box, "text", i, { x: width / 2, y: 17 + 18 * i, class: i && width > 80 ? "fl-big" : "fl-strong" }, widthOf(one, 600) < width ? one : ""));
+}
+
+// ---- a user's story: each request is a screen, served by one of two replicas. The first write is slow to reach the second.
+
+function drawItem(parent, key, { noun, value }, { x, y, width, hue }) {
+  const g = mark(parent, "g", key, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${hue}`, "data-lead": Boolean(value) });
+  mark(g, "rect", "box", { x: x - width / 2, y: y - 15, width, height: 30, rx: 10, class: value ? "fl-node-shape" : "fl-history-slot" });
+  mark(g, "text", "noun", { x, y: y + 4.5, class: width > Math.max(80, widthOf(noun, 600, 15) + 16) ? "fl-big" : "fl-strong", "text-decoration": !value && "line-through" }, noun);
+}
+
+function drawStory(parent, { operations, guide }, ctx) {
+  const { words, narrow } = ctx;
+  const done = operations.slice(0, ctx.revealed ? (ctx.step?.at ?? Infinity) + 1 : 0);
+  const right = ctx.width - (narrow ? 18 : 124);
+  const pitch = (right + (narrow ? 4 : 14)) / operations.length;
+  const width = pitch - (narrow ? 4 : 14);
+  const itemHue = ({ key }) => hueOf(operations.find((one) => one.key === key).client, ctx);
+  const [middle, wire] = [(STORY.top + STORY.bottom) / 2, (right + ctx.width) / 2];
+  mark(parent, "path", "copy", { d: `M${right} 25H${wire}V${2 * middle - 24}H${right + 2}`, class: "fl-history-slot", "marker-end": arrowHead(ctx, "plain") });
+  marks(parent, "copying", done.slice(0, 1), () => "copy", (g, write) => {
+    setAttributes(g, { class: "fl-history-slides", style: "--from: 0 -100px" });
+    drawItem(g, "item", narrow ? { ...write, noun: "" } : write, { x: wire, y: middle, width: narrow ? 12 : 104, hue: 1 });
+  });
+  mark(parent, "text", "late", { x: wire, y: 15, "text-anchor": "middle", class: "fl-node-title" }, narrow ? "" : words.late);
+  marks(parent, "replicas", [1, 2 * middle - STORY.replica], String, (g, y, i) => {
+    mark(g, "rect", "card", { y, width: right, height: STORY.replica, rx: 12, class: "fl-history-replica" });
+    drawShape(mark(g, "g", "node", { transform: `translate(26 ${y + 24})` }), { shape: "database", hue: 0, text: narrow ? String(i + 1) : "" }, 15);
+    mark(g, "text", "name", { x: 52, y: y + 29, class: "fl-big" }, narrow ? "" : ctx.say(words.replica, { name: i + 1 }));
+    const step = isJudged(ctx) ? guide.find(({ key }) => key) : ctx.step;
+    const writes = done.filter(({ kind }) => kind === "write");
+    if (i && step?.key) writes.reverse();  // The callout points at the last item.
+    const size = Math.max(...operations.map(({ noun }) => widthOf(noun, 600, narrow ? 12 : 18))) + 16;
+    const xOf = (k) => (narrow ? 48 : 156) + k * (size + 6) + size / 2;
+    marks(g, "items", writes, ({ key }) => key, (item, write, k) => drawItem(item, "item", { ...write, value: !i || write !== done[0] }, { x: xOf(k), y: y + 24, width: size, hue: i && write === done[0] ? "failed" : itemHue(write) }));
+    const x = xOf(writes.length - 0.5);
+    callout(ctx, g, "says", step?.replica === i + 1 && step.says, { x, y: y + 24, side: "right", width: right - x - 8, tone: step?.key ? "failed" : "plain" });
+  });
+  marks(parent, "screens", operations, (_one, i) => i, (g, one, i) => {
+    const ends = guide[i].replica === 2 ? [STORY.bottom + 26, STORY.bottom + 6] : [STORY.top - 25, STORY.top - 6];
+    const [from, to] = one.kind === "write" ? ends.toReversed() : ends;
+    const back = 7 * Math.sign(from - to);
+    setAttributes(g, { transform: `translate(${round(i * pitch + width / 2)} 0)`, "text-anchor": "middle", class: `fl-hue-${one.value ? itemHue(one) : "failed"}`, opacity: i > ctx.step?.at ? 0.3 : 1 });
+    mark(g, "rect", "card", { x: -width / 2, y: STORY.top, width, height: STORY.bottom - STORY.top, rx: 12, class: "fl-card" });
+    mark(g, "path", "request", { d: `M0 ${from}V${to}m-7 ${back}L0 ${to}l7 ${back}`, class: "fl-history-link" });
+    drawShape(mark(g, "g", "user", { transform: `translate(0 ${STORY.top + 24})` }), { shape: "client", hue: hueOf(one.client, ctx), lead: true }, width < 150 ? 15 : 20);
+    const lines = [nameOf(ctx, one.client), one.verb];
+    marks(g, "lines", width < 150 ? lines : [`${i + 1}. ${lines.join(" ")}`], String, (row, text, k) => mark(row, "text", "line", { y: STORY.top + (width < 150 ? 50 : 60) + 15 * k, class: width < 150 ? "fl-strong" : "fl-big" }, text));
+    drawItem(g, "item", one, { x: 0, y: STORY.bottom - 25, width: Math.min(width * 0.92, 140), hue: one.value ? itemHue(one) : "failed" });
+  });
 }
 
 function listen(g, index, ctx) {
@@ -191,14 +232,6 @@ function boxOf(name, width) {
   };
 }
 
-// Shapes of a verdict: round for satisfied, cut corners for violated, a plain box in dashes for what cannot be told.
-function outline(status, width, height) {
-  const [w, h] = [round(width / 2), height / 2];
-  if (status === "violated") return `M${-w + 9} ${-h}H${w - 9}L${w} ${-h + 9}V${h - 9}L${w - 9} ${h}H${-w + 9}L${-w} ${h - 9}V${-h + 9}z`;
-  const r = status === "ok" ? 13 : 2;
-  return `M${-w + r} ${-h}H${w - r}a${r} ${r} 0 0 1 ${r} ${r}V${h - r}a${r} ${r} 0 0 1 ${-r} ${r}H${-w + r}a${r} ${r} 0 0 1 ${-r} ${-r}V${-h + r}a${r} ${r} 0 0 1 ${r} ${-r}z`;
-}
-
 function drawMap(parent, view, ctx) {
   const { words, width } = ctx;
   const group = mark(parent, "g", "map", { role: "group", "aria-label": words.map, class: "fl-answer" });
@@ -219,7 +252,7 @@ function drawMap(parent, view, ctx) {
     const looked = name === lookedAt(view, ctx);
     setAttributes(g, { transform: `translate(${round(box.x)} ${round(box.y + box.height / 2)})` });
     g.flClass = `fl-history-model fl-history-is-${status}${looked ? " fl-history-looked" : ""}`;
-    mark(g, "path", "box", { d: outline(status, box.width, box.height), class: "fl-history-box" });
+    mark(g, "rect", "box", { x: -box.width / 2, y: -box.height / 2, width: box.width, height: box.height, rx: 10, class: "fl-history-box" });
     // Lines only wrap at spaces, and "Read-your-writes" is wider than its box.
     const lines = inLines(`${SIGN[status]}\u00a0${words.names[name].replaceAll("-", " ")}`, box.width - 8, 600);
     marks(g, "words", lines, (_line, i) => i, (inner, one, i) =>
@@ -230,22 +263,50 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-const verdictsTop = (view, ctx) => (ctx.simple ? 22 + clientsOf(view, ctx).length * openingLanes(ctx).lane : REASON_Y + 44);
-const columnsOf = (ctx) => (ctx.simple && !ctx.narrow ? 2 : 1);
+function cardsOf(view, ctx) {
+  let top = ctx.simple ? OPENING.top + 8 + clientsOf(view, ctx).length * OPENING.lane : REASON_Y + 44;
+  if (isStory(view, ctx)) top = STORY.height;
+  const [columns, short, tall] = ctx.simple && !ctx.narrow ? [2, 54, 166] : [1, 46, 140];
+  return { top, columns, height: ctx.spec.plain ? short : tall };
+}
+
+// The operations slide from the timeline into the order that a model found, or line up to show where it fails.
+function drawOrder(g, name, checked, { view, ctx, left, top, width }) {
+  const model = view.models[name];
+  let order = model.order.length ? model.order : view.order.filter((i) => model.operations.includes(i));
+  if (!checked || (!model.order.length && ["linearizable", "sequential"].includes(name))) ({ order } = view);
+  const [pitch, y] = [(width - 16) / Math.max(3, order.length), top + (ctx.narrow ? 48 : 64)];
+  const culprit = order.indexOf(culpritOf(model, view));
+  marks(g, "order", order, (i) => `${i} ${checked}`, (slot, i, k) => {
+    const [one, x] = [view.operations[i], left + 12 + k * pitch];
+    const from = [timeScale(view, ctx)(one.from) - x, OPENING.top + clientsOf(view, ctx).indexOf(one.client) * OPENING.lane - y];
+    setAttributes(slot, { transform: `translate(${round(x)} ${y})`, class: checked && "fl-history-slides", style: `--from: ${from[0]}px ${from[1]}px; animation-delay: ${k * 200}ms` });
+    if (checked) return drawRequest(slot, one, ctx, { width: pitch - 8, blamed: k === culprit });
+    mark(slot, "rect", "slot", { width: pitch - 8, height: OPENING.bar, rx: 10, class: "fl-history-slot" });
+    return mark(slot, "text", "place", { x: pitch / 2 - 4, y: 27, "text-anchor": "middle", class: "fl-big fl-soft" }, String(k + 1));
+  });
+  paragraph(g, "reason", order.length ? "" : model.reason, { x: left + 12, y: y + 24, width: width - 24 });
+  const [says, x, tone] = culprit < 0 ? [model.order.length && ctx.words.fits, width / 2, "ok"] : [ctx.words.fails[Math.sign(view.operations[order[culprit]].value)], 8 + (culprit + 0.5) * pitch, "failed"];
+  callout(ctx, g, "says", (isJudged(ctx) || ctx.step?.name === name) && says, { x: left + x, y: y + OPENING.bar + 3, side: "below", tone });
+}
 
 function drawVerdicts(names, view, ctx) {
-  const { words } = ctx;
-  const columns = columnsOf(ctx);
-  const width = ctx.width / columns;
-  marks(ctx.svg, "verdicts", names, (name) => name, (g, name, i) => {
-    const status = isJudged(ctx) ? view.models[name].status : "unknown";
+  const { words, spec: { plain } } = ctx;
+  const { top: first, columns, height } = cardsOf(view, ctx);
+  const width = (ctx.width + 10) / columns - 12;
+  marks(ctx.svg, "verdicts", names, (name) => name, (parent, name, i) => {
+    const { status } = view.models[name];
     const result = isJudged(ctx) ? words.status[status] : "";
-    const detail = result && status === "ok" && view.models[name].order.length ? words.order : result;
-    setAttributes(g, { transform: `translate(${(i % columns) * width} ${verdictsTop(view, ctx) + Math.floor(i / columns) * VERDICT_PX})` });
-    mark(g, "rect", "box", { x: 3, width: width - 6, height: VERDICT_PX - 6, rx: 8, class: "fl-history-box" });
-    mark(g, "text", "name", { x: 12, y: 17, class: "fl-node-title" }, `${result && SIGN[status]} ${words.names[name]}`);
-    mark(g, "text", "text", { x: 12, y: 33 }, fitting(words.promises?.[name] ?? detail, width - 16));
-    makePressable(g, `fl-press fl-told fl-history-is-${status}`, `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
+    const [left, top, airy] = [1 + (i % columns) * (width + 12), first + Math.floor(i / columns) * height, columns > 1 && width > 380];
+    const baseline = columns > 1 ? Math.min(28, height * 0.39) : 18;
+    const g = mark(parent, "g", "card", { transform: `translate(${left} ${top})` });
+    mark(g, "rect", "box", { width, height: height - 5, rx: 12, class: "fl-card" });
+    mark(g, "text", "name", { x: 12, y: baseline, class: !ctx.narrow && widthOf(words.names[name], 600, 15) < width - 110 ? "fl-big" : "fl-strong" }, words.names[name]);
+    mark(g, "text", "text", { x: 12, y: baseline + (airy ? 19 : 16), style: airy && "font-size: 13.5px" }, words.promises[name]);
+    const verdict = widthOf(`${words.names[name]} ${result}`, 600, 14) < width - 30 ? result : "";
+    mark(g, "text", "result", { x: width - 10, y: baseline, "text-anchor": "end", class: `fl-node-title ${status === "ok" ? "fl-good" : "fl-wrong"}` }, result && (verdict || SIGN[status]));
+    makePressable(g, `fl-press fl-told fl-history-is-${result && status}`, `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
+    if (!plain) drawOrder(parent, name, isJudged(ctx) || i < ctx.step?.checked, { view, ctx, left, top, width });
   });
 }
 
@@ -264,14 +325,18 @@ function arrowsFrom(strong, weaker, view, width) {
 
 export const picture = {
   height(width, view, ctx) {
-    if (ctx.simple || ctx.spec.plain) return verdictsTop(view, ctx) + modelsOf(view, ctx).length / columnsOf(ctx) * VERDICT_PX;
+    const { top, columns, height } = cardsOf(view, ctx);
+    if (ctx.simple || ctx.spec.plain) return top + modelsOf(view, ctx).length / columns * height;
     if (!ctx.narrow) return MAP.height;
     return ctx.revealed ? NARROW.height + reasonHeight(width, view, ctx) : NARROW.covered;
   },
   actions,
+  prepare(view, ctx) {
+    if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ name, text: view.checks[name], checked: i + 1, key: i === 0 }));
+  },
 
   draw(view, ctx) {
-    drawHistory(view, ctx);
+    marks(ctx.svg, "scene", [isStory(view, ctx)], String, (g, story) => (story ? drawStory : drawHistory)(g, view, ctx));
     const listed = ctx.simple || ctx.spec.plain;
     drawVerdicts(listed ? modelsOf(view, ctx) : [], view, ctx);
     drawReason(view, ctx);

@@ -179,6 +179,12 @@ DETAILS: Mapping[str, Callable[[Any], str]] = {
     "ORSetNaive": lambda s: f"+ {_tags(s.added)}, † {_tags(s.removed)}",
     "ORSet": lambda s: f"{_tags(s.dots)}; {_vector(s.seen)}",
 }
+# What the parts of a detail hold.
+_PARTS = {
+    **dict.fromkeys(["TwoPhaseSet", "ORSetNaive"], (N_("Additions"), N_("Tombstones"))),
+    **dict.fromkeys(["MVRegister", "ORSet"], (N_("Values"), N_("Updates seen"))),
+    "LWWRegister": (N_("Timestamp"),),
+}
 
 
 def detail_text(kind: str, state: State) -> str:
@@ -425,7 +431,7 @@ class CrdtPanel(StepsPanel):
                 choice("kind", _("Data type"), "PNCounter", kinds),
                 slider("skew", _("C's clock skew (LWW)"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s")),
             ],
-            "reading": _("Time runs left to right, and each arrow carries one replica's state to another."),
+            "reading": _("Each replica merges the messages that reach it into its own state."),
             "views": {"lattice": _("Lattice"), "cost": _("Metadata size")},
             "featured": "kind",
             "presets": self._presets(),
@@ -439,66 +445,36 @@ class CrdtPanel(StepsPanel):
 
     def _presets(self) -> list[dict[str, Any]]:
         total = [("8", "8"), ("11", "11"), ("other", _("Another number"))]
-        what_b = question(
-            _(
-                "Replica A counts 3 likes, and B counts 5. A sends its state to B, and the message is "
-                "delivered twice. What does B show?"
-            ),
-            total,
-            name="b",
-        )
+        twice = _("A sends its 3 likes to B, which has 5, and the message arrives twice. What does B show?")
+        what_b = question(twice, total, name="b")
         inside = [("yes", _("Yes")), ("no", _("No")), ("differ", _("Only on some replicas"))]
-        is_in = question(
-            _(
-                "Replicas A and B both have x in an OR-Set. A removes x while B concurrently adds it "
-                "again. Is x in the set after they sync?"
-            ),
-            inside,
-            name="x",
-        )
-        shown = [("x", "x"), ("y", "y"), ("other", _("Something else"))]
-        which = question(
-            _(
-                "Replica C, whose clock is 8 s fast, writes x to an LWW register. A receives x, then "
-                "writes y. Which value do the replicas converge on?"
-            ),
-            shown,
-            name="a",
-        )
-        added_back = _(
-            "Replica A adds x to a 2P-Set, then removes it. B receives both updates and adds x again. "
-            "Is x in the set after they sync?"
-        )
-        overwritten = _(
-            "Replicas A and B concurrently write x and y to a multi-value register. After they sync, A writes z and "
-            "sends it to B and C. What do the replicas show?"
-        )
+        readded = _("A removes x from an OR-Set while B concurrently adds it again. Is x in the set after they sync?")
+        is_in = question(readded, inside, name="x")
+        fast = _("C's clock is 8 s fast. C writes x, and A receives it and then writes y. Which value wins?")
+        which = question(fast, [("x", "x"), ("y", "y"), ("other", _("Something else"))], name="a")
+        added_back = _("A adds and removes x. B learns of both and adds x again. Is x in the set after they sync?")
+        overwritten = _("A and B concurrently write x and y. A sees both and sends out z. What do the replicas show?")
         return [
             preset("repeated", _("Duplicate delivery"),
                    _("A PN-Counter takes the maximum for each replica, so A's likes count only once."),
                    what_b),
             preset("summed", _("Merging by addition"),
-                   _("A safe merge ignores duplicates. Switch the data type to G-Counter to see one."),
+                   _("A safe merge is idempotent: repeating it changes nothing."),
                    what_b, kind="SummedCounter"),
             preset("add_wins", _("Concurrent add and remove"),
-                   _(
-                    "A's removal cancels only the dot that A has seen. B's addition has a new dot, so x survives."),
+                   _("A removes only the addition it has seen, so B's new one survives."),
                    is_in, kind="ORSetNaive", steps=add_wins()),
             preset("never_again", _("Item added back"),
-                   _("Removal from a 2P-Set is permanent, so B's addition has no effect. Try the same steps with an "
-                     "OR-Set."),
+                   _("Removal from a 2P-Set is permanent, so B's addition has no effect."),
                    question(added_back, inside, name="x"), kind="TwoPhaseSet", steps=never_again()),
             preset("skew", _("Fast clock"),
-                   _(
-                    "Replica A wrote y later, but C's fast clock gave x a higher timestamp, so LWW silently "
-                    "discards y."),
+                   _("A wrote y later, but C's fast clock gave x the higher timestamp."),
                    which, kind="LWWRegister", skew=8, steps=skewed()),
             preset("siblings", _("Concurrent writes"),
                    _("The register keeps x and y as siblings until A, having seen both, replaces them with z."),
                    self._do_they_agree(overwritten), kind="MVRegister", steps=siblings()),
             preset("tombstones", _("Repeated removals"),
-                   _("Tombstones accumulate with every removal, while a version vector needs at most one entry per "
-                     "replica."),
+                   _("Tombstones grow with every removal, and a version vector doesn't."),
                    self._which_is_larger(), kind="ORSetNaive", steps=tombstones()),
         ]  # fmt: skip
 
@@ -509,14 +485,8 @@ class CrdtPanel(StepsPanel):
             ("lean", _("With a version vector")),
             ("equal", _("Both store the same amount")),
         ]
-        return question(
-            _(
-                "Replica A adds and removes x four times, then all the replicas sync. Which kind of "
-                "OR-Set stores more metadata?"
-            ),
-            options,
-            name="size",
-        )
+        text = _("A adds and removes x four times, then everyone syncs. Which kind of OR-Set stores more metadata?")
+        return question(text, options, name="size")
 
     @staticmethod
     def _words() -> dict[str, Any]:
@@ -535,10 +505,12 @@ class CrdtPanel(StepsPanel):
             "drop_message": _("Drop message {n}"),
             "duplicate_message": _("Duplicate message {n}"),
             "sync": _("Sync all"),
-            "synced": _("sync all"),
-            "copy": _("duplicate: {value}"),
-            "expected": _("Should be {n}"),
-            "stores": _("stored as {detail}"),
+            "copy": _("Extra copy"),
+            "origin": _("From {name}"),
+            "local": _("Its own"),
+            "again": _("Again"),
+            "twice": _("The same likes, counted again"),
+            "expected": _("{value}, not {n}"),
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
@@ -571,8 +543,8 @@ class CrdtPanel(StepsPanel):
             "steps": [{**step, "label": label_of(kind, step)} for step in run.done],
             "frames": run.frames,
             "messages": [vars(message) for message in run.messages],
-            "shown": shown(run),
-            "expected": Run("PNCounter", TYPES["PNCounter"], 0).play(steps).values if kind == "SummedCounter" else [],
+            "likes": _likes(run) if kind in COUNTERS and not own else None,
+            "parts": [_(name) for name in _PARTS.get("" if own else kind, [N_("Stored data")])],
             "lattice": lattice_of(run),
             "sizes": sizes,
             "guide": _steps(run),
@@ -584,20 +556,33 @@ class CrdtPanel(StepsPanel):
         }
 
 
+def _likes(run: Run) -> list[list[dict[str, int]]]:
+    """After each step, how many likes from each origin have reached each replica, counting every like once."""
+    exact = Run("PNCounter", TYPES["PNCounter"], 0).play(run.done)
+    subtracts = run.kind != "GCounter"
+    likes = [{name: s.added.counts[name] - subtracts * s.taken.counts[name] for name in NAMES} for s in exact.states]
+    return [[likes[i] for i in frame["at"]] for frame in exact.frames]
+
+
 def _steps(run: Run) -> list[Step]:
-    """Each step ends just before the next action, so that its result is in view."""
+    """`says` is a callout at `replica`, or at the newest message if there is no replica."""
     texts = [in_words(run.kind, step) for step in run.done]
-    pauses = [i for i, step in enumerate(run.done) if step["do"] == SEND][:1]
+    callouts: dict[int, Step] = {}
     for i, step in enumerate(run.done):
-        if step["do"] == DUPLICATE and not step["note"]:
+        if step["do"] == ADD and run.kind in COUNTERS:
+            texts[i] = ngettext("{at} gets {n} like.", "{at} gets {n} likes.", step["by"], at=step["at"])
+        elif step["do"] == SEND and not step["note"]:
+            callouts[i + 1] = {"says": _("A copy of {name}'s state", name=step["from"])}
+        elif step["do"] == DUPLICATE and not step["note"]:
             texts[i] = _("The network duplicates the message.")
-        if step["merges"]:
-            pauses += [i, i + 1]
-        if step["merges"] and step["do"] == DELIVER:
+            callouts[i + 1] = {"says": _("The same state again")}
+        elif step["do"] == DELIVER and step["merges"]:
             merge = step["merges"][0]
             values = {name: value_text(run.kind, run.states[merge[name]]) for name in ("before", "sent", "after")}
             texts[i] = _("{to} has {before}, merges in {sent}, and gets {after}.", to=merge["to"], **values)
-    return [one | {"at": one["at"] + 0.8} for one in _captions(texts, pauses)]
+            says = _("Nothing new") if merge["before"] == merge["after"] else _("Treated as new")
+            callouts[i + 1] = {"says": says, "replica": merge["to"]}
+    return [one | callouts.get(one["at"], {}) for one in _captions(texts, callouts)]
 
 
 def sizes_of(run: Run, steps: Sequence[Step], skew_s: float) -> dict[str, list[int]]:
@@ -652,7 +637,7 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
     values = run.values
     shown = _("The final values are {values}.", values=_values_text(run))
     if any(merge["again"] for merge in run.merges):
-        duplicates = _("The duplicate is counted again, so this merge isn't idempotent.")
+        duplicates = _("A bare total doesn't say whose likes it includes, so B can't spot the duplicate.")
     else:
         duplicates = _("The merge is idempotent, so a duplicate message has no effect.")
     inside = {_shows(run.states[run.at[name]].value, "x") for name in NAMES}
@@ -665,17 +650,9 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
     if len(sizes) > 1:
         naive, lean = sizes["naive"][-1], sizes["lean"][-1]
         larger = "equal" if naive == lean else "naive" if naive > lean else "lean"
-        because = _(
-            "Both sets hold the same items. Their metadata size is {naive} with tombstones and {lean} with a "
-            "version vector.",
-            naive=naive,
-            lean=lean,
-        )
+        because = _("Entries stored: {naive} with tombstones, {lean} with a version vector.", naive=naive, lean=lean)
         return {**found, "size": outcome(larger, because)}
-    return {
-        **found,
-        "size": outcome("equal", _("This comparison only applies to OR-Sets. Select one under Data type.")),
-    }
+    return {**found, "size": outcome("equal", _("This comparison only applies to OR-Sets."))}
 
 
 def numbers(run: Run, after: Run, sizes: Mapping[str, Sequence[int]]) -> list[dict[str, Any]]:

@@ -1,15 +1,17 @@
 // The picture of the CRDT laboratory: what each replica shows step by step, with the messages between them. The other views show
 // the lattice of the states that were reached, and how many differ and what that costs.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, clamp, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
-const ROWS = { first: 62, span: 176, height: 48 };
+const SCENE = { card: 204, network: 280, bottom: 318, gap: 14 };
+const HEART = "M0 10C-17 -2 -8 -16 0 -6C8 -16 17 -2 0 10z";
 const STRIPS = { pitch: 180, height: 110 };
 const HEIGHT = 372;
 const LATTICE = { top: 42, bottom: HEIGHT - 54, pitch: 64, text: 24, ghost: 24, badge: 17 };
 // On a phone, text wraps to more lines.
-const NARROW = { rule: 36, lattice: 40 };
+const NARROW = { lattice: 40 };
 
 // After how many steps the cursor stands.
 const stepAt = (view, ctx) => Math.min(Math.floor(ctx.time + 1e-6), view.steps.length);
@@ -66,88 +68,91 @@ function actions(view, ctx) {
   ];
 }
 
-// ---- the rows: what each replica shows, from step to step
+// ---- the replicas, and the network between them
 
 // The opening view leaves out the last replica if it takes no part.
 const namesOf = ({ view, simple }) => view.names.filter((name, i) => i < 2 || !simple || view.steps.some((step) => step.do === "sync" || [step.at, step.from, step.to].includes(name)));
-const rowY = (i, ctx) => ROWS.first + (ctx.narrow ? NARROW.rule : 0) + Math.min(1, i / (namesOf(ctx).length - 1)) * ROWS.span;
-const shownUntil = (ctx) => (ctx.step && !ctx.step.final ? ctx.time : ctx.x.domain[1]);
+// Likes in a message or two speak for themselves. Any other run also lists its steps.
+const isPlain = (view, ctx) => ctx.simple && view.likes && view.messages.length <= 2 && ctx.question().name === "b";
 
-function drawRow(g, name, i, { view, ctx }) {
-  const { x } = ctx;
-  const y = rowY(i, ctx);
-  drawShape(mark(g, "g", "node", { transform: `translate(20 ${y + ROWS.height / 2})` }), { shape: "database", text: name, hue: 1 }, 18);
-  const firstMerge = view.steps.findIndex(({ merges, idle }) => merges.length || idle);
-  const values = view.frames.map((frame, n) => (ctx.revealed || n <= firstMerge ? view.lattice.nodes[frame.at[i]].value : "?"));
-  const end = shownUntil(ctx);
-  const wrong = ctx.step?.final && view.expected[i] && view.expected[i] !== values.at(-1);
-  const starts = values.map((_value, n) => n).filter((n) => n <= end && values[n] !== values[n - 1]);
-  marks(g, "parts", starts, (n) => n, (part, n, k) => {
-    const width = x(starts[k + 1] ?? end) - x(n);
-    const hue = wrong && n === starts.at(-1) ? "failed" : Number(values[n] !== "?");
-    mark(part, "rect", "box", { x: x(n), y, width, height: ROWS.height, rx: 10, class: `fl-node-shape fl-crdt-part fl-hue-${hue}` });
-    mark(part, "text", "word", { x: x(n) + width / 2, y: y + ROWS.height / 2 + 5, "text-anchor": "middle", class: "fl-strong" }, widthOf(values[n], 600, 15) < width ? values[n] : "");
-  });
-  mark(g, "text", "expected", { x: x.range[1] - 4, y: y + ROWS.height + 20, "text-anchor": "end", class: wrong ? "fl-big fl-wrong" : null }, wrong ? ctx.say(ctx.words.expected, { n: view.expected[i] }) : "");
+// Until the prediction, the scene stops before the first step that could give the answer away.
+function sceneOf(view, ctx) {
+  const telling = view.steps.findIndex(({ merges, idle }) => merges.length || idle);
+  const time = Math.min(ctx.time + 1e-6, ctx.revealed || telling < 0 ? view.steps.length : telling);
+  const names = namesOf(ctx);
+  const width = (ctx.width - 2 + SCENE.gap) / names.length - SCENE.gap;
+  const portOf = (name) => scale(0, names.length - 1, 0.08 * ctx.width, 0.92 * ctx.width)(names.indexOf(name));
+  return { view, ctx, time, now: Math.floor(time), names, width, portOf, leftOf: (name) => 1 + names.indexOf(name) * (width + SCENE.gap) };
 }
 
-// At the cursor: what the replica shows, and what its state carries.
-function showRow(g, name, i, { view, ctx }) {
-  const node = view.lattice.nodes[view.frames[stepAt(view, ctx)].at[i]];
-  const width = ctx.width / namesOf(ctx).length;
-  setAttributes(g, { transform: `translate(${round(i * width)} ${rowY(2, ctx) + ROWS.height + 36})`, "data-abridged": true });
-  mark(g, "text", "name", { class: "fl-big" }, `${name} =`);
-  mark(g, "text", "value", { x: 36, class: "fl-big fl-crdt-value" }, fitting(node.value, width - 54, 700));
-  clipped(g, "detail", node.detail === node.value ? "" : ctx.say(ctx.words.stores, node), { x: 0, y: 18, width: width - 10, count: 3, className: "fl-soft" });
-  mark(g, "title", "title", {}, `${name}: ${node.value} (${node.detail})`);
+// Likes that don't fit in `width` are written as a number.
+function drawLikes(g, count, { x, width, pitch }) {
+  const fits = count > 0 && count * pitch <= width;
+  marks(g, "hearts", Array.from({ length: fits ? count : 0 }), (_like, k) => k, (like, _like, k) =>
+    mark(like, "path", "heart", { d: HEART, transform: `translate(${x + (k + 0.5) * pitch} 0) scale(${round(pitch / 26)})`, class: "fl-crdt-like" }));
+  mark(g, "text", "count", { x: x + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, fits ? "" : fitting(String(count), width * 0.8, 600));
 }
 
-// ---- what happened: updates, exchanges, messages
+function drawReplica(g, name, i, { view, ctx, now, width, leftOf }) {
+  const { words, say } = ctx;
+  const { value, detail } = view.lattice.nodes[view.frames[now].at[i]];
+  const likes = view.likes?.[now][i] ?? {};
+  const excess = view.likes ? value - Object.values(likes).reduce((sum, count) => sum + count) : 0;
+  const [roomy, wrong] = [width > 240, Boolean(excess && ctx.step?.final)];
+  const pad = roomy ? 20 : 8;
+  const card = mark(g, "g", "card", { transform: `translate(${round(leftOf(name))} 1)`, "data-abridged": true });
+  mark(card, "rect", "box", { width, height: SCENE.card, rx: 12, class: "fl-card" });
+  mark(card, "line", "divider", { x2: width, y1: 67, y2: 67, class: "fl-card" });
+  mark(card, "title", "stored", {}, `${name}: ${value} (${detail})`);
+  drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1, lead: true }, 20);
+  mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 300 ? say(words.at, { name }) : "");
+  const total = wrong ? say(words.expected, { value, n: value - excess }) : value;
+  const size = widthOf(total, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
+  mark(card, "text", "value", { x: width - pad, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value${wrong ? " fl-wrong" : ""}` }, fitting(total, (width - 56) * 0.8, 600));
+  const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
+  const rows = [...origins, [words.again, excess, "failed"]].filter(([, count]) => count);
+  marks(card, "likes", rows, ([label]) => label, (row, [label, count, hue], k) => {
+    setAttributes(row, { transform: `translate(${pad} ${135 + (k - (rows.length - 1) / 2) * (rows.length > 3 ? 31 : 41)})`, class: `fl-hue-${hue}` });
+    mark(row, "text", "origin", { y: 5, class: roomy ? "fl-big" : "fl-strong" }, label);
+    drawLikes(row, count, roomy ? { x: 84, width: width - 110, pitch: 40 } : { x: 52, width: width - 62, pitch: Math.max(18, Math.floor((width - 62) / 5.2)) });
+  });
+  const parts = view.parts.length > 1 ? detail.replace(/^\+ /, "").split(/, [−†] |; /) : [detail];
+  marks(card, "parts", view.likes ? [] : view.parts, String, (row, label, k) => {
+    mark(row, "text", "label", { x: pad, y: 88 + k * 60, class: "fl-soft" }, label);
+    clipped(row, "text", parts[k], { x: pad, y: 107 + k * 60, width: (width - 2 * pad) * (roomy ? 0.8 : 1), count: 2, className: roomy ? "fl-strong fl-big" : "fl-strong" });
+  });
+  const says = ctx.arrived && ctx.step?.replica === name && (wrong ? words.twice : (view.likes || !ctx.step.final) && ctx.step.says);
+  callout(ctx, g, "says", says, { x: leftOf(name) + Math.min(164, width / 2), y: SCENE.card - 6, side: "below", tone: wrong ? "failed" : "plain" });
+}
 
-function drawSteps(view, ctx) {
-  const { x } = ctx;
-  const group = mark(ctx.svg, "g", "happened");
-  const free = {};  // where the labels end, by row and level (a phone has two); a step that finds no room gets no label
-  marks(group, "steps", view.steps.slice(0, shownUntil(ctx)), (_step, i) => i, (g, step, i) => {
-    const at = round(x(i + 1));
-    const all = step.do === "sync";
-    const row = view.names.indexOf(all ? view.names[0] : step.at);
-    const text = all ? ctx.words.synced : step.label;
-    const half = widthOf(text, 600) / 2;
-    const level = (ctx.narrow ? [0, 1] : [0]).find((k) => at - half > (free[[row, k]] ?? 0));
-    const fits = row >= 0 && level !== undefined;
-    if (fits) free[[row, level]] = at + half + 2;
-    const idle = step.note || (step.idle && ctx.revealed);  // that an update changes nothing may be the answer
-    mark(g, "text", "label", { x: Math.min(at, ctx.width - half), y: rowY(row, ctx) - 8 - 13 * (level ?? 0), "text-anchor": "middle", class: idle ? "fl-soft" : "fl-strong fl-halo" }, fits ? text : "");
-    mark(g, "path", "sign", { d: row < 0 || all ? "" : idle ? SHAPES.cross(at, rowY(row, ctx), 4.5) : SHAPES.dot(at, rowY(row, ctx), 4.5), class: idle ? "fl-shape-failed" : "fl-crdt-dot" });
-    mark(g, "path", "sync", { d: all ? `M${at} ${rowY(0, ctx)}V${rowY(view.names.length - 1, ctx) + ROWS.height}` : "", class: "fl-crdt-sync" });
+// A message leaves its sender, waits in the network, and goes on to its receiver. In a plain run, it leaves an outline behind.
+function drawMessages(stage, { view, ctx, time, now, portOf }) {
+  const listed = view.messages.filter(({ sent, end }) => isPlain(view, ctx) || (time > sent - 0.99 && time < (end ?? Infinity)));
+  const pitch = Math.min(ctx.narrow ? 116 : 170, ctx.width / listed.length);
+  const [width, heart] = [pitch * 0.88, ctx.narrow ? 18 : 30];
+  marks(stage, "messages", listed.filter(({ sent }) => time > sent - 0.99), ({ number }) => number, (g, m, k) => {
+    const [slot, gone] = [ctx.width / 2 + ((listed.length - 1) / 2 - k) * pitch, time >= (m.end ?? Infinity)];
+    const arriving = m.fate === "deliver" && !gone ? Math.max(0, time - m.end + 1) : 0;
+    const x = clamp(slot + (portOf(m.source) - slot) * Math.max(0, m.sent - time) + (portOf(m.to) - slot) * Math.min(1, arriving / 0.7), width / 2, ctx.width - width / 2);
+    const letter = mark(g, "g", "letter", { transform: `translate(${round(x)} ${round(SCENE.network - 300 * Math.max(0, arriving - 0.7))})`, class: `fl-hue-${view.names.indexOf(m.source) + 1}`, "data-gone": gone, "data-abridged": true });
+    const { value } = view.lattice.nodes[m.state];
+    mark(letter, "rect", "box", { x: -width / 2, y: -32, width, height: 64, rx: 12, class: "fl-crdt-letter" });
+    const label = `${ctx.simple ? "" : m.number} ${m.copy_of ? ctx.words.copy : `${m.source} → ${m.to}`}${gone && m.fate === "deliver" ? " ✓" : ""}`;
+    mark(letter, "text", "label", { y: -12, "text-anchor": "middle", class: "fl-node-title" }, fitting(label, width - 8, 600));
+    const room = value > 0 ? Math.min(width, value * heart) : width;
+    drawLikes(mark(letter, "g", "likes", { transform: "translate(0 12)" }), value, { x: -room / 2, width: room, pitch: heart });
+    callout(ctx, g, "says", m.sent === now && ctx.arrived && ctx.step?.says, { x, y: SCENE.network - 36 });
   });
 }
 
-// A message starts at the edge of the sender's band, and stays in flight until it's delivered.
-function drawMessages(view, ctx) {
-  const { x } = ctx;
-  marks(mark(ctx.svg, "g", "messages"), "all", view.messages.filter(({ sent }) => sent <= shownUntil(ctx)), (m) => m.number, (g, m) => {
-    const [from, to] = [m.source, m.to].map((name) => view.names.indexOf(name));
-    const down = to > from;
-    const edge = (i, near) => rowY(i, ctx) + (near === down ? ROWS.height : 0);
-    const original = view.messages[m.copy_of - 1];
-    const start = [x(m.sent), edge(from, true)];
-    const [target, lost] = [edge(to, false), m.fate === "drop"];
-    const end = [x(m.end ?? x.domain[1]), m.end && !lost ? target : (start[1] + target) / 2];
-    const labelY = start[1] + (down ? 1 : -1) * (namesOf(ctx).length > 2 ? 13 : 40);
-    const labelX = namesOf(ctx).length > 2 ? start[0] : scale(start[1], end[1], start[0], end[0])(labelY);
-    mark(g, "path", "way", {
-      d: line([start, [labelX, labelY], end]), class: `fl-crdt-way${original ? " fl-crdt-copy" : ""}${m.end ? "" : " fl-crdt-waits"}`, "marker-end": m.end && !lost ? arrowHead(ctx, "plain") : null,
-    });
-    mark(g, "path", "lost", { d: lost ? SHAPES.cross(round(end[0]), round(end[1]), 5) : "", class: "fl-shape-failed" });
-    let text = String(m.number);
-    if (ctx.simple) text = ctx.revealed || isPlain(view, ctx) ? view.lattice.nodes[m.state].value : "✉";
-    if (ctx.simple && original && !ctx.narrow) text = ctx.say(ctx.words.copy, { value: text });
-    const width = widthOf(text, 600, 13) + 14;
-    mark(g, "rect", "letter", { x: round(labelX - width / 2), y: labelY - 10, width, height: 20, rx: 10, class: "fl-crdt-letter" });
-    mark(g, "text", "number", { x: round(labelX), y: labelY + 4.5, "text-anchor": "middle", class: "fl-node-title" }, text);
-  });
+function drawStep(g, step, i, { view, ctx, now }) {
+  const room = ctx.x(1) - ctx.x(0);
+  const signs = { send: `→${step.to}`, deliver: "✓", drop: "✗", duplicate: "×2", sync: "⇄" };
+  const look = (step.note || step.idle) && ctx.revealed ? "fl-wrong" : "fl-strong";
+  setAttributes(g, { transform: `translate(${round(ctx.x(i + 1))} ${SCENE.bottom})`, "text-anchor": "middle", class: `fl-node fl-crdt-step fl-hue-${Number(i < now)}` });
+  mark(g, "rect", "box", { x: 1 - room / 2, y: 4, width: room - 2, height: 38, rx: 6, class: "fl-node-shape" });
+  [step.at ?? step.from ?? view.messages[step.message - 1]?.to ?? "", signs[step.do] ?? step.label].forEach((text, k) =>
+    mark(g, "text", k, { y: 19 + 16 * k, class: look }, widthOf(text, 600) < room ? text : text[0]));
 }
 
 // ---- how many differ, and what it costs
@@ -174,11 +179,11 @@ function drawStrip(g, { head, max, lines }, i, { view, ctx }) {
   });
 }
 
-// When the question is about metadata, a bar for each kind of OR-Set replaces the stored states.
+// When the question is about metadata, a bar for each kind of OR-Set replaces the list of steps.
 function drawSize(g, { value: name, label }, i, { view, ctx }) {
   const size = view.sizes[name][stepAt(view, ctx)];
   const width = round(ctx.width * size / Math.max(1, ...Object.values(view.sizes).flat()));
-  setAttributes(g, { transform: `translate(0 ${rowY(2, ctx) + ROWS.height + 26 + i * 30})` });
+  setAttributes(g, { transform: `translate(0 ${SCENE.bottom + i * 26})` });
   mark(g, "rect", "bar", { width, height: 24, rx: 4, class: `fl-band-${i + 1}` });
   mark(g, "text", "label", { x: 6, y: 17, class: "fl-strong" }, `${label}: ${size}`);
 }
@@ -188,22 +193,23 @@ const cost = {
   tick: (view, ctx) => marks(ctx.svg, "strips", stripsOf(view, ctx), (_strip, i) => i, (g, strip, i) => drawStrip(g, strip, i, { view, ctx })),
 };
 
-// A state that is only its value has nothing to add below the rows.
-const isPlain = (view, ctx) => ctx.simple && view.expected.length > 0;
+const ruleHeight = (ctx) => (ctx.narrow ? 54 : 38);
 
 const run = {
-  height: (_width, view, ctx) => rowY(2, ctx) + ROWS.height + (isPlain(view, ctx) ? 34 : 88),
-  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [rowY(0, ctx) - 24, rowY(2, ctx) + ROWS.height + 2]),
+  height: (_width, view, ctx) => SCENE.bottom + ruleHeight(ctx) + (isPlain(view, ctx) ? 0 : 50),
+  cursor: () => [0, 0],
 
   tick(view, ctx) {
-    paragraph(ctx.svg, "rule", view.rule, { x: 0, y: 14, width: ctx.width * (ctx.narrow ? 1 : 0.8), className: "fl-strong" });
-    marks(ctx.svg, "rows", namesOf(ctx), (name) => name, (g, name, i) => drawRow(g, name, i, { view, ctx }));
-    drawMessages(view, ctx);
-    drawSteps(view, ctx);
-    const now = mark(ctx.svg, "g", "now", { class: "fl-answer" });
-    const sizes = ctx.simple ? ctx.question().options.filter(({ value }) => value in view.sizes) : [];
-    marks(now, "sizes", sizes, ({ value }) => value, (g, option, i) => drawSize(g, option, i, { view, ctx }));
-    marks(now, "rows", sizes.length || isPlain(view, ctx) ? [] : namesOf(ctx), (name) => name, (g, name, i) => showRow(g, name, i, { view, ctx }));
+    const scene = sceneOf(view, ctx);
+    const pipes = scene.names.map(scene.portOf).map((x) => `M${x} ${SCENE.card}V${SCENE.network - 28}q0 28 ${28 * Math.sign(Math.round(ctx.width / 2 - x))} 28H${ctx.width / 2}`);
+    paragraph(ctx.svg, "rule", view.rule, { x: 2, y: 13, width: ctx.width * (ctx.narrow ? 0.98 : 0.85), className: "fl-strong fl-crdt-rule" });
+    const stage = mark(ctx.svg, "g", "stage", { transform: `translate(0 ${ruleHeight(ctx)})` });
+    mark(stage, "path", "network", { d: pipes.join(""), class: "fl-crdt-network" });
+    marks(stage, "replicas", scene.names, String, (g, name, i) => drawReplica(g, name, i, scene));
+    drawMessages(stage, scene);
+    const sizes = ctx.step ? ctx.question().options.filter(({ value }) => value in view.sizes) : [];
+    marks(stage, "sizes", sizes, ({ value }) => value, (g, option, i) => drawSize(g, option, i, scene));
+    marks(stage, "steps", sizes.length || isPlain(view, ctx) ? [] : view.steps, (_step, i) => i, (g, step, i) => drawStep(g, step, i, scene));
   },
 };
 
@@ -281,7 +287,7 @@ function drawVerdict(parent, merge, ctx) {
 }
 
 export const picture = {
-  left: 46,
+  left: (_width, ctx) => (ctx.simple || ctx.narrow ? 8 : 100),
   timeline,
   actions,
   views: { run, lattice: { height: (_width, _view, ctx) => HEIGHT + (ctx.narrow ? NARROW.lattice : 0), cursor: false, tick: drawLattice }, cost },

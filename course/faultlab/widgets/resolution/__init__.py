@@ -197,72 +197,51 @@ class ResolutionPanel(Panel):
             ],
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _("Each bar shows the counter on one replica over time."),
+            "reading": _("Each replica stamps its write by its own clock, then sends the new total to the other."),
             "featured": "skew",
             "time": {"end_s": END_S, "speeds": [0.5, 1, 2]},
         }
 
     @staticmethod
     def _what_is_left(text: str) -> dict[str, Any]:
-        options = [
-            ("a", _("A's increment")),
-            ("b", _("B's increment")),
-            ("none", _("Neither increment")),
-        ]
+        options = [("a", _("A's increment")), ("b", _("B's increment")), ("none", _("Neither increment"))]
         return question(text, options, name="lww")
 
     def _presets(self) -> list[dict[str, Any]]:
         options = [("one", _("Yes")), ("none", _("No"))]
-        settled = question(_("Concurrent increments leave a counter with two siblings. A resolves the conflict by "
-                             "keeping the larger one. Is an increment lost?"),
-                           options, name="siblings")  # fmt: skip
-        concurrent = _(
-            "Replica A increments a counter. Before that write reaches B, B increments it too. Their clocks agree. "
-            "Which increment is lost if the higher timestamp wins?"
-        )
-        behind = _(
-            "Replica A increments a counter. B increments it 4 s later, before A's write arrives. B's clock is 5 s "
-            "slow. Which increment is lost if the higher timestamp wins?"
-        )
-        heard = _(
-            "Replica A increments a counter. B receives that write, then increments the new value. Their clocks "
-            "agree. Which increment is lost if the higher timestamp wins?"
-        )
-        heard_behind = _(
-            "Replica A increments a counter. B increments it 4 s later, after receiving A's write. B's clock is 5 s "
-            "slow. Which increment is lost if the higher timestamp wins?"
-        )
+        larger = _("A counter keeps concurrent writes as siblings, and A picks the larger. Is an increment lost?")
+        settled = question(larger, options, name="siblings")
+        concurrent = _("A and B add to a counter independently. The higher timestamp wins. Which increment is lost?")
+        heard = _("B adds to a counter after receiving A's write. The higher timestamp wins. Which increment is lost?")
         return [
             preset("concurrent", _("Concurrent writes"),
                    _("LWW loses a concurrent write even with perfect clocks."),
                    self._what_is_left(concurrent)),
             preset("behind", _("Slow clock on B"),
-                   _("B wrote last, but its clock was slow. With a correct clock, A's write would be lost instead."),
-                   self._what_is_left(behind), skew=-5),
+                   _("With a slow clock, the last writer can lose."),
+                   self._what_is_left(concurrent), skew=-5),
             preset("heard", _("Sequential writes"),
                    _("B had already received A's write, so there's no conflict and all three strategies agree."),
                    self._what_is_left(heard), heard=4),
             preset("heard_behind", _("Sequential writes, slow clock"),
-                   _("There's no conflict, but LWW still loses a write, because timestamps don't capture "
-                     "happens-before."),
-                   self._what_is_left(heard_behind), heard=4, skew=-5),
+                   _("With a slow clock, LWW can lose a write even without a conflict."),
+                   self._what_is_left(heard), heard=4, skew=-5),
             preset("larger", _("Keeping the larger sibling"),
-                   _("Siblings preserve both writes, but the application can still lose one when it resolves the "
-                     "conflict."),
+                   _("Siblings keep both writes, but resolving them can still lose one."),
                    settled, settle=LARGER),
         ]  # fmt: skip
 
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
-            "writes": _("+{n}, timestamp {clock} s"),
             "handle": _("Time when A's write reaches B"),
             "concurrent": _("The writes are concurrent: B wrote before receiving A's write."),
             "before": _("A's write happened before B's: B wrote after receiving it."),
-            "lost": _("+{n} is lost: timestamp {clock} s"),
-            "real": _("actual time: {at} s"),
-            "expected": _("Should be {n}"),
-            "replication": _("replication"),
+            "replica": _("Replica {name}"),
+            "clocks": [_("{n} s slow"), _("On time"), _("{n} s fast")],
+            "turns": {A: _("Writes first"), B: _("{n} s later", n=round(B_WRITES_S - A_WRITES_S))},
+            "stamp": _("Stamp: {n} s"),
+            "expected": _("{value}, not {n}"),
         }
 
     # -------- what happens
@@ -273,9 +252,8 @@ class ResolutionPanel(Panel):
         stamps = {A: case.clock_s(A, A_WRITES_S), B: case.clock_s(B, B_WRITES_S)}
         ends = [verdict(method, rows, case) | {"guide": _steps(method, rows, case)} for method, rows in runs.items()]
         return {
-            "heard_s": case.heard_s, "total": case.all, "by": dict(case.by), "end_s": END_S,
+            "heard_s": case.heard_s, "total": case.all, "by": dict(case.by),
             "writes_s": {A: A_WRITES_S, B: B_WRITES_S}, "a_hears_s": A_HEARS_S, "stamps_s": stamps,
-            "settles": None if case.settle == NOBODY else [SETTLE_S, SETTLED_S],
             "range_s": [HEARD_MIN_S, HEARD_MAX_S],
             "relation": relation(case),
             "runs": [{"method": m, "rows": rows, **end} for (m, rows), end in zip(runs.items(), ends, strict=True)],
@@ -295,10 +273,7 @@ LOST_TEXT = {
     (B,): N_("B's +{b} is lost, so the total is {value} instead of {all}."),
 }
 _LWW_TEXT = {
-    (): N_(
-        "B's write (timestamp {b} s) replaces A's ({a} s) but already includes A's increment, so the counter ends "
-        "at {value}."
-    ),
+    (): N_("B's write wins, but it already includes A's increment, so the counter ends at {value}."),
     (A,): N_("B's timestamp ({b} s) beats A's ({a} s), so the counter ends at {value} instead of {all}."),
     (B,): N_("A's timestamp ({a} s) beats B's ({b} s), so the counter ends at {value} instead of {all}."),
 }
@@ -355,19 +330,30 @@ HAPPENS = {
 
 
 def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
-    """Each step ends a little after its moment, so that the new value is in view."""
+    """`says` is a callout at the message from `sender`."""
     steps = []
     for row in rows[1 : 6 if method == SIBLINGS else 5]:
-        what = row["what"]
+        what, at_s = row["what"], row["at_s"]
         name = B if what in (WRITE_B, B_HEARS) else A
-        result = N_("It now holds {value}.")
-        if method == LWW and (row["idle"] or what in (A_HEARS, B_HEARS)):
-            result = N_("It keeps {value}, whose timestamp is higher.")
-        # The opening view has no time axis, so the caption drops the log's time prefix.
-        event = _(HAPPENS[what], at="", a=case.by[A], b=case.by[B]).partition(": ")[2]
-        event = event[0].upper() + event[1:]
-        steps.append(_guide.step(f"{event} {_(result, value=row['values'][name])}", row["at_s"] + 0.95))
-    return [*steps[:-1], steps[-1] | {"at": END_S, "key": True}]
+        sender = B if what in (WRITE_B, A_HEARS) else A
+        text, says = N_("{name} adds {n} and sends the new total."), N_("{name} now holds {value}")
+        if what == SETTLE:
+            text = N_("A replaces any siblings with one value and sends it to B.")
+        elif method == LWW and name == sender:
+            text = N_("At {at} s, {name} adds {n} and stamps the new total with the time on its own clock.")
+            says = N_("{name}'s clock says {clock} s")
+        elif method == LWW:
+            text = N_("{name} compares the two stamps and keeps {value}.")
+            says = N_("Looks older: ignored") if row["idle"] else N_("Looks newer: accepted")
+        elif name != sender:
+            text = N_("{name} receives the write, and keeps both values if they conflict.")
+        clock = text_number(case.clock_s(name, at_s), 1 if case.skew_s % 1 else 0)
+        values = {"name": name, "n": case.by[name], "value": row["values"][name], "at": round(at_s), "clock": clock}
+        key = what == (WRITE_B if method == LWW else SETTLE)
+        steps.append(_guide.step(_(text, **values), at_s, key=key, sender=sender, says=_(says, **values)))
+    gone = lost(rows[-1])
+    says = _("{name}'s +{n} is lost", name=gone[0], n=case.by[gone[0]]) if gone else _("Both increments survive")
+    return [*steps, _guide.step("", END_S, sender=gone[0] if gone else B, says=says)]
 
 
 def log(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> list[str]:

@@ -1,67 +1,79 @@
-// What replicas A and B hold over time, and the writes between them. The opening view shows only the strategy in question.
+// Two replicas, each with a clock, and the writes that travel between them. Explore adds the values under all three strategies.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clamp, draggable, line, mark, marks, paragraph, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { clamp, draggable, mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
 
-// The middle of each replica's band, half of its height, and the height of one strategy.
-const LARGE = { A: 88, B: 246, half: 28, pitch: 330 };
-const SMALL = { A: 48, B: 102, half: 11, pitch: 136 };
+const [SCENE_PX, STRATEGY_PX, DIAL_S] = [310, 29, 12];
+const SIDES = { A: { hue: 1, sign: -1, y: 106 }, B: { hue: 2, sign: 1, y: 206 } };
 
 const askedRun = (view, ctx) => view.runs.find(({ method }) => method === ctx.question().name);
+const onDial = (seconds, r) => [Math.sin, (angle) => -Math.cos(angle)].map((f) => round(r * f(2 * Math.PI * seconds / DIAL_S)));
 
-function drawReplica(g, name, run, { view, ctx, size }) {
-  const { x, words } = ctx;
-  const side = name === "A" ? -1 : 1;
-  setAttributes(g, { transform: `translate(0 ${size[name]})` });
-  drawShape(mark(g, "g", "node", { transform: "translate(22 0)" }), { shape: "database", text: name, hue: 1 }, ctx.simple ? 20 : 14);
-  const now = ctx.step ? ctx.time : view.end_s;
-  const changes = run.rows.filter((row, i) => row.at_s <= now && row.values[name] !== run.rows[i - 1]?.values[name]);
-  let parts = changes.map((row, i) => [x(row.at_s), x(changes[i + 1]?.at_s ?? now), row.values[name].replaceAll(" ", "")]);
-  const at = x(view.writes_s[name]);
-  if (!ctx.revealed) parts = [[x(0), Math.min(at, x(view.heard_s)), parts[0][2]], [Math.min(at, x(view.heard_s)), x(view.end_s), "?"]];
-  const lost = ctx.revealed && run.lost.includes(name) && now > view.end_s - 1;
-  marks(g, "values", parts, (_part, i) => i, (part, [from, to, value]) => {
-    const hue = lost && from === at ? "failed" : Number(value !== "?");
-    mark(part, "rect", "box", { x: from, y: -size.half, width: to - from, height: 2 * size.half, rx: 10, class: `fl-node-shape fl-resolution-value fl-hue-${hue}` });
-    mark(part, "text", "word", { x: (from + to) / 2, y: 5, "text-anchor": "middle", class: "fl-strong" }, widthOf(value, 600) < to - from ? value : "");
-  });
-  const text = ctx.say(lost ? words.lost : words.writes, { n: view.by[name], clock: ctx.revealed || name === "A" ? ctx.number(view.stamps_s[name], 1) : "?" });
-  const half = widthOf(text, 600) / 2 + 6;
-  const write = mark(g, "g", "write", { display: now < view.writes_s[name] && "none" });
-  mark(write, "path", "sign", { d: SHAPES[lost ? "cross" : "dot"](at, side * size.half, 5), class: lost ? "fl-node-cross" : "fl-resolution-write" });
-  mark(write, "text", "stamp", { x: clamp(at, half, ctx.width - half), y: side * (size.half * 1.3 + 11) + 5, "text-anchor": "middle", class: lost ? "fl-strong fl-wrong" : "fl-strong" }, text);
-  const skewed = ctx.simple && view.stamps_s[name] !== view.writes_s[name];
-  mark(write, "text", "real", { x: at, y: size.half + 44, "text-anchor": "middle" }, skewed ? ctx.say(words.real, { at: view.writes_s[name] }) : "");
+// The wedge between the hand and the true time is the skew.
+function drawClock(g, now, skew, ctx) {
+  const r = ctx.narrow ? 40 : 52;
+  mark(g, "circle", "face", { r, class: "fl-resolution-face" });
+  mark(g, "path", "skew", { d: `M0 0L${onDial(now, r - 2)}A${r - 2} ${r - 2} 0 0 ${Number(skew > 0)} ${onDial(now + skew, r - 2)}z`, class: "fl-resolution-skew" });
+  mark(g, "path", "ticks", { d: Array.from({ length: DIAL_S }, (_tick, s) => `M${onDial(s, r - 6)}L${onDial(s, r - (s % 3 ? 9 : 13))}`).join(""), class: "fl-resolution-wire" });
+  mark(g, "path", "hand", { d: `M0 0L${onDial(now + skew, r - 16)}M-2 0a2 2 0 1 0 0 -0.1`, class: "fl-resolution-face" });
+  const [x, y] = onDial(now + skew, -r * 0.45);
+  mark(g, "text", "reading", { x, y: y + 5, class: "fl-node-title" }, now > 0 && now < DIAL_S ? `${ctx.number(Math.floor(2 * (now + skew)) / 2, 1)} ${ctx.spec.labels.seconds}` : "");
+  mark(g, "text", "label", { y: r + 23, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${skew ? "fl-wrong" : ""}` }, ctx.say(ctx.words.clocks[Math.sign(skew) + 1], { n: ctx.number(Math.abs(skew), 1) }));
 }
 
-function drawRun(g, run, i, { view, ctx, size }) {
-  setAttributes(g, { transform: `translate(0 ${i * size.pitch})` });
-  mark(g, "text", "title", { y: 13, class: "fl-strong" }, view.columns[view.runs.indexOf(run)]);
-  marks(g, "replicas", ["A", "B"], (name) => name, (row, name) => drawReplica(row, name, run, { view, ctx, size }));
-  const [a, b] = [size.A + size.half, size.B - size.half];
-  const arrows = [[view.writes_s.A, a, view.heard_s, b], [view.writes_s.B, b, view.a_hears_s, a]];
-  if (view.settles && run.method === "siblings") arrows.push([view.settles[0], a, view.settles[1], b]);
-  const now = ctx.step ? ctx.time : view.end_s;
-  marks(g, "arrows", arrows.filter(([from]) => from < now), (_arrow, k) => k, (arrow, [from, y1, to, y2]) => {
-    const tip = Math.min(now, to);
-    mark(arrow, "path", "line", { d: line([[ctx.x(from), y1], [ctx.x(tip), scale(from, to, y1, y2)(tip)]]), class: "fl-resolution-arrow", "marker-end": arrowHead(ctx, "plain") });
-  });
-  mark(g, "text", "label", { x: ctx.x((view.writes_s.A + view.heard_s) / 2), y: (a + b) / 2 + 22, "text-anchor": "end", class: "fl-soft" }, ctx.simple && now > view.writes_s.B ? ctx.words.replication : "");
-  const expected = ctx.step?.final && run.lost.length ? ctx.say(ctx.words.expected, { n: view.total }) : "";
-  mark(g, "text", "expected", { x: ctx.x(view.end_s) - 4, y: ctx.narrow ? 32 : b - 10, "text-anchor": "end", class: "fl-big fl-wrong" }, expected);
+function drawReplica(g, name, { ctx, run, now, card }) {
+  const { values, held } = run.rows.findLast(({ at_s }) => at_s <= now);
+  setAttributes(g, { transform: `translate(${ctx.width / 2 + SIDES[name].sign * (ctx.width - card - 2) / 2} 0)`, class: `fl-hue-${SIDES[name].hue}` });
+  mark(g, "rect", "card", { x: -card / 2, y: 1, width: card, height: SCENE_PX - 6, rx: 12, class: "fl-card" });
+  mark(g, "text", "name", { y: 29, class: "fl-big" }, ctx.say(ctx.words.replica, { name }));
+  drawClock(mark(g, "g", "clock", { transform: "translate(0 98)" }), now, name === "B" ? ctx.params.skew : 0, ctx);
+  const hue = held[name].length > 1 ? "ok" : SIDES[held[name][0]]?.hue ?? 0;
+  drawShape(mark(g, "g", "store", { transform: "translate(0 242)" }), { shape: "database", text: values[name], hue, lead: hue }, ctx.narrow ? 36 : 46);
+}
+
+function drawWrite(g, name, { view, ctx, run, now, card }) {
+  const { hue, sign, y } = SIDES[name];
+  const [middle, reach, half] = [ctx.width / 2, ctx.width / 2 - card - 8, ctx.narrow ? 52 : 74];
+  const [sent_s, heard_s] = [view.writes_s[name], name === "A" ? view.heard_s : view.a_hears_s];
+  const x = round(middle + sign * (reach - half - 14) * clamp(scale(sent_s, heard_s, 1, -1)(now), -1, 1));
+  const before = Number(run.rows[run.rows.findIndex(({ what }) => what === `write_${name.toLowerCase()}`) - 1].values[name]);
+  const [sent, ended] = [now >= sent_s, now >= ctx.spec.time.end_s];
+  const lost = ended && run.lost.includes(name);
+  mark(g, "path", "wire", { d: `M${middle + sign * reach} ${y}H${middle - sign * reach}m${sign * 8} -7l${-sign * 8} 7l${sign * 8} 7`, class: "fl-resolution-wire" });
+  const letter = mark(g, "g", "letter", { transform: `translate(${x} ${y})`, class: `fl-node fl-hue-${lost ? "failed" : hue}`, "data-lead": sent && !lost });
+  mark(letter, "rect", "box", { x: -half, y: -36, width: 2 * half, height: 72, rx: 12, class: "fl-node-shape", "stroke-dasharray": (lost || !sent) && "6 5" });
+  mark(letter, "text", "value", { y: -5, class: "fl-big fl-resolution-sum" }, sent ? `${before} + ${view.by[name]} = ${before + view.by[name]}` : `+${view.by[name]}`);
+  mark(letter, "text", "stamp", { y: 21, class: ctx.narrow ? "fl-strong" : "fl-big" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { n: ctx.number(view.stamps_s[name], 1) }) : ctx.words.turns[name]);
+  const step = ctx.step ?? (ended && run.guide.at(-1));
+  const place = { x: middle + (x - middle) * (ctx.narrow ? 0 : 0.75), y: y + sign * 41, side: sign < 0 ? "above" : "below", width: 2 * reach, tone: lost ? "failed" : "plain" };
+  callout(ctx, g, "says", step.sender === name && ctx.arrived ? step.says : "", place);
+  mark(g, "text", "total", { x: middle, y: SCENE_PX / 2 + 8 - sign * 122, class: "fl-huge fl-wrong", style: ctx.narrow && "font-size: 20px" }, lost ? ctx.say(ctx.words.expected, { value: run.value, n: view.total }) : "");
+}
+
+function drawStrategy(g, { rows }, i, { view, ctx, now }) {
+  const { values } = rows.findLast(({ at_s }) => at_s <= now);
+  setAttributes(g, { transform: `translate(0 ${SCENE_PX + i * STRATEGY_PX})` });
+  mark(g, "rect", "card", { x: 1, width: ctx.width - 2, height: STRATEGY_PX - 4, rx: 8, class: "fl-card" });
+  mark(g, "text", "title", { x: ctx.width / 2, y: 17 }, view.columns[i]);
+  for (const [name, { sign }] of Object.entries(SIDES)) mark(g, "text", name, { x: ctx.width * (0.5 + sign * 0.39), y: 18, class: "fl-big" }, values[name]);
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => (ctx.simple ? LARGE.pitch : 3 * SMALL.pitch + (ctx.narrow ? 36 : 18)),
-  left: 50,
-  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [20, 3 * SMALL.pitch]),
+  height: (_width, _view, ctx) => SCENE_PX + (ctx.simple ? 0 : 3 * STRATEGY_PX + 56),
+  cursor: () => [0, 0],
   prepare(view, ctx) { view.guide = askedRun(view, ctx).guide; },
 
   tick(view, ctx) {
-    const [runs, size] = ctx.simple ? [[askedRun(view, ctx)], LARGE] : [view.runs, SMALL];
-    marks(ctx.svg, "runs", runs, (_run, i) => i, (g, run, i) => drawRun(g, run, i, { view, ctx, size }));
-    paragraph(ctx.svg, "relation", ctx.simple ? "" : ctx.words[view.relation], { x: 0, y: 3 * size.pitch + 13, width: ctx.width, className: "fl-soft" });
-    const handle = mark(ctx.svg, "circle", "handle", { cx: ctx.x(view.heard_s), cy: size.B - size.half, r: 8, display: ctx.simple && "none" });
+    const scene = { view, ctx, run: askedRun(view, ctx), now: ctx.revealed ? ctx.time : 0, card: ctx.narrow ? 98 : ctx.width * 0.22 };
+    const stage = mark(ctx.svg, "g", "stage", { "text-anchor": "middle" });
+    marks(stage, "replicas", ["A", "B"], String, (g, name) => drawReplica(g, name, scene));
+    marks(stage, "writes", ["A", "B"], String, (g, name) => drawWrite(g, name, scene));
+    marks(stage, "strategies", ctx.simple ? [] : view.runs, ({ method }) => method, (g, run, i) => drawStrategy(g, run, i, scene));
+    paragraph(ctx.svg, "relation", ctx.simple ? "" : ctx.words[view.relation], { x: 0, y: ctx.height - 42, width: ctx.width, className: "fl-soft" });
+    const arrival = mark(ctx.svg, "g", "arrival", { display: ctx.simple && "none" });
+    mark(arrival, "text", "label", { x: ctx.x(view.heard_s) + 14, y: ctx.height - 6, class: "fl-strong" }, "A → B");
+    const handle = mark(arrival, "circle", "handle", { cx: ctx.x(view.heard_s), cy: ctx.height - 10, r: 8 });
     handle.flClass = "fl-resolution-handle";
     draggable(handle, {
       label: ctx.words.handle, value: view.heard_s, min: view.range_s[0], max: view.range_s[1], step: 0.5, text: `${ctx.number(view.heard_s, 1)} ${ctx.spec.labels.seconds}`,

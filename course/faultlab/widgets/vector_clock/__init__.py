@@ -5,7 +5,7 @@
    event without passing another one changes no clock.
 2. The clocks are those of `models.clocks.stamps`. An event that sends may be received more than once (one message to
    several), and an arrival sends nothing: the next step of its process does.
-3. Two events are chosen, 1 and 2. Whether 1 happened before 2 the vectors decide; the chain of steps and messages that
+3. Two events are chosen, X and Y. Whether X happened before Y the vectors decide; the chain of steps and messages that
    joins the two is looked for in the picture, and for concurrent events the entries are named that are greater on
    either side.
 4. Labels may be given with the events, and may be wrong: the picture of a textbook, to be corrected.
@@ -272,7 +272,7 @@ class VectorClockPanel(Panel):
             "presets": self._presets(),
             "words": self._words(),
             "views": {"run": _("Events")},
-            "reading": _("Each line is a process, with its events from left to right, and each arrow is a message."),
+            "reading": _("Each dot is an event, each arrow is a message, and time runs to the right."),
         }
 
     def _controls(self) -> list[dict[str, Any]]:
@@ -326,7 +326,7 @@ class VectorClockPanel(Panel):
             preset(
                 "lamport",
                 _("Lamport clocks"),
-                _("A lower Lamport timestamp doesn't imply happens-before. Switch to vector clocks to compare."),
+                _("A lower Lamport timestamp doesn't imply happens-before."),
                 events=columns_of({"A": "0 1 6", "B": "2<A1 3 5", "C": "4<B3 7", "D": "0 5"}),
                 pair=_pair("D5", "C7"),
                 n=4,
@@ -344,25 +344,14 @@ class VectorClockPanel(Panel):
 
     @staticmethod
     def _which() -> dict[str, Any]:
-        options = [
-            (BEFORE, _("1 happened before 2")),
-            (AFTER, _("2 happened before 1")),
-            (CONCURRENT, _("They're concurrent")),
-        ]
-        return question(
-            _("Processes learn about each other only through messages. How are events 1 and 2 related?"),
-            options,
-            name="relation",
-        )
+        text = _("Processes learn about each other only through messages. Does event X know about Y, or Y about X?")
+        options = [(BEFORE, _("Y knows about X")), (AFTER, _("X knows about Y")), (CONCURRENT, _("Neither knows"))]
+        return question(text, options, name="relation")
 
     @staticmethod
     def _how_many() -> dict[str, Any]:
         options = [(str(n), str(n)) for n in (0, 3, 5, 7, 9)]
-        return question(
-            _("Each event is labeled with a vector clock that may be incorrect. How many of the vectors are wrong?"),
-            options,
-            name="labels",
-        )
+        return question(_("Each event is labeled with a vector clock. How many are wrong?"), options, name="labels")
 
     @staticmethod
     def _words() -> dict[str, Any]:
@@ -373,10 +362,7 @@ class VectorClockPanel(Panel):
             "remove": _("Remove"),
             "mark": _("Flag wrong vectors"),
             "erase": _("Show correct vectors"),
-            "how_look": _(
-                "Click an empty spot to add an event, or click an event to compare it. Drag between "
-                "processes to send a message."
-            ),
+            "how_look": _("Click a spot to add an event, or an event to compare it. Drag to send a message."),
             "how_send": _("Click where the message is sent, then click a later spot on another process to receive it."),
             "how_to": _("Sending from {name}. Click where the message arrives, or click the same spot to cancel."),
             "how_remove": _("Click an event to remove it along with its message."),
@@ -391,17 +377,15 @@ class VectorClockPanel(Panel):
             "kind_send": _("send event"),
             "kind_receive": _("receive event"),
             "marked": _("flagged as wrong"),
-            "is_one": _("event 1"),
-            "is_two": _("event 2"),
+            "is_one": _("event X"),
+            "is_two": _("event Y"),
             "free": _("{process}, empty position {n}"),
             "places": _("Events on processes {names}. Use the arrow keys to move between positions."),
-            "before": _("Before event 2 (causal past)"),
-            "after": _("After event 2"),
-            "concurrent": _("Concurrent with event 2"),
+            "before": _("Before event Y (causal past)"),
+            "after": _("After event Y"),
+            "concurrent": _("Concurrent with event Y"),
             "process": _("Process {name}"),
-            "ahead": _("knows more about {names}"),
-            "knows": _("Known to event {n}"),
-            "no_path": _("Neither leads to the other"),
+            "ahead": _("Ahead on {names}"),
             "stopped": _("no result"),
         }
 
@@ -413,16 +397,14 @@ class VectorClockPanel(Panel):
         mine = params.get("whose") == MINE
         labels = labels_by(self.clock, picture) if mine else None
         says, broke = compared_by(self.clock, labels, pair) if labels else (None, None)
-        chain = picture.chain(*pair) or picture.chain(*pair[::-1])
         found = answers(picture, pair)
-        if params["clocks"] == LAMPORT and not chain:
+        if params["clocks"] == LAMPORT and picture.relation(*pair) == CONCURRENT:
             found["relation"]["because"] += " " + lamport_says(picture, pair)
         return {
             "names": list(picture.names),
             "places": PLACES,
             "events": [event_view(picture, place, pair[1], labels) for place in picture.places],
             "pair": [place.plain() for place in pair],
-            "chain": [place.plain() for place in chain],
             "labelled": bool(picture.given),
             "mine": mine_line(says, broke, labels, picture, pair),
             "guide": _steps(picture, pair, params["clocks"]),
@@ -486,7 +468,7 @@ def placed(columns: Mapping[str, Sequence[Event]]) -> list[dict[str, Any]]:
 
 
 def event_view(picture: Picture, place: Place, focus: Place, labels: Labels | None) -> dict[str, Any]:
-    """One event: its kind, its right vector, the label that is drawn, and how it stands to event 2."""
+    """One event: its kind, its right vector, the label that is drawn, and how it stands to event Y."""
     true = picture.row(place)
     kind = next(e.kind for p, e in zip(picture.places, picture.events, strict=True) if p == place)
     label: tuple[int, ...] | None = picture.given.get(place, true)
@@ -512,29 +494,33 @@ def event_view(picture: Picture, place: Place, focus: Place, labels: Labels | No
 
 
 def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_guide.Step]:
-    """How the clocks advance, and then what each marked event knows. `pasts` lists whose causal past is drawn."""
+    """How the clocks advance, and then what each marked event knows. `event` is the one whose clock is drawn."""
     if wrong := picture.wrong():
         return [_clock_step(picture, place, VECTOR) | {"key": place == wrong[0]} for place in wrong[:3]]
-    examples = [] if clocks == NEITHER else [picture.places[0], *list(picture.source)[:1]]
+    arrival = next(iter(picture.source), None)
+    examples = [picture.source[arrival], arrival] if arrival else picture.places[:1]
     steps = [_clock_step(picture, place, clocks) for place in examples]
-    for i, place in enumerate(pair):
-        text = N_("Event {n} knows only the events on the paths that lead to it, and event {other} isn't among them.")
-        if picture.relation(pair[1 - i], place) == BEFORE:
-            text = N_("Event {n} knows every event on the paths that lead to it, including event {other}.")
-        steps.append(_guide.step(_(text, n=i + 1, other=2 - i), spot=f"past-{i}", key=i == 1, pasts=[i]))
+    for place, other, names in ((*pair, "XY"), (*pair[::-1], "YX")):
+        says = N_("Knows about {other}") if picture.relation(other, place) == BEFORE else N_("Never heard of {other}")
+        counts = ", ".join(_("{n} on {p}", n=n, p=p) for p, n in zip(picture.names, picture.row(place), strict=True))
+        text = _("{name} knows only the events on the paths that lead to it: {counts}.", name=names[0], counts=counts)
+        steps.append(_guide.step(text, key=place == pair[1], event=place.plain(), says=_(says, other=names[1])))
     return steps
 
 
 def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
-    text = N_("At each of its events, {p} adds 1 to its own counter, so {name} gets {stamp}.")
-    if place in picture.source:
-        text = N_("{p} receives {sent}, takes the maximum with its clock, and adds 1 to its own counter: {stamp}.")
+    text = N_("At each of its events, {p} adds 1 to its own counter, so its clock now reads {stamp}.")
+    says = _("{p} counts its events", p=place.p)
+    sender = picture.source.get(place)
+    if sender:
+        text = N_("The message carries {sent}. {p} keeps the higher of each counter and adds 1 to its own: {stamp}.")
+        says = _("{p} learns about {sender}", p=place.p, sender=sender.p)
     sent, stamp = (
         picture.stamps[one].lamport if clocks == LAMPORT else written(picture.row(one))
-        for one in (picture.source.get(place, place), place)
+        for one in (sender or place, place)
     )
-    name = picture.name(place)
-    return _guide.step(_(text, p=place.p, name=name, sent=sent, stamp=stamp), spot=name, until=place.at, pasts=[])
+    caption = _(text, p=place.p, sent=sent, stamp=stamp)
+    return _guide.step(caption, spot=picture.name(place), event=place.plain(), says=says)
 
 
 def mine_line(
@@ -567,24 +553,15 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     relation = picture.relation(one, two)
     if relation == CONCURRENT:
         return _(
-            "The events are concurrent: {row_one} has a higher entry for {mine}, and {row_two} for {theirs}.",
-            **_values(picture, one, two),
+            "Neither knows about the other, so they're concurrent: X has heard more from {mine}, and Y from {theirs}.",
             mine=", ".join(picture.greater(one, two)),
             theirs=", ".join(picture.greater(two, one)),
         )
     first, last = (one, two) if relation == BEFORE else (two, one)
     chain = " → ".join(picture.name(place) for place in picture.chain(first, last))
-    text = N_("A path leads from {one} to {two}: {chain}. No entry in {row_one} exceeds its counterpart in {row_two}.")
-    return _(text, chain=chain, **_values(picture, first, last))
-
-
-def _values(picture: Picture, one: Place, two: Place) -> dict[str, str]:
-    return {
-        "one": picture.name(one),
-        "two": picture.name(two),
-        "row_one": written(picture.row(one)),
-        "row_two": written(picture.row(two)),
-    }
+    start, end = ("X", "Y") if relation == BEFORE else ("Y", "X")
+    text = N_("A path leads from {one} to {two} ({chain}), so {two} isn't behind on any counter.")
+    return _(text, one=start, two=end, chain=chain)
 
 
 def lamport_says(picture: Picture, pair: tuple[Place, Place]) -> str:
@@ -614,7 +591,7 @@ def numbers(picture: Picture) -> list[dict[str, Any]]:
 def summary(picture: Picture, pair: tuple[Place, Place]) -> str:
     past = [picture.name(place) for place in picture.places if picture.relation(place, pair[1]) == BEFORE]
     known = _(
-        "Event 1 is {one}, and event 2 is {two}. Causal past of {two}: {past}.",
+        "Event X is {one}, and event Y is {two}. Causal past of {two}: {past}.",
         one=picture.name(pair[0]),
         two=picture.name(pair[1]),
         past=", ".join(past) or "–",

@@ -1,11 +1,11 @@
 // Processes as lanes, events as marks on them, messages as arrows: the picture is edited here and judged in Python.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const FRAME = { top: 40, foot: 84, mark: 14 };
-const NARROW = { top: 62, pitch: 110, stagger: 16 };
-const PAST_HUES = ["fl-hue-1", "fl-hue-2"];
+const FRAME = { top: 40, margin: 72, mark: 17, clock: 50 };
+const NARROW = { top: 76, mark: 13, stagger: 16 };
 
 const nameOf = (place) => `${place.p}${place.at}`;
 const stands = (one, other) => Boolean(one && other) && one.p === other.p && one.at === other.at;
@@ -108,64 +108,50 @@ function hintNow(view, ctx) {
 
 // ---- lanes and messages
 
-const footOf = (view) => FRAME.foot + (view.mine ? 36 : 0);
+const footOf = (view) => (view.mine ? 36 : 0);
+const hueOf = (p, view) => view.names.indexOf(p) + 1;
+const knows = (event, other) => other.row.every((count, k) => count <= event.row[k]);
+
+// Vectors that may be wrong are written at every event instead.
+const showsClocks = (view, ctx) => ctx.simple && ctx.revealed && !view.labelled && !view.mine;
 
 function frameOf(view, ctx) {
-  const top = ctx.simple ? 4 : (ctx.narrow ? NARROW : FRAME).top;
-  const left = ctx.narrow || !ctx.simple ? 22 : 104;
+  const { top, mark: radius } = ctx.narrow ? NARROW : FRAME;
+  const [first, last] = ctx.simple ? [FRAME.margin, FRAME.margin] : [top + 44, 56];
+  const left = ctx.narrow || !ctx.simple ? 26 : 104;
   const step = (ctx.width - left - 8) / view.places;
-  const pitch = (ctx.height - top - footOf(view)) / view.names.length;
-  return { left, step, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(top + (view.names.indexOf(p) + 0.5) * pitch) };
+  const pitch = (ctx.height - first - last - footOf(view)) / (view.names.length - 1);
+  return { left, step, radius, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(first + view.names.indexOf(p) * pitch) };
+}
+
+// The events whose causal past is lit: the step's own, or the marked two.
+function subjectsOf(view, ctx) {
+  if (!ctx.revealed || toolOf(view, ctx) === "mark") return [];
+  return (ctx.step && !ctx.step.final ? [ctx.step.event] : view.pair).map((place) => eventAt(view.events, place));
 }
 
 function drawLanes(view, ctx, frame) {
-  marks(ctx.svg, "lanes", view.names, (name) => name, (g, name) => {
-    const y = frame.y(name);
-    mark(g, "line", "life", { x1: frame.left - 4, x2: ctx.width - 2, y1: y, y2: y, class: "fl-clocks-life", "marker-end": arrowHead(ctx, "life") });
-    mark(g, "text", "name", { x: 2, y: y + 5, class: "fl-big" }, ctx.narrow || !ctx.simple ? name : ctx.say(ctx.words.process, { name }));
+  marks(ctx.svg, "lanes", view.names, (name) => name, (g, name, k) => {
+    setAttributes(g, { transform: `translate(0 ${frame.y(name)})`, class: `fl-hue-${k + 1}` });
+    const half = showsClocks(view, ctx) || !view.events.some((event) => textsOf(event, view, ctx).join("")) ? 26 : 19;
+    mark(g, "rect", "lane", { y: -half, width: ctx.width, height: 2 * half, rx: 12, class: "fl-card" });
+    mark(g, "line", "life", { x1: frame.x(0), x2: ctx.width - 10, class: "fl-clocks-life" });
+    mark(g, "text", "name", { x: frame.left / 2 + 2, y: 5, "text-anchor": "middle", class: "fl-big" }, ctx.narrow || !ctx.simple ? name : ctx.say(ctx.words.process, { name }));
+    const known = view.events.filter((event) => event.p === name && subjectsOf(view, ctx).some((one) => knows(one, event)));
+    marks(g, "past", known.slice(1), nameOf, (edge, { at }, i) => mark(edge, "line", "line", { x1: frame.x(known[i].at), x2: frame.x(at), class: "fl-clocks-past" }));
   });
 }
 
-// Which of the two marked events show their causal past.
-function pastsOf(view, ctx) {
-  if (!ctx.revealed || toolOf(view, ctx) === "mark") return [];
-  return ctx.step && !ctx.step.final ? ctx.step.pasts : [0, 1];
-}
-
-// A causal past is a ribbon along every path that leads to the event. Two of them run side by side, like subway lines.
-function drawPasts(view, ctx, frame) {
-  marks(ctx.svg, "pasts", pastsOf(view, ctx), (i) => i, (g, i) => {
-    const { row } = eventAt(view.events, view.pair[i]);
-    const past = view.events.filter((event) => event.row.every((count, k) => count <= row[k]));
-    const causesOf = (event) => [event.from, past.findLast(({ p, at }) => p === event.p && at < event.at)].filter(Boolean);
-    marks(g, "edges", past.flatMap((to) => causesOf(to).map((from) => [from, to])), (edge) => edge.map(nameOf), (edge, [from, to]) => {
-      const shift = (i ? 4 : -4) * Math.hypot(1, (frame.y(to.p) - frame.y(from.p)) / (frame.x(to.at) - frame.x(from.at)));
-      const d = line([from, to].map(({ p, at }) => [frame.x(at), frame.y(p) + shift]));
-      mark(edge, "path", "ribbon", { d, pathLength: 1, class: `fl-clocks-past ${PAST_HUES[i]}`, style: `--from: ${from.at}; --length: ${to.at - from.at}` });
-    });
+function drawMessages(view, ctx, { x, y, radius }) {
+  const subjects = subjectsOf(view, ctx);
+  marks(ctx.svg, "messages", view.events.filter((event) => event.from), nameOf, (g, event) => {
+    const { from } = event;
+    const [dx, dy] = [x(event.at) - x(from.at), y(event.p) - y(from.p)];
+    const tip = round(Math.hypot(dx, dy) - radius - 9);
+    const faint = subjects.length && !subjects.some((one) => knows(one, event));
+    setAttributes(g, { transform: `translate(${x(from.at)} ${y(from.p)}) rotate(${round(Math.atan2(dy, dx) * 180 / Math.PI)})`, opacity: faint ? 0.2 : 1 });
+    mark(g, "path", "arrow", { d: `M${radius} 0H${tip}l-10 -5v10l10 -5`, class: `fl-clocks-message fl-hue-${hueOf(from.p, view)}` });
   });
-}
-
-// Messages, and the steps and messages of the chain that joins the two chosen events.
-function drawMessages(view, ctx, frame) {
-  const chain = pastsOf(view, ctx).length > 1 ? view.chain.slice(1).map((to, i) => [view.chain[i], to]) : [];
-  const group = mark(ctx.svg, "g", "messages");
-  marks(group, "steps", chain.filter(([a, b]) => a.p === b.p), ([a, b]) => `${nameOf(a)}${nameOf(b)}`, (g, [a, b]) =>
-    mark(g, "path", "line", { d: line([[frame.x(a.at), frame.y(a.p)], [frame.x(b.at), frame.y(b.p)]]), class: "fl-clocks-chain" }));
-  marks(group, "arrows", view.events.filter((event) => event.from), nameOf, (g, event) => {
-    const thick = chain.some(([a, b]) => stands(a, event.from) && stands(b, event));
-    mark(g, "path", "line", {
-      d: between(event.from, event, frame), class: `fl-clocks-message${thick ? " fl-clocks-chain" : ""}`, "marker-end": arrowHead(ctx, thick ? "chain" : "plain"),
-    });
-  });
-}
-
-function between(from, to, frame) {
-  const [a, b] = [from, to].map((place) => [frame.x(place.at), frame.y(place.p)]);
-  const length = Math.hypot(b[0] - a[0], b[1] - a[1]) || 1;
-  const [ux, uy] = [(b[0] - a[0]) / length, (b[1] - a[1]) / length];
-  const r = FRAME.mark + 4;
-  return line([[a[0] + ux * r, a[1] + uy * r], [b[0] - ux * (r + 2), b[1] - uy * (r + 2)]]);
 }
 
 // ---- places, and the events on them
@@ -181,7 +167,7 @@ function drawCells(view, ctx, frame) {
     g.flClass = `fl-clocks-cell fl-clocks-${event ? "event" : "free"}${stands(cell, ctx.from) ? " fl-clocks-from" : ""}`;
     mark(g, "rect", "target", { x: round(-frame.step / 2), y: -34, width: round(frame.step), height: 68, class: "fl-clocks-target" });
     mark(g, "path", "spot", { d: event || ctx.simple ? "" : SHAPES.dot(0, 0, 2.5), class: "fl-clocks-spot" });
-    const drawn = mark(g, "g", "event", { display: event ? null : "none", "data-spot": !ctx.step?.final && event?.name });
+    const drawn = mark(g, "g", "event", { display: event ? null : "none", "data-spot": !ctx.step?.final && !showsClocks(view, ctx) && event?.name });
     if (event) drawEvent(drawn, event, { view, ctx, frame });
     mark(g, "title", "relation", {}, (ctx.revealed && ctx.words[event?.to_focus]) || "");
     makePressable(g, "fl-press", labelOf(cell, event, view, ctx), () => act(cell, ctx), {
@@ -223,9 +209,7 @@ function rowText(row, sign = "", room = Infinity) {
 // What stands above and below an event.
 function textsOf(event, view, ctx, room) {
   const { clocks } = ctx.params;
-  const later = event.at > ctx.step?.until || (ctx.simple && !ctx.revealed && clocks === "vector");
-  const aside = ctx.step?.pasts?.length && !view.mine && !view.pair.some((place) => stands(place, event));
-  if ((later || aside) && !event.given) return ["", ""];
+  if (showsClocks(view, ctx) || (ctx.simple && !ctx.revealed && clocks === "vector" && !event.given)) return ["", ""];
   const vector = event.given || clocks === "vector" || clocks === "both" || view.mine;
   const sign = view.mine && event.wrong && !event.given ? "✗ " : "";
   const lamport = !event.given && (clocks === "lamport" || clocks === "both");
@@ -233,9 +217,13 @@ function textsOf(event, view, ctx, room) {
 }
 
 function drawEvent(g, event, { view, ctx, frame }) {
-  const r = FRAME.mark;
   const which = toolOf(view, ctx) === "mark" ? -1 : view.pair.findIndex((place) => stands(place, event));
-  drawShape(g, { text: which < 0 ? event.name : String(which + 1), hue: which + 1, lead: which >= 0 }, which < 0 || ctx.narrow ? r : r + 5);
+  // Of two pasts, only what they don't share is solid.
+  const subjects = subjectsOf(view, ctx);
+  const knownBy = subjects.filter((one) => knows(one, event)).length;
+  const look = subjects.length ? { hue: knownBy && hueOf(event.p, view), lead: knownBy === 1 } : { hue: hueOf(event.p, view), lead: which >= 0 };
+  mark(g, "circle", "ring", { r: which < 0 ? 0 : frame.radius + 5, class: "fl-clocks-ring" });
+  drawShape(g, { text: "XY"[which] ?? event.name, ...look }, frame.radius);
   // On a phone, neighbors put their labels at alternating heights, which gives each label two places of room.
   const room = ctx.narrow ? 2 * frame.step - 8 : frame.step - 4;
   const out = ctx.narrow && isStaggered(event, view) ? NARROW.stagger : 0;
@@ -247,13 +235,12 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const label = mark(g, "g", "above", { transform: `translate(${besideArrows(event, down, above, { view, ctx, frame })} ${down > 0 ? 58 + out : -2 - out})` });
   const width = round(widthOf(above, 600) + 6);
   mark(label, "rect", "frame", { x: -width / 2, y: -36, width, height: 17, rx: 3, class: "fl-clocks-doubt", display: doubted ? null : "none" });
-  mark(label, "text", "label", { y: -23, "text-anchor": "middle", class: `fl-strong fl-clocks-stamp fl-halo${wrong ? " fl-clocks-wrong" : ""}` }, above);
-  mark(label, "path", "strike", { d: wrong ? `M${3 - width / 2} -27.5h${width - 6}` : "", class: "fl-clocks-strike" });
+  mark(label, "text", "label", { y: -23, "text-anchor": "middle", class: `fl-strong fl-clocks-stamp ${wrong ? "fl-clocks-wrong" : "fl-halo"}` }, above);
   // Below a label that was given: what is right, and where there is room, whether the learner found it. (A frame says so too.)
   const right = rowText(event.row, doubted ? "✓ " : "");
   const verdict = !event.given || !ctx.revealed ? "" : event.wrong ? (widthOf(right, 600) <= room ? right : rowText(event.row, "", room)) : doubted ? "✗" : "";
   const under = verdict || below;
-  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: 33 + out, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong fl-good" : "fl-soft"}` }, under);
+  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: 36 + out, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong fl-good" : "fl-soft"}` }, under);
 }
 
 function isStaggered({ p, at }, view) {
@@ -312,46 +299,57 @@ function drawHint(view, ctx) {
   paragraph(group, "lines", ctx.simple ? "" : hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
 }
 
-// The two vectors, entry by entry. The higher entry of each pair is filled.
-function drawComparison(view, ctx) {
-  const pair = view.pair.map((place) => eventAt(view.events, place));
-  const titles = [1, 2].map((n) => ctx.say(ctx.words.knows, { n }));
-  const pitch = ctx.narrow ? 28 : 44;
-  const left = (ctx.width + widthOf(titles[0], 600) - view.names.length * pitch) / 2 + (ctx.narrow ? 4 : -ctx.width / 5);
-  const pasts = pastsOf(view, ctx);
-  const callout = { x: ctx.width - 8, y: ctx.narrow ? 14 : ctx.height - footOf(view) + 56, "text-anchor": "end", class: "fl-big fl-wrong" };
-  mark(ctx.svg, "text", "callout", callout, ctx.simple && pasts.length > 1 && !view.chain.length && (!ctx.narrow || view.names.length < 4) ? ctx.words.no_path : "");
-  marks(ctx.svg, "comparison", pasts, (i) => i, (g, i, row) => {
-    setAttributes(g, { transform: `translate(${round(left)} ${ctx.height - footOf(view) + 22 + row * 31})`, "data-spot": pasts.length === 1 && `past-${i}` });
-    mark(g, "text", "title", { x: -6, y: 18, "text-anchor": "end", class: "fl-node-title" }, titles[i]);
-    const ahead = view.names.filter((_name, k) => pasts.length > 1 && pair[i].row[k] > pair[1 - i].row[k]);
-    mark(g, "text", "ahead", { x: view.names.length * pitch + 8, y: 18 }, ahead.length && !ctx.narrow ? ctx.say(ctx.words.ahead, { names: ahead.join(", ") }) : "");
-    marks(g, "entries", pair[i].row, (_count, k) => k, (cell, count, k) => {
-      const entry = mark(cell, "g", "entry", { class: `fl-node ${PAST_HUES[i]}`, "data-lead": ahead.includes(view.names[k]) });
-      mark(entry, "rect", "box", { x: k * pitch + 2, width: pitch - 4, height: 26, rx: 6, class: "fl-node-shape" });
-      mark(entry, "text", "count", { x: (k + 0.5) * pitch, y: 18.5, "text-anchor": "middle", class: "fl-big" }, String(count));
-      mark(cell, "text", "process", { x: (k + 0.5) * pitch, y: -6, "text-anchor": "middle", class: "fl-soft" }, row ? "" : view.names[k]);
-    });
+// One counter per process, in its color. A counter is solid if it's ahead of `rival`'s. Returns half of the clock's width.
+function drawClock(g, event, rival, { view, ctx }) {
+  const { clocks } = ctx.params;
+  const counters = clocks === "lamport" && !rival ? [] : event.row.map((count, k) => ({ name: view.names[k], count, hue: k + 1, lead: count > (rival?.row[k] ?? 0) }));
+  if (clocks === "lamport" || clocks === "both") counters.push({ name: "L", count: event.lamport, hue: 0 });
+  const pitch = ctx.narrow ? 26 : 36;
+  marks(g, "counters", counters, ({ name }) => name, (cell, { name, count, hue, lead }, k) => {
+    setAttributes(cell, { transform: `translate(${(k - (counters.length - 1) / 2) * pitch} 0)`, class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": lead });
+    mark(cell, "rect", "box", { x: 1 - pitch / 2, y: -20, width: pitch - 2, height: 40, rx: 7, class: "fl-node-shape" });
+    mark(cell, "text", "name", { y: -6 }, name);
+    mark(cell, "text", "count", { y: 14, class: "fl-big" }, String(count));
   });
-  const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
-  paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
+  return counters.length * pitch / 2;
+}
+
+function drawClocks(view, ctx, frame) {
+  const subjects = showsClocks(view, ctx) ? subjectsOf(view, ctx) : [];
+  marks(ctx.svg, "carried", subjects.filter(({ from }) => from && subjects.length === 1 && ctx.step.spot), nameOf, (g, { p, at, from }) => {
+    const [dx, dy] = [(frame.x(at) - frame.x(from.at)) * 0.45, (frame.y(p) - frame.y(from.p)) * 0.45];
+    setAttributes(g, { transform: `translate(${frame.x(from.at) + dx} ${frame.y(from.p) + dy})`, class: "fl-clocks-carried", style: `--from: ${-dx}px ${-dy}px` });
+    drawClock(g, eventAt(view.events, from), null, { view, ctx });
+  });
+  marks(ctx.svg, "clocks", subjects, nameOf, (g, event, i) => {
+    const rival = subjects[1 - i];
+    const below = rival ? nameOf(event) > nameOf(rival) : event.p === view.names.at(-1) || arrowAt(event, -1, view);
+    const half = drawClock(mark(g, "g", "clock"), event, rival, { view, ctx });
+    const [x, y] = [clamp(frame.x(event.at), half, ctx.width - half), frame.y(event.p) + (below ? FRAME.clock : -FRAME.clock)];
+    mark(g, "g", "clock", { transform: `translate(${x} ${y})` });
+    const ahead = view.names.map((name, k) => [name, event.row[k], rival?.row[k]]).filter(([, own, other]) => own > other);
+    const names = ahead.map(([name, own, other]) => (ahead.length > 1 ? name : `${name}: ${own} > ${other}`)).join(", ");
+    const place = x > ctx.width * 0.4 ? { side: "left", x: x - half - 6, width: x - half - 14 } : { side: "right", x: x + half + 6, width: ctx.width - x - half - 14 };
+    callout(ctx, g, "says", rival ? names && ctx.say(ctx.words.ahead, { names }) : ctx.step.says, { ...place, y });
+  });
 }
 
 export const picture = {
   height(_width, view, ctx) {
-    if (ctx.simple) return (ctx.narrow ? 340 : 296) + footOf(view);
-    return ctx.narrow ? NARROW.top + view.names.length * NARROW.pitch + footOf(view) : 464;
+    if (ctx.simple) return Math.max(384, 58 + view.names.length * 87);
+    return ctx.narrow ? 96 + view.names.length * 110 + footOf(view) : 464;
   },
   actions,
 
   draw(view, ctx) {
     const frame = frameOf(view, ctx);
     drawHint(view, ctx);
-    drawPasts(view, ctx, frame);
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    drawComparison(view, ctx);
+    drawClocks(view, ctx, frame);
+    const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
+    paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
   },
 
   build: ({ ctx }) => picture.restart(ctx),
