@@ -62,5 +62,5 @@ def test_a_cut_shows_where_the_same_design_goes(stage):
     assert "us region is partitioned" in summary(panel) and panel.locator(".fl-pacelc-cut[d^='M']").count() == 2
     check(panel, "on_cut", "refuse")
     show_view(panel, "cluster")
-    assert panel.locator("svg.fl-picture").get_by_text("rejected", exact=True).count() == 2, "us gets nothing"
+    assert panel.locator("[data-shown=cluster]").get_by_text("rejected", exact=True).count() == 2, "us gets nothing"
     assert not stage.complaints

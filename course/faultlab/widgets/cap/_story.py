@@ -32,13 +32,13 @@ def cap_story(account: Account, preset: str, quorums: bool) -> dict[str, Any]:
         moments.append(_overwrite(account, trace.index_at(lost_s)))
     moments = sorted((one for one in moments if trace.rows[one.first][0] <= last_s), key=lambda one: one.last)
     steps = guide(trace, moments)
-    for one, moment in zip(steps, moments, strict=True):
+    for told, moment in zip(steps, moments, strict=True):
         if moment.kind == "blocked":
-            for shown in [one, steps[-1]] if preset else [one]:
+            for shown in [told, steps[-1]] if preset else [told]:
                 shown.update(messages=moment.messages, blocked=moment.node)
         elif lost_s and moment.last == account.heal_event:
-            one["text"] = _("The network heals, and the replicas have to agree on a single value.")
-            one["says"] = {"node": "D", "text": _("Room for one value")}
+            told["text"] = _("The network heals, and the replicas have to agree on a single value.")
+            told["says"] = {"node": "D", "text": _("Room for one value")}
     if preset and len(steps) > 1:
         steps[-2]["key"], steps[-1]["text"] = True, ""
     hues = {sent.number: 1 + (sent.node > "C") for sent in trace.of("send")}
