@@ -72,7 +72,10 @@ def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     panel.get_by_role("button", name="It's overwritten").click()
     assert watch(panel)[0]["step"] == "6"
     assert "B overwrites Bob's entry on A" in caption(panel)
-    spot, erased = panel.locator(".fl-spot").last.bounding_box(), panel.locator(".fl-log-row text.fl-wrong").first.bounding_box()
+    spot, erased = (
+        panel.locator(".fl-spot").last.bounding_box(),
+        panel.locator(".fl-log-row text.fl-wrong").first.bounding_box(),
+    )
     assert spot["y"] < erased["y"] < spot["y"] + spot["height"]
     assert panel.locator(".fl-finding").inner_text() == "You predicted: It's overwritten"
     panel.get_by_role("button", name="Continue").click()

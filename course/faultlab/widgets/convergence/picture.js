@@ -1,8 +1,8 @@
 // Convergence: the replicas, and a band for each that shows its value over time, with the messages that brought something new.
 
 import { callout } from "../kit/_callout.js";
-import { clusterView, hueClass, zigzag } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, clamp, draggable, fitting, grip, mark, marks, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
+import { clusterView, zigzag } from "../kit/_cluster/view.js";
+import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };

@@ -217,6 +217,8 @@ export function axisY(parent, key, y, { x, label = "", values = null, format = S
   return group;
 }
 
+const HUES = 5;
+export const hueClass = (hue) => `fl-hue-${Number.isInteger(hue) && hue > 0 ? (hue - 1) % HUES + 1 : hue || 0}`;
 export const round = (value) => Math.round(value * 100) / 100;
 export const clamp = (value, low, high) => Math.min(high, Math.max(low, value));
 

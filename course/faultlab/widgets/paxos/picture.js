@@ -20,7 +20,6 @@ function lookOf(trace, flow, words) {
     const phase = flow.messages[m.number]?.[0];
     return phase ? firstThatFits([PHASES[phase], phase === "refusal" ? "nack" : phase], room) : null;
   };
-  const told = (m) => PHASES[flow.messages[m.number]?.[0]]?.replace(/^(\S+) (\S+)$/, "$2 ($1)");
   const notes = new Map();
   const bars = [];
   const rules = [];
@@ -36,7 +35,7 @@ function lookOf(trace, flow, words) {
     if (proposed >= 0) notes.set(proposed, [`${ballot.name}: ${ballot.value}`, ballot.value]);
     if (ballot.chosen >= 0) rules.push({ event: ballot.chosen, style: "fl-px-rule", words: [fill(words.chosen, { value: ballot.value }), `✓ ${ballot.value}`] });
   });
-  return { label, told, hue: (m) => (flow.messages[m.number] ? hueOf(flow.messages[m.number][1]) : ""), notes, bars, rules };
+  return { label, hue: (m) => (flow.messages[m.number] ? hueOf(flow.messages[m.number][1]) : ""), notes, bars, rules };
 }
 
 const cluster = makeCluster();

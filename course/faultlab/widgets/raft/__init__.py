@@ -896,16 +896,6 @@ def raft_words() -> dict[str, Json]:
             "has": _("ack {index}"),
             "refuses": _("rejected {term}"),
         },
-        "told": {
-            "request_vote": _("a vote request (term {term})"),
-            "request_pre_vote": _("a pre-vote request (term {term})"),
-            "yes": _("a yes vote (term {term})"),
-            "no": _("a no vote (term {term})"),
-            "entries": _("log entries (term {term})"),
-            "heartbeat": _("a heartbeat (term {term})"),
-            "has": _("an acknowledgment up to entry {index}"),
-            "refuses": _("a rejection (term {term})"),
-        },
         "term": _("term {n}"),
         "voted": _("voted for {name}"),
         "crashed": _("crashed"),
@@ -924,7 +914,6 @@ def election_words() -> dict[str, Json]:
     return words | {
         "row": _("{node}: {role}, term {term}"),
         "roles": words["roles"] | {PRE_CANDIDATE: _("polling")},
-        "told": words["told"] | {"has": _("an acknowledgment")},
     }
 
 

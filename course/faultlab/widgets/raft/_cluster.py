@@ -32,10 +32,20 @@ def cluster_of(run: Run, logs: bool) -> dict[str, Any]:
     for event, node, role, term in [*firsts.values(), *run.roles]:
         role_hue = CANDIDATE_HUE if role == CANDIDATE else 1
         look = {"inner": _("term {n}", n=term), "hue": max(term, 1) if logs else role_hue}
-        look |= {"lead": role == LEADER, "crown": role == LEADER, "note" if role == FOLLOWER else "title": role_word(role)}
+        look |= {
+            "lead": role == LEADER,
+            "crown": role == LEADER,
+            "note" if role == FOLLOWER else "title": role_word(role),
+        }
         looks.append([event, run.trace.nodes.index(node), look])
     messages = {str(one.number): [_label(one.body), one.body[1] if logs else 1] for one in run.messages}
-    cluster = {"looks": looks, "messages": messages, "timers": [ELECTION], "timer_label": _("election timer"), "tidy": True}
+    cluster = {
+        "looks": looks,
+        "messages": messages,
+        "timers": [ELECTION],
+        "timer_label": _("election timer"),
+        "tidy": True,
+    }
     return cluster | (_logs(run) if logs else _votes(run))
 
 

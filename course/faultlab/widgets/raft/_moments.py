@@ -29,11 +29,6 @@ class Message:
     delivered: int = -1
 
 
-@dataclass
-class Said(Moment):
-    says: Any = None
-
-
 def callout(node: str, text: str, tone: str = "plain") -> dict[str, str]:
     return {"node": node, "text": text, "tone": tone}
 
@@ -83,7 +78,7 @@ def client_name(client: str) -> str:
 
 def _moment(kind: str, text: str, messages: list[Message], last: int, node: str, **more: Any) -> Moment:
     first = min([last, *(one.sent for one in messages)])
-    return Said(kind, text, first, last, node, messages=sorted(one.number for one in messages), **more)
+    return Moment(kind, text, first, last, node, messages=sorted(one.number for one in messages), **more)
 
 
 def elections(run: Run) -> Iterator[Moment]:
@@ -126,7 +121,9 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
     says = callout(node, _("Timer ran out"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
-    reason, remark = _log_comparison(run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last])
+    reason, remark = _log_comparison(
+        run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last]
+    )
     says = remark or callout(node, _("{votes} of {size} votes", **values), "ok" if won else "failed")
     if not won:
         text = _("{node} gets {votes} of {size} votes in term {term}, short of a majority.", **values)
@@ -150,7 +147,12 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str
     for vote in votes:
         ours, theirs = run.terms_in_log(candidate, vote.sent), run.terms_in_log(vote.sender, vote.sent)
         behind = (ours[-1:], len(ours)) < (theirs[-1:], len(theirs))
-        values = {"voter": vote.sender, "node": candidate, "term": max(ours, default=0), "other": max(theirs, default=0)}
+        values = {
+            "voter": vote.sender,
+            "node": candidate,
+            "term": max(ours, default=0),
+            "other": max(theirs, default=0),
+        }
         if behind and vote.body[2]:
             run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
             text = _("{voter} votes for it, although {voter} has the more up-to-date log.", **values)
@@ -175,7 +177,9 @@ def _double_votes(run: Run) -> Iterator[Moment]:
                 run.bug += " " + _("It forgot its first vote when it crashed.")
                 restart = max(event for event in range(vote.sent) if run.trace.rows[event][1:3] == ("start", node))
                 says = callout(node, _("Forgets its vote for {node}", node=first.receiver), "failed")
-                yield _moment("fault", _("It doesn't recover its vote from disk."), [], restart, node, says=says, key=True)
+                yield _moment(
+                    "fault", _("It doesn't recover its vote from disk."), [], restart, node, says=says, key=True
+                )
             text = _("{node} votes for {other} in term {term}.", node=node, other=first.receiver, term=term)
             says = callout(node, _("Votes for {node}", node=first.receiver))
             yield _moment("vote", text, [first], first.sent, node, linger_s=LINGER_S, says=says)
@@ -215,7 +219,9 @@ def replication(run: Run) -> Iterator[Moment]:
             text = _("The leader's log wins: {node} overwrites {client}'s entry on {names}.", **values)
             spot = " ".join(f"entry-{name}-{index}" for name in names)
             says = callout(names[0], _("{client}'s entry is erased", **values), "failed")
-            yield _moment("overwrite", text, causes, events[-1], client, spot=spot, says=says, key=leader not in overwriters)
+            yield _moment(
+                "overwrite", text, causes, events[-1], client, spot=spot, says=says, key=leader not in overwriters
+            )
             overwriters.add(leader)
         elif is_news and (is_old or rows[events[0]][1] == "request"):
             yield _write(run, events, leader, index, term, client_name(client))
@@ -257,4 +263,6 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     if committed:
         calls.append(calls[0] | {"event": commit, "reply": True, "hue": "ok"})
     says = callout(client, _("Saved"), "ok") if committed else callout(client, _("Waiting…"))
-    return _moment("write", f"{text} {result}", messages, last, client, spot=spot, says=says, calls=calls, linger_s=LINGER_S)
+    return _moment(
+        "write", f"{text} {result}", messages, last, client, spot=spot, says=says, calls=calls, linger_s=LINGER_S
+    )

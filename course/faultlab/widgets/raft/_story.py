@@ -14,7 +14,7 @@ from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
 from faultlab.widgets.raft import in_contract_form
 from faultlab.widgets.raft._cluster import cluster_of
-from faultlab.widgets.raft._moments import Run, Said, callout, client_name, elections, replication
+from faultlab.widgets.raft._moments import Run, callout, client_name, elections, replication
 from faultlab.wording import said
 
 STEPS_MAX = 8
@@ -48,7 +48,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         reading = _("These Raft servers have a bug. Play the run to see which rule they break.")
     return {
         "cluster": cluster,
-        "guide": [s | {"says": getattr(m, "says", None)} for s, m in zip(guide(trace, moments), sorted(moments, key=lambda m: m.last))],
+        "guide": guide(trace, moments),
         "reading": reading,
         "conclusion": conclusion,
         "takeaway": run.bug,
@@ -58,7 +58,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
 def _ending(run: Run, moments: list[Moment]) -> tuple[str, Moment]:
     """The last picture, without messages, and its caption for a panel that has no question."""
     last = max(moments, key=lambda one: one.last)
-    ending = Said("result", "", last.last, last.last, linger_s=last.linger_s)
+    ending = Moment("result", "", last.last, last.last, linger_s=last.linger_s)
     states = run.trace.state(last.last)
     leaders = [(state["term"], name) for name, state in states.items() if state.get("role") == LEADER]
     if not leaders:
@@ -75,8 +75,9 @@ def _ending(run: Run, moments: list[Moment]) -> tuple[str, Moment]:
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
             ending.says = callout(node, _("Uncommitted entries: {n}", n=len(stranded)))
     erased = {one.node for one in moments if one.kind == "overwrite"}
+    unanswered = erased - {row[3] for row in run.trace.rows if row[1] == "reply"}
     for _at_s, kind, node, client, _number, _detail in run.trace.rows:
-        if kind == "request" and client in erased and not any(row[1] == "reply" and row[3] == client for row in run.trace.rows):
+        if kind == "request" and client in unanswered:
             call = {"event": last.last, "client": client_name(client), "node": node, "hue": "failed", "silent": True}
             ending.calls = [call]
             ending.says = callout(client_name(client), _("Never got an OK"), "failed")
@@ -95,11 +96,11 @@ def _in_plain_words(run: Run, violation: Moment) -> Moment:
         )
         client = client_name(entry[1])
         says = callout(node, _("{client}'s write is missing", client=client), "failed")
-        return Said(**vars(violation) | dict(text=text.format(node=node, client=client), spot=f"row-{node}", says=says))
+        return replace(violation, text=text.format(node=node, client=client), spot=f"row-{node}", says=says)
     text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
     rivals = [name for name in leaders if states[name]["term"] == states.get(node, {}).get("term")]
     says = callout(node, _("A second leader in one term") if len(rivals) > 1 else "", "failed")
-    return Said(**vars(violation) | dict(text=text, spot="", says=says))
+    return replace(violation, text=text, spot="", says=says)
 
 
 def _without_repeats(moments: list[Moment]) -> list[Moment]:

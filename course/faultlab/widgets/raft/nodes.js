@@ -1,6 +1,6 @@
 // What a Raft node is at the cursor: its role, term, vote, and log.
 
-import { hueClass } from "../kit/_cluster/view.js";
+import { hueClass } from "../kit/drawing.js";
 import { statusAt, roleOf } from "../kit/player/trace.js";
 
 const bare = (text) => (text ?? "").replace(/^['"]|['"]$/g, "");

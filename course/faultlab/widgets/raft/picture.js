@@ -26,12 +26,8 @@ function messageLook(trace, words) {
     const whole = fill(words.messages[key], values);
     return values.index || room === undefined || textWidth(whole) <= room ? whole : fill(words.messages[key], { term: "" }).trim();
   };
-  const told = (m) => {
-    const [key, values] = kindOf(m);
-    return words.told[key] && fill(words.told[key], values);
-  };
   const termOf = (m) => Number((trace.texts[m.detail] ?? "").match(/^[([]'\w+', (\d+),/)?.[1] ?? NaN);
-  return { label: say, told, hue: (m) => hueOf(termOf(m)) };
+  return { label: say, hue: (m) => hueOf(termOf(m)) };
 }
 
 // ------------------------------------------------------------------------------------------------ writes by hand

@@ -1,6 +1,6 @@
 // The card beside a cluster that shows what each node stores. view.js describes its data.
 
-import { clipped, fitting, mark, marks, round, setAttributes, widthOf } from "../drawing.js";
+import { clipped, fitting, hueClass, mark, marks, round, setAttributes, widthOf } from "../drawing.js";
 
 export const tableHeight = (table, pitch) => (table ? table.rows.length * pitch + (table.legend ? 64 : 44) : 0);
 
@@ -16,7 +16,7 @@ function drawLegend(g, legend, y, width) {
 }
 
 // Long logs show their last entries or the highlighted one, in the same columns for every node.
-export function drawTable(card, table, hueClass, ctx, cardWidth, pitch) {
+export function drawTable(card, table, ctx, cardWidth, pitch) {
   const { title, legend = "", rows, slots = 0 } = table;
   const width = cardWidth - 28;
   mark(card, "rect", "card", { width: cardWidth, height: tableHeight(table, pitch), rx: 12, class: "fl-card" });
@@ -42,7 +42,7 @@ export function drawTable(card, table, hueClass, ctx, cardWidth, pitch) {
     marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
       const texts = textsOf(entry);
       const x = round(left + (k + 0.5) * cell - gap / 2);
-      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-gone": Boolean(entry.gone), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
+      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
       mark(box, "rect", "box", slot(k));
       marks(box, "texts", texts, (_text, n) => n, (one, words, n) =>
         mark(one, "text", "text", { x, y: 4.5 + 15 * (n - (texts.length - 1) / 2), "text-anchor": "middle", class: n ? null : "fl-strong" }, fitting(words, cell - 8, 600)));

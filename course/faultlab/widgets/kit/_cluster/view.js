@@ -7,7 +7,7 @@
 //              `timer` is the fraction of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
-//   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open, gone }], text, tone }] }.
+//   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open }], text, tone }] }.
 //              An `open` entry is dashed, and `slots` is how many empty places to draw in each row.
 //   says       optional: { node, text, tone }, a callout that points at a node. By default, it's the `says` of the current step.
 //   barrier    optional: what to call a cut link, if not a partition
@@ -16,14 +16,12 @@
 // A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, or `entry-NAME-INDEX` (from 1).
 
 import { callout, calloutBox } from "../_callout.js";
-import { clamp, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { clamp, hueClass, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { between, distance, overlap, placeBarriers, placeLabel, placeNodes } from "./layout.js";
 import { drawTable, tableHeight } from "./table.js";
 
-const HUES = 5;
 const HINT_PX = 18;
 const rowHeight = (ctx) => (ctx.narrow ? 27 : 54);
-export const hueClass = (hue) => `fl-hue-${Number.isInteger(hue) && hue > 0 ? (hue - 1) % HUES + 1 : hue || 0}`;
 const centered = (parent, key, text, x, y, className) => mark(parent, "text", key, { x: round(x), y: round(y), "text-anchor": "middle", class: className }, text);
 const moveTo = ({ x, y }) => `translate(${round(x)} ${round(y)})`;
 
@@ -170,7 +168,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       marks(svg, "table", table ? [table] : [], () => "table", (g) => {
         const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 64) / table.rows.length);
         setAttributes(g, { transform: moveTo(narrow ? { x: 0, y: narrowHeight } : { x: ctx.width - tableWidth, y: (height - tableHeight(table, pitch)) / 2 }) });
-        drawTable(g, table, hueClass, ctx, tableWidth || ctx.width, pitch);
+        drawTable(g, table, ctx, tableWidth || ctx.width, pitch);
       });
       mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
       marks(svg, "key", timer && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {

@@ -2,8 +2,8 @@
 
 import { callout } from "../_callout.js";
 import { between, overlap } from "../_cluster/layout.js";
-import { drawMessage, drawShape, hueClass, zigzag } from "../_cluster/view.js";
-import { clamp, fitting, inLines, makePressable, mark, marks, same, setAttributes, widthOf } from "../drawing.js";
+import { drawMessage, drawShape, zigzag } from "../_cluster/view.js";
+import { clamp, fitting, hueClass, inLines, makePressable, mark, marks, same, setAttributes, widthOf } from "../drawing.js";
 import { cutsAt, statusAt } from "./trace.js";
 
 const [HEAD_PX, TOP_PX, FOOT_PX, SPAN_PX, ROWS_MAX] = [34, 116, 88, 42, 14];

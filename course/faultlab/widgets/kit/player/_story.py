@@ -6,7 +6,9 @@
     logs       [event, node index, entries kept, entries added]. An entry turns solid at its `committed` event.
     messages   by number, [label, hue]
     links      the pairs of nodes to connect; all of them by default
-    table      `title`, `legend`, and optionally the `names` of the nodes to list and a word for a `dropped` entry
+    table      `title`, `legend`, and optionally the `names` of the nodes to list, a note about a `dropped` entry,
+               or `changes`, [event, row number, row], where the rows aren't nodes
+    tidy       true to keep only the delivered messages once a step is over
     timers     the names of the timers to draw as rings, which `timer_label` explains
 
 Only `looks` is required.
@@ -41,6 +43,7 @@ class Moment:
     calls: list[dict[str, Any]] = field(default_factory=list)
     # How long to keep playing after the last event, so that the messages it sent are visibly on their way.
     linger_s: float = 0.0
+    says: dict[str, str] | None = None  # a callout
 
 
 def listed(names: Iterable[str]) -> str:
@@ -114,6 +117,7 @@ def guide(trace: Trace, moments: Iterable[Moment]) -> list[Step]:
             events=[one.first, one.last],
             messages=one.messages,
             calls=one.calls,
+            says=one.says,
         )
         for one in sorted(moments, key=lambda one: one.last)
     ]
