@@ -95,7 +95,11 @@ function* allFlaws(panel) {
 }
 
 // A text that sticks out of its picture or its box, two that overlap, one that is too small, a control that is cut off.
-export const flaws = (panel) => [...new Set(allFlaws(panel))];
+export function flaws(panel) {
+  // Marks that slide or fade in are measured where they end up.
+  for (const animation of panel.getAnimations({ subtree: true })) if (animation.effect.getTiming().iterations !== Infinity) animation.finish();
+  return [...new Set(allFlaws(panel))];
+}
 
 // ------------------------------------------------------------------------------------------------ what can be read
 

@@ -18,9 +18,25 @@ def key_moments(panel):
 
 
 def test_figure_8_pauses_at_the_surprising_election_and_at_the_overwrite():
-    election, overwrite = key_moments(raft_panel(preset="figure_8"))
+    election, overwrite = key_moments(trace_panel(raft_panel(preset="figure_8").trace))
     assert election.endswith("Its log ends in term 3, so it counts as more up to date than B's.")
     assert overwrite.endswith("E overwrites Bob's entry on B and C.")
+
+
+@pytest.mark.parametrize("seed", [1, 7])
+def test_figure_8_is_told_in_the_stages_of_the_paper(seed):
+    panel = raft_panel(preset="figure_8", seed=seed)
+    stages = []
+    for step in panel.view["guide"]:
+        states = panel.trace.state(step["events"][1]).values()
+        stages.append("".join(str(state["disk.log"][-1][0]) for state in states))
+    assert stages == ["22111", "22113", "22213", "22213", "23333", "33333"], "the term of each node's last entry"
+
+
+@pytest.mark.parametrize("change", [{"no_op": True}, {"flaw": "5.4.2"}, {"faults": []}, {"timeouts": "random"}])
+def test_a_changed_figure_8_is_narrated_from_its_own_run(change):
+    panel = raft_panel(preset="figure_8", **change)
+    assert [step["text"] for step in panel.view["guide"]] == [step["text"] for step in raft_story(panel.trace)["guide"]]
 
 
 def test_the_figure_8_counterexample_is_told_in_words():
@@ -66,7 +82,7 @@ def test_pre_vote_ends_with_the_refusal():
 
 @pytest.mark.parametrize("name", STORIES)
 def test_every_scenario_takes_a_few_steps(name):
-    assert 3 <= len(raft_panel(preset=name).view["guide"]) <= 12
+    assert 3 <= len(raft_panel(preset=name).view["guide"]) <= 11
 
 
 @pytest.mark.parametrize("seed", range(12))

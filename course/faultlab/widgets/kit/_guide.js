@@ -9,13 +9,13 @@ const SKIP_MS = 1200;
 const FRAME_MAX_MS = 250;
 const TRAVEL_MS = 2200;
 const READING_MS_PER_CHAR = 22;
-const SPOT_MARGIN_PX = 6;
+const SPOT_MARGIN_PX = 4;
 
 // Neighbors share one outline.
 function joined(boxes) {
   const result = [];
   for (const { left, top, right, bottom } of boxes) {
-    const near = result.find((box) => Math.max(left - box.right, box.left - right, top - box.bottom, box.top - bottom) < 3 * SPOT_MARGIN_PX);
+    const near = result.find((box) => Math.max(left - box.right, box.left - right, top - box.bottom, box.top - bottom) < 4 * SPOT_MARGIN_PX);
     if (near) Object.assign(near, { left: Math.min(left, near.left), top: Math.min(top, near.top), right: Math.max(right, near.right), bottom: Math.max(bottom, near.bottom) });
     else result.push({ left, top, right, bottom });
   }
@@ -28,7 +28,7 @@ export class Guide {
     this.caption = html("p", { class: "fl-caption", "aria-live": "polite" });
     this.button = button("", () => (this.playing ? this.stop() : this.play()), { class: "fl-guide-play", "data-action": "guide" });
     this.numbers = html("div", { class: "fl-guide-steps", role: "group", "aria-label": panel.labels.guide });
-    this.featured = html("div", { class: "fl-featured" });
+    this.featured = html("div", { class: "fl-featured", "data-prompt": panel.labels.try_it });
     this.answer = html("div", { class: "fl-guide-answer" });
     this.node = html("div", { class: "fl-guide" }, this.caption, this.answer, html("div", { class: "fl-guide-bar" }, this.button, this.numbers, this.featured));
   }
@@ -129,7 +129,9 @@ export class Guide {
 
   update() {
     const { labels, spec, view, ctx, timeline } = this.panel;
-    const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = this.step ?? {};
+    // The result is captioned only once it has happened.
+    const captioned = this.step?.final && !this.arrived ? this.steps[this.index - 1] : this.step;
+    const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = captioned ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
     if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(...unbroken(text), html("strong", {}, ...unbroken(lesson)));
     setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment });
@@ -166,7 +168,7 @@ export class Guide {
     const names = (this.arrived && this.panel.ctx.step?.spot?.split(" ")) || [];
     const targets = names.filter(Boolean).flatMap((name) => [...svg.querySelectorAll(`[data-spot~="${CSS.escape(name)}"]`)]);
     const boxes = joined(targets.map((node) => node.getBoundingClientRect()).filter((box) => box.width + box.height > 0));
-    const margin = this.panel.ctx.narrow ? SPOT_MARGIN_PX / 2 : SPOT_MARGIN_PX;
+    const margin = this.panel.ctx.narrow ? SPOT_MARGIN_PX - 1 : SPOT_MARGIN_PX;
     const draw = (name) => marks(svg, name, boxes, (_box, i) => `${this.index} ${i}`, (g, box) => {
       const [x, y] = placeIn(svg, { clientX: box.left - margin, clientY: box.top - margin });
       const [right, bottom] = placeIn(svg, { clientX: box.right + margin, clientY: box.bottom + margin });

@@ -80,6 +80,7 @@ def shell_labels() -> dict[str, str]:
         "presets": _("Scenario"),
         "custom": _("Custom settings"),
         "explore": _("Explore"),
+        "try_it": _("Try it:"),
         "guide": _("Steps"),
         "partition": _("partition"),
         "result": _("Result"),

@@ -404,11 +404,8 @@ STORIES: dict[str, Story] = {
         2.05,
         _does_a_majority_last,
         N_("Earlier-term entry (Figure 8)"),
-        N_("E won because its log ends in a later term than Bob's entry. A quorum alone can't protect an old entry."),
-        N_(
-            "Bob's entry from term 2 is on three of the five nodes when A, the leader in term 4, crashes. Is the "
-            "entry sure to survive?"
-        ),
+        N_("That's why a leader commits by counting copies only for entries from its own term."),
+        N_("Bob's entry is on three of five nodes. Next, A crashes and E restarts. Is the entry safe?"),
         {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it can be erased")},
     ),
     "minority": Story(
@@ -795,9 +792,12 @@ class RaftPanel(PlayerPanel):
         return trace.with_findings(*(Finding(f.name, f.kind, f.status, said(f.because), f.event) for f in shown))
 
     def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
-        from faultlab.widgets.raft._story import raft_story  # it imports this module
+        from faultlab.widgets.raft._story import figure_8_steps, raft_story  # it imports this module
 
-        return raft_story(trace, logs=not self.elections) or super()._story(trace, view)
+        story = raft_story(trace, logs=not self.elections)
+        if story and view.get("as_in_paper"):
+            story["guide"] = figure_8_steps(story["guide"])
+        return story or super()._story(trace, view)
 
     def answers(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Mapping[str, str]]:
         try:
@@ -810,6 +810,10 @@ class RaftPanel(PlayerPanel):
         told = {"logs": log_changes(trace), "terms": terms(trace)}
         view = {"raft": told, "hide_after_s": staged.hide_after_s, "notice": self._notice}
         view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
+        if params["story"] == "figure_8" and self.node is None:
+            unchanged = {"flaw": "none", "timeouts": "staged", "pre_vote": False, "no_op": False, "asks": []}
+            unchanged["faults"] = self._preset("figure_8", staged)["params"]["faults"]
+            view["as_in_paper"] = unchanged.items() <= params.items()
         try:
             return view | in_words(trace, logs=not self.elections)
         except (KeyError, TypeError, AttributeError, IndexError, ValueError):

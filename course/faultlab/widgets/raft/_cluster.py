@@ -10,7 +10,6 @@ from faultlab.widgets.raft import role_word
 from faultlab.widgets.raft._moments import Run, client_name
 
 LABELED_ENTRIES_MAX = 4
-CANDIDATE_HUE = 2
 
 
 def _label(message: Any) -> str:
@@ -24,21 +23,26 @@ def _label(message: Any) -> str:
     return _("vote for me?") if kind == "request_vote" else _("would you vote for me?")
 
 
+def _hue(message: Any, logs: bool) -> int | str:
+    if message[0] in ("vote", "pre_vote", "appended") and not message[2]:
+        return "failed"
+    return int(message[1]) if logs else 1
+
+
 def cluster_of(run: Run, logs: bool) -> dict[str, Any]:
-    # Hues tie nodes to the log entries of their term. Without logs, they only set candidates apart.
+    # Hues tie nodes to the log entries of their term.
     logs = logs and bool(run.log_changes)
     looks = []
     firsts = {node: (-1, node, role, term) for _event, node, role, term in reversed(run.roles)}
     for event, node, role, term in [*firsts.values(), *run.roles]:
-        role_hue = CANDIDATE_HUE if role == CANDIDATE else 1
-        look = {"inner": _("term {n}", n=term), "hue": max(term, 1) if logs else role_hue}
+        look = {"inner": _("term {n}", n=term), "hue": max(term, 1) if logs else 1}
         look |= {
             "lead": role == LEADER,
             "crown": role == LEADER,
             "note" if role == FOLLOWER else "title": role_word(role),
         }
         looks.append([event, run.trace.nodes.index(node), look])
-    messages = {str(one.number): [_label(one.body), one.body[1] if logs else 1] for one in run.messages}
+    messages = {str(one.number): [_label(one.body), _hue(one.body, logs)] for one in run.messages}
     cluster = {
         "looks": looks,
         "messages": messages,

@@ -119,7 +119,7 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
     text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
-    says = callout(node, _("Timer ran out"))
+    says = callout(node, _("Starts an election"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
     reason, remark = _log_comparison(
         run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last]
@@ -130,10 +130,14 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
         yield _moment("lost", f"{text} {reason}".strip(), requests + replies, last, node, says=says)
         return
     text = _("{node} is elected leader for term {term} with {votes} of {size} votes.", **values)
+    compared = [node, *voters] if remark else []
+    spot = " ".join(f"entry-{name}-{len(run.terms_in_log(name, won))}" for name in compared)
     stale = [name for name, state in run.trace.state(won).items() if name != node and state.get("role") == LEADER]
     if stale and not reason:
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
-    yield _moment("won", f"{text} {reason}".strip(), requests + replies, won, node, key=bool(remark), says=says)
+    yield _moment(
+        "won", f"{text} {reason}".strip(), requests + replies, won, node, key=bool(remark), says=says, spot=spot
+    )
     # The second round of heartbeats, when the followers' timers have visibly run down.
     beats = [one for one in run.by_term["append_entries", term] if one.sender == node][size - 1 : 2 * (size - 1)]
     if term == 1 and beats and all(one.delivered >= 0 and not one.body[4] for one in beats):
@@ -155,11 +159,13 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str
         }
         if behind and vote.body[2]:
             run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
-            text = _("{voter} votes for it, although {voter} has the more up-to-date log.", **values)
+            text = _("{voter} should refuse: its log ends in term {other}, and {node}'s in term {term}.", **values)
+            if ours[-1:] == theirs[-1:]:
+                text = _("{voter} should refuse, because its own log is longer.", **values)
             return text, callout(vote.sender, _("Votes for an older log"), "failed")
         if behind:
-            text = _("{voter} says no, because {node} is missing a recent write.", **values)
-            return text, callout(vote.sender, _("{node}'s log is behind mine", **values))
+            text = _("{voter} adopts that term but says no, because {node} missed a write.", **values)
+            return text, callout(vote.sender, _("{node} is out of date", **values))
         if vote.body[2] and ours[: len(theirs)] != theirs:
             text = _("Its log ends in term {term}, so it counts as more up to date than {voter}'s.", **values)
             return text, callout(candidate, _("Last entry: term {term} > term {other}", **values))
@@ -186,7 +192,7 @@ def _double_votes(run: Run) -> Iterator[Moment]:
             text = _(
                 "{node} votes a second time in term {term}, now for {other}.", node=node, other=vote.receiver, term=term
             )
-            says = callout(node, _("Already voted for {node}", node=first.receiver), "failed")
+            says = callout(node, _("Second vote in term {term}", term=term), "failed")
             yield _moment("revote", text, [vote], vote.sent, node, linger_s=LINGER_S, says=says)
 
 
@@ -249,7 +255,7 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     elif 2 * copies > len(trace.nodes):
         result = _("It's now on {copies} of {size} nodes, a majority.", **values)
     else:
-        result = _("It reaches only {copies} of {size} nodes, too few to commit.", **values)
+        result = _("So far it's on {copies} of {size} nodes, too few to commit.", **values)
     if term != leader_term:
         says = callout(leader, _("On {copies} of {size} nodes", **values))
         if committed and run.terms_in_log(leader, last)[-1] != leader_term:
@@ -263,6 +269,7 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     if committed:
         calls.append(calls[0] | {"event": commit, "reply": True, "hue": "ok"})
     says = callout(client, _("Saved"), "ok") if committed else callout(client, _("Waiting…"))
+    kind = "write" if committed else "stuck write"
     return _moment(
-        "write", f"{text} {result}", messages, last, client, spot=spot, says=says, calls=calls, linger_s=LINGER_S
+        kind, f"{text} {result}", messages, last, client, spot=spot, says=says, calls=calls, linger_s=LINGER_S
     )

@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import groupby
 from typing import Any
 
-from faultlab.i18n import _
+from faultlab.i18n import N_, _
 from faultlab.models.raft import LEADER
 from faultlab.models.raft_properties import LEADER_COMPLETENESS
 from faultlab.sim.trace import Trace
@@ -20,6 +20,20 @@ from faultlab.wording import said
 STEPS_MAX = 8
 # A log entry as a violation's message quotes it: (2, ('bob.1', ('write', 'x', 2))).
 ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
+# The steps of the unchanged Figure 8 scenario that match the paper's stages, by their position.
+FIGURE_8 = {
+    2: N_("A leads term 2, but a partition lets it copy Bob's write only to B."),
+    4: N_("A crashes, and E wins term 3. E puts Cid's write in the same slot, but is cut off before it can copy it."),
+    6: N_("E crashes, and A returns to lead term 4. It copies Bob's old entry to C, which makes a majority."),
+    7: N_(
+        "A crashes, and E returns. Voters compare last entries: E's is from term 3 and Bob's from term 2, so E wins."
+    ),
+    8: N_("Followers must match the leader's log, so Cid's entry replaces Bob's. A will do the same when it restarts."),
+}
+
+
+def figure_8_steps(steps: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    return [*(steps[place] | {"text": _(text), "skip_ms": 2500} for place, text in FIGURE_8.items()), steps[-1]]
 
 
 def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
@@ -45,7 +59,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         moments.append(ending)
     reading = _("Each circle is a server. If its timer runs out, it starts an election for a new term.")
     if run.bug:
-        reading = _("These Raft servers have a bug. Play the run to see which rule they break.")
+        reading = _("Raft promises one leader per term, who has every committed write. Watch a bug break that.")
     return {
         "cluster": cluster,
         "guide": guide(trace, moments),
@@ -65,15 +79,14 @@ def _ending(run: Run, moments: list[Moment]) -> tuple[str, Moment]:
         return _("The cluster has no leader."), ending
     term, leader = max(leaders)
     text = _("{node} is the leader in term {term}.", node=leader, term=term)
-    wins = sum(node == leader and event <= last.last for (node, _term), event in run.wins.items())
-    ending.says = callout(leader, _("Elections won: {n}", n=wins) if wins > 1 else _("Leads term {term}", term=term))
+    ending.says = callout(leader, _("Leads term {term}", term=term))
     kept = {*enumerate(run.terms_in_log(leader, last.last), 1), *run.commits}
     for node in run.trace.nodes:
         stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last.last), 1) if entry not in kept]
         if stranded and not ending.spot:
             text += " " + _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
-            ending.says = callout(node, _("Uncommitted entries: {n}", n=len(stranded)))
+            ending.says = callout(node, _("Never confirmed to clients"))
     erased = {one.node for one in moments if one.kind == "overwrite"}
     unanswered = erased - {row[3] for row in run.trace.rows if row[1] == "reply"}
     for _at_s, kind, node, client, _number, _detail in run.trace.rows:
@@ -126,11 +139,14 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
 
 
 def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
-    """Join moments that would show the same picture, and the two halves of a split vote."""
+    """Join moments that would show the same picture, a series of uncommitted writes, and the two halves of a split vote."""
     result = moments[:1]
     for one in moments[1:]:
         previous = result[-1]
-        if previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
+        if previous.kind == one.kind == "stuck write" and previous.calls[0]["node"] == one.calls[0]["node"]:
+            text = _("{node} takes more writes, but they don't reach a majority, so it can't commit them.")
+            result[-1] = replace(one, text=text.format(node=one.calls[0]["node"]), spot=f"{previous.spot} {one.spot}")
+        elif previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
             result[-1] = replace(
                 one, text=f"{previous.text} {one.text}", first=min(previous.first, one.first), key=True
             )
@@ -154,7 +170,7 @@ def _shortened(moments: list[Moment], limit: int) -> list[Moment]:
     merged: list[Moment] = []
     for one in moments:
         is_setup = len(merged) == 1 and merged[0].kind == "won" and one.kind == "write"
-        if is_setup or (merged and merged[-1].kind == "fault" and not (one.key and one.kind == "won")):
+        if is_setup or (merged and merged[-1].kind == "fault"):
             merged[-1] = replace(one, text=f"{merged[-1].text} {one.text}")
         else:
             merged.append(one)

@@ -25,7 +25,7 @@ export function drawTable(card, table, ctx, cardWidth, pitch) {
   const all = rows.flatMap(({ entries = [] }) => entries);
   const stacked = pitch >= 44;
   const textsOf = ({ text, note }) => (stacked ? [text, note] : [[text, note].filter(Boolean).join(" · ")]).filter(Boolean);
-  const needed = Math.max(12, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16;
+  const needed = Math.max(9, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16;
   const cell = Math.min(width - left, Math.max(needed, slots && Math.floor((width - left) / slots)));
   const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
   const room = Math.floor((width - left) / cell);

@@ -6,7 +6,7 @@
 //              `shape` is "server" (the default), "database", or "client". `text` and the smaller `inner` go inside it, and `title` and `note` beside it.
 //              `timer` is the fraction of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
-//   messages   [{ from, to, share, text, hue, lost }], where `share` is how far it has traveled. At 1, it's a plain arrow.
+//   messages   [{ from, to, share, text, hue, lost, dim }], where `share` is how far it has traveled. At 1, it's a plain arrow.
 //   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open }], text, tone }] }.
 //              An `open` entry is dashed, and `slots` is how many empty places to draw in each row.
 //   says       optional: { node, text, tone }, a callout that points at a node. By default, it's the `says` of the current step.
@@ -34,7 +34,7 @@ const OUTLINES = {
 
 // Draws a node's shape around the origin of `g`. Any picture can use it.
 export function drawShape(g, { shape = "server", text = "", inner = "", hue, lead, down }, radius) {
-  const body = mark(g, "g", "body", { class: `fl-node ${hueClass(down ? 0 : hue)}`, "data-lead": Boolean(lead && !down), "data-down": Boolean(down) });
+  const body = mark(g, "g", "body", { class: `fl-node ${hueClass(down ? 0 : hue)}`, "data-shape": shape, "data-lead": Boolean(lead && !down), "data-down": Boolean(down) });
   mark(body, "path", "outline", { d: OUTLINES[shape](radius), class: "fl-node-shape" });
   const size = clamp(12 * (2 * radius - 8) / widthOf(text, 600), 12, Math.max(12, radius * (inner ? 0.6 : 0.7)));
   const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0) - (inner ? 8 : 0), "fl-strong");
@@ -90,8 +90,8 @@ function route(message, nodes, links, radius) {
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
 }
 
-export function drawMessage(g, { start, head, angle, share, lost, hue }) {
-  setAttributes(g, { class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
+export function drawMessage(g, { start, head, angle, share, lost, hue, dim }) {
+  setAttributes(g, { opacity: dim ? 0.4 : null, class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
   mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
   let d = "M9 0L-1 -6.2A7 7 0 1 0 -1 6.2z";
   if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : "M-10 -5.5L2 0L-10 5.5z";
@@ -120,7 +120,7 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
 
 // The bubble takes the side of its node where it covers the least.
 function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
-  const reach = node.shape === "client" ? area.radius * 0.7 + 3 : area.radius + 9;
+  const reach = node.shape === "client" ? area.radius * 0.7 + 6 : area.radius + 9;
   const labels = 16 * [node.title, node.note].filter(Boolean).length + 3;
   const tips = [["right", reach, 0], ["left", -reach, 0], ["below", 0, reach + (node.above ? 0 : labels)], ["above", 0, -reach - (node.above ? labels : 0)]];
   const arrows = routes.flatMap(({ start, end }) => [0, 0.15, 0.3, 0.5, 0.7, 0.85, 1].map((share) => ({ ...between(start, end, share), width: 8, height: 8 })));

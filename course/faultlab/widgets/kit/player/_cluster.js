@@ -110,12 +110,16 @@ function sceneOf(view, { player, step, narrow }) {
     return { name, text: row, entries: shown };
   }).filter(({ name }) => table?.names?.includes(name) ?? true);
   const messages = messagesAt(player);
+  for (const message of step?.pending?.map((number) => trace.messageOf.get(number)) ?? []) {
+    const [text, hue] = view.cluster.messages?.[message.number] ?? [];
+    if (message.send <= index) messages.push({ from: trace.names[message.from], to: trace.names[message.to], share: WAITING_SHARE, text, hue, dim: true });
+  }
   const call = step?.calls?.findLast(({ event }) => event <= index);
   if (call) {
     nodes.push({ name: call.client, title: call.client, note: call.text, shape: "client", near: call.node, hue: call.hue });
     if (!call.silent) messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
   }
-  const clock = !trace.untimed && player.panel.guide.skipping ? `${player.clock()} ▸▸` : "";
+  const clock = !trace.untimed && (view.cluster.clock || player.panel.guide.skipping) ? player.clock() : "";
   return { nodes, messages, clock, timer, links: linksAt(player), table: table && { ...table, rows: table.changes ? rowsAt(table.changes, index, narrow) : rows }, hint: canEdit(player) ? words.click_hint : "" };
 }
 

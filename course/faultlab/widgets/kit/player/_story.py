@@ -11,7 +11,7 @@
     tidy       true to keep only the delivered messages once a step is over
     timers     the names of the timers to draw as rings, which `timer_label` explains
 
-Only `looks` is required.
+Only `looks` is required. With `clock`, the time always shows. A step's `pending` messages wait on their links, dimmed.
 """
 
 from __future__ import annotations
