@@ -49,4 +49,5 @@ FORWARDED = {
     "faultlab.models.retry": ["faultlab.legacy._models.retry"],
     "faultlab.models.two_generals": ["faultlab.legacy._models.two_generals"],
     "faultlab.widgets.kit.theme": ["faultlab.legacy._widgets.theme"],
+    "faultlab.widgets.raft": ["faultlab.legacy._widgets.raft"],
 }

@@ -10,7 +10,7 @@ from faultlab.sim import crash, partition, simulate
 from faultlab.sim.faults import random_faults
 from faultlab.widgets import raft_panel, trace_panel
 from faultlab.widgets.raft import FLAWS, STORIES
-from faultlab.widgets.raft._story import raft_story
+from faultlab.widgets.raft._story import FIGURE_8, raft_story
 
 
 def key_moments(panel):
@@ -18,9 +18,9 @@ def key_moments(panel):
 
 
 def test_figure_8_pauses_at_the_surprising_election_and_at_the_overwrite():
-    election, overwrite = key_moments(trace_panel(raft_panel(preset="figure_8").trace))
-    assert election.endswith("Its log ends in term 3, so it counts as more up to date than B's.")
-    assert overwrite.endswith("E overwrites Bob's entry on B and C.")
+    election, overwrite = key_moments(raft_panel(preset="figure_8"))
+    assert election.endswith("E's is from term 3 and Bob's from term 2, so E wins.")
+    assert "Cid's entry replaces Bob's" in overwrite
 
 
 @pytest.mark.parametrize("seed", [1, 7])
@@ -30,13 +30,13 @@ def test_figure_8_is_told_in_the_stages_of_the_paper(seed):
     for step in panel.view["guide"]:
         states = panel.trace.state(step["events"][1]).values()
         stages.append("".join(str(state["disk.log"][-1][0]) for state in states))
-    assert stages == ["22111", "22113", "22213", "22213", "23333", "33333"], "the term of each node's last entry"
+    assert stages == ["22111", "22113", "22213", "22213", "23313", "33333"], "the term of each node's last entry"
 
 
 @pytest.mark.parametrize("change", [{"no_op": True}, {"flaw": "5.4.2"}, {"faults": []}, {"timeouts": "random"}])
 def test_a_changed_figure_8_is_narrated_from_its_own_run(change):
     panel = raft_panel(preset="figure_8", **change)
-    assert [step["text"] for step in panel.view["guide"]] == [step["text"] for step in raft_story(panel.trace)["guide"]]
+    assert not {step["text"] for step in panel.view["guide"]} & set(FIGURE_8.values())
 
 
 def test_the_figure_8_counterexample_is_told_in_words():

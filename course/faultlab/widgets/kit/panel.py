@@ -81,6 +81,7 @@ def shell_labels() -> dict[str, str]:
         "custom": _("Custom settings"),
         "explore": _("Explore"),
         "try_it": _("Try it:"),
+        "in_transit": _("not delivered yet"),
         "guide": _("Steps"),
         "partition": _("partition"),
         "result": _("Result"),

@@ -26,6 +26,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import raft, raft_properties, raft_stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Raft
@@ -569,32 +570,6 @@ def _entry(entry: Any) -> list[Json]:
     return [term, "", "" if command is None else literal(command)[:80]]
 
 
-def turns(trace: Trace, table: Mapping[tuple[str, str], str]) -> list[list[Json]]:
-    """Every turn of a node in the picture of roles: [event, node's place, from, what happened or None, to].
-
-    None: no row of the table leads from the one role to the other.
-    """
-    places = {name: i for i, name in enumerate(trace.nodes)}
-    states: dict[str, dict[str, Any]] = {name: {} for name in trace.nodes}
-    found: list[list[Json]] = []
-    for event, row in enumerate(trace.rows):
-        name = row[2]
-        if row[1] in ("crash", "start"):
-            states[name] = {}
-        changed = trace.changes.get(event, {})
-        before = states.get(name, {})
-        if name not in places:
-            continue
-        states[name] = now = {**before, **changed} if changed else before
-        old, new = before.get("role"), now.get("role")
-        ran_out = row[1] == "timer" and row[5] == raft.ELECTION
-        if old is None or (old == new and not ran_out):
-            continue
-        what = _cause(ran_out, new, before.get("term") != now.get("term"))
-        found.append([event, places[name], old, what if table.get((old, what)) == new else None, new])
-    return found
-
-
 def terms(trace: Trace) -> list[list[list[int]]]:
     """For each node [event, term], wherever it begins one."""
     found: list[list[list[int]]] = [[] for _name in trace.nodes]
@@ -629,14 +604,6 @@ def with_defaults(trace: Trace) -> tuple[Trace, set[str]]:
     starts = [event for event, row in enumerate(trace.rows) if row[1] == "start"]
     changes = {**trace.changes, **{event: {**added, **trace.changes.get(event, {})} for event in starts}}
     return replace(trace, changes=changes), missing
-
-
-def _cause(ran_out: bool, new: str, new_term: bool) -> str:
-    if ran_out:
-        return raft.TIMEOUT
-    if new == FOLLOWER:
-        return raft.HIGHER_TERM if new_term else raft.LEADER_HEARD
-    return raft.MAJORITY
 
 
 # ---------------------------------------------------------------- the panel
@@ -792,12 +759,9 @@ class RaftPanel(PlayerPanel):
         return trace.with_findings(*(Finding(f.name, f.kind, f.status, said(f.because), f.event) for f in shown))
 
     def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
-        from faultlab.widgets.raft._story import figure_8_steps, raft_story  # it imports this module
+        from faultlab.widgets.raft._story import raft_story  # it imports this module
 
-        story = raft_story(trace, logs=not self.elections)
-        if story and view.get("as_in_paper"):
-            story["guide"] = figure_8_steps(story["guide"])
-        return story or super()._story(trace, view)
+        return raft_story(trace, logs=not self.elections) or super()._story(trace, view)
 
     def answers(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Mapping[str, str]]:
         try:
@@ -810,10 +774,6 @@ class RaftPanel(PlayerPanel):
         told = {"logs": log_changes(trace), "terms": terms(trace)}
         view = {"raft": told, "hide_after_s": staged.hide_after_s, "notice": self._notice}
         view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
-        if params["story"] == "figure_8" and self.node is None:
-            unchanged = {"flaw": "none", "timeouts": "staged", "pre_vote": False, "no_op": False, "asks": []}
-            unchanged["faults"] = self._preset("figure_8", staged)["params"]["faults"]
-            view["as_in_paper"] = unchanged.items() <= params.items()
         try:
             return view | in_words(trace, logs=not self.elections)
         except (KeyError, TypeError, AttributeError, IndexError, ValueError):
@@ -932,6 +892,7 @@ def raft_panel(node: Callable[..., Any] | None = None, *, preset: str = "", **pa
     return RaftPanel(node, preset=preset, **params)
 
 
+__getattr__ = retired_names(__name__)
 __all__ = ["FLAWS", "STORIES", "RaftPanel", "raft_panel"]
 
 

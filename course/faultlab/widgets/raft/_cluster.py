@@ -48,7 +48,7 @@ def cluster_of(run: Run, logs: bool) -> dict[str, Any]:
         "messages": messages,
         "timers": [ELECTION],
         "timer_label": _("election timer"),
-        "tidy": True,
+        "tidy": not run.trace.untimed,
     }
     return cluster | (_logs(run) if logs else _votes(run))
 

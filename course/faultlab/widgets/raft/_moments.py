@@ -99,6 +99,8 @@ def elections(run: Run) -> Iterator[Moment]:
             values = {"node": node, "term": term, "other": cause.sender}
             if roles.get(node) == LEADER:
                 text = _("{node} learns of the newer term {term} from {other}, so it steps down.", **values)
+                if cause.body[0] == "request_vote":
+                    text = _("{other} times out and asks for votes in term {term}, so {node} steps down.", **values)
                 says = callout(node, _("Sees term {term}, steps down", term=term))
                 yield _moment("deposed", text, [cause], event, node, says=says, key=True)
             elif roles.get(node) == "restarted" and cause.body[0] == "append_entries":
@@ -119,7 +121,7 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
     text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
-    says = callout(node, _("Starts an election"))
+    says = callout(node, _("Calls an election"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
     reason, remark = _log_comparison(
         run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last]
@@ -268,7 +270,7 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     calls = [{"event": first, "client": client, "node": leader}]
     if committed:
         calls.append(calls[0] | {"event": commit, "reply": True, "hue": "ok"})
-    says = callout(client, _("Saved"), "ok") if committed else callout(client, _("Waiting…"))
+    says = callout(client, _("Saved"), "ok") if committed else callout(client, _("No reply yet"))
     kind = "write" if committed else "stuck write"
     return _moment(
         kind, f"{text} {result}", messages, last, client, spot=spot, says=says, calls=calls, linger_s=LINGER_S

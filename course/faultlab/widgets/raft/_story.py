@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
+from functools import cache
 from itertools import groupby
 from typing import Any
 
 from faultlab.i18n import N_, _
+from faultlab.models import raft_stages
 from faultlab.models.raft import LEADER
 from faultlab.models.raft_properties import LEADER_COMPLETENESS
 from faultlab.sim.trace import Trace
@@ -30,10 +32,11 @@ FIGURE_8 = {
     ),
     8: N_("Followers must match the leader's log, so Cid's entry replaces Bob's. A will do the same when it restarts."),
 }
+_figure_8_run = cache(raft_stages.FIGURE_8.run)
 
 
-def figure_8_steps(steps: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    return [*(steps[place] | {"text": _(text), "skip_ms": 2500} for place, text in FIGURE_8.items()), steps[-1]]
+def _is_figure_8(trace: Trace) -> bool:
+    return trace.end_s == raft_stages.FIGURE_8.scenario.until_s and trace.rows == _figure_8_run().rows
 
 
 def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
@@ -60,13 +63,10 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
     reading = _("Each circle is a server. If its timer runs out, it starts an election for a new term.")
     if run.bug:
         reading = _("Raft promises one leader per term, who has every committed write. Watch a bug break that.")
-    return {
-        "cluster": cluster,
-        "guide": guide(trace, moments),
-        "reading": reading,
-        "conclusion": conclusion,
-        "takeaway": run.bug,
-    }
+    steps = guide(trace, moments)
+    if _is_figure_8(trace) and len(steps) > max(FIGURE_8):
+        steps[:-1] = [steps[place] | {"text": _(text), "skip_ms": 2500} for place, text in FIGURE_8.items()]
+    return {"cluster": cluster, "guide": steps, "reading": reading, "conclusion": conclusion, "takeaway": run.bug}
 
 
 def _ending(run: Run, moments: list[Moment]) -> tuple[str, Moment]:
@@ -139,7 +139,7 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
 
 
 def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
-    """Join moments that would show the same picture, a series of uncommitted writes, and the two halves of a split vote."""
+    """Join moments with the same picture, a series of uncommitted writes, and the two halves of a split vote."""
     result = moments[:1]
     for one in moments[1:]:
         previous = result[-1]

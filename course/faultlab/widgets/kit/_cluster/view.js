@@ -59,7 +59,7 @@ function drawNode(g, node, area, taken) {
     const x = clamp(node.x + (node.lean ?? 0), width / 2, area.width - width / 2);
     const y = node.above ? -reach - 5 - (lines.length - 1 - i) * 16 : reach + 14 + i * 16;
     centered(row, "text", text, x - node.x, y, text !== node.title ? "fl-soft fl-halo" : "fl-node-title fl-halo");
-    taken.push({ x, y: node.y + y - 4, width: width + 6, height: 16 });
+    taken.push({ x, y: node.y + y - 4, width: width + 6, height: 16, isLabel: true });
   });
   if (node.press) pressable(g, node.press);
 }
@@ -118,7 +118,7 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   });
 }
 
-// The bubble takes the side of its node where it covers the least.
+// The bubble takes the side of its node where it covers the least. It's left out if it would hide a label.
 function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
   const reach = node.shape === "client" ? area.radius * 0.7 + 6 : area.radius + 9;
   const labels = 16 * [node.title, node.note].filter(Boolean).length + 3;
@@ -128,10 +128,11 @@ function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
   const choices = [220, 160, 120, 90].flatMap((width) => tips.map(([side, dx, dy]) => {
     const at = { x: node.x + dx, y: node.y + dy, side, width, tone };
     const box = calloutBox(ctx, text, at);
-    const covered = [...taken, ...arrows].reduce((sum, other) => sum + overlap(box, other) * (arrows.includes(other) ? 12 : 20), 0);
-    return { at, box, cost: Math.round(covered + 40 * box.lines.length + 20 * (box.width * box.height - overlap(box, stage))) };
+    const covered = [...taken, ...arrows].reduce((sum, other) => sum + overlap(box, other) * (arrows.includes(other) ? 12 : 200), 0);
+    return { at, box, cost: Math.round(covered + 40 * box.lines.length + 200 * (box.width * box.height - overlap(box, stage))) };
   }));
   const [best] = choices.sort((a, b) => a.cost - b.cost);
+  if (taken.some((other) => other.isLabel && overlap(best.box, other) > 20)) return null;
   taken.push(best.box);
   return best.at;
 }

@@ -82,8 +82,10 @@ function messagesAt(player) {
     const [from, to] = [trace.names[message.from], trace.names[message.to]];
     const over = own && guide.arrived && message.end >= 0 && message.end <= index;
     const share = over ? 1 : shareOf(player, message);
-    const [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
-    if (share > 0) shown.set(own && !(message.lost && ctx.step.both_ways) ? [from, to].sort().join("\n") : message, { from, to, share, text: message.lost && trace.nodes.length > 3 ? "" : text, hue, lost: message.lost });
+    let [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
+    if (message.lost && trace.nodes.length > 3) text = "";
+    if (trace.untimed && message.end < 0 && guide.arrived) [text, hue] = [player.panel.labels.in_transit, 0];
+    if (share > 0) shown.set(own && !(message.lost && ctx.step.both_ways) ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
   }
   // Once a step is over, the messages that got through tell its story.
   const delivered = [...shown.values()].filter(({ lost, share }) => !lost && share >= 1);

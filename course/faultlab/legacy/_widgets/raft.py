@@ -1,0 +1,43 @@
+"""Released names of `faultlab.widgets.raft`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from faultlab.models import raft
+from faultlab.sim.trace import Trace
+
+
+def turns(trace: Trace, table: Mapping[tuple[str, str], str]) -> list[list[Any]]:
+    """Every turn of a node in the picture of roles: [event, node's place, from, what happened or None, to].
+
+    None: no row of the table leads from the one role to the other.
+    """
+    places = {name: i for i, name in enumerate(trace.nodes)}
+    states: dict[str, dict[str, Any]] = {name: {} for name in trace.nodes}
+    found: list[list[Any]] = []
+    for event, row in enumerate(trace.rows):
+        name = row[2]
+        if row[1] in ("crash", "start"):
+            states[name] = {}
+        changed = trace.changes.get(event, {})
+        before = states.get(name, {})
+        if name not in places:
+            continue
+        states[name] = now = {**before, **changed} if changed else before
+        old, new = before.get("role"), now.get("role")
+        ran_out = row[1] == "timer" and row[5] == raft.ELECTION
+        if old is None or (old == new and not ran_out):
+            continue
+        what = _cause(ran_out, new, before.get("term") != now.get("term"))
+        found.append([event, places[name], old, what if table.get((old, what)) == new else None, new])
+    return found
+
+
+def _cause(ran_out: bool, new: str, new_term: bool) -> str:
+    if ran_out:
+        return raft.TIMEOUT
+    if new == raft.FOLLOWER:
+        return raft.HIGHER_TERM if new_term else raft.LEADER_HEARD
+    return raft.MAJORITY
