@@ -70,4 +70,4 @@ def test_damage_that_names_no_copy_is_refused():
 
 def test_the_captions_follow_the_run():
     (key,) = (step for step in backup_panel().view["guide"] if step["key"])
-    assert (key["kind"], key["says"]) == ("full", "Needs 10 h, gets 4 h")
+    assert (key["kind"], key["says"]) == ("full", "Back to Thu 0:00")

@@ -51,6 +51,6 @@ def test_a_wrong_answer_is_told_in_one_line(answer, told):
 
 
 def test_the_captions_follow_the_run():
-    saved, failed, slowest, _result = objectives_panel(at=50.5).view["steps"]
-    assert "hour 48" in saved["text"] and "“Data load”: 1 h" in slowest["text"]
-    assert not failed["says"] and objectives_panel().view["steps"][1]["says"] == "Can't be restored"
+    saved, written, failed, slowest, _result = objectives_panel().view["steps"]
+    assert (saved["now_h"], written["now_h"], failed["hour"]) == (26, 48, 50)
+    assert "“Data load”: 1 h" in slowest["text"]

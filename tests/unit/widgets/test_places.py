@@ -57,8 +57,8 @@ def test_a_log_without_a_backup_brings_nothing_back_and_fewer_copies_cost_less()
 
 def test_the_captions_follow_the_run():
     view = places_panel().view
-    struck, backup, wal, result = view["guide"]
-    assert "2 of its backups" in struck["text"] and "5 s" in result["says"]
+    struck, backup, wal, _verified, _result = view["guide"]
+    assert "2 of its backups" in struck["text"] and "5 s" in wal["says"]
     assert [view["steps"][one["phases"] - 1]["total"] for one in (struck, backup, wal)] == ["1 min", "34 min", "36 min"]
     load = view["steps"][1]
     assert backup["says"] == "500 GB at 15 GB/min" and 60 * (load["to"] - load["from"]) == pytest.approx(500 / 15)

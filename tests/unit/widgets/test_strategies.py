@@ -41,4 +41,6 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 def test_the_captions_follow_the_run():
     guides = strategies_panel(usd_hour=100_000, decide_min=60).view["guides"]
     assert "after 85 min" in guides["times"][0]["text"] and "after 74 min" in guides["times"][1]["text"]
-    assert strategies_panel(usd_hour=100_000).view["guides"]["cheapest"][1]["says"] == "$613,319 once in 60 months"
+    view = strategies_panel(usd_hour=100_000).view
+    assert view["ways"][2]["sum"] == "21 min × $100,000/h ÷ 60 months ≈ $589"
+    assert view["guides"]["cheapest"][2]["says"] == "$6,000 more saves $376"

@@ -167,9 +167,9 @@ class BackupPanel(Panel):
         return {
             "title": _("Full, incremental, and differential backups"),
             "chance": False,
-            "question": self._loses_most(
-                _("Backups start at midnight and copy 10 GB an hour. The disk fails on Friday at 4:00. Which strategy "
-                  "loses the most data?")
+            "question": self._which(
+                _("Backups start at midnight and copy 10 GB an hour. The disk fails at 4 a.m. on Friday. Which "
+                  "strategy loses the most data?")
             ),
             "controls": [
                 slider("at", _("Disk failure"), FRI + 4, STEP_H, int(WEEK_H) - STEP_H, STEP_H, drawn=True),
@@ -181,27 +181,18 @@ class BackupPanel(Panel):
             ],
             "presets": self._presets(),
             "reading": _("Each cylinder is one night's backup."),
-            "featured": "log",
+            "featured": "speed",
             "words": self._words(),
         }  # fmt: skip
 
     @staticmethod
-    def _kinds(last: str) -> list[tuple[str, str]]:
-        return [
-            (FULL, _("Full backups")),
-            (INCREMENTAL, _("Incrementals")),
-            (DIFFERENTIAL, _("Differentials")),
-            ("same", last),
-        ]
-
-    def _loses_most(self, text: str) -> dict[str, Any]:
-        return question(text, self._kinds(_("No difference")), name="loses")
+    def _which(text: str, name: str = "loses") -> dict[str, Any]:
+        kinds = [(kind, _(title)) for kind, title in TITLES.items()]
+        return question(text, [*kinds, ("same", _("No difference"))], name=name)
 
     def _presets(self) -> list[dict[str, Any]]:
-        fastest = question(_("All backups are intact when the disk fails on Sunday evening. Which strategy restores "
-                             "the database fastest?"),
-                           self._kinds(_("No difference")), name="fastest")  # fmt: skip
-        wednesday = self._loses_most(
+        fastest = self._which(_("The disk fails on Sunday evening. Which strategy restores the fastest?"), "fastest")
+        wednesday = self._which(
             _("Wednesday's backup is corrupt. The disk fails on Friday evening. Which strategy loses the most data?")
         )
         costs = [
@@ -256,6 +247,9 @@ class BackupPanel(Panel):
             "unfinished": _("still being written"),
             "later": _("not written yet"),
             "lost": _("{n} h lost"),
+            "saved": _("Saved in {n} h"),
+            "needs": _("Cut off: needs {n} h"),
+            "spans": {"restored": _("Data recovered"), "replayed": "WAL", "lost": _("Data lost")},
             "gb": _("{n} GB"),
             "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
@@ -269,7 +263,7 @@ class BackupPanel(Panel):
         ways = {strategy: case.restored(copies) for strategy, copies in weeks.items()}
         shown, notice = self._shown(case, weeks, ways)
         return {
-            "guide": _steps(case, weeks, shown),
+            "guide": _steps(case, shown),
             "at_h": case.at_h,
             "rows": [row(case, strategy, weeks[strategy], shown) for strategy in STRATEGIES],
             "pieces": pieces(case),
@@ -304,24 +298,20 @@ class BackupPanel(Panel):
         return found, wrong[0] if wrong else None
 
 
-def _steps(case: Case, weeks: Weeks, ways: Ways) -> list[Step]:
-    """A step per strategy, ending with the one that loses the most."""
+def _steps(case: Case, ways: Ways) -> list[Step]:
+    """The last night's backups, then a restore per strategy, ending with the one that loses the most."""
     rules = {
         FULL: _("A restore from full backups uses only the last complete one (green)."),
         INCREMENTAL: _("A restore from incrementals loads Monday's backup, then each day's changes (green)."),
         DIFFERENTIAL: _("A restore from differentials loads Monday's backup and the latest changes (green)."),
     }
     order = sorted(ways, key=lambda kind: case.lost_h(ways[kind]))
-    steps = []
+    race = _("All three start a backup at midnight, and the disk fails {n} h later.", n=written(case.at_h % DAY_H))
+    steps = [step(race, waiting=order)]
     for n, kind in enumerate(order, 1):
-        last, way = weeks[kind][int(case.at_h // DAY_H)], ways[kind]
-        takes = written(last.ready_h - last.state_h, 1)
-        says, tone = _("Saved in {n} h", n=takes), "ok"
-        if last.ready_h > case.at_h:
-            says, tone = _("Needs {n} h, gets {had} h", n=takes, had=text_number(case.at_h % DAY_H)), "failed"
-        elif not way or last not in way.links:
-            says, tone = _("Not restored"), "failed"
-        steps.append(step(rules[kind], key=n == len(order), kind=kind, waiting=order[n:], says=says, tone=tone))
+        reached = moment(case.at_h - case.lost_h(ways[kind]))
+        says = _("Back to {moment}", moment=reached) if ways[kind] else _("No usable backup")
+        steps.append(step(rules[kind], key=n == len(order), kind=kind, waiting=order[n:], says=says))
     return [*steps, step("")]
 
 

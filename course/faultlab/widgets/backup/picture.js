@@ -9,23 +9,22 @@ const TOP = 52;
 
 // Without room at the sides, a card has its title above the backups and its result below them.
 const isStacked = (ctx) => ctx.width < 760 || !ctx.simple;
-const cardHeight = (ctx) => (isStacked(ctx) ? 114 : 98) + (ctx.narrow ? 12 : 0);
+const cardHeight = (ctx) => (isStacked(ctx) ? 120 : 104) + (ctx.narrow ? 14 : 0);
 const rowTop = (ctx, i) => TOP + i * (cardHeight(ctx) + 8);
 const cylinder = (r, height) => `M${-r} ${-height}a${r} 5 0 0 1 ${2 * r} 0V0a${r} 5 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} 5 0 0 1 ${-2 * r} 0`;
 
+const writingTime = (gb, { params }) => `--takes: ${Math.min(3, gb / params.speed / 2)}s`;
 const momentOf = (h, { words, say }) => say(words.moment, { day: words.days[Math.floor(h / DAY_H) % 7], hour: h % DAY_H });
 
-// A click damages what can be read, and mends what cannot.
-function flip(ctx, where, at) {
-  const { damage } = ctx.params;
-  const rest = damage.filter((one) => one.in !== where || one.at !== at);
-  ctx.set("damage", rest.length < damage.length ? rest : [...damage, { in: where, at }]);
-}
-
-// The first of a row is reached by Tab, the others by arrow keys.
-function pressable(g, i, label, act, pressed) {
+// A click damages a backup or a WAL segment, or repairs it. Tab reaches the first in a row, and arrow keys the others.
+function pressable(g, i, name, where, { at, state }, ctx) {
+  const label = `${name}: ${ctx.words[state]}`;
+  const pressed = state === "damaged";
+  const rest = ctx.params.damage.filter((one) => one.in !== where || one.at !== at);
+  const flip = () => ctx.set("damage", pressed ? rest : [...rest, { in: where, at }]);
   const go = (way) => () => g.parentNode.children[i + way]?.focus();
-  makePressable(g, "fl-press", label, act, { pressed, tabindex: i ? -1 : 0, keys: { ArrowLeft: go(-1), ArrowRight: go(1) } });
+  mark(g, "title", "title", {}, label);
+  makePressable(g, "fl-press", label, flip, { pressed, tabindex: i ? -1 : 0, keys: { ArrowLeft: go(-1), ArrowRight: go(1) } });
 }
 
 function drawCopy(g, copy, i, { row, x, known, ctx }) {
@@ -34,17 +33,16 @@ function drawCopy(g, copy, i, { row, x, known, ctx }) {
   const height = 2 + tallest * Math.min(1, copy.gb / ctx.params.full);
   const gb = ctx.number(copy.gb, copy.gb < 10 ? 1 : 0);
   const damaged = copy.state === "damaged";
-  const done = known || copy.at + DAY_H / 2 < ctx.view.at_h ? copy.done : 0;
-  const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} 66)`, class: (known || damaged) && `fl-backup-${row.chain.includes(copy.at) ? "used" : copy.state}` });
+  const done = ctx.revealed || copy.at + DAY_H / 2 < ctx.view.at_h ? copy.done : 0;
+  const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} 66)`, class: (ctx.revealed || damaged) && `fl-backup-${known && row.chain.includes(copy.at) ? "used" : copy.state}` });
   mark(icon, "rect", "target", { x: -radius - 2, y: -42, width: 2 * radius + 4, height: 48, class: "fl-target" });
   mark(icon, "path", "outline", { d: done < 1 ? cylinder(radius, height) : "", class: "fl-backup-outline" });
-  mark(icon, "path", "written", { d: cylinder(radius, height * done), opacity: done ? 1 : 0, class: "fl-backup-written" });
-  const size = known && copy.state === "unfinished" ? `${ctx.number(copy.gb * done)}/${gb}` : gb;
+  mark(icon, "path", "written", { d: cylinder(radius, height * done), opacity: done ? 1 : 0, class: "fl-backup-written", style: writingTime(copy.gb * done, ctx) });
+  const size = ctx.revealed && copy.state === "unfinished" ? `${ctx.number(copy.gb * done)}/${gb}` : gb;
   mark(icon, "text", "gb", { y: -height - 10, "text-anchor": "middle", class: !isStacked(ctx) && "fl-node-title" }, x(DAY_H) - x(0) < (size === gb ? 50 : 80) ? size : say(words.gb, { n: size }));
   mark(icon, "path", "cross", { d: damaged ? SHAPES.cross(0, -height / 2, 7) : "", class: "fl-backup-cross" });
   const name = say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb });
-  mark(g, "title", "title", {}, `${name}: ${words[copy.state]}`);
-  pressable(g, i, `${name}: ${words[copy.state]}`, () => flip(ctx, row.kind, copy.at), damaged);
+  pressable(g, i, name, row.kind, copy, ctx);
 }
 
 function drawResult(g, row, ctx) {
@@ -53,8 +51,8 @@ function drawResult(g, row, ctx) {
   const worst = row.lost_h && ctx.view.rows.every((other) => other.lost_h <= row.lost_h);
   const loss = row.planned && !(ctx.simple && ctx.asked() === "fastest") ? say(words.lost, { n: ctx.number(row.lost_h) }) : "";
   const size = !isStacked(ctx) && aboutLoss && widthOf(say(words.lost, { n: WEEK_H }), 700, 26) < 160 ? "fl-huge" : "fl-node-title";
-  mark(g, "text", "loss", { x: width - 14, y: isStacked(ctx) ? 106 : 58, "text-anchor": "end", class: `fl-backup-loss ${size} ${worst ? "fl-wrong" : ""}` }, loss);
-  mark(g, "text", "found", isStacked(ctx) ? { x: 14, y: 106, "text-anchor": "start" } : { x: width - 14, y: 38, "text-anchor": "end" }, aboutLoss ? "" : row.found.at(-1));
+  mark(g, "text", "loss", { x: width - 14, y: isStacked(ctx) ? cardHeight(ctx) - 11 : 66, style: ctx.narrow && aboutLoss && "font-size: 19px", "text-anchor": "end", class: `fl-backup-loss ${size} ${worst ? "fl-wrong" : ""}` }, loss);
+  mark(g, "text", "found", isStacked(ctx) ? { x: 14, y: cardHeight(ctx) - 11, "text-anchor": "start" } : { x: width - 14, y: 38, "text-anchor": "end" }, aboutLoss ? `${momentOf(row.reached_h, ctx)} → ${momentOf(ctx.view.at_h, ctx)}` : row.found.at(-1));
 }
 
 function drawRow(g, row, x, ctx) {
@@ -65,17 +63,23 @@ function drawRow(g, row, x, ctx) {
   mark(g, "rect", "card", { width: ctx.width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
   const heading = ctx.simple ? title : ctx.say(words.room, { title, gb: ctx.number(row.room_gb) });
   const below = paragraph(g, "title", heading, { x: 14, y: stacked ? 20 : 42, width: stacked ? ctx.width : 140, className: stacked ? "fl-strong" : "fl-node-title" });
-  paragraph(g, "about", stacked && known ? "" : words.about[row.kind], { x: 14, y: stacked ? 106 : below + 2, width: stacked ? ctx.width : 156, className: "fl-soft" });
+  paragraph(g, "about", stacked && ctx.revealed ? "" : words.about[row.kind], { x: 14, y: stacked ? cardHeight(ctx) - 11 : below + 2, width: stacked ? ctx.width : 156, className: "fl-soft" });
   marks(g, "copies", row.copies.filter((copy) => !ctx.simple || copy.at <= at_h), (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { row, x, known, ctx }));
   const restored = row.chain.at(-1) ?? 0;
   const spans = { track: [0, at_h], restored: [0, restored], replayed: [restored, row.reached_h], lost: [row.reached_h, at_h] };
-  marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]], n) =>
-    mark(one, "rect", "span", { x: x(from), y: 79, width: !n || (known && row.planned) ? x(to) - x(from) : 0, height: 8, rx: 2, class: `fl-backup-span fl-backup-${name}` }));
-  mark(g, "path", "failure", { d: SHAPES.bar(x(at_h), 83, 7), class: "fl-backup-cross" });
+  marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]], n) => {
+    const width = !n || (known && row.planned) ? x(to) - x(from) : 0;
+    mark(one, "rect", "span", { x: x(from), y: 77, width, height: 16, rx: 3, class: `fl-backup-span fl-backup-${name}` });
+    mark(one, "text", "name", { x: x(from) + 7, y: 89, class: "fl-strong", style: "fill: var(--fl-card)" }, n && widthOf(words.spans[name], 600) + 12 < width ? words.spans[name] : "");
+  });
+  mark(g, "path", "failure", { d: SHAPES.bar(x(at_h), 85, 10), class: "fl-backup-cross" });
   marks(g, "result", known && step?.kind !== row.kind ? [row] : [], () => "result", (one) => drawResult(one, row, ctx));
-  const last = x(at_h - at_h % DAY_H);
-  const at = stacked ? { x: last, y: 86, side: "below" } : { x: last + 32, y: 54, side: "right", width: ctx.width - last - 50 };
-  callout(ctx, g, "says", step?.kind === row.kind && step.says, { ...at, tone: step?.tone });
+  const { done, gb } = row.copies[Math.floor(at_h / DAY_H)];
+  const race = ctx.say(done < 1 ? words.needs : words.saved, { n: ctx.number(gb / ctx.params.speed, 1) });
+  marks(g, "race", ctx.revealed && !known ? [race] : [], String, (one) =>
+    mark(one, "text", "text", { x: ctx.width - 14, y: stacked ? 114 : 62, "text-anchor": "end", class: `fl-backup-race fl-node-title ${done < 1 ? "fl-wrong" : "fl-good"}`, style: writingTime(gb * done, ctx) }, race));
+  const at = stacked ? { x: x(row.reached_h), y: 94, side: "below" } : { x: x(at_h) + 8, y: 82, side: "right" };
+  callout({ ...ctx, width: ctx.width - 6 }, g, "says", step?.kind === row.kind && step.says, at);
 }
 
 function drawLog(view, { x, ctx }) {
@@ -88,8 +92,7 @@ function drawLog(view, { x, ctx }) {
     mark(g, "rect", "piece", { x: left, y, width, height: 16, rx: 3, class: `fl-backup-piece fl-backup-${piece.state}` });
     mark(g, "path", "cross", { d: piece.state === "damaged" ? SHAPES.cross(left + width / 2, y + 8, 5) : "", class: "fl-backup-cross" });
     const name = say(words.piece, { day: words.days[Math.floor(piece.at / DAY_H)], hour: piece.at % DAY_H });
-    mark(g, "title", "title", {}, `${name}: ${words[piece.state]}`);
-    pressable(g, i, `${name}: ${words[piece.state]}`, () => flip(ctx, "log", piece.at), piece.state === "damaged");
+    pressable(g, i, name, "log", piece, ctx);
   });
 }
 

@@ -238,7 +238,7 @@ class FailoverPanel(Panel):
             "controls": [
                 choice("book", _("Step order"), first, [(name, labels[name]) for name in self.books],
                        menu=len(self.books) > 2),
-                toggle("alone", _("Single responder"), False),
+                toggle("alone", _("One person does it all"), False),
                 choice("estimates", _("Time estimates"), estimates[0][0], estimates, menu=len(estimates) > 2),
                 slider("ttl_min", _("DNS TTL"), ttl_min, 0, max(60, math.ceil(ttl_min)), ttl_step, _("min")),
                 slider("rto_min", _("RTO"), rto_min, 1, max(60, 2 * math.ceil(longest_min)), 1, _("min"), local=True,
@@ -255,7 +255,7 @@ class FailoverPanel(Panel):
         return [
             preset(
                 "path",
-                _("Critical path"),
+                _("One minute less"),
                 _("Only steps on the critical path affect the total time."),
                 question(_("You can cut a minute from one of the three highlighted steps. Which one makes the "
                            "failover finish sooner?"), options, name="shorter"),
@@ -321,15 +321,9 @@ class FailoverPanel(Panel):
         if until:
             told = _("The failover takes {whole} min, including penalties and the DNS TTL. Its critical path is "
                      "{path}.", **values)  # fmt: skip
-        chain = _guide.step(
-            _("The blue steps wait for each other, and they form the longest chain."), says=_("Critical path")
-        )
-        spread = _(
-            "Across all runs, it takes {low} to {high} min.", low=minutes_text(runs[0]), high=minutes_text(runs[-1])
-        )
-        moving = _(
-            "Clients start moving at {n} min, each when its cached DNS record expires.", n=minutes_text(redirect)
-        )
+        chain = _guide.step(_("The blue steps form the longest chain, with no time to spare."), says=_("Critical path"))
+        spread = _("The runs take {low} to {high} min.", low=minutes_text(runs[0]), high=minutes_text(runs[-1]))
+        moving = _("Clients start moving at {n} min, as their DNS caches expire.", n=minutes_text(redirect))
         details = {"sum": spread, "kept": spread, "clients": moving}
         guides = {name: [chain, _guide.step(text, spot=name, key=True)] for name, text in details.items()}
         return {
@@ -370,14 +364,10 @@ class FailoverPanel(Panel):
         for saved, name in sorted((saved_min(steps, name), name) for name in ASKED if name in minutes):
             timed = model.schedule(steps, minutes | {name: max(0.0, minutes[name] - 1)})
             times = {key: {"begin": one.begin, "end": one.end} for key, one in timed.items()}
-            text = _(
-                "Cut a minute from “{step}”, and the finish still waits for the blue chain.", step=self._named(name)
-            )
+            text = _("Cutting a minute from “{step}” only adds to its spare time.", step=self._named(name))
             look = {"says": _("No time saved"), "tone": "failed"}
             if saved:
-                text = _(
-                    "Cut a minute from “{step}”, and the rest of the chain starts earlier.", step=self._named(name)
-                )
+                text = _("Cutting a minute from “{step}” moves up the rest of the chain.", step=self._named(name))
                 look = {"says": _("Saves {n} min", n=minutes_text(saved)), "tone": "ok"}
             cuts.append(_guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved) | look)
         return [*cuts, *(last | {"text": "", "key": False} for last in cuts[-1:])]
@@ -454,13 +444,10 @@ def _told_kept(kept: float, rto_min: float) -> str:
 
 def _kept_question(is_plan: bool = False) -> dict[str, Any]:
     options = [("seldom", _("Under 35%")), ("half", _("35–65%")), ("mostly", _("Over 65%"))]
+    text = _("Step durations vary at random. What percentage of runs finish within the RTO?")
     if is_plan:
-        return question(_("In what percentage of runs does your failover finish within the RTO?"), options, name="kept")
-    return question(
-        _("Step durations vary at random. What percentage of runs finish within the RTO?"),
-        options,
-        name="kept",
-    )
+        text = _("In what percentage of runs does your failover finish within the RTO?")
+    return question(text, options, name="kept")
 
 
 def _sum_question() -> dict[str, Any]:
@@ -496,7 +483,7 @@ def _words() -> dict[str, Any]:
         "plan": _("Estimate: {n} min"),
         "clients": _("Client migration"),
         "finish": _("Done in {n} min"),
-        "moved_share": "{share}%",
+        "spare": _("{n} min spare"),
     }
 
 

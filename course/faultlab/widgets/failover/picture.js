@@ -32,7 +32,7 @@ function layout(view, { narrow, simple, asked }) {
   };
 }
 
-function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines }, row, n) {
+function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines, spareUntil }, row, n) {
   const { step, narrow } = ctx;
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
@@ -43,7 +43,12 @@ function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines }, row, n) {
   mark(g, "text", "owner", { x: 12, y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
   const width = left - owners - (narrow || owners ? 18 : 36);
   clipped(g, "name", row.name, { x: owners + 14, y: y + (lines > 1 && widthOf(row.name) > width ? -4 : 4), width, count: lines, className: ctx.simple && !narrow ? "fl-node-title" : null });
-  mark(g, "rect", "before", { x: to + 1, y: y - bar / 2 + 1, width: isCut ? Math.max(0, x(planned.end) - to - 1) : 0, height: bar - 2, rx: 6, class: "fl-failover-cut" });
+  mark(g, "rect", "before", { x: to + 1, y: y - bar / 2 + 1, width: isCut && row.critical ? Math.max(0, x(planned.end) - to - 1) : 0, height: bar - 2, rx: 6, class: "fl-failover-cut" });
+  const spare = spareUntil(n) - row.end;
+  const slack = x(spareUntil(n)) - to;
+  mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
+  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare)].find((one) => widthOf(one) + 6 < slack);
+  mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle" }, label ?? "");
   const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-slack": ctx.revealed && !row.critical, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
   const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
@@ -51,27 +56,25 @@ function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines }, row, n) {
 }
 
 // An arrow drops into a step that starts right away, and runs along its own row when there's time to spare.
-function drawWaits(g, ctx, { x, yOf, bar, rows }, row, n) {
+function drawWaits(g, ctx, { x, yOf, bar, rows, spareUntil }, row, n) {
   marks(g, "waits", row.waits, ([from, kind]) => `${from} ${kind}`, (wait, [from, kind]) => {
     const [start, end, down] = [x(rows[from].end), x(row.begin), Math.sign(yOf(n) - yOf(from))];
     const heavy = ctx.revealed && row.critical && row.before === from;
     const direct = `M${Math.max(x(rows[from].begin) + 2, start - 18)} ${yOf(from)}V${yOf(n) - 6 * down}q0 ${6 * down} 6 ${6 * down}H${end - 1}`;
-    const slack = `M${start} ${yOf(from)}H${end + 2}q6 0 6 ${6 * down}V${yOf(n) - down * (bar / 2 + 1)}`;
+    const slack = `M${x(spareUntil(from))} ${yOf(from)}H${end + 2}q6 0 6 ${6 * down}V${yOf(n) - down * (bar / 2 + 1)}`;
     mark(wait, "path", "arrow", { d: end > start ? slack : direct, "marker-end": arrowHead(ctx, heavy ? "path" : "wait"), class: `fl-failover-wait fl-failover-${kind}`, "data-critical": heavy });
   });
 }
 
 // What the guide says about the step that it shortens, and the time that this saves.
-function drawGain(g, view, ctx, { x, yOf, bar, rows, left, bottom, limit }) {
+function drawGain(g, view, ctx, { x, yOf, rows, bottom, limit }) {
   const { says, cut, final, tone } = ctx.step;
-  const n = cut ? rows.findIndex((row) => row.step === cut) : rows.findIndex((row) => row.critical);
-  const room = x(rows[n].begin) - left;
-  let at = { x: x(rows[n].end) + 6, y: yOf(n), side: "right", width: x.range[1] - x(rows[n].end) - 20 };
-  if (cut) at = room > 90 ? { x: left + room - 22, y: yOf(n), side: "left", width: room - 14 } : { x: x(rows[n].end + 0.5), y: yOf(n) - bar / 2 - 1 };
-  callout(ctx, g, "says", says, { ...at, tone });
+  const first = rows.findIndex((row) => row.critical);
+  const at = cut ? { x: x(limit.minutes) - 3, y: 50, side: "left" } : { x: x(rows[first].end) + 6, y: yOf(first) - 3, side: "right" };
+  callout(ctx, g, "says", !final && says, { ...at, tone });
   mark(g, "rect", "saved", { x: x(limit.minutes), y: 10, width: cut ? x(view.whole_min) - x(limit.minutes) : 0, height: bottom - 10, fill: "var(--fl-ok)", opacity: 0.22 });
   const gain = `${ctx.number(view.whole_min, 1)} → ${inMinutes(ctx, limit.minutes)}`;
-  mark(g, "text", "gain", { x: x(limit.minutes) - 12, y: ctx.narrow ? 52 : 58, "text-anchor": "end", class: `fl-good ${ctx.narrow ? "fl-big" : "fl-huge"}` }, cut && final ? gain : "");
+  mark(g, "text", "gain", { x: x(limit.minutes) - 12, y: 60, "text-anchor": "end", class: "fl-good fl-huge", style: ctx.narrow && "font-size: 18px" }, cut && final ? gain : "");
 }
 
 // The end of a bar: how long the step takes.
@@ -123,7 +126,7 @@ function drawClients(parent, view, ctx, { x, top, bottom }, rto) {
   const share = shareAt(ctx.params.rto_min);
   mark(parent, "circle", "dot", { cx: round(rto), cy: round(y(Math.min(share, 1))), r: 4.5, class: "fl-failover-dot" });
   const at = clamp(y(share) - 6, top + 18, bottom - 6);
-  besideRto(parent, "moved", rto, share > 0.5 ? at + 16 : at, ctx.say(ctx.words.moved_share, { share: ctx.number(100 * share) }), ctx);
+  besideRto(parent, "moved", rto, share > 0.5 ? at + 16 : at, `${ctx.number(100 * share)}%`, ctx);
 }
 
 function besideRto(parent, key, rto, y, text, ctx) {
@@ -138,12 +141,11 @@ function limitOf(view, { simple, asked, words, params, say, number, step }) {
   return { minutes, text: say(own || words.rto, { n: number(minutes, 1) }), met: own ? words.on_time : words.kept };
 }
 
-function drawRto(group, ctx, { x, bottom, charts, limit: { text } }, rto) {
+function drawRto(group, ctx, { x, bottom, limit: { text } }, rto) {
   const { words, params, spec } = ctx;
   const { min, max, step } = spec.controls.find((control) => control.name === "rto_min");
   mark(group, "path", "line", { d: `M${round(rto)} 10V${bottom}`, class: "fl-failover-rto" });
   besideRto(group, "word", rto, 24, text, ctx);
-  mark(group, "path", "flag", { d: charts.length ? "" : `M${round(rto)} 10l20 8l-20 8z`, class: "fl-failover-rto", fill: "var(--fl-text-2)" });
   if (ctx.simple) return;
   draggable(grip(group, "handle", rto, 18, 16), {
     label: words.rto_label, value: params.rto_min, min, max, step, text, at: (px) => x.invert(px), set: (v) => ctx.set("rto_min", v),
@@ -170,14 +172,15 @@ export const picture = {
     const at = scale(0, ctx.end, left, right);
     const x = Object.assign((t) => at(Math.min(t, ctx.end)), at);  // what is later lies at the edge
     const rows = view.rows.map((row) => ({ ...row, ...ctx.step?.times?.[row.step] }));
-    const frame = { ...places, x, rows, limit: limitOf(view, ctx) };
-    const rto = x(frame.limit.minutes);
+    const limit = limitOf(view, ctx);
+    const neededAt = (n) => Math.min(limit.minutes, ...rows.filter(({ waits }) => waits.some(([from]) => from === n)).map((row) => row.begin));
+    const spareUntil = (n) => Math.max(rows[n].end, ctx.revealed && !charts.length ? neededAt(n) : 0);
+    const frame = { ...places, x, rows, limit, spareUntil };
+    const rto = x(limit.minutes);
     mark(svg, "rect", "card", { width: ctx.width, height: ctx.height, rx: 12, class: "fl-card" });
     axisX(svg, "axis", at, { y: bottom, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
     const keyOf = (row) => `${row.step} ${ctx.simple} ${ctx.width}`;  // a new layout isn't animated
-    for (const critical of [false, true]) {
-      marks(svg, `arrows ${critical}`, rows.filter((row) => row.critical === critical), keyOf, (g, row) => drawWaits(g, ctx, frame, row, rows.indexOf(row)));
-    }
+    marks(svg, "arrows", rows.toSorted((a, b) => a.critical - b.critical), keyOf, (g, row) => drawWaits(g, ctx, frame, row, rows.indexOf(row)));
     marks(svg, "steps", rows, keyOf, (g, row, n) => drawStep(g, ctx, frame, row, n));
     marks(svg, "limit", [ctx.simple], String, (g) => drawRto(g, ctx, frame, rto));
     marks(svg, "charts", charts, String, (g, name, i) => {

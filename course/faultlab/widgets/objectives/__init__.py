@@ -147,7 +147,7 @@ class ObjectivesPanel(Panel):
                 slider("people", _("Time to detect and decide"), 18, 0, 240, 6, _("min"), more=True),
             ],
             "presets": self._presets(),
-            "reading": _("Each block is an hour of writes. The database can fail at any moment."),
+            "reading": _("The database can fail at any moment."),
             "featured": "every",
             "words": self._words(),
         }  # fmt: skip
@@ -197,13 +197,14 @@ class ObjectivesPanel(Panel):
             "incident": _("Incident"),
             "hour": _("just before hour {n}"),
             "hours": _("{n} h"),
-            "writes": _("Writes to the database"),
+            "writes": _("Writes, one block per hour"),
             "backup": _("Snapshot"),
             "complete": _("Fully saved"),
-            "unfinished": _("Still saving"),
+            "unfinished": _("Incomplete"),
             "replay": _("WAL replay"),
             "between": _("{n} h between backups"),
-            "takes": _("Takes {n} h to save"),
+            "takes": _("{n} h to save"),
+            "lost": _("{span} lost"),
             "loss": _("Data loss: {span}"),
             "downtime": _("Downtime: {span}"),
             "phases": {name: _(text) for name, text in PHASES.items()},
@@ -263,14 +264,17 @@ class ObjectivesPanel(Panel):
 
 
 def _steps(how: Policy, here: Incident) -> list[Step]:
-    saved = _("A backup holds only what was written before it started, at hour {n}.", n=plain(here.copy_h))
-    next_h = here.copy_h + how.every_h
-    failed = _("The database fails before the next backup is complete.")
+    saved = _("A backup holds only what was written before it started.")
+    next_h = min(here.at_h, here.copy_h + how.every_h)
+    written = _("New writes pile up until the next snapshot.")
+    exposed = _("Not in any snapshot")
+    failed = _("The next backup isn't complete yet, so it can't be restored.")
     phase, phase_h = max(here.phases, key=lambda one: one[1])
     slowest = _("The longest part of the downtime is “{phase}”: {span}.", phase=_(PHASES[phase]), span=span(phase_h))
     return [
-        step(saved, now_h=here.copy_h + how.takes_h, hour=here.copy_h, says=_("Green writes are safe"), tone="ok"),
-        step(failed, key=True, hour=next_h, says=_("Can't be restored") if next_h < here.at_h else "", tone="failed"),
+        step(saved, now_h=here.copy_h + how.takes_h, hour=here.copy_h - 2, says=_("Backed up"), tone="ok"),
+        step(written, now_h=max(next_h, here.copy_h + how.takes_h), hour=(here.copy_h + next_h) / 2, says=exposed),
+        step(failed, key=True, hour=here.at_h, says=_("The database fails"), tone="failed"),
         step(slowest, spot=phase),
         step(""),
     ]

@@ -10,41 +10,49 @@ const DOWNTIME = { top: 232, row: 20 };
 const showsDowntime = (ctx) => !ctx.simple || ctx.spec.reveal || ctx.asked() !== "most";
 const hours = (ctx, n) => ctx.say(ctx.words.hours, { n: ctx.number(n, 1) });
 
-function drawWrites(view, ctx, x, { failed, judged }) {
+function drawWrites(view, ctx, x, { now, full, failed, judged }) {
   const [from, to] = x.domain;
   const starts = Array.from({ length: to - from }, (_hour, i) => from + i);
   marks(ctx.svg, "writes", starts, String, (g, hour) => {
     let state = judged ? "lost" : "written";
     if (ctx.revealed && hour + 0.5 < view.state_h) state = hour < view.copy_h ? "saved" : "replayed";
-    if (ctx.revealed && hour >= (ctx.step?.now_h ?? view.at_h)) state = "later";
-    mark(g, "rect", "hour", { x: x(hour) + 1, y: WRITES.top, width: (x(1) - x(0)) * 0.84, height: WRITES.bottom - WRITES.top, rx: (x(1) - x(0)) / 5, class: "fl-objectives-hour", "data-state": state, style: `--delay: ${20 * (hour - from)}ms` });
-    const ticked = hour % 12 === 0 && !(failed && Math.abs(x(hour) - x(view.at_h)) < 22);
+    if (hour >= now) state = "later";
+    mark(g, "rect", "hour", { x: x(hour) + 1, y: WRITES.top, width: (x(1) - x(0)) * 0.84, height: WRITES.bottom - WRITES.top, rx: (x(1) - x(0)) / 5, class: "fl-objectives-hour", "data-state": state, style: `--delay: ${30 * (hour - from)}ms` });
+    const ticked = full && hour % 12 === 0 && !(failed && Math.abs(x(hour) - x(view.at_h)) < 22);
     mark(g, "text", "tick", { x: x(hour), y: WRITES.top - 8, "text-anchor": "middle", class: "fl-soft" }, ticked ? hours(ctx, hour) : "");
   });
 }
 
-function drawBackup(g, [begin, ready], ctx, x, { failed, radius, y }) {
+function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y }) {
   const { view, words } = ctx;
-  const used = ctx.revealed && begin === view.copy_h;
   const unfinished = failed && ready >= view.at_h;
-  mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.bottom + 8}V${y - radius - 4}`, class: "fl-objectives-snapshot" });
-  drawShape(mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})` }), { shape: "database", hue: used ? "ok" : 1, lead: used, down: unfinished }, radius);
-  let name = used ? words.complete : words.backup;
+  // A backup that fails at its last moment still leaves a visible gap.
+  const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.8 : 1) : 0;
+  const bar = { x: x(begin), y: WRITES.bottom + 8, width: x(ready) - x(begin), height: 12, rx: 3 };
+  const roomy = x(ctx.params.every) - x(0) > 84;
+  mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.top - 4}V${y - radius}`, class: "fl-objectives-bracket" });
+  mark(g, "rect", "track", { ...bar, fill: "var(--fl-card)", stroke: "var(--fl-line)" });
+  mark(g, "rect", "saved", { ...bar, class: "fl-objectives-progress", fill: unfinished ? "var(--fl-fill-orange)" : "var(--fl-ok)", width: bar.width * done });
+  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 31, class: "fl-node-title" }, roomy && !full ? ctx.say(ctx.narrow ? words.hours : words.takes, { n: ctx.number(ready - begin, 1) }) : "");
+  const icon = mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})` });
+  drawShape(icon, { shape: "database", hue: 1 }, radius);
+  drawShape(mark(icon, "g", "level", { class: "fl-objectives-progress", style: `clip-path: inset(${100 * (1 - done)}% 0 0)` }), { shape: "database", hue: unfinished ? 3 : "ok", lead: true }, radius);
+  let name = done === 1 ? words.complete : words.backup;
   if (unfinished) name = words.unfinished;
-  mark(g, "text", "name", { x: Math.max(40, x(begin)), y: y + radius + 19, "text-anchor": "middle", class: "fl-node-title" }, x(ctx.params.every) - x(0) > 84 ? name : "");
+  mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + 19, "text-anchor": "middle", class: "fl-node-title", "data-saved": done === 1 }, roomy ? name : "");
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
-function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { failed, judged }) {
-  const next = Math.min(at_h, copy_h + ctx.params.every);
-  const spans = [[copy_h, next], [next, at_h]].filter(([from, to]) => from < to && state_h === copy_h);
-  marks(g, "spans", failed ? spans : spans.slice(0, 1), (_span, i) => i, (one, [from, to], i) => {
-    const texts = [ctx.say(ctx.words.between, { n: ctx.params.every }), hours(ctx, to - from)].slice(to - from === ctx.params.every ? 0 : 1);
-    mark(one, "path", "bracket", { d: `M${x(from) + 7} 118v8H${x(to) - (i ? 0 : 7)}v-8`, class: "fl-objectives-bracket" });
-    mark(one, "text", "length", { x: i ? x(from) + 12 : (x(from) + x(to)) / 2, y: 147, "text-anchor": i ? "start" : "middle", class: "fl-big" }, texts.find((text) => i || widthOf(text, 600, 15) + 24 < x(to) - x(from)) ?? "");
-  });
-  const sum = spans.length > 1 ? `${spans.map(([from, to]) => ctx.number(to - from, 1)).join(" + ")} = ${loss.text}` : loss.text;
-  mark(g, "text", "sum", { x: ctx.width / 2, y: 296, "text-anchor": "middle", class: `fl-wrong ${ctx.narrow ? "fl-big" : "fl-huge"}` }, judged ? ctx.say(ctx.words.loss, { span: sum }) : "");
+function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged, radius, y }) {
+  const { every } = ctx.params;
+  const late = at_h - copy_h - every;
+  const [left, right] = [x(copy_h) + radius + 10, x(copy_h + every) - radius - 10];
+  const between = late > 0 && [ctx.say(ctx.words.between, { n: every }), hours(ctx, every)].find((text) => widthOf(text, 600, 15) < right - left);
+  mark(g, "path", "interval", { d: between ? `M${left} ${y}H${right}m-7 -6l7 6l-7 6` : "", class: "fl-objectives-bracket" });
+  mark(g, "text", "between", { x: (left + right) / 2, y: y - 10, "text-anchor": "middle", class: "fl-big" }, between || "");
+  const sum = ctx.say(ctx.words.lost, { span: late > 0 && state_h === copy_h ? `${every} + ${ctx.number(late, 1)} = ${loss.text}` : loss.text });
+  mark(g, "path", "lost", { d: judged ? `M${x(state_h)} 62v-8H${x(at_h)}v8` : "", class: "fl-objectives-incident" });
+  mark(g, "text", "sum", { x: ctx.width / 2, y: 40, "text-anchor": "middle", class: "fl-wrong fl-huge", style: ctx.narrow && "font-size: 21px" }, judged ? sum : "");
 }
 
 function drawDowntime(g, view, ctx) {
@@ -72,7 +80,7 @@ function drawDowntime(g, view, ctx) {
 
 export const picture = {
   height(_width, _view, ctx) {
-    if (!showsDowntime(ctx)) return 320;
+    if (!showsDowntime(ctx)) return 284;
     return DOWNTIME.top + (ctx.narrow ? 206 : 136);
   },
   prepare(view, ctx) { view.guide = view.steps.filter((step) => showsDowntime(ctx) || !step.spot); },
@@ -82,20 +90,21 @@ export const picture = {
     const full = showsDowntime(ctx);
     const [from, to] = !full && view.copy_h >= 24 && view.at_h <= 54 ? [18, 54] : [0, view.end_h];
     const x = scale(from, to, from ? 22 : 42, width - 22);
-    const radius = Math.min(full ? 20 : 36, x(view.copy_h) - 2, (x(params.every) - x(0)) * 0.4);
-    const scene = { radius, y: full ? 166 : 198, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
+    const radius = Math.min(full ? 20 : 36, width / 12, x(view.copy_h) - 2, (x(params.every) - x(0)) * 0.4);
+    const now = ctx.revealed || full ? step?.now_h ?? view.at_h : view.copy_h;
+    const scene = { now, full, radius, y: full ? 166 : 206, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
     mark(svg, "rect", "card", { width, height: full ? DOWNTIME.top - 12 : ctx.height, rx: 12, class: "fl-card" });
-    mark(svg, "text", "title", { x: 22, y: 43, class: "fl-node-title" }, x(params.at) > widthOf(words.writes, 600, 13) + 34 ? words.writes : "");
+    mark(svg, "text", "title", { x: 22, y: full ? 43 : 56, class: "fl-node-title" }, (full || !step) && x(params.at) > widthOf(words.writes, 600, 13) + 34 ? words.writes : "");
     drawWrites(view, ctx, x, scene);
     const copies = view.copies.filter(([begin]) => from <= begin && begin < view.at_h);
-    marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(mark(g, "g", "copy", { class: copy[0] >= step?.now_h && "fl-objectives-later" }), copy, ctx, x, scene));
+    marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(g, copy, ctx, x, scene));
     const replayed = scene.failed && x(Math.min(view.state_h, view.copy_h + params.every)) - x(view.copy_h) > 84;
-    mark(svg, "text", "replay", { x: x(view.copy_h) + 8, y: WRITES.bottom + 18 }, replayed ? words.replay : "");
-    const incident = mark(svg, "g", "incident", { display: !full && !scene.failed && "none" });
-    mark(incident, "path", "line", { d: `M${x(params.at)} 38V${WRITES.bottom + 4}`, class: "fl-objectives-incident" });
-    draggableMoment({ ...ctx, width: width - 10 }, incident, "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
+    mark(svg, "text", "replay", { x: x((view.copy_h + view.state_h) / 2), y: WRITES.bottom + 18, "text-anchor": "middle" }, replayed ? words.replay : "");
+    const incident = mark(svg, "g", "incident", { display: !full && !scene.failed && "none", class: "fl-objectives-failure" });
+    mark(incident, "path", "line", { d: `M${x(params.at)} ${full ? 38 : 62}V${WRITES.bottom + 24}`, class: "fl-objectives-incident" });
+    draggableMoment({ ...ctx, width: width - 10 }, mark(incident, "g", "handle", { display: !full && "none" }), "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
     marks(svg, "result", [full], String, (g) => (full ? drawDowntime(g, view, ctx) : drawSum(g, view, ctx, x, scene)));
-    const { says, hour, tone } = step ?? { says: !ctx.revealed && ctx.say(words.takes, { n: ctx.number(params.takes, 1) }), hour: view.copy_h };
-    callout(ctx, svg, "says", !full && says, { x: clamp(x(hour), 20, width - 20), y: scene.y + radius + 28, side: "below", tone });
+    marks(svg, "says", !full && step?.says ? [step] : [], ({ says }) => says, (g, { says, hour, tone }) =>
+      callout({ ...ctx, width: width - 8 }, g, "says", says, { x: clamp(x(hour), 20, width - 20), y: WRITES.top - 10, tone }));
   },
 };

@@ -130,7 +130,7 @@ class PlacesPanel(Panel):
             "chance": False,
             "question": asked["region"],
             "reading": _("A hot backup is already running, a warm one must be loaded, and a cold one is archived."),
-            "featured": "practised",
+            "featured": "disaster",
             "controls": [
                 choice("disaster", _("Disaster type"), REGION_LOST.name, [(n, _(text)) for n, text in HAPPENS.items()]),
                 toggle("practised", _("Regular restore tests"), True),
@@ -191,14 +191,12 @@ class PlacesPanel(Panel):
 
 def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaster) -> list[Step]:
     """In each step, `waiting` lists the backups that aren't in use yet, and `phases` counts the finished phases."""
+    caught_up = _("Catching up") if disaster.since_h else _("All but the last {loss}", loss=duration(found.loss_h))
     actions = {
         HOT: (_("The hot backup is already running, so it takes over."), _("Nothing to load")),
-        WARM: (
-            _("A warm backup is only a file, so all of it has to be loaded into a database."),
-            _("500 GB at 15 GB/min"),
-        ),
+        WARM: (_("A warm backup is only a file, so it has to be loaded into a database."), _("500 GB at 15 GB/min")),
         COLD: (_("The cold backup has to be retrieved from the archive, then loaded."), _("Waiting for the archive")),
-        LOG: (_("Replaying the write-ahead log (WAL) adds the writes made since that backup."), _("Catching up")),
+        LOG: (_("Replaying the write-ahead log (WAL) adds the writes made since that backup."), caught_up),
     }
     used = [card for card in cards if card["fate"] == USED]
     waiting = [card["i"] for card in used]
@@ -210,9 +208,10 @@ def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaste
     for n, card in enumerate(used, 1):
         text, says = actions[card["kind"]]
         phases = len(found.steps) - 1 - len(waiting[n:])
-        steps.append(step(text, key=n == 1, waiting=waiting[n:], phases=phases, says=says))
-    back = _("Online, {loss} of data lost", loss=duration(found.loss_h))
-    steps.append(step("", waiting=[], says=back if used and used[0]["kind"] != HOT else "", tone="ok"))
+        steps.append(step(text, key=n == 1, waiting=waiting[n:], phases=phases, says=says, source=card["i"]))
+    if used and found.steps[-1][0] == "check":
+        steps.append(step(_("The team verifies the restored data before letting clients in."), waiting=[]))
+    steps.append(step("", waiting=[], says=_("Back online") if used and used[0]["kind"] != HOT else "", tone="ok"))
     return [steps[0], *(one | {"remote": remote} for one in steps[1:])]
 
 
@@ -366,17 +365,12 @@ def sentence(found: Outcome) -> str:
 
 def questions() -> dict[str, dict[str, Any]]:
     """By scenario. Which copy it is, how long it takes, and how much is lost are asked; the model answers."""
-    copies = [
-        (HOT, _("A hot backup")),
-        (WARM, _("A warm backup")),
-        (COLD, _("A cold backup")),
-        (NOTHING, _("None of the backups")),
-    ]
+    copies = [*((kind, _(TITLES[kind])) for kind in (HOT, WARM, COLD)), (NOTHING, _("None of the backups"))]
     downtimes = [
-        ("minutes", _("A few minutes")),
-        ("hour", _("About an hour")),
-        ("longer", _("Half a day or more")),
-        ("never", _("Recovery is impossible")),
+        ("minutes", _("Under 15 min")),
+        ("hour", _("15 min to 3 h")),
+        ("longer", _("Over 3 h")),
+        ("never", _("No recovery")),
     ]
     losses = [
         ("seconds", _("A few seconds at most")),
@@ -391,10 +385,7 @@ def questions() -> dict[str, dict[str, Any]]:
             "downtime",
         ),
         "ransom": question(
-            _(
-                "Two weeks after breaking in, an attacker encrypts the database and deletes every backup they can. "
-                "Which backup can you recover from?"
-            ),
+            _("Two weeks after a break-in, ransomware destroys all the data it can. Which backup saves you?"),
             copies,
             "which",
         ),

@@ -190,13 +190,9 @@ def source(run: Failover) -> str:
 
 def ask_lost(run: Failover) -> dict[str, Any]:
     stuck_s = text_number(run.killed_s - run.stuck_s, 1)
-    asked = (
-        _("Synchronous replication stalls for {s} s, and then the primary is killed. How many acknowledged payments "
-          "are lost?", s=stuck_s)
-        if run.synchronous
-        else _("Asynchronous replication stalls for {s} s, and then the primary is killed. How many acknowledged "
-               "payments are lost?", s=stuck_s)
-    )  # fmt: skip
+    mode = _("Synchronous replication") if run.synchronous else _("Asynchronous replication")
+    stall = _("{mode} stalls for {s} s, and then the primary is killed.", mode=mode, s=stuck_s)
+    asked = _("How many acknowledged payments are lost?")
     few, some = LOSSES[1][1], LOSSES[2][1]
     options = [
         ("none", "0"),
@@ -206,29 +202,17 @@ def ask_lost(run: Failover) -> dict[str, Any]:
     ]
     recent = sum(run.stuck_s / 2 <= payment.at_s < run.stuck_s for payment in run.payments)
     load = _("Clients make about {n} payments per second.", n=text_number(round(2 * recent / run.stuck_s, -1)))
-    return question(f"{load} {asked}", options, name="lost")
+    return question(f"{load} {stall} {asked}", options, name="lost")
 
 
 def ask_longest() -> dict[str, Any]:
-    options = [
-        ("detection", _("Detecting the failure")),
-        ("decision", _("Fencing off the old primary")),
-        ("promotion", _("Promoting the standby")),
-        ("first write", _("Committing the first payment")),
-    ]
-    return question(
-        _("The primary is killed, and the standby takes over. Which phase of the failover takes the longest?"),
-        options,
-        name="longest",
-    )
+    text = _("The primary is killed, and the standby takes over. Which phase of the failover takes the longest?")
+    return question(text, [(phase, _(name)) for phase, name in PHASES.items()], name="longest")
 
 
 def ask_compared() -> dict[str, Any]:
     return question(
-        _(
-            "The primary is killed. How long does failover take with synchronous replication, compared with "
-            "asynchronous?"
-        ),
+        _("How long does failover take with synchronous replication, compared with asynchronous?"),
         [(LESS, _("Noticeably less time")), (SAME, _("About the same time")), (MORE, _("Noticeably more time"))],
         name="compared",
     )
@@ -237,9 +221,13 @@ def ask_compared() -> dict[str, Any]:
 def _words() -> dict[str, Any]:
     return {
         "roles": [[_("Primary"), _("Killed primary")], [_("Standby"), _("New primary")]],
-        "counts": [_("{n} only here"), _("Lost: {n}")],
+        "holds": _("Payments: {n}"),
+        "lost": _("Lost: {n}"),
+        "told": _("OKs from {server}: {n}"),
+        "kill": _("Killed"),
         "clients": _("Clients"),
-        "wires": [_("Payments"), _("Replication")],
+        "replication": _("Replication"),
+        "stalled": _("Stalled"),
         "ms": _("{n} ms"),
         "unanswered": _("No response"),
     }
@@ -301,14 +289,15 @@ def _steps(run: Failover, moments: Sequence[float], end_s: float, part: str) -> 
     stalled, killed, detected, fenced, promoted, paid = map(step, _events(run), moments)
     if part == WHOLE:
         alone = _("The primary doesn't wait for the standby, so it keeps acknowledging payments.")
-        says = _("Acknowledged, but not copied")
+        says = _("{n} only here", n=run.count(LOST))
         if run.synchronous:
             alone, says = _("The primary can't acknowledge a payment until the standby has it."), _("Clients wait")
         return [
-            stalled | {"says": _("Nothing gets through"), "tone": "failed"},
-            step(alone, killed["at"] - 2e-4, key=True, says=says, server=0),
-            killed | {"at": detected["at"], "says": _("Its data is out of reach"), "server": 0, "tone": "failed"},
-            step("", end_s, says=_("Takes over with what it has"), server=1),
+            stalled | {"travel_ms": 700},
+            step(alone, killed["at"] - 2e-4, key=True, says=says),
+            killed | {"at": detected["at"], "says": _("Out of reach"), "tone": "failed"},
+            promoted,
+            step("", end_s),
         ]
     return [killed, detected | {"key": True}, fenced, promoted, paid, step("", end_s)]
 

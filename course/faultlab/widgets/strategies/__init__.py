@@ -19,7 +19,7 @@ from faultlab.i18n import N_, _
 from faultlab.i18n import number as written
 from faultlab.models.prices import server_usd_month
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM, Outage, Preparation, Service, compared
-from faultlab.widgets.kit._guide import step
+from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider
 
 BACK = 0.9
@@ -90,9 +90,7 @@ class StrategiesPanel(Panel):
                 ),
             ],
             "presets": presets(),
-            "reading": _(
-                "The more you keep running in a second region, the higher the bill and the shorter an outage."
-            ),
+            "reading": _("Lost revenue covers both failed requests and lost data."),
             "views": {"run": _("Monthly cost"), "time": _("Downtime")},
             "words": words(),
         }
@@ -108,20 +106,22 @@ class StrategiesPanel(Panel):
                 for way, one in found.items()]  # fmt: skip
         for one in ways:
             bill, total = one["usd"][0], sum(one["usd"])
-            one["bill"], one["lost"] = _dollars(bill), _dollars(round(total) - round(bill))
+            lost = _dollars(round(total) - round(bill))
+            time = duration(60 * (total - bill) * months / params["usd_hour"])
+            one["bill"], one["lost"] = _("{usd} standby", usd=_dollars(bill)), _("{usd} outages", usd=lost)
+            one["missed"] = _("An outage costs {time} of revenue", time=time)
+            one["sum"] = _("{time} × {rate}/h ÷ {n} months ≈ {usd}", time=time, rate=_dollars(params["usd_hour"]),
+                           n=months, usd=lost)  # fmt: skip
             one["costs"] = [[0, bill, _("Running cost")], [bill, total, _("Outage losses")]]
-        bills = _("You pay for the second region every month, whether or not anything fails.")
-        losses = _("Every hour of downtime or lost data costs an hour of revenue.")
-        share = _("{usd} once in {n} months", usd=_dollars(sum(costs[BACKUP][1:]) * months), n=months)
+        losses = _("Spread the cost of one outage over the months between outages.")
+        replica = _("Pilot light adds a live replica, so there's no old backup to load.")
+        servers = _("Warm standby also keeps servers running, which saves only their startup time.")
         backup, pilot, warm, active = (step(told(one), spot=one["way"]) for one in ways)
         return {
             "ways": ways,
             "guides": {
-                "cheapest": [
-                    step(bills, running=True, way=BACKUP, says=_("Cheapest if nothing fails")),
-                    step(losses, key=True, way=BACKUP, says=share, tone="failed"),
-                    step("", way=best["answer"], says=_("Lowest total"), tone="ok"),
-                ],
+                "cheapest": [step(losses, key=True), _upgrade(replica, *ways[:2]), _upgrade(servers, *ways[1:3]),
+                             step("")],
                 "times": [pilot, warm | {"key": True, "spot": f"{PILOT} {WARM}"}],
                 "data": [pilot, backup | {"key": True}],
                 "addresses": [warm, active | {"key": True}],
@@ -146,6 +146,13 @@ class StrategiesPanel(Panel):
         }  # fmt: skip
 
 
+def _upgrade(text: str, before: Json, after: Json) -> Step:
+    extra = round(after["usd"][0]) - round(before["usd"][0])
+    saved = round(sum(before["usd"])) - round(sum(after["usd"])) + extra
+    says = _("{extra} more saves {saved}", extra=_dollars(extra), saved=_dollars(saved))
+    return step(text, way=after["way"], says=says, tone="ok" if saved > extra else "failed")
+
+
 # ---------------------------------------------------------------- questions
 
 
@@ -157,10 +164,7 @@ def cheapest_of(usd: str) -> Json:
 
 def presets() -> list[Json]:
     times = question(
-        _(
-            "A region goes down, and the team takes an hour to decide to fail over. How long is the downtime with a "
-            "pilot light, compared with a warm standby?"
-        ),
+        _("Deciding to fail over takes an hour. How long is a pilot light down, compared with a warm standby?"),
         [("less", _("Under 1.5× as long")), ("twice", _("1.5–2.5× as long")), ("more", _("Over 2.5× as long"))],
         name="times",
     )
@@ -180,7 +184,7 @@ def presets() -> list[Json]:
         preset("small", _("Small service"),
                _("At this revenue, idle servers cost more than outages do.")),
         preset("shop", _("Large online store"),
-               _("At this revenue, a replica costs less than the data it saves."),
+               _("At this revenue, a replica pays for itself, but idle servers don't."),
                cheapest_of(_("$100,000")), usd_hour=100_000),
         preset("hour", _("Slow decision"),
                _("A warm standby saves a fixed number of minutes, which matters less the longer the decision takes."),
@@ -199,8 +203,8 @@ def words() -> Json:
         "phases": [_(name) for name in PHASES.values()],
         "region": _("Second region"),
         "month": _("Monthly cost"),
-        "monthly": _("{cost} per month"),
-        "rows": [_("Downtime"), _("Data loss"), _("Standby bill"), _("Outage cost")],
+        "downtime": _("Downtime"),
+        "loss": _("Data loss"),
     }
 
 
@@ -268,9 +272,7 @@ def who_waits_for_data(found: Mapping[str, Outage], params: Mapping[str, Any]) -
           before=duration(before[way].until(BACK)))
         for way in longer
     )  # fmt: skip
-    return outcome(
-        kind, " ".join(changes) or _("None of the four strategies takes longer to recover than it does with 500 GB.")
-    )
+    return outcome(kind, " ".join(changes) or _("No strategy takes longer than it does with 500 GB."))
 
 
 def when_back(back_min: float) -> dict[str, str]:
