@@ -223,7 +223,7 @@ class BackupPanel(Panel):
                    _("The other two load a full backup first, and then the changes."),
                    fastest, at=SUN + EVENING_H, speed=50),
             preset("log", _("Corrupt backup with WAL"),
-                   _("An unbroken WAL archive lets you recover from an older backup, but there's more WAL to replay."),
+                   _("WAL makes up for a corrupt backup, but replaying it takes time."),
                    logged, **evening, log=True, damage=unreadable(WED)),
             preset("gap", _("Corrupt WAL"),
                    _("Replay stops at the first gap in the WAL."),
