@@ -40,4 +40,4 @@ def test_a_lost_write_is_labeled(stage):
 
 def test_the_opening_view_shows_the_strategy_in_question(stage):
     panel = opened(stage, "resolution_panel", "reveal=True, settle='larger'", simple=True)
-    assert "15, not 18" in text_of(panel) and "Last writer wins" not in text_of(panel) and not stage.complaints
+    assert "+3 is lost" in text_of(panel) and "Last writer wins" not in text_of(panel) and not stage.complaints

@@ -150,5 +150,6 @@ def test_every_word_of_the_picture_is_in_its_words():
 def test_the_steps_say_which_value_survives():
     for skew, value in ((0, 15), (-5, 13)):
         steps = resolution_panel(skew=skew).view["runs"][0]["guide"]
-        assert steps[1]["key"] and steps[1]["says"] == f"B's clock says {6 + skew} s"
-        assert steps[3]["text"].endswith(f"keeps {value}.")
+        assert steps[1]["key"] and (steps[1]["says"] == "Later write, earlier stamp") == (skew < 0)
+        assert steps[2]["text"].endswith("B replaces 15 with 13." if skew else "B keeps 15.")
+        assert steps[3]["text"].endswith(f" {value}.")

@@ -60,16 +60,10 @@ PROMISES = {
     "monotonic writes": N_("Your writes are applied in order"),
     "writes follow reads": N_("A write appears after what its author read"),
 }
-_VIOLATIONS = {
-    "read your writes": N_("This violates read-your-writes: a user's read missed their own write."),
-    "monotonic reads": N_("This violates monotonic reads: a user saw a write and then stopped seeing it."),
-    "monotonic writes": N_("This violates monotonic writes: a user's second write is visible without the first."),
-    "writes follow reads": N_("This violates writes follow reads: a write is visible without one it depends on."),
-}
 # The chapter doesn't define all of these models, so the picture does.
 _DEFINITIONS = {
     "linearizable": N_("The order must follow real time"),
-    "sequential": N_("One order, keeping each client's own"),
+    "sequential": N_("Any order that keeps each client's sequence"),
     "causal memory": N_("One causal order for each client"),
     "causal convergence": N_("All clients resolve conflicts alike"),
     "causal": N_("Each read respects its causal past"),
@@ -77,11 +71,6 @@ _DEFINITIONS = {
 }
 PEOPLE = {"A": N_("Ann"), "B": N_("Bob"), "C": N_("Cleo"), "D": N_("Dan")}
 STATUS_WORDS = {OK: N_("satisfied"), VIOLATED: N_("violated"), UNKNOWN: N_("inconclusive")}
-_VERDICTS = {
-    OK: N_("{model} holds."),
-    VIOLATED: N_("{model} is violated."),
-    UNKNOWN: N_("{model} couldn't be checked."),
-}
 # Why a model is violated, by the pattern that its checker found.
 PATTERNS = {
     "ThinAirRead": N_("A read returned a value that was never written: {operations}."),
@@ -165,7 +154,7 @@ def _title(model: str) -> str:
 
 def _verdict_text(editor: Editor, model: str) -> str:
     verdict = editor.verdicts[model]
-    return _(_VERDICTS[verdict.status], model=_title(model)) + " " + reason(editor, verdict)
+    return f"{_title(model)}: {_(STATUS_WORDS[verdict.status])}. {reason(editor, verdict)}"
 
 
 def _check_text(editor: Editor, model: str) -> str:
@@ -219,7 +208,7 @@ class HistoryPanel(Panel):
             "parts": {"sessions": self._sessions()},
             "words": self._words(),
             "views": {"run": _("History")},
-            "reading": _("Each box is one request, and time runs from left to right."),
+            "reading": _("The requests happen from left to right."),
         }
 
     def _sessions(self) -> dict[str, Any]:
@@ -234,6 +223,7 @@ class HistoryPanel(Panel):
                 "own": _("{name}'s operation"),
                 "key": _("Data item"),
                 "replica": _("Replica {name}"),
+                "missing": _("Not here yet"),
                 "late": _("Slow copy"),
                 "signs": self._words()["signs"][3:],
             },
@@ -306,8 +296,10 @@ class HistoryPanel(Panel):
             "read": _("Read"),
             "promises": {name: _(text) for name, text in (PROMISES | _DEFINITIONS).items()},
             "time": _("Real time →"),
-            "fits": _("This order explains every read"),
+            "fits": _("In this order, every read fits"),
             "fails": [_("This read misses a write"), _("This read doesn't fit")],
+            "allows": {OK: _("Allows it"), VIOLATED: _("Forbids it")},
+            "finished": _("Write finished"),
             "missed": _("empty"),
             "key": _("Register"),
             "value": _("Value"),
@@ -330,11 +322,9 @@ class HistoryPanel(Panel):
 
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         editor = Editor(params["operations"], self.sessions)
-        order = sorted(range(len(editor.history)), key=lambda i: editor.history[i].called_s)
         operations = _with_story(params["operations"]) if self.sessions else params["operations"]
         return {
-            "order": order,
-            "guide": _steps(operations),
+            "guide": _steps(operations) if "noun" in operations[0] else [],
             "checks": {name: _check_text(editor, name) for name in editor.verdicts},
             "operations": [{**item, "text": label(one)} for item, one in zip(operations, editor.history, strict=True)],
             "clients": list(CLIENTS),
@@ -373,15 +363,12 @@ def _with_story(operations: list[dict[str, Any]]) -> list[dict[str, Any]]:
 
 def _steps(operations: list[dict[str, Any]]) -> list[_guide.Step]:
     """A step for each request of a story. For any other history, the picture makes a step for each model."""
-    if "noun" not in operations[0]:
-        return []
-    says = {(WRITE, 1): _("Saved here first"), (READ, 1): _("This replica has it"), (READ, 0): _("Not here yet")}
     steps = []
     for i, one in enumerate(operations):
         n = 2 if one["kind"] == READ and (one["key"], one["value"]) != ("x", 1) else 1
         client = one["client"]
         text = _("{who} is sent to replica {n} and {verb} the {noun}.", who=_(PEOPLE[client]), n=n, **one)
-        steps.append(_guide.step(text, i, key=not one["value"], replica=n, says=says[one["kind"], one["value"]]))
+        steps.append(_guide.step(text, i, key=not one["value"], replica=n))
     return steps
 
 
@@ -436,7 +423,7 @@ def broken_promise(editor: Editor) -> dict[str, Any]:
     broken = [name for name, verdict in editor.verdicts.items() if verdict.status == VIOLATED]
     if not broken:
         return outcome("none", _("All four guarantees hold. None says how soon others must see a write."))
-    told = " ".join(_(_VIOLATIONS[name]) for name in broken)
+    told = " ".join(_('This breaks the promise "{promise}."', promise=_(PROMISES[name])) for name in broken)
     return outcome(broken[0] if len(broken) == 1 else "", told)
 
 
@@ -459,7 +446,7 @@ def _which(first: str, second: str) -> dict[str, Any]:
         ("second", _("Only {name}", name=_(NAMES[second]))),
         ("neither", _("Neither model")),
     ]
-    text = _("Each model looks for an order of these requests that explains every read. Which one succeeds?")
+    text = _("Clients got these results from a store that started empty. Which models allow that?")
     return question(text, options, name=f"{first}/{second}")
 
 
@@ -476,11 +463,10 @@ def answers(editor: Editor) -> dict[str, Any]:
         one, two = (editor.verdicts[name] for name in pair)
         # A model that holds needs no reason beside one that does not.
         told_of = [name for name in pair if not editor.verdicts[name].ok] or pair[:1]
-        sentences = [_verdict_text(editor, name) for name in told_of]
+        sentences = dict.fromkeys(reason(editor, editor.verdicts[name]) for name in told_of)
         # Where a checker cannot tell, no option is the right one.
-        told = UNKNOWN not in (one.status, two.status)
-        answer = {(True, True): "both", (True, False): "first", (False, True): "second", (False, False): "neither"}
-        found["/".join(pair)] = outcome(answer[one.ok, two.ok] if told else "", " ".join(sentences))
+        answer = {(OK, OK): "both", (OK, VIOLATED): "first", (VIOLATED, OK): "second", (VIOLATED, VIOLATED): "neither"}
+        found["/".join(pair)] = outcome(answer.get((one.status, two.status), ""), " ".join(sentences))
     return found
 
 
@@ -507,10 +493,8 @@ def summary(editor: Editor) -> str:
 
 def _weaker(name: str) -> set[str]:
     """Everything that a model implies, directly or not."""
-    found: set[str] = set()
-    for weaker in IMPLIES.get(name, ()):
-        found |= {weaker} | _weaker(weaker)
-    return found
+    direct = IMPLIES.get(name, ())
+    return set(direct).union(*map(_weaker, direct))
 
 
 def from_history(history: History) -> list[dict[str, Any]]:

@@ -6,7 +6,7 @@ import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
-const OPENING = { top: 22, lane: 62, bar: 44 };
+const OPENING = { top: 48, lane: 48, bar: 40 };
 const REASON_Y = 204;
 const MAP = { top: 234, row: 42, box: 28, frame: 19, guarantee: 36, height: 464 };
 // Where a model stands on the map: the middle of its box as a share of the width, and its row. Stronger is higher.
@@ -17,7 +17,7 @@ const STANDS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const STORY = { replica: 48, top: 78, bottom: 190, height: 282 };
+const STORY = { screen: 134, lanes: [200, 310] };
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
 // ---- what can be done: the browser alone knows which operation is chosen, and which model is looked at
@@ -29,9 +29,7 @@ const clientsOf = (view, ctx) => view.clients.filter((name) => !ctx.simple || vi
 const modelsOf = (view, ctx) => (ctx.simple && !ctx.spec.plain ? ctx.question().name.split("/") : Object.keys(view.models));
 const hueOf = (client, ctx) => ctx.view.clients.indexOf(client) + 1;
 const isStory = (view, ctx) => ctx.simple && "noun" in view.operations[0];
-const timeScale = (view, ctx) => scale(0, ctx.simple ? Math.max(...view.operations.map(({ to }) => to)) : view.moments, HISTORY.left, ctx.width - 8);
-const culpritOf = (model, view) => view.order.findLast((i) => model.operations.includes(i) && view.operations[i].kind === "read");
-const isJudged = (ctx) => ctx.revealed && (!ctx.step || ctx.step.final);
+const isJudged = (ctx) => ctx.revealed && (!ctx.simple || ctx.step?.final || !ctx.view.guide.length);
 
 function look(ctx, what) {
   Object.assign(ctx, what);
@@ -86,31 +84,27 @@ function roomOf(own, ctx) {
 
 function drawHistory(parent, view, ctx) {
   const { words, say } = ctx;
-  const { top, lane, bar } = ctx.simple ? OPENING : HISTORY;
-  const x = timeScale(view, ctx);
-  const clients = clientsOf(view, ctx);
-  const yOf = (client) => top + clients.indexOf(client) * lane;
-  mark(parent, "text", "time", { x: ctx.width - 4, y: 13, "text-anchor": "end", class: "fl-node-title fl-soft" }, ctx.simple ? words.time : "");
-  marks(parent, "clients", clients, (name) => name, (g, name) => {
+  const { top, lane, bar } = HISTORY;
+  const x = scale(0, view.moments, HISTORY.left, ctx.width - 8);
+  const yOf = (client) => top + view.clients.indexOf(client) * lane;
+  marks(parent, "clients", view.clients, (name) => name, (g, name) => {
     setAttributes(g, { transform: `translate(20 ${yOf(name) + bar / 2})` });
     mark(g, "line", "life", { x1: 24, x2: ctx.width - 22, class: "fl-history-life" });
     drawShape(g, { shape: "client", hue: hueOf(name, ctx), lead: true }, bar * 0.5);
     mark(g, "text", "name", { y: bar * 0.4 + 14, "text-anchor": "middle", class: "fl-strong" }, nameOf(ctx, name));
   });
   const told = isJudged(ctx) ? view.models[lookedAt(view, ctx)] : { operations: [], order: [] };
-  marks(parent, "bars", view.operations, (_operation, i) => `${i} ${ctx.simple}`, (g, operation, i) => {
+  marks(parent, "bars", view.operations, (_operation, i) => i, (g, operation, i) => {
     const width = round(x(operation.to) - x(operation.from));
     const blamed = told.operations.includes(i);
     const place = told.order.indexOf(i);
     g.flClass = `fl-history-bar fl-history-${operation.kind}${i === chosenOf(ctx) && !ctx.simple ? " fl-history-chosen" : ""}${blamed ? " fl-history-blamed" : ""}`;
     setAttributes(g, { transform: `translate(${round(x(operation.from))} ${yOf(operation.client)})`, class: g.flClass });
-    if (ctx.simple) return drawRequest(g, operation, ctx, { width });
     mark(g, "rect", "bar", { width, height: bar, rx: 6, class: "fl-history-body" });
     const middle = { x: round(width / 2), "text-anchor": "middle" };
     mark(g, "text", "word", { ...middle, y: bar / 2 + 5, class: "fl-strong" }, operation.text);
-    let note = place >= 0 ? `#${place + 1}` : "";
-    if (blamed) note = "⚠";
-    mark(g, "text", "place", { ...middle, y: bar + 14, class: blamed ? "fl-wrong" : "fl-soft" }, note);
+    const note = place >= 0 ? `#${place + 1}` : "";
+    mark(g, "text", "place", { ...middle, y: bar + 14, class: blamed ? "fl-wrong" : "fl-soft" }, blamed ? "⚠" : note);
     listen(g, i, ctx);
     const [low, high] = roomOf(operation, ctx);
     const length = operation.to - operation.from;
@@ -127,62 +121,50 @@ function drawHistory(parent, view, ctx) {
   });
 }
 
-// An operation in its client's color, spelled out if there is room.
-function drawRequest(g, { client, kind, key, value, text }, ctx, { width, blamed }) {
-  const spelled = [ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
-  const lines = spelled.every((one) => widthOf(one, 600) < width) ? spelled : [client, text];
-  const box = mark(g, "g", "request", { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed || kind === "write" });
-  mark(box, "rect", "box", { width, height: OPENING.bar, rx: 10, class: "fl-node-shape" });
-  lines.forEach((one, i) => mark(box, "text", i, { x: width / 2, y: 17 + 18 * i, class: i && width > 80 ? "fl-big" : "fl-strong" }, widthOf(one, 600) < width ? one : ""));
-}
-
 // ---- a user's story: each request is a screen, served by one of two replicas. The first write is slow to reach the second.
 
-function drawItem(parent, key, { noun, value }, { x, y, width, hue }) {
-  const g = mark(parent, "g", key, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${hue}`, "data-lead": Boolean(value) });
-  mark(g, "rect", "box", { x: x - width / 2, y: y - 15, width, height: 30, rx: 10, class: value ? "fl-node-shape" : "fl-history-slot" });
-  mark(g, "text", "noun", { x, y: y + 4.5, class: width > Math.max(80, widthOf(noun, 600, 15) + 16) ? "fl-big" : "fl-strong", "text-decoration": !value && "line-through" }, noun);
+function drawScreen(g, { client, verb, noun, value }, i, { ctx, x, width }) {
+  const size = width > 130 ? "fl-big" : "fl-strong";
+  setAttributes(g, { transform: `translate(${x(i)} 1)` });
+  mark(g, "rect", "card", { x: -width / 2, width, height: STORY.screen, rx: 12, class: "fl-card" });
+  drawShape(mark(g, "g", "user", { transform: "translate(0 38)" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 28);
+  const lines = width > 200 ? [`${i + 1}. ${nameOf(ctx, client)}`, `${verb} ${noun}`] : [`${i + 1}. ${nameOf(ctx, client)}`, verb, noun];
+  marks(g, "lines", lines, String, (row, text, k) => mark(row, "text", "line", { y: 100 + (k - (lines.length - 1) / 2) * 19, class: `${size}${k && !value && ctx.revealed ? " fl-wrong" : ""}` }, text));
 }
 
-function drawStory(parent, { operations, guide }, ctx) {
-  const { words, narrow } = ctx;
-  const done = operations.slice(0, ctx.revealed ? (ctx.step?.at ?? Infinity) + 1 : 0);
-  const right = ctx.width - (narrow ? 18 : 124);
-  const pitch = (right + (narrow ? 4 : 14)) / operations.length;
-  const width = pitch - (narrow ? 4 : 14);
-  const itemHue = ({ key }) => hueOf(operations.find((one) => one.key === key).client, ctx);
-  const [middle, wire] = [(STORY.top + STORY.bottom) / 2, (right + ctx.width) / 2];
-  mark(parent, "path", "copy", { d: `M${right} 25H${wire}V${2 * middle - 24}H${right + 2}`, class: "fl-history-slot", "marker-end": arrowHead(ctx, "plain") });
-  marks(parent, "copying", done.slice(0, 1), () => "copy", (g, write) => {
-    setAttributes(g, { class: "fl-history-slides", style: "--from: 0 -100px" });
-    drawItem(g, "item", narrow ? { ...write, noun: "" } : write, { x: wire, y: middle, width: narrow ? 12 : 104, hue: 1 });
+// A replica's lane turns blue when it gets the first write.
+function drawReplicas(g, { operations, guide, models }, { ctx, x }) {
+  const { words, step } = ctx;
+  const [upper, lower] = STORY.lanes;
+  const missed = guide.findIndex(({ key }) => key);
+  mark(g, "path", "empty", { d: `M${x(0)} ${lower}H${ctx.width - 4}`, class: "fl-history-lane" });
+  mark(g, "path", "stored", { d: `M${x(0)} ${upper}H${ctx.width - 4}M${x(missed + 0.36)} ${lower}H${ctx.width - 4}`, class: "fl-history-lane fl-hue-1" });
+  mark(g, "text", "late", { x: Math.max(100, x(0.3 * missed + 0.2) - ctx.narrow * 14), y: lower - 40, class: "fl-node-title fl-arrow-copy" }, words.late);
+  marks(g, "requests", operations.slice(0, step.at + 1), (_one, i) => i, (row, { kind, key, value }, i) => {
+    const y = STORY.lanes[guide[i].replica - 1];
+    const ends = [STORY.screen + 8, y - (i ? 15 : 28)];
+    const [from, to, back] = kind === "write" ? [...ends, -7] : [...ends.toReversed(), 7];
+    const arrival = x(i ? i + 0.7 : missed + 0.36);
+    setAttributes(row, { class: `fl-hue-${value ? ctx.view.keys.indexOf(key) + 1 : "failed"}` });
+    mark(row, "path", "copy", { d: kind === "write" ? `M${x(i)} ${y}C${x(i) + 60} ${y + 50} ${arrival} ${y + 20} ${arrival} ${lower - 8}` : "", class: "fl-history-dashed", "marker-end": arrowHead(ctx, i ? "plain" : "copy") });
+    mark(row, "path", "arrow", { d: `M${x(i)} ${from}V${to}m-7 ${back}l7 ${-back}l7 ${back}`, class: "fl-history-link" });
+    mark(row, "circle", "dot", { cx: x(i), cy: y, r: 9, class: "fl-history-link", style: "fill: var(--fl-card)" });
   });
-  mark(parent, "text", "late", { x: wire, y: 15, "text-anchor": "middle", class: "fl-node-title" }, narrow ? "" : words.late);
-  marks(parent, "replicas", [1, 2 * middle - STORY.replica], String, (g, y, i) => {
-    mark(g, "rect", "card", { y, width: right, height: STORY.replica, rx: 12, class: "fl-history-replica" });
-    drawShape(mark(g, "g", "node", { transform: `translate(26 ${y + 24})` }), { shape: "database", hue: 0, text: narrow ? String(i + 1) : "" }, 15);
-    mark(g, "text", "name", { x: 52, y: y + 29, class: "fl-big" }, narrow ? "" : ctx.say(words.replica, { name: i + 1 }));
-    const step = isJudged(ctx) ? guide.find(({ key }) => key) : ctx.step;
-    const writes = done.filter(({ kind }) => kind === "write");
-    if (i && step?.key) writes.reverse();  // The callout points at the last item.
-    const size = Math.max(...operations.map(({ noun }) => widthOf(noun, 600, narrow ? 12 : 18))) + 16;
-    const xOf = (k) => (narrow ? 48 : 156) + k * (size + 6) + size / 2;
-    marks(g, "items", writes, ({ key }) => key, (item, write, k) => drawItem(item, "item", { ...write, value: !i || write !== done[0] }, { x: xOf(k), y: y + 24, width: size, hue: i && write === done[0] ? "failed" : itemHue(write) }));
-    const x = xOf(writes.length - 0.5);
-    callout(ctx, g, "says", step?.replica === i + 1 && step.says, { x, y: y + 24, side: "right", width: right - x - 8, tone: step?.key ? "failed" : "plain" });
+  marks(g, "replicas", STORY.lanes, String, (row, y, i) => {
+    drawShape(mark(row, "g", "store", { transform: `translate(${x(0)} ${y})` }), { shape: "database", hue: 1 - i, lead: !i }, 21);
+    mark(row, "text", "name", { x: Math.max(40, x(0) - (ctx.narrow ? 10 : 0)), y: y + 40, class: "fl-node-title" }, ctx.say(words.replica, { name: i + 1 }));
   });
-  marks(parent, "screens", operations, (_one, i) => i, (g, one, i) => {
-    const ends = guide[i].replica === 2 ? [STORY.bottom + 26, STORY.bottom + 6] : [STORY.top - 25, STORY.top - 6];
-    const [from, to] = one.kind === "write" ? ends.toReversed() : ends;
-    const back = 7 * Math.sign(from - to);
-    setAttributes(g, { transform: `translate(${round(i * pitch + width / 2)} 0)`, "text-anchor": "middle", class: `fl-hue-${one.value ? itemHue(one) : "failed"}`, opacity: i > ctx.step?.at ? 0.3 : 1 });
-    mark(g, "rect", "card", { x: -width / 2, y: STORY.top, width, height: STORY.bottom - STORY.top, rx: 12, class: "fl-card" });
-    mark(g, "path", "request", { d: `M0 ${from}V${to}m-7 ${back}L0 ${to}l7 ${back}`, class: "fl-history-link" });
-    drawShape(mark(g, "g", "user", { transform: `translate(0 ${STORY.top + 24})` }), { shape: "client", hue: hueOf(one.client, ctx), lead: true }, width < 150 ? 15 : 20);
-    const lines = [nameOf(ctx, one.client), one.verb];
-    marks(g, "lines", width < 150 ? lines : [`${i + 1}. ${lines.join(" ")}`], String, (row, text, k) => mark(row, "text", "line", { y: STORY.top + (width < 150 ? 50 : 60) + 15 * k, class: width < 150 ? "fl-strong" : "fl-big" }, text));
-    drawItem(g, "item", one, { x: 0, y: STORY.bottom - 25, width: Math.min(width * 0.92, 140), hue: one.value ? itemHue(one) : "failed" });
-  });
+  const broken = step.final && Object.keys(models).find((name) => models[name].status === "violated");
+  const says = broken ? `${SIGN.violated} ${words.names[broken]}` : (step.key || step.final) && words.missing;
+  callout(ctx, g, "says", says, { x: x(missed), y: lower + 14, side: "below", tone: "failed", width: 2 * (x(missed) - x(0) - 32) });
+}
+
+function drawStory(g, view, ctx) {
+  const pitch = (ctx.width + 6) / view.operations.length;
+  const scene = { ctx, width: pitch - 8, x: (i) => round((i + 0.5) * pitch - 3) };
+  setAttributes(g, { "text-anchor": "middle" });
+  marks(g, "screens", view.operations, (_one, i) => i, (row, one, i) => drawScreen(row, one, i, scene));
+  marks(g, "replicas", ctx.step ? ["both"] : [], String, (row) => drawReplicas(row, view, scene));
 }
 
 function listen(g, index, ctx) {
@@ -201,13 +183,11 @@ function lookedAt(view, ctx) {
   return ctx.model ?? names.findLast((name) => view.models[name].status === "violated") ?? names[0];
 }
 
-const reasonOf = (name, { models }, { words }) => `${words.names[name]}: ${words.status[models[name].status]}. ${models[name].reason}`;
-
 // Room for any model's verdict, so that the map stays put when one is selected.
-const reasonHeight = (width, view, ctx) => 17 * Math.max(...Object.keys(view.models).map((name) => inLines(reasonOf(name, view, ctx), width - 4).length));
+const reasonHeight = (width, view) => 17 * Math.max(...view.log.map((verdict) => inLines(verdict, width - 4).length));
 
 function drawReason(view, ctx) {
-  const text = ctx.revealed && !ctx.simple ? reasonOf(lookedAt(view, ctx), view, ctx) : "";
+  const text = ctx.revealed && !ctx.simple ? view.log[Object.keys(view.models).indexOf(lookedAt(view, ctx))] : "";
   const group = mark(ctx.svg, "g", "reason", { "aria-live": "polite", class: "fl-answer" });
   const [first, ...others] = inLines(text, ctx.width - 4);
   paragraph(group, "lines", ctx.narrow ? text : `${first} ${fitting(others.join(" "), ctx.width - 4)}`, { x: 2, y: REASON_Y, width: ctx.width - 4 });
@@ -236,7 +216,7 @@ function drawMap(parent, view, ctx) {
   const { words, width } = ctx;
   const group = mark(parent, "g", "map", { role: "group", "aria-label": words.map, class: "fl-answer" });
   // Until the prediction, a phone's picture is too short for the map.
-  setAttributes(group, { transform: ctx.narrow ? `translate(0 ${reasonHeight(width, view, ctx)})` : null, display: ctx.narrow && !ctx.revealed ? "none" : null });
+  setAttributes(group, { transform: ctx.narrow ? `translate(0 ${reasonHeight(width, view)})` : null, display: ctx.narrow && !ctx.revealed ? "none" : null });
   const [first, last] = ["writes follow reads", "read your writes"].map((name) => boxOf(name, width));
   const [left, top] = [round(first.x - first.width / 2 - 2.5), sessionsTop(width)];
   mark(group, "rect", "sessions", { x: left, y: top, width: round(last.x + last.width / 2 + 2.5 - left), height: last.y + last.height + 5 - top, rx: 10, class: "fl-history-sessions" });
@@ -263,50 +243,72 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-function cardsOf(view, ctx) {
-  let top = ctx.simple ? OPENING.top + 8 + clientsOf(view, ctx).length * OPENING.lane : REASON_Y + 44;
-  if (isStory(view, ctx)) top = STORY.height;
-  const [columns, short, tall] = ctx.simple && !ctx.narrow ? [2, 54, 166] : [1, 46, 140];
-  return { top, columns, height: ctx.spec.plain ? short : tall };
+function cardsOf(width, view, ctx) {
+  const lanes = clientsOf(view, ctx).length;
+  if (isStory(view, ctx)) return { top: STORY.screen + 24, columns: 1, height: 56 };
+  if (ctx.spec.plain) return { top: REASON_Y + 40, columns: 1, height: 52 };
+  return { top: 1, columns: lanes > 2 && width > 700 ? 2 : 1, height: OPENING.top + lanes * OPENING.lane + 46 };
 }
 
-// The operations slide from the timeline into the order that a model found, or line up to show where it fails.
-function drawOrder(g, name, checked, { view, ctx, left, top, width }) {
-  const model = view.models[name];
-  let order = model.order.length ? model.order : view.order.filter((i) => model.operations.includes(i));
-  if (!checked || (!model.order.length && ["linearizable", "sequential"].includes(name))) ({ order } = view);
-  const [pitch, y] = [(width - 16) / Math.max(3, order.length), top + (ctx.narrow ? 48 : 64)];
-  const culprit = order.indexOf(culpritOf(model, view));
-  marks(g, "order", order, (i) => `${i} ${checked}`, (slot, i, k) => {
-    const [one, x] = [view.operations[i], left + 12 + k * pitch];
-    const from = [timeScale(view, ctx)(one.from) - x, OPENING.top + clientsOf(view, ctx).indexOf(one.client) * OPENING.lane - y];
-    setAttributes(slot, { transform: `translate(${round(x)} ${y})`, class: checked && "fl-history-slides", style: `--from: ${from[0]}px ${from[1]}px; animation-delay: ${k * 200}ms` });
-    if (checked) return drawRequest(slot, one, ctx, { width: pitch - 8, blamed: k === culprit });
-    mark(slot, "rect", "slot", { width: pitch - 8, height: OPENING.bar, rx: 10, class: "fl-history-slot" });
-    return mark(slot, "text", "place", { x: pitch / 2 - 4, y: 27, "text-anchor": "middle", class: "fl-big fl-soft" }, String(k + 1));
+// An operation in its client's color, spelled out if there is room.
+function drawRequest(g, { client, kind, key, value, text }, ctx, { width, blamed }) {
+  const spelled = [ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
+  const lines = spelled.every((one) => widthOf(one, 600) < width - 4) ? spelled : [client, text];
+  setAttributes(g, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed || kind === "write" });
+  mark(g, "rect", "box", { x: -width / 2, width, height: OPENING.bar, rx: 6, class: "fl-node-shape" });
+  lines.forEach((one, i) => mark(g, "text", i, { y: 16 + 17 * i, class: i && width > 80 ? "fl-big" : "fl-strong" }, widthOf(one, 600) < width ? one : ""));
+}
+
+// The history as one model sees it. Once checked, the operations slide into the order that it found, or show where it fails.
+function drawAttempt(g, name, checked, { view, ctx, width }) {
+  const model = checked ? view.models[name] : { order: [], operations: [] };
+  const clients = clientsOf(view, ctx);
+  const end = Math.max(...view.operations.map(({ to }) => to));
+  const x = scale(0, end, ctx.narrow ? 30 : 70, width - 12);
+  const yOf = (client) => OPENING.top + clients.indexOf(client) * OPENING.lane;
+  const bottom = yOf(clients.at(-1)) + OPENING.bar;
+  const culprit = model.operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from).findLast(({ kind }) => kind === "read");
+  marks(g, "lanes", clients, String, (lane, client) => {
+    mark(lane, "rect", "track", { x: x(0), y: yOf(client), width: x(end) - x(0), height: OPENING.bar, rx: 6, class: "fl-history-track" });
+    drawShape(mark(lane, "g", "user", { transform: `translate(28 ${yOf(client) + 21})`, display: ctx.narrow && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 18);
+    mark(lane, "text", "name", { x: x(0) - 20, y: yOf(client) + 26, class: "fl-big" }, client);
   });
-  paragraph(g, "reason", order.length ? "" : model.reason, { x: left + 12, y: y + 24, width: width - 24 });
-  const [says, x, tone] = culprit < 0 ? [model.order.length && ctx.words.fits, width / 2, "ok"] : [ctx.words.fails[Math.sign(view.operations[order[culprit]].value)], 8 + (culprit + 0.5) * pitch, "failed"];
-  callout(ctx, g, "says", (isJudged(ctx) || ctx.step?.name === name) && says, { x: left + x, y: y + OPENING.bar + 3, side: "below", tone });
+  const finished = view.operations.filter(({ kind, key, to }) => name === "linearizable" && kind === "write" && key === culprit?.key && to < culprit.from);
+  marks(g, "finished", finished.slice(-1), () => "write", (row, { client, to }) => {
+    mark(row, "path", "line", { d: `M${x(to) + 1} ${OPENING.top - 3}V${bottom + 4}`, class: "fl-history-dashed fl-hue-0" });
+    mark(row, "text", "label", { x: x(to) + 10, y: yOf(client) + 25, class: "fl-node-title" }, to === endOf(client, view.operations) && x(to) < width - 160 ? ctx.words.finished : "");
+  });
+  marks(g, "requests", view.operations, (_one, i) => i, (row, one, i) => {
+    const [from, to] = model.order.length ? [0.02, 0.98].map((side) => (model.order.indexOf(i) + side) * end / model.order.length) : [one.from, one.to];
+    setAttributes(row, { style: `translate: ${round(x((from + to) / 2))}px ${yOf(one.client)}px` });
+    drawRequest(row, one, ctx, { width: round(x(Math.min(to - from, one.to - one.from)) - x(0)), blamed: one === culprit });
+  });
+  // A callout under an upper lane would cover the next one.
+  const fails = culprit?.client === clients.at(-1) && ctx.words.fails[Math.sign(culprit.value)];
+  const says = model.order.length ? ctx.words.fits : fails;
+  mark(g, "text", "time", { x: x(end), y: bottom + 26, "text-anchor": "end", class: "fl-node-title fl-soft" }, says ? "" : ctx.words.time);
+  callout({ width: width - 8, narrow: ctx.narrow }, g, "says", says, { x: fails ? x((culprit.from + culprit.to) / 2) : width / 2, y: bottom + 2, side: "below", tone: fails ? "failed" : "ok" });
 }
 
 function drawVerdicts(names, view, ctx) {
   const { words, spec: { plain } } = ctx;
-  const { top: first, columns, height } = cardsOf(view, ctx);
+  const { top, columns, height } = cardsOf(ctx.width, view, ctx);
   const width = (ctx.width + 10) / columns - 12;
-  marks(ctx.svg, "verdicts", names, (name) => name, (parent, name, i) => {
+  marks(ctx.svg, "verdicts", names, (name) => name, (g, name, i) => {
     const { status } = view.models[name];
-    const result = isJudged(ctx) ? words.status[status] : "";
-    const [left, top, airy] = [1 + (i % columns) * (width + 12), first + Math.floor(i / columns) * height, columns > 1 && width > 380];
-    const baseline = columns > 1 ? Math.min(28, height * 0.39) : 18;
-    const g = mark(parent, "g", "card", { transform: `translate(${left} ${top})` });
-    mark(g, "rect", "box", { width, height: height - 5, rx: 12, class: "fl-card" });
-    mark(g, "text", "name", { x: 12, y: baseline, class: !ctx.narrow && widthOf(words.names[name], 600, 15) < width - 110 ? "fl-big" : "fl-strong" }, words.names[name]);
-    mark(g, "text", "text", { x: 12, y: baseline + (airy ? 19 : 16), style: airy && "font-size: 13.5px" }, words.promises[name]);
-    const verdict = widthOf(`${words.names[name]} ${result}`, 600, 14) < width - 30 ? result : "";
-    mark(g, "text", "result", { x: width - 10, y: baseline, "text-anchor": "end", class: `fl-node-title ${status === "ok" ? "fl-good" : "fl-wrong"}` }, result && (verdict || SIGN[status]));
-    makePressable(g, `fl-press fl-told fl-history-is-${result && status}`, `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
-    if (!plain) drawOrder(parent, name, isJudged(ctx) || i < ctx.step?.checked, { view, ctx, left, top, width });
+    const result = isJudged(ctx) ? (!plain && words.allows[status]) || words.status[status] : "";
+    const wide = width > 740;
+    const y = wide ? 29 : 20;
+    setAttributes(g, { transform: `translate(${1 + (i % columns) * (width + 12)} ${top + Math.floor(i / columns) * height})` });
+    mark(g, "rect", "box", { width, height: height - 8, rx: 12, class: "fl-card" });
+    mark(g, "text", "name", { x: 14, y, class: wide ? "fl-big" : "fl-strong" }, words.names[name]);
+    const beside = { x: 34 + Math.max(...names.map((one) => widthOf(words.names[one], 600, 15))), y, style: "font-size: 14px" };
+    mark(g, "text", "text", wide ? beside : { x: 14, y: y + 17, style: null }, words.promises[name]);
+    const taken = wide ? beside.x + widthOf(words.promises[name], 400, 14) : widthOf(words.names[name], 600);
+    const verdict = taken + widthOf(result, 600, 13) < width - 52 ? result : "";
+    mark(g, "text", "result", { x: width - 12, y, "text-anchor": "end", class: `fl-node-title ${status === "ok" ? "fl-good" : "fl-wrong"}` }, result && `${SIGN[status]} ${verdict}`);
+    makePressable(g, "fl-press fl-told", `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
+    if (!plain) drawAttempt(g, name, isJudged(ctx) || i < ctx.step?.checked, { view, ctx, width });
   });
 }
 
@@ -325,10 +327,10 @@ function arrowsFrom(strong, weaker, view, width) {
 
 export const picture = {
   height(width, view, ctx) {
-    const { top, columns, height } = cardsOf(view, ctx);
+    const { top, columns, height } = cardsOf(width, view, ctx);
     if (ctx.simple || ctx.spec.plain) return top + modelsOf(view, ctx).length / columns * height;
     if (!ctx.narrow) return MAP.height;
-    return ctx.revealed ? NARROW.height + reasonHeight(width, view, ctx) : NARROW.covered;
+    return ctx.revealed ? NARROW.height + reasonHeight(width, view) : NARROW.covered;
   },
   actions,
   prepare(view, ctx) {
@@ -336,9 +338,9 @@ export const picture = {
   },
 
   draw(view, ctx) {
-    marks(ctx.svg, "scene", [isStory(view, ctx)], String, (g, story) => (story ? drawStory : drawHistory)(g, view, ctx));
+    marks(ctx.svg, "scene", ctx.simple && !ctx.spec.plain ? [] : [isStory(view, ctx)], String, (g, story) => (story ? drawStory : drawHistory)(g, view, ctx));
     const listed = ctx.simple || ctx.spec.plain;
-    drawVerdicts(listed ? modelsOf(view, ctx) : [], view, ctx);
+    drawVerdicts(listed && !(isStory(view, ctx) && ctx.step) ? modelsOf(view, ctx) : [], view, ctx);
     drawReason(view, ctx);
     marks(ctx.svg, "map", listed ? [] : ["map"], String, (parent) => {
       drawMap(parent, view, ctx);

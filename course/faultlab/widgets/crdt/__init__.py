@@ -459,7 +459,7 @@ class CrdtPanel(StepsPanel):
                    _("A PN-Counter takes the maximum for each replica, so A's likes count only once."),
                    what_b),
             preset("summed", _("Merging by addition"),
-                   _("A safe merge is idempotent: repeating it changes nothing."),
+                   _("A safe merge takes the maximum per replica, so a duplicate changes nothing."),
                    what_b, kind="SummedCounter"),
             preset("add_wins", _("Concurrent add and remove"),
                    _("A removes only the addition it has seen, so B's new one survives."),
@@ -508,9 +508,9 @@ class CrdtPanel(StepsPanel):
             "copy": _("Extra copy"),
             "origin": _("From {name}"),
             "local": _("Its own"),
-            "again": _("Again"),
             "twice": _("The same likes, counted again"),
-            "expected": _("{value}, not {n}"),
+            "safe": _("Safe merge: one count per replica"),
+            "safe_sum": _("max({a}, {a}) from A + {b} from B"),
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
@@ -520,7 +520,6 @@ class CrdtPanel(StepsPanel):
             "lean": _("Optimized"),
             "lattice": _("Each state includes those linked below it. The ⊔ sign marks the result of a merge."),
             "node": _("State {n}. Value: {value}. Stored data: {detail}"),
-            "ghost": _("More duplicates would give {values}, and so on."),
             "no_join": _("✗ This merge isn't idempotent: a duplicate message changes the state again."),
             "not_above": _("✗ This merge loses updates: the result doesn't include both states."),
             "is_join": _("✓ Repeating the last merge wouldn't change the state."),
@@ -535,6 +534,8 @@ class CrdtPanel(StepsPanel):
         run = Run(kind, self.learner if own else TYPES[kind], params["skew"]).play(steps)
         sizes = sizes_of(run, steps, params["skew"])
         after = Run(kind, run.cls, params["skew"]).play([*steps, sync()])
+        # The story of the duplicate opens with both messages in flight.
+        opening = len(steps) - 2 if kind in COUNTERS and not own and steps == list(map(checked, repeated())) else 0
         return {
             "names": list(NAMES),
             "rule": run.cls.__name__ if own else _(RULES[kind]),
@@ -547,7 +548,8 @@ class CrdtPanel(StepsPanel):
             "parts": [_(name) for name in _PARTS.get("" if own else kind, [N_("Stored data")])],
             "lattice": lattice_of(run),
             "sizes": sizes,
-            "guide": _steps(run),
+            "opening": opening,
+            "guide": [one | {"since": opening, "skip_ms": 0} for one in _steps(run) if one["at"] > opening],
             "answers": answers(run, sizes),
             "numbers": numbers(run, after, sizes),
             "summary": summary(run),
@@ -565,37 +567,27 @@ def _likes(run: Run) -> list[list[dict[str, int]]]:
 
 
 def _steps(run: Run) -> list[Step]:
-    """`says` is a callout at `replica`, or at the newest message if there is no replica."""
+    """Playback pauses at each message. `says` is a callout at `replica`."""
     texts = [in_words(run.kind, step) for step in run.done]
     callouts: dict[int, Step] = {}
     for i, step in enumerate(run.done):
-        if step["do"] == ADD and run.kind in COUNTERS:
-            texts[i] = ngettext("{at} gets {n} like.", "{at} gets {n} likes.", step["by"], at=step["at"])
-        elif step["do"] == SEND and not step["note"]:
-            callouts[i + 1] = {"says": _("A copy of {name}'s state", name=step["from"])}
-        elif step["do"] == DUPLICATE and not step["note"]:
-            texts[i] = _("The network duplicates the message.")
-            callouts[i + 1] = {"says": _("The same state again")}
-        elif step["do"] == DELIVER and step["merges"]:
+        if step["do"] == DELIVER and step["merges"]:
             merge = step["merges"][0]
             values = {name: value_text(run.kind, run.states[merge[name]]) for name in ("before", "sent", "after")}
             texts[i] = _("{to} has {before}, merges in {sent}, and gets {after}.", to=merge["to"], **values)
             says = _("Nothing new") if merge["before"] == merge["after"] else _("Treated as new")
             callouts[i + 1] = {"says": says, "replica": merge["to"]}
-    return [one | callouts.get(one["at"], {}) for one in _captions(texts, callouts)]
+    pauses = [*callouts, *(message.sent for message in run.messages)]
+    return [one | callouts.get(one["at"], {}) for one in _captions(texts, pauses)]
 
 
 def sizes_of(run: Run, steps: Sequence[Step], skew_s: float) -> dict[str, list[int]]:
     """The metadata after each step: of both OR-Sets if it is one of them, else of the type alone."""
-    mine = [frame["size"] for frame in run.frames]
-    both = {"ORSetNaive": "naive", "ORSet": "lean"}
-    if run.kind not in both:
-        return {"own": mine}
-    found = {}
-    for kind, name in both.items():
-        frames = run.frames if kind == run.kind else Run(kind, TYPES[kind], skew_s).play(steps).frames
-        found[name] = [frame["size"] for frame in frames]
-    return found
+    runs = {"own": run}
+    both = {"naive": "ORSetNaive", "lean": "ORSet"}
+    if run.kind in both.values():
+        runs = {name: run if k == run.kind else Run(k, TYPES[k], skew_s).play(steps) for name, k in both.items()}
+    return {name: [frame["size"] for frame in one.frames] for name, one in runs.items()}
 
 
 def shown(run: Run) -> list[str]:

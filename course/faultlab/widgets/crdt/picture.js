@@ -5,13 +5,11 @@ import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, clamp, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
-const SCENE = { card: 204, network: 280, bottom: 318, gap: 14 };
+const SCENE = { card: 204, network: 284, bottom: 320, gap: 14 };
 const HEART = "M0 10C-17 -2 -8 -16 0 -6C8 -16 17 -2 0 10z";
 const STRIPS = { pitch: 180, height: 110 };
 const HEIGHT = 372;
 const LATTICE = { top: 42, bottom: HEIGHT - 54, pitch: 64, text: 24, ghost: 24, badge: 17 };
-// On a phone, text wraps to more lines.
-const NARROW = { lattice: 40 };
 
 // After how many steps the cursor stands.
 const stepAt = (view, ctx) => Math.min(Math.floor(ctx.time + 1e-6), view.steps.length);
@@ -72,24 +70,25 @@ function actions(view, ctx) {
 
 // The opening view leaves out the last replica if it takes no part.
 const namesOf = ({ view, simple }) => view.names.filter((name, i) => i < 2 || !simple || view.steps.some((step) => step.do === "sync" || [step.at, step.from, step.to].includes(name)));
-// Likes in a message or two speak for themselves. Any other run also lists its steps.
-const isPlain = (view, ctx) => ctx.simple && view.likes && view.messages.length <= 2 && ctx.question().name === "b";
+// The story of the duplicated likes speaks for itself. Any other run also lists its steps.
+const isPlain = (view, ctx) => ctx.simple && view.likes && view.opening > 0;
 
 // Until the prediction, the scene stops before the first step that could give the answer away.
 function sceneOf(view, ctx) {
   const telling = view.steps.findIndex(({ merges, idle }) => merges.length || idle);
-  const time = Math.min(ctx.time + 1e-6, ctx.revealed || telling < 0 ? view.steps.length : telling);
+  const time = clamp(ctx.time + 1e-6, isPlain(view, ctx) ? view.opening : 0, ctx.revealed || telling < 0 ? view.steps.length : telling);
   const names = namesOf(ctx);
   const width = (ctx.width - 2 + SCENE.gap) / names.length - SCENE.gap;
   const portOf = (name) => scale(0, names.length - 1, 0.08 * ctx.width, 0.92 * ctx.width)(names.indexOf(name));
   return { view, ctx, time, now: Math.floor(time), names, width, portOf, leftOf: (name) => 1 + names.indexOf(name) * (width + SCENE.gap) };
 }
 
+const drawHeart = (g, x, y, size, hue) => mark(g, "path", "heart", { d: HEART, transform: `translate(${round(x)} ${y}) scale(${round(size / 26)})`, class: `fl-crdt-like${hue ? ` fl-hue-${hue}` : ""}` });
+
 // Likes that don't fit in `width` are written as a number.
 function drawLikes(g, count, { x, width, pitch }) {
   const fits = count > 0 && count * pitch <= width;
-  marks(g, "hearts", Array.from({ length: fits ? count : 0 }), (_like, k) => k, (like, _like, k) =>
-    mark(like, "path", "heart", { d: HEART, transform: `translate(${x + (k + 0.5) * pitch} 0) scale(${round(pitch / 26)})`, class: "fl-crdt-like" }));
+  marks(g, "hearts", Array.from({ length: fits ? count : 0 }), (_like, k) => k, (like, _like, k) => drawHeart(like, x + (k + 0.5) * pitch, 0, pitch));
   mark(g, "text", "count", { x: x + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, fits ? "" : fitting(String(count), width * 0.8, 600));
 }
 
@@ -102,17 +101,20 @@ function drawReplica(g, name, i, { view, ctx, now, width, leftOf }) {
   const pad = roomy ? 20 : 8;
   const card = mark(g, "g", "card", { transform: `translate(${round(leftOf(name))} 1)`, "data-abridged": true });
   mark(card, "rect", "box", { width, height: SCENE.card, rx: 12, class: "fl-card" });
-  mark(card, "line", "divider", { x2: width, y1: 67, y2: 67, class: "fl-card" });
   mark(card, "title", "stored", {}, `${name}: ${value} (${detail})`);
   drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1, lead: true }, 20);
   mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 300 ? say(words.at, { name }) : "");
-  const total = wrong ? say(words.expected, { value, n: value - excess }) : value;
-  const size = widthOf(total, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
-  mark(card, "text", "value", { x: width - pad, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value${wrong ? " fl-wrong" : ""}` }, fitting(total, (width - 56) * 0.8, 600));
+  const size = widthOf(value, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
+  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value${wrong ? " fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
+  // A bare total is one pile, with no record of where its likes came from.
+  const piled = view.likes && ctx.params.kind === "SummedCounter";
+  const [columns, pitch] = width > 380 ? [8, 44] : [4, Math.min(40, width / 4.6)];
+  marks(card, "pile", Array.from({ length: piled && value <= 12 ? value : 0 }), (_like, k) => k, (like, _like, k) =>
+    drawHeart(like, width / 2 + (k % columns - (Math.min(columns, value) - 1) / 2) * pitch, 128 + (Math.floor(k / columns) - (Math.ceil(value / columns) - 1) / 2) * pitch, pitch, wrong && k >= value - excess ? "failed" : i + 1));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
-  const rows = [...origins, [words.again, excess, "failed"]].filter(([, count]) => count);
+  const rows = origins.filter(([, count]) => count && !piled);
   marks(card, "likes", rows, ([label]) => label, (row, [label, count, hue], k) => {
-    setAttributes(row, { transform: `translate(${pad} ${135 + (k - (rows.length - 1) / 2) * (rows.length > 3 ? 31 : 41)})`, class: `fl-hue-${hue}` });
+    setAttributes(row, { transform: `translate(${pad} ${135 + (k - (rows.length - 1) / 2) * 41})`, class: `fl-hue-${hue}` });
     mark(row, "text", "origin", { y: 5, class: roomy ? "fl-big" : "fl-strong" }, label);
     drawLikes(row, count, roomy ? { x: 84, width: width - 110, pitch: 40 } : { x: 52, width: width - 62, pitch: Math.max(18, Math.floor((width - 62) / 5.2)) });
   });
@@ -122,11 +124,11 @@ function drawReplica(g, name, i, { view, ctx, now, width, leftOf }) {
     clipped(row, "text", parts[k], { x: pad, y: 107 + k * 60, width: (width - 2 * pad) * (roomy ? 0.8 : 1), count: 2, className: roomy ? "fl-strong fl-big" : "fl-strong" });
   });
   const says = ctx.arrived && ctx.step?.replica === name && (wrong ? words.twice : (view.likes || !ctx.step.final) && ctx.step.says);
-  callout(ctx, g, "says", says, { x: leftOf(name) + Math.min(164, width / 2), y: SCENE.card - 6, side: "below", tone: wrong ? "failed" : "plain" });
+  callout(ctx, g, "says", says, { x: leftOf(name) + width / (roomy ? 2 : 4), y: SCENE.card + 3, side: "below", tone: wrong ? "failed" : "plain" });
 }
 
 // A message leaves its sender, waits in the network, and goes on to its receiver. In a plain run, it leaves an outline behind.
-function drawMessages(stage, { view, ctx, time, now, portOf }) {
+function drawMessages(stage, { view, ctx, time, portOf }) {
   const listed = view.messages.filter(({ sent, end }) => isPlain(view, ctx) || (time > sent - 0.99 && time < (end ?? Infinity)));
   const pitch = Math.min(ctx.narrow ? 116 : 170, ctx.width / listed.length);
   const [width, heart] = [pitch * 0.88, ctx.narrow ? 18 : 30];
@@ -141,8 +143,17 @@ function drawMessages(stage, { view, ctx, time, now, portOf }) {
     mark(letter, "text", "label", { y: -12, "text-anchor": "middle", class: "fl-node-title" }, fitting(label, width - 8, 600));
     const room = value > 0 ? Math.min(width, value * heart) : width;
     drawLikes(mark(letter, "g", "likes", { transform: "translate(0 12)" }), value, { x: -room / 2, width: room, pitch: heart });
-    callout(ctx, g, "says", m.sent === now && ctx.arrived && ctx.step?.says, { x, y: SCENE.network - 36 });
   });
+}
+
+// What the same two messages do to a counter with one count per replica.
+function drawSafeMerge(g, { A, B }, ctx) {
+  const pad = ctx.narrow ? 12 : 24;
+  setAttributes(g, { transform: `translate(0 ${SCENE.network})`, class: "fl-hue-ok" });
+  mark(g, "rect", "card", { x: 1, y: -34, width: ctx.width - 2, height: 68, rx: 12, class: "fl-crdt-letter" });
+  mark(g, "text", "title", { x: pad, y: -7, class: ctx.narrow ? "fl-strong" : "fl-big" }, ctx.words.safe);
+  mark(g, "text", "sum", { x: pad, y: 17, class: "fl-big fl-good" }, ctx.say(ctx.words.safe_sum, { a: A, b: B }));
+  mark(g, "text", "total", { x: ctx.width - pad, y: 10, "text-anchor": "end", class: "fl-huge fl-good" }, String(A + B));
 }
 
 function drawStep(g, step, i, { view, ctx, now }) {
@@ -201,12 +212,16 @@ const run = {
 
   tick(view, ctx) {
     const scene = sceneOf(view, ctx);
-    const pipes = scene.names.map(scene.portOf).map((x) => `M${x} ${SCENE.card}V${SCENE.network - 28}q0 28 ${28 * Math.sign(Math.round(ctx.width / 2 - x))} 28H${ctx.width / 2}`);
+    const pipes = scene.names.map(scene.portOf).map((x) => `M${x} ${SCENE.card + 6}V${SCENE.network - 28}q0 28 ${28 * Math.sign(Math.round(ctx.width / 2 - x))} 28H${ctx.width / 2}`);
     paragraph(ctx.svg, "rule", view.rule, { x: 2, y: 13, width: ctx.width * (ctx.narrow ? 0.98 : 0.85), className: "fl-strong fl-crdt-rule" });
     const stage = mark(ctx.svg, "g", "stage", { transform: `translate(0 ${ruleHeight(ctx)})` });
-    mark(stage, "path", "network", { d: pipes.join(""), class: "fl-crdt-network" });
+    const compares = isPlain(view, ctx) && ctx.step?.final;
+    const network = mark(stage, "g", "network", { display: compares && "none" });
+    if (isPlain(view, ctx)) pipes.push(`M${scene.portOf("B") - 9} ${SCENE.card + 16}l9 -10l9 10`);
+    mark(network, "path", "pipes", { d: pipes.join(""), class: "fl-crdt-network" });
     marks(stage, "replicas", scene.names, String, (g, name, i) => drawReplica(g, name, i, scene));
-    drawMessages(stage, scene);
+    drawMessages(network, scene);
+    marks(stage, "safe", compares ? [view.likes.at(-1)[1]] : [], () => "card", (g, likes) => drawSafeMerge(g, likes, ctx));
     const sizes = ctx.step ? ctx.question().options.filter(({ value }) => value in view.sizes) : [];
     marks(stage, "sizes", sizes, ({ value }) => value, (g, option, i) => drawSize(g, option, i, scene));
     marks(stage, "steps", sizes.length || isPlain(view, ctx) ? [] : view.steps, (_step, i) => i, (g, step, i) => drawStep(g, step, i, scene));
@@ -276,20 +291,17 @@ function drawGhosts(parent, merge, ctx, { start, top }) {
   });
 }
 
-function drawVerdict(parent, merge, ctx) {
-  const { words, say } = ctx;
+function drawVerdict(parent, merge, { words, width }) {
   const bad = merge && (merge.again.length || !merge.above);
   const text = !merge ? words.no_merge : merge.again.length ? words.no_join : merge.above ? words.is_join : words.not_above;
   const look = merge ? `fl-strong ${bad ? "fl-wrong" : "fl-good"}` : "fl-soft";
-  const more = merge?.again.length ? say(words.ghost, { values: merge.again.join(", ") }) : "";
-  const below = paragraph(parent, "verdict", text, { x: 0, y: HEIGHT - 24, width: ctx.width, className: look });
-  paragraph(parent, "ghost", more, { x: 0, y: below + 1, width: ctx.width, className: "fl-soft" });
+  paragraph(parent, "verdict", text, { x: 0, y: HEIGHT - 24, width, className: look });
 }
 
 export const picture = {
   left: (_width, ctx) => (ctx.simple || ctx.narrow ? 8 : 100),
   timeline,
   actions,
-  views: { run, lattice: { height: (_width, _view, ctx) => HEIGHT + (ctx.narrow ? NARROW.lattice : 0), cursor: false, tick: drawLattice }, cost },
+  views: { run, lattice: { height: HEIGHT + 16, cursor: false, tick: drawLattice }, cost },
   restart(ctx) { ctx.replica = ctx.letter = null; },
 };

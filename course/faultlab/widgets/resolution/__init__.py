@@ -15,6 +15,7 @@ Each value says whose additions it holds, so that what is lost is computed and n
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from faultlab.i18n import N_, _
@@ -185,12 +186,10 @@ class ResolutionPanel(Panel):
         return {
             "title": _("Resolving a write conflict"),
             "chance": False,
-            "question": self._what_is_left(
-                _("Replicas A and B each increment the same counter. Which increment is lost under last writer wins?")
-            ),
+            "question": self._presets()[0]["question"],
             "controls": [
                 slider("heard", _("Arrival time at B"), 7.5, HEARD_MIN_S, HEARD_MAX_S, 0.5, _("s"), drawn=True),
-                slider("skew", _("B's clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 0.5, _("s")),
+                slider("skew", _("B's clock error"), 0, -SKEW_MAX_S, SKEW_MAX_S, 0.5, _("s")),
                 choice("settle", _("Sibling resolution"), SUM, settles, menu=True),
                 slider("a", _("A's increment"), 3, 1, BY_MAX, 1),
                 slider("b", _("B's increment"), 5, 1, BY_MAX, 1),
@@ -210,7 +209,6 @@ class ResolutionPanel(Panel):
     def _presets(self) -> list[dict[str, Any]]:
         options = [("one", _("Yes")), ("none", _("No"))]
         larger = _("A counter keeps concurrent writes as siblings, and A picks the larger. Is an increment lost?")
-        settled = question(larger, options, name="siblings")
         concurrent = _("A and B add to a counter independently. The higher timestamp wins. Which increment is lost?")
         heard = _("B adds to a counter after receiving A's write. The higher timestamp wins. Which increment is lost?")
         return [
@@ -218,7 +216,7 @@ class ResolutionPanel(Panel):
                    _("LWW loses a concurrent write even with perfect clocks."),
                    self._what_is_left(concurrent)),
             preset("behind", _("Slow clock on B"),
-                   _("With a slow clock, the last writer can lose."),
+                   _("Either order loses an increment. The clocks only decide which one."),
                    self._what_is_left(concurrent), skew=-5),
             preset("heard", _("Sequential writes"),
                    _("B had already received A's write, so there's no conflict and all three strategies agree."),
@@ -228,7 +226,7 @@ class ResolutionPanel(Panel):
                    self._what_is_left(heard), heard=4, skew=-5),
             preset("larger", _("Keeping the larger sibling"),
                    _("Siblings keep both writes, but resolving them can still lose one."),
-                   settled, settle=LARGER),
+                   question(larger, options, name="siblings"), settle=LARGER),
         ]  # fmt: skip
 
     @staticmethod
@@ -238,10 +236,10 @@ class ResolutionPanel(Panel):
             "concurrent": _("The writes are concurrent: B wrote before receiving A's write."),
             "before": _("A's write happened before B's: B wrote after receiving it."),
             "replica": _("Replica {name}"),
-            "clocks": [_("{n} s slow"), _("On time"), _("{n} s fast")],
+            "clocks": [_("Clock {n} s slow"), _("Accurate clock"), _("Clock {n} s fast")],
             "turns": {A: _("Writes first"), B: _("{n} s later", n=round(B_WRITES_S - A_WRITES_S))},
-            "stamp": _("Stamp: {n} s"),
-            "expected": _("{value}, not {n}"),
+            "stamp": _("Stamp {time}"),
+            "orders": [_("Real order of the writes"), _("Order by stamps: the last wins")],
         }
 
     # -------- what happens
@@ -252,7 +250,7 @@ class ResolutionPanel(Panel):
         stamps = {A: case.clock_s(A, A_WRITES_S), B: case.clock_s(B, B_WRITES_S)}
         ends = [verdict(method, rows, case) | {"guide": _steps(method, rows, case)} for method, rows in runs.items()]
         return {
-            "heard_s": case.heard_s, "total": case.all, "by": dict(case.by),
+            "heard_s": case.heard_s, "by": dict(case.by),
             "writes_s": {A: A_WRITES_S, B: B_WRITES_S}, "a_hears_s": A_HEARS_S, "stamps_s": stamps,
             "range_s": [HEARD_MIN_S, HEARD_MAX_S],
             "relation": relation(case),
@@ -274,8 +272,8 @@ LOST_TEXT = {
 }
 _LWW_TEXT = {
     (): N_("B's write wins, but it already includes A's increment, so the counter ends at {value}."),
-    (A,): N_("B's timestamp ({b} s) beats A's ({a} s), so the counter ends at {value} instead of {all}."),
-    (B,): N_("A's timestamp ({a} s) beats B's ({b} s), so the counter ends at {value} instead of {all}."),
+    (A,): N_("B's stamp wins, so both replicas end at {value}. Both increments would make {all}."),
+    (B,): N_("B wrote last, but A's stamp is higher, so both replicas end at {value}."),
 }
 
 
@@ -293,11 +291,7 @@ def verdict(method: str, rows: Sequence[Mapping[str, Any]], case: Case) -> dict[
 
 def answers(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> dict[str, Any]:
     gone = {method: lost(rows[-1]) for method, rows in runs.items()}
-    stamp_a, stamp_b = (
-        text_number(s, 1 if s % 1 else 0) for s in (case.clock_s(A, A_WRITES_S), case.clock_s(B, B_WRITES_S))
-    )
-    value = runs[LWW][-1]["values"][A]
-    lww = _(_LWW_TEXT[tuple(gone[LWW])], a=stamp_a, b=stamp_b, value=value, all=case.all)
+    lww = _(_LWW_TEXT[tuple(gone[LWW])], value=runs[LWW][-1]["values"][A], all=case.all)
     return {
         "lww": outcome(gone[LWW][0].lower() if gone[LWW] else "none", lww),
         "siblings": outcome("one" if gone[SIBLINGS] else "none", verdict(SIBLINGS, runs[SIBLINGS], case)["text"]),
@@ -332,7 +326,7 @@ HAPPENS = {
 def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
     """`says` is a callout at the message from `sender`."""
     steps = []
-    for row in rows[1 : 6 if method == SIBLINGS else 5]:
+    for previous, row in pairwise(rows[: 6 if method == SIBLINGS else 5]):
         what, at_s = row["what"], row["at_s"]
         name = B if what in (WRITE_B, B_HEARS) else A
         sender = B if what in (WRITE_B, A_HEARS) else A
@@ -340,20 +334,22 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
         if what == SETTLE:
             text = N_("A replaces any siblings with one value and sends it to B.")
         elif method == LWW and name == sender:
-            text = N_("At {at} s, {name} adds {n} and stamps the new total with the time on its own clock.")
-            says = N_("{name}'s clock says {clock} s")
+            text = N_("Replica {name} adds {n} and stamps the new total with the time on its own clock.")
+            if case.clock_s(name, at_s) < A_WRITES_S:
+                says = N_("Later write, earlier stamp")
+        elif method == LWW and row["idle"]:
+            text, says = N_("The incoming stamp loses, so {name} keeps {value}."), N_("Looks older: ignored")
         elif method == LWW:
-            text = N_("{name} compares the two stamps and keeps {value}.")
-            says = N_("Looks older: ignored") if row["idle"] else N_("Looks newer: accepted")
+            text, says = N_("The incoming stamp wins, so {name} replaces {old} with {value}."), N_("Looks newer: kept")
         elif name != sender:
             text = N_("{name} receives the write, and keeps both values if they conflict.")
-        clock = text_number(case.clock_s(name, at_s), 1 if case.skew_s % 1 else 0)
-        values = {"name": name, "n": case.by[name], "value": row["values"][name], "at": round(at_s), "clock": clock}
+        values = {"name": name, "n": case.by[name], "value": row["values"][name], "old": previous["values"][name]}
         key = what == (WRITE_B if method == LWW else SETTLE)
         steps.append(_guide.step(_(text, **values), at_s, key=key, sender=sender, says=_(says, **values)))
     gone = lost(rows[-1])
     says = _("{name}'s +{n} is lost", name=gone[0], n=case.by[gone[0]]) if gone else _("Both increments survive")
-    return [*steps, _guide.step("", END_S, sender=gone[0] if gone else B, says=says)]
+    steps[0]["travel_ms"] = 800
+    return [*steps, _guide.step("", END_S, travel_ms=300, sender=gone[0] if gone else B, says=says)]
 
 
 def log(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> list[str]:
@@ -365,8 +361,7 @@ def log(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> list[str
             f"{_(TITLES[m])}: A {rows[i]['values'][A]}, B {rows[i]['values'][B]}" for m, rows in runs.items()
         )
         lines.append(f"{text} {shown}.")
-    concurrent = relation(case) == CONCURRENT
-    known = _("The writes are concurrent.") if concurrent else _("A's write happened before B's.")
+    known = _("The writes are concurrent.") if relation(case) == CONCURRENT else _("A's write happened before B's.")
     return [known, *lines]
 
 

@@ -4,71 +4,83 @@ import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, draggable, mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
 
-const [SCENE_PX, STRATEGY_PX, DIAL_S] = [310, 29, 12];
-const SIDES = { A: { hue: 1, sign: -1, y: 106 }, B: { hue: 2, sign: 1, y: 206 } };
+const STRATEGY_PX = 29;
+const SIDES = { A: { hue: 1, sign: -1, y: 76 }, B: { hue: 2, sign: 1, y: 166 } };
 
 const askedRun = (view, ctx) => view.runs.find(({ method }) => method === ctx.question().name);
-const onDial = (seconds, r) => [Math.sin, (angle) => -Math.cos(angle)].map((f) => round(r * f(2 * Math.PI * seconds / DIAL_S)));
+const isStacked = (ctx) => ctx.width < 560;
+const sceneHeight = (ctx) => (isStacked(ctx) ? 440 : 300);
+// The run starts at noon.
+const timeOf = (seconds) => new Date((12 * 3600 + seconds) * 1000).toISOString().slice(11, seconds % 1 ? 21 : 19);
 
-// The wedge between the hand and the true time is the skew.
-function drawClock(g, now, skew, ctx) {
-  const r = ctx.narrow ? 40 : 52;
-  mark(g, "circle", "face", { r, class: "fl-resolution-face" });
-  mark(g, "path", "skew", { d: `M0 0L${onDial(now, r - 2)}A${r - 2} ${r - 2} 0 0 ${Number(skew > 0)} ${onDial(now + skew, r - 2)}z`, class: "fl-resolution-skew" });
-  mark(g, "path", "ticks", { d: Array.from({ length: DIAL_S }, (_tick, s) => `M${onDial(s, r - 6)}L${onDial(s, r - (s % 3 ? 9 : 13))}`).join(""), class: "fl-resolution-wire" });
-  mark(g, "path", "hand", { d: `M0 0L${onDial(now + skew, r - 16)}M-2 0a2 2 0 1 0 0 -0.1`, class: "fl-resolution-face" });
-  const [x, y] = onDial(now + skew, -r * 0.45);
-  mark(g, "text", "reading", { x, y: y + 5, class: "fl-node-title" }, now > 0 && now < DIAL_S ? `${ctx.number(Math.floor(2 * (now + skew)) / 2, 1)} ${ctx.spec.labels.seconds}` : "");
-  mark(g, "text", "label", { y: r + 23, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${skew ? "fl-wrong" : ""}` }, ctx.say(ctx.words.clocks[Math.sign(skew) + 1], { n: ctx.number(Math.abs(skew), 1) }));
-}
-
-function drawReplica(g, name, { ctx, run, now, card }) {
+function drawReplica(g, name, { view, ctx, run, now, card }) {
   const { values, held } = run.rows.findLast(({ at_s }) => at_s <= now);
-  setAttributes(g, { transform: `translate(${ctx.width / 2 + SIDES[name].sign * (ctx.width - card - 2) / 2} 0)`, class: `fl-hue-${SIDES[name].hue}` });
-  mark(g, "rect", "card", { x: -card / 2, y: 1, width: card, height: SCENE_PX - 6, rx: 12, class: "fl-card" });
-  mark(g, "text", "name", { y: 29, class: "fl-big" }, ctx.say(ctx.words.replica, { name }));
-  drawClock(mark(g, "g", "clock", { transform: "translate(0 98)" }), now, name === "B" ? ctx.params.skew : 0, ctx);
+  const [height, skew] = [isStacked(ctx) ? 190 : 292, name === "B" ? ctx.params.skew : 0];
+  setAttributes(g, { transform: `translate(${ctx.width / 2 + SIDES[name].sign * (ctx.width - card - 2) / 2} 1)` });
+  mark(g, "rect", "card", { x: -card / 2, width: card, height, rx: 12, class: "fl-card" });
+  mark(g, "text", "name", { y: height * 0.115, class: "fl-big" }, ctx.say(ctx.words.replica, { name }));
+  mark(g, "rect", "face", { x: 8 - card / 2, y: height * 0.26 - 18, width: card - 16, height: 36, rx: 18, class: "fl-resolution-face" });
+  mark(g, "text", "clock", { y: height * 0.26 + 7, class: "fl-big fl-resolution-clock" }, timeOf(Math.floor(now) + skew));
+  mark(g, "text", "skew", { y: height * 0.28 + 32, class: `fl-node-title ${skew ? "fl-wrong" : "fl-soft"}` }, ctx.say(ctx.words.clocks[Math.sign(skew) + 1], { n: ctx.number(Math.abs(skew), 1) }));
   const hue = held[name].length > 1 ? "ok" : SIDES[held[name][0]]?.hue ?? 0;
-  drawShape(mark(g, "g", "store", { transform: "translate(0 242)" }), { shape: "database", text: values[name], hue, lead: hue }, ctx.narrow ? 36 : 46);
+  drawShape(mark(g, "g", "store", { transform: `translate(0 ${height * 0.67})` }), { shape: "database", text: values[name], hue, lead: hue }, height * 0.16);
+  mark(g, "text", "stamp", { y: height * 0.93, class: "fl-node-title" }, hue && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[held[name].at(-1)]) }) : "");
 }
 
-function drawWrite(g, name, { view, ctx, run, now, card }) {
-  const { hue, sign, y } = SIDES[name];
-  const [middle, reach, half] = [ctx.width / 2, ctx.width / 2 - card - 8, ctx.narrow ? 52 : 74];
-  const [sent_s, heard_s] = [view.writes_s[name], name === "A" ? view.heard_s : view.a_hears_s];
-  const x = round(middle + sign * (reach - half - 14) * clamp(scale(sent_s, heard_s, 1, -1)(now), -1, 1));
+function drawLetter(g, name, { x, y, lead, note }, { view, run, now }) {
   const before = Number(run.rows[run.rows.findIndex(({ what }) => what === `write_${name.toLowerCase()}`) - 1].values[name]);
-  const [sent, ended] = [now >= sent_s, now >= ctx.spec.time.end_s];
-  const lost = ended && run.lost.includes(name);
+  const letter = mark(g, "g", name, { transform: `translate(${round(x)} ${y})`, class: `fl-node fl-hue-${SIDES[name].hue}`, "data-lead": lead });
+  mark(letter, "rect", "box", { x: -70, y: -32, width: 140, height: 64, rx: 12, class: "fl-node-shape", "stroke-dasharray": !lead && "6 5" });
+  mark(letter, "text", "value", { y: -4, class: "fl-big fl-resolution-sum" }, now >= view.writes_s[name] ? `${before} + ${view.by[name]} = ${before + view.by[name]}` : `+${view.by[name]}`);
+  mark(letter, "text", "note", { y: 19, class: "fl-node-title" }, note);
+}
+
+function drawWrite(g, name, scene) {
+  const { view, ctx, run, now, middle, reach, step } = scene;
+  const { sign, y } = SIDES[name];
+  const [sent_s, heard_s] = [view.writes_s[name], name === "A" ? view.heard_s : view.a_hears_s];
+  const x = middle + sign * (reach - 88) * clamp(scale(sent_s, heard_s, 1, -1)(now), -1, 1);
+  const lost = scene.ended && run.lost.includes(name);
+  const note = now >= sent_s && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name];
   mark(g, "path", "wire", { d: `M${middle + sign * reach} ${y}H${middle - sign * reach}m${sign * 8} -7l${-sign * 8} 7l${sign * 8} 7`, class: "fl-resolution-wire" });
-  const letter = mark(g, "g", "letter", { transform: `translate(${x} ${y})`, class: `fl-node fl-hue-${lost ? "failed" : hue}`, "data-lead": sent && !lost });
-  mark(letter, "rect", "box", { x: -half, y: -36, width: 2 * half, height: 72, rx: 12, class: "fl-node-shape", "stroke-dasharray": (lost || !sent) && "6 5" });
-  mark(letter, "text", "value", { y: -5, class: "fl-big fl-resolution-sum" }, sent ? `${before} + ${view.by[name]} = ${before + view.by[name]}` : `+${view.by[name]}`);
-  mark(letter, "text", "stamp", { y: 21, class: ctx.narrow ? "fl-strong" : "fl-big" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { n: ctx.number(view.stamps_s[name], 1) }) : ctx.words.turns[name]);
-  const step = ctx.step ?? (ended && run.guide.at(-1));
-  const place = { x: middle + (x - middle) * (ctx.narrow ? 0 : 0.75), y: y + sign * 41, side: sign < 0 ? "above" : "below", width: 2 * reach, tone: lost ? "failed" : "plain" };
-  callout(ctx, g, "says", step.sender === name && ctx.arrived ? step.says : "", place);
-  mark(g, "text", "total", { x: middle, y: SCENE_PX / 2 + 8 - sign * 122, class: "fl-huge fl-wrong", style: ctx.narrow && "font-size: 20px" }, lost ? ctx.say(ctx.words.expected, { value: run.value, n: view.total }) : "");
+  drawLetter(g, name, { x, y, note, lead: now >= sent_s && !lost }, scene);
+  callout(ctx, g, "says", step.sender === name && ctx.arrived && step.says, { x: middle + (x - middle) * 0.75, y: y + sign * 36, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
+}
+
+// The writes in the order of `times`. The last one wins.
+function drawOrder(g, times, i, scene) {
+  const { ctx, run, middle, step } = scene;
+  const y = isStacked(ctx) ? 64 + i * 104 : 50 + i * 132;
+  mark(g, "text", "title", { x: middle, y: y - (isStacked(ctx) ? 42 : 47), class: "fl-big" }, ctx.words.orders[i]);
+  mark(g, "path", "then", { d: `M${middle - 10} ${y}h20m-7 -7l7 7l-7 7`, class: "fl-resolution-wire" });
+  ["A", "B"].sort((a, b) => times[a] - times[b]).forEach((name, k) => drawLetter(g, name, { x: middle - 88 + k * 176, y, lead: k === 1, note: `${name}, ${timeOf(times[name])}` }, scene));
+  callout(ctx, g, "says", i && step.says, { x: middle + (run.lost.length ? -88 : 88), y: y + 36, side: "below", tone: run.lost.length ? "failed" : "ok" });
 }
 
 function drawStrategy(g, { rows }, i, { view, ctx, now }) {
   const { values } = rows.findLast(({ at_s }) => at_s <= now);
-  setAttributes(g, { transform: `translate(0 ${SCENE_PX + i * STRATEGY_PX})` });
+  setAttributes(g, { transform: `translate(0 ${sceneHeight(ctx) + i * STRATEGY_PX})` });
   mark(g, "rect", "card", { x: 1, width: ctx.width - 2, height: STRATEGY_PX - 4, rx: 8, class: "fl-card" });
   mark(g, "text", "title", { x: ctx.width / 2, y: 17 }, view.columns[i]);
   for (const [name, { sign }] of Object.entries(SIDES)) mark(g, "text", name, { x: ctx.width * (0.5 + sign * 0.39), y: 18, class: "fl-big" }, values[name]);
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => SCENE_PX + (ctx.simple ? 0 : 3 * STRATEGY_PX + 56),
+  height: (width, _view, ctx) => sceneHeight({ width }) + (ctx.simple ? 0 : 3 * STRATEGY_PX + 56),
   cursor: () => [0, 0],
   prepare(view, ctx) { view.guide = askedRun(view, ctx).guide; },
 
   tick(view, ctx) {
-    const scene = { view, ctx, run: askedRun(view, ctx), now: ctx.revealed ? ctx.time : 0, card: ctx.narrow ? 98 : ctx.width * 0.22 };
+    const [run, now, middle] = [askedRun(view, ctx), ctx.revealed ? ctx.time : 0, ctx.width / 2];
+    const [card, reach, top] = isStacked(ctx) ? [middle - 7, middle - 4, 196] : [Math.min(164, middle - 162), Math.max(156, middle - 176), 26];
+    const ended = now >= ctx.spec.time.end_s;
+    const scene = { view, ctx, run, now, ended, middle, card, reach, step: ctx.step ?? (ended && run.guide.at(-1)) };
+    const orders = ended && run.method === "lww" ? [view.writes_s, view.stamps_s] : [];
     const stage = mark(ctx.svg, "g", "stage", { "text-anchor": "middle" });
     marks(stage, "replicas", ["A", "B"], String, (g, name) => drawReplica(g, name, scene));
-    marks(stage, "writes", ["A", "B"], String, (g, name) => drawWrite(g, name, scene));
+    const between = mark(stage, "g", "between", { transform: `translate(0 ${top})` });
+    marks(between, "orders", orders, (_times, i) => i, (g, times, i) => drawOrder(g, times, i, scene));
+    marks(between, "writes", orders.length ? [] : ["A", "B"], String, (g, name) => drawWrite(g, name, scene));
     marks(stage, "strategies", ctx.simple ? [] : view.runs, ({ method }) => method, (g, run, i) => drawStrategy(g, run, i, scene));
     paragraph(ctx.svg, "relation", ctx.simple ? "" : ctx.words[view.relation], { x: 0, y: ctx.height - 42, width: ctx.width, className: "fl-soft" });
     const arrival = mark(ctx.svg, "g", "arrival", { display: ctx.simple && "none" });

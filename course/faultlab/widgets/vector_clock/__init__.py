@@ -168,20 +168,15 @@ class Picture:
 
     def chain(self, first: Place, last: Place) -> list[Place]:
         """The events of a shortest chain of steps and messages from `first` to `last`; [] if there is none."""
-        came_from: dict[Place, Place | None] = {first: None}
+        paths = {first: [first]}
         queue = deque([first])
-        while queue and last not in came_from:
+        while queue:
             here = queue.popleft()
             for following in self._follow(here):
-                if following not in came_from:
-                    came_from[following] = here
+                if following not in paths:
+                    paths[following] = [*paths[here], following]
                     queue.append(following)
-        path: list[Place] = []
-        step: Place | None = last if last in came_from else None
-        while step is not None:
-            path.append(step)
-            step = came_from[step]
-        return path[::-1]
+        return paths.get(last, [])
 
     def _follow(self, place: Place) -> list[Place]:
         """What happens next because of an event: the arrivals of its message, and the next step of its process."""
@@ -299,7 +294,7 @@ class VectorClockPanel(Panel):
             preset(
                 "figure",
                 _("Three processes"),
-                _("One event happens before another only if a path leads from the first to the second."),
+                _("Without a path between them, even an earlier event can't affect a later one."),
             ),
             preset(
                 "wrong",
@@ -385,7 +380,8 @@ class VectorClockPanel(Panel):
             "after": _("After event Y"),
             "concurrent": _("Concurrent with event Y"),
             "process": _("Process {name}"),
-            "ahead": _("Ahead on {names}"),
+            "known": _("Events known, by process"),
+            "message": _("Message"),
             "stopped": _("no result"),
         }
 
@@ -470,19 +466,17 @@ def placed(columns: Mapping[str, Sequence[Event]]) -> list[dict[str, Any]]:
 def event_view(picture: Picture, place: Place, focus: Place, labels: Labels | None) -> dict[str, Any]:
     """One event: its kind, its right vector, the label that is drawn, and how it stands to event Y."""
     true = picture.row(place)
-    kind = next(e.kind for p, e in zip(picture.places, picture.events, strict=True) if p == place)
     label: tuple[int, ...] | None = picture.given.get(place, true)
     if labels is not None and place not in picture.given:
         vector = labels.vectors.get(place)
         label = None if vector is None else tuple(vector.get(name, 0) for name in picture.names)
-        others = vector is not None and bool(set(vector) - set(picture.names))
-        wrong = others or label != true
+        wrong = vector != dict(picture.stamps[place].vector.items())
     else:
         wrong = label != true
     return {
         **place.plain(),
         "name": picture.name(place),
-        "kind": kind,
+        "kind": picture.events[picture.places.index(place)].kind,
         "from": picture.source[place].plain() if place in picture.source else None,
         "row": list(true),
         "label": None if label is None else list(label),
@@ -500,12 +494,16 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
     arrival = next(iter(picture.source), None)
     examples = [picture.source[arrival], arrival] if arrival else picture.places[:1]
     steps = [_clock_step(picture, place, clocks) for place in examples]
-    for place, other, names in ((*pair, "XY"), (*pair[::-1], "YX")):
-        says = N_("Knows about {other}") if picture.relation(other, place) == BEFORE else N_("Never heard of {other}")
+    for i, (place, other, names) in enumerate(((*pair, "XY"), (*pair[::-1], "YX")), 1):
+        knows = picture.relation(other, place) == BEFORE
+        says = N_("{a} knows about {b}") if knows else N_("{a} never heard of {b}")
         counts = ", ".join(_("{n} on {p}", n=n, p=p) for p, n in zip(picture.names, picture.row(place), strict=True))
         text = _("{name} knows only the events on the paths that lead to it: {counts}.", name=names[0], counts=counts)
-        steps.append(_guide.step(text, key=place == pair[1], event=place.plain(), says=_(says, other=names[1])))
-    return steps
+        if other.at < place.at and not knows:
+            text += " " + _("{other} is earlier in time, but isn't among them.", other=names[1])
+        steps.append(_guide.step(text, key=i == 1, event=place.plain(), says=_(says, a=names[0], b=names[1]), known=i))
+    says = _("Each is ahead somewhere") if picture.relation(*pair) == CONCURRENT else _("Only one is ahead")
+    return [*steps, _guide.step("", says=says, known=2)]
 
 
 def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:

@@ -1,11 +1,11 @@
 // Processes as lanes, events as marks on them, messages as arrows: the picture is edited here and judged in Python.
 
-import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const FRAME = { top: 40, margin: 72, mark: 17, clock: 50 };
-const NARROW = { top: 76, mark: 13, stagger: 16 };
+const FRAME = { top: 40, margin: 48, mark: 17 };
+const CLOCKS = { width: 274, height: 200 };
+const NARROW = { top: 76, margin: 72, mark: 13, stagger: 16 };
 
 const nameOf = (place) => `${place.p}${place.at}`;
 const stands = (one, other) => Boolean(one && other) && one.p === other.p && one.at === other.at;
@@ -113,15 +113,18 @@ const hueOf = (p, view) => view.names.indexOf(p) + 1;
 const knows = (event, other) => other.row.every((count, k) => count <= event.row[k]);
 
 // Vectors that may be wrong are written at every event instead.
-const showsClocks = (view, ctx) => ctx.simple && ctx.revealed && !view.labelled && !view.mine;
+const showsClocks = (view, ctx) => ctx.simple && !view.labelled && !view.mine;
+const isStacked = (ctx) => ctx.width < 720;
 
 function frameOf(view, ctx) {
-  const { top, mark: radius } = ctx.narrow ? NARROW : FRAME;
-  const [first, last] = ctx.simple ? [FRAME.margin, FRAME.margin] : [top + 44, 56];
-  const left = ctx.narrow || !ctx.simple ? 26 : 104;
-  const step = (ctx.width - left - 8) / view.places;
-  const pitch = (ctx.height - first - last - footOf(view)) / (view.names.length - 1);
-  return { left, step, radius, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(first + view.names.indexOf(p) * pitch) };
+  const { top, margin, mark: radius } = ctx.narrow ? NARROW : FRAME;
+  const beside = showsClocks(view, ctx) && !isStacked(ctx);
+  const [width, height] = beside ? [ctx.width - CLOCKS.width, ctx.height] : [ctx.width, ctx.height - showsClocks(view, ctx) * CLOCKS.height];
+  const [first, last] = ctx.simple ? Array(2).fill(showsClocks(view, ctx) ? radius + 21 : margin) : [top + 44, 56];
+  const left = width < 520 || !ctx.simple ? 26 : 104;
+  const step = (width - left - 8) / view.places;
+  const pitch = (height - first - last - footOf(view)) / (view.names.length - 1);
+  return { width, height, left, step, radius, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(first + view.names.indexOf(p) * pitch) };
 }
 
 // The events whose causal past is lit: the step's own, or the marked two.
@@ -133,10 +136,10 @@ function subjectsOf(view, ctx) {
 function drawLanes(view, ctx, frame) {
   marks(ctx.svg, "lanes", view.names, (name) => name, (g, name, k) => {
     setAttributes(g, { transform: `translate(0 ${frame.y(name)})`, class: `fl-hue-${k + 1}` });
-    const half = showsClocks(view, ctx) || !view.events.some((event) => textsOf(event, view, ctx).join("")) ? 26 : 19;
-    mark(g, "rect", "lane", { y: -half, width: ctx.width, height: 2 * half, rx: 12, class: "fl-card" });
-    mark(g, "line", "life", { x1: frame.x(0), x2: ctx.width - 10, class: "fl-clocks-life" });
-    mark(g, "text", "name", { x: frame.left / 2 + 2, y: 5, "text-anchor": "middle", class: "fl-big" }, ctx.narrow || !ctx.simple ? name : ctx.say(ctx.words.process, { name }));
+    const half = showsClocks(view, ctx) ? frame.radius + (isStacked(ctx) ? 9 : 13) : 19;
+    mark(g, "rect", "lane", { y: -half, width: frame.width, height: 2 * half, rx: 12, class: "fl-card" });
+    mark(g, "line", "life", { x1: frame.x(0), x2: frame.width - 10, class: "fl-clocks-life" });
+    mark(g, "text", "name", { x: frame.left / 2 + 2, y: 5, "text-anchor": "middle", class: "fl-big" }, frame.left < 100 ? name : ctx.say(ctx.words.process, { name }));
     const known = view.events.filter((event) => event.p === name && subjectsOf(view, ctx).some((one) => knows(one, event)));
     marks(g, "past", known.slice(1), nameOf, (edge, { at }, i) => mark(edge, "line", "line", { x1: frame.x(known[i].at), x2: frame.x(at), class: "fl-clocks-past" }));
   });
@@ -218,12 +221,10 @@ function textsOf(event, view, ctx, room) {
 
 function drawEvent(g, event, { view, ctx, frame }) {
   const which = toolOf(view, ctx) === "mark" ? -1 : view.pair.findIndex((place) => stands(place, event));
-  // Of two pasts, only what they don't share is solid.
   const subjects = subjectsOf(view, ctx);
-  const knownBy = subjects.filter((one) => knows(one, event)).length;
-  const look = subjects.length ? { hue: knownBy && hueOf(event.p, view), lead: knownBy === 1 } : { hue: hueOf(event.p, view), lead: which >= 0 };
+  const lit = !subjects.length || subjects.some((one) => knows(one, event));
   mark(g, "circle", "ring", { r: which < 0 ? 0 : frame.radius + 5, class: "fl-clocks-ring" });
-  drawShape(g, { text: "XY"[which] ?? event.name, ...look }, frame.radius);
+  drawShape(g, { text: "XY"[which] ?? event.name, hue: lit ? hueOf(event.p, view) : 0, lead: subjects.length ? subjects.includes(event) : which >= 0 }, frame.radius);
   // On a phone, neighbors put their labels at alternating heights, which gives each label two places of room.
   const room = ctx.narrow ? 2 * frame.step - 8 : frame.step - 4;
   const out = ctx.narrow && isStaggered(event, view) ? NARROW.stagger : 0;
@@ -299,44 +300,45 @@ function drawHint(view, ctx) {
   paragraph(group, "lines", ctx.simple ? "" : hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
 }
 
-// One counter per process, in its color. A counter is solid if it's ahead of `rival`'s. Returns half of the clock's width.
-function drawClock(g, event, rival, { view, ctx }) {
-  const { clocks } = ctx.params;
-  const counters = clocks === "lamport" && !rival ? [] : event.row.map((count, k) => ({ name: view.names[k], count, hue: k + 1, lead: count > (rival?.row[k] ?? 0) }));
-  if (clocks === "lamport" || clocks === "both") counters.push({ name: "L", count: event.lamport, hue: 0 });
-  const pitch = ctx.narrow ? 26 : 36;
-  marks(g, "counters", counters, ({ name }) => name, (cell, { name, count, hue, lead }, k) => {
-    setAttributes(cell, { transform: `translate(${(k - (counters.length - 1) / 2) * pitch} 0)`, class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": lead });
-    mark(cell, "rect", "box", { x: 1 - pitch / 2, y: -20, width: pitch - 2, height: 40, rx: 7, class: "fl-node-shape" });
-    mark(cell, "text", "name", { y: -6 }, name);
-    mark(cell, "text", "count", { y: 14, class: "fl-big" }, String(count));
-  });
-  return counters.length * pitch / 2;
+// The clocks that a step is about: those that combine into its event's, or those of the marked two.
+function rowsOf(view, { step, words }) {
+  if (!step?.spot) return view.pair.map((place, i) => ({ label: "XY"[i], event: eventAt(view.events, place), known: i < step?.known, lead: !step?.final && i + 1 === step?.known }));
+  const event = eventAt(view.events, step.event);
+  const previous = view.events.findLast(({ p, at }) => p === event.p && at < event.at);
+  return [{ label: previous?.name, event: previous }, { label: words.message, event: eventAt(view.events, event.from) }, { label: event.name, event, lead: true }];
 }
 
-function drawClocks(view, ctx, frame) {
-  const subjects = showsClocks(view, ctx) ? subjectsOf(view, ctx) : [];
-  marks(ctx.svg, "carried", subjects.filter(({ from }) => from && subjects.length === 1 && ctx.step.spot), nameOf, (g, { p, at, from }) => {
-    const [dx, dy] = [(frame.x(at) - frame.x(from.at)) * 0.45, (frame.y(p) - frame.y(from.p)) * 0.45];
-    setAttributes(g, { transform: `translate(${frame.x(from.at) + dx} ${frame.y(from.p) + dy})`, class: "fl-clocks-carried", style: `--from: ${-dx}px ${-dy}px` });
-    drawClock(g, eventAt(view.events, from), null, { view, ctx });
-  });
-  marks(ctx.svg, "clocks", subjects, nameOf, (g, event, i) => {
-    const rival = subjects[1 - i];
-    const below = rival ? nameOf(event) > nameOf(rival) : event.p === view.names.at(-1) || arrowAt(event, -1, view);
-    const half = drawClock(mark(g, "g", "clock"), event, rival, { view, ctx });
-    const [x, y] = [clamp(frame.x(event.at), half, ctx.width - half), frame.y(event.p) + (below ? FRAME.clock : -FRAME.clock)];
-    mark(g, "g", "clock", { transform: `translate(${x} ${y})` });
-    const ahead = view.names.map((name, k) => [name, event.row[k], rival?.row[k]]).filter(([, own, other]) => own > other);
-    const names = ahead.map(([name, own, other]) => (ahead.length > 1 ? name : `${name}: ${own} > ${other}`)).join(", ");
-    const place = x > ctx.width * 0.4 ? { side: "left", x: x - half - 6, width: x - half - 14 } : { side: "right", x: x + half + 6, width: ctx.width - x - half - 14 };
-    callout(ctx, g, "says", rival ? names && ctx.say(ctx.words.ahead, { names }) : ctx.step.says, { ...place, y });
+// A row for each clock and a column for each counter, so that counters are compared from top to bottom.
+function drawClocks(g, view, ctx, frame) {
+  const { step, words, params: { clocks } } = ctx;
+  const [x, y] = isStacked(ctx) ? [0, frame.height + 4] : [frame.width + 14, 8];
+  const [width, height] = [ctx.width - x, ctx.height - y - 8];
+  const rows = rowsOf(view, ctx).filter(({ event }) => event);
+  const columns = clocks === "lamport" && step?.spot ? [] : view.names.map((name, k) => ({ name, hue: k + 1, count: ({ row }) => row[k] }));
+  if (clocks === "lamport" || clocks === "both") columns.push({ name: "L", hue: 0, count: ({ lamport }) => lamport });
+  const pitch = Math.min(52, (width - 104) / columns.length);
+  const yOf = (i) => round(height * (0.6 + (i - (rows.length - 1) / 2) * (rows.length > 2 ? 0.21 : 0.36)));
+  const half = round(height * 0.04 + 9);
+  setAttributes(g, { transform: `translate(${x} ${y})`, "text-anchor": "middle" });
+  mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
+  mark(g, "text", "title", { x: width / 2, y: height * 0.125, class: "fl-big" }, step?.says ?? words.known);
+  marks(g, "labels", rows, ({ label }) => label, (row, { label }, i) => mark(row, "text", "label", { x: 48, y: yOf(i) + 5, class: label.length > 3 ? "fl-strong" : "fl-big" }, label));
+  marks(g, "columns", columns, ({ name }) => name, (column, { name, hue, count }, k) => {
+    setAttributes(column, { transform: `translate(${round(width / 2 + 40 + (k - (columns.length - 1) / 2) * pitch)} 0)` });
+    mark(column, "text", "name", { y: yOf(0) - half - 8, class: "fl-node-title" }, name);
+    mark(column, "text", "sign", { y: height * 0.6 + 8, class: "fl-huge" }, step?.final ? "<=>"[Math.sign(count(rows[0].event) - count(rows[1].event)) + 1] : "");
+    marks(column, "cells", rows, ({ label }) => label, (cell, { event, known = true, lead }, i) => {
+      setAttributes(cell, { class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": lead, "data-ahead": step?.final && hue > 0 && count(event) > count(rows[1 - i].event) });
+      mark(cell, "rect", "box", { x: 3 - pitch / 2, y: yOf(i) - half, width: pitch - 6, height: 2 * half, rx: 8, class: "fl-node-shape" });
+      mark(cell, "text", "count", { y: yOf(i) + 6, class: "fl-big" }, known || !hue ? String(count(event)) : "");
+    });
   });
 }
 
 export const picture = {
-  height(_width, view, ctx) {
-    if (ctx.simple) return Math.max(384, 58 + view.names.length * 87);
+  height(width, view, ctx) {
+    if (showsClocks(view, ctx)) return isStacked({ width }) ? CLOCKS.height + 130 + view.names.length * 32 : 340;
+    if (ctx.simple) return ctx.narrow ? Math.max(384, 58 + view.names.length * 87) : 420;
     return ctx.narrow ? 96 + view.names.length * 110 + footOf(view) : 464;
   },
   actions,
@@ -347,7 +349,7 @@ export const picture = {
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    drawClocks(view, ctx, frame);
+    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["card"] : [], String, (g) => drawClocks(g, view, ctx, frame));
     const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
     paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
   },
