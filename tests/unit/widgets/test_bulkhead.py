@@ -160,3 +160,7 @@ def test_the_panel_speaks_russian():
     assert "В общем пуле потеряно" in panel.view["answers"]["share"]["because"]
     assert "The " not in words
     assert panel.view["columns"] == ["Раздельные пулы", "Общий пул"]
+
+
+def test_the_result_derives_the_time_of_the_first_error():
+    assert bulkhead_panel().view["guide"][-1]["says"] == "80 threads ÷ 8/s ≈ 10 s"

@@ -52,5 +52,5 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 
 
 def test_the_captions_follow_the_run():
-    says = [step["says"] for step in map_reduce_panel().view["guide"]]
-    assert says == ["B takes a task", "Everyone waits for B", "36 s: 100% longer"]
+    says = [step.get("says") for step in map_reduce_panel().view["guide"]]
+    assert says == ["B takes a task", "Everyone waits for B", None]

@@ -201,7 +201,7 @@ class BalancingPanel(Panel):
             "question": who_gets_most(),
             "controls": [
                 choice("rule", _("Algorithm"), rule, self.rules().items(), menu=True),
-                slider("load", _("Utilization"), 80, 30, 100, 5, "%"),
+                slider("load", _("Traffic level"), 80, 30, 100, 5, "%"),
                 choice("machines", _("Worker speed"), "equal",
                        [("equal", _("Same for all")), ("unequal", _("A and B twice as fast"))], menu=True),
                 choice("trouble", _("Injected fault"), "fails",
@@ -211,7 +211,7 @@ class BalancingPanel(Panel):
                 slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
-            "reading": _("Each dot is a request. It's in flight at a worker until that worker responds."),
+            "reading": _("Each dot is a request. The bars will count how many each worker gets."),
             "views": {"workers": _("Workers"), "run": _("Over time")},
             "featured": "load",
             "time": {"end_s": UNTIL_S},
@@ -254,8 +254,8 @@ class BalancingPanel(Panel):
 
 def who_gets_most() -> Json:
     return question(
-        _("The balancer picks the worker with the fewest requests in flight. Worker C starts failing every request "
-          "instantly. How much traffic does it get, compared with the others?"),
+        _("The balancer has no health checks and picks the worker that's processing the fewest requests. C starts "
+          "failing every request instantly. How much traffic does C get, compared with the others?"),
         [("least", _("Less traffic")), ("same", _("About the same")), ("most", _("More traffic"))],
         name="gets",
     )  # fmt: skip
@@ -296,22 +296,20 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("fails", _("Instant errors"),
-               _("A worker that fails instantly has no queue, so it looks idle and attracts traffic.")),
+               _("A worker that fails instantly looks idle, so it attracts traffic.")),
         preset("counts", _("Penalizing errors"),
                _("Counting errors as load makes a failing worker look busy."), counts, failure_s=5),
         preset("slow", _("Slow worker"),
                _("Algorithms that track in-flight requests route around a slow worker."),
                best, trouble="slow"),
         preset("new", _("Cold start"),
-               _("A new worker has no latency history, so it looks like the fastest one and gets every request "
-                 "until its first response."), new,
+               _("A new worker has no latency history, so it looks fastest until its first response."), new,
                trouble="new", rule="response", lasts_s=6),
         preset("second", _("Two random choices"),
                _("Comparing just two workers is enough to avoid the longest queues."), second,
                trouble="none", rule="two", load=90),
         preset("weights", _("Unequal workers"),
-               _("Weights reflect only a worker's average speed. Its in-flight request count shows how busy it is "
-                 "right now."), weights,
+               _("Weights reflect average speed, while requests in flight show who's busy now."), weights,
                trouble="none", rule="weights", machines="unequal"),
     ]  # fmt: skip
 
@@ -325,8 +323,7 @@ def words() -> Json:
         "percents": [f"p{percent}" for percent in PERCENTS],
         "errors": _("Error rate"),
         "balancer": _("Load balancer"),
-        "in_flight": _("Requests in flight"),
-        "before": _("Requests before fault"),
+        "in_flight": _("Being processed"),
         "open": _("In flight: {n}"),
         "got": [_("Requests"), _("during fault")],
         "start": _("Fault start"),
@@ -355,8 +352,9 @@ def _period(setting: Setting) -> tuple[float, float]:
 
 def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[Step]:
     from_s, to_s = _period(setting)
-    middle = range(int((2 * from_s + to_s) / 3 / STEP_S), int((from_s + 2 * to_s) / 3 / STEP_S))
-    busiest = max(middle, key=lambda i: sum(one["open"][i] for one in workers))
+    middle = range(int((7 * from_s + to_s) / 8 / STEP_S) + 1, int((from_s + 7 * to_s) / 8 / STEP_S))
+    others = Counter(at // STEP_S for one in workers if one["name"] != setting.troubled for at in one["arrivals"])
+    busiest = max(middle, key=lambda i: (sum(one["open"][i] for one in workers), -others[i]))
     queues = {one["name"]: one["open"][busiest] for one in workers}
     name = max(queues, key=queues.__getitem__) if setting.trouble == "none" else setting.troubled
     own = queues.pop(name)
@@ -368,13 +366,14 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     share = _("{n}× the others' average", n=text_number(received / average, 1)) if average else ""
     says = _("Busier than the rest") if own > max(queues.values()) else ""
     if setting.trouble == "fails" and not own:
-        text = _("An error takes almost no time, so C has nothing in flight.")
+        text = _("An error takes almost no time, so C is almost never busy.")
         says = _("Its errors count as load") if penalty_s else _("Looks idle")
     start = _("The balancer runs no health checks, so any worker can get the next request.")
+    fault = words()["troubles"][setting.trouble]
     # These scenarios ask about latency, so they end by comparing the algorithms.
     compare = setting.trouble in ("none", "slow")
     return [
-        step(start, from_s, worker=name, says=words()["troubles"][setting.trouble]),
+        step(start, from_s + 0.1, since=from_s - 1, skip_ms=0, worker=name, says=fault),
         step(text, busiest * STEP_S, worker=name, says=says, key=True, travel_ms=7000),
         step("", to_s, worker=name, says=share, compare=compare, travel_ms=1000 if compare else 5000),
     ]
@@ -454,12 +453,7 @@ def best_rule(p99_s: Mapping[str, float]) -> dict[str, str]:
 def what_comes_next(tally: Tally, setting: Setting) -> dict[str, str]:
     coming = [one.worker for one in tally.served if one.at_s >= setting.from_s][:NEXT]
     n = coming.count(setting.troubled)
-    told = _(
-        "The balancer sent {n} of the next {all} requests to worker {worker}.",
-        n=n,
-        all=len(coming),
-        worker=setting.troubled,
-    )
+    told = _("Worker {worker} got {n} of the next {all} requests.", n=n, all=len(coming), worker=setting.troubled)
     return outcome("few" if n <= 3 else "some" if n <= 10 else "most", told)
 
 

@@ -126,29 +126,31 @@ const run = {
   },
 };
 
-const sceneOf = ({ narrow }) => (narrow ? { left: 6, radius: 15, tray: 190, floor: 388, height: 422 } : { left: 116, radius: 22, tray: 176, floor: 368, height: 384 });
-const [BALANCER_Y, WORKERS_Y, BAR_PX, TRAVEL_S] = [44, 130, 96, 0.4];
+const sceneOf = ({ narrow }) => (narrow ? { left: 6, radius: 15, tray: 220, floor: 388, height: 422 } : { left: 116, radius: 22, tray: 204, floor: 374, height: 388 });
+const [BALANCER_Y, WORKERS_Y, BAR_PX, TRAVEL_S] = [44, 160, 74, 0.25];
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 
 function showWorker(g, view, ctx, { name, open, arrivals }, i, time) {
   const { left, radius, tray, floor } = sceneOf(ctx);
-  const [from, to] = time > view.period[0] ? view.period : [0, time];
+  const [from, to] = view.period;
   const [x, middle] = [left + (i + 0.5) * (ctx.width - left - 6) / view.workers.length, (left + ctx.width - 6) / 2];
-  const troubled = view.trouble[0] !== "none" && name === view.trouble[1] && time >= view.period[0] && time <= to;
+  const troubled = view.trouble[0] !== "none" && name === view.trouble[1] && time > from && time <= to;
   const hue = troubled ? "failed" : 1;
-  // A point on the wire, which is a parabola from the worker (0) to the balancer (1).
-  const along = (share) => [x + (middle - x) * share ** 2, BALANCER_Y + (WORKERS_Y - BALANCER_Y) * (1 - share) ** 2];
-  const shares = arrivals.filter((at) => at > time || at >= view.period[0]).map((at) => (at - time) / TRAVEL_S).filter((share) => Math.abs(share) < 1);
-  const failing = troubled && view.trouble[0] === "fails" && shares.some((share) => share < 0);
-  const errors = failing ? [time % 1, (time + 0.5) % 1] : [];
+  // A point on the wire from the worker (0) to the balancer (1).
+  const along = (share) => [x + (middle - x) * share ** 2, BALANCER_Y + (WORKERS_Y - BALANCER_Y) * (1 - share) * (1 - share / 3)];
+  const aside = ctx.step?.key && ctx.arrived && ctx.step.worker !== name;  // the key moment shows one wire's requests
+  const shares = arrivals.filter((at) => !aside && at > time && (at < to || !ctx.simple)).map((at) => (at - time) / TRAVEL_S).filter((share) => share < 1);
+  const failing = troubled && view.trouble[0] === "fails" && arrivals.some((at) => at >= from && at <= time && at > time - 1);
+  const errors = failing ? [along(0.3 + 0.5 * (time % 1))] : [];
   const received = arrivals.filter((at) => at >= from && at < Math.min(time, to)).length;
-  const height = BAR_PX * received / Math.max(1, ...view.workers.flatMap((one) => [one.got, one.arrivals.filter((at) => at < view.period[0]).length]));
+  const height = BAR_PX * received / Math.max(1, ...view.workers.map((one) => one.got));
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
   const dots = Array.from({ length: count > 3 ? 0 : count }, (_dot, n) => [x + (n - (count - 1) / 2) * radius * 0.72, tray + 15]);
-  mark(g, "path", "wire", { d: `M${along(0)}Q${x} ${BALANCER_Y} ${along(1)}`, "stroke-width": troubled && time > view.period[0] ? 2 + height / 9 : 2, class: `fl-balancing-flow fl-hue-${hue}` });
+  mark(g, "path", "wire", { d: `M${along(0)}Q${x} ${(2 * BALANCER_Y + WORKERS_Y) / 3} ${along(1)}`, "stroke-width": troubled ? 3 + height / 6 : 2, class: `fl-balancing-flow fl-hue-${hue}` });
   mark(g, "rect", "tray", { x: x - 1.15 * radius, y: tray, width: 2.3 * radius, height: 30, rx: 10, class: "fl-balancing-tray" });
-  mark(g, "path", "requests", { d: shapes("dot", [...dots, ...shares.filter((share) => share > 0).map(along)], radius * 0.3), class: "fl-balancing-solid fl-hue-1" });
-  mark(g, "path", "errors", { d: shapes("cross", errors.map((share) => [x + radius * (1 + share), WORKERS_Y - radius - 30 * share]), 4), class: "fl-node-cross" });
+  mark(g, "path", "requests", { d: shapes("dot", [...dots, ...shares.map(along)], radius * 0.3), class: "fl-balancing-solid fl-hue-1" });
+  mark(g, "path", "responses", { d: shapes("dot", errors, 10), class: "fl-card" });
+  mark(g, "path", "errors", { d: shapes("cross", errors, 4), class: "fl-node-cross" });
   drawShape(mark(g, "g", "node", { transform: `translate(${along(0)})` }), { text: name, hue }, radius);
   centered(g, "open", dots.length ? "" : count, x, tray + 20, `fl-big ${troubled ? "fl-wrong" : "fl-soft"}`);
   mark(g, "rect", "track", { x: x - radius, y: floor - BAR_PX, width: 2 * radius, height: BAR_PX, rx: 6, opacity: 0.5, class: "fl-balancing-tray" });
@@ -161,14 +163,15 @@ function showWorker(g, view, ctx, { name, open, arrivals }, i, time) {
 function showCluster(g, view, ctx) {
   const { width, words, narrow } = ctx;
   const { left, tray, floor, height } = sceneOf(ctx);
-  const time = ctx.revealed ? ctx.time : Math.max(0, view.period[0] - 2 * TRAVEL_S);
+  const opening = Math.max(0, view.period[0] - 1);
+  const time = ctx.revealed ? Math.max(ctx.time, ctx.simple ? opening : 0) : opening;
   const { name } = view.rules.find(({ rule }) => rule === ctx.params.rule);
   const total = view.trouble[0] === "none" ? words.got[0] : words.got.join(" ");
   const note = { x: 16, width: narrow ? width : left - 26, className: "fl-node-title" };
-  mark(g, "rect", "card", { x: 1, y: 162, width: width - 2, height: height - 163, rx: 12, class: "fl-card" });
+  mark(g, "rect", "card", { x: 1, y: 192, width: width - 2, height: height - 193, rx: 12, class: "fl-card" });
   paragraph(g, "row", narrow ? "" : ctx.spec.views.workers, { ...note, y: WORKERS_Y + 5 });
   paragraph(g, "open", words.in_flight, { ...note, y: tray + (narrow ? -9 : 11) });
-  paragraph(g, "total", time <= view.period[0] && time ? words.before : total, { ...note, y: floor + (narrow ? 22 : -52) });
+  paragraph(g, "total", total, { ...note, y: floor + (narrow ? 22 : -40) });
   marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, time));
   drawShape(mark(g, "g", "balancer", { transform: `translate(${(left + width - 6) / 2} ${BALANCER_Y + 2})` }), { text: "⇄", hue: 1, lead: true }, 22);
   centered(g, "name", narrow ? words.balancer : `${words.balancer}: ${name}`, (left + width - 6) / 2, 14, "fl-big");

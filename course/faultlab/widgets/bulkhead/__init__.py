@@ -320,7 +320,7 @@ class BulkheadPanel(Panel):
             "title": _("Bulkheads: dedicated vs. shared pools"),
             "question": question(
                 _(
-                    "Reports arrive at 8 per second, and their database hangs. "
+                    "Each request holds a thread. Reports arrive at 8 per second, and their database hangs. "
                     "In the shared pool, how soon does the first API request fail?"
                 ),
                 [
@@ -430,10 +430,11 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
     end_s = rest_s(params)
     shown, start_s = lanes[-1], params["hang_start_s"]
     text = _("Each request holds a thread (a square) until it finishes.")
-    steps = [step(text, min(5, end_s / 2), lane=shown["key"], says=_("Gray threads are free"))]
+    steps = [step(text, min(5, end_s / 2))]
     if params["hang_s"]:
         text = _("The reporting database hangs, so reports stop releasing their threads.")
-        steps.append(step(text, min(start_s + 1, end_s), lane=shown["key"], says=_("Stuck reports")))
+        at_s = min(start_s + 1, end_s)
+        steps = [step(text, at_s, since=start_s - 1, skip_ms=0, lane=shown["key"], says=_("Stuck reports"))]
     elif params["api_surge"] > 1:
         steps.append(step(_("The API traffic spike begins."), SURGE_S[0]))
     since, last = int(steps[-1]["at"] / STEP_S), int(end_s / STEP_S)
@@ -450,6 +451,9 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
     steps[-1]["key"] = True
     after_s = (shown["first_lost_s"] or 0) - start_s
     says = _("First API error at {n} s", n=number(after_s, 1)) if params["hang_s"] and after_s > 0 else ""
+    threads, rate = shown["pools"][0]["threads"], params["reports_rate"]
+    if says and abs(threads / rate - after_s) < 1:
+        says = _("{n} threads ÷ {rate}/s ≈ {time} s", n=threads, rate=number(rate, 1), time=number(threads / rate))
     return [*steps, step("", end_s, lane=shown["key"], says=says)]
 
 
@@ -595,12 +599,7 @@ def presets() -> list[dict[str, Json]]:
             "office",
             _("Normal traffic"),
             _("Under normal load, both designs serve every request, and most threads are spare capacity."),
-            question=_how_much_is_idle(
-                _(
-                    "Traffic is normal and nothing fails. "
-                    "On average, what percentage of the threads in the dedicated pools are idle?"
-                )
-            ),
+            question=_how_much_is_idle(_("Traffic is normal. On average, how many of the dedicated threads are idle?")),
             hang_s=0,
         ),
         preset(
@@ -613,10 +612,7 @@ def presets() -> list[dict[str, Json]]:
             _("Brief hang"),
             _("The database recovers before the shared pool and its queue fill up."),
             question=question(
-                _(
-                    "All workloads share one thread pool, and the reporting database hangs for 8 s. What percentage "
-                    "of API requests fail over the whole run?"
-                ),
+                _("The database hangs for 8 s. Over the whole run, how many API requests fail in the shared pool?"),
                 share,
                 name="share",
             ),
@@ -627,10 +623,7 @@ def presets() -> list[dict[str, Json]]:
             _("API traffic spike"),
             _("Isolation has a cost: when the API fills its own pool, it can't borrow idle threads from the others."),
             question=question(
-                _(
-                    "API traffic triples for 8 s. Both designs have the same total number of threads. In which one do "
-                    "fewer API requests fail?"
-                ),
+                _("API traffic triples for 8 s. In which design do fewer API requests fail?"),
                 [("own", _("Dedicated pools")), ("same", _("No difference")), ("shared", _("Shared pool"))],
                 name="surge",
             ),
@@ -641,10 +634,7 @@ def presets() -> list[dict[str, Json]]:
         preset(
             "cpu",
             _("CPU-heavy reports"),
-            _(
-                "Without CPU quotas, even dedicated pools compete for the same cores, so heavy reports slow down "
-                "the API."
-            ),
+            _("Without CPU quotas, dedicated pools still share cores, so heavy reports slow the API."),
             question=question(
                 _(
                     "Each report takes 1 s of CPU time. Each API request takes 15 ms of CPU time plus about 100 ms "
@@ -662,10 +652,7 @@ def presets() -> list[dict[str, Json]]:
             _("Overnight traffic"),
             _("Pools are sized for peak load, so nearly all of their threads sit idle when traffic is light."),
             question=_how_much_is_idle(
-                _(
-                    "At night, API traffic drops to 4 requests per second. "
-                    "On average, what percentage of the threads in the dedicated pools are idle?"
-                )
+                _("At night, the API gets 4 requests per second. How many of the dedicated threads are idle?")
             ),
             hang_s=0,
             api_rate=4,
@@ -766,6 +753,7 @@ def words() -> dict[str, Json]:
         "hang_end": _("Hang end"),
         "seconds": _("{n} s"),
         "waiting": _("Queue"),
+        "full": _("Queue full"),
         "size": plural_forms("{n} thread", "{n} threads"),
         "so_far": _("API errors: {lost}"),
         "database": _("Reporting database"),

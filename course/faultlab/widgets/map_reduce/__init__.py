@@ -36,11 +36,11 @@ class MapReducePanel(Panel):
                 slider("workers", _("Worker count"), 5, 4, 10, 1),
                 slider("speed_percent", _("Worker B speed"), 25, 20, 100, 5, "%"),
                 slider("key_percent", _("Hot key's share of data"), 10, 10, 60, 10, "%"),
-                toggle("copies", _("Speculative execution"), False),
+                toggle("copies", _("Duplicate slow tasks"), False),
                 slider("dies_s", _("Worker D crash time"), NEVER_S, 0, NEVER_S, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Free workers take tasks in alphabetical order. Reduce starts after the last map task."),
+            "reading": _("The job has two phases, map and reduce. A free worker takes the next task."),
             "featured": "copies",
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
@@ -56,7 +56,7 @@ class MapReducePanel(Panel):
         return {
             "workers": [chr(ord("A") + n) for n in range(params["workers"])],
             "bars": [list(vars(bar).values()) for bar in bars],
-            "guide": _steps(bars, params["dies_s"], best_s),
+            "guide": _steps(bars, params["dies_s"]),
             "reduce_s": reduce_begins_s(bars),
             "best_s": best_s,
             "time_end_s": next(limit_s for limit_s in AXIS_ENDS_S if whole_s <= limit_s),
@@ -96,7 +96,7 @@ def job_of(params: Mapping[str, Any]) -> Job:
     )
 
 
-def _steps(bars: Sequence[Bar], dies_s: float, best_s: float) -> list[Json]:
+def _steps(bars: Sequence[Bar], dies_s: float) -> list[Json]:
     reduce_s = reduce_begins_s(bars)
     maps = [bar for bar in bars if bar.kind == MAP and bar.end_s <= reduce_s and bar.end not in (BEATEN, DIED)]
     *_earlier, previous, last = sorted(maps, key=lambda bar: bar.end_s)
@@ -110,8 +110,7 @@ def _steps(bars: Sequence[Bar], dies_s: float, best_s: float) -> list[Json]:
     if dies_s < min(NEVER_S, end_s(bars)):
         text = _("D crashes at {n} s, and its local disk goes with it.", n=in_s(dies_s))
         steps.append(step(text, dies_s, says=_("Crashed"), worker=MORTAL))
-    says = _("{n} s: {more}% longer", n=in_s(end_s(bars)), more=round(100 * (end_s(bars) / best_s - 1)))
-    return [*steps, step("", end_s(bars), says=says, travel_ms=4000)]
+    return [*steps, step("", end_s(bars), travel_ms=4000)]
 
 
 def end_s(bars: Sequence[Bar]) -> float:
@@ -139,18 +138,11 @@ def in_s(seconds: float) -> str:
 
 def slow_question() -> Json:
     return question(
-        _(
-            "Five workers run 20 map tasks, then 10 reduce tasks, at 3 s each, but B is four times slower. "
-            "How much longer does the job take?"
-        ),
-        [
-            ("little", _("Up to 20% longer")),
-            ("half", _("20–60% longer")),
-            ("twice", _("60–120% longer")),
-            ("more", _("Over 120% longer")),
-        ],
+        _("Reduce tasks can't start until every map task is done. Worker B is four times slower, and it takes one "
+          "more map task at 12 s. How much longer is the job?"),
+        [("little", _("Barely longer")), ("half", _("About 1.5×")), ("twice", _("About 2×")), ("more", _("Far more"))],
         name="slow",
-    )
+    )  # fmt: skip
 
 
 def presets() -> list[Json]:
@@ -237,6 +229,9 @@ def words() -> Json:
         "seconds": _("{n} s"),
         "progress": _("{phase}: {n}/{all} done"),
         "best": _("Healthy job: {n} s"),
+        "elapsed": _("So far: {n} s"),
+        "actual": _("This job: {n} s"),
+        "barrier": _("Reduce starts at {n} s"),
         "copy": _("copy"),
         "rerun": _("rerun"),
         "idle": _("waiting"),

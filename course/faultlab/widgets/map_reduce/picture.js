@@ -2,9 +2,9 @@
 
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { draggable, grip, mark, marks, round, widthOf } from "../kit/drawing.js";
+import { draggable, grip, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
-const ROWS = { top: 114, height: 220 };
+const ROWS = { top: 114, height: 200 };
 const BOTTOM = ROWS.top + ROWS.height;
 const [SLOW, MORTAL] = [1, 3];
 
@@ -14,7 +14,7 @@ function lanes(view) {
   return { bar, topOf: (i) => round(ROWS.top + i * step + (step - bar) / 2) };
 }
 
-const hueOf = ({ params }, kind, worker) => (worker === SLOW && params.speed_percent < 100 ? "failed" : { map: 1, reduce: 2 }[kind]);
+const HUES = { map: 1, reduce: 2 };
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 
 // A square for each task of a phase, which is solid once the task is done.
@@ -29,7 +29,7 @@ function drawPhase(g, ctx, kind, time) {
   mark(g, "rect", "card", { x: left, y: 1, width, height: 68, rx: 12, class: "fl-card" });
   mark(g, "text", "name", { x: left + 14, y: 24, class: ctx.narrow ? "fl-node-title" : "fl-big" }, ctx.say(ctx.words.progress, { phase: { map: "Map", reduce: "Reduce" }[kind], n: done, all: tasks.length }));
   marks(g, "tasks", tasks, String, (task, _task, i) => mark(task, "rect", "square", {
-    x: left + 14 + (i % columns) * cell, y: 35 + Math.floor(i / columns) * cell, width: cell - 3, height: cell - 3, rx: cell / 5, opacity: i < done ? 1 : 0.22, class: `fl-map_reduce-task fl-hue-${hueOf(ctx, kind)}`,
+    x: left + 14 + (i % columns) * cell, y: 35 + Math.floor(i / columns) * cell, width: cell - 3, height: cell - 3, rx: cell / 5, opacity: i < done ? 1 : 0.22, class: `fl-map_reduce-task fl-hue-${HUES[kind]}`,
   }));
 }
 
@@ -37,13 +37,12 @@ function drawWorker(g, ctx, { bar, topOf }, name, i, time) {
   const { words, x, params, view } = ctx;
   const y = topOf(i);
   const down = i === MORTAL && view.bars.some((one) => ["died", "wasted"].includes(one[5])) && params.dies_s <= time;
-  mark(g, "rect", "track", { x: x(0), y, width: x.range[1] - x(0), height: bar, rx: 6, class: "fl-card" });
-  drawShape(mark(g, "g", "node", { transform: `translate(${x(0) - 26} ${y + bar / 2})` }), { text: name, hue: hueOf(ctx, "map", i), down }, bar / 2);
+  drawShape(mark(g, "g", "node", { transform: `translate(${x(0) - 26} ${y + bar / 2})` }), { text: name, hue: i === SLOW && params.speed_percent < 100 ? "failed" : 1, down }, bar / 2);
   marks(g, "waits", down ? [] : [view.reduce_s, view.rest_s], String, (wait, until) => {
-    const since = Math.max(0, ...view.bars.filter(([, , worker, begin]) => worker === i && begin < until).map((one) => one[4]));
+    const since = Math.min(time, Math.max(0, ...view.bars.filter(([, , worker, begin]) => worker === i && begin < until).map((one) => one[4])));
     const width = Math.max(0, x(Math.min(time, until)) - x(since) - 2);
-    mark(wait, "rect", "wait", { x: x(since) + 1, y, width, height: bar, rx: 6, class: "fl-map_reduce-idle" });
-    centered(wait, "idle", width > widthOf(words.idle, 600, 13) + 8 ? words.idle : "", x(since) + width / 2, y + bar / 2 + 4, "fl-node-title fl-soft");
+    mark(wait, "rect", "wait", { x: x(since) + 1, y, width, height: bar, rx: 6, class: "fl-map_reduce-total fl-hue-3" });
+    centered(wait, "idle", width > widthOf(words.idle, 600, 13) + 8 ? words.idle : "", x(since) + width / 2, y + bar / 2 + 4, "fl-node-title");
   });
 }
 
@@ -51,7 +50,7 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], 
   const { x, words } = ctx;
   const [from, to, y] = [x(begin), x(Math.min(end, time)), topOf(worker)];
   const seen = ctx.revealed && time >= (how === "wasted" ? ctx.params.dies_s : end) ? how : "done";
-  mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: bar, rx: 6, class: `fl-map_reduce-task fl-hue-${{ done: hueOf(ctx, kind, worker), beaten: 0 }[seen] ?? "failed"}` });
+  mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: bar, rx: 6, class: `fl-map_reduce-task fl-hue-${{ done: HUES[kind], beaten: 0 }[seen] ?? "failed"}` });
   const earlier = ctx.view.bars.find((one) => one[0] === kind && one[1] === task && one[3] < begin);
   const status = words.ends[seen] ?? (earlier && words[earlier[4] > begin ? "copy" : "rerun"]);
   const n = ctx.number(Math.min(end, time) - begin, 1);
@@ -77,29 +76,37 @@ function drawDeath(view, ctx, { bar, topOf }) {
 }
 
 export const picture = {
-  height: BOTTOM + 30,
-  left: (_width, { narrow, simple }) => (narrow || simple ? 46 : 110),
-  openAxis: true,
+  height: BOTTOM + 74,
+  left: (_width, { narrow, simple }) => (narrow || simple ? 58 : 110),
+  right: () => 20,
   // In the simple view, the bars grow with time, so there's nothing to veil.
   cursor: (_view, ctx) => [ctx.simple ? BOTTOM : ROWS.top, BOTTOM],
 
-  tick(view, ctx) {
-    const { svg, x, words, revealed } = ctx;
+  tick(view, base) {
+    const { svg, words, revealed } = base;
     const places = lanes(view);
-    const time = revealed ? ctx.time : 0;
+    const time = revealed ? base.time : 0;
+    // The scale zooms out as the job runs, so that it doesn't give the length away.
+    const x = base.simple ? scale(0, Math.max(view.best_s, ...view.bars.filter((bar) => !bar[3]).map((bar) => bar[4]), Math.min(1.5 * time, view.rest_s)), ...base.x.range) : base.x;
+    const ctx = Object.create(base, { x: { value: x } });
     const until = revealed && ctx.simple ? time : Infinity;
-    const shown = view.bars.filter(([, , , begin]) => (revealed ? begin < until : begin === 0));
+    const shown = view.bars.filter(([, , , begin]) => begin === 0 || (revealed && begin < until));
     marks(svg, "phases", ["map", "reduce"], String, (g, kind) => drawPhase(g, ctx, kind, time));
-    mark(svg, "text", "title", { x: 3, y: ROWS.top - 8, class: "fl-node-title" }, words.workers);
+    mark(svg, "rect", "card", { x: 1, y: 81, width: ctx.width - 2, height: ctx.height - 82, rx: 12, class: `fl-card ${ctx.simple ? "fl-map_reduce-simple" : ""}` });
+    mark(svg, "text", "title", { x: 15, y: ROWS.top - 9, class: "fl-node-title" }, words.workers);
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, places, name, i, time));
-    marks(svg, "bars", shown, ([, , worker, begin]) => `${worker} ${begin}`, (g, bar) => drawBar(g, ctx, places, bar, until));
-    mark(svg, "path", "best", { d: `M${x(0)} ${BOTTOM + 9}v12m0 -6H${x(view.best_s)}m0 -6v12`, class: "fl-map_reduce-best" });
-    mark(svg, "text", "best-name", { x: x(view.best_s) + 8, y: BOTTOM + 20, class: "fl-node-title fl-good" }, ctx.say(words.best, { n: ctx.number(view.best_s, 1) }));
-    mark(svg, "path", "now", { d: ctx.step ? `M${round(x(time))} ${ROWS.top}V${BOTTOM}` : "", class: "fl-map_reduce-now" });
+    marks(svg, "bars", shown, ([, , worker, begin]) => `${worker} ${begin}`, (g, bar) => drawBar(g, ctx, places, bar, bar[3] === 0 && bar[5] === "done" ? Infinity : until));
+    marks(svg, "totals", [["best", view.best_s], [time < view.rest_s ? "elapsed" : "actual", Math.min(time, view.rest_s)]].filter(([, end]) => end), ([key]) => key, (g, [key, end], i) => {
+      const [y, text] = [BOTTOM + 10 + 28 * i, ctx.say(words[key], { n: ctx.number(end, 1) })];
+      mark(g, "rect", "bar", { x: x(0), y, width: x(end) - x(0), height: 23, rx: 6, class: `fl-map_reduce-total fl-hue-${i ? "failed" : "ok"}` });
+      mark(g, "text", "name", { x: x(0) + 8, y: y + 17, class: ctx.narrow ? "fl-node-title" : "fl-big" }, text);
+    });
+    const barrier = mark(svg, "g", "barrier", { display: time < view.reduce_s - 0.02 && "none" });
+    mark(barrier, "path", "line", { d: `M${round(x(view.reduce_s))} ${ROWS.top - 3}V${BOTTOM + 3}`, class: "fl-map_reduce-barrier" });
+    centered(barrier, "name", ctx.say(words.barrier, { n: ctx.number(view.reduce_s, 1) }), Math.max(x(view.reduce_s), 180), ROWS.top - 9, "fl-node-title");
     drawDeath(view, ctx, places);
     const { says, worker } = ctx.step ?? {};
-    const room = ctx.width - x(time) - 12;
-    const beside = { x: x(time) + 4, y: places.topOf(worker) + places.bar / 2, side: "right", width: room };
-    callout(ctx, svg, "callout", ctx.arrived && says, worker === undefined || room < 90 ? { x: x(time), y: ROWS.top + 1 } : beside);
+    const tip = { x: x(time) + 4, y: places.topOf(worker) + places.bar / 2, side: "right", width: ctx.width - x(time) - 16 };
+    callout(ctx, svg, "callout", ctx.arrived && tip.width > 70 && says, tip);
   },
 };

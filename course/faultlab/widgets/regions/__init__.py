@@ -40,14 +40,14 @@ class RegionsPanel(Panel):
             "title": _("Surviving a region outage"),
             "chance": False,
             "question": later_question(
-                _("Two active regions each run at 60% of capacity and shed any excess load. One goes down. What's "
+                _("Two regions each get 60 requests per second and reject anything over 100. One goes down. What's "
                   "the success rate five minutes later?")
             ),
             "controls": [
                 slider("ready_percent", _("Surviving capacity"), SIXTY, 50, 120, 1, "%", drawn=True),
                 *group(
                     _("Surviving region"),
-                    toggle("sheds", _("Load shedding"), True),
+                    toggle("sheds", _("Reject excess load"), True),
                     slider("start_min", _("Scale-up time"), 10, 1, 20, 1, _("min")),
                 ),
                 *group(
@@ -57,7 +57,7 @@ class RegionsPanel(Panel):
                 ),
             ],
             "presets": presets(),
-            "reading": _("A region can serve up to 100% load. Shedding means rejecting the rest."),
+            "reading": _("Each tank is a region, filled by its users' requests."),
             "time": {"end_s": DURATION_MIN},
             "words": words(),
         }  # fmt: skip
@@ -130,7 +130,7 @@ def presets() -> list[Json]:
     )  # fmt: skip
     return [
         preset("sixty", _("60% utilization"),
-               _("To absorb the other's traffic, each region must run at 50% or less.")),
+               _("To absorb the other's traffic, each region must stay at most half full.")),
         preset("queue", _("No load shedding"),
                _("The queue grows until every response arrives after its client has timed out."), queue,
                sheds=False),
@@ -159,9 +159,12 @@ def words() -> Json:
         "before": _("Before the outage"),
         "after": _("{n} min into the outage"),
         "region": _("Region {n}"),
-        "load": _("{n}% load"),
+        "rate": _("{n}/s"),
+        "limit": _("Limit: {n}/s"),
+        "served": _("{n} of {all} per second"),
+        "rejected": _("rejected"),
+        "queued": _("queued"),
         "down": _("Outage"),
-        "users": _("Users"),
         "answered": _("Successful requests"),
     }
 
@@ -198,20 +201,17 @@ def _cured(params: Mapping[str, Any], cure: str) -> Outage:
 def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     """The steps for each question."""
     text = _("One of the two active regions goes down, so half of all requests fail.")
-    down = step(text, active.back_min, says=_("Requests still come here"), tone="failed")
-    text = _("As their cached DNS records expire, users switch to Region 2.")
-    halfway_min = min(LATER_MIN / 2, active.back_min + active.preparation.ttl_min / 2)
-    moving = step(text, halfway_min, says=_("Filling up"), level=70)
-    capacity = active.capacity(LATER_MIN)
-    load, served = (round(100 * share / capacity) for share in (active.reached(LATER_MIN), active.served(LATER_MIN)))
-    text = _("Region 2 now carries both regions' users, and its load reaches {n}%.", n=load)
-    says = _("{n}% over capacity", n=load - 100) if load > 100 else ""
-    later = [down, moving, step(text, LATER_MIN, key=True, says=says, tone="failed", level=105, travel_ms=6000)]
-    result = _("Serves {n} out of {all}", n=served, all=load)
+    down = step(text, active.back_min, says=_("Down"), tone="failed")
+    text = _("Users switch to Region 2 as their cached copies of the old address expire.")
+    moving = step(text, min(LATER_MIN / 2, active.back_min + active.preparation.ttl_min * 0.357))
+    minutes = (n / 500 for n in range(500 * LATER_MIN))
+    full_min = next((at for at in minutes if active.reached(at) > active.capacity(at)), None)
+    text = _("Region 2 reaches its limit, and more users are still on their way.")
+    full = [step(text, full_min, key=True, says=_("Full"), level=92)] if full_min else []
     waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
     queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))
     return {
-        "later": [*later, step("", LATER_MIN, says=result, level=62)],
+        "later": [down, moving | {"key": not full}, *full, step("", LATER_MIN, travel_ms=3500)],
         "short": [down, moving | {"key": True}, step("", active.until(ENOUGH))],
         "times": [down, step(waits, passive.back_min, spot="lost-0", key=True)],
         "help": [down, step(queues, faster.scaled_min, spot="lost-1", key=True)],
@@ -221,8 +221,8 @@ def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
 def later(active: Outage) -> dict[str, str]:
     share = active.served(LATER_MIN)
     kind = "all" if share > 0.99 else "most" if share >= 0.7 else "some" if share >= 0.01 else "none"
-    load = round(100 * active.reached(LATER_MIN) / active.capacity(LATER_MIN))
-    because = _("At {load}% load, Region 2 serves {share}% of all requests.", load=load, share=round(100 * share))
+    load = round(100 * active.reached(LATER_MIN) / active.capacity(0))
+    because = _("Region 2 gets {load} requests/s. The success rate is {share}%.", load=load, share=round(100 * share))
     return outcome(kind, because)
 
 

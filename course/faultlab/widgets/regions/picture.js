@@ -26,26 +26,20 @@ function timeline(panel) {
   });
 }
 
-// A region is a tank that holds 100% of its capacity. `layers` are the loads in it, each as [from, to, hue].
-function drawTank(g, ctx, { centers, half, y }, layers, i) {
-  const { words, say } = ctx;
-  const x = centers[i];
-  mark(g, "rect", "room", { x: x - half, y: y(100), width: 2 * half, height: y(0) - y(100), rx: 8, class: "fl-regions-room" });
-  marks(g, "layers", layers.filter(([from, to]) => to > from), ([from]) => from, (layer, [from, to, hue]) => {
-    const [reach, height] = [from < 100 ? half - 2 : half + 16, y(from) - y(to)];
-    const drops = from < 100 || !ctx.params.sheds ? "" : `M${x - reach + 4} ${y(100)}v110M${x + reach - 4} ${y(100)}v110`;
-    mark(layer, "rect", "load", { x: x - reach, y: y(to), width: 2 * reach, height: Math.max(1, height - 2), rx: 7, class: `fl-regions-load fl-hue-${hue}` });
-    mark(layer, "path", "spill", { d: drops, "stroke-dashoffset": -FLOW_PX * ctx.time, class: "fl-regions-flow fl-hue-failed" });
-    centered(layer, "share", height > 17 ? `${from ? "+" : ""}${to - from}%` : "", x, y(to) + height / 2 + 4, "fl-big fl-regions-on");
+// A region is a tank that holds `limit` requests per second. `layers` are the loads in it, each as [from, to, hue].
+function drawTank(g, { words, say }, { half, y }, { x, limit, layers }, i) {
+  mark(g, "path", "wall", { d: `M${x - half - 2} ${y(limit)}V${y(0) - 8}q0 10 10 10h${2 * half - 16}q10 0 10 -10V${y(limit)}`, class: "fl-regions-tank" });
+  marks(g, "layers", layers.filter(([from, to]) => to > from), (_layer, n) => n, (layer, [from, to, hue]) => {
+    const height = y(from) - y(to);
+    mark(layer, "rect", "load", { x: x - half + 2, y: y(to), width: 2 * half - 4, height: Math.max(1, height - 2), rx: 7, class: `fl-regions-load fl-hue-${hue}` });
+    centered(layer, "share", height > 17 ? say(words.rate, { n: to - from }) : "", x, y(to) + height / 2 + 4, "fl-big fl-regions-on");
   });
-  mark(g, "path", "wall", { d: `M${x - half - 2} ${y(100)}V${y(0) - 8}q0 10 10 10h${2 * half - 16}q10 0 10 -10V${y(100)}`, class: "fl-regions-tank" });
-  centered(g, "brim", layers.at(-1)?.[1] < 80 && !ctx.narrow ? say(words.carries, { n: 100 }) : "", x, y(100) + 20, "fl-node-title fl-soft");
   mark(g, "path", "down", { d: layers.length ? "" : SHAPES.cross(x, y(20), 13), class: "fl-node-cross" });
   centered(g, "name", say(words.region, { n: i + 1 }), x, y(0) + 25, "fl-big");
-  centered(g, "state", layers.length ? say(words.load, { n: layers.at(-1)[1] }) : words.down, x, y(0) + 43, "fl-node-title fl-soft");
+  centered(g, "state", layers.length ? say(words.limit, { n: limit }) : words.down, x, y(0) + 43, "fl-node-title fl-soft");
 }
 
-function drawSuccess(g, { narrow, width, words, say, number }, share, time) {
+function drawSuccess(g, { narrow, width, words, say, number }, share, total) {
   const card = narrow ? { x: 1, y: 328, width: width - 2, height: 80 } : { x: width - READOUT_PX, y: 1, width: READOUT_PX - 1, height: 348 };
   const [cx, cy, r] = narrow ? [54, 368, 25] : [card.x + card.width / 2, 170, 66];
   const [x, lines] = narrow ? [width / 2 + 40, [349, 377, 397]] : [cx, [68, 179, 284]];
@@ -55,41 +49,47 @@ function drawSuccess(g, { narrow, width, words, say, number }, share, time) {
   mark(g, "circle", "served", { ...ring, "stroke-dasharray": `${share} 100`, class: "fl-regions-ring fl-hue-ok" });
   centered(g, "name", words.answered, x, lines[0], "fl-big");
   centered(g, "share", `${number(share)}%`, x, lines[1], "fl-huge");
-  centered(g, "clock", time ? say(words.after, { n: number(time, 1) }) : words.before, x, lines[2], "fl-node-title fl-soft");
+  centered(g, "count", say(words.served, { n: number(total * share / 100), all: number(total) }), x, lines[2], "fl-node-title fl-soft");
 }
 
 function drawScene(g, { designs: [, active], step }, ctx) {
   const time = ctx.revealed ? ctx.time : 0;
-  const now = Math.round(time / step);
+  const [now, unit] = [Math.floor(time / step), 100 / active.capacity[0]];
+  const reached = scale(now, now + 1, active.reached[now], active.reached[now + 1] ?? 100)(time / step);
+  const served = active.served[now] && Math.min(reached, active.capacity[now]);
   const room = ctx.narrow ? ctx.width : ctx.width - READOUT_PX - 14;
-  const [centers, half] = [[0.24 * room, 0.76 * room], room / 7.6];
-  const y = scale(0, Math.max(MOST, 10000 / active.capacity[0]), ctx.narrow ? 260 : 292, 122);
-  const [own, load] = [50, active.reached[now]].map((share) => Math.round(100 * share / active.capacity[now]));
+  const [centers, half] = [[0.24 * room, 0.76 * room], room / 7.4];
+  const y = scale(0, Math.max(110, unit * active.capacity.at(-1)), ctx.narrow ? 260 : 292, 108);
+  const [load, limit] = [reached, active.capacity[now]].map((share) => Math.round(unit * share));
+  const own = Math.round(50 * unit * Math.min(1, limit / load));
   mark(g, "rect", "card", { x: 1, y: 1, width: room - 2, height: y(0) + 56, rx: 12, class: "fl-card" });
-  const moved = active.reached[now] / 50 - 1;
-  const inlet = centers[1] - half / 2;
+  const [moved, inlet] = [reached / 50 - 1, centers[1] - half / 2];
   const streams = [
-    [`M${centers[0]} 76V${y(100) - 8}`, 1 - moved, time ? "failed" : 2],
-    [`M${centers[0] + 26} 76q0 18 18 18H${inlet - 18}q18 0 18 18V${y(Math.max(100, load)) - 8}`, moved, 2],
-    [`M${centers[1]} 76V${y(Math.max(100, load)) - 8}`, 1, 1],
+    [`M${centers[0]} 82V${y(100) - 8}`, 1 - moved, time ? "failed" : 2],
+    [`M${centers[0] + 26} 82q0 14 14 14H${inlet - 14}q14 0 14 14V${y(limit) - 8}`, moved, 2],
+    [`M${centers[1]} 82V${y(limit) - 8}`, 1, 1],
+    [`M${centers[1] - half - 4} ${y(limit)}Q${room / 2} ${y(limit) - 14} ${room / 2} ${y(55)}V${y(0) - 54}`, Math.min(1, 2 * (load / limit - 1)), "failed"],
   ];
   marks(g, "streams", streams.filter(([, share]) => share > 0.02), ([d]) => d, (stream, [d, share, hue]) => {
     mark(stream, "path", "pipe", { d, "stroke-width": 8 + 12 * share, class: `fl-regions-pipe fl-hue-${hue}` });
     mark(stream, "path", "flow", { d, "stroke-dashoffset": -FLOW_PX * time, class: `fl-regions-flow fl-hue-${hue}` });
   });
-  const refused = ctx.step?.final ? Math.round(USERS * (1 - active.served[now] / 100)) : 0;
+  const success = time ? [moved * served / reached, served / reached] : [1, 1];
   marks(g, "users", [...Array(USERS).keys()], String, (user, n) => {
     const [home, seat] = [n % 2, Math.floor(n / 2)];
     const x = centers[home] + (seat - USERS / 4 + 0.5) * room / 15;
-    drawShape(mark(user, "g", "person", { transform: `translate(${x} 46)` }), { shape: "client", hue: 2 - home, down: n < refused }, Math.min(20, room / 22));
+    drawShape(mark(user, "g", "person", { transform: `translate(${x} 52)` }), { shape: "client", hue: 2 - home, down: seat < Math.round(USERS / 2 * (1 - success[home])) }, Math.min(20, room / 22));
   });
-  centered(g, "users-name", ctx.words.users, room / 2, 23, "fl-node-title fl-soft");
-  const tanks = [time ? [] : [[0, own, 2]], [[0, own, 1], [own, Math.min(load, 100), 2], [100, load, "failed"]]];
-  marks(g, "tanks", tanks, (_layers, i) => i, (tank, layers, i) => drawTank(tank, ctx, { centers, half, y }, layers, i));
-  drawSuccess(mark(g, "g", "success"), ctx, time ? active.served[now] : 100, time);
+  centered(g, "clock", time ? ctx.say(ctx.words.after, { n: ctx.number(time, 1) }) : ctx.words.before, room / 2, 22, "fl-node-title fl-soft");
+  const excess = load > limit ? [ctx.say(ctx.words.rate, { n: load - limit }), ctx.words[ctx.params.sheds ? "rejected" : "queued"]] : ["", ""];
+  excess.forEach((text, i) => centered(g, `excess${i}`, text, room / 2, y(0) - 24 + 18 * i, `fl-wrong ${i ? "fl-strong" : "fl-big"}`));
+  const layers = served ? [[0, own, 1], [own, Math.min(load, limit), 2]] : [[0, limit, "failed"]];
+  const tanks = [{ x: centers[0], limit: 100, layers: time ? [] : [[0, own, 2]] }, { x: centers[1], limit, layers }];
+  marks(g, "tanks", tanks, (_tank, i) => i, (one, tank, i) => drawTank(one, ctx, { half, y }, tank, i));
+  drawSuccess(mark(g, "g", "success"), ctx, time ? served : 100, 100 * unit);
   const { says, tone, level } = ctx.step ?? {};
-  const tip = level ? { x: centers[1] - half - 21, y: y(level), side: "left" } : { x: centers[0], y: y(36) };
-  callout(ctx, g, "callout", ctx.arrived && says, { ...tip, tone, width: level ? 108 : 136 });
+  const tip = level ? { x: centers[1] - half - 6, y: y(level), side: "left" } : { x: centers[0], y: y(36) };
+  callout(ctx, g, "callout", ctx.arrived && says, { ...tip, tone });
 }
 
 function drawDesign(g, design, i, ctx) {

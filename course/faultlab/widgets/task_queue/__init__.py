@@ -29,6 +29,7 @@ CUSTOMERS, WORKERS = 9, "ABC"
 MORTAL = 2  # worker C
 SILENT = 1  # the task whose report is lost: the mail to customer 2
 AXIS_ENDS_S = (20, 40)
+_ACK_IN_FLIGHT_S = 0.435
 EARLY, LATE = "early", "late"
 
 
@@ -43,7 +44,7 @@ class TaskQueuePanel(Panel):
             "chance": False,
             "question": none_question(),
             "controls": [
-                choice("acknowledged", _("Ack timing"), EARLY, [(EARLY, _("On receipt")), (LATE, _("On completion"))]),
+                choice("acknowledged", _("When to ack"), EARLY, [(EARLY, _("On receipt")), (LATE, _("On completion"))]),
                 slider("patience_s", _("Visibility timeout"), 5, 1, 12, 1, _("s")),
                 slider("work_s", _("Task duration"), 3, 1, 4, 0.5, _("s")),
                 toggle("report_lost", _("Lost ack for task 2"), False),
@@ -127,8 +128,8 @@ def trouble_s(found: Outcome, work: Work) -> float:
 
 def none_question() -> Json:
     return question(
-        _("Three workers send emails to nine customers and ack each task on receipt. Worker C crashes during its "
-          "second task, then restarts. How many customers get no email?"),
+        _("The queue deletes each email task once a worker acknowledges receiving it. Worker C crashes mid-task, "
+          "then restarts. How many customers get no email?"),
         [("none", _("No customers")), ("one", _("One customer")), ("several", _("Several customers"))],
         name="none",
     )  # fmt: skip
@@ -169,12 +170,10 @@ def presets() -> list[Json]:
                _("This is at-least-once delivery. Task 6 is retried, but only after the visibility timeout."), later,
                acknowledged=LATE, patience_s=8),
         preset("impatient", _("Short timeout"),
-               _("Every task times out while it's still running, so it runs twice. Set the visibility timeout "
-                 "longer than your slowest task."), count,
+               _("A task that outlasts the visibility timeout runs twice."), count,
                patience_s=2, **calm),
         preset("report", _("Lost ack"),
-               _("The queue can't tell a lost ack from a crashed worker, so it redelivers a task that has already "
-                 "succeeded."), two,
+               _("The queue can't tell a lost ack from a crash, so it redelivers a finished task."), two,
                report_lost=True, **calm),
         preset("key", _("Idempotent task"),
                _("The key prevents a duplicate email, but the task still runs twice."), key,
@@ -216,11 +215,13 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
 
 
 def _steps(found: Outcome, work: Work) -> list[Step]:
-    text, says = _("Each worker acks its task as soon as it takes it."), _("Acked, so deleted")
+    steps = [
+        step(_("Each worker takes a task and immediately sends back an ack (acknowledgment)."), _ACK_IN_FLIGHT_S),
+        step(_("The queue deletes the acked tasks, though their emails haven't been sent yet."), work.tasks_s[0] * 0.7),
+    ]
     if work.late:
         text = _("The queue keeps each task until a worker finishes it and sends an ack.")
-        says = _("Hidden, not deleted")
-    steps = [step(text, trouble_s(found, work) * 0.7, says=says)]
+        steps = [step(text, trouble_s(found, work) * 0.7, says=_("Hidden, not deleted"))]
     crash = _("The queue still has a copy") if work.late else _("The only copy is lost")
     faults = {
         DIED: (_("Worker {name} crashes in the middle of task {n}."), crash, "workers"),
@@ -248,10 +249,7 @@ def in_seconds(moment_s: float) -> str:
 def told_lost(found: Outcome) -> str:
     if not found.lost:
         return _("Every customer gets an email.")
-    return _(
-        "Customer {n} gets no email, because the queue had already deleted the task when the worker crashed.",
-        n=found.lost[0] + 1,
-    )
+    return _("Customer {n} gets no email: the queue deleted the task before the crash.", n=found.lost[0] + 1)
 
 
 def told_mails(found: Outcome) -> str:
@@ -268,6 +266,8 @@ def words() -> Json:
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
         "crashed": _("Crashed at {n} s"),
+        "deleted": _("deleted"),
+        "lost": _("lost"),
         "inboxes": _("Customers' inboxes"),
         "queue": _("Task queue"),
     }

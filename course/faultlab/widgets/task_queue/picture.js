@@ -2,25 +2,28 @@
 
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { clamp, draggableStretch, mark, marks, round } from "../kit/drawing.js";
+import { clamp, draggableStretch, mark, marks, round, SHAPES } from "../kit/drawing.js";
 
-const ROWS = { queue: 54, workers: 180, inboxes: 292 };
+const ROWS = { queue: 54, workers: 176, inboxes: 292 };
 const HEIGHT = 384;
 const TRAVEL_S = 0.3;
 const MORTAL = 2;
+const OUTLINES = { empty: "fl-soft", deleted: "fl-soft", lost: "fl-strong fl-wrong" };
 
 const label = (g, key, text, [x, y], look) => mark(g, "text", key, { x, y: y + 5, "text-anchor": "middle", class: look }, text);
 const placeOf = (ctx, row, i) => [10 + (i + 0.5) * (ctx.width - 20) / ctx.view[row === "workers" ? row : "mails"].length, ROWS[row]];
 const between = (from, to, share) => from.map((value, i) => round(value + (to[i] - value) * clamp(share, 0, 1)));
-const wire = ([x1, y1], [x2, y2]) => `M${x1} ${y1}C${x1} ${y2 - 30} ${x2} ${y1 + 30} ${x2} ${y2}`;
 
-// `look` is a hue, or "empty" for the outline of a missing envelope.
+// `look` is a hue, or one of the OUTLINES of a missing envelope.
 function drawEnvelope(parent, ctx, key, place, look, text) {
-  const half = ctx.narrow ? 15 : 28;
-  const g = mark(parent, "g", key, { transform: `translate(${place})`, class: `fl-task_queue-envelope fl-hue-${look}`, "data-look": look });
+  const half = ctx.narrow ? 15 : Math.min(34, ctx.width / 21);
+  const g = mark(parent, "g", key, { transform: `translate(${place})`, class: `fl-task_queue-envelope fl-hue-${look}`, "data-outline": look in OUTLINES && look });
   mark(g, "rect", "paper", { x: -half, y: -17, width: 2 * half, height: 34, rx: 6 });
-  mark(g, "path", "flap", { d: `M${4 - half} -13L0 -4L${half - 4} -13` });
-  label(g, "text", text, [0, look === "empty" ? -1 : 6], look === "empty" ? "fl-soft" : "fl-big");
+  mark(g, "path", "flap", { d: OUTLINES[look] ? "" : `M${4 - half} -13L0 -4L${half - 4} -13` });
+  mark(g, "path", "cross", { d: look === "lost" ? SHAPES.cross(half - 2, -15, 5) : "", class: "fl-node-cross" });
+  const note = ctx.narrow ? "" : ctx.words[look] ?? "";
+  label(g, "text", text, [0, OUTLINES[look] ? -1 - 7 * Boolean(note) : 6], OUTLINES[look] ?? "fl-big");
+  label(g, "note", note, [0, 7], OUTLINES[look]);
 }
 
 // A task's column: its slot in the queue, and its customer's inbox.
@@ -31,16 +34,16 @@ function drawTask(g, ctx, mails, task, time) {
   const deleted = givenUp === null && time >= (params.acknowledged === "early" ? begin + 2 * TRAVEL_S : end);
   const left = begin === undefined || deleted ? 0 : Math.max(0, 1 - (time - begin) / params.patience_s);
   const count = mails.filter((at) => at <= time).length;
-  const [queued, received] = [left ? 0 : 1, count > 1 ? "failed" : "ok"];
-  drawEnvelope(g, ctx, "slot", slot, deleted ? "empty" : queued, deleted ? "ack" : task + 1);
+  const [queued, received, missing] = [left ? 0 : 1, count > 1 ? "failed" : "ok", !mails.length && time >= ctx.view.rest_s ? "lost" : "empty"];
+  drawEnvelope(g, ctx, "slot", slot, deleted ? "deleted" : queued, task + 1);
   mark(g, "path", "timeout", { d: left && params.acknowledged === "late" ? `M${slot[0] - 15} ${slot[1] + 23}h${30 * left}` : "", class: "fl-timer" });
-  drawEnvelope(g, ctx, "inbox", inbox, count ? received : "empty", count > 1 ? `×${count}` : task + 1);
-  drawShape(mark(g, "g", "customer", { transform: `translate(${inbox[0]} ${inbox[1] + 40})` }), { shape: "client", hue: count ? received : 0, down: !mails.length && end <= time }, 20);
+  drawEnvelope(g, ctx, "inbox", inbox, count ? received : missing, count > 1 ? `×${count}` : task + 1);
+  drawShape(mark(g, "g", "customer", { transform: `translate(${inbox[0]} ${inbox[1] + 40})` }), { shape: "client", hue: count ? received : 0 }, 20);
 }
 
 function drawWorker(g, ctx, name, i, time) {
   const { params, view, narrow } = ctx;
-  const [place, radius] = [placeOf(ctx, "workers", i), narrow ? 28 : 38];
+  const [place, radius] = [placeOf(ctx, "workers", i), narrow ? 28 : 42];
   const own = view.attempts.filter((one) => one[1] === i && one[2] < time);
   // The result recalls the crash that lost an email.
   const culprit = ctx.step?.final && ctx.arrived ? own.find((one) => !view.mails[one[0]].length) : null;
@@ -48,19 +51,21 @@ function drawWorker(g, ctx, name, i, time) {
   const [task = i, , begin = 0, end = 0, kind] = culprit ?? own.at(-1) ?? [];
   const [slot, inbox] = [placeOf(ctx, "queue", task), placeOf(ctx, "inboxes", task)];
   const [busy, lost] = [time < end, (down || culprit) && kind === "died"];
-  const look = lost ? "failed" : 1;
-  const route = wire(slot, place) + (lost ? "" : wire(place, inbox));
+  const [top, port] = [[slot[0], slot[1] + 18], [place[0], place[1] - radius]];
+  const dropped = [place[0] - (narrow ? 48 : 92), place[1] - 40];
   const node = mark(g, "g", "node", { transform: `translate(${place})` });
-  mark(mark(ctx.svg, "g", "wires"), "path", name, { d: busy || lost || !time ? route : "", class: `fl-task_queue-wire fl-hue-${look}` });
+  mark(mark(ctx.svg, "g", "wires"), "path", name, { d: busy || lost || !time ? `M${top}L${lost ? dropped : port}` : "", class: `fl-task_queue-wire fl-hue-${lost ? "failed" : 1}` });
   drawShape(node, { hue: 1, down }, radius);
   mark(node, "circle", "progress", { r: radius + 5, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
   mark(node, "text", "name", { x: radius + (narrow ? 10 : 16), y: 5, class: "fl-big" }, ctx.width < 780 ? name : ctx.say(ctx.words.worker, { name }));
   const [taken, sent] = [(time - begin) / TRAVEL_S, kind === "died" ? 0 : 1 - (end - time) / TRAVEL_S];
-  drawEnvelope(g, ctx, "task", busy ? between(between(slot, place, taken), inbox, sent) : place, busy || lost ? look : "empty", busy || lost ? task + 1 : "");
-  label(g, "crash", culprit ? ctx.say(ctx.words.crashed, { n: ctx.number(end, 1) }) : "", [place[0], place[1] + radius + 12], "fl-node-title fl-wrong");
-  const ack = kind === "unheard" ? "✕ ack" : "↑ ack";
+  const held = lost ? dropped : between(between(slot, place, taken), inbox, sent);
+  drawEnvelope(mark(g, "g", "held", { display: !busy && !lost && "none" }), ctx, "task", held, lost ? "lost" : 1, task + 1);
+  label(g, "crash", culprit ? ctx.say(ctx.words.crashed, { n: ctx.number(end, 1) }) : "", [place[0] - (narrow ? 6 : 0), place[1] + radius + 12], "fl-node-title fl-wrong");
   const acked = params.acknowledged === "early" ? taken - 1 : sent / (kind === "unheard" ? 2 : 1);
-  label(g, "ack", acked > 0 && acked < 1 && !down ? ack : "", between(place, slot, acked), `fl-big fl-halo ${kind === "unheard" ? "fl-wrong" : "fl-good"}`);
+  const ack = mark(g, "g", "ack", { transform: `translate(${between(port, top, acked)})`, display: (acked <= 0 || acked >= 1 || down || !busy) && "none", class: `fl-task_queue-envelope fl-hue-${kind === "unheard" ? "failed" : 2}` });
+  mark(ack, "rect", "pill", { x: -28, y: -12, width: 56, height: 24, rx: 12 });
+  label(ack, "text", kind === "unheard" ? "✕ ack" : "↑ ack", [0, 0], "fl-big");
 }
 
 export const picture = {
@@ -82,7 +87,7 @@ export const picture = {
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, name, i, time));
     const { says, tone, row = "queue", column = 0 } = ctx.step ?? {};
     const [tipX, tipY] = placeOf(ctx, row, column);
-    callout(ctx, svg, "callout", ctx.arrived && says, { x: tipX, y: tipY + { queue: 28, workers: 44, inboxes: -26 }[row], side: row === "inboxes" ? "above" : "below", tone });
+    callout(ctx, svg, "callout", ctx.arrived && says, { x: tipX, y: tipY + { queue: 32, workers: 44, inboxes: -32 }[row], side: row === "inboxes" ? "above" : "below", tone });
     const handles = mark(svg, "g", "handles", { display: ctx.simple && "none" });
     mark(handles, "text", "name", { x: x(0), y: HEIGHT + 18, class: "fl-strong" }, words.down);
     mark(handles, "path", "down", { d: `M${x(params.dies_s)} ${HEIGHT + 38}H${Math.min(x(params.dies_s + params.away_s), x.range[1])}`, class: "fl-node-cross" });

@@ -1,7 +1,7 @@
 """The timeouts panel: who gives up when along a chain of calls, and how long is long enough for one of them.
 
 1. Above, one call goes down a chain of levels in which each waits for the next. A row is a level, a bar an attempt, the
-   mark with the number its timeout. Hatched is work that goes on when its caller has gone. The rules are those of
+   mark with the number its timeout. Purple is work that goes on when its caller has gone. The rules are those of
    `faultlab.models.timeouts`.
 2. Below, many answer times of one service and a timeout that is dragged along them: the share of answers that it gives
    up on, against the time that a dead server costs. The browser gets the counts once and computes these by itself.
@@ -253,7 +253,7 @@ class TimeoutsPanel(Panel):
                 slider("work_s", _("Slow call duration"), some_s, step_s, maximum_s, step_s, _("s")),
                 choice("retrier", _("Retrying layer"), retriers[0][0], retriers, menu=True),
                 slider("attempts", _("Max attempts"), 1, 1, 4, 1),
-                toggle("propagate", _("Deadline propagation"), False),
+                toggle("propagate", _("Pass the deadline down"), False),
                 slider("pause_s", _("Retry delay"), step_s, 0, 10 * step_s, step_s, _("s"), more=True),
             ),
             *(
@@ -332,9 +332,7 @@ class TimeoutsPanel(Panel):
         latency = answers(params["tail"] / 100, params["tail_s"], params["seed"])
         told = self._told(chain, tree, findings, params["propagate"])
         about_tail = (params["tail"], params["tail_s"]) != (100 * TAIL_SHARE, TAIL_S)
-        rings = _("Each ring is a timer for one try. When it fills up, that layer gives up.")
         return {
-            "reading": None if about_tail else rings,
             "subject": "latency" if about_tail else "chain",
             "guide": _latency_guide(params, latency) if about_tail else _chain_guide(chain, tree),
             "featured": None if about_tail else "propagate",
@@ -406,7 +404,7 @@ class TimeoutsPanel(Panel):
     def _told_of_work(self, tree: CallTree) -> str:
         values = {"name": self.level_names[-1], "work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
         if tree.wasted_s > 1e-9:
-            return _("{name}: {wasted} s of work that no caller was waiting for.", **values)
+            return _("{name}: {wasted} s of work after the request was abandoned.", **values)
         return _("The “{name}” layer worked for {work} s, and none of that work was wasted.", **values)
 
     def _told_of_the_end(self, chain: Sequence[Level], tree: CallTree) -> str:
@@ -435,8 +433,7 @@ class TimeoutsPanel(Panel):
                     calls,
                     name=self.level_names[-1],
                 )
-                + " "
-                + _told_of_waste(tree),
+                + f" {told}",
             ),
             "tail": outcome(
                 "low" if enough_s < 0.5 else "middle" if enough_s <= 2 else "high",
@@ -476,7 +473,7 @@ class TimeoutsPanel(Panel):
 
 def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
     first = first_to_fire(chain, tree)
-    text = _("Each layer calls the next one and waits, with its own timer running.")
+    text = _("Each layer calls the next one and waits until its own timer (the ring) runs out.")
     first_s = first.end_s if first else tree.took_s
     steps = [step(text, until=0.8 * first_s, depth=tree.bottom, says=_("No response yet"))]
     if first and first_s < tree.took_s:
@@ -514,7 +511,9 @@ def _words() -> dict[str, Any]:
         "answered": _("Success"),
         "waiting": _("Waiting"),
         "attempt": _("Try {n}"),
-        "tries": _("{n} tries, {pause} s apart"),
+        "tries": _("Try {attempt} of {n}, {pause} s apart"),
+        "per_try": _("{n} s per try"),
+        "quits": _("{name} gives up"),
         "gave_up": _("Timeout"),
         "error": _("Error"),
         "error_at": _("Error at {n} s"),
@@ -535,10 +534,7 @@ def _words() -> dict[str, Any]:
 
 
 def _listed_question() -> str:
-    return _(
-        "A database query hangs, and each layer has the timeout shown below. How long does the database keep "
-        "working after the request has been abandoned?"
-    )
+    return _("A query hangs. How long does the database keep working after the request has been abandoned?")
 
 
 def _how_long(text: str, name: str) -> dict[str, Any]:
@@ -568,18 +564,12 @@ def _usual_presets() -> list[dict[str, Any]]:
         preset(
             "listed",
             _("Hung query"),
-            _(
-                "The driver times out before the database does, so the query keeps "
-                "running after the driver has given up."
-            ),
+            _("The driver times out before the database does, so the query outlives its caller."),
         ),
         preset(
             "mended",
             _("Different timeouts"),
-            _(
-                "When each timeout is shorter than its caller's, the database cancels the query first and no work is "
-                "wasted."
-            ),
+            _("When each timeout is shorter than its caller's, no work is wasted."),
             **mended,
         ),
         preset(
@@ -654,13 +644,6 @@ def _finding(finding: Finding) -> str:
         "of work is wasted.",
         **values,
     )
-
-
-def _told_of_waste(tree: CallTree) -> str:
-    values = {"work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
-    if tree.wasted_s > 1e-9:
-        return _("That took {work} s of work, and {wasted} s of it was wasted.", **values)
-    return _("That took {work} s of work, and none of it was wasted.", **values)
 
 
 def _told_of_span(level: Level, span: Span) -> str:

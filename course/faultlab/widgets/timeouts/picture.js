@@ -13,7 +13,8 @@ const TREE = { row: 31, words: 17, bracket: 27, legend: 38, marked: 5 };
 const TAIL = { above: 70, histogram: 66, gap: 24, strip: 38, axis: 20 };
 // On a phone, each row of the tree has an extra line for its name, the legend and the histogram's title wrap, and the cost
 // of a hung call goes under the chart.
-const NARROW = { left: 46, name: 16, legend: 18, above: 44, costs: 20 };
+const NARROW = { left: 46, name: 16, legend: 18, above: 44, costs: 20, chain: 76 };
+const STEP_MS = 2000;
 const BIN_S = 0.01;
 const ANSWERS_FROM_S = 0.01;
 const ANSWERS_TO_S = 20;
@@ -84,9 +85,7 @@ function drawTree(svg, view, ctx, frame) {
   }
   drawWasted(answer, view, ctx, frame);
   drawLegend(answer, ctx, axis + TREE.legend);
-  const budget = scale(0, Math.max(...view.levels.map((level) => level.timeout_s)), 0, right - LEFT);
-  marks(svg, "budgets", ctx.revealed ? [] : view.levels, (_level, depth) => depth, (g, level, depth) =>
-    mark(g, "rect", "bar", { x: LEFT, y: frame.barOf(depth), width: budget(level.timeout_s), height: frame.bar, rx: 6, class: "fl-timeouts-budget" }));
+  cover(ctx, { x: LEFT, y: 0, width: right - LEFT, height: bottom, parent: mark(svg, "g", "cover") });
 }
 
 function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
@@ -148,7 +147,7 @@ function drawWasted(parent, view, ctx, { x, left, right, bottom }) {
   const text = joined.length ? ctx.say(ctx.words.wasted, { n: ctx.number(view.wasted_s, 1) }) : ctx.words.nothing_wasted;
   const start = joined.length ? place(joined[0][0]) : left;
   mark(parent, "path", "brackets", { d: joined.map(([from, to]) => `M${place(from)} ${bottom}v4H${place(to)}v-4`).join(""), class: "fl-timeouts-bracket" });
-  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 600, 15)), y: bottom + 20, class: `fl-big fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
+  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 600, 15)), y: bottom + 20, class: `fl-big fl-halo ${joined.length ? "fl-timeouts-wasted" : "fl-good"}` }, text);
 }
 
 function drawLegend(parent, ctx, y) {
@@ -167,48 +166,65 @@ function drawLegend(parent, ctx, y) {
 // A layer at the moment `until`. Its ring fills as its timeout runs out.
 function drawLayer(g, ctx, level, depth, until) {
   const { view, words, narrow } = ctx;
-  const [pitch, radius] = [(narrow ? 264 : ctx.width) / view.levels.length, narrow ? 14 : 30];
+  const [pitch, radius] = [(narrow ? 290 : ctx.width) / view.levels.length, narrow ? 15 : 30];
   const [x, y] = narrow ? [26, (depth + 0.5) * pitch] : [(depth + 0.5) * pitch, 78];
-  const [, , start, end, outcome, alone] = view.spans.findLast((span) => span[0] === depth && span[2] <= until && span[3] >= until) ?? view.spans.findLast((span) => span[0] === depth && span[2] <= until);
+  const [, attempt, start, end, outcome, alone] = view.spans.findLast((span) => span[0] === depth && span[2] <= until && span[3] >= until) ?? view.spans.findLast((span) => span[0] === depth && span[2] <= until);
   const orphan = alone !== null && until > alone && until <= end;
-  const hue = orphan ? "failed" : Number(until < end);
+  const hue = orphan ? 2 : Number(until < end);
   const innermost = depth === view.levels.length - 1;
   const node = mark(g, "g", "node", { transform: `translate(${x} ${y})` });
-  const ring = { r: radius + 7, pathLength: 1, transform: "rotate(-90)" };
-  const elapsed = Math.min(until, end) - start;
-  mark(node, "path", "call", { d: innermost || narrow ? "" : `M${radius + 18} 0H${pitch - radius - 18}m-7 -6l7 6l-7 6`, class: `fl-timeouts-call fl-hue-${hue}` });
+  const ring = { r: radius + (narrow ? 3 : 7), pathLength: 1, transform: "rotate(-90)" };
+  const [elapsed, digits] = [Math.min(until, end) - start, Number(view.end_s < 15)];
+  const [failed, reach] = [outcome === "f" && until >= end && !orphan, ring.r + (narrow ? 5 : 11)];
+  const arrow = failed ? `M${pitch - reach} 0H${reach}m6 -5l-6 5l6 5` : `M${reach} 0H${pitch - reach}m-6 -5l6 5l-6 5`;
+  mark(node, "path", "call", { d: innermost ? "" : arrow, transform: narrow && "rotate(90)", class: `fl-timeouts-call fl-hue-${failed ? "failed" : hue}` });
+  mark(node, "text", "error", { x: pitch / 2, y: -12, "text-anchor": "middle", class: "fl-node-title fl-wrong" }, failed && !narrow ? words.error : "");
   mark(node, "circle", "track", { ...ring, class: "fl-timer-track" });
-  mark(node, "circle", "timer", { ...ring, "stroke-dasharray": `${elapsed / level.timeout_s} 1`, class: `fl-timeouts-timer fl-hue-${outcome === "t" && until >= end ? "failed" : hue}` });
+  mark(node, "circle", "timer", { ...ring, "stroke-dasharray": `${elapsed / level.timeout_s} 1`, class: `fl-timeouts-timer fl-hue-${outcome === "t" && until >= end && !orphan ? "failed" : hue}` });
   if (!depth || innermost) drawShape(node, { shape: depth ? "database" : "client", hue }, depth ? 0.7 * radius : radius);
-  else drawShape(node, { hue, text: narrow ? "" : seconds(ctx, elapsed, 1) }, radius - 2);
-  const tries = level.attempts > 1 && !narrow ? ctx.say(words.tries, { n: level.attempts, pause: ctx.number(level.pause_s, 2) }) : "";
-  const lines = [level.name, ctx.say(words.timeout, { n: ctx.number(level.timeout_s, 2) }) + (narrow ? attemptsOf(level) : ""), tries];
-  lines.forEach((text, i) => mark(node, "text", `line${i}`, { x: narrow ? 32 : 0, y: (narrow ? -4 : 63) + 18 * i, "text-anchor": narrow ? "start" : "middle", class: `${i || pitch < 140 ? "fl-node-title" : "fl-big"} ${i ? "fl-soft" : ""}` }, text));
+  else drawShape(node, { hue, text: narrow ? ctx.number(elapsed, digits) : seconds(ctx, elapsed, digits) }, radius - 2);
+  const tries = level.attempts > 1 ? ctx.say(words.tries, { attempt, n: level.attempts, pause: ctx.number(level.pause_s, 2) }) : "";
+  const lines = [level.name, ctx.say(tries ? words.per_try : words.timeout, { n: ctx.number(level.timeout_s, 2) }), tries];
+  lines.forEach((text, i) => mark(node, "text", `line${i}`, { x: narrow ? 32 : 0, y: narrow ? 16 * i - (tries ? 11 : 3) : 63 + 18 * i, "text-anchor": narrow ? "start" : "middle", class: `${i || pitch < 140 ? "fl-node-title" : "fl-big"} ${i ? "fl-soft" : ""}` }, text));
   const edge = 66 + Math.max(...lines.map((text) => widthOf(text, 600, 13)));
   const tip = narrow ? { x: edge, y, side: "right", width: ctx.width - edge - 8 } : { x, y: y - radius - 13 };
-  callout(ctx, g, "callout", ctx.step?.depth === depth && ctx.step.says, tip);
+  callout(ctx, g, "callout", ctx.step?.depth === depth && until === ctx.step.until && ctx.step.says, tip);
+}
+
+// The chain has no time bar, so it moves its own clock forward to each step.
+function playTo(ctx, to) {
+  if (ctx.leg?.to !== to) ctx.leg = { from: ctx.leg?.to ?? to, to, began: performance.now() };
+  const share = (performance.now() - ctx.leg.began) / STEP_MS;
+  if (ctx.reduced || !ctx.step || share >= 1 || ctx.leg.from >= to) return to;
+  cancelAnimationFrame(ctx.leg.frame);
+  ctx.leg.frame = requestAnimationFrame(() => ctx.redraw());
+  return ctx.leg.from + share * (to - ctx.leg.from);
 }
 
 // The layers, and under them the outermost one's wait against the innermost one's work.
 function drawChain(g, view, ctx) {
   const { narrow, width, height } = ctx;
-  const until = ctx.step?.until ?? view.guide[0].until / 2;
-  const [top, left, right, last] = [narrow ? 272 : 206, narrow ? 16 : LEFT, width - 24, view.levels.length - 1];
-  const [x, bar] = [scale(0, view.end_s, left, right), narrow ? 26 : 36];
+  const until = playTo(ctx, ctx.step?.until ?? view.guide[0].until / 2);
+  const [top, left, right, last] = [narrow ? 292 : 214, narrow ? 16 : LEFT, width - 24, view.levels.length - 1];
+  const [x, bar, cardTop] = [scale(0, view.end_s, left, right), narrow ? 26 : 36, narrow ? top : top - 18];
   const barOf = (depth) => top + (depth ? 100 : 52) - bar;
   marks(g, "layers", view.levels, (_level, depth) => depth, (layer, level, depth) => drawLayer(layer, ctx, level, depth, until));
-  mark(g, "rect", "card", { x: 1, y: top, width: width - 2, height: height - top - 1, rx: 12, class: "fl-card" });
+  mark(g, "rect", "card", { x: 1, y: cardTop, width: width - 2, height: height - cardTop - 1, rx: 12, class: "fl-card" });
   marks(g, "tracks", [0, last], String, (track, depth) => {
     mark(track, "rect", "track", { x: left, y: barOf(depth), width: right - left, height: bar, rx: 4, class: "fl-timeouts-track" });
     mark(track, "text", "name", { x: 16, y: barOf(depth) + (narrow ? -6 : 23), class: "fl-node-title" }, fitting(view.levels[depth].name, narrow ? width : 100, 600));
   });
   axisX(g, "axis", x, { y: top + 134, values: ticks(0, view.end_s, 4), format: (n) => seconds(ctx, n) });
   const spans = view.spans.filter(([depth, , start]) => [0, last].includes(depth) && start < until).map((span) => span.with(3, Math.min(span[3], until)));
-  drawSpans(mark(g, "g", "spans", { class: "fl-timeouts-spans", style: `clip-path: inset(0 ${round(width - x(until))}px 0 0) view-box` }), { ...view, spans }, ctx, { x, right, bar, barOf });
+  drawSpans(mark(g, "g", "spans"), { ...view, spans }, ctx, { x, right, bar, barOf });
   const errors = until >= view.took_s && !view.answered ? [ctx.say(ctx.words.error_at, { n: ctx.number(view.took_s, 2) }), ctx.words.error] : [];
   const error = errors.find((text) => x(view.took_s) + 8 + widthOf(text, 600, 13) < right) ?? "";
   mark(g, "text", "error", { x: x(view.took_s) + 8, y: barOf(0) + bar / 2 + 4, class: "fl-node-title fl-wrong" }, error);
-  drawWasted(mark(g, "g", "waste", { display: !ctx.step?.final && "none" }), view, ctx, { x, left, right, bottom: top + 103 });
+  const quitter = errors.length ? ctx.say(ctx.words.quits, { name: view.levels[view.guide.at(-2).depth].name }) : "";
+  const half = widthOf(quitter, 600, 13) / 2;
+  mark(g, "path", "limit", { d: quitter ? `M${x(view.took_s)} ${barOf(0) - 4}V${top + 103}` : "", class: "fl-timeouts-stem" });
+  mark(g, "text", "quitter", { x: clamp(x(view.took_s), 84 + half, right - half), y: barOf(0) - 7, "text-anchor": "middle", class: "fl-node-title" }, quitter);
+  drawWasted(mark(g, "g", "waste", { display: !(ctx.step?.final && until === ctx.step.until) && "none" }), view, ctx, { x, left, right, bottom: top + 103 });
 }
 
 // ---- many answers
@@ -326,7 +342,7 @@ const heightOf = (_width, view, ctx) => view.levels.length * (TREE.row + extra(c
 // The opening view has only the half that the scenario asks about.
 const run = {
   make,
-  height: (width, view, ctx) => (ctx.simple ? 372 + 3 * extra(ctx, "costs") : heightOf(width, view, ctx)),
+  height: (width, view, ctx) => (ctx.simple ? 378 + extra(ctx, "chain") : heightOf(width, view, ctx)),
   draw(view, ctx) {
     const halves = ctx.simple ? [view.subject] : ["tree", "latency"];
     marks(ctx.svg, "halves", halves, String, (g, half) => {
