@@ -468,14 +468,15 @@ def _failover_steps(run: Run) -> list[Json]:
     if [fault.kind for fault in run.faults] != [DATABASE] or not found or down_s != found[-1][3] - found[0][2]:
         return []
     told = {
-        NOTICE: (_("The primary crashes, but no alert fires until health checks fail."), HERE, _("Crash detected")),
+        NOTICE: (_("The primary crashes, and it takes time for monitoring to notice."), HERE, _("Crash detected")),
         DECIDE: (_("Requests keep failing while the engineer investigates."), ZONE, _("Healthy but unused")),
         PROMOTE: (_("The standby is promoted, but the bank hasn't reconnected."), "bank", _("Uses the old address")),
     }
+    start: Json = {"since": found[0][2] / 60, "skip_ms": 0}
     ends = {name: to_s / 60 for _fault, name, _from_s, to_s in found}
-    steps = [step(text, ends[name], key=name == DECIDE, says={"node": node, "text": says})
+    steps = [step(text, ends[name], key=name == DECIDE, says={"node": node, "text": says}, **start)
              for name, (text, node, says) in told.items() if name in ends]  # fmt: skip
-    return [*steps, step("", max(ends.values()), says={"node": "bank", "text": _("Recovery begins"), "tone": "ok"})]
+    return [*steps, step("", max(ends.values()), says={"node": "bank", "text": _("Back online"), "tone": "ok"})]
 
 
 def _steps(run: Run) -> list[Json]:

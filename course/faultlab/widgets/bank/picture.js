@@ -1,13 +1,14 @@
 // The control room: the requirements on top, the bank at the cursor, and under it fifteen minutes of failures and of what was answered.
 
 import { clusterView } from "../kit/_cluster/view.js";
-import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 import { addFault, at, drawMap, mapLayout } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
 const LINE_ROW = 15;
 const SCENE_PX = 226;
+const ROUTES = { notice: { from: "here", to: "operator" }, decide: { from: "operator", to: "here" }, promote: { from: "operator", to: "zone" } };
 const SERVICES = { "slow fraud": "fraud", "slow bureau": "bureau", silence: "processor", errors: "processor" };
 
 const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
@@ -158,33 +159,31 @@ function drawAnswered(ctx) {
     mark(one, "text", "name", { y: lines + (i + 0.5) * pitch + 4, class: ctx.simple ? "fl-node-title" : "fl-soft" }, words.lines[name] ?? words.requests));
 }
 
-// Each phase of the failover is a stopwatch, and together they add up to the downtime.
-function drawStopwatches({ phases }, ctx) {
+// Each phase of the failover starts where the last one ends, and together they add up to the downtime.
+function drawDowntime({ phases }, ctx) {
   const { svg, words, narrow, width } = ctx;
-  const { time } = momentOf(ctx);
-  const pitch = (width - (narrow ? 0 : 170)) / phases.length;
-  const radius = narrow ? 19 : 25;
-  const signs = [...phases.slice(1).map(() => "+"), narrow ? "" : "="];
-  const card = mark(svg, "g", "stopwatches", { transform: `translate(0 ${SCENE_PX + 6})`, class: "fl-bank-watches" });
+  const { second, time } = momentOf(ctx);
+  const [start, end] = [phases[0][2], phases.at(-1)[3]];
+  const x = scale(start, end, narrow ? 146 : 160, width - (narrow ? 66 : 230));
+  const card = mark(svg, "g", "downtime", { transform: `translate(0 ${SCENE_PX + 6})`, class: "fl-bank-downtime" });
   const span = (s) => (s % 60 ? ctx.say(words.seconds, { n: s }) : `${s / 60} ${words.minutes}`);
   mark(card, "rect", "card", { width, height: ctx.height - SCENE_PX - 7, rx: 12, class: "fl-card" });
   marks(card, "phases", phases, ([, name]) => name, (g, [, name, from, to], i) => {
-    setAttributes(g, { transform: `translate(${(i + 0.5) * pitch} ${radius + 24})` });
-    mark(g, "path", "case", { d: `${SHAPES.dot(0, 0, radius)}M0 ${-radius}v-7m-5 0h10M0 0V${7 - radius}`, class: "fl-bank-watch" });
-    mark(g, "circle", "elapsed", { r: radius / 2 - 2, "stroke-width": radius - 4, pathLength: Math.max(120, to - from), "stroke-dasharray": `${clamp(time - from, 0, to - from)} 9999`, class: "fl-bank-elapsed" });
-    mark(g, "text", "length", { y: radius + 24, class: "fl-big" }, span(to - from));
-    paragraph(g, "name", capitalized(words.steps[name]), { x: 0, y: radius + 43, width: pitch - 4 });
-    mark(g, "text", "sign", { x: pitch / 2, y: 8, class: "fl-huge fl-soft" }, time >= phases.at(-1)[3] ? signs[i] : "");
+    setAttributes(g, { transform: `translate(0 ${16 + i * 110 / phases.length})` });
+    mark(g, "text", "name", { x: 16, y: 14, class: narrow ? null : "fl-node-title" }, capitalized(words.steps[name]));
+    mark(g, "rect", "track", { x: x(start), width: x(end) - x(start), height: 18, rx: 5, class: "fl-bank-track" });
+    mark(g, "rect", "elapsed", { x: x(from), width: x(clamp(time, from, to)) - x(from), height: 18, rx: 5, class: "fl-bank-elapsed" });
+    mark(g, "text", "length", { x: x(end) + 10, y: 14, class: "fl-node-title" }, second >= to || name === "promote" ? span(to - from) : "");
   });
-  svg.style.setProperty("--fl-bank-travel", -0.18 - 0.29 * time / 60);
-  const down = Math.round(clamp(time, phases[0][2], phases.at(-1)[3]) - phases[0][2]);
-  mark(card, "text", "total", { x: narrow ? width * 0.68 : width - 85, y: narrow ? 158 : 58, class: `fl-huge ${down ? "fl-wrong" : "fl-soft"}` }, span(down));
-  mark(card, "text", "name", { x: narrow ? width * 0.3 : width - 85, y: narrow ? 154 : 98, class: "fl-big" }, words.downtime);
+  svg.style.setProperty("--fl-bank-travel", -0.18 - 0.29 * time / 20);
+  const down = clamp(second, start, end) - start;
+  mark(card, "text", "total", { x: width - (narrow ? 64 : 85), y: narrow ? 155 : 68, "text-anchor": "middle", class: `fl-huge ${down ? "fl-wrong" : "fl-soft"}` }, span(down));
+  mark(card, "text", "name", { x: narrow ? 16 : width - 85, y: narrow ? 152 : 92, "text-anchor": narrow ? "start" : "middle", class: "fl-big" }, words.downtime);
 }
 
 function drawOpening(view, ctx) {
   overview.tick(view, ctx);
-  if (isAboutDowntime(ctx)) return drawStopwatches(view, ctx);
+  if (isAboutDowntime(ctx)) return drawDowntime(view, ctx);
   drawAnswered(ctx);
   const { kept, limit, value } = view.requirements.find(({ name }) => name === "money");
   const money = kept ? `✓ ${ctx.spec.views.money}: ${limit.toLowerCase()}` : `✗ ${limit}: ${value}`;
@@ -197,7 +196,7 @@ function drawOpening(view, ctx) {
 
 function failoverScene({ phases }, ctx) {
   const { words, narrow } = ctx;
-  const { second } = momentOf(ctx);
+  const { second, time } = momentOf(ctx);
   const done = (phase) => phases.some(([, name, , to]) => name === phase && second >= to);
   const crashed = second >= phases[0][2];
   const target = second < phases.at(-1)[3] ? "here" : "zone";
@@ -216,7 +215,8 @@ function failoverScene({ phases }, ctx) {
     messages: [
       { from: "clients", to: "bank", ...request },
       { from: "bank", to: target, ...request, lost: down },
-      ...(done("notice") ? [{ from: "operator", to: done(phases[1][1]) ? "zone" : "here", share: 1, hue: 2, text: !narrow && done("promote") && words.steps.promote }] : []),
+      ...phases.filter(([, name, from, to]) => name in words.actions && from < second && second <= to).map(([, name, from, to]) =>
+        ({ ...ROUTES[name], share: (time - from) / (to - from), hue: 2, text: words.actions[name] })),
     ],
   };
 }
@@ -240,12 +240,11 @@ const overview = clusterView((view, ctx) => {
   const has = (kind) => faults.some((fault) => fault.kind === kind);
   const partitioned = params.faults.some(({ kind }) => kind === "cut");
   const west = partitioned && !service ? [{ name: "west", shape: "client", title: "us-west-2", place: [0.88, 0.24], above: false }] : [];
-  const showsPool = !partitioned;
   const targets = [...services, ...databases.filter(({ name, lead }) => lead || name === leader)];
   return {
     nodes: [
       { name: "clients", shape: "client", title: words.clients, note: has("surge") && words.kinds.surge, place: [0.12, 0.24], above: false },
-      { name: "bank", text: words.bank, title: showsPool && `${words.connections}: ${say(words.used, pool)}`, hue: showsPool && pool.n >= 0.98 * pool.all ? "failed" : 1, place: [0.5, 0.24] },
+      { name: "bank", text: words.bank, title: !partitioned && `${words.connections}: ${say(words.used, pool)}`, hue: !partitioned && pool.n >= 0.98 * pool.all ? "failed" : 1, place: [0.5, 0.24] },
       ...databases, ...services, ...west,
     ],
     links: [{ from: "here", to: "zone" }, ...databases.slice(2).map(({ name }) => ({ from: "zone", to: name, cut: has("cut") })), ...west.map(() => ({ from: "bank", to: "west", cut: has("cut") }))],

@@ -18,14 +18,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field
-from math import isfinite
 from typing import Any
 
 from faultlab._compat import old_signature
 from faultlab.i18n import N_, _
 from faultlab.models.cart import CounterCart, LastWriterCart, UnionCart
 from faultlab.models.clocks import VectorClock
-from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider, text_number
+from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
 from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
 
 PHONE, TABLET = DEVICES = ("phone", "tablet")
@@ -46,7 +45,7 @@ TITLES = {
 }
 DEVICE_TITLES = {PHONE: N_("Phone"), TABLET: N_("Tablet"), SERVER: N_("Server")}
 _MERGE_RULES = {
-    LWW: N_("The cart with the higher timestamp wins."),
+    LWW: N_("The server sends the winning cart to both devices."),
     UNION: N_("A union keeps every item from both carts, with the larger quantity."),
     COUNTER: N_("Counters add up the changes made on both devices."),
     EVERY: N_("The change log keeps the edits from both devices."),
@@ -490,7 +489,7 @@ class CartPanel(StepsPanel):
             "settle": _("{at}: set the quantity of {item} to {n}"),
             "unsent": _("Not synced: {listed}"),
             "stamp": _("Saved at {clock} s"),
-            "discarded": _("discarded"),
+            "overwritten": _("Edit overwritten"),
         }
 
     # -------- what happens
@@ -498,10 +497,12 @@ class CartPanel(StepsPanel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         merge, steps = params["merge"], params["steps"]
         run, yardstick = played(merge, steps, params["skew"], self.learner), meant(merge, steps)
+        guide = self._guide(params)
+        edited = max((i for i, step in enumerate(steps, 1) if step["do"] != ONLINE), default=0)
         return {
-            "guide": self._guide(params),
-            "edited": max((i for i, step in enumerate(steps, 1) if step["do"] != ONLINE), default=0),
-            "strategy": _(TITLES[merge]),
+            "guide": [one for one in guide if one["at"] > edited] or guide,
+            "apart": next((one for one in guide if one["at"] == edited), None),
+            "strategy": _("Keeps the newer cart") if merge == LWW else _(TITLES[merge]),
             "devices": [screen(run, yardstick, name) for name in DEVICES],
             "server": contents(run.last[SERVER]["items"]),
             "merged": screen(run, yardstick, SERVER),
@@ -522,19 +523,9 @@ class CartPanel(StepsPanel):
             done = steps[: one["at"]]
             run, yardstick = played(merge, done, params["skew"], self.learner), meant(merge, done)
             *one["devices"], one["merged"] = (screen(run, yardstick, name) for name in (*DEVICES, SERVER))
-            if not any([*run.online.values(), *run.unsent.values()]):
-                one["text"] = _("Both devices go offline, each with its own copy of the cart.")
-            elif run.unsent[done[-1]["at"]]:
-                one["text"] += " " + _("The server and the other device don't know about it.")
         if merge == LWW and len(guide) > 1 and steps[-1]["do"] == ONLINE:
-            guide[-1]["text"] += " " + _("The server keeps only one of the two.")
-            guide[-1]["says"] = _beats(cart["stamp"][0] for cart in guide[-2]["devices"] if "stamp" in cart)
+            guide[-1]["text"] += " " + _("The cart saved later replaces the other.")
         return guide
-
-
-def _beats(stamps_s: Iterable[float]) -> str:
-    texts = [text_number(at_s) for at_s in sorted(set(stamps_s)) if isfinite(at_s)]
-    return _("{newer} s beats {older} s", newer=texts[1], older=texts[0]) if len(texts) == 2 else ""
 
 
 def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:

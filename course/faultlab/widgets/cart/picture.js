@@ -42,18 +42,20 @@ function actions(view, ctx) {
 
 // ---- what is there now
 
-// `units` has the look of each icon: who added it, or that it's lost.
+// `units` has the look of each icon: who added it, or that it's lost. Returns the x coordinate of the last icon.
 function drawRow(g, row, units, { y, width, height }) {
   const stacked = height > 70;
   const room = stacked ? width - 24 : width - 104;
   const size = Math.min(1.3, (height - (stacked ? 30 : 5)) / 56, room / 46 / Math.max(1, units.length));
-  const middle = y + height / 2 - (stacked ? 11 : 0);
-  const label = stacked ? { x: width / 2, y: middle + 28 * size + 19, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
+  const middle = y + height / 2 + (stacked ? 13 : 0);
+  const label = stacked ? { x: width / 2, y: middle - 28 * size - 9, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
   mark(g, "text", "item", { ...label, class: stacked ? "fl-big" : null }, `${row.title} ×${row.quantity}`);
+  const place = (i) => width - 12 - room / 2 + (i - (units.length - 1) / 2) * 46 * size;
   marks(g, "units", units, (look, i) => `${look} ${i}`, (unit, look, i) => {
-    setAttributes(unit, { transform: `translate(${width - 12 - room / 2 + (i - (units.length - 1) / 2) * 46 * size} ${middle}) scale(${size})` });
+    setAttributes(unit, { transform: `translate(${place(i)} ${middle}) scale(${size})` });
     mark(unit, "path", "icon", { d: ICONS[row.item], class: `fl-cart-item fl-cart-${look}` });
   });
+  return place(units.length - 1);
 }
 
 function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
@@ -63,24 +65,26 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
   const centered = (key, text, top, look) => mark(g, "text", key, { x: width / 2, y: top, "text-anchor": "middle", class: look }, text);
   setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-cart-${cart.name}` });
   const lid = 6 + inset / 2;
-  const [rx, ry, trim] = { phone: [26, 26, `M${width / 2 - 18} 7h36`], tablet: [12, 12, `M${width / 2} 10h0`], server: [width / 2, lid, `M0 ${lid}a${width / 2} ${lid} 0 0 0 ${width} 0`] }[cart.name];
+  const [rx, ry, trim] = { phone: [14 + inset, 14 + inset, `M${width / 2 - 18} 7h36`], tablet: [12, 12, `M${width / 2} 10h0`], server: [width / 2, lid, `M0 ${lid}a${width / 2} ${lid} 0 0 0 ${width} 0`] }[cart.name];
   mark(g, "rect", "case", { width, height, rx, ry, class: "fl-cart-case" });
   mark(g, "path", "trim", { d: trim, class: "fl-cart-case" });
   centered("name", cart.title, 32 + 1.3 * inset, "fl-big fl-cart-name");
-  centered("stamp", cart.stamp ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", height - 14 - inset, inset ? "fl-big" : "fl-strong");
+  centered("stamp", cart.stamp ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", 68 + 2 * inset, inset ? "fl-node-title" : null);
   const unsent = cart.unsent.join(", ");
   const status = unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : unsent;
   clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: 50 + 1.5 * inset, width: width - 30, count: 1, className: "fl-cart-label fl-cart-name" });
   const rows = cart.rows.filter(({ item }) => !ctx.simple || view.steps.some((step) => step.item === item));
-  const top = 58 + 1.5 * inset;
-  const pitch = (height - top - inset - (cart.questions.length ? 52 : 32)) / rows.length;
+  const top = (cart.stamp ? 74 : 58) + 2.5 * inset;
+  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 54 : 12)) / rows.length;
+  let tip;
   marks(g, "rows", rows, ({ item }) => `${item} ${ctx.simple}`, (one, row, i) => {
     const editable = isDevice && !ctx.simple;
     if (editable) mark(one, "rect", "room", { x: 10, y: top + i * pitch + 1, width: width - 20, height: pitch - 2, rx: 6 });
-    drawRow(one, cart.questions[0]?.item === row.item ? { ...row, quantity: "?" } : row, unitsOf(cart, row), { y: top + i * pitch, width, height: pitch });
+    tip = drawRow(one, cart.questions[0]?.item === row.item ? { ...row, quantity: "?" } : row, unitsOf(cart, row), { y: top + i * pitch, width, height: pitch });
     const choose = () => { ctx.chosen = { at: cart.name, item: row.item }; ctx.redraw(); };
     if (editable) makePressable(one, "fl-press fl-cart-row", `${cart.title}: ${row.title} ${row.quantity}`, choose, { pressed: chosen(view, ctx).row === row });
   });
+  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - 54, side: "below", tone: "failed" });
   drawQuestion(g, cart, { view, ctx, y: height - 38 - inset, width });
 }
 
@@ -114,42 +118,42 @@ function layoutOf({ width }) {
     return { boxes: [box(0, 0.205, 4, 290), box(0.735, 1, 4, 290), box(0.315, 0.625, 4, 290)], links: [link(0.222, 0.305), link(0.719, 0.636)] };
   }
   const links = [0.22, 0.75].map((share) => ({ start: { x: share * width, y: 190 }, head: { x: share * width, y: 226 }, angle: 90 }));
-  return { boxes: [box(0, 0.44, 4, 176), box(0.49, 1, 4, 176), box(0.08, 0.92, 232, 168)], links };
+  return { boxes: [box(0, 0.44, 4, 176), box(0.49, 1, 4, 176), box(0.03, 0.97, 232, 202)], links };
 }
 
-// While they sync, the devices still show the carts that they sent, so that the merge can be compared with its inputs.
+// Until the last step, the devices still show the carts that they sent, so that the merge can be compared with its inputs.
 function drawMerge(view, ctx) {
-  const apart = view.guide.find(({ at }) => at === view.edited);
+  const { apart } = view;
   const step = [ctx.revealed ? ctx.step : apart, view].find((one) => one?.devices);
   const sent = step.at > apart?.at ? apart : step;
   const { merged } = step;
   const winners = sent.devices.filter((cart, i) => step.devices[i].online && String(cart.stamp) === String(merged.stamp));
   const judged = ctx.revealed && (step.final || !ctx.simple);
+  const synced = step.final && sent !== step;
   function unitsOf(cart, { item, quantity, missing }) {
     const count = ({ rows }) => rows.find((row) => row.item === item).quantity;
-    const sources = (cart === merged ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
+    const sources = (cart.name === "server" || synced ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
     const added = sources.flatMap((one) => Array(Math.max(0, count(one) - count(sent.merged))).fill(one.name)).slice(0, quantity);
-    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(judged ? missing : 0).fill("lost")].slice(0, 12);
+    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(cart.says || (judged && !synced) ? missing : 0).fill("lost")].slice(0, 12);
   }
   const { boxes, links } = layoutOf(ctx);
   const g = mark(ctx.svg, "g", "carts", { class: !apart && "fl-answer" });
   marks(g, "links", links, (_link, i) => i, (one, link, i) => {
     const { online } = step.devices[i];
-    const lost = online && !winners.includes(sent.devices[i]);
+    const way = synced ? { start: link.head, head: link.start, angle: link.angle + 180 } : link;
     const [x, y] = [(link.start.x + link.head.x) / 2, (link.start.y + link.head.y) / 2];
     const [dx, dy] = inOneRow(ctx.width) ? [0, 22] : [18, 0];
     const state = online ? ctx.words.online : ctx.words.offline;
-    drawMessage(mark(one, "g", "arrow"), { ...link, share: 1, lost, hue: online && !lost ? i + 1 : 0 });
+    drawMessage(mark(one, "g", "arrow"), { ...way, share: 1, hue: online && !synced ? i + 1 : 0 });
     mark(one, "path", "cut", { d: online ? "" : zigzag([{ x: x - dx, y: y - dy }, { x: x + dx, y: y + dy }]), class: "fl-barrier" });
-    mark(one, "text", "state", { x: x + (i ? -1.4 : 1.4) * dx, y: dx ? y + 4 : y - 32, "text-anchor": dx ? ["start", "end"][i] : "middle", class: lost || !online ? "fl-strong fl-wrong" : "fl-strong" }, lost ? ctx.words.discarded : state);
+    mark(one, "text", "state", { x: x + (i ? -1.4 : 1.4) * dx, y: dx ? y + 4 : y - 32, "text-anchor": dx ? ["start", "end"][i] : "middle", class: online ? "fl-strong" : "fl-strong fl-wrong" }, state);
   });
-  marks(g, "carts", [...sent.devices, merged], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
-  const { x, y, width, height } = boxes[2];
-  callout(ctx, g, "says", judged ? merged.wrong : ctx.step?.says, { x: x + width / 2, y: y + height - 3, side: "below", tone: judged ? "failed" : "plain" });
+  const says = judged ? merged.wrong : merged.stamp && merged.wrong && ctx.words.overwritten;
+  marks(g, "carts", [...(synced ? step : sent).devices, { ...merged, says }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
 }
 
 export const picture = {
-  height: (width) => (inOneRow(width) ? 328 : 436),
+  height: (width) => (inOneRow(width) ? 300 : 438),
   actions,
   draw: drawMerge,
 

@@ -31,7 +31,7 @@ from typing import Any
 from faultlab.i18n import N_, _
 from faultlab.models.cart import LastWriterCart, UnionCart
 from faultlab.models.crdt import ORSet
-from faultlab.widgets.cart import Immutable, Versioned, _beats
+from faultlab.widgets.cart import Immutable, Versioned
 from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import number, outcome, preset, question, slider, text_number
 from faultlab.widgets.kit.steps import Step, StepsPanel
@@ -370,7 +370,7 @@ class CartMergePanel(StepsPanel):
             "merge": _("merge"),
             LWW: _("Picks the newer cart"),
             UNION: _("Combines the two carts"),
-            OR_SET: _("Tracks adds and removes"),
+            OR_SET: _("Remembers what was removed"),
             "once_more": _("resend"),
             "version": _("Version {n}: {what}"),
             "choose": _("Reconnect the regions to merge their carts, or click a version to see its metadata."),
@@ -382,15 +382,13 @@ class CartMergePanel(StepsPanel):
         steps = checked_all(params["steps"])
         run = Run(params["skew"]).play(steps)
         found = [verdict(run, merge) for merge in MERGES] if run.connected else None
-        healed = next((step for step in reversed(run.done) if "winner" in step), {})
         return {
             "regions": [region(run, at) for at in REGIONS],
             "connected": run.connected,
             "may_repeat": run.connected and run.sent is not None,
             "picture": picture(run),
             "results": found,
-            "guide": _steps(found or [], healed.get("stamps_s", {})),
-            "winner": healed.get("winner"),
+            "guide": _steps(found or []),
             "meant": meant_text(run) if run.connected else "",
             "answers": answers(run),
             "columns": [_(MERGE_TITLES[merge]) for merge in MERGES],
@@ -400,15 +398,12 @@ class CartMergePanel(StepsPanel):
         }
 
 
-def _steps(results: Sequence[Mapping[str, Any]], stamps_s: Mapping[str, float]) -> list[_guide.Step]:
+def _steps(results: Sequence[Mapping[str, Any]]) -> list[_guide.Step]:
     """One strategy at a time."""
-    usual = {OR_SET: _("An OR-Set tags every addition, and drops it only if someone removes it.")}
-    steps = []
-    for i, one in enumerate(results, 1):
-        text = usual.get(one["merge"], one["lines"][-1]["text"])
-        says = _beats(stamps_s.values()) if one["merge"] == LWW else ""
-        steps.append(_guide.step(text, key=one["lines"][0]["kind"] in (LOST, BACK), cards=i, says=says))
-    return steps
+    usual = {OR_SET: _("An OR-Set (observed-remove set) keeps each addition unless someone saw it and removed it.")}
+    texts = [usual.get(one["merge"], one["lines"][-1]["text"]) for one in results]
+    key = max((i for i, one in enumerate(results, 1) if one["lines"][0]["kind"] in (LOST, BACK)), default=0)
+    return [_guide.step(text, key=i == key, cards=i) for i, text in enumerate(texts, 1)]
 
 
 def region(run: Run, at: str) -> dict[str, Any]:
@@ -472,6 +467,8 @@ def version(run: Run, i: int, step: Mapping[str, Any] | None) -> dict[str, Any]:
     if step is not None and step["do"] in (ADD, REMOVE):
         label = change_label(step)
         found |= {"label": label, "title": f"{TITLES[at]}, {label}", "times": moments(step)}
+        found["action"] = (_("Adds {item}") if step["do"] == ADD else _("Removes {item}")).format(**step)
+        found["saved"] = _("Saved at {clock} s", clock=signed(step["clock_s"]))
     return {**found, "carts": groups(frame["carts"][at]), "cards": [carrying(frame, at, merge) for merge in MERGES]}
 
 
@@ -594,16 +591,13 @@ def meant_text(run: Run) -> str:
 
 
 def answers(run: Run) -> dict[str, Any]:
-    names = ("keep", "union", "lost", "or_set", "twice")
     if not run.connected:
-        return {
-            name: outcome("", _("The regions are still partitioned, so the carts haven't been merged yet."))
-            for name in names
-        }
+        pending = outcome("", _("The regions are still partitioned, so the carts haven't been merged yet."))
+        return dict.fromkeys(("keep", "union", "lost", "or_set", "twice"), pending)
     carts = run.last["carts"][US]
     gone = {merge: [i for i, state in standings(run.last, merge).items() if state == LOST] for merge in MERGES}
     shown = _(
-        "The merged cart is {lww} with LWW, {union} with a union, and {or_set} with an OR-Set.",
+        "The merged cart is {lww} with last writer wins, {union} with a union, and {or_set} with an OR-Set.",
         **{merge: "{" + listed(carts[merge]) + "}" for merge in MERGES},
     )
     lossy = _("Last writer wins keeps only the newer cart, so it loses {items}.", items=listed(gone[LWW]))

@@ -1,8 +1,7 @@
 // The cart in each of two regions, and below them, what three strategies make of the two. Explore adds every version's metadata.
 
-import { callout } from "../kit/_callout.js";
 import { zigzag } from "../kit/_cluster/view.js";
-import { inLines, makePressable, mark, marks, paragraph, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, inLines, makePressable, mark, marks, paragraph, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const SIGNS = { lost: "✕", back: "↩", kept: "?", gone: "?", good: "✓" };
 
@@ -62,24 +61,26 @@ function layoutOf(width, view, ctx) {
   const now = selected(view, ctx);
   const cards = now?.cards ?? view.results;
   const roomy = ctx.simple && width > 700;
-  const region = roomy ? 140 : 132;
-  const top = region + (ctx.simple ? 56 : 24);
-  const height = roomy ? 200 : 184 + (ctx.narrow ? 30 : -20);
+  const region = ctx.simple ? 140 : 132;
+  const size = roomy ? 32 : 21;
+  const top = region + (roomy ? 36 : 26);
+  const height = ctx.narrow ? 273 : Math.round(2.5 * size) + 120;
   const said = now ? ctx.say(ctx.words.version, { n: now.n, what: titleOf(now, view, ctx) }) + (view.results ? "" : `. ${ctx.words.choose}`) : view.meant;
   const reasons = cards.flatMap(({ title, lines }) => lines.filter(({ kind }, i) => i || kind === "why").map(({ text }) => `${title}. ${text}`));
   const notes = ctx.simple ? [] : [said, ...reasons].flatMap((text) => inLines(text, width));
-  return { cards, roomy, region, top, height, notes, notesTop: top + height + (ctx.narrow ? 78 : 52), size: roomy ? 32 : 21 };
+  return { cards, roomy, region, top, height, notes, notesTop: top + height + (ctx.narrow ? 78 : 52), size, gap: roomy ? 54 : 14 };
 }
 
-// A shopping cart centered on `x`, which fills from the bottom. An item has the color of the region that added it.
+// A shopping cart centered on `x`, with a fixed place for each item. An item has the color of the region that added it.
 function drawCart(parent, slots, { x, y, size }, view) {
   const g = mark(parent, "g", "cart", { transform: `translate(${x} ${y})` });
   const pitch = size + 3;
   const [half, floor] = [1.5 * pitch + 4, 2 * pitch + 3];
   mark(g, "path", "basket", { d: `M${-half - size / 2} -4h${size / 3}L${-half} ${floor}H${half}L${half + size / 6} 6`, class: "fl-cm-basket" });
   mark(g, "path", "wheels", { d: [-pitch, pitch].map((at) => SHAPES.dot(at, floor + size / 3, size / 8)).join(""), class: "fl-cm-basket" });
-  const shown = slots.filter(({ state }) => state !== "absent").sort((a, b) => (a.state === "lost") - (b.state === "lost"));
-  marks(g, "slots", shown, ({ item }) => item, (slot, { item, state }, i) => {
+  const shown = slots.filter(({ state }) => state !== "absent");
+  marks(g, "slots", shown, ({ item }) => item, (slot, { item, state }) => {
+    const i = slots.findIndex((one) => one.item === item);
     const owner = view.picture.apart.findLast(({ label }) => label === `+${item}`)?.at ?? "shared";
     setAttributes(slot, { transform: `translate(${(i % 3 - 1) * pitch} ${i < 3 ? pitch : 0})`, class: `fl-cm-slot fl-cm-${owner} fl-cm-${state}` });
     mark(slot, "rect", "box", { x: -size / 2, width: size, height: size, rx: size / 5 });
@@ -87,45 +88,37 @@ function drawCart(parent, slots, { x, y, size }, view) {
   });
 }
 
-function drawRegion(g, { name, title, clock }, i, { roomy, region, size }, ctx) {
+function drawRegion(g, { name, title, clock }, i, { roomy, region, size, gap }, ctx) {
   const { root, apart, after, cut } = ctx.view.picture;
   const own = apart.filter(({ at }) => at === name);
-  const width = ctx.width / 2 - (roomy ? 50 : 14);
-  const edits = own.map(({ label, times }) => `${label} (${times.at(-1)})`.replaceAll(" ", "\u00a0")).slice(-3);
+  const width = ctx.width / 2 - gap;
+  const edits = own.map(({ label, action }) => (roomy || own.length === 1 ? action : label)).slice(-3);
   if (after[1]?.at === name) edits.push(...after.slice(0, 4 - edits.length).map((one) => one.label || titleOf(one, ctx.view, ctx)));
   setAttributes(g, { transform: `translate(${i * (ctx.width - width)} 1)`, class: `fl-cm-${name}` });
   mark(g, "rect", "card", { width, height: region, rx: 12, class: "fl-card" });
   mark(g, "text", "name", { x: roomy ? 24 : 10, y: roomy ? 38 : 20, class: "fl-big fl-cm-name" }, title);
-  const lines = roomy ? [clock, ...edits] : [clock, ...inLines(edits.join(", "), width - 12)].filter(Boolean).slice(-2);
-  marks(g, "edits", lines.filter(Boolean), (_text, k) => k, (row, text, k) => mark(row, "text", "edit", roomy ? { x: 24, y: 64 + 21 * k, class: "fl-big" } : { x: 10, y: 38 + 15 * k, class: null }, text));
+  const lines = [roomy && clock, ...(roomy ? edits : inLines(edits.join(", "), width - 12)), !after[1] && own.at(-1)?.saved].filter(Boolean).slice(roomy ? -4 : -2);
+  marks(g, "edits", lines, (_text, k) => k, (row, text, k) => mark(row, "text", "edit", roomy ? { x: 24, y: 64 + 21 * k, class: "fl-node-title" } : { x: 10, y: 38 + 15 * k, class: null }, text));
   // After an earlier merge, the strategies may disagree. A region shows the last of them, the OR-Set.
-  drawCart(g, ((cut ? own : after).at(-1) ?? root).cards.at(-1).slots, { x: roomy ? width - 90 : width / 2, y: roomy ? 28 : 63, size }, ctx.view);
+  drawCart(g, ((cut ? own : after).at(-1) ?? root).cards.at(-1).slots, { x: roomy ? width - 90 : width / 2, y: roomy ? 28 : region - 71, size }, ctx.view);
 }
 
-function drawStrategy(g, { merge, title, slots, lines: [verdict] }, i, { roomy, region, top, height, size }, ctx) {
-  const { view, step, words } = ctx;
-  const gap = roomy ? 14 : 4;
-  const width = (ctx.width - 2 * gap) / 3;
-  const x = width / 2 + i * (width + gap);
-  const y = top + (ctx.narrow || roomy ? 66 : 46);
+// On a phone, the strategies are rows with the cart on the right.
+function drawStrategy(g, { merge, title, slots, lines: [verdict] }, i, { top, height, size }, ctx) {
+  const { view, step, words, narrow } = ctx;
+  const width = narrow ? ctx.width - 16 : (ctx.width - 28) / 3;
   const shown = ctx.revealed && i < (step?.cards ?? 3);
   const focused = step?.final ? merge === ({ union: "union", twice: "union", or_set: "or_set" }[ctx.asked()] ?? "lww") : step?.cards === i + 1;
-  marks(g, "inputs", view.regions, ({ name }) => name, (one, { name }, k) => {
-    const [from, to] = [ctx.width * (0.22 + 0.56 * k), x + 16 * k - 8];
-    const used = focused && (merge !== "lww" || name === view.winner);
-    mark(one, "path", "way", { d: focused ? `M${from} ${region + 2}C${from} ${top - 6} ${to} ${region + 6} ${to} ${top}` : "", class: `fl-cm-way fl-cm-${name}`, "data-used": used });
-    mark(one, "path", "cross", { d: focused && !used ? SHAPES.cross((from + to) / 2, (region + top) / 2, 7) : "", class: "fl-node-cross" });
-  });
-  mark(g, "rect", "card", { x: x - width / 2, y: top, width, height, rx: 12, class: "fl-card fl-cm-card" });
-  paragraph(g, "title", title, { x, y: top + (roomy ? 26 : 19), width: width - 16, className: `fl-cm-centered fl-strong ${roomy ? "fl-big" : ""}` });
-  drawCart(g, shown ? slots : [], { x, y, size }, view);
-  const below = y + 2.5 * size + 14;
-  const text = shown && verdict.kind !== "why" ? verdict.text.replace(/\.$/, "").replaceAll(", ", ",\u00a0") : "";
-  const [tone, look] = { good: ["ok", "fl-good"], lost: ["failed", "fl-wrong"], back: ["failed", "fl-wrong"] }[verdict.kind] ?? ["plain", ""];
-  const cause = !step?.final && step?.says;
-  paragraph(g, "rule", roomy || !shown ? words[merge] : "", { x, y: roomy ? top + 46 : below + 18, width: width - 8, className: "fl-cm-centered" });
-  paragraph(g, "verdict", text && !focused ? `${SIGNS[verdict.kind]} ${text}` : "", { x, y: below + 21, width: width * 0.9, className: `fl-cm-centered fl-strong ${look}` });
-  callout(ctx, g, "says", focused && (cause || text), { x, y: below - 4, side: "below", width, tone: cause ? "plain" : tone });
+  const text = shown && verdict.kind !== "why" ? `${SIGNS[verdict.kind]} ${verdict.text.replace(/\.$/, "")}` : "";
+  const look = { good: "fl-good", lost: "fl-wrong", back: "fl-wrong" }[verdict.kind] ?? "";
+  const write = (key, content, y, className, margin = 8) => paragraph(g, key, content, { x: narrow ? 12 : width / 2, y, width: width - (narrow ? 104 : margin), className: `fl-cm-text ${className}` });
+  setAttributes(g, { transform: narrow ? `translate(15 ${top + i * height / 3})` : `translate(${i * (width + 14)} ${top})` });
+  mark(g, "path", "input", { d: narrow ? `M-14 ${-14 - i * height / 3}V42h12` : `M${width / 2} -14v12`, class: "fl-cm-way", "marker-end": arrowHead(ctx, "plain") });
+  mark(g, "rect", "card", { width, height: narrow ? height / 3 - 6 : height, rx: 12, class: "fl-card fl-cm-card", "data-focused": focused });
+  const titleWraps = write("title", title, 22, size > 21 ? "fl-strong fl-big" : "fl-strong", 2 * size - 24) > 41;
+  write("rule", titleWraps ? "" : words[merge], 41, "");
+  write("verdict", text, narrow ? 60 : 2.5 * size + 97, `fl-strong ${look}`, 28);
+  drawCart(g, shown ? slots : [], narrow ? { x: width - 54, y: 16, size } : { x: width / 2, y: 64, size }, view);
 }
 
 export const picture = {
@@ -141,11 +134,11 @@ export const picture = {
     const layout = layoutOf(width, view, ctx);
     const cut = view.picture.cut && !(view.connected && (ctx.simple ? ctx.step?.cards : ctx.revealed));
     marks(svg, "regions", view.regions, ({ name }) => name, (g, region, i) => drawRegion(g, region, i, layout, ctx));
-    mark(svg, "path", "barrier", { d: view.picture.cut ? zigzag([{ x: width / 2, y: 26 }, { x: width / 2, y: layout.region - 8 }]) : "", class: cut ? "fl-barrier" : "fl-cm-way" });
-    mark(svg, "text", "link", { x: width / 2, y: 15, class: `fl-cm-centered ${cut ? "fl-wrong" : "fl-soft"}` }, layout.roomy ? ctx.words[cut ? "no_link" : "linked"] : "");
-    const fork = `M${0.22 * width} ${layout.region + 2}V${(layout.region + layout.top) / 2}H${0.78 * width}V${layout.region + 2}`;
-    const prongs = [1, 3, 5].map((k) => `M${width / 2} ${(layout.region + layout.top) / 2}H${k * width / 6}V${layout.top}`);
-    mark(svg, "path", "fork", { d: ctx.step ? "" : fork + prongs.join(""), class: "fl-cm-way" });
+    const link = `M${width / 2 - layout.gap} ${layout.region / 2}h${2 * layout.gap}`;
+    mark(svg, "path", "barrier", { d: cut ? zigzag([{ x: width / 2, y: 26 }, { x: width / 2, y: layout.region - 8 }]) : link, class: cut ? "fl-barrier" : "fl-cm-link" });
+    mark(svg, "text", "link", { x: width / 2, y: cut ? 15 : 56, class: `fl-cm-text ${cut ? "fl-wrong" : "fl-good"}` }, layout.roomy ? ctx.words[cut ? "no_link" : "linked"] : "");
+    const inset = (width - 28) / 6;
+    mark(svg, "path", "fork", { d: `M${inset} ${layout.region + 2}V${layout.top - 14}H${ctx.narrow ? 1 : inset}H${width - inset}V${layout.region + 2}`, class: "fl-cm-way" });
     marks(svg, "cards", layout.cards, ({ merge }) => merge, (g, card, i) => drawStrategy(g, card, i, layout, ctx));
     drawVersions(view, ctx, layout.top + layout.height + 8);
     marks(svg, "notes", layout.notes, (_text, i) => i, (g, text, i) => mark(g, "text", "line", { y: layout.notesTop + 16 * i, class: "fl-answer" }, text));

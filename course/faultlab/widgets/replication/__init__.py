@@ -112,10 +112,11 @@ class ReplicationPanel(Panel):
         return {
             "title": _("Replication lag and stale reads"),
             "chance": False,
-            "question": _how_many_old() if self.reader is None else _how_many_broken(),
+            "question": _how_many("old" if self.reader is None else "broken"),
             "controls": self._controls(),
             "presets": self._presets(),
             "reading": _("The primary takes every write and copies it to the replicas."),
+            "views": {"cluster": _("Cluster"), "run": _("Timeline")},
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }
@@ -172,12 +173,6 @@ class ReplicationPanel(Panel):
             [("none", _("None of the writes")), ("one", _("Only the last write")), ("more", _("Several writes"))],
             name="lost",
         )  # fmt: skip
-        alarm = question(
-            _("Writes stop at 4 s. At 10 s, a lag alert fires because the latest write on replica C is more than 5 "
-              "s old. How many writes is C missing?"),
-            [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))],
-            name="alarm",
-        )  # fmt: skip
         spared = question(
             _("Rob's session tracks the highest LSN it has seen and reads from any replica that's reached that LSN. "
               "Both replicas stall from 2 s to 6 s. How many of his seven reads go to the primary?"),
@@ -206,8 +201,8 @@ class ReplicationPanel(Panel):
                    _("After the timeout, replication is effectively asynchronous, but clients get no warning that "
                      "their writes are at risk."), lost,
                    copies="2", patience="1", gone=True, stuck="both", stuck_from_s=6.0, stuck_s=6.0),
-            preset("idle", _("Idle primary"),
-                   _("Measure lag by comparing LSNs, not by the age of the last write."), alarm, quiet=True),
+            preset("idle", _("Idle primary"), _("Measure lag by comparing LSNs, not by the age of the last write."),
+                   _how_many("alarm"), quiet=True),
             preset("session", _("LSN tracking"),
                    _("Storing one LSN in the session provides both read-your-writes and monotonic reads."), spared,
                    reads="session", stuck="both", stuck_from_s=2.0, stuck_s=4.0),
@@ -234,7 +229,7 @@ class ReplicationPanel(Panel):
         about_reads = not (params["quiet"] or params["gone"]) and params["copies"] == "1"
         steps = _read_steps(pages) if about_reads else _write_steps(run, params)
         reloads = _reloads(pages) if about_reads and params["reads"] == "same" and not params["stuck_s"] else []
-        steps = _reload_steps(reloads) if reloads else steps
+        steps = _reload_steps(run, reloads) if reloads else steps
         return {
             "reloads": reloads,
             "guide": sorted(_stall_steps(params) + steps, key=lambda one: one["at"]),
@@ -335,12 +330,12 @@ def _in_words(page: Read) -> str:
     return f"{shown} {violations[page.broken]}" if page.broken else shown
 
 
-def _reload_steps(reloads: Sequence[Json]) -> list[Step]:
+def _reload_steps(run: Replay, reloads: Sequence[Json]) -> list[Step]:
     early = _("Rob reloads {after} s after saving, while “Robert” is still on its way to the replica.")
-    late = _("The replica has caught up, so the next reload shows the new name.")
-    steps = [step(early.format(**one), one["at_s"], key=one is reloads[0], note=_("Replica still has “Rob”"))
-             for one in reloads[:-1]]  # fmt: skip
-    return [*steps, step(late, reloads[-1]["at_s"], note=_("The write has arrived"))]
+    steps = [step(early.format(**one), one["at_s"], key=one is reloads[0]) for one in reloads[:-1]]
+    arrival_s = next(at_s for at_s, length in run.lengths[FAR] if length >= SAVED)
+    steps += [step(_("The new name finally reaches the replica."), arrival_s), step("", reloads[-1]["at_s"])]
+    return [one | {"since": CHANGES_S[SAVED - 1], "skip_ms": 0} for one in steps]
 
 
 def _stall_steps(params: Mapping[str, Any]) -> list[Step]:
@@ -380,7 +375,7 @@ def _words() -> Json:
     return {
         "primary": _("Primary"),
         "replica": _("Replica"),
-        "client": _("Rob"),
+        "old_name": _("Rob"),
         "new_name": _("Robert"),
         "logs": _("Logs"),
         "entries": _("♥ like, ✎ new name"),
@@ -396,34 +391,28 @@ def _words() -> Json:
         "stale": _("old name"),
         "fresh": _("new name"),
         "stalled": _("link stalled"),
-        "old_name": _("Rob"),
         "save": _("save “Robert”"),
         "copy": _("lag {n} s"),
         "reload": _("Reload after {after} s"),
-        "after": _("after {after} s"),
-        "old": _("Within the {n} s lag"),
+        "reads": _("Reads"),
+        "arrives": _("The write arrives after {n} s"),
+        "old": _("Replica still has “Rob”"),
     }
 
 
 # ---------------------------------------------------------------- questions
 
 
-def _how_many_old() -> Json:
-    return question(
-        _("Rob changes his name to Robert, then reloads every 1.5 s from a replica that "
-          "lags by 2 s. How many reloads still show his old name?"),
-        [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))],
-        name="old",
-    )  # fmt: skip
-
-
-def _how_many_broken() -> Json:
-    return question(
-        _("Rob changes his name, and your class picks the server for each of his seven page loads. How many of them "
-          "violate read-your-writes or monotonic reads?"),
-        [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))],
-        name="broken",
-    )  # fmt: skip
+def _how_many(name: str) -> Json:
+    texts = {
+        "old": _("Rob changes his name to Robert, then reloads every 1.5 s from a replica that "
+                 "lags by 2 s. How many reloads still show his old name?"),
+        "broken": _("Rob changes his name, and your class picks the server for each of his seven page loads. How many "
+                    "of them violate read-your-writes or monotonic reads?"),
+        "alarm": _("Writes stop at 4 s. At 10 s, a lag alert fires because the latest write on replica C is more than "
+                   "5 s old. How many writes is C missing?"),
+    }  # fmt: skip
+    return question(texts[name], [("none", "0"), ("few", "1–2"), ("more", _("3 or more"))], name=name)
 
 
 def _few(n: int) -> str:

@@ -1,4 +1,4 @@
-// The cluster with the pages that Rob sees.
+// The cluster with the pages that Rob sees, and a timeline of when each write reaches each replica.
 
 import { callout } from "../kit/_callout.js";
 import { clusterView } from "../kit/_cluster/view.js";
@@ -6,6 +6,7 @@ import { arrowHead, clamp, mark, marks, round, setAttributes, shapes } from "../
 
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
 const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.24, 0.27] };
+const LANES = { B: 30, A: 160, C: 290, reads: 350 };
 const SERVERS = ["A", "B", "C"];
 
 const showsPages = (view, ctx) => view.about_reads || !ctx.simple;
@@ -52,7 +53,7 @@ function sceneOf(view, ctx) {
   const links = ["B", "C"].map((name) => linkTo(name, time, ctx));
   const rows = SERVERS.map((name) => ({ name, entries: entries.slice(0, length(name)), text: length(name) < entries.length ? say(words.lacks, { n: entries.length - length(name) }) : "" }));
   return {
-    nodes: [a, b, c, { name: "client", shape: "client", title: words.client, place: PLACES.client }],
+    nodes: [a, b, c, { name: "client", shape: "client", title: words.old_name, place: PLACES.client }],
     links: [...links, { from: "B", to: "C", cut: links[0].cut !== links[1].cut }],
     messages: messagesAt(time, view, ctx, links),
     barrier: words.stalled,
@@ -69,7 +70,7 @@ const renaming = clusterView((_view, ctx) => {
   const { words } = ctx;
   const [client, primary, replica] = renamePlaces(ctx).map((x) => ({ place: [x, 0.45], shape: "database", hue: 1 }));
   return {
-    nodes: [{ ...client, name: "client", shape: "client", title: words.client }, { ...primary, name: "A", title: words.primary, lead: true }, { ...replica, name: "C", title: words.replica }],
+    nodes: [{ ...client, name: "client", shape: "client", title: words.old_name }, { ...primary, name: "A", title: words.primary, lead: true }, { ...replica, name: "C", title: words.replica }],
     links: [linkTo("C", ctx.time, ctx)],
     messages: [
       { from: "client", to: "A", hue: 1, share: 1, text: !ctx.narrow && words.save },
@@ -82,30 +83,42 @@ const renaming = clusterView((_view, ctx) => {
 function drawRename(view, ctx) {
   const { svg, words, narrow, step } = ctx;
   const [saved] = view.writes[view.saved - 1];
-  const time = ctx.revealed ? ctx.time : saved;
+  const time = ctx.revealed ? Math.max(saved, ctx.time) : saved;
   const [, from, to] = renamePlaces(ctx).map((share) => share * ctx.width);
   const [card, tag] = narrow ? [80, 54] : [124, 86];
   const [written, copied] = ["A", "C"].map((name) => lengthAt(view.logs[name], time) >= view.saved);
-  const moving = from + tag + clamp((time - saved) / ctx.params.way_s, 0, 1) * (to - from - 2 * tag);
+  const moving = from + (card + tag) / 2 + clamp((time - saved) / ctx.params.way_s, 0, 1) * (to - from - card - tag);
   marks(svg, "cards", [from, to], (_x, i) => i, (g, x) => mark(g, "rect", "card", { x: x - card / 2, y: 1, width: card, height: 143, rx: 12, class: "fl-card" }));
   renaming.tick(view, ctx);
   const lag = { n: ctx.number(ctx.params.way_s, 1) };
-  mark(svg, "text", "lag", { x: (from + to) / 2, y: 38, "text-anchor": "middle", class: "fl-big" }, ctx.say(words.copy, lag));
+  mark(svg, "text", "lag", { x: (from + to) / 2, y: 34, "text-anchor": "middle", class: "fl-big" }, ctx.say(words.copy, lag));
   const tags = [[from, written], [to, copied], ...(time > saved && !copied ? [[moving, true, 63]] : [])];
   marks(svg, "tags", tags, (_tag, i) => i, (g, [x, fresh, y = 118]) => {
     setAttributes(g, { transform: `translate(${round(x)} ${y})`, class: `fl-entry fl-hue-${Number(fresh)}` });
     mark(g, "rect", "tag", { x: -tag / 2, y: -13, width: tag, height: 26, rx: 13 });
     mark(g, "text", "name", { y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, fresh ? words.new_name : words.old_name);
   });
-  const pitch = drawPages(view, ctx, view.reloads, 196, 116);
-  const latest = view.reloads.findLastIndex(({ at_s }) => at_s <= time + 1e-9);
-  marks(svg, "reads", view.reloads, ({ at_s }) => at_s, (g, _page, i) =>
-    mark(g, "path", "read", { d: `M${to} 145v24H${(i + 0.5) * pitch}v22`, class: "fl-replication-read", "data-now": i === latest, "marker-end": arrowHead(ctx, "plain") }));
-  const stale = view.reloads.filter(({ broken }) => broken).length;
-  const summed = step?.final && stale > 0;
-  mark(svg, "path", "brace", { d: summed ? `M6 318v7H${stale * pitch - 6}v-7` : "", class: "fl-shape-failed" });
-  const at = summed ? { x: stale * pitch / 2, y: 326, tone: "failed" } : { x: (latest + 0.5) * pitch, y: 316 };
-  callout(ctx, svg, "verdict", summed ? ctx.say(words.old, lag) : ctx.arrived && step?.note, { ...at, side: "below" });
+  const pitch = drawPages(view, ctx, view.reloads, 184, 96);
+  marks(svg, "reads", view.reloads, ({ at_s }) => at_s, (g, { at_s }, i) =>
+    mark(g, "path", "read", { d: `M${to} 145v16H${(i + 0.5) * pitch}v19`, class: "fl-replication-read", "data-now": Math.abs(at_s - time) < 0.05, "marker-end": arrowHead(ctx, "plain") }));
+  // The bar is a time axis under the reloads, colored by the name that the replica has.
+  const x = (at) => Math.min(ctx.width - 6, (0.5 + (at - view.reloads[0].at_s) / (view.pages[1].at_s - view.pages[0].at_s)) * pitch);
+  const arrival = Math.min(time, saved + ctx.params.way_s);
+  mark(svg, "path", "axis", { d: view.reloads.map(({ at_s }) => `M${x(at_s)} 281v29`).join("") + `M${x(saved)} 302v16m0 -8H${ctx.width - 8}`, class: "fl-replication-read", "marker-end": arrowHead(ctx, "plain") });
+  mark(svg, "text", "zero", { x: x(saved) - (narrow ? 3 : 7), y: 315, "text-anchor": "end", class: "fl-strong" }, ctx.say(words.seconds, { n: 0 }));
+  drawNames(svg, [saved, arrival, time].map(x), 310, words);
+  const note = copied ? ctx.say(words.arrives, lag) : ctx.arrived && step && words.old;
+  callout(ctx, svg, "verdict", note, { x: x(arrival), y: 325, side: "below" });
+}
+
+// A server's old name lasts from the first of the three `edges` to the second, and its new name to the third.
+function drawNames(parent, edges, y, words) {
+  marks(parent, "names", [words.old_name, words.new_name], String, (g, name, i) => {
+    const width = edges[i + 1] - edges[i];
+    setAttributes(g, { class: `fl-entry fl-hue-${i}` });
+    mark(g, "rect", "bar", { x: edges[i], y: y - 11, width, height: 22, rx: 3 });
+    mark(g, "text", "name", { x: edges[i] + width / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, width > 48 ? name : "");
+  });
 }
 
 // Each reload is a small browser window. Returns the distance between two windows.
@@ -115,26 +128,28 @@ function drawPages(view, ctx, pages, top, height) {
   const pitch = ctx.width / pages.length;
   const width = pitch - (narrow ? 4 : 12);
   marks(ctx.svg, "pages", pages, (page) => page.at_s, (g, page, i) => {
-    const seen = ctx.revealed && (ctx.step?.final || page.at_s <= ctx.time + 1e-9);
+    const seen = ctx.revealed && ((ctx.step?.final && ctx.arrived) || page.at_s <= ctx.time + 1e-9);
     const centered = (key, text, y, look) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look }, text);
     const [sign, look] = page.broken ? ["✗", "fl-wrong"] : ["✓", "fl-good"];
-    const middle = height / 2 + 13;
+    const address = say(width > 180 ? words.reload : words.seconds, { ...page, n: page.after });
+    const server = seen ? page.server : "";
+    const middle = height / 2 + (brief ? 13 : 8);
     setAttributes(g, { transform: `translate(${(i + 0.5) * pitch - width / 2} ${top})`, "data-spot": `page-${i}` });
     mark(g, "rect", "window", { width, height, rx: 10, class: "fl-card" });
     mark(g, "path", "bar", { d: `M0 26v-16q0 -10 10 -10h${width - 20}q10 0 10 10v16z`, class: `fl-replication-bar ${seen ? look : ""}` });
     mark(g, "path", "buttons", { d: width > 230 ? shapes("dot", [[14, 13], [25, 13], [36, 13]], 3.5) : "", class: "fl-replication-buttons" });
-    centered("address", brief ? say(width > 180 ? words.reload : words.after, page) : `↻ ${seen ? page.server : ""}`, 18, narrow ? null : "fl-node-title");
+    centered("address", `↻ ${brief ? address : server}`, 18, narrow ? null : "fl-node-title");
     mark(g, "path", "loading", { d: seen ? "" : `M${width * 0.3} ${middle - 10}h${width * 0.4}m0 20m${-width * 0.4} 0h${width * 0.25}`, class: "fl-replication-loading" });
-    centered("name", seen ? page.name : "", middle - 2, brief && width > 100 ? `fl-huge ${look}` : look);
+    centered("name", seen ? page.name : "", middle, brief && width > 100 ? `fl-huge fl-replication-name fl-hue-${Number(!page.broken)}` : look);
     const detail = brief ? words[page.broken ? "stale" : "fresh"] : `♥${page.likes}`;
-    centered("detail", seen ? `${sign} ${detail}` : "", middle + 20, `${narrow ? "" : "fl-big"} ${look}`);
+    centered("detail", seen ? `${sign} ${detail}` : "", middle + 21, `${narrow ? "" : "fl-big"} ${look}`);
   });
   return pitch;
 }
 
 const servers = clusterView(sceneOf, { height: 280, narrowHeight: 228 });
 
-export const picture = {
+const cluster = {
   cursor: false,
   height: (width, view, ctx) => (aboutName(view, ctx) ? 362 : servers.height(width, view, ctx) + (showsPages(view, ctx) ? 90 : 0)),
   // The two scenes draw into separate groups, so that neither leaves marks behind.
@@ -145,3 +160,26 @@ export const picture = {
     drawPages(view, ctx, showsPages(view, ctx) ? view.pages : [], ctx.height - 102, 82);
   }),
 };
+
+const timeline = {
+  height: 380,
+  draw(view, ctx) {
+    const { svg, x, words } = ctx;
+    const role = (name) => (name === "A" ? words.primary : words.replica);
+    const run = mark(svg, "g", "run", { class: "fl-answer" });
+    marks(svg, "lanes", Object.entries(LANES), String, (g, [name, y]) => mark(g, "text", "name", { y: y + 5, class: "fl-node-title" }, words[name] ?? `${ctx.narrow ? "" : role(name)} ${name}`));
+    marks(run, "servers", SERVERS, String, (g, name) => {
+      const end = (name === "A" && view.gone_s) || x.domain[1];
+      const arrival = (n) => view.logs[name].find(([, length]) => length >= n)?.[0];
+      const edge = 13 * Math.sign(LANES[name] - LANES.A);
+      drawNames(g, [0, arrival(view.saved) ?? end, end].map(x), LANES[name], words);
+      marks(g, "copies", view.writes.filter((_write, i) => name !== "A" && arrival(i + 1)), String, (one, [at], i) =>
+        mark(one, "path", "copy", { d: `M${x(at)} ${LANES.A + edge}L${x(arrival(i + 1))} ${LANES[name] - edge}`, class: "fl-replication-read", "data-now": i + 1 === view.saved, "marker-end": arrowHead(ctx, "plain") }));
+    });
+    mark(run, "path", "lost", { d: shapes("cross", view.lost.map((n) => [x(view.writes[n - 1][0]), LANES.A + 26]), 5), class: "fl-shape-failed" });
+    marks(run, "reads", view.pages, ({ at_s }) => at_s, (g, { at_s, server, broken }) =>
+      mark(g, "text", "read", { x: x(at_s), y: LANES.reads + 5, "text-anchor": "middle", class: `fl-strong ${broken ? "fl-wrong" : "fl-good"}` }, `${broken ? "✗" : "✓"} ${server}`));
+  },
+};
+
+export const picture = { views: { cluster, run: timeline }, left: (_width, { narrow }) => (narrow ? 56 : 144) };

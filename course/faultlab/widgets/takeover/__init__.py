@@ -312,9 +312,10 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
     from_s, back_s = params["from_s"], min(END_S, params["from_s"] + params["silent_s"])
     start = _("Writes stop reaching B, but A keeps acknowledging them.")
     add(start if params["behind"] else _("A copies each write to both replicas."), from_s - 0.05, "B", holds("B"))
+    steps[0] |= {"since": BEHIND_S - 0.05, "skip_ms": 0, "travel_ms": 4000}
     lead = next((one for one in led(trace) if one.server != FIRST), None)
     outage = {
-        DIES: _("The primary, A, crashes."),
+        DIES: _("A crashes, and the controller's health checks go unanswered."),
         CUT_OFF: _("A partition cuts off A, but clients can still reach it."),
         STILL: _("The primary, A, freezes."),
     }
@@ -371,14 +372,15 @@ def _words() -> Json:
         "replica": _("Replica"),
         "clients": _("Clients"),
         "logs": _("Writes (✓ acknowledged)"),
-        "lost": _("Writes lost: {n}"),
+        "lost": _("Acknowledged, then lost: {n}"),
+        "list": _("List: B, C"),
         "stalled": _("link stalled"),
         "overwrite": _("copy my log"),
         "orders": {"ask": _("health check"), "seal": _("seal"), "lead": _("promote")},
         "hint": _("Click A, the controller, or a link to change the fault."),
         "stall": _("Replica B stall at {n} s", n=round(BEHIND_S)),
         "down": _("Crashed"),
-        "still": _("Process paused"),
+        "still": _("Frozen"),
         "controller": _("Controller"),
         "lead": _("Promote {server}"),
         "sealed": _("Seal, then promote {server}"),

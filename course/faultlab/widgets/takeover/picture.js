@@ -2,10 +2,10 @@
 
 import { callout } from "../kit/_callout.js";
 import { clusterView } from "../kit/_cluster/view.js";
-import { arrowHead, hatch, mark, marks, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, fitting, hatch, mark, marks, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROW = { top: 10, step: 48, band: 22 };
-const PLACES = { A: [0.54, 0.25], B: [0.18, 0.74], C: [0.86, 0.74], controller: [0.09, 0.25], clients: [0.9, 0.25] };
+const PLACES = { A: [0.56, 0.25], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.25], clients: [0.9, 0.25] };
 const HOP_S = 0.05;
 const FATES = ["acknowledged", "lost", "refused", "unanswered"];
 
@@ -94,16 +94,17 @@ const timeline = {
   },
 };
 
-// Before the prediction, the picture shows the moment just before A fails.
-const momentOf = (ctx) => (ctx.revealed ? ctx.time : ctx.params.from_s - 0.05);
+const momentOf = (ctx) => (ctx.revealed ? ctx.time : ctx.view.guide[0].since);
+// A second color is needed only when the old primary survives to compete with the new one.
+const hueOf = (name, { params }) => (["B", "C"].includes(name) && params.what !== "dies" ? 2 : 1);
 
-function messagesAt(time, view, words) {
+function messagesAt(time, view, ctx) {
   const requests = view.writes.map(([asked, to]) => ({ at_s: asked - HOP_S, from: "clients", to }));
   const linger = ({ from }) => (from === "controller" ? 0.11 : 0.25);  // seconds on screen
   return [...view.messages, ...requests].filter((one) => one.at_s + 0.002 < time && time < one.at_s + linger(one)).map((message) => {
     const order = message.from === "controller" ? view.decisions.find(({ at_s }) => at_s === message.at_s) : null;
-    const text = ["B", "C"].includes(message.from) && !message.lost ? words.overwrite : words.orders[order?.kind];
-    return { ...message, share: (time - message.at_s) / HOP_S, hue: { controller: 0, B: 2, C: 2 }[message.from] ?? 1, text };
+    const text = ["B", "C"].includes(message.from) && !message.lost ? ctx.words.overwrite : ctx.words.orders[order?.kind];
+    return { ...message, share: (time - message.at_s) / HOP_S, hue: message.from === "controller" ? 0 : hueOf(message.from, ctx), text };
   });
 }
 
@@ -115,25 +116,25 @@ function sceneOf(view, ctx) {
     const [, status, lead, n] = at(parts, time);
     const epoch = ctx.simple && ctx.asked() === "gone" ? "" : say(words.epoch, { n });
     const labels = status === "up" ? { title: lead ? words.primary : words.replica, note: epoch } : { title: words[status] };
-    return { name, text: name, shape: "database", place: PLACES[name], hue: lead && name !== "A" ? 2 : 1, lead, down: status !== "up", ...labels };
+    return { name, text: name, shape: "database", place: PLACES[name], hue: lead ? hueOf(name, ctx) : 1, lead, down: status !== "up", ...labels };
   });
   const other = params.what === "dies" ? "still" : "dies";
   servers[0].press = press(words.silent[other], "what", other);
-  const controller = { name: "controller", title: words.controller, text: "⚙", place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
+  const controller = { name: "controller", title: words.controller, note: ctx.simple && !params.away && params.decides === "hasty" && words.list, text: "⚙", place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
   const cuts = view.cuts.findLast(([from]) => from <= time && !servers[0].down)?.[1] ?? [];
   const links = [
     { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
     { from: "A", to: "C", press: press(words.silent.cut, "what", params.what === "cut" ? "dies" : "cut") },
     { from: "B", to: "C" },
-    ...["A", "B"].map((from) => ({ from, to: "controller" })),
+    ...servers.map(({ name }) => ({ from: name, to: "controller" })),
   ];
   return {
     nodes: [...servers, controller, { name: "clients", shape: "client", place: PLACES.clients, title: words.clients }],
     links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })),
-    messages: messagesAt(time, view, words).filter(({ from, lost }) => !(lost && ["B", "C"].includes(from))),
+    messages: messagesAt(time, view, ctx).filter(({ from, lost }) => (from === "A" ? !servers[0].down : !(lost && ["B", "C"].includes(from)))),
     barrier: params.what === "cut" ? null : words.stalled,
     clock: ctx.simple && ctx.asked() !== "again" ? "" : say(words.seconds, { n: ctx.number(time, 1, true) }),
-    hint: ctx.step?.final || (ctx.revealed && !ctx.simple) ? words.hint : "",
+    hint: ctx.revealed && !ctx.simple ? words.hint : "",
   };
 }
 
@@ -150,37 +151,39 @@ function drawLogs(view, ctx, { x, y, width, pitch }) {
   const acked = writes.filter((write) => ["acknowledged", "lost"].includes(view.writes[write][2]) && view.writes[write][3] <= time);
   // An acknowledged write isn't lost while a running server still has it.
   const lost = acked.filter((write) => view.writes[write][2] === "lost" && !running.some((name) => has(name, write)));
-  const cell = (width - 52) / Math.max(8, writes.length);
-  const column = (write) => x + 40 + (writes.indexOf(write) + 0.5) * cell;
-  const rowY = (i) => y + 22 + (i + 1.6) * pitch;
-  const [wide, tall] = [0.86 * cell - 2, Math.min(34, pitch - 6)];
-  mark(svg, "rect", "card", { x, y, width, height: 4.3 * pitch + 54, rx: 12, class: "fl-card" });
-  mark(svg, "text", "title", { x: x + 16, y: y + 10 + pitch / 3, class: "fl-node-title" }, words.logs);
-  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${rowY(-0.85)}l${wide / 6} 5l${wide / 3} -11`, class: "fl-takeover-check" }));
-  marks(svg, "logs", names, String, (row, name, i) => {
-    mark(row, "text", "name", { x: x + 16, y: rowY(i) + 5, class: "fl-big" }, name);
+  const left = ctx.narrow ? 106 : 16;
+  const cell = (width - left - 14) / Math.max(8, writes.length);
+  const column = (write) => x + left + (writes.indexOf(write) + 0.5) * cell;
+  const rowY = (i) => y + 54 + (i + 0.8) * pitch;
+  const [wide, tall] = [0.86 * cell - 2, Math.min(32, pitch - 7)];
+  mark(svg, "rect", "card", { x, y, width, height: 2.8 * pitch + tall / 2 + 104, rx: 12, class: "fl-card" });
+  mark(svg, "text", "title", { x: x + 16, y: y + 24, class: "fl-node-title" }, words.logs);
+  marks(svg, "lost", lost, String, (g, write) => mark(g, "rect", "column", { x: column(write) - cell / 2, y: y + 35, width: cell, height: rowY(2) + tall / 2 - y - 30, class: "fl-takeover-lost" }));
+  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${y + 48}l${wide / 6} 5l${wide / 3} -11`, class: "fl-takeover-check", "data-lost": lost.includes(write) }));
+  marks(svg, "logs", sceneOf(view, ctx).nodes.slice(0, 3), ({ name }) => name, (row, { name, title }, i) => {
+    mark(row, "text", "name", { x: x + 16, y: rowY(i) + (ctx.narrow ? 4 : -24), class: "fl-strong" }, fitting(`${name} · ${title}`, ctx.narrow ? left - 16 : width, 600));
     marks(row, "writes", writes, String, (g, write, k) => {
       const stored = had(name, write, time);
       const erased = stored && !has(name, write);
-      const hue = view.writes[write][1] === "A" ? 1 : 2;
+      const hue = hueOf(view.writes[write][1], ctx);
       const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${running.includes(name) ? hue : "0 fl-takeover-offline"}`;
-      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": !acked.includes(write) });
+      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": erased || !acked.includes(write) });
       mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
-      const number = stored && cell > 22 ? String(k + 1) : "";
-      mark(g, "text", "number", { y: 5, "text-anchor": "middle", class: cell > 30 ? "fl-big" : "fl-strong" }, erased ? "✕" : number);
+      const number = stored && cell > 20 ? String(k + 1) : "";
+      mark(g, "text", "number", { y: 5, "text-anchor": "middle", "text-decoration": erased && "line-through", class: cell > 30 ? "fl-big" : "fl-strong" }, number);
     });
   });
-  callout(ctx, svg, "loss", lost.length && ctx.say(words.lost, { n: lost.length }), { x: (column(lost[0]) + column(lost.at(-1))) / 2, y: rowY(2.45), side: "below", tone: "failed" });
+  callout({ narrow: ctx.narrow, width: ctx.width - 10 }, svg, "loss", lost.length && ctx.say(words.lost, { n: lost.length }), { x: (column(lost[0]) + column(lost.at(-1))) / 2, y: rowY(2) + tall / 2 + 6, side: "below", tone: "failed" });
 }
 
 const nodes = clusterView(sceneOf, { height: 320, narrowHeight: 238 });
 const cluster = {
   cursor: false,
-  height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 182 : 0),
+  height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 177 : 0),
   tick(view, ctx) {
     const width = ctx.narrow ? ctx.width : Math.round(0.54 * ctx.width);
     nodes.tick(view, Object.create(ctx, { width: { value: width } }));
-    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 242, width, pitch: 29 } : { x: width + 16, y: 8, width: ctx.width - width - 17, pitch: 60 });
+    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 238, width, pitch: 28 } : { x: width + 16, y: 8, width: ctx.width - width - 17, pitch: 74 });
   },
 };
 
