@@ -12,12 +12,12 @@ def params_of(panel) -> dict:
 def test_the_scenes_follow_the_time_cursor(stage):
     panel = opened(stage, "stack_panel", "reveal=True")
     before = panel.get_attribute("data-seq")
-    now = panel.locator("text.fl-huge")
+    now = panel.locator(".fl-stack-share")
     panel.locator('[data-action="time"]').fill("10")
     calm = now.all_text_contents()
     panel.locator('[data-action="time"]').fill("40")
     assert now.all_text_contents() != calm and now.last.text_content() == "0%"
-    assert panel.locator(".fl-stack-late").count() == 1
+    assert panel.locator("text.fl-wrong", has_text="wait").count() == 1
     assert panel.get_attribute("data-seq") == before and not stage.complaints
 
 

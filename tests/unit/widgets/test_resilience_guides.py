@@ -10,10 +10,11 @@ from faultlab import widgets
 @pytest.mark.parametrize(
     ("name", "params", "expected"),
     [
-        ("breaker", {"other": "numbers", "recovery_s": 3, "recovery_b_s": 60}, ["The other one is still waiting"]),
+        ("breaker", {"other": "numbers", "recovery_s": 3, "recovery_b_s": 60}, ["B is still waiting"]),
         ("breaker", {"outage_s": 0}, ["Breaker A never opened."]),
-        ("backoff", {}, ["come back in a wave", "Group B has finished"]),
-        ("stack", {}, ["only 4 req/s", "adds 28 req/s", "already gave up"]),
+        ("backoff", {}, ["come back in a wave", "none of them is writing"]),
+        ("stack", {}, ["only 4 req/s", "adds 43 req/s", "already gave up"]),
+        ("stack", {"order_a": "retry", "jitter_b": True}, ["43/s in A and 37/s in B", "Jitter changes when"]),
         ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
         ("bulkhead", {}, ["“Reports” pool runs out", "they fail (shared pool)"]),
         ("timeouts", {}, ["At 10 s, “DB driver” is the first", "work continues until 15 s"]),
@@ -34,11 +35,11 @@ def test_a_broken_breaker_gets_its_error_as_the_caption():
 
 def test_the_breaker_steps_stop_at_its_changes_of_state():
     steps = widgets.breaker_panel().view["guide"]
-    assert [round(step["at"], 1) for step in steps] == [19.3, 31.6, 49.4, 61.8, 90]
+    assert [round(step["at"], 1) for step in steps] == [19.3, 31.6, 47.4, 49.4, 61.8, 90]
 
 
 def test_the_last_stack_step_points_at_the_overloaded_system():
-    assert list(widgets.stack_panel().view["guide"][-1]["says"]) == ["B"]
+    assert widgets.stack_panel().view["guide"][-1]["lane"] == 1
 
 
 @pytest.mark.parametrize(("threshold", "expected"), [(5, "few"), (10, "most")])

@@ -197,8 +197,8 @@ class BackoffPanel(Panel):
             "controls": [
                 *group(
                     _("Backoff"),
-                    choice("a", _("Strategy A"), OWN if self.strategy is not None else "plus-minus", options),
-                    choice("b", _("Strategy B"), "full", options),
+                    choice("a", _("How group A waits"), OWN if self.strategy is not None else "plus-minus", options),
+                    choice("b", _("How group B waits"), "full", options),
                     slider("base_ms", _("Base delay"), 5, 1, 200, 1, _("ms"), logarithmic=True),
                     slider("cap_ms", _("Delay cap"), 2000, 50, 10_000, 50, _("ms"), logarithmic=True),
                 ),
@@ -291,7 +291,7 @@ def short_names() -> dict[str, str]:
 
 
 def _who_is_sooner() -> dict[str, Any]:
-    text = _("Clients compete to update one row. Jitter randomizes their retry delays. Which group finishes first?")
+    text = _("Clients compete to update one row, doubling their delay after each conflict. Which group finishes first?")
     return question(
         text, [("A", _("Group A")), ("B", _("Group B")), ("same", _("Both at about the same time"))], name="sooner"
     )
@@ -319,8 +319,7 @@ def _presets() -> list[dict[str, Any]]:
     )  # fmt: skip
     return [
         preset("source", _("Partial jitter"),
-               _("Full jitter fills the gaps between bursts of retries and roughly halves the average delay."),
-               _who_is_sooner()),
+               _("Full jitter makes the waits shorter and more varied, so the database idles less."), _who_is_sooner()),
         preset("in-step", _("No jitter"),
                _("Without jitter, clients that fail together retry together, so they collide again after every delay."),
                through, a="exponential", span="5"),
@@ -336,13 +335,14 @@ def _presets() -> list[dict[str, Any]]:
 
 def _words() -> dict[str, Any]:
     return {
-        "load": _("Writes over time (log scale)"),
+        "load": _("Number of writes (log scale)"),
+        "busy": _("When the database gets writes"),
         "groups": [_("Group A"), _("Group B")],
         "database": _("Database"),
-        "won": _("{n} done"),
-        "waiting": _("{n} waiting to retry"),
+        "won": _("done"),
+        "waiting": _("Clients waiting: {n}"),
         "made": _("calls: {n}"),
-        "range": _("For example, retry {n} waits {range} s"),
+        "rules": {"plus-minus": _("A 1 s delay becomes 0.75–1.25 s"), "full": _("A 1 s delay becomes 0–1 s")},
         "done": _("All done in {time} s"),
         "idle": _("idle"),
         "waits": _("Delay (s)"),
@@ -386,19 +386,21 @@ def _side(name: str, result: backoff.Contention, end_s: float) -> dict[str, Any]
 
 def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[Step]:
     slower = int(b.finish_s > a.finish_s)
-    text = _("All the clients write at once. When writes conflict, the losers wait and retry.")
-    steps = [step(text, min(0.045, end_s), side=0, says=_("Only one write wins"))]
+    text = _("All the clients write at once. When writes conflict, the losers (✕) wait and retry.")
+    steps = [step(text, min(0.045, end_s), side=0, says=_("Only one write wins"), travel_ms=900)]
     # Look for a pause while most of the slower group is still waiting.
     wins = _events((a, b)[slower], end_s)[: a.clients // 2]
     times = [at_s for _client, at_s, _won in (a, b)[slower].writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
-        text = _("Clients with similar delays come back in a wave, only to conflict again.")
-        steps.append(step(text, 0.9 * from_s + 0.1 * to_s, key=True, side=slower, says=_("Idle until the next wave")))
-    if 0 < (first_s := min(a.finish_s, b.finish_s)) < 0.9 * min(end_s, max(a.finish_s, b.finish_s)):
-        text = _("Group {name} has finished, while the other group waits out its delays.", name="BA"[slower])
-        steps.append(step(text, first_s, side=slower, says=_("Not done yet")))
-    return [one | {"travel_ms": 4000} for one in [*steps, step("", end_s)]]
+        text = _("Clients with similar delays all wait at the same time, so none of them is writing.")
+        steps.append(step(text, (from_s + to_s) / 2, key=True, side=slower, says=_("The database is idle")))
+        lost = [at_s for _client, at_s, won in (a, b)[slower].writes if not won and to_s <= at_s < end_s]
+        if lost:
+            peak_s = max(lost, key=lambda t: sum(t - 0.3 < other <= t for other in lost))
+            text = _("Then they come back in a wave, and every loser (✕) has to wait again.")
+            steps.append(step(text, peak_s + 0.001, side=slower, says=_("More conflicts")))
+    return [{"travel_ms": 4000} | one for one in [*steps, step("", end_s)]]
 
 
 def _events(result: backoff.Contention, end_s: float) -> list[float]:

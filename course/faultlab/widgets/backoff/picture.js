@@ -6,8 +6,8 @@ import { drawShape } from "../kit/_cluster/view.js";
 import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
 const LANES = 6;  // rows of waiting clients
-const EXAMPLE_RETRY = 8;
-const HISTORY = { head: 30, row: 40, height: 116 };
+const BOUNCE_S = 0.3;  // how long a client takes to fall back after a conflict
+const HISTORY = { head: 34, row: 38, height: 110 };
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
 const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
 const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
@@ -19,67 +19,66 @@ const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 const label = (g, key, text, x, y, look = "fl-node-title", anchor = "middle") => mark(g, "text", key, { x: round(x), y, "text-anchor": anchor, class: look }, text);
 
 // Where the waiting clients are. Those that would overlap line up behind each other.
-function placesOf(waits, x, pitch) {
+function placesOf(side, time, x, pitch) {
+  const clients = side.writes.map((times) => {
+    const [last, next] = [times.findLast((t) => t <= time) ?? -Infinity, times.find((t) => t > time) ?? -1];
+    return { wait: (next - time) * Math.min(1, (time - last) / BOUNCE_S), lost: time - last < BOUNCE_S, done: next < 0 };
+  });
   return [...Array(LANES).keys()].flatMap((lane) => {
-    const lined = waits.filter((wait, client) => wait >= 0 && client % LANES === lane).sort((a, b) => a - b);
+    const lined = clients.filter(({ done }, i) => !done && i % LANES === lane).sort((a, b) => a.wait - b.wait);
     let front = x(0) + pitch;
-    return lined.map((wait, n) => {
+    return lined.map(({ wait, lost }, n) => {
       const farthest = x.range[1] + (lined.length - 1 - n) * pitch;
       front = Math.min(Math.max(x(wait), farthest), front - pitch);
-      return [front, (lane - (LANES - 1) / 2) * 9.5];
+      return { at: [front, (lane - (LANES - 1) / 2) * 9.6], lost };
     });
   });
 }
 
 function showGroup(card, view, ctx, side, i) {
-  const { words, width, narrow, revealed, time } = ctx;
+  const { words, width, narrow, step } = ctx;
+  const time = ctx.revealed ? ctx.time : 0;
+  const says = ctx.arrived && step?.side === i && step.says;
+  const name = `${narrow ? "AB"[i] : words.groups[i]}: ${side.name}`;
+  const rule = says && width < 760 ? "" : words.rules[ctx.params["ab"[i]]] ?? "";
   mark(card, "rect", "card", { y: topOf(ctx, i), width, height: topOf(ctx, 1) - 10, rx: 12, class: "fl-card" });
-  label(card, "name", `${words.groups[i]}: ${side.name}`, 16, topOf(ctx, i) + (narrow ? 20 : 26), narrow ? "fl-strong" : "fl-big", "start");
   const g = mark(card, "g", "scene", { transform: `translate(0 ${topOf(ctx, i) + 70 + extraLine(ctx)})` });
-  const [gate, database, home, pitch] = narrow ? [width - 124, width - 98, width - 42, 5.4] : [width - 304, width - 250, width - 106, 9];
-  const x = scale(0, 0.05 + Math.max(...view.waits.map((waits) => waits?.bounds.at(-1)[1] ?? 0)), gate - 8, 22);
-  // Before the prediction, the clients are spread over the range of one wait, to show the strategy.
-  const [low, high] = view.waits[i]?.bounds[EXAMPLE_RETRY - 1] ?? [0, 0];
-  const waits = side.writes.map((times, client) => (revealed ? (times.find((t) => t > time) ?? -1) - time : low + (high - low) * (client * 0.618 % 1)));
-  const done = waits.filter((wait) => wait < 0).length;
+  label(g, "name", name, 16, narrow ? -66 : -44, narrow ? "fl-node-title" : "fl-big", "start");
+  label(g, "rule", rule, narrow ? 16 : widthOf(name, 700, 15) + 30, -44, "fl-node-title fl-soft", "start");
+  const [gate, database, home, pitch] = narrow ? [width - 122, width - 94, width - 38, 7.6] : [width - 210, width - 154, width - 60, 11];
+  const x = scale(0, 0.05 + Math.max(...view.waits.map((waits) => waits?.bounds.at(-1)[1] ?? 0)), gate - 12, 24);
+  const places = placesOf(side, time, x, pitch);
+  const [losers, others] = [true, false].map((lost) => places.filter((one) => one.lost === lost).map((one) => one.at));
+  const done = side.writes.length - places.length;
   mark(g, "path", "track", { d: `M24 -32H${gate - 6}l12 32l-12 32H24q-8 0 -8 -8v-48q0 -8 8 -8`, fill: "var(--fl-ground-2)" });
-  mark(g, "path", "clients", { d: shapes("dot", placesOf(waits, x, pitch), pitch * 0.43), fill: `var(--fl-${"ab"[i]})` });
+  mark(g, "path", "clients", { d: shapes("dot", others, pitch * 0.38), fill: `var(--fl-${"ab"[i]})` });
+  mark(g, "path", "losers", { d: shapes("cross", losers, pitch * 0.3), stroke: "var(--fl-failed)", "stroke-width": pitch / 6 });
   drawShape(mark(g, "g", "database", { transform: `translate(${database} 0)` }), { shape: "database", hue: 1 }, narrow ? 16 : 28);
-  const columns = narrow ? 10 : 20;
-  const cell = Math.min(pitch, 63 / Math.ceil(view.clients / columns));
-  const seats = waits.map((_wait, n) => [home + (n % columns - (columns - 1) / 2) * cell, ((Math.ceil(view.clients / columns) - 1) / 2 - Math.floor(n / columns)) * cell]);
-  mark(g, "path", "seats", { d: shapes("dot", seats.slice(done), cell * 0.43), fill: "var(--fl-line-soft)" });
-  mark(g, "path", "done", { d: shapes("dot", seats.slice(0, done), cell * 0.43), fill: "var(--fl-ok)" });
-  const range = [...new Set([low, high])].map((wait) => ctx.number(wait, 3)).join("–");
   const calls = ctx.simple && ctx.asked() === "sooner" ? "" : ` · ${ctx.say(words.made, { n: side.writes.flat().filter((t) => t <= time).length })}`;
-  label(g, "waiting", revealed ? ctx.say(words.waiting, { n: waits.length - done }) + calls : ctx.say(words.range, { n: EXAMPLE_RETRY, range }), 16, 51, narrow ? "" : "fl-node-title", "start");
-  label(g, "store", narrow ? "" : words.database, database, 51);
-  label(g, "count", ctx.say(words.won, { n: done }), narrow ? width - 12 : home, 51, "fl-node-title fl-good", narrow ? "end" : "middle");
+  label(g, "waiting", ctx.say(words.waiting, { n: places.length }) + calls, 16, 51, "fl-node-title", "start");
+  label(g, "store", words.database, narrow ? width - 64 : database, 51);
+  label(g, "count", `${done}`, home, 4, "fl-huge fl-good");
+  label(g, "unit", words.won, home, 24, "fl-node-title fl-good");
   const look = `${gate < 400 ? "fl-big" : "fl-huge"} ${side.finish_s > view.sides[1 - i].finish_s ? "fl-wrong" : "fl-good"}`;
   label(g, "result", done === view.clients ? ctx.say(words.done, { time: ctx.number(side.finish_s, 1) }) : "", gate / 2 + 8, gate < 400 ? 5 : 9, look);
-  callout(ctx, g, "callout", ctx.arrived && ctx.step?.side === i && ctx.step.says, { x: ctx.step?.key ? database : gate - 40, y: narrow ? -26 : -29 });
+  callout(ctx, g, "callout", says, { x: database, y: narrow ? -26 : -29 });
 }
 
+// When the database gets writes. Explore also shows how many.
 function showLoad(g, view, ctx, side, i) {
   const { x } = ctx;
-  const floor = topOf(ctx, 2) + HISTORY.head + (i + 1) * HISTORY.row - 5;
-  const height = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), 0, HISTORY.row - 6);
+  const floor = topOf(ctx, 2) + HISTORY.head + i * HISTORY.row + 30;
+  const height = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), ctx.simple ? 30 : 0, 30);
   const width = (x.range[1] - x.range[0]) / side.load.length;
   const played = ctx.simple ? ctx.time : x.domain[1];
-  const until = ctx.revealed ? played : 0;
-  const end = until > side.finish_s - 1e-3 ? Math.min(x(side.finish_s) + width, x.range[1]) : x.range[1];
-  const bars = side.load.filter((_n, bin) => x(0) + bin * width < x(until)).map((n, bin) => `M${round(x(0) + bin * width)} ${floor}v${-round(height(n + 1))}h${round(width * 0.86)}V${floor}z`);
+  const busy = [...side.load.keys()].filter((bin) => ctx.revealed && side.load[bin] && x(0) + bin * width < x(played));
+  const bars = busy.map((bin) => `M${round(x(0) + bin * width)} ${floor}v${-round(height(side.load[bin] + 1))}H${round(Math.min(x(played), x(side.finish_s) + 2, x(0) + (bin + 1) * width))}V${floor}z`);
   label(g, "name", ctx.narrow ? "AB"[i] : ctx.words.groups[i], 16, floor - 10, "fl-node-title", "start");
-  mark(g, "rect", "track", { x: x(0), y: floor - 34, width: end - x(0), height: 34, rx: 4, fill: "var(--fl-ground-2)", opacity: 0.5 });
+  mark(g, "rect", "track", { x: x(0), y: floor - 30, width: x.range[1] - x(0), height: 30, fill: "var(--fl-ground-2)", opacity: 0.6 });
   mark(g, "path", "bars", { d: bars.join(""), fill: `var(--fl-${"ab"[i]})` });
-  // A gap is three or more empty intervals between writes.
-  const busy = [...bars.keys()].filter((bin) => side.load[bin]);
-  const gaps = busy.map((bin, n) => [busy[n - 1] + 1, bin]).filter(([from, to]) => to - from >= 3);
-  marks(g, "gaps", gaps, String, (one, [from, to]) => {
-    const [left, room] = [x(0) + from * width, (to - from - 0.14) * width];
-    mark(one, "rect", "gap", { x: left, y: floor - 34, width: room, height: 34, rx: 4, fill: "var(--fl-failed)", opacity: 0.18 });
-    label(one, "word", widthOf(ctx.words.idle, 600, 13) < room || from === gaps.at(-1)[0] ? ctx.words.idle : "", left + room / 2, floor - (ctx.narrow ? 20 : 13), "fl-node-title fl-wrong");
-  });
+  const gaps = busy.map((bin, n) => [busy[n - 1] + 1, bin]).filter(([from, to]) => (to - from) * width > widthOf(ctx.words.idle, 600, 13) + 8);
+  marks(g, "gaps", gaps, String, (one, [from, to]) => label(one, "word", ctx.words.idle, x(0) + (from + to) / 2 * width, floor - 10, "fl-node-title fl-wrong"));
+  label(g, "done", busy.length && played > side.finish_s - 1e-3 ? "✓" : "", x(Math.min(played, side.finish_s)) + 12, floor - 10, "fl-big fl-good");
 }
 
 const run = {
@@ -88,8 +87,8 @@ const run = {
 
   tick(view, ctx) {
     marks(ctx.svg, "groups", view.sides, (_side, i) => i, (g, side, i) => showGroup(g, view, ctx, side, i));
-    mark(ctx.svg, "rect", "history", { y: topOf(ctx, 2), width: ctx.width, height: HISTORY.height, rx: 12, class: "fl-card" });
-    label(ctx.svg, "load", ctx.words.load, 16, topOf(ctx, 2) + 21, "fl-soft", "start");
+    mark(ctx.svg, "rect", "history", { y: topOf(ctx, 2), width: ctx.width, height: HISTORY.height + (ctx.simple ? 27 : 0), rx: 12, class: "fl-card" });
+    label(ctx.svg, "load", ctx.simple ? ctx.words.busy : ctx.words.load, 16, topOf(ctx, 2) + 23, "fl-node-title fl-soft", "start");
     marks(ctx.svg, "loads", view.sides, (_side, i) => i, (g, side, i) => showLoad(g, view, ctx, side, i));
   },
 };
@@ -153,4 +152,4 @@ const curves = {
   },
 };
 
-export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 36 : 100), right: 20, openAxis: true };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 36 : 100), right: 30, openAxis: true };

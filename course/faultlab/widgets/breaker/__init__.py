@@ -193,9 +193,7 @@ class BreakerPanel(Panel):
     def describe(self) -> dict[str, Any]:
         return {
             "title": _("How a circuit breaker works"),
-            "question": self._which_opens(
-                _("Runs A and B receive the same calls. In which run does a circuit breaker open?")
-            ),
+            "question": self._which_opens(_("Runs A and B receive the same calls.")),
             "controls": self._controls(),
             "presets": self._presets(),
             "words": self._words(),
@@ -229,14 +227,14 @@ class BreakerPanel(Panel):
             *group(
                 _("Breaker A"),
                 slider("threshold", _("Failure threshold"), 5, 1, 10, 1),
-                slider("recovery_s", _("Recovery time"), 30, 1, 60, 1, _("s")),
+                slider("recovery_s", _("Wait before probing"), 30, 1, 60, 1, _("s"), help=_("Recovery time")),
                 slider("window_s", _("Window size"), 10, 2, 30, 1, _("s"), more=True),
             ),
             *group(
                 _("Breaker B"),
                 choice("other", _("Breaker type"), "mine" if self.breaker else "none", others, menu=True),
                 slider("threshold_b", _("Failure threshold (B)"), 5, 1, 10, 1, more=True),
-                slider("recovery_b_s", _("Recovery time (B)"), 10, 1, 60, 1, _("s"), more=True),
+                slider("recovery_b_s", _("Wait before probing (B)"), 10, 1, 60, 1, _("s"), more=True),
             ),
         ]  # fmt: skip
 
@@ -256,12 +254,7 @@ class BreakerPanel(Panel):
                 "flapping",
                 _("Alternating failures"),
                 _("Each success resets a consecutive count, but a sliding window counts every failure."),
-                question=self._which_opens(
-                    _(
-                        "Every other call to a service fails. Given the settings shown below, "
-                        "which breaker opens at least once?"
-                    )
-                ),
+                question=self._which_opens(_("Every other call to a service fails.")),
                 failing=50,
                 pattern="even",
                 other=other("naive"),
@@ -276,10 +269,7 @@ class BreakerPanel(Panel):
                     seconds=10,
                 ),
                 question=self._which_opens(
-                    _(
-                        "A service gets one call per second, and 4% of the calls fail at random. "
-                        "Which breaker opens at least once?"
-                    )
+                    _("A service gets one call per second, and 4% of the calls fail at random.")
                 ),
                 failing=4,
                 other=other("naive"),
@@ -290,10 +280,7 @@ class BreakerPanel(Panel):
                 _("Client errors"),
                 _("A 404 shows that the service is up and responding, so a breaker shouldn't count it as a failure."),
                 question=self._which_opens(
-                    _(
-                        "A client keeps requesting pages that don't exist, so 85% of its calls return 404. "
-                        "Which breaker opens at least once?"
-                    )
+                    _("A client keeps requesting pages that don't exist, so 85% of its calls return 404.")
                 ),
                 failing=85,
                 error="404",
@@ -308,10 +295,7 @@ class BreakerPanel(Panel):
                     "failure rate instead."
                 ),
                 question=self._which_opens(
-                    _(
-                        "A service gets four calls per second, and 18% of the calls fail at random. "
-                        "Which breaker opens at least once?"
-                    )
+                    _("A service gets four calls per second, and 18% of the calls fail at random.")
                 ),
                 rate=4.0,
                 failing=18,
@@ -320,7 +304,7 @@ class BreakerPanel(Panel):
             ),
             preset(
                 "short",
-                _("Short recovery time"),
+                _("Short or long wait"),
                 _("Frequent probes (◆) cost a few errors, but they detect the recovery sooner."),
                 question=self._who_serves_more(),
                 outage_start_s=10,
@@ -332,9 +316,9 @@ class BreakerPanel(Panel):
         ]
 
     @staticmethod
-    def _which_opens(text: str) -> dict[str, Any]:
+    def _which_opens(setup: str) -> dict[str, Any]:
         options = [("neither", _("Neither")), ("A", _("Only A")), ("B", _("Only B")), ("both", _("Both"))]
-        return question(text, options, name="opens")
+        return question(_("{setup} Which breaker opens at least once?", setup=setup), options, name="opens")
 
     @staticmethod
     def _how_many_reach() -> dict[str, Any]:
@@ -370,19 +354,16 @@ class BreakerPanel(Panel):
             "calls": _("Calls"),
             "direct": _("Direct"),
             "via": _("Via {name}"),
-            "rejected": _("rejected calls"),
+            "flows": [_("← replies"), _("rejected calls")],
             "breaker": _("Breaker is {state}"),
             "totals": {"s": _("{n} succeeded"), "f": _("{n} failed"), "c": "{n} × 404", "r": _("{n} rejected")},
-            "results": {
-                "opens": _("Breaker trips"),
-                "serves": _("Successful calls"),
-                "reach": _("reached the service during the outage"),
-            },
-            "reached": _("{n} of {all} calls"),
+            "results": {"opens": _("Breaker trips"), "serves": _("Successful calls")},
+            "reached": _("{n} of {all} reached the service"),
+            "waits": _("waits {recovery_s} s"),
+            "row": _("Breaker"),
             "up": _("Healthy"),
             "error_rate": _("{share}% error rate"),
-            "lost": _("Rejected after the service recovered"),
-            "spared": _("The breaker stopped the other {n}"),
+            "lost": _("Service healthy, breaker still open"),
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),
@@ -405,17 +386,18 @@ class BreakerPanel(Panel):
         for lane in lanes:
             lane["counts"] = count(lane, fates)
         a, b = (lane["counts"] for lane in lanes)
-        events = sorted({t for lane in lanes for t, _to, _state in lane["ribbon"] if t > 0} | {c.at_s for c in calls})
+        calm_s = 0 if params["failing"] or self.breaker else max(0, min(params["outage_start_s"], 60) - 0.4)
         changes = [t for lane in lanes for t, _to, _state in lane["ribbon"] if t > 0]
         return {
             "calls": [call.at_s for call in calls],
             "fates": fates,
+            "calm_s": calm_s,
             "latency_s": LATENCY_S,
             "outage": [params["outage_start_s"], params["outage_s"]],
             "transitions": [[old, event, new] for (old, event), new in model.TRANSITIONS.items()],
             "lanes": lanes,
-            "guide": _guide(lanes, params["other"]),
-            "events": events,
+            "guide": _guide(lanes, params, calm_s),
+            "events": sorted({*changes, *(call.at_s for call in calls)}),
             "rest_s": round(min(changes) + 5, 1) if changes else DURATION_S / 2,
             "answers": self._answers(params, calls, lanes),
             "columns": ["A", "B"],
@@ -513,19 +495,18 @@ class BreakerPanel(Panel):
         }
 
 
-def _guide(lanes: Sequence[Mapping[str, Any]], other: str) -> list[Step]:
-    """The steps for one breaker or both. A learner's class gets them to itself."""
-    opens = _("The failures reach the threshold, so the breaker opens and cuts off the calls.")
-    reopens = _("After its wait, the breaker tries one call, a probe (◆), and opens again.")
-    closes = _("A probe (◆) succeeds, so this breaker closes.")
+def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s: float) -> list[Step]:
+    """The steps for one breaker or both, starting from `calm_s`. A learner's class gets them to itself."""
+    other, back_s = params["other"], params["outage_start_s"] + params["outage_s"]
+    opens = _("The failures reach the threshold, so {name} opens and cuts off the calls.")
+    probes = _("After its wait, {name} goes half-open and lets one call through to test the service.")
+    closes = _("As soon as a probe (◆) succeeds, {name} closes.")
     stories = {
         model.THRESHOLD_REACHED: (opens, _("Too many failures")),
-        model.PROBE_FAILED: (reopens, _("The probe failed")),
+        model.RECOVERY_ELAPSED: (probes, _("One call is the probe")),
+        model.PROBE_FAILED: (_("The service returns an error, so {name} opens again."), _("The probe failed")),
         model.PROBE_SUCCEEDED: (closes, _("Calls flow again")),
     }
-    if other == "none":
-        probes = _("After its wait, the breaker lets one call through to test the service.")
-        stories[model.RECOVERY_ELAPSED] = (probes, _("One call is the probe"))
     if other == "mine":
         # The class may be wrong, so report what it did without claiming why.
         stories = dict.fromkeys([*EVENT_WORDS, ""], (_("At {t} s, your breaker is {state}."), ""))
@@ -534,22 +515,29 @@ def _guide(lanes: Sequence[Mapping[str, Any]], other: str) -> list[Step]:
         lane = lanes[index]
         for before, (start_s, end_s, state) in pairwise(lane["ribbon"]):
             caption, says = stories.pop(EVENT_OF.get((before[2], state), ""), ("", ""))
-            text = caption.format(t=text_number(start_s, 1), state=_(STATE_WORDS[state]))
+            name = _("the breaker") if other == "none" else lane["name"]
+            if caption == opens and any(at_s == start_s for at_s, _to, _state in lanes[1 - index]["ribbon"]):
+                name = _("each breaker")
+            text = caption.format(name=name, t=text_number(start_s, 1), state=_(STATE_WORDS[state]))
             later_s = min(start_s + 12.3, (start_s + end_s) / 2)
             key = caption == (closes if other == "numbers" else opens)
             waiting = any(a <= later_s < b and now == model.OPEN for a, b, now in lanes[1 - index]["ribbon"])
             if caption == closes and waiting:
-                text += " " + _("The other one is still waiting to probe.")
+                text += " " + _("{name} is still waiting to probe.", name="BA"[index])
             if text:
-                steps.append(step(text, later_s if state == model.CLOSED else start_s, key=key, lane=index, says=says))
+                at_s = later_s if before[2] == model.HALF_OPEN else start_s
+                steps.append(step(text, at_s, key=key, lane=index, says=says))
             if key and other == "none":
                 text = _("While the breaker is open, calls fail fast and never reach the service.")
                 steps.append(step(text, later_s, lane=index, says=_("Calls are rejected here")))
+                if params["outage_s"] and later_s < back_s < end_s - 3:
+                    text = _("The service is back, but the breaker can't know that until its wait is over.")
+                    steps.append(step(text, end_s - 2, lane=index, says=_("Still rejecting calls")))
         if lane["broken"] or not lane["counts"]["opened"]:
             at_s = lane["end_s"] if lane["broken"] else (0.7 + 0.15 * index) * DURATION_S
             steps.append(step(_notice(lane) or _openings(lane), at_s, lane=index))
     steps.sort(key=lambda one: one["at"])
-    return [*(one | {"since": one["at"] - 6, "travel_ms": 3500} for one in steps), step("", DURATION_S)]
+    return [one | {"since": calm_s, "skip_ms": 0, "travel_ms": 4000} for one in [*steps, step("", DURATION_S)]]
 
 
 def _openings(lane: Mapping[str, Any]) -> str:

@@ -16,10 +16,10 @@ const isDown = ({ outage: [start, length] }, time) => time >= start && time < st
 function layoutOf(view, ctx) {
   const count = lanesOf(view, ctx).length;
   const compact = ctx.narrow && ctx.simple && count === 2;
-  const [height, row] = compact ? [158, 26] : [count === 1 && !ctx.narrow ? 270 : 236, 34];
+  const [height, row] = [compact ? 140 : 244, ctx.narrow ? 47 : 38];
   const width = ctx.narrow ? ctx.width : (ctx.width + GAP_PX) / count - GAP_PX;
   const history = (height + GAP_PX) * (ctx.narrow ? count : 1);
-  return { compact, width, height, row, history, zoom: compact ? 0.72 : clamp(width / 400, 0.8, 1.3), bottom: history + (count + 1) * row + (ctx.narrow ? 46 : 52) };
+  return { compact, width, height, row, history, zoom: compact ? 0.72 : clamp(width / 400, 0.8, 1.15), bottom: history + 3 * row + (ctx.narrow ? 36 : 46) };
 }
 
 // ---- where a lane stands at a moment
@@ -65,20 +65,22 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   // Calls are evenly spaced, and far slower than real ones, so that the eye can follow them.
   const places = reach > 220 ? [0, 1, 2, 3, 4] : [0, 1, 2];
   const pitch = (reach - 90) / places.length;
-  const size = Math.min(9, pitch * 0.4);
+  const size = Math.min(9, (reach - 80) / 11);
   const last = view.calls.findLastIndex((at) => at <= time + 1e-6);
-  const [previous, next] = [view.calls[last] ?? 0, view.calls[last + 1] ?? Infinity];
-  const moved = clamp((time - previous) / (next - previous), 0, 1);
+  const [previous, next] = [view.calls[last] ?? 0, view.calls[last + 1]];
+  const moved = next ? clamp((time - previous) / (next - previous), 0, 1) : 0.3;
   mark(g, "path", "wire", { d: `M${38 - reach} 0H${reach}`, class: "fl-breaker-wire" });
-  mark(g, "path", "coming", { d: shapes("dot", places.map((n) => [(moved - n - 1) * pitch - 50, 0]), size), class: "fl-breaker-call" });
+  const passed = places.filter((n) => state === "CLOSED" && "sfc".includes(lane.outcomes[last - n])).map((n) => [64 + (n + moved) * pitch, 0]);
+  mark(g, "path", "calls", { d: shapes("dot", [...places.map((n) => [(moved - n - 1) * pitch - 50, 0]), ...passed], size), class: "fl-breaker-call" });
+  const replies = lane.outcomes.endsWith("rrr", last + 1) ? [] : [0, 1, 2, 3, 4];
   for (const letter of "sfcr") {
-    const ages = places.filter((n) => lane.outcomes[last - n] === letter).map((n) => n + moved);
-    // A rejected call bounces off the breaker.
-    const points = ages.map((age) => (letter === "r" ? [-66 - age * pitch * 0.72, 22 + 36 * age / (age + 2)] : [67 + age * pitch, 0]));
-    mark(g, "path", letter, { d: shapes("dot", points, letter === "r" ? size * 0.8 : size), class: `fl-breaker-${letter}` });
+    const ages = (letter === "r" ? places : replies).filter((n) => state !== "HALF_OPEN" && lane.outcomes[last - n] === letter).map((n) => n + moved);
+    // A rejected call bounces off the breaker, and a reply travels back from the service.
+    const points = ages.map((age) => (letter === "r" ? [-66 - age * pitch * 0.72, 22 + 36 * age / (age + 2)] : [reach - 30 - age * (reach - 82) / 5, -27]));
+    mark(g, "path", letter, { d: shapes("dot", points, size), class: `fl-breaker-${letter}` });
     mark(g, "path", `${letter}-sign`, { d: letter === "f" ? shapes("cross", points, size * 0.36) : "", class: "fl-breaker-sign" });
   }
-  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[68, 0]], size * 1.7) : "", class: "fl-breaker-probe" });
+  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[(reach + 28) / 2, 0]], 13) : "", class: "fl-breaker-probe" });
   const box = mark(g, "g", "breaker", { class: `fl-hue-${STATES[state].hue}` });
   mark(box, "rect", "housing", { x: -54, y: -44, width: 108, height: 86, rx: 16, class: "fl-breaker-housing" });
   mark(box, "path", "contacts", { d: `M-51 0H-32M32 0H51${shapes("dot", [[-32, 0], [32, 0]], 3)}`, class: "fl-breaker-switch" });
@@ -95,22 +97,21 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
 function showScene(g, view, ctx, lane, time) {
   const { compact, width, height, zoom } = layoutOf(view, ctx);
   const { words, step } = ctx;
-  const [middle, y, reach] = [width / 2, compact ? 96 : height / 2 + 4, width / 2 - Math.max(40, 46 * zoom)];
+  const [middle, y, reach] = [width / 2, compact ? 97 : 128, width / 2 - Math.max(40, 46 * zoom)];
   const [state, [status]] = [words.states[segmentAt(lane, time)[2]], standing(view, ctx, lane, time)];
-  const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${lane.rule.label}` : lane.rule.label;
-  centered(g, "title", title, middle, compact ? 20 : 28, widthOf(title, 600, 15) < width - 24 ? "fl-big" : "fl-strong");
+  const rule = ctx.params.other === "numbers" && ctx.params.threshold === ctx.params.threshold_b ? ctx.say(words.waits, lane.rule) : lane.rule.label;
+  const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${rule}` : rule;
+  centered(g, "title", title, middle, compact ? 21 : 26, widthOf(title, 600, 15) < width - 24 ? "fl-big" : "fl-strong");
   drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
-  centered(g, "rejected", width > 700 && lane.outcomes[view.calls.findLastIndex((at) => at < time) - 1] === "r" ? words.rejected : "", middle - reach * 0.62, y + 92, "fl-soft fl-breaker-note");
+  const latest = (width > 700 || !(compact || ctx.revealed)) && segmentAt(lane, time)[2] !== "HALF_OPEN" && lane.outcomes[view.calls.findLastIndex((at) => at < time) - 1];
+  centered(g, "flow", latest ? words.flows[Number(latest === "r")] : "", ...(latest === "r" ? [middle - reach * 0.6, y + 82] : [middle + reach * 0.62, y - 45 * zoom]), "fl-soft fl-breaker-note");
   centered(g, "client", words.client, middle - reach, y + 25 * zoom + (compact ? 14 : 20), "fl-node-title");
   centered(g, "service", words.service, middle + reach, y + 25 * zoom + (compact ? 14 : 20), "fl-node-title");
-  const during = [...lane.outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
-  const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
-  const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}`, reach: reached }[ctx.asked()];
+  const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}` }[ctx.asked()];
   const says = ctx.arrived && view.lanes[step?.lane] === lane && step.says;
-  let lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), status];
-  if (compact && result) lines = [`${lines[1]}: ${result}`, ""];
-  centered(g, "state", compact && says ? "" : lines[0], middle, compact ? 52 : y + 42 * zoom + 32, result && !compact ? "fl-huge" : "fl-big");
-  centered(g, "status", lines[1], middle, y + 42 * zoom + (compact ? 21 : 52), "fl-soft fl-breaker-note");
+  const lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), compact ? "" : status];
+  centered(g, "state", compact && says ? "" : lines[0], compact && result ? middle + 80 : middle, compact ? 54 : y + 42 * zoom + 30, result ? "fl-huge" : "fl-big");
+  centered(g, "status", lines[1], compact ? middle - 24 : middle, compact ? 50 : y + 42 * zoom + 50, "fl-soft fl-breaker-note");
   callout(ctx, g, "callout", says, { x: middle, y: y - 44 * zoom - 2, width });
 }
 
@@ -144,7 +145,7 @@ function showMachine(card, view, ctx, lane, time) {
 // A row of the history. Each block is labeled with the first of its `texts` that fits.
 function drawRow(g, ctx, name, blocks, y, height) {
   const { x } = ctx;
-  mark(g, "text", "name", { x: x.range[0] - 10, y: y + height / 2 + 4.5, "text-anchor": "end", class: "fl-node-title" }, name);
+  mark(g, "text", "name", { x: 16, y: ctx.narrow ? y - 6 : y + height / 2 + 4.5, class: "fl-node-title" }, name);
   mark(g, "rect", "track", { x: x.range[0], y, width: x.range[1] - x.range[0], height, rx: 5, fill: "var(--fl-ground-2)" });
   marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts }) => {
     const width = Math.max(1, x(to) - x(from) - 1);
@@ -160,41 +161,49 @@ function blocksOf(view, ctx, lane, time) {
   return starts.map((first, i) => {
     const [n, look] = [(starts[i + 1] ?? calls.length) - first, lane.outcomes[first]];
     const texts = n > (ctx.params.failing ? 8 : 3) * ctx.params.rate ? [ctx.say(ctx.words.totals[look], { n }), `${SIGNS[look]} ${n}`.trim(), `${n}`] : [];
-    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, n, look, texts };
+    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look: look === "r" && !ctx.params.failing && !isDown(view, calls[first]) ? "lost" : look, texts };
   });
 }
 
 function showHistory(view, ctx, time) {
   const { x, words, svg } = ctx;
   const { history, row, bottom } = layoutOf(view, ctx);
-  const [top, lanes] = [history + (ctx.narrow ? 14 : 20), lanesOf(view, ctx)];
+  const [top, height, lanes] = [history + (ctx.narrow ? 26 : 16), ctx.narrow ? 22 : 30, lanesOf(view, ctx)];
   const [from, to] = [view.outage[0], Math.min(view.outage[0] + view.outage[1], x.domain[1])];
   const up = { from: 0, to: x.domain[1], look: "up", texts: [ctx.params.failing ? ctx.say(words.error_rate, { share: ctx.params.failing }) : words.up] };
-  mark(svg, "rect", "history", { y: history, width: ctx.width, height: bottom - history - 1, rx: 12, class: "fl-card" });
-  drawRow(mark(svg, "g", "service"), ctx, words.service, from < to ? [{ ...up, to: from }, { from, to, look: "down", texts: [words.outage] }, { ...up, from: to }] : [up], top, row - 6);
+  mark(svg, "rect", "history", { y: history, width: ctx.width, height: bottom - history + (ctx.simple ? 26 : -1), rx: 12, class: "fl-card" });
+  drawRow(mark(svg, "g", "service"), ctx, words.service, from < to ? [{ ...up, to: from }, { from, to, look: "down", texts: [words.outage] }, { ...up, from: to }] : [up], top, height);
+  const states = lanes[0].ribbon.map(([start, end, state]) => ({ from: start, to: Math.min(end, time), look: state, texts: [words.states[state]] }));
+  marks(svg, "states", lanes.length > 1 ? [] : [words.row], String, (g, name) => drawRow(g, ctx, name, states, top + row, height));
   marks(svg, "lanes", lanes, (lane) => lane.name, (g, lane, i) => {
-    const [y, until] = [top + (i + 1) * row, ctx.simple || !ctx.revealed ? time : x.domain[1]];
+    const [y, until] = [top + (i + 3 - lanes.length) * row, ctx.simple || !ctx.revealed ? time : x.domain[1]];
     const blocks = blocksOf(view, ctx, lane, until);
     const probes = lane.ribbon.filter(([start, , state]) => state === "HALF_OPEN" && start <= until);
     if (lane.broken && ctx.revealed) blocks.push({ from: lane.end_s, to: x.domain[1], look: "down", texts: [words.stopped] });
     const route = hasBreaker(lane) ? ctx.say(words.via, lane) : words.direct;
-    drawRow(g, ctx, lanes.length > 1 ? route : words.calls, blocks, y, row - 6);
-    mark(g, "path", "probes", { d: shapes("diamond", probes.map(([start]) => [x(start), y]), ctx.narrow ? 5 : 6), class: "fl-breaker-probe" });
+    const n = view.calls.filter((at, call) => at + view.latency_s <= until && lane.outcomes[call] === "r").length;
+    const total = ctx.narrow && lanes.length === 1 && n ? ` · ${ctx.say(words.totals.r, { n })}` : "";
+    drawRow(g, ctx, (lanes.length > 1 ? route : words.calls) + total, blocks, y, height);
+    mark(g, "path", "probes", { d: shapes("diamond", probes.map(([start]) => [x(start), y + 2]), ctx.narrow ? 4.5 : 6), class: "fl-breaker-probe" });
     // Explore underlines the time spent open, and outlines the window in which failures count.
     const detailed = ctx.revealed && !ctx.simple;
     const open = lane.ribbon.filter(([, , state]) => detailed && state === "OPEN");
     const oldest = x(Math.max(0, time - (lane.rule.window_s ?? 0)));
-    mark(g, "path", "open", { d: open.map(([start, end]) => `M${x(start)} ${y + row - 9}H${x(end)}v3H${x(start)}z`).join(""), class: "fl-breaker-f" });
-    mark(g, "rect", "window", { x: oldest, y: y - 2, width: detailed ? x(time) - oldest : 0, height: row - 2, rx: 5, class: "fl-breaker-edge" });
-    // The result points at the rejections that the question is about: those during the outage, or those after it.
-    const shields = ctx.asked() === "reach";
-    const rejected = blocks.filter((block) => block.look === "r" && block.from >= from && isDown(view, block.from) === shields);
-    const shown = ctx.step?.final && ctx.arrived && from < to && ctx.asked() !== "opens" && lane === lanes.at(-1) && rejected.length === 1;
-    const [block = up] = rejected;
-    callout(ctx, g, "callout", shown && (shields ? ctx.say(words.spared, block) : words.lost), { x: x((block.from + block.to) / 2), y: y + row - 8, side: "below" });
+    mark(g, "path", "open", { d: open.map(([start, end]) => `M${x(start)} ${y + height - 3}H${x(end)}v3H${x(start)}z`).join(""), class: "fl-breaker-f" });
+    mark(g, "rect", "window", { x: oldest, y: y - 2, width: detailed ? x(time) - oldest : 0, height: height + 4, rx: 5, class: "fl-breaker-edge" });
+  });
+  // The result brackets what the question is about: the outage, or the needless rejections after it.
+  const lost = blocksOf(view, ctx, lanes.at(-1), time).find((block) => block.look === "lost");
+  const during = [...lanes[0].outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
+  const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
+  const span = ctx.step?.final && ctx.arrived && from < to && { reach: { from, to, text: reached }, serves: lost }[ctx.asked()];
+  marks(svg, "result", span ? [span] : [], () => "span", (g, { text = words.lost }) => {
+    const [y, half] = [top + 2 * row + height + 4, widthOf(text, 700, 15) / 2 + 12];
+    mark(g, "path", "bracket", { d: `M${x(span.from)} ${y}v6H${x(span.to)}v-6`, class: "fl-breaker-edge", "data-taken": true });
+    centered(g, "text", text, clamp(x((span.from + span.to) / 2), half, ctx.width - half), y + 25, "fl-big");
   });
   draggableStretch(ctx, "handles", {
-    from: "outage_start_s", length: "outage_s", y: top + 14, height: 28, labels: [words.outage_start, words.outage_end], text: (n) => ctx.say(words.seconds, { n }),
+    from: "outage_start_s", length: "outage_s", y: top + height / 2, height, labels: [words.outage_start, words.outage_end], text: (n) => ctx.say(words.seconds, { n }),
   });
   mark(svg, "g", "handles", { display: ctx.simple ? "none" : null });
 }
@@ -207,8 +216,7 @@ const viewOf = (index) => ({
 
   tick(view, ctx) {
     const { width, height } = layoutOf(view, ctx);
-    const lastCalm = view.calls.findLast((at) => !ctx.params.failing && at < view.outage[0]) ?? -view.latency_s;
-    const time = ctx.revealed ? ctx.time : lastCalm + view.latency_s;
+    const time = ctx.revealed ? Math.max(ctx.time, ctx.simple ? view.calm_s : 0) : view.calm_s;
     const cards = ctx.simple ? lanesOf(view, ctx).map((lane) => [showScene, lane]) : [showScene, showMachine].map((show) => [show, view.lanes[index]]);
     marks(ctx.svg, "cards", cards, (_card, i) => `${ctx.simple} ${i}`, (g, [show, lane], i) => {
       const card = mark(g, "g", "card", { transform: ctx.narrow ? `translate(0 ${i * (height + GAP_PX)})` : `translate(${i * (width + GAP_PX)} 0)` });
@@ -219,4 +227,4 @@ const viewOf = (index) => ({
   },
 });
 
-export const picture = { left: (_width, ctx) => (ctx.narrow || ctx.simple ? 78 : 100), right: 16, openAxis: true, views: { run: viewOf(0), second: viewOf(1) } };
+export const picture = { left: (_width, ctx) => (ctx.narrow ? 16 : Math.max(90, widthOf(ctx.words.row, 600, 13) + 26)), right: 16, openAxis: true, views: { run: viewOf(0), second: viewOf(1) } };

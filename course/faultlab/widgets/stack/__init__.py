@@ -46,7 +46,6 @@ THRESHOLD, WINDOW_S, RECOVERY_S = 5, 10, 5
 SHARE, CALLS_MIN = 0.5, 10
 SLOW_FACTOR = 5
 AT_ONCE_S = 3.0
-_AVERAGE_S = 15
 
 ORDERS = {
     "plain": ("timeout",),
@@ -140,10 +139,9 @@ def open_count(run: Timeline, clients: int) -> list[int]:
 
 def nested(case: Case, params: Mapping[str, Any], lane: str) -> list[list[str]]:
     """The frames from the outside in: [pattern, its name, what it does at this place]."""
-    order = case.order
     frames = []
-    for name in order:
-        inside = order[order.index(name) + 1 :]
+    for depth, name in enumerate(case.order):
+        inside = case.order[depth + 1 :]
         frames.append([name, _(PATTERN_WORDS[name]), _detail(name, "retry" in inside, params, lane)])
     return frames
 
@@ -186,6 +184,7 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
     after_s = from_s if params["trouble"] in ("herd", "errors") else to_s
     order = in_plain_words(case, params)[1].lower() if len(case.order) < 3 else order_words(params[f"order_{lane}"])
     extras = [word for key, word in (("jitter", _("jitter")), ("budget", _("budget"))) if params[f"{key}_{lane}"]]
+    window_s = 1 if params["trouble"] == "herd" else 5
     return {
         "name": lane.upper(),
         "frames": nested(case, params, lane),
@@ -194,6 +193,8 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
         "breaker": "breaker" in case.order,
         "first": [sent - again for sent, again in zip(run.sent, run.retries, strict=True)],
         "retries": run.retries,
+        "load": _rates(run.sent, window_s),
+        "retry_rate": _rates(run.retries, window_s),
         "good": run.good,
         "failed": run.failed,
         "queue": run.queue,
@@ -233,12 +234,11 @@ class StackPanel(Panel):
             "title": _("Combining resilience patterns"),
             "question": self._when_back(),
             "controls": self._controls(),
-            "presets": self._presets(),
+            "presets": [self._places(), *self._storms(), *self._orders()],
             "parts": {"retries": self._retries(), "cures": self._cures()},
             "words": self._words(),
             "reading": _("Requests wait in a queue, and fail if they outlast the timeout."),
             "views": {"nesting": _("Nesting order")},
-            "featured": "attempts",
             "time": {"end_s": DURATION_S, "speeds": [2, 5, 15]},
         }
 
@@ -316,21 +316,13 @@ class StackPanel(Panel):
             ),
         ]
 
-    def _presets(self) -> list[dict[str, Any]]:
-        return [self._places(), *self._storms(), *self._orders()]
-
     def _places(self) -> dict[str, Any]:
         """What the chapter does not tell: it opens with this one."""
         return preset(
             "bulkhead",
             _("Bulkhead placement"),
             _("In B, a request keeps its slot between attempts, which limits the total load."),
-            question=self._which_back(
-                _(
-                    "A service slows down for 10 s. The bulkhead is inside the retry loop in A and outside it in B. "
-                    "Which system recovers on its own?"
-                )
-            ),
+            question=self._which_back(_("The bulkhead is inside the retry loop in A and outside it in B.")),
             order_a="retry-bulkhead",
             order_b="bulkhead-retry",
             slots=3,
@@ -348,12 +340,7 @@ class StackPanel(Panel):
                 "budget",
                 _("Retry budget"),
                 _("The budget limits B's retries to about 10% of its traffic, so the queue drains."),
-                question=self._which_back(
-                    _(
-                        "A service slows down for 10 s. Both systems retry, but only B has a retry budget. "
-                        "Which system recovers on its own?"
-                    )
-                ),
+                question=self._which_back(_("Both systems retry, but only B has a retry budget.")),
                 order_a="retry",
                 order_b="retry",
                 budget_b=True,
@@ -362,12 +349,7 @@ class StackPanel(Panel):
                 "breaker",
                 _("Circuit breaker"),
                 _("While B's breakers are open, the load drops and the service catches up."),
-                question=self._which_back(
-                    _(
-                        "A service slows down for 10 s. Both systems retry, but only B has circuit breakers. "
-                        "Which system recovers on its own?"
-                    )
-                ),
+                question=self._which_back(_("Both systems retry, but only B has circuit breakers.")),
                 order_a="retry",
                 order_b="retry-breaker",
             ),
@@ -376,10 +358,7 @@ class StackPanel(Panel):
                 _("Retries with jitter"),
                 _("Jitter moves the retries around, but there are just as many of them."),
                 question=self._which_back(
-                    _(
-                        "A service slows down for 10 s. Both systems retry, but only B adds jitter (random delays "
-                        "between attempts). Which system recovers on its own?"
-                    )
+                    _("Both systems retry, but only B uses jitter, which shortens each pause by a random amount.")
                 ),
                 order_a="retry",
                 order_b="retry",
@@ -446,7 +425,8 @@ class StackPanel(Panel):
         )
 
     @staticmethod
-    def _which_back(text: str) -> dict[str, Any]:
+    def _which_back(setup: str) -> dict[str, Any]:
+        text = _("A service slows down for 10 s. {setup} Which system recovers on its own?", setup=setup)
         options = [("neither", _("Neither one")), ("A", _("Only A")), ("B", _("Only B")), ("both", _("Both systems"))]
         return question(text, options, "which")
 
@@ -490,7 +470,7 @@ class StackPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "service": _("Service"),
-            "capacity": _("Service limit"),
+            "capacity": _("Capacity"),
             "load": _("Load"),
             "can": _("capacity: {n} req/s"),
             "clients": _("Clients"),
@@ -498,9 +478,10 @@ class StackPanel(Panel):
             "first": _("{n} req/s"),
             "retries": plural_forms("+ {n} retry/s", "+ {n} retries/s"),
             "good": _("succeed"),
-            "wait": _("{s} s queue"),
-            "breakers": _("Tripped"),
-            "systems": [_("System A"), _("System B")],
+            "wait": _("{s} s wait"),
+            "queue": _("Queue"),
+            "full": _("Queue full"),
+            "breakers": _("{name} open"),
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
             "trouble_down": _("Outage"),
             "trouble_herd": plural_forms("Spike of {n} request", "Spike of {n} requests"),
@@ -521,7 +502,7 @@ class StackPanel(Panel):
             "trouble": [params["trouble"], from_s, to_s],
             "capacity": capacity_steps(params),
             "clients": params["clients"],
-            "average_s": _AVERAGE_S,
+            "featured": "budget_b" if params["jitter_b"] else "attempts",
             "queue_max": params["queue"],
             "herd": params["herd"],
             "errors": params["errors"],
@@ -553,25 +534,33 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
     start, end, b = int(from_s), int(to_s if to_s > from_s else from_s + 5), lanes[1]
     steps = []
     if params["trouble"] in ("slow", "down") and end > start + 3 and to_s > from_s:
-        text = _("In both systems, the service can now handle only {n} req/s.", n=round(capacity_steps(params)[1][1]))
-        steps.append(step(text, start + 3, points="service", says={"A": _("Capacity drops")}))
+        most = round(capacity_steps(params)[1][1])
+        text = _("In both systems, the service can now handle only {n} req/s.", n=most)
+        steps.append(step(text, start + 3, says=_("More than it can handle") if b["load"][start + 3] > most else ""))
     shown = min(end, start + 20)
-    if retries := int(fmean(b["retries"][start:shown][-_AVERAGE_S:]) + 0.5):
+    if retries := b["retry_rate"][shown]:
         text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
-        says = _("Retries, despite jitter") if params["jitter_b"] else _("Retries pile on")
-        steps.append(step(text, shown, points="load", says={"B": says}))
+        if others := lanes[0]["retry_rate"][shown]:
+            text = _("Failed attempts come back as retries: {a}/s in A and {b}/s in B.", a=others, b=retries)
+        steps.append(step(text, shown, says=_("Retries add load")))
     if (later := end + 12) < DURATION_S:
         text, says = _("After the fault, B's queue is short enough to beat the timeout."), _("Served in time")
         if b["queue"][later - 1] * SERVICE_S / WORKERS > params["timeout_s"]:
             text = _("B's service is back at full speed, but it's answering clients that already gave up.")
-            says = _("Requests expire in the queue")
-        steps.append(step(text, later, key=True, points="queue", says={"B": says}))
-    stuck = {}
-    for lane in lanes:
-        load = fmean(lane["first"][-_AVERAGE_S:]) + fmean(lane["retries"][-_AVERAGE_S:])
-        if lane["facts"]["back_s"] is None and load > WORKERS / SERVICE_S + 1:
-            stuck[lane["name"]] = _("{n}/s in, only {most}/s out")
-    return [one | {"travel_ms": 3500} for one in [*steps, step("", DURATION_S, points="queue", says=stuck)]]
+            if params["jitter_b"]:
+                text = _("Jitter changes when B's retries arrive, but they still time out in the queue.")
+            says = _("Still overloaded")
+        steps.append(step(text, later, key=True, says=says))
+    last = step("", DURATION_S)
+    for index, lane in enumerate(lanes):
+        if lane["facts"]["back_s"] is None and lane["load"][-1] > WORKERS / SERVICE_S + 1:
+            last |= {"lane": index, "says": _("Stuck above capacity")}
+    return [one | {"since": start, "skip_ms": 0, "travel_ms": 3500} for one in [*steps, last]]
+
+
+def _rates(counts: Sequence[int], window_s: int) -> list[int]:
+    """The recent average at every whole second, starting from 0 s."""
+    return [round(fmean(counts[max(0, t - window_s) : max(t, window_s)])) for t in range(DURATION_S + 1)]
 
 
 def capacity_steps(params: Mapping[str, Any]) -> list[list[float]]:
