@@ -39,7 +39,7 @@ function showGroup(card, view, ctx, side, i) {
   const { words, width, narrow, step } = ctx;
   const time = ctx.revealed ? ctx.time : 0;
   const says = ctx.arrived && step?.side === i && step.says;
-  const name = `${narrow ? "AB"[i] : words.groups[i]}: ${side.name}`;
+  const name = `${width < 760 ? "AB"[i] : words.groups[i]}: ${side.name}`;
   const rule = says && width < 760 ? "" : words.rules[ctx.params["ab"[i]]] ?? "";
   mark(card, "rect", "card", { y: topOf(ctx, i), width, height: topOf(ctx, 1) - 10, rx: 12, class: "fl-card" });
   const g = mark(card, "g", "scene", { transform: `translate(0 ${topOf(ctx, i) + 70 + extraLine(ctx)})` });
@@ -56,7 +56,7 @@ function showGroup(card, view, ctx, side, i) {
   drawShape(mark(g, "g", "database", { transform: `translate(${database} 0)` }), { shape: "database", hue: 1 }, narrow ? 16 : 28);
   const calls = ctx.simple && ctx.asked() === "sooner" ? "" : ` · ${ctx.say(words.made, { n: side.writes.flat().filter((t) => t <= time).length })}`;
   label(g, "waiting", ctx.say(words.waiting, { n: places.length }) + calls, 16, 51, "fl-node-title", "start");
-  label(g, "store", words.database, narrow ? width - 64 : database, 51);
+  label(g, "store", narrow && calls ? "" : words.database, database, 51);
   label(g, "count", `${done}`, home, 4, "fl-huge fl-good");
   label(g, "unit", words.won, home, 24, "fl-node-title fl-good");
   const look = `${gate < 400 ? "fl-big" : "fl-huge"} ${side.finish_s > view.sides[1 - i].finish_s ? "fl-wrong" : "fl-good"}`;

@@ -278,7 +278,7 @@ class BreakerPanel(Panel):
             preset(
                 "not_found",
                 _("Client errors"),
-                _("A 404 shows that the service is up and responding, so a breaker shouldn't count it as a failure."),
+                _("A 404 means that the service is up, so it shouldn't count as a failure."),
                 question=self._which_opens(
                     _("A client keeps requesting pages that don't exist, so 85% of its calls return 404.")
                 ),

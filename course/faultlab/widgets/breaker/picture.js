@@ -19,7 +19,7 @@ function layoutOf(view, ctx) {
   const [height, row] = [compact ? 140 : 244, ctx.narrow ? 47 : 38];
   const width = ctx.narrow ? ctx.width : (ctx.width + GAP_PX) / count - GAP_PX;
   const history = (height + GAP_PX) * (ctx.narrow ? count : 1);
-  return { compact, width, height, row, history, zoom: compact ? 0.72 : clamp(width / 400, 0.8, 1.15), bottom: history + 3 * row + (ctx.narrow ? 36 : 46) };
+  return { compact, width, height, row, history, zoom: compact ? 0.72 : clamp(width / 400, 0.8, 1.15), bottom: history + 3 * row + (ctx.narrow ? 36 : 44) };
 }
 
 // ---- where a lane stands at a moment
@@ -110,8 +110,8 @@ function showScene(g, view, ctx, lane, time) {
   const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}` }[ctx.asked()];
   const says = ctx.arrived && view.lanes[step?.lane] === lane && step.says;
   const lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), compact ? "" : status];
-  centered(g, "state", compact && says ? "" : lines[0], compact && result ? middle + 80 : middle, compact ? 54 : y + 42 * zoom + 30, result ? "fl-huge" : "fl-big");
-  centered(g, "status", lines[1], compact ? middle - 24 : middle, compact ? 50 : y + 42 * zoom + 50, "fl-soft fl-breaker-note");
+  centered(g, "state", compact && says ? "" : lines[0], compact && result ? middle + 4 + widthOf(lines[1], 400, 14) / 2 : middle, compact ? 54 : y + 42 * zoom + 30, result ? "fl-huge" : "fl-big");
+  centered(g, "status", lines[1], compact ? middle - 26 : middle, compact ? 50 : y + 42 * zoom + 50, "fl-soft fl-breaker-note");
   callout(ctx, g, "callout", says, { x: middle, y: y - 44 * zoom - 2, width });
 }
 

@@ -542,7 +542,7 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
         text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
         if others := lanes[0]["retry_rate"][shown]:
             text = _("Failed attempts come back as retries: {a}/s in A and {b}/s in B.", a=others, b=retries)
-        steps.append(step(text, shown, says=_("Retries add load")))
+        steps.append(step(text, shown, says=_("Retries add load") if retries > 2 * params["rate"] else ""))
     if (later := end + 12) < DURATION_S:
         text, says = _("After the fault, B's queue is short enough to beat the timeout."), _("Served in time")
         if b["queue"][later - 1] * SERVICE_S / WORKERS > params["timeout_s"]:

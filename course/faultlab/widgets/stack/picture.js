@@ -10,7 +10,7 @@ const BREAKERS_PX = 14;
 const DOT_RATE = 4;  // requests per second that one dot stands for
 
 const isStacked = (ctx) => ctx.width < 660;
-const cardHeight = (ctx) => (isStacked(ctx) ? 138 : 176);
+const cardHeight = (ctx) => (isStacked(ctx) ? 138 : 170);
 const chartTop = (ctx) => (cardHeight(ctx) + 10) * (isStacked(ctx) ? 2 : 1);
 const label = (g, key, text, x, y, look = "", anchor = "middle") => mark(g, "text", key, { x: round(x), y: round(y), "text-anchor": anchor, class: `fl-node-title ${look}` }, text);
 const valueAt = (values, t) => values[Math.floor(t)] * (1 - t % 1) + values[Math.ceil(t)] * (t % 1);
@@ -81,12 +81,12 @@ function showChart(view, ctx, until) {
   const usual = view.capacity[0][1];
   // The scale mustn't give away how high the load will go.
   const most = Math.max(3.5 * usual, ...view.lanes.flatMap((lane) => lane.load.slice(0, Math.ceil(until) + 1)));
-  const y = scale(0, most, ctx.height - 4 - guarded.length * (BREAKERS_PX + 4), chartTop(ctx) + 56);
+  const y = scale(0, most, ctx.height - 4 - guarded.length * (BREAKERS_PX + 4), chartTop(ctx) + (ctx.simple ? 72 : 36));
   const changes = view.capacity.map(([t, n]) => `H${round(x(t))}V${round(y(n))}`);
   mark(svg, "path", "floor", { d: `M${x(0)} ${y(0)}H${x.range[1]}`, class: "fl-wire" });
   mark(svg, "path", "capacity", { d: `M${x(0)} ${y(usual)}${changes.join("")}H${x.range[1]}`, class: "fl-stack-capacity" });
   [ctx.words.capacity, ctx.say(ctx.words.rate, { n: usual })].forEach((text, i) =>
-    label(svg, `limit-${i}`, text, ctx.narrow ? x(0) : 16, y(usual) + 16 * i - (ctx.narrow ? 24 : 4), "fl-soft", "start"));
+    label(svg, `limit-${i}`, text, ctx.narrow ? x(0) : 16, y(usual) + 16 * i - (ctx.narrow ? 24 : 16), "fl-soft", "start"));
   marks(svg, "loads", view.lanes, (lane) => lane.name, (g, lane) => drawLoad(mark(g, "g", "load", { class: `fl-stack-${lane.name}` }), view, ctx, lane, y, until));
   marks(svg, "breakers", guarded, (lane) => lane.name, (g, lane, i) => drawBreakers(g, view, ctx, lane, until, y(0) + 4 + i * (BREAKERS_PX + 4)));
   // The callout stays above the nearby peaks of its line, and of the other line if the two run together.
@@ -154,7 +154,7 @@ function showScene(g, view, ctx, lane, time, width) {
 }
 
 const run = {
-  height: (width) => (isStacked({ width }) ? 462 : 400),
+  height: (width, _view, ctx) => (isStacked({ width }) ? 466 : 394) - (ctx.simple ? 0 : 36),
   cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [chartTop(ctx) + TROUBLE_PX + 10, ctx.height]),
   draw: drawTrouble,
 
@@ -166,7 +166,7 @@ const run = {
       const g = mark(one, "g", "card", { class: `fl-stack-${lane.name}`, transform: stacked ? `translate(0 ${i * (height + 10)})` : `translate(${i * (width + 10)} 0)` });
       mark(g, "rect", "ground", { width, height, rx: 12, class: "fl-card" });
       label(g, "name", `${lane.name}: ${lane.patterns}`, 16, stacked ? 20 : 28, stacked ? "fl-stack-ink" : "fl-stack-ink fl-big", "start");
-      showScene(mark(g, "g", "scene", { transform: `translate(0 ${stacked ? 68 : 92})` }), view, ctx, lane, time, width);
+      showScene(mark(g, "g", "scene", { transform: `translate(0 ${stacked ? 68 : 89})` }), view, ctx, lane, time, width);
     });
     showChart(view, ctx, ctx.simple || !ctx.revealed ? time : ctx.x.domain[1]);
   },
