@@ -95,7 +95,7 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
 }
 
 function showScene(g, view, ctx, lane, time) {
-  const { compact, width, height, zoom } = layoutOf(view, ctx);
+  const { compact, width, zoom } = layoutOf(view, ctx);
   const { words, step } = ctx;
   const [middle, y, reach] = [width / 2, compact ? 97 : 128, width / 2 - Math.max(40, 46 * zoom)];
   const [state, [status]] = [words.states[segmentAt(lane, time)[2]], standing(view, ctx, lane, time)];

@@ -480,7 +480,7 @@ class StackPanel(Panel):
             "good": _("succeed"),
             "wait": _("{s} s wait"),
             "queue": _("Queue"),
-            "full": _("Queue full"),
+            "full": _("Full queue"),
             "breakers": _("{name} open"),
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
             "trouble_down": _("Outage"),
@@ -529,9 +529,9 @@ class StackPanel(Panel):
 
 
 def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> list[Step]:
-    """The fault, the retries that it causes, and what they do to B's queue. A spike gets the next five seconds."""
+    """The fault, the retries that it causes, and what they do to B's queue. A spike gets the next eight seconds."""
     from_s, to_s = trouble_of(params)
-    start, end, b = int(from_s), int(to_s if to_s > from_s else from_s + 5), lanes[1]
+    start, end, b = int(from_s), int(to_s if to_s > from_s else from_s + 8), lanes[1]
     steps = []
     if params["trouble"] in ("slow", "down") and end > start + 3 and to_s > from_s:
         most = round(capacity_steps(params)[1][1])
@@ -542,7 +542,9 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
         text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
         if others := lanes[0]["retry_rate"][shown]:
             text = _("Failed attempts come back as retries: {a}/s in A and {b}/s in B.", a=others, b=retries)
-        steps.append(step(text, shown, says=_("Retries add load") if retries > 2 * params["rate"] else ""))
+        steps.append(
+            step(text, shown, says=_("Retries add load") if end == to_s and retries > 2 * params["rate"] else "")
+        )
     if (later := end + 12) < DURATION_S:
         text, says = _("After the fault, B's queue is short enough to beat the timeout."), _("Served in time")
         if b["queue"][later - 1] * SERVICE_S / WORKERS > params["timeout_s"]:
