@@ -434,8 +434,9 @@ def test_the_steps_end_with_the_write_that_is_lost():
         "The network splits, isolating D and E.",
         "Ann writes 2 to B. B acknowledges the write.",
         "Bob writes 3 to E. E acknowledges the write.",
-        "The network heals, and the replicas have to agree on a single value.",
+        "The link is back, and one value must go. Each side wrote once, so node names break the tie.",
     ]
+    assert view["guide"][-1]["rivals"] == [["2", "from B", False], ["3", "from E", True]]
     assert [one["asked"] for one in view["requests"] if one["lost"]] == ["writes 2 to B"]
 
 
@@ -447,7 +448,7 @@ def test_an_isolated_writer_can_confirm_only_its_own_copy():
     view = cap_panel(preset="begun").view
     last = view["guide"][-1]
     ann, bob = ([name for event, name in one["acks"] if event <= last["events"][1]] for one in view["requests"])
-    assert ann == ["A"] and len(bob) == 3 and last["blocked"] == "A" and len(last["messages"]) == 4
+    assert ann == ["A"] and len(bob) == 3 and last["blocked"][0] == "A" and len(last["messages"]) == 4
 
 
 @pytest.mark.parametrize(

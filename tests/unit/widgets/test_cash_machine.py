@@ -44,5 +44,6 @@ def test_a_machine_of_the_learners_runs_in_the_place_of_the_model():
 
 def test_the_key_caption_compares_the_two_balances():
     view = cash_machine_panel().view
-    assert [step["says"] for step in view["guide"][1:]] == ["Unaware of 6,000 paid offline", "Overdrawn by 5,000"]
+    assert [step["says"] for step in view["guide"][:2]] == ["Unaware of 6,000", "Actually −5,000"]
+    assert "6,000 − 5,000 approved − 6,000 paid offline = −5,000" in view["answers"]["deep"]["because"]
     assert "10,000 − 9,000 approved − 6,000 paid offline = −5,000" in view["summary"]

@@ -161,3 +161,10 @@ def test_every_word_of_the_picture_is_in_its_words():
 def test_the_captions_give_each_replicas_value():
     first, *_others, last = convergence_panel().view["guide"]
     assert "A = 3, B = 2, C = 1" in first["text"] and first["says"]["node"] == "A" and last["at"] > 5.2
+
+
+def test_every_message_leaves_on_a_marked_turn():
+    view = convergence_panel().view
+    phases = dict(zip(view["names"], view["phases"], strict=True))
+    assert [one["sent_s"] % 1 for one in view["tells"]] == pytest.approx([phases[one["from"]] for one in view["tells"]])
+    assert [step["says"] for step in view["guide"] if step["key"]] == [{"node": "C", "text": "Skips 2"}]

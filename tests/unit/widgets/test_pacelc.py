@@ -66,7 +66,7 @@ def test_each_region_has_a_row_for_reads_and_one_for_writes():
 
 def test_the_third_copy_costs_the_way_to_asia_and_back():
     view = pacelc_panel(jitter=0).view
-    assert answer_of(view, "w3") == "more" and "161 ms" in view["answers"]["w3"]["because"]
+    assert answer_of(view, "w3") == "more" and "160 ms longer" in view["answers"]["w3"]["because"]
 
 
 @pytest.mark.parametrize("seed", range(1, 5))
@@ -137,6 +137,7 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 
 def test_the_steps_follow_a_write_to_its_quorum():
-    local, quorum, _result = pacelc_panel().view["guide"]
+    local, _readers, quorum, _result = pacelc_panel().view["guide"]
     assert [lane["text"] for lane in local["lanes"]] == ["new", "old", "old", "old"]
-    assert (quorum["awaited"], quorum["says"], quorum["latency"]) == (3, "Last reply: 80 + 80 ms", "186 ms")
+    assert (quorum["awaited"], quorum["says"], quorum["latency"]) == (3, "Last reply", "186 ms")
+    assert "26 ms of other delays = 186 ms" in quorum["text"]

@@ -215,9 +215,9 @@ def test_the_chart_is_remembered_while_steps_are_added():
 
 def test_the_example_read_is_stale_only_without_overlap():
     for size, stale in ((1, 10), (2, 0)):
-        last = quorum_panel(w=size, r=size).view["guide"][-1]
-        wrote, asked = ({one["name"] for one in last["nodes"] if one.get(key)} for key in ("in_write", "in_read"))
+        last = next(step for step in quorum_panel().view["guide"] if step.get("w") == size)
+        wrote, asked = (set(call["quorum"]) for call in last["calls"])
         assert len(wrote) == len(asked) == size and wrote.isdisjoint(asked) == bool(stale)
-        assert last["tally"] == f"{stale} of 80"
+        assert (sum(last["tried"]), len(last["tried"])) == (stale, 80)
         has = {one["name"] for one in last["nodes"] if one["value"]}
         assert wrote <= has and has.isdisjoint(asked) == bool(stale)

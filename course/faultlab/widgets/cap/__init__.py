@@ -59,6 +59,7 @@ from faultlab.widgets.cap.account import (
     checked,
     clients_of,
     read,
+    sides,
     write,
 )
 from faultlab.widgets.kit.panel import (
@@ -154,12 +155,9 @@ def _before_the_heal(account: Account) -> dict[str, str]:
     if index is None:
         return _not_asked("A", 1.0)
     one = account.seen[index]
-    heal_s = account.trace.rows[account.heal_event][0] if account.heal_event is not None else account.trace.end_s
-    returned_s = one.operation.returned_s
-    in_time = returned_s is not None and returned_s < heal_s
-    if returned_s is not None and not in_time and account.heal_event is not None:
-        return outcome(OPEN, _("Node A needs a majority to confirm, so it can't respond until the partition heals."))
-    return outcome(one.status if in_time else OPEN, told(account, index))
+    if account.heal_event is not None and one.end > account.heal_event:
+        return outcome(OPEN, _("Without OKs from a majority, A can't report success."))
+    return outcome(one.status if one.end >= 0 else OPEN, told(account, index))
 
 
 def _what_became_of_both(account: Account) -> dict[str, str]:
@@ -183,23 +181,22 @@ def told_plainly(account: Account) -> str:
     """How a run ends, for those who have not heard of nodes and registers."""
     if account.final is None:
         return _("At the end of the run, the replicas hold different values.")
-    return _("A fixed rule picks {value}, which silently overwrites every other value.", value=account.final)
+    return _(
+        "Every replica applies the same rule, so {value} silently overwrites the other value.", value=account.final
+    )
 
 
 def told_lost(account: Account) -> str:
     """What remains, and which acknowledged writes do not."""
     remains = _("At the end of the run, every replica holds x = {value}.", value=account.final)
-    return f"{remains} {_lost_writes(account)}" if account.lost else remains
-
-
-def _lost_writes(account: Account) -> str:
     lost = account.lost or ()
-    return ngettext(
+    discarded = ngettext(
         "The replicas discarded {n} acknowledged write ({operations}).",
         "The replicas discarded {n} acknowledged writes ({operations}).",
         len(lost),
         operations=account.texts(lost),
     )
+    return f"{remains} {discarded}" if lost else remains
 
 
 def _availability(account: Account) -> str:
@@ -213,14 +210,6 @@ def _availability(account: Account) -> str:
         len(account.silent),
         operations=account.texts(account.silent),
     )
-
-
-def _is_it_available(account: Account) -> dict[str, str]:
-    return outcome("no" if account.silent else "yes", _availability(account))
-
-
-def _does_it_object(account: Account) -> dict[str, str]:
-    return outcome("yes" if account.verdict.status == VIOLATED else "no", account.reason())
 
 
 CUT_S, HEAL_S = 1.5, 5.0
@@ -286,8 +275,8 @@ STORIES: dict[str, Story] = {
         1.54,
         _before_the_heal,
         N_("CP: interrupted write"),
-        N_("It can't report a failure either: Bob has already read the 2."),
-        N_("Node A sends out Ann's write and is then cut off. How does it respond during the partition?"),
+        N_("It can't say that the write failed, either: it may have taken effect, as Bob's read shows."),
+        N_("Node A sends out Ann's write and is cut off before any OK returns. What does it tell her meanwhile?"),
         {ANSWERED: N_("It reports success"), REFUSED: N_("It says the write failed"), OPEN: N_("It doesn't respond")},
         {"latency_ms": SLOW_MS},
     ),
@@ -309,7 +298,7 @@ STORIES: dict[str, Story] = {
         (write("A", 1, 0.5), write("C", 2, 2.0), read("A", 3.0), read("B", 5.0)),
         (crash("D", 1.0), crash("E", 1.3)),
         1.9,
-        _is_it_available,
+        lambda account: outcome("no" if account.silent else "yes", _availability(account)),
         N_("CP: node crashes"),
         N_("CAP requires responses only from running nodes, and A, B, and C still form a quorum."),
         N_("Two of a CP register's five nodes have crashed. Is it still available by the CAP definition?"),
@@ -320,7 +309,7 @@ STORIES: dict[str, Story] = {
         (write("A", 1, 0.5),),
         (),
         SLIDER_MAX_S,
-        _does_it_object,
+        lambda account: outcome("yes" if account.verdict.status == VIOLATED else "no", account.reason()),
         N_("Free play"),
         N_("CP stays linearizable because any two quorums overlap."),
         N_("Under Explore, you choose the partitions and requests. Can a CP register violate linearizability?"),
@@ -468,7 +457,7 @@ class CapPanel(PlayerPanel):
                 kind = partial(APRegister, COASTS_GOSSIP_S)
             self._made[key] = dict.fromkeys(names, kind)
         latency_s = params["latency_ms"] / 1000
-        self._ops, self._quorums = checked(params["ops"]), params["register"] == "cp"
+        self._ops, self._register = checked(params["ops"]), params["register"]
         run = Scenario(
             params["until_s"],
             seed=params["seed"],
@@ -512,7 +501,7 @@ class CapPanel(PlayerPanel):
     def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
         run = (self._ops, list((trace.scenario or {}).get("faults", ())))
         presets = (name for name, one in self.stories.items() if (list(one.ops), fault_list(one.faults)) == run)
-        return cap_story(self.account, next(presets, ""), self._quorums)
+        return cap_story(self.account, next(presets, ""), self._register)
 
 
 def _among(faults: Sequence[Fault], names: set[str]) -> Iterator[Fault]:
@@ -532,6 +521,7 @@ def picture(account: Account, params: Mapping[str, Json]) -> dict[str, Json]:
         "until_s": account.trace.end_s,
         "ops": [bar(account, i) for i in range(len(account.seen))],
         "held": [[event, places[name], *held] for event, name, held in account.held],
+        "sides": [[at, sides([*places], row[5])] for at, row in enumerate(account.trace.rows) if row[1] == "cut"],
         "shows_values": account.shows_values,
         "cuts": cuts(params, account.trace.nodes, account.trace.end_s),
     }
@@ -612,13 +602,8 @@ def notice(account: Account) -> str | None:
     return None
 
 
-def _count(account: Account, column: str | None, hit: Callable[[int, Seen], bool]) -> int:
-    return sum(hit(i, one) for i, one in enumerate(account.seen) if column in (None, one.side))
-
-
 def numbers(account: Account) -> list[dict[str, Json]]:
     """Calls by the side on which they were asked; below, what is one number for the whole run."""
-    stale = set(account.stale)
     rows: list[tuple[str, Callable[[int, Seen], bool], str]] = [
         (_("Requests"), lambda i, one: True, ""),
         (_("Successful requests"), lambda i, one: one.status == ANSWERED, ""),
@@ -626,14 +611,14 @@ def numbers(account: Account) -> list[dict[str, Json]]:
         (_("Requests with no response"), lambda i, one: one.status in (OPEN, DOWN), ""),
         (
             _("Stale reads"),
-            lambda i, one: i in stale,
+            lambda i, one: i in account.stale,
             _("The value was overwritten before the read began"),
         ),
     ]
-    found = [
-        number(label, *(_count(account, column, hit) for column in (None, WHOLE, WITH, WITHOUT)), note=note)
-        for label, hit, note in rows
-    ]
+    found = []
+    for label, hit, note in rows:
+        hits = [one.side for i, one in enumerate(account.seen) if hit(i, one)]
+        found.append(number(label, len(hits), *map(hits.count, (WHOLE, WITH, WITHOUT)), note=note))
     lost = account.lost
     found.append(number(_("Acknowledged writes lost"), "–" if lost is None else len(lost)))
     healed = "–" if account.healing_s is None else round(account.healing_s * 1000)
@@ -666,18 +651,11 @@ def summary(account: Account) -> str:
                 "read on the other."
             )
         )
-    return " ".join([*lines, *_replicas_in_words(account)])
-
-
-def _replicas_in_words(account: Account) -> Iterator[str]:
-    if account.final is not None:
-        yield _("At the end of the run, every replica holds x = {value}.", value=account.final)
-    elif account.shows_values and account.held:
-        yield _("At the end of the run, the replicas hold different values.")
+    if account.final is not None or account.held:
+        lines.append(_what_remains(account)["because"])
     if account.healing_s:
-        yield _("The replicas converged {t} s after the partition healed.", t=_s(account.healing_s))
-    if account.lost:
-        yield _lost_writes(account)
+        lines.append(_("The replicas converged {t} s after the partition healed.", t=_s(account.healing_s)))
+    return " ".join(lines)
 
 
 def words() -> dict[str, Json]:
@@ -686,8 +664,8 @@ def words() -> dict[str, Json]:
         "hide_after_s": {name: story.hide_after_s for name, story in (STORIES | COASTS).items()},
         "idle": _("no request yet"),
         "clients": [_("Ann"), _("Bob")],
-        "card": {"waiting": _("waiting"), "lost": _("Write lost"), "blocked": _("Replies lost")},
-        "acks": _("{node} needs {all} OKs"),
+        "card": {"waiting": _("waiting"), "lost": _("Write lost")},
+        "acks": _("{node} has {n} of {all} OKs"),
         "ops_max": OPS_MAX,
         "with": _("has quorum"),
         "without": _("no quorum"),
@@ -700,8 +678,6 @@ def words() -> dict[str, Json]:
         "tag": _("version {tag}"),
         "no_tag": _("no version"),
         "unknown": _("value unknown"),
-        "crashed": _("crashed"),
-        "paused": _("paused"),
         "op": _("Request to node {node}: {text}, {word}, {a}–{b} s"),
         "move_line": _("Position of partition {text}"),
         "move_from": _("Start of partition {text}"),

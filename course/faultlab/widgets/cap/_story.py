@@ -11,14 +11,14 @@ from faultlab.widgets.kit.player._looks import in_words
 from faultlab.widgets.kit.player._story import Moment, faults, guide
 
 SIDE_PLACES = {"A": (0.33, 0.27), "B": (0.1, 0.5), "C": (0.33, 0.76), "D": (0.67, 0.27), "E": (0.9, 0.5)}
-FAN_PLACES = {"A": (0.16, 0.5), "B": (0.66, 0.18), "C": (0.84, 0.38), "D": (0.84, 0.62), "E": (0.66, 0.82)}
+FAN_PLACES = {"A": (0.13, 0.5), "B": (0.6, 0.18), "C": (0.88, 0.32), "D": (0.88, 0.68), "E": (0.6, 0.82)}
 # A preset's steps stop at the request that its question is about, so the final frame shows the answer.
 LAST_REQUEST_S = {"majority": 3.0, "moved": 4.0, "begun": 2.4, "naive": 0.34, "crashes": 3.0, "reader": 36.0}
-REPLICATION_S = 0.4
+REPLICATION_S, QUORUM_S = 0.1, 0.4
 
 
-def cap_story(account: Account, preset: str, quorums: bool) -> dict[str, Any]:
-    """`preset` is empty once the learner has changed its requests or faults. `quorums` is for the CP register."""
+def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
+    """`preset` is empty once the learner has changed its requests or faults."""
     trace = account.trace
     last_s = LAST_REQUEST_S.get(preset, trace.end_s)
     moments, requests = list(faults(trace)), []
@@ -26,7 +26,7 @@ def cap_story(account: Account, preset: str, quorums: bool) -> dict[str, Any]:
     # In a preset with faults, the first write only sets the initial value.
     for one in account.seen[1 if preset and moments else 0 :]:
         if one.operation.call[0] == WRITE or not preset or one.operation.called_s == last_s:
-            requests.append(_request(account, one) | {"acks": _acks(trace, one) if quorums else None})
+            requests.append(_request(account, one) | {"acks": _acks(trace, one) if register == "cp" else None})
             moments += _moments(trace, one, requests[-1], starts)
     if lost_s := account.lost_at():
         moments.append(_overwrite(account, trace.index_at(lost_s)))
@@ -34,24 +34,44 @@ def cap_story(account: Account, preset: str, quorums: bool) -> dict[str, Any]:
     steps = guide(trace, moments)
     for told, moment in zip(steps, moments, strict=True):
         if moment.kind == "blocked":
-            for shown in [told, steps[-1]] if preset else [told]:
-                shown.update(messages=moment.messages, blocked=moment.node)
-        elif lost_s and moment.last == account.heal_event:
-            told["text"] = _("The network heals, and the replicas have to agree on a single value.")
-            told["says"] = {"node": "D", "text": _("Room for one value")}
+            told |= {"blocked": [moment.node, _("OKs lost")], "travel_ms": 500}
+        elif lost_s and moment.last == account.heal_event and register == "ap" and preset:
+            told |= _conflict(account, moment.last)
+            steps[-1] |= {"rule": told["rule"], "rivals": told["rivals"]}
     if preset and len(steps) > 1:
-        steps[-2]["key"], steps[-1]["text"] = True, ""
-    hues = {sent.number: 1 + (sent.node > "C") for sent in trace.of("send")}
-    labels = {str(n): ["", "ok" if m.kind == "blocked" else hues.get(n)] for m in moments for n in m.messages}
+        steps[-2]["key"] = True
+        if preset == "begun" and "blocked" in steps[-2]:
+            steps[1]["text"] = _("A's messages travel to the other nodes, and each replies as soon as it gets one.")
+            steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
+            steps.append(steps[-1] | {"messages": steps[-2]["messages"], "blocked": ["A", _("Outcome unknown")]})
+            steps[-2]["says"] = {"node": requests[-1]["node"], "text": requests[-1]["result"].capitalize()}
+        steps[-1]["text"] = ""
+    looks = {one.number: ["", 1 + (one.node > "C")] for one in trace.of("send")}
+    looks |= {one.number: ["OK", "ok"] for one in trace.of("send") if register == "cp" and one.detail[0] == "stored"}
+    labels = {str(number): looks[number] for moment in moments for number in moment.messages}
     return {"cluster": _cluster(account) | {"messages": labels}, "guide": steps, "requests": requests}
+
+
+def _conflict(account: Account, event: int) -> dict[str, Any]:
+    """What the AP register compares when the two sides meet: the version, and then the writer's name."""
+    held = {name: (x, *tag.split()) for at, name, (x, tag) in account.held if at <= event}
+    sides = held[min(held)], held[max(held)]
+    text = _("The link is back, and only one value can stay. Each write raised its side's version by one.")
+    rule, label = _("Higher version wins"), _("version {tag}")
+    if sides[0][1] == sides[1][1]:
+        text = _("The link is back, and one value must go. Each side wrote once, so node names break the tie.")
+        rule, label = _("Later letter wins"), _("from {node}")
+    rivals = [[x, label.format(tag=tag, node=node), x == account.final] for x, tag, node in sides]
+    return {"text": text, "rule": rule, "rivals": rivals}
 
 
 def _overwrite(account: Account, event: int) -> Moment:
     """The winning value reaches the replicas that still hold a lost one."""
     arrivals = [at for at, _name, (x, _tag) in account.held if x == account.final and at > (account.heal_event or 0)]
     messages = [row[4] for at in arrivals if (row := account.trace.rows[at])[1] == "deliver"]
+    sends = [at for at, row in enumerate(account.trace.rows) if row[1] == "send" and row[4] in messages]
     text = _("The replicas sync up, and x = {value} overwrites every other value.", value=account.final)
-    return Moment("lost", text, event, event, messages=messages)
+    return Moment("lost", text, min(sends, default=event), event, messages=messages)
 
 
 def _acks(trace: Trace, one: Seen) -> list[tuple[int, str]]:
@@ -92,16 +112,18 @@ def _moments(trace: Trace, one: Seen, request: dict[str, Any], starts: list[int]
     following = min((start for start in starts if start > one.event), default=len(trace) - 1)
     waits = one.end < 0 or any(one.event < start < one.end and trace.rows[start][1] != "request" for start in starts)
     moment = Moment("call", text if waits else f"{text} {request['response']}", one.event, one.end)
-    if waits:
-        moment.last = one.event
+    moment.last = one.event if waits else one.end
     if one.operation.call[0] == WRITE:
-        moment.linger_s = min(REPLICATION_S, 0.7 * max(0, trace.rows[following][0] - trace.rows[moment.last][0]))
+        longest_s = QUORUM_S if waits else REPLICATION_S
+        moment.linger_s = min(longest_s, 0.7 * max(0, trace.rows[following][0] - trace.rows[moment.last][0]))
     end_s = trace.rows[moment.last][0] + moment.linger_s
     moment.messages = [row[4] for row in trace.rows[one.event :] if row[1:3] == ("send", one.node) and row[0] < end_s]
+    if request["acks"] and request["good"] and one.operation.call[0] != WRITE:
+        moment.messages = [trace.rows[event][4] for event, _name in request["acks"][1:] if event <= one.end]
     found = [moment]
     replies = {row[4] for row in trace.rows[one.event : following] if row[1] == "send" and row[3] == one.node}
     if waits and (cut := {at: row[4] for at, row in enumerate(trace.rows) if row[1] == "lose" and row[4] in replies}):
-        text = _("Other nodes have answered, but {node} has no way to know that.", node=one.node)
+        text = _("The network splits before the OKs get back, so {node} can't tell who heard it.", node=one.node)
         found.append(Moment("blocked", text, min(cut), max(cut), one.node, messages=[*cut.values()]))
     if waits and one.end >= 0:
         found.append(Moment("call", request["response"], one.end, one.end))

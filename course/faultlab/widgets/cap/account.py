@@ -345,9 +345,7 @@ class Account:
         """What all nodes hold when the run ends; None if they do not agree, or if it cannot be seen."""
         if not self.shows_values:
             return None
-        ends = dict.fromkeys(self.trace.nodes, NOT_THERE[0])
-        for _event, name, (value, _tag) in self.held:
-            ends[name] = value
+        ends = dict.fromkeys(self.trace.nodes, NOTHING) | {name: value for _event, name, (value, _tag) in self.held}
         return next(iter(ends.values())) if len(set(ends.values())) == 1 else None
 
     @cached_property

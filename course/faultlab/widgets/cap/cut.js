@@ -3,14 +3,7 @@
 import { draggable, fill, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
 
 const LEAST_S = 0.05;
-const isOfCut = (fault) => fault.kind === "partition" || fault.kind === "heal";
 const groupsAfter = (player, k) => [player.trace.nodes.slice(0, k), player.trace.nodes.slice(k)];
-
-// The next fault that moves or heals the cut which fault `index` begins, or -1.
-function nextOfCut(faults, index) {
-  const order = faults.map((f, i) => [f.at_s, i]).filter(([, i]) => isOfCut(faults[i])).sort((a, b) => a[0] - b[0] || a[1] - b[1]);
-  return order[order.findIndex(([, i]) => i === index) + 1]?.[1] ?? -1;
-}
 
 // Who is cut off from whom, under the line of the cut: there is room between the calls of two rows.
 export function nameCuts(g, player, at) {
@@ -30,7 +23,6 @@ export function drawCutLines(svg, player, at) {
   const { x } = at[0];
   const shown = player.view.cap.cuts;
   const change = (index, what) => panel.set("faults", panel.params.faults.with(index, { ...panel.params.faults[index], ...what }));
-  const round2 = (t) => Math.round(t * 100) / 100;
   marks(svg, "cut-lines", shown, (_cut, i) => i, (g, cut, i) => {
     const y = cut.after === null ? at[0].top : at[cut.after].top;
     const before = shown[i - 1]?.from_s ?? 0;
@@ -39,14 +31,14 @@ export function drawCutLines(svg, player, at) {
     const handle = (key, value, min, max, label, set) => {
       const circle = mark(g, "circle", key, { cx: round(x(value)), cy: y, r: 6.5 });
       circle.flClass = "fl-cap-handle";
-      draggable(circle, { label: fill(label, { text: cut.text }), value: round2(value), min, max, step: 0.05,
-        text: `${ctx.number(value, 2, true)} ${player.words.time_unit}`, at: (px) => x.invert(px), set: (t) => set(round2(t)) });
+      draggable(circle, { label: fill(label, { text: cut.text }), value: round(value), min, max, step: 0.05,
+        text: `${ctx.number(value, 2, true)} ${player.words.time_unit}`, at: (px) => x.invert(px), set: (t) => set(round(t)) });
       return circle;
     };
     handle("from", cut.from_s, before + (i ? LEAST_S : 0), Math.max(before + LEAST_S, cut.to_s - LEAST_S), words.move_from, (at_s) => change(cut.begins, { at_s }));
     const mine = cut.ends === null || panel.params.faults[cut.ends]?.kind === "heal";
     const end = handle("to", cut.to_s, cut.from_s + LEAST_S, behind, words.move_to, (at_s) => {
-      const next = nextOfCut(panel.params.faults, cut.begins);
+      const next = cut.ends ?? panel.params.faults.findIndex(({ kind, at_s: at }) => kind === "heal" && at > cut.from_s);
       if (next >= 0) change(next, { at_s });
       else panel.set("faults", [...panel.params.faults, { at_s, kind: "heal" }]);
     });

@@ -8,34 +8,24 @@ import { makeCluster } from "../kit/player/_cluster.js";
 import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { makeRows } from "../kit/player/rows.js";
-import { cutsAt, statusAt } from "../kit/player/trace.js";
+import { statusAt } from "../kit/player/trace.js";
 import { sign } from "../kit/player/signs.js";
 import { drawCalls, drawSample } from "./calls.js";
 import { drawCutLines, nameCuts } from "./cut.js";
 
 const nextValue = (ops) => Math.max(0, ...ops.map((op) => op.value ?? 0)) + 1;
 
-const heldNow = (player, who) => player.cap.held[who].findLast(([event]) => event <= player.index)?.slice(2) ?? ["∅", ""];
+const heldNow = (player, who) => player.view.cap.held.findLast(([event, node]) => node === who && event <= player.index)?.slice(2) ?? ["∅", ""];
 
 // ------------------------------------------------------------------------------------------------ the rows
-
-// For a node whether it reaches a majority, itself counted.
-function sideNow(player, who) {
-  const { nodes } = player.trace;
-  const cut = new Set(cutsAt(player.trace, player.index).map(([a, b]) => `${a} ${b}`));
-  if (!cut.size) return "whole";
-  const meet = (a, b) => !cut.has(`${a} ${b}`) && !cut.has(`${b} ${a}`);
-  const group = [nodes[who]];
-  for (const one of group) group.push(...nodes.filter((other) => !group.includes(other) && meet(one, other)));
-  return 2 * group.length > nodes.length ? "with" : "without";
-}
 
 function standing(player, who) {
   const { words, spec } = player.ctx;
   const [held, tag] = heldNow(player, who);
   const status = statusAt(player.trace, who, player.index);
   if (spec.plain) return { title: fill(words.holds, { value: held }), lines: [words.sides[who]] };
-  const side = status === "up" ? words[sideNow(player, who)] : words[status];
+  const sides = player.view.cap.sides.findLast(([event]) => event <= player.index)?.[1];
+  const side = status === "up" ? words[sides?.[player.trace.nodes[who]] ?? "whole"] : player.words[`sign_${status}`];
   if (!player.view.cap.shows_values) return { title: "x = ?", lines: [words.unknown, side] };
   return { title: fill(words.holds, { value: held }), lines: [tag ? fill(words.tag, { tag }) : words.no_tag, side] };
 }
@@ -59,8 +49,8 @@ const makeRun = () => makeRows({
 
 function calls(_view, ctx) {
   const { player, words, params } = ctx;
-  if (player.trace.nodes[player.target]) player.cap.chosen = player.trace.nodes[player.target];
-  const node = player.trace.nodes.includes(player.cap.chosen) ? player.cap.chosen : player.trace.nodes[0];
+  if (player.trace.nodes[player.target]) player.chosenNode = player.trace.nodes[player.target];
+  const node = player.trace.nodes.includes(player.chosenNode) ? player.chosenNode : player.trace.nodes[0];
   const value = nextValue(params.ops);
   const t = ctx.number(nowOf(player), 2, true);
   const add = (op) => addAtCursor(player, "ops", { node, ...op });
@@ -84,18 +74,28 @@ function drawClient(g, side, request, width, { words, narrow, player: { index, t
   const done = request?.end >= 0 && request.end <= index;
   const acks = request?.acks?.filter(([event]) => event <= index);
   const slots = Array.from({ length: acks ? Math.floor(trace.nodes.length / 2) + 1 : 0 }, (_slot, i) => acks[i]?.[1]);
-  const [top, pitch] = narrow ? [22, 18] : [98, 24];
+  const [top, pitch] = narrow ? [25, 18] : [98, 24];
   const lost = index >= (request?.lost ?? Infinity);
-  mark(g, "rect", "card", { width, height: narrow ? 114 : 236, rx: 12, class: "fl-card", display: ctx.spec.plain && !narrow && "none" });
-  drawShape(mark(g, "g", "person", { transform: narrow ? `translate(${width / 2 - 34} 17)` : `translate(${width / 2} 50)` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 14 : 42);
+  mark(g, "rect", "card", { width, height: narrow ? 122 : 236, rx: 12, class: "fl-card", display: ctx.spec.plain && "none" });
+  drawShape(mark(g, "g", "person", { transform: narrow ? `translate(${width / 2 - 34} 20)` : `translate(${width / 2} 50)` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 14 : 42);
   text("name", top, words.clients[side], "fl-big");
   text("asked", top + pitch, request?.asked ?? words.idle, narrow || !request ? "fl-node-title fl-soft" : "fl-big");
-  text("result", top + 2 * pitch, done ? request.result : ctx.revealed && request && words.card.waiting, `fl-node-title ${done && request.good ? "fl-good" : "fl-wrong"} ${lost ? "fl-cap-lost" : ""}`);
-  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, all: slots.length }), narrow ? null : "fl-node-title");
+  text("result", top + 2 * pitch, done ? request.result : ctx.revealed && request && words.card.waiting, `fl-node-title ${done && request.good ? "fl-good" : "fl-wrong"}`);
+  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.filter(Boolean).length, all: slots.length }), narrow ? null : "fl-node-title");
   callout({ ...ctx, narrow, width }, g, "lost", lost && words.card.lost, { x: width / 2, y: top + 2 * pitch + 8, side: "below", tone: "failed" });
   marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
-    setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 98 : 205})`, "stroke-dasharray": !name && "4 3" });
+    setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205})`, "stroke-dasharray": !name && "4 3" });
     drawShape(slot, { text: name, lead: name, hue: name && "ok" }, narrow ? 11 : 16);
+  });
+}
+
+function drawConflict(g, { rule, rivals, final }) {
+  mark(g, "rect", "card", { x: -88, width: 176, height: 98, rx: 12, fill: "var(--fl-ground-2)" });
+  mark(g, "text", "rule", { y: 22, "text-anchor": "middle", class: "fl-node-title" }, rule);
+  marks(g, "rivals", rivals, (_rival, i) => i, (one, [text, label, wins], side) => {
+    setAttributes(one, { transform: `translate(${side ? 42 : -42} 52)` });
+    drawShape(one, { shape: "database", text, hue: side + 1, lead: true, down: final && !wins }, 19);
+    mark(one, "text", "label", { y: 36, "text-anchor": "middle", class: wins ? "fl-node-title fl-good" : "fl-node-title" }, wins ? `✓ ${label}` : label);
   });
 }
 
@@ -104,23 +104,27 @@ function withClients(cluster) {
     const { svg, narrow, width, words } = ctx;
     const [margin, card, high] = [narrow ? 0 : 168, narrow ? width / 2 - 12 : 148, cluster.height(width, view, ctx) - 18];
     marks(svg, "coasts", ctx.spec.plain ? [words.sides[0], words.sides.at(-1)] : [], String, (g, name, i) => {
-      mark(g, "rect", "region", { x: i * (width / 2 + 12), width: width / 2 - 12, height: narrow ? high : high - 4, rx: 12, class: "fl-card" });
-      mark(g, "text", "name", { x: i ? width - 12 : 12, y: 24, "text-anchor": i ? "end" : null, class: "fl-big" }, name);
+      mark(g, "rect", "region", { x: i * (width / 2 + 38), width: width / 2 - 38, height: high - 4, rx: 12, display: narrow && "none", class: "fl-card" });
+      mark(g, "text", "name", { x: i ? width - 16 : 16, y: 26, "text-anchor": i ? "end" : null, class: "fl-big" }, name);
     });
     marks(svg, "clients", [0, 1], String, (g, side) => {
       const request = view.requests.findLast((one) => one.side === side && one.event <= ctx.player.index);
       drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 118})` }), side, request, card, ctx);
-      marks(g, "arrow", request && !narrow ? [view.cluster.nodes[request.node].place] : [], () => "arrow", (arrow, [x, y]) => {
-        const start = { x: side ? width - card : card, y: clamp(y * high, high / 2 - 60, high / 2 + 60) };
-        const head = { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
+      const place = !ctx.step?.rule && view.cluster.nodes[request?.node]?.place;
+      marks(g, "arrow", place && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
+        const start = narrow ? { x: x * width, y: high + 8 } : { x: side ? width - card : card, y: clamp(y * high, high / 2 - 70, high / 2 + 70) };
+        const head = narrow ? { x: x * width, y: y * high + 52 } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
         drawMessage(arrow, { start, head, share: 1, hue: side + 1, angle: Math.atan2(head.y - start.y, head.x - start.x) * 180 / Math.PI });
       });
     });
     cluster.tick(view, Object.create(ctx, { svg: { value: mark(svg, "g", "cluster", { transform: `translate(${margin} 0)` }) }, width: { value: width - 2 * margin }, simple: { value: false } }));
-    const [x, y] = view.cluster.nodes[ctx.step?.blocked]?.place ?? [];
-    callout(ctx, svg, "blocked", ctx.arrived && x && words.card.blocked, { x: margin + x * (width - 2 * margin), y: y * high - (y < 0.5 ? 56 : 34), width: 120, tone: "failed" });
+    marks(svg, "conflict", ctx.step?.rule && (ctx.arrived || ctx.step.final) ? [ctx.step] : [], () => "conflict", (g, step) => {
+      drawConflict(mark(g, "g", "card", { transform: `translate(${width / 2 + (narrow ? width / 2 - 90 : 144)} ${high - (narrow ? 94 : 118)})` }), step);
+    });
+    const [x, y] = view.cluster.nodes[ctx.step?.blocked?.[0]]?.place ?? [];
+    callout(ctx, svg, "blocked", ctx.arrived && x && ctx.step.blocked[1], { x: margin + x * (width - 2 * margin), y: y * high - (y < 0.5 ? 56 : 34), width: 110, tone: "failed" });
   }
-  return { ...cluster, tick, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 126 : 0) };
+  return { ...cluster, tick, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 134 : 0) };
 }
 
 const LAST_S = 4;
@@ -131,9 +135,6 @@ export function picture() {
     first: { cluster: withClients(makeCluster()), run: makeRun() },
     after: calls,
     planned,
-    prepare(view, { player: one }) {
-      one.cap = { chosen: one.cap?.chosen, held: one.trace.nodes.map((_, who) => view.cap.held.filter((held) => held[1] === who)) };
-    },
   });
 
   return {

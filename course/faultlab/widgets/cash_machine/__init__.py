@@ -13,7 +13,7 @@ The rules are those of `faultlab.models.cash_machine`. A machine of yours takes 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping
 from math import inf
 from typing import Any
 
@@ -55,11 +55,11 @@ class CashMachinePanel(Panel):
         limits = [(name, grouped(limit) if limit < inf else _("No limit")) for name, limit in LIMITS.items()]
         own = [("mine", getattr(self.machine, "__name__", "?")[:24]), ("model", _("Reference"))]
         return {
-            "title": _("Offline ATMs in stand-in mode"),
+            "title": _("ATMs that can't reach the bank"),
             "chance": False,
             "question": how_deep(),
             "controls": [
-                choice("limit", _("Stand-in limit per ATM"), "2000", limits),
+                choice("limit", _("Offline limit per ATM"), "2000", limits),
                 slider("machines", _("Offline ATMs"), 3, 1, 4, 1),
                 slider("opening", _("Opening balance"), 10_000, 0, 30_000, 1_000),
                 *([choice("program", _("ATM implementation"), "mine", own)] if self.machine else []),
@@ -67,7 +67,7 @@ class CashMachinePanel(Panel):
                 slider("dead_s", _("Partition duration"), 40, 0, 50, 0.2, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("An offline ATM can't check the balance, so it pays out up to its limit in total."),
+            "reading": _("All the ATMs draw on one account. Each banknote is 1,000."),
             "views": {"cluster": _("ATMs"), "run": _("Timeline")},
             "featured": "limit",
             "time": {"end_s": UNTIL_S, "speeds": [1, 4, 12]},
@@ -78,24 +78,25 @@ class CashMachinePanel(Panel):
         days = {limit: self._day(params, limit) for limit in LIMITS}
         found = days[params["limit"]]
         shorter = self._day({**params, "dead_s": params["dead_s"] / 2}, params["limit"])
+        start_s, end_s = params["dead_from_s"], min(UNTIL_S, params["dead_from_s"] + params["dead_s"])
         return {
             "machines": [HOME, *far(params)],
             "customers": [
                 [one.machine, one.asked_s, one.told_s, what_became(one.paid, one.alone, one.had)]
                 for one in found.withdrawals
             ],
-            "dead": [params["dead_from_s"], min(UNTIL_S, params["dead_from_s"] + params["dead_s"])],
+            "dead": [start_s, end_s],
             "balance": found.balance,
             "books": found.books,
             "events": sorted({at_s for one in found.withdrawals for at_s in (one.asked_s, one.told_s) if at_s}),
-            "rest_s": min(UNTIL_S, params["dead_from_s"] + params["dead_s"]),
+            "rest_s": end_s,
             "answers": answers(found, shorter, params),
             "columns": [grouped(limit) if limit < inf else _("No limit") for limit in LIMITS.values()],
             "numbers": numbers(list(days.values())),
             "summary": told_balance(found),
             "log": log(found),
             "amount": AMOUNT,
-            "guide": _guide(found, params["dead_from_s"], min(UNTIL_S, params["dead_from_s"] + params["dead_s"])),
+            "guide": _guide(found, start_s, end_s),
             "notice": notice(found),
         }
 
@@ -140,7 +141,7 @@ def name_of(machine: str) -> str:
 def how_deep() -> Json:
     sums = [grouped(n) for n in (2_000, 2_001, 6_000)]
     return question(
-        _("Customers keep drawing on one account, and three ATMs go offline. How large is the overdraft?"),
+        _("Each ATM gets five requests for 1,000. Offline ones pay up to a limit. How large is the overdraft?"),
         [("none", _("No overdraft")), ("one", _("Up to {n}", n=sums[0])),
          ("some", _("{a} to {b}", a=sums[1], b=sums[2])), ("more", _("More than {n}", n=sums[2]))],
         name="deep",
@@ -149,15 +150,13 @@ def how_deep() -> Json:
 
 def presets() -> list[Json]:
     had = question(
-        _("The account holds {opening}, and the stand-in limit is zero. One ATM stays online. Which customers do "
-          "the offline ATMs decline despite sufficient funds?", opening=grouped(6_000)),
+        _("The offline limit is zero. Which customers do the offline ATMs decline despite sufficient funds?"),
         [("none", _("No one")), ("early", _("Early customers")), ("late", _("Late customers")),
          ("all", _("Every customer"))],
         name="had",
     )  # fmt: skip
     longer = question(
-        _("The account holds {opening}, and each ATM has a stand-in limit of {limit}. What happens to the overdraft "
-          "if the partition lasts 40 s instead of 20 s?", opening=grouped(5_000), limit=grouped(2_000)),
+        _("Offline ATMs pay up to a limit. How does the overdraft change with 40 s offline instead of 20 s?"),
         [("same", _("It stays the same")), ("more", _("It grows, but less than 2×")),
          ("double", _("It at least doubles"))],
         name="longer",
@@ -187,11 +186,11 @@ def presets() -> list[Json]:
 def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Json]:
     deep = found.overdraft
     refused = [one.had for one in found.withdrawals if one.alone and one.told_s is not None and not one.paid]
-    before = shorter.overdraft
+    before, told = shorter.overdraft, told_balance(found, params["dead_from_s"])
     known, left = found.books[-1][1], found.balance[-1][1]
     return {
         "deep": outcome("none" if not deep else "one" if deep <= 2_000 else "some" if deep <= 6_000 else "more",
-                        told_balance(found)),
+                        told),
         "had": outcome("none" if not any(refused) else "all" if all(refused) else "early" if refused[0] else "late",
                        ngettext("Offline ATMs declined {n} withdrawal. The account had enough money for {had} of them.",
                                 "Offline ATMs declined {n} withdrawals. The account had enough money for {had} of "
@@ -201,10 +200,8 @@ def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Js
                             a=text_number(params["dead_s"] / 2), before=grouped(before),
                             b=text_number(params["dead_s"]), after=grouped(deep))),
         "lost": outcome("right" if known == left else "less" if known < left else "more",
-                        _("The account started with {opening}, and the ATMs dispensed {cash}. The bank shows a "
-                          "final balance of {known}.",
-                          opening=grouped(params["opening"]), cash=grouped(params["opening"] - left),
-                          known=grouped(known))),
+                        _("The bank shows {known}, and the actual balance is {left}.",
+                          known=grouped(known), left=grouped(left))),
     }  # fmt: skip
 
 
@@ -212,25 +209,23 @@ def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Js
 
 
 def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
-    overdraft = _("Overdrawn by {n}", n=grouped(found.overdraft)) if found.overdraft else _("No overdraft")
-    result = step("", UNTIL_S, says=overdraft, tone="failed" if found.overdraft else "ok")
     if start_s == end_s:
-        return [result]
-    known, left = ([n for since, n in one if since < end_s][-1] for one in (found.books, found.balance))
-    text, says = _("Only the online ATM can still ask the bank."), _("Balance is correct")
-    if known > left:
-        text = _("Offline ATMs pay on their own, while the bank lets the online ATM spend the same money.")
-        says = _("Unaware of {n} paid offline", n=grouped(known - left))
-    elif known < left:
-        says = _("{n} too low", n=grouped(left - known))
-    first = _("Until the partition, the bank checks every withdrawal and debits it at once.")
-    cut = step(first, start_s, says=_("The link goes down"), tip="wall")
-    return [cut, step(text, end_s - 0.01, key=True, says=says, travel_ms=6000), result]
+        return [step("", UNTIL_S)]
+    left = [n for since, n in found.balance if since < end_s][-1]
+    text, steps = _("Only the online ATM can still ask the bank."), []
+    alone = [one.told_s for one in found.withdrawals if one.paid and one.alone and one.told_s]
+    if paid := [at_s for at_s in alone if start_s < at_s < end_s - 2]:
+        first = _("The offline ATMs can't check the balance, so they pay on their own, up to the limit.")
+        steps.append(step(first, max(paid) + 1.9, says=_("Unaware of {n}", n=grouped(AMOUNT * len(paid)))))
+        text = _("The bank hasn't heard of that cash, so it lets the online ATM spend the same money.")
+    steps.append(step(text, end_s - 0.01, key=True, says=_("Actually {n}", n=grouped(left))))
+    result = step("", UNTIL_S, says=_("The ATMs report back"))
+    return [*(one | {"since": start_s, "skip_ms": 0, "travel_ms": 4000} for one in steps), result]
 
 
-def told_balance(found: Day) -> str:
-    alone = sum(one.amount for one in found.withdrawals if one.paid and one.alone)
-    opening, left = found.balance[0][1], found.balance[-1][1]
+def told_balance(found: Day, start_s: float = 0) -> str:
+    alone = sum(one.amount for one in found.withdrawals if one.paid and one.alone and (one.told_s or 0) > start_s)
+    opening, left = [n for since, n in found.balance if since <= start_s][-1], found.balance[-1][1]
     sums = {"opening": opening, "paid": opening - left - alone, "alone": alone, "left": left}
     text = _("With all cash counted: {opening} − {paid} approved − {alone} paid offline = {left}.")
     return text.format_map({name: grouped(n) for name, n in sums.items()})
@@ -268,33 +263,30 @@ def log(found: Day) -> list[str]:
 
 def notice(found: Day) -> str | None:
     """What went wrong in a machine of the learner's, in one line."""
-    return next(_wrongs(found), None)
-
-
-def _wrongs(found: Day) -> Iterator[str]:
     for event in found.trace:
         if event.kind == "error":
-            yield _("{node} raised an exception at {t} s: {what}",
-                    t=text_number(event.at_s, 3), node=name_of(event.node), what=str(event.detail)[:300])  # fmt: skip
+            return _("{node} raised an exception at {t} s: {what}",
+                     t=text_number(event.at_s, 3), node=name_of(event.node), what=str(event.detail)[:300])  # fmt: skip
         if event.kind == "end":
-            yield _(
+            return _(
                 "The simulation hit its event limit at {t} s. Check whether your ATMs send messages in an "
                 "endless loop.",
                 t=text_number(event.at_s, 1),
             )
     silent = sum(one.told_s is None for one in found.withdrawals)
     if silent:
-        yield ngettext(
+        return ngettext(
             "{n} customer got no response. Call ctx.reply or ctx.refuse for every request.",
             "{n} customers got no response. Call ctx.reply or ctx.refuse for every request.",
             silent,
         )
+    return None
 
 
 def words() -> Json:
     return {
         "online": _("online"),
-        "limit": _("limit"),
+        "scene": {"limit": _("can pay"), "debt": _("Overdraft"), "funds": _("Funds")},
         "totals": {"paid": _("Approved by bank"), "alone": _("Paid offline"), "denied": _("Wrongly declined")},
         "home": _("Online ATM"),
         "machine": _("ATM {n}"),

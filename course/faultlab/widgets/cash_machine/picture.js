@@ -1,15 +1,13 @@
 // ATMs in two views: the bank and the cash that each ATM has paid, and a timeline of customers and the account.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape, zigzag } from "../kit/_cluster/view.js";
+import { zigzag } from "../kit/_cluster/view.js";
 import { clamp, draggableStretch, hatch, inLines, line, mark, marks, round, scale, setAttributes, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
 const ROWS = { top: 12, home: 32, far: 56, bottom: 152, most: 30 };
 const SIGNS_Y = 170;
 // In a narrow panel, the legends are above the account instead of beside it.
-const WIDE = { account: { top: 196, bottom: 300 } };
-const NARROW = { now: 254, account: { top: 316, bottom: 420 } };
-const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
+const accountTop = (ctx) => (ctx.narrow ? 316 : 196);
 const LOOKS = {
   paid: ["dot", 5, "fl-cash_machine-paid"], alone: ["diamond", 6.5, "fl-cash_machine-alone"],
   refused: ["cross", 4, "fl-cash_machine-refused"], denied: ["cross", 4, "fl-cash_machine-refused"],
@@ -49,12 +47,9 @@ function drawMachines(view, ctx) {
     drawSign(answer, kind, round(x(told)), y);
   });
   const text = say(words.dead, { n: ctx.number(to - from, 1) });
-  const wide = widthOf(text) + 30;
-  const inside = x(to) - x(from) > wide;
-  const after = x(to) + wide < x.range[1];
-  const before = x(from) - wide > 0;
-  const at = inside || !(after || before) ? [(x(from) + x(to)) / 2, "middle"] : after ? [x(to) + 14, "start"] : [x(from) - 14, "end"];
-  mark(svg, "text", "dead-word", { x: round(at[0]), y: ROWS.home + 17, "text-anchor": at[1], class: "fl-halo" }, text);
+  const room = widthOf(text) + 30;
+  const beside = x(to) + room < x.range[1] ? x(to) : Math.max(0, x(from) - room);
+  mark(svg, "text", "dead-word", { x: round(band.width > room ? x(from) : beside) + 15, y: ROWS.home + 17, class: "fl-halo" }, text);
   draggableStretch(ctx, "dead-ends", {
     from: "dead_from_s", length: "dead_s", y: ROWS.home + 13, height: 18, labels: [words.dead_from, words.dead_to],
     text: (n) => say(words.seconds, { n: ctx.number(n, 1) }),
@@ -81,15 +76,11 @@ function steps(values, x, y) {
 
 const at = (values, t) => values.findLast(([since]) => since <= t + 1e-9)[1];
 
-function heights(view, { top, bottom }) {
-  const all = [...view.balance, ...view.books].map(([, n]) => n);
-  return scale(Math.min(0, ...all), Math.max(1000, ...all), bottom, top);
-}
-
 function drawAccount(view, ctx) {
   const { svg, x } = ctx;
   const [start, end] = x.range;
-  const y = heights(view, layoutOf(ctx).account);
+  const all = [...view.balance, ...view.books].map(([, n]) => n);
+  const y = scale(Math.min(0, ...all), Math.max(1000, ...all), accountTop(ctx) + 104, accountTop(ctx));
   const group = mark(svg, "g", "account", { class: "fl-answer" });
   const [low, high] = y.domain;
   mark(group, "rect", "below", { x: start, y: round(y(0)), width: round(end - start), height: round(y(low) - y(0)), class: "fl-cash_machine-below" });
@@ -108,7 +99,7 @@ function drawNow(view, ctx) {
   const [left, known] = [at(view.balance, time), at(view.books, time)];
   const rows = [["left", words.left, left], ["known", words.known, known], ["gap", words.unreported, known - left]];
   marks(svg, "now", rows, ([look]) => look, (g, [look, text, n], i) => {
-    const y = ctx.narrow ? NARROW.now + i * 18 : WIDE.account.top + 8 + i * 36;
+    const y = accountTop(ctx) + (ctx.narrow ? i * 18 - 62 : i * 36 + 8);
     mark(g, "path", "look", { d: look === "gap" ? SHAPES.box(6, y - 4, 5) : `M0 ${y - 4}h13`, class: `fl-cash_machine-${look}` });
     mark(g, "text", "name", { x: 18, y, class: "fl-soft" }, text);
     mark(g, "text", "n", { ...(ctx.narrow ? { x: 210, y, "text-anchor": "end" } : { x: 18, y: y + 16, "text-anchor": null }), class: "fl-strong fl-answer fl-halo" }, signed(ctx, n));
@@ -124,62 +115,62 @@ function drawNote(g, kind, x, y, width) {
 }
 
 // The balance that the bank knows of, with a banknote for each withdrawal that it covers or lacks.
-function drawBank({ svg, width, narrow, ...ctx }, known, amount) {
-  const count = Math.max(ctx.params.opening, Math.abs(known)) / amount;
-  const left = narrow ? 14 : 230;
-  const pitch = Math.min(58, (width - left - 14) / count);
-  mark(svg, "rect", "card", { width, height: narrow ? 106 : 76, rx: 12, class: "fl-card" });
+function drawBank({ svg, width, narrow, ...ctx }, known, opening, amount) {
+  const [zero, y] = narrow ? [width / 2, 80] : [width / 2 + 104, 28];
+  const pitch = Math.min(48, (width - zero - 20) * amount / Math.max(opening, Math.abs(known)));
+  mark(svg, "rect", "card", { width, height: narrow ? 124 : 76, rx: 12, class: "fl-card" });
   mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", class: "fl-cash_machine-case" });
   mark(svg, "text", "name", { x: 80, y: 28, class: "fl-node-title" }, ctx.words.known);
   mark(svg, "text", "balance", { x: 80, y: 59, class: known < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, known));
-  const notes = Array.from({ length: count }, () => "spent").fill(known < 0 ? "owed" : "paid", 0, Math.abs(known) / amount);
-  marks(svg, "account", notes, (_kind, i) => i, (g, kind, i) => drawNote(g, kind, left + (i + 0.5) * pitch, narrow ? 84 : 38, pitch * 0.9));
+  mark(svg, "path", "zero", { d: `M${zero} ${y - 16}v34H${width - 16}H${2 * zero - width + 16}`, fill: "none", stroke: "var(--fl-line)", "stroke-width": 2 });
+  [ctx.words.scene.debt, "0", ctx.words.scene.funds].forEach((text, i) => mark(svg, "text", `side${i}`, { x: zero + (i - 1) * (width - zero) / 2, y: y + 35, "text-anchor": "middle", class: "fl-node-title fl-soft" }, text));
+  const notes = Array.from({ length: Math.abs(known) / amount }, (_note, i) => zero + Math.sign(known) * (4 + (i + 0.5) * pitch));
+  marks(svg, "account", notes, (_x, i) => i, (g, x) => drawNote(g, known < 0 ? "owed" : "paid", x, y, pitch * 0.92));
 }
 
 function drawAtm(g, name, served, offline, ctx) {
   const { words, narrow, params: { limit } } = ctx;
-  const screen = offline ? [words.limit, limit === "none" ? "∞" : ctx.number(Number(limit))] : [words.online, "✓"];
+  const screen = offline ? [words.scene.limit, limit === "none" ? "∞" : signed(ctx, limit - ctx.view.amount * served.filter(({ kind }) => kind === "alone").length)] : [words.online, "✓"];
   mark(g, "path", "wire", { d: `M0 0V${narrow ? -76 : -88}`, class: "fl-cash_machine-wire", "data-cut": offline });
   mark(g, "rect", "case", { x: narrow ? -32 : -40, width: narrow ? 64 : 80, height: narrow ? 98 : 116, rx: 10, class: "fl-cash_machine-case" });
-  mark(g, "rect", "screen", { x: -28, y: 10, width: 56, height: 44, rx: 5, class: "fl-card" });
+  mark(g, "rect", "screen", { x: -29, y: 10, width: 58, height: 44, rx: 5, class: "fl-card" });
   mark(g, "path", "keys", { d: "M-15 65h8m3 0h8m3 0h8m-30 8h8m3 0h8m3 0h8M-22 87h44", class: "fl-cash_machine-keys" });
   screen.forEach((text, i) => mark(g, "text", `line${i}`, { y: 27 + 19 * i, "text-anchor": "middle", class: i ? "fl-big" : null }, text));
   mark(g, "text", "name", { y: 138, "text-anchor": "middle", class: "fl-node-title" }, narrow ? "" : name);
-  drawShape(mark(g, "g", "customer", { transform: "translate(-62 98)", display: ctx.width < 180 * ctx.view.machines.length && "none" }), { shape: "client" }, 28);
   marks(g, "cash", served.filter(({ kind }) => kind === "paid" || kind === "alone"), (_one, i) => i, (note, { kind, age }, i) => {
     const [dx, dy] = narrow ? [30 * (i % 2) - 15, 28 + 19 * Math.floor(i / 2)] : [62, 18 - 22 * i];
-    const moved = ctx.step && ctx.arrived ? 1 : clamp(age / 1.5, 0, 1);
+    const moved = ctx.step && ctx.arrived ? 1 : clamp(age / 0.9, 0, 1);
     drawNote(note, kind, dx * moved, 87 + dy * moved, narrow ? 29 : 37);
   });
 }
 
 function drawScene(view, ctx) {
   const { svg, words, narrow, width, step } = ctx;
-  const now = ctx.revealed ? ctx.time : 0;
-  const cut = ctx.revealed ? now >= view.dead[0] && now < view.dead[1] : view.dead[0] < view.dead[1];
-  const served = view.customers.map(([name, , told, kind]) => ({ name, kind, age: now - (told ?? Infinity) })).filter(({ age }) => age >= 0);
-  const [pitch, top] = [width / view.machines.length, narrow ? 182 : 164];
-  drawBank(ctx, at(view.books, now), view.amount);
+  const start = ctx.simple ? view.dead[0] : 0;
+  const now = Math.max(start, ctx.revealed ? ctx.time : 0);
+  const cut = now >= view.dead[0] && now < view.dead[1];
+  const served = view.customers.map(([name, , told, kind]) => ({ name, kind, age: now - (told ?? Infinity) })).filter(({ age }) => age >= 0 && age < now - start);
+  const [pitch, top] = [width / view.machines.length, narrow ? 200 : 164];
+  drawBank(ctx, at(view.books, now), at(view.books, start), view.amount);
   marks(svg, "atms", view.machines, String, (g, name, i) => {
     setAttributes(g, { transform: `translate(${round((i + 0.5) * pitch)} ${top})` });
     drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, served.filter((one) => one.name === name), cut && i > 0, ctx);
   });
   mark(svg, "path", "wall", { d: cut ? zigzag([{ x: 1.2 * pitch, y: top - 24 }, { x: width - 0.2 * pitch, y: top - 24 }]) : "", class: "fl-barrier" });
   marks(svg, "totals", ["paid", ctx.params.limit === "0" ? "denied" : "alone"], String, (g, kind, i) => {
-    const [x, y] = narrow ? [50, 374 + 25 * i] : [width / 2 - 260 + 290 * i, 332];
+    const [x, y] = narrow ? [50, 392 + 25 * i] : [width / 2 - 260 + 290 * i, 332];
     drawNote(mark(g, "g", "note"), kind, x, y, 32);
     mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${ctx.number(view.amount * served.filter((one) => one.kind === kind).length)}`);
   });
-  const tips = { wall: { x: Math.min(2 * pitch, 0.75 * width), y: top - 32 }, bank: { x: narrow ? pitch : 184, y: narrow ? 102 : 70, side: "below", width: narrow ? width : 156 } };
-  callout(ctx, svg, "says", ctx.arrived && step?.says, { ...tips[step?.tip ?? "bank"], tone: step?.tone });
+  callout(ctx, svg, "says", ctx.arrived && step?.says, { x: pitch, y: narrow ? 126 : 78, side: "below" });
 }
 
 export const picture = {
   left: (_width, ctx) => (ctx.narrow ? 92 : 190),
   views: {
-    cluster: { cursor: false, height: (_width, _view, ctx) => (ctx.narrow ? 412 : 346), tick: drawScene },
+    cluster: { cursor: false, height: (_width, _view, ctx) => (ctx.narrow ? 428 : 346), tick: drawScene },
     run: {
-      height: (_width, _view, ctx) => layoutOf(ctx).account.bottom + 10,
+      height: (_width, _view, ctx) => accountTop(ctx) + 114,
       tick: drawNow,
       draw(view, ctx) {
         drawMachines(view, ctx);

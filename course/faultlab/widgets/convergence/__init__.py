@@ -44,6 +44,7 @@ from faultlab.models.convergence import (
     unequal,
     unequal_spans,
 )
+from faultlab.sim.streams import stream
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
     Panel,
@@ -143,7 +144,7 @@ class ConvergencePanel(Panel):
         ]
         topologies = [(RING, _("Next in the ring")), (ALL, _("All peers")), (RANDOM, _("One random peer"))]
         return {
-            "title": _("Replica convergence"),
+            "title": _("Gossip between replicas"),
             "question": self._when(),
             "controls": [
                 slider("replicas", _("Number of replicas"), 3, 3, len(NAMES), 1),
@@ -156,7 +157,7 @@ class ConvergencePanel(Panel):
                 slider("cut_to", _("Partition end"), 0, 0, END_S, 0.5, _("s"), drawn=True),
                 hidden_list("writes", three_in_a_row()),
             ],
-            "reading": _("To gossip is to send your state to a peer. Each row shows a replica's value over time."),
+            "reading": _("Each row shows a replica's value over time."),
             "views": {"run": _("Replicas")},
             "time": {"end_s": END_S, "speeds": [1, 2, 5]},
             "presets": self._presets(),
@@ -172,7 +173,7 @@ class ConvergencePanel(Panel):
             ("never", _("They don't converge")),
         ]
         return question(
-            _("Once a second, A gossips to B, B to C, and C to A. How soon after the last write do they agree?"),
+            _("Once a second, each replica sends its value to the next. How soon after the last write do they agree?"),
             options,
             name="when",
         )
@@ -205,7 +206,7 @@ class ConvergencePanel(Panel):
         )
         return [
             preset("source", _("Single writer"),
-                   _("Once writes stop, each hop waits at most one gossip round, so the replicas soon agree.")),
+                   _("Once writes stop, each hop waits only for the next turn, so the replicas soon agree.")),
             preset("last", _("Last to arrive wins"),
                    _("Writes arrive in different orders, so the merge rule must not depend on order."),
                    agree, replicas=4, rule=LAST, writes=two_at_once()),
@@ -236,7 +237,7 @@ class ConvergencePanel(Panel):
             "nothing": _("empty"),
             "cut": _("Partition"),
             "no_cut": _("Drag the handle to add a partition"),
-            "gossip": _("gossip"),
+            "turn": _("● turn to send"),
             "wrote": _("write {value}"),
             "converged": _("Converged in {s} s"),
             "not_converged": _("Not converged after {s} s"),
@@ -264,6 +265,7 @@ class ConvergencePanel(Panel):
             "cut": cut_of(setup), "unequal": seen.unequal, "unequal_s": seen.unequal_s, "pair": pair_of(seen),
             "max": WRITES_MAX, "events": run.moments(),
             "rest_s": run.last_write_s(),
+            "phases": [stream(params["seed"], "phase", name).random() for name in setup.names],
             "answers": answers(seen, others, quicker),
             "columns": [_("This run"), ngettext("Median of {n} run", "Median of {n} runs", RUNS),
                         _("Median at {n}× gossip rate", n=FASTER)],
@@ -311,20 +313,25 @@ def _guide(seen: Seen) -> list[Step]:
     run = seen.run
 
     def values(at_s: float) -> str:
-        held = {name: [look.shown for look in looks if look.at_s <= at_s][-1] for name, looks in run.looks.items()}
-        return ", ".join(f"{name} = {_said(shown)}" for name, shown in held.items())
+        return ", ".join(f"{name} = {_said(run.at(name, at_s).shown)}" for name in run.looks)
 
-    last_s = run.last_write_s()
-    says = run.updates and {"node": max(run.updates, key=lambda one: one.at_s).at, "text": _("Last write")}
-    text = _("A write changes only one replica at first, so {values}.", values=values(last_s + STEP_S))
-    steps = [step(text, last_s + STEP_S, key=not seen.unequal, says=says or None)]
-    if gossip := min(tells(run), key=lambda one: one["at_s"], default=None):
-        text = _("{node} passes what it knows to {other} by gossip.", node=gossip["from"], other=gossip["to"])
-        steps.append(step(text, gossip["at_s"] + STEP_S, says={"node": gossip["to"], "text": _("Catches up")}))
+    wrote_s, hops = run.last_write_s() + 0.22, sorted(tells(run), key=lambda one: one["at_s"])
+    says = {"node": max(run.updates, key=lambda one: one.at_s).at, "text": _("Last write")} if run.updates else None
+    text = _("A write changes only one replica at first, so {values}.", values=values(wrote_s))
+    steps = [step(text, wrote_s, says=says, travel_ms=3500)]
+    if hops:
+        text = _("On its turn, each replica passes on what it holds. This is called gossip.")
+        steps.append(step(text, hops[0]["at_s"] + 0.7, travel_ms=4500))
+    if hops and not seen.pair:
+        sender, receiver = hops[-1]["from"], hops[-1]["to"]
+        text = _("{node} sends only its newest value, and only when its turn comes.", node=sender)
+        missed = {look.shown for look in run.looks[sender]} - {look.shown for look in run.looks[receiver]}
+        says = {"node": receiver, "text": _("Skips {value}", value=min(missed))} if missed else None
+        steps.append(step(text, hops[-1]["at_s"] - 0.03, key=True, says=says))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
     if seen.pair:
-        steps.append(step(pair_text(seen.pair), seen.pair.at_s, spot="pair", key=bool(seen.unequal)))
+        steps.append(step(pair_text(seen.pair), seen.pair.at_s, spot="pair", key=True))
     end_s = min(END_S, max(seen.converged_s or END_S, *(one["at"] for one in steps)) + 2)
     return [*steps, step("", end_s, spot="pair" if seen.unequal else "")]
 
@@ -383,15 +390,12 @@ def pair_of(seen: Seen) -> Json | None:
 
 def pair_text(pair: Pair) -> str:
     a, b = pair.names
-    values = {"at": text_number(pair.at_s, 1), "a": a, "b": b, "updates": _values(pair.received),
+    updates = ", ".join(str(one.value) for one in sorted(pair.received, key=lambda one: (one.at_s, one.at)))
+    values = {"at": text_number(pair.at_s, 1), "a": a, "b": b, "updates": updates,
               "one": _said(pair.shown[0]), "other": _said(pair.shown[1])}  # fmt: skip
     if pair.shown[0] != pair.shown[1]:
         return _("At {at} s, after the same writes ({updates}), {a} holds {one} and {b} holds {other}.", **values)
     return _("At {at} s, {a} and {b} both hold {one}, from the same writes ({updates}) in different orders.", **values)
-
-
-def _values(updates: Iterable[Update]) -> str:
-    return ", ".join(str(one.value) for one in sorted(updates, key=lambda one: (one.at_s, one.at)))
 
 
 def _said(shown: str) -> str:

@@ -2,7 +2,7 @@
 
 import { callout } from "../kit/_callout.js";
 import { clusterView, zigzag } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
+import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
@@ -57,12 +57,10 @@ function drawWrite(g, item, view, ctx) {
     text: `${ctx.number(item.s, 2)} ${ctx.spec.labels.seconds}`, at: (px) => ctx.x.invert(px),
     set(s) { ctx.chosen = item.index; ctx.set("writes", ctx.params.writes.map((one, i) => (i === item.index ? { ...one, s } : one))); },
   });
-  g.flGone = () => remove(ctx, item.index);
-  g.flChosen = () => { if (ctx.chosen !== item.index) { ctx.chosen = item.index; ctx.redraw(); } };
   if (g.flListens) return;
   g.flListens = true;
-  g.addEventListener("keydown", (event) => { if (event.key === "Delete" || event.key === "Backspace") g.flGone(); });
-  g.addEventListener("focus", () => g.flChosen());
+  g.addEventListener("keydown", (event) => { if (event.key === "Delete" || event.key === "Backspace") remove(ctx, item.index); });
+  g.addEventListener("focus", () => { if (ctx.chosen !== item.index) { ctx.chosen = item.index; ctx.redraw(); } });
 }
 
 // ---- the cut: from when to when is dragged above the rows
@@ -102,6 +100,8 @@ function drawRows(svg, view, ctx, until = view.end_s) {
   marks(group, "lanes", view.names, (name) => name, (g, name, i) => {
     mark(g, "text", "name", { x: x(0) - 22, y: rowY(view, i) + 22, class: "fl-big" }, name);
     mark(g, "rect", "lane", { x: x(0), y: rowY(view, i), width: x.range[1] - x(0), height: ROWS.height, rx: 8, class: "fl-convergence-cut" });
+    const turns = Array.from({ length: Math.ceil(x.domain[1] / ctx.params.gossip - view.phases[i]) }, (_turn, k) => (k + view.phases[i]) * ctx.params.gossip);
+    mark(g, "path", "turns", { d: turns.map((s) => SHAPES.dot(x(s), rowY(view, i) + ROWS.height + 4, 3)).join(""), fill: "var(--fl-text-2)" });
   });
   const answer = mark(group, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
   const parts = view.names.flatMap((name) => view.bands[name].map((part) => ({ ...part, y: rowOf(view, name) })));
@@ -112,10 +112,10 @@ function drawRows(svg, view, ctx, until = view.end_s) {
     mark(g, "text", "word", { x: x(from_s) + width / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, widthOf(shown, 600, 15) < width ? shown : "");
   });
   // From the edge of the one band to the edge of the other.
-  marks(answer, "tells", view.tells.filter((one) => one.at_s <= until), (_one, i) => i, (g, one) => {
+  marks(answer, "tells", view.tells.filter((one) => one.sent_s < until), (_one, i) => i, (g, one) => {
     const [a, b] = [rowOf(view, one.from), rowOf(view, one.to)];
     const [y1, y2] = b > a ? [a + ROWS.height, b] : [a, b + ROWS.height];
-    mark(g, "line", "line", { x1: round(x(one.sent_s)), y1, x2: round(x(one.at_s)), y2, class: "fl-convergence-tells", "marker-end": arrowHead(ctx, "plain") });
+    mark(g, "line", "line", { x1: round(x(one.sent_s)), y1, x2: round(x(Math.min(until, one.at_s))), y2: Math.min(1, (until - one.sent_s) / (one.at_s - one.sent_s)) * (y2 - y1) + y1, class: "fl-convergence-tells", "marker-end": arrowHead(ctx, "plain") });
   });
   drawPair(answer, { ...view, pair: view.pair?.at_s <= until && view.pair }, ctx);
   marks(answer, "verdict", ctx.revealed && until >= (view.converged_s ?? view.end_s) ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx));
@@ -135,18 +135,18 @@ function drawPair(parent, { pair, ...view }, ctx) {
   });
 }
 
-// A bracket from the last write, or the end of a later partition, to convergence.
+// The interval from the last write, or the end of a later partition, to convergence.
 function drawVerdict(g, view, ctx) {
   const { converged_s: at, end_s: end, last_write_s: wrote, cut } = view;
   const from = Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0);
-  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 7;
+  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 11;
   const text = ctx.say(at === null ? ctx.words.not_converged : ctx.words.converged, { s: ctx.number(at === null ? end : at - from, 1) });
-  mark(g, "path", "moment", { d: at === null ? "" : `M${ctx.x(from)} ${y - 5}v5H${ctx.x(at)}v-5`, class: "fl-convergence-good" });
+  mark(g, "path", "moment", { d: at === null ? "" : `M${ctx.x(from)} ${ROWS.top}V${y}H${ctx.x(at)}V${ROWS.top}z`, "fill-opacity": 0.22, fill: "var(--fl-ok)" });
   callout(ctx, g, "verdict", text, { x: ctx.x((from + (at ?? end)) / 2), y, side: "below", tone: at === null ? "failed" : "ok" });
 }
 
 // The replicas at one moment, with the gossip that carries news.
-const ring = clusterView((view, { time, params, words }) => {
+const ring = clusterView((view, { time, params }) => {
   const { names } = view;
   const nodes = names.map((name, i) => {
     const shown = shownAt(view, name, time);
@@ -158,21 +158,23 @@ const ring = clusterView((view, { time, params, words }) => {
   const split = time >= params.cut_from && time < params.cut_to;
   const links = names.flatMap((from, i) => names.slice(i + 1).map((to) => ({ from, to, cut: split && view.cut?.one.includes(from) !== view.cut?.one.includes(to) })));
   if (params.topology !== "ring" || split) return { nodes, links, messages: news };
-  return { nodes, messages: [...names.map((to, i) => ({ from: names.at(i - 1), to, share: 1, text: i === 2 && words.gossip })), ...news] };
+  return { nodes, messages: [...names.map((to, i) => ({ from: names.at(i - 1), to, share: 1 })), ...news] };
 }, { height: HEIGHT, narrowHeight: 176 });
 
 // The replicas and their rows up to the cursor, without the idle time after convergence. A phone has room for a ring of three only.
 function drawCloseUp(g, view, ctx) {
-  const settled = ctx.revealed ? view.converged_s ?? Infinity : 0;
-  const end = Math.min(view.end_s, Math.ceil(Math.max(settled, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
-  const setup = ctx.asked() === "when" ? view.last_write_s + view.step_s : 0;
-  const time = Math.min(end, ctx.revealed ? ctx.time : setup);
-  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 156] : [ctx.width * 0.38, 0];
-  const x = scale(0, end, left + 38, ctx.width - 20);
+  const end = Math.min(view.end_s, Math.ceil(Math.max(view.converged_s ?? Infinity, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
+  const opening = Math.min(end, ...view.writes.map(({ s }) => s + 0.5), ...view.tells.map((one) => one.sent_s), view.guide[0].at);
+  const time = clamp(ctx.revealed ? ctx.time : 0, opening, end);
+  // The axis starts out long enough for any answer, and zooms in during the first second.
+  const zoom = scale(0, 1, Math.min(view.end_s, Math.max(view.last_write_s, view.cut?.to_s ?? 0) + 7), end);
+  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 164] : [ctx.width * 0.38, 0];
+  const x = scale(0, zoom(ctx.revealed ? Math.min(1, ctx.time) : 0), left + 38, ctx.width - 20);
   marks(g, "ring", left || top ? [view] : [], () => "ring", (svg) => ring.tick(view, { ...ctx, svg, time, width: left ? left - 12 : ctx.width }));
-  mark(g, "rect", "card", { x: left, y: top && top + 26, width: ctx.width - left, height: ctx.height - (top && top + 26), rx: 12, class: "fl-card" });
+  mark(g, "rect", "card", { x: left, y: top && top + 20, width: ctx.width - left, height: ctx.height - (top && top + 20), rx: 12, class: "fl-card" });
+  mark(g, "text", "turn", { x: left + 16, y: ctx.height - 42, class: "fl-node-title fl-soft" }, ctx.words.turn);
   axisX(g, "x", x, { y: ctx.height - 28, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
-  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 110 }, { ...ctx, x }, time);
+  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 114 }, { ...ctx, x }, time);
 }
 
 // Under Explore: each replica's value at the cursor, which a short band has no room for.
@@ -186,7 +188,7 @@ function drawValues(view, ctx) {
 export function picture() {
   let context;
   const run = {
-    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 28 + 60 * ctx.narrow : 0),
+    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 28 + 84 * ctx.narrow : 0),
     // The close-up has its own time axis.
     get cursor() { return !context?.simple && (() => [ROWS.top - 1, HEIGHT]); },
     draw: (view, ctx) => marks(ctx.svg, "whole", ctx.simple ? [] : [view], () => "rows", (svg) => drawRows(svg, view, ctx)),

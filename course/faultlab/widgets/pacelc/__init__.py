@@ -69,10 +69,9 @@ def figures(design: Design, conditions: Conditions) -> Json:
 def _figures(design: Design, conditions: Conditions) -> Json:
     run = simulate_design(design, conditions)
     ages = run.ages_ms()
-    whole = {kind: _times(run, kind, None) for kind in (READ, WRITE)}
     return {
         "rows": [_times(run, kind, region) for region in conditions.clients for kind in (READ, WRITE)],
-        READ: whole[READ], WRITE: whole[WRITE],
+        READ: _times(run, READ, None), WRITE: _times(run, WRITE, None),
         "mean_ms": run.mean_ms(), "stale": run.stale(), "refused": run.refused(),
         "age_50_ms": quantile(ages, 0.5) if ages else None, "age_max_ms": ages[-1] if ages else None,
     }  # fmt: skip
@@ -132,7 +131,7 @@ class PacelcPanel(Panel):
                 slider("batch", _("Replication interval"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
             ],
             "views": {"cluster": _("Regions"), "run": _("Trade-off"), "boxes": _("PACELC classes")},
-            "reading": _("Each loop is a round trip to a replica. A stale read is one that returns the old value."),
+            "reading": _("Each loop is a round trip to a replica."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -179,7 +178,7 @@ class PacelcPanel(Panel):
                      "reads are stale?")  # fmt: skip
         home = _("All clients are in Europe (eu), with W = 1 and R = 1. What percentage of reads are stale?")
         return [
-            preset("at_once", _("Local replica (PA/EL)"),
+            preset("at_once", _("W = 1 vs. W = 3"),
                    _("Waiting for more replicas makes reads fresher, but requests slower.")),
             preset("one_more", "W = 2, R = 1",
                    _("Waiting for a second replica reduces stale reads, but doesn't eliminate them."),
@@ -208,6 +207,7 @@ class PacelcPanel(Panel):
     def _words() -> Json:
         return {
             "meters": {"time": _("Latency:"), "old": _("Stale reads:")},
+            "scene": {"later": _("sent later"), "waits": _("Waits for {n} of 4"), "reader": _("Reader")},
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
@@ -281,10 +281,20 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
         steps.reverse()
     elif conditions.clients == REGIONS and not conditions.cut:
         if (design.route, design.w, design.r) == (OWN, 1, 1):
-            steps[1] = _request(replace(design, w=3), conditions, WRITE)
+            return _comparison(steps[0], _request(replace(design, w=3), conditions, WRITE))
         elif design.route == ALL and (best := best_leader(design, conditions)[0]) != design.leader:
             steps[1] = _request(replace(design, leader=best), conditions, WRITE)
     return [steps[0], steps[1] | {"key": True}, steps[1] | {"text": ""}]
+
+
+def _comparison(one: Step, three: Step) -> list[Step]:
+    """W = 1 and W = 3, each followed by what local readers see."""
+    reads = _("Other regions read the old value until the write arrives: {n} of a minute's reads.", n=one["stale"])
+    far = three["lanes"][2]["ms"]
+    text = _("A typical write takes {far} ms to Asia + {far} ms back + {rest} ms of other delays = {three} ms.",
+             far=far, rest=text_number(three["ms"] - 2 * far), three=text_number(three["ms"]))  # fmt: skip
+    readers = {"says": "", "readers": True}
+    return [one, one | readers | {"text": reads}, three | {"text": text, "key": True}, three | readers | {"text": ""}]
 
 
 def _request(design: Design, conditions: Conditions, kind: str) -> Step:
@@ -300,7 +310,8 @@ def _request(design: Design, conditions: Conditions, kind: str) -> Step:
     for i, lane in enumerate(lanes if kind == WRITE else []):
         # Outside the quorum, a typical write first waits half a replication interval.
         in_time = awaited and not lane["cut"] and conditions.batch_ms / 2 + lane["ms"] < 2 * lanes[awaited - 1]["ms"]
-        lane["text"] = _("new") if i < awaited or in_time else _("old")
+        lane["fresh"] = bool(i < awaited or in_time)
+        lane["text"] = _("new") if lane["fresh"] else _("old")
     label, needed = (_("Write, W = {n}"), design.w) if kind == WRITE else (_("Read, R = {n}"), design.r)
     if design.route == ALL and kind == WRITE and not conditions.cut:
         label, ms = _("Mean via {region}", region=place), told["mean_ms"]
@@ -309,10 +320,10 @@ def _request(design: Design, conditions: Conditions, kind: str) -> Step:
         client += _(", via the primary {ms} ms away", ms=int(one_way_ms(region, place)))
     text, says = _("The request can't reach the replicas it needs."), ""
     if awaited == 1:
-        text, says = _("One reply is enough, even if other replicas hold a different value."), _("Replies at once")
+        text, says = _("One reply is enough, so the client doesn't wait for the other replicas."), _("Replies at once")
     elif awaited:
-        text = _("The messages go out together, so the farthest of the {n} replicas sets the pace.", n=awaited)
-        says = _("Last reply: {ms} + {ms} ms", ms=lanes[awaited - 1]["ms"])
+        text = _("The request waits for the {n} nearest replicas, so the farthest of them sets the pace.", n=awaited)
+        says = _("Last reply")
     card: Json = {"label": label.format(n=needed), "latency": _("{ms} ms", ms=in_ms(ms)) if ms else _("rejected")}
     card |= {"ms": ms, "share": told["stale"], "stale": percent(told["stale"])}
     return step(text, says=says, client=client, lanes=lanes, awaited=awaited) | card
@@ -343,10 +354,7 @@ def _three_copies(design: Design, plain: Conditions) -> dict[str, str]:
     one, three = (figures(replace(design, route=OWN, w=w), eu)[WRITE]["p50"] for w in (1, 3))
     more = three - one
     kind = "same" if more < 1 else "less" if more <= 100 else "more" if more <= 200 else "most"
-    far = round(ONE_WAY_MS["eu", "asia"])
-    because = _("A typical write takes {far} ms to Asia + {far} ms back + {rest} ms of other delays = {three} ms.",
-                far=far, rest=text_number(three - 2 * far), three=text_number(three))  # fmt: skip
-    return outcome(kind, because)
+    return outcome(kind, _("W = 3 takes {ms} ms longer, and one replica lags briefly.", ms=text_number(more)))
 
 
 def _stale(told: Mapping[str, Any]) -> dict[str, str]:
@@ -358,14 +366,10 @@ def _stale(told: Mapping[str, Any]) -> dict[str, str]:
     return outcome(kind, because)
 
 
-def _row(told: Mapping[str, Any], kind: str, region: str | None) -> Mapping[str, Any] | None:
-    return next((row for row in told["rows"] if (row["kind"], row["region"]) == (kind, region)), None)
-
-
 def _island(told: Mapping[str, Any], under: Conditions) -> dict[str, str]:
     """What clients get in the region that is cut off."""
-    rows = [_row(told, kind, under.cut) for kind in (READ, WRITE)]
-    if None in rows:
+    rows = [row for row in told["rows"] if row["region"] == under.cut]
+    if not rows:
         return outcome("nothing", _("There are no clients in the partitioned region."))
     read, write = (row["asked"] - row["refused"] for row in rows)
     kind = "both" if read and write else "reads" if read else "nothing"
@@ -379,12 +383,9 @@ def _writes(told: Mapping[str, Any]) -> dict[str, str]:
     rows = [row for row in told["rows"] if row["kind"] == WRITE]
     where = [row["region"] for row in rows if row["refused"] < row["asked"]]
     kind = "all" if len(where) == len(rows) else "some" if where else "none"
-    because = (
-        _("Writes succeed in these regions: {where}.", where=", ".join(where))
-        if where
-        else _("Every write is rejected because no region can reach a write quorum.")
-    )
-    return outcome(kind, because)
+    if where:
+        return outcome(kind, _("Writes succeed in these regions: {where}.", where=", ".join(where)))
+    return outcome(kind, _("Every write is rejected because no region can reach a write quorum."))
 
 
 # -------- numbers and words
@@ -451,8 +452,7 @@ def log(told: Mapping[str, Any], cut_told: Mapping[str, Any] | None, cut: str | 
 def _sentence(where: str, row: Mapping[str, Any]) -> str:
     values = {"where": where, "region": row["region"], "refused": row["refused"]}
     values |= {"p50": in_ms(row["p50"]) or "–", "p99": in_ms(row["p99"]) or "–", "stale": percent(row["stale"] or 0)}
-    sentence = SENTENCES[row["kind"]]
-    return _(sentence, **values)
+    return _(SENTENCES[row["kind"]], **values)
 
 
 def notice(design: Design) -> str | None:

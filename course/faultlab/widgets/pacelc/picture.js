@@ -15,7 +15,8 @@ const NARROW = {
   boxes: { left: 0, top: 66, row: 144, label: 28, source: 76 },
 };
 const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
-const RACE = { pitch: 58, farthestMs: 140, slowdown: 14 };
+const RACE = { pitch: 58, farthestMs: 140, slowdown: 12 };
+const tripMs = (ms = 0) => 300 + 2 * ms * RACE.slowdown;
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
 function triedOf(view, ctx) {
@@ -27,10 +28,10 @@ function triedOf(view, ctx) {
 }
 
 // A round trip to one replica, as long as the replica is far. All dots move at the same speed.
-function drawLane(g, { name, ms, cut, text, leads }, awaited, x, ctx) {
+function drawLane(g, { name, ms, cut, text, fresh, leads }, awaited, x, ctx) {
   const [left, end] = [x(0) - 56, x(ms)];
   const d = `M${left} -11H${end - 41}a11 11 0 0 1 0 22H${left}`;
-  setAttributes(g, { "data-awaited": awaited, style: `--trip: ${300 + 2 * ms * RACE.slowdown}ms` });
+  setAttributes(g, { "data-awaited": awaited, style: `--trip: ${tripMs(ms)}ms` });
   mark(g, "path", "track", { d: `${d}m7 -5l-7 5l7 5`, class: "fl-pacelc-track" });
   mark(g, "circle", "dot", { r: 8, style: `offset-path: path("${d}")`, class: "fl-pacelc-dot" });
   mark(g, "path", "wall", { d: cut ? zigzag([{ x: left + 20, y: -24 }, { x: left + 20, y: 24 }]) : "", class: "fl-barrier" });
@@ -38,6 +39,14 @@ function drawLane(g, { name, ms, cut, text, leads }, awaited, x, ctx) {
   drawShape(mark(g, "g", "node", { transform: `translate(${end} 0)` }), { shape: "database", text: ctx.revealed ? text : "", hue: Number(awaited || !ctx.revealed), lead: awaited }, 24);
   mark(g, "text", "name", { x: end + 33, y: -2, class: "fl-big" }, leads && !ctx.narrow && ms < RACE.farthestMs ? `${ctx.words.regions[name]}, ${ctx.words.leads}` : ctx.words.regions[name]);
   mark(g, "text", "far", { x: end + 33, y: 16, class: "fl-node-title fl-soft" }, ms ? ctx.say(ctx.narrow ? `2 × {ms} ${ctx.words.ms}` : ctx.words.one_way, { ms }) : ctx.words.local);
+  mark(g, "text", "later", { x: left + 12, y: 3, class: "fl-soft" }, ctx.step?.awaited && text && !awaited && !cut && ctx.params.batch && left + widthOf(ctx.words.scene.later) + 36 < end ? ctx.words.scene.later : "");
+  marks(g, "reader", ctx.view.guide.at(-1).readers ? [ctx.step?.readers] : [], () => "reader", (one, reads) => {
+    const [hue, sign, look] = fresh ? ["ok", "✓", "fl-good"] : ["failed", "✗", "fl-wrong"];
+    setAttributes(one, { transform: `translate(${ctx.width - (ctx.narrow ? 12 : 98)} 0)` });
+    drawShape(one, { shape: "client", hue: reads ? hue : 2, lead: true }, ctx.narrow ? 16 : 24);
+    mark(one, "text", "name", { ...(ctx.narrow ? { x: 10, y: -24, "text-anchor": "end" } : { x: 22, y: reads ? -3 : 5 }), class: "fl-node-title" }, ctx.narrow && ms ? "" : ctx.words.scene.reader);
+    mark(one, "text", "sees", { x: ctx.narrow ? -5 : 22, y: ctx.narrow ? 25 : 14, class: `fl-node-title ${look}` }, reads ? `${sign} ${ctx.narrow ? "" : text}` : "");
+  });
 }
 
 function drawRace(view, ctx) {
@@ -45,25 +54,29 @@ function drawRace(view, ctx) {
   const { lanes, awaited, client, label } = step ?? view.guide[0];
   const [top, home, half] = [narrow ? 44 : 0, narrow ? 42 : 168, width / 2 - 6];
   const far = widthOf(ctx.say(ctx.words.one_way, { ms: 100 }), 600, 13) + 38;
-  const x = scale(0, RACE.farthestMs, home + 60, width - (narrow ? 116 : far));
+  const { readers = false } = view.guide.at(-1);
+  const x = scale(0, RACE.farthestMs, home + 60, width - (narrow ? 116 + 22 * readers : far + 136 * readers));
+  const trip = `--trip: ${tripMs(lanes[awaited - 1]?.ms)}ms`;
+  mark(svg, "rect", "readers", { x: width - 126, width: 126, height: 4 * RACE.pitch + 12, rx: 12, class: "fl-card", display: (narrow || !readers) && "none" });
   mark(svg, "rect", "home", { y: top, width: home, height: 4 * RACE.pitch + 12, rx: 12, class: "fl-card" });
   drawShape(mark(svg, "g", "client", { transform: narrow ? "translate(21 20)" : "translate(66 100)" }), { shape: "client", hue: 1, lead: true }, narrow ? 26 : 46);
   setAttributes(mark(svg, "g", "who"), { "text-anchor": narrow ? null : "middle" });
-  paragraph(svg, "who", client, { ...(narrow ? { x: 50, y: 20, width: width - 80 } : { x: 66, y: 152, width: 100 }), className: "fl-strong fl-node-title" });
+  paragraph(svg, "who", readers && step ? ctx.say(ctx.words.scene.waits, { n: awaited }) : client, { ...(narrow ? { x: 50, y: 20, width: width - 80 } : { x: 66, y: 152, width: 104 }), className: "fl-strong fl-node-title" });
   marks(svg, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) => {
     setAttributes(g, { transform: `translate(0 ${top + 33 + i * RACE.pitch})` });
     drawLane(g, lane, ctx.revealed && i < awaited, x, ctx);
   });
   const cards = ctx.height - 106;
-  marks(svg, "cards", view.guide.slice(0, ctx.revealed || !view.leader ? 2 : 1), (_one, i) => i, (g, one, i) => {
+  marks(svg, "cards", [view.guide[0], view.guide.at(-1)].slice(0, ctx.revealed || !view.leader ? 2 : 1), (_one, i) => i, (g, one, i) => {
     const known = ctx.revealed && (!i || !step || label === one.label);
     setAttributes(g, { transform: `translate(${i * (half + 12)} ${cards})` });
-    mark(g, "rect", "card", { width: half, height: 106, rx: 12, class: "fl-card" });
+    mark(g, "rect", "card", { width: half, height: 106, rx: 12, class: step && label === one.label ? "fl-card fl-pacelc-running" : "fl-card" });
     mark(g, "text", "label", { x: 14, y: 25, class: narrow ? "fl-strong" : "fl-big" }, one.label);
     const longest = Math.max(RACE.farthestMs, ...view.guide.map(({ ms }) => ms));
-    const meters = [["time", one.latency, one.ms / longest, known], ["old", one.stale, one.share, known && (!step || step.final)]];
+    const meters = [["time", one.latency, one.ms / longest, known], ["old", one.stale, one.share, known && (!step || step.final || step.readers || (readers && label !== one.label))]];
     marks(g, "meters", meters, ([kind]) => kind, (row, [kind, value, share, shown], k) => {
       const bar = narrow ? { x: 14, y: 52 + 35 * k, width: half - 28, height: 8, rx: 4 } : { x: 122, y: 40 + 31 * k, width: half - 216, height: 20, rx: 6 };
+      setAttributes(row, { style: trip, class: shown && !k && label === one.label ? "fl-pacelc-timed" : null });
       const y = bar.y + (narrow ? -6 : 15);
       mark(row, "text", "name", { x: 14, y, class: narrow ? null : "fl-node-title fl-soft" }, narrow && shown && !k && !one.awaited ? "" : ctx.words.meters[kind]);
       mark(row, "rect", "track", { ...bar, fill: "var(--fl-ground-2)" });
@@ -71,22 +84,13 @@ function drawRace(view, ctx) {
       mark(row, "text", "value", { x: half - 14, y, "text-anchor": "end", class: narrow ? "fl-strong" : "fl-big" }, shown ? value : "");
     });
   });
-  let tip = { x: label === view.guide[0].label ? 50 : width - 60, y: cards + 6 };
-  if (!narrow && lanes[awaited - 1]?.ms < RACE.farthestMs) tip = { x: x(lanes[awaited - 1].ms) + far + 60 * lanes[awaited - 1].leads, y: 33 + (awaited - 1) * RACE.pitch, side: "right", width: 176 };
-  callout(ctx, svg, "says", step?.says, tip);
+  marks(svg, "says", !narrow && (!readers || width > 780) && step?.says && lanes[awaited - 1].ms < RACE.farthestMs ? [lanes[awaited - 1]] : [], () => label, (g, { ms, leads }) => {
+    setAttributes(g, { style: trip, class: "fl-pacelc-timed" });
+    callout(ctx, g, "says", step.says, { x: x(ms) + far + 60 * leads, y: 33 + (awaited - 1) * RACE.pitch, side: "right", width: ms ? 120 : 176 });
+  });
 }
 
 // ---- every design a point
-
-// From left to right, what no point before it beats.
-function frontierOf(points) {
-  let best = Infinity;
-  return [...points].sort((a, b) => a.ms - b.ms || a.stale - b.stale).filter((point) => {
-    if (point.stale >= best) return false;
-    best = point.stale;
-    return true;
-  });
-}
 
 function drawTrade(view, ctx) {
   const { words, width } = ctx;
@@ -98,8 +102,8 @@ function drawTrade(view, ctx) {
   axisX(group, "x", x, { y: TRADE.bottom, label: words.mean, values: [1, 10, 100, 1000], grid: TRADE.bottom - TRADE.top, format: (v) => ctx.number(v) });
   axisY(group, "y", y, { x: left, label: words.stale, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => ctx.number(v * 100) });
   const answer = mark(group, "g", "answer", { class: "fl-answer" });
-  const tried = [...triedOf(view, ctx).values()];
-  const best = frontierOf(tried);
+  const tried = [...triedOf(view, ctx).values()].sort((a, b) => a.ms - b.ms || a.stale - b.stale);
+  const best = tried.filter((point, i) => tried.slice(0, i).every((faster) => faster.stale > point.stale));
   const steps = best.flatMap((point, i) => [...(i ? [[x(point.ms), y(best[i - 1].stale)]] : []), [x(point.ms), y(point.stale)]]);
   mark(answer, "path", "frontier", { d: best.length > 1 ? line(steps) : "", class: "fl-pacelc-frontier" });
   marks(answer, "tried", tried.filter((point) => point.key !== view.point.key), (point) => point.key, (g, point) => {
@@ -173,7 +177,7 @@ function drawBoxes(view, ctx) {
 export const picture = {
   prepare: triedOf,
   views: {
-    cluster: { height: (_width, _view, ctx) => (ctx.narrow ? 432 : 364), draw: drawRace },
+    cluster: { height: (_width, _view, ctx) => (ctx.narrow ? 408 : 364), draw: drawRace },
     run: { height: (_width, _view, ctx) => TRADE.bottom + (ctx.narrow ? 160 : 50), draw: drawTrade },
     boxes: {
       height(_width, _view, ctx) {

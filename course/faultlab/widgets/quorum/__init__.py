@@ -196,7 +196,7 @@ def ring(trace: Trace, replicas: Sequence[str], calls: Sequence[Mapping[str, Any
 
 # -------- how old reads are
 
-_Pair = tuple[bool, list[str], list[str], set[str]]
+_Pair = tuple[bool, list[str], list[str], set[str], set[str]]
 
 
 @lru_cache(maxsize=64)
@@ -208,7 +208,7 @@ def measured(n: int, r: int, w: int, t_ms: float, seed: int) -> tuple[int, int]:
 
 @lru_cache(maxsize=64)
 def _sample(n: int, r: int, w: int, t_ms: float, seed: int) -> list[_Pair]:
-    """For each write and the read after it: whether the read was stale, the two quorums, and who had the write."""
+    """For each write and the read after it: whether it was stale, the quorums, and who had the write after each."""
     calls = [call for i in range(WRITES) for call in ((WRITE, KEY, i), (READ, KEY))]
     # A client beside the last node of the ring, which is no replica: all four ways lead over the network.
     client = Client("c", calls, preference_list(NODES, KEY, n)[-1], FIRST_S, pause_s=t_ms / 1000, timeout_s=60.0)
@@ -223,8 +223,9 @@ def _sample(n: int, r: int, w: int, t_ms: float, seed: int) -> list[_Pair]:
             a, b, c, d = ends[4 * value : 4 * value + 4]
             stale = events[d].detail[1] != value
             puts = {e.number for e in events[a:b] if e.kind == "send" and e.at_s == events[a].at_s}
-            had = {e.node for e in events[a : b if stale else d] if e.kind == "deliver" and e.number in puts}
-            pairs.append((stale, _waited_for(events[a:b], 0, b - a, ()), _waited_for(events[c:d], 0, d - c, ()), had))
+            early, late = ({e.node for e in events[a:i] if e.kind == "deliver" and e.number in puts} for i in (b, d))
+            wrote, asked = _waited_for(events[a:b], 0, b - a, ()), _waited_for(events[c:d], 0, d - c, ())
+            pairs.append((stale, wrote, asked, early, late))
     return pairs
 
 
@@ -313,17 +314,16 @@ class QuorumPanel(StepsPanel):
                        [("strict", _("Strict")), ("sloppy", _("Sloppy"))]),
                 toggle("repair", _("Read repair"), True),
             ],
-            "reading": _("A request goes to all replicas and waits for the fastest. A message takes 1–200 ms."),
+            "reading": _("A stale read returns the old value. Each message takes a random 1–200 ms."),
             "views": {"chart": _("Fresh reads")},
-            "featured": "r",
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
 
     @staticmethod
     def _how_old() -> dict[str, Any]:
-        options = [("none", _("None at all")), ("some", _("Up to a third")), ("many", _("More than a third"))]
-        text = _("A client reads as soon as a write is acknowledged. How many such reads are stale?")
+        options = [("none", _("Never")), ("some", _("Sometimes")), ("many", _("Most of the time"))]
+        text = _("Requests go to all replicas and wait for the fastest. How often is a read right after a write stale?")
         return question(text, options, name="old")
 
     def _presets(self) -> list[dict[str, Any]]:
@@ -336,7 +336,7 @@ class QuorumPanel(StepsPanel):
                            node=THREE), held, name="third")  # fmt: skip
         return [
             preset("one_one", _("Consistency level ONE"),
-                   _("To always overlap, the write and the read must wait for more than 3 replicas in total.")),
+                   _("If both wait for 2 of 3, they always share a replica (2 + 2 > 3), and no read is stale.")),
             preset("overlap", _("Consistency level QUORUM"),
                    _("The two quorums always share a replica."),
                    self._how_old(), w=2, r=2),
@@ -377,6 +377,7 @@ class QuorumPanel(StepsPanel):
             "both": _("overlap"),
             "trials": _("Reads to try"),
             "stale": _("Stale reads"),
+            "tally": _("{n} of {all}"),
             "fresh": _("Fresh reads (no failures)"),
             "after": _("Time since acknowledgment (ms)"),
             "measured": _("Measured"),
@@ -403,6 +404,9 @@ class QuorumPanel(StepsPanel):
         pairs = _sample(n, r, w, params["t"], params["seed"]) if steps == plain() else []
         if pairs:
             guide = _sample_steps(replicas, pairs)
+            if (n, w, r) == (3, 1, 1):
+                guide.append(_sample_steps(replicas, _sample(n, 2, 2, params["t"], params["seed"]))[-1])
+            guide[-1]["text"] = ""
         else:
             # A call can outlast its own step, and its caption has to wait for the response.
             pauses = [max(call["step"], bisect_left(times_s(steps), call["at_s"] or 0)) for call in calls]
@@ -424,23 +428,30 @@ class QuorumPanel(StepsPanel):
 
 
 def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guide.Step]:
-    """One of the measured reads, stale if any was, and then all of them."""
-    stale, wrote, asked, reached = max(pairs, key=lambda pair: pair[0])
-    nodes = [{"name": name, "place": i, "sent": True, "in_write": name in wrote} for i, name in enumerate(replicas, 1)]
-    nodes = [one | {"value": 1 if one["name"] in reached else None} for one in nodes]
-    calls: list[Step] = [{"do": WRITE, "answered": True, "quorum": wrote, "result": _("✓ acknowledged")}]
-    text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
-    first = _guide.step(text, nodes=nodes, calls=calls, node=wrote[0], says=_("First to confirm"))
-    nodes = [one | {"in_read": True, "stale": stale} if one["name"] in asked else one for one in nodes]
-    text, result = _("The read hears first from {names} and returns the newest value there."), _("✓ new value")
-    if stale:
-        text = _("The read reaches {names} before the write does, so it returns the old value.")
-        result = _("✗ stale value")
-    calls = [*calls, {"do": READ, "answered": not stale, "quorum": asked, "result": result}]
-    says = _("Write not here yet") if stale else _("First to reply")
-    second = _guide.step(text.format(names=", ".join(asked)), nodes=nodes, calls=calls, node=asked[0], says=says)
-    tally = _("{n} of {all}", n=sum(pair[0] for pair in pairs), all=len(pairs))
-    return [first, second | {"key": True}, second | {"text": "", "tally": tally}]
+    """A write, a fresh read, a stale one if there was any, and then all of them."""
+    steps: list[_guide.Step] = []
+    clearest = sorted(pairs, key=lambda pair: (len({*pair[1]} & {*pair[2]}), len(pair[3])))
+    examples = [next(pair for pair in clearest if pair[0] == stale) for stale in sorted({pair[0] for pair in pairs})]
+    for count, (stale, wrote, asked, early, late) in enumerate(examples, 1):
+        nodes = [{"name": name, "place": 1, "sent": True, "value": name in early or None} for name in replicas]
+        calls: list[Step] = [{"do": WRITE, "answered": True, "quorum": wrote, "result": _("✓ acknowledged")}]
+        text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
+        steps = steps or [_guide.step(text, nodes=nodes, calls=calls, node=wrote[0], says=_("First to confirm"))]
+        shared = [name for name in asked if name in wrote]
+        text, says = _("The read hears first from {names} and returns the newest value there."), _("Shared replica")
+        if stale:
+            text, says = _("On another try, the read reaches {names} before the write does."), _("Write not here yet")
+        elif not shared:
+            text, says = _("The write has a head start, so it usually gets there before the read."), _("First to reply")
+            nodes = [one | {"value": one["name"] in late or None} for one in nodes]
+        nodes = [one | {"in_read": True, "stale": stale} if one["name"] in asked else one for one in nodes]
+        result = _("✗ stale value") if stale else _("✓ new value")
+        calls = [*calls, {"do": READ, "answered": not stale, "quorum": asked, "result": result}]
+        told = _guide.step(text.format(names=", ".join(asked)), key=count == len(examples), nodes=nodes, calls=calls)
+        steps.append(told | {"node": (shared or asked)[0], "says": says, "tried": [one[0] for one in examples[:count]]})
+    tried = [pair[0] for pair in examples + [one for one in pairs if all(one is not shown for shown in examples)]]
+    text = _("Over many tries, a read is stale only when it overtakes the write.")
+    return [*steps, steps[-1] | {"text": text, "key": False, "tried": tried, "w": len(wrote), "r": len(asked)}]
 
 
 def _result(call: Mapping[str, Any]) -> str:
@@ -470,24 +481,19 @@ def answers(
     nodes: Sequence[Mapping[str, Any]], calls: Sequence[Mapping[str, Any]], chart: Mapping[str, Any]
 ) -> dict[str, Any]:
     share = chart["old"] / chart["reads"]
-    old = _("The write has a head start, but a read that overtakes it finds the old value.")
+    old = _("With no guaranteed overlap, {n} of {all} reads were stale.", n=chart["old"], all=chart["reads"])
     if chart["bound"] == 1:
         old = _("Every read reaches a replica that has the write.")
     said = ". ".join(call_text(call) for call in calls) + "."
     reads = [call for call in calls if call["do"] == READ]
     seen = "no" if not reads or not reads[-1]["answered"] else "nothing" if reads[-1]["value"] is None else "1"
     writes = [call for call in calls if call["do"] == WRITE]
-    third = next(node for node in nodes if node["name"] == THREE)
-    holds = third["value"] is not None
-    held = (
-        _("Replica {node} now has the value.", node=THREE)
-        if holds
-        else _("Replica {node} still doesn't have the value.", node=THREE)
-    )
+    holds = any(node["name"] == THREE and node["value"] is not None for node in nodes)
+    held = _("Replica {node} now has the value.") if holds else _("Replica {node} still doesn't have the value.")
     return {
-        "old": outcome("none" if not chart["old"] else "some" if share <= 1 / 3 else "many", old),
+        "old": outcome("none" if not chart["old"] else "some" if share <= 1 / 2 else "many", old),
         "last": outcome(seen, said),
-        "third": outcome("yes" if holds else "no", f"{said} {held}"),
+        "third": outcome("yes" if holds else "no", f"{said} {held.format(node=THREE)}"),
         "written": outcome("yes" if writes and writes[-1]["answered"] else "no", said),
     }
 

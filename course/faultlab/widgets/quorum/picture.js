@@ -3,9 +3,10 @@
 import { callout } from "../kit/_callout.js";
 import { between } from "../kit/_cluster/layout.js";
 import { drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { axisX, axisY, line, makePressable, mark, marks, round, scale, setAttributes, SHAPES } from "../kit/drawing.js";
+import { axisX, axisY, clamp, line, makePressable, mark, marks, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROWS = { write: 0, nodes: 162, read: 284, card: 56, foot: 340 };
+const LOOKS = { true: "failed", false: "ok" };
 const CHART = { left: 44, right: 14, top: 30, bottom: 266, keys: 322 };
 
 // ---- what can be done next, at the node that is selected (the browser alone knows which)
@@ -35,13 +36,14 @@ function drawNode(g, node, { x, middle, radius }, ctx) {
   let note = node.place || ctx.narrow ? "" : role;
   if (node.in_write && node.in_read) note = words.both;
   if (node.hints?.length) note = `${ctx.narrow ? "✉" : words.hint} ${node.hints.join(", ")}`;
+  if (ctx.narrow && ctx.step?.node === node.name) note = ctx.step.says;
   const below = ROWS.nodes + radius + 19;
   mark(g, "text", "name", { x, y: below, "text-anchor": "middle", class: "fl-big" }, node.name);
-  mark(g, "text", "note", { x, y: below + 16, "text-anchor": "middle" }, note);
+  mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 16, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
   const port = middle + (x - middle) / 4;
   const write = { start: { x: port, y: ROWS.card + 4 }, end: { x, y: ROWS.nodes - radius - 8 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
   const read = { start: { x, y: below + (note ? 24 : 9) }, end: { x: port, y: ROWS.read - 6 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
-  marks(g, "ways", [write, read], ({ shown }, i) => `${i} ${shown}`, (way, { start, end, shown, share, hue }) => {
+  marks(g, "ways", [write, read], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
     mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
     const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
     if (shown) drawMessage(mark(way, "g", "message"), { start, head: between(start, end, share), angle, share, hue });
@@ -54,12 +56,13 @@ function drawNode(g, node, { x, middle, radius }, ctx) {
 }
 
 // A client, with a slot for each reply that it waits for.
-function drawClient(g, kind, call, ctx) {
-  const needed = kind === "write" ? ctx.view.w : ctx.view.r;
+function drawClient(g, kind, scene, ctx) {
+  const call = scene.calls.findLast((one) => one.do === kind);
+  const needed = kind === "write" ? scene.w : scene.r;
   const good = call?.answered && (kind === "write" || call.value !== null);
   mark(g, "rect", "card", { x: -160, width: 320, height: ROWS.card, rx: 12, class: "fl-card" });
   drawShape(mark(g, "g", "person", { transform: "translate(-132 29)" }), { shape: "client", lead: true, hue: kind === "write" ? 1 : 2 }, 26);
-  mark(g, "text", "title", { x: -106, y: call ? 24 : 33, class: needed > 2 ? "fl-node-title" : "fl-big" }, ctx.say(ctx.words[`${kind}_set`], ctx.view));
+  mark(g, "text", "title", { x: -106, y: call ? 24 : 33, class: needed > 2 ? "fl-node-title" : "fl-big" }, ctx.say(ctx.words[`${kind}_set`], scene));
   mark(g, "text", "result", { x: -106, y: 43, class: `fl-node-title ${good ? "fl-good" : "fl-wrong"}` }, call?.result ?? "");
   const radius = needed > 3 ? 10 : 15;
   marks(g, "slots", Array.from({ length: needed }, (_slot, i) => call?.quorum[i]), (_name, i) => i, (slot, text, i) => {
@@ -71,19 +74,19 @@ function drawClient(g, kind, call, ctx) {
 function drawSample(g, sample, ctx) {
   const [left, top, columns] = ctx.narrow ? [0, ROWS.foot + 10, 27] : [ctx.width - 224, 0, 8];
   const pitch = (ctx.width - left - 28) / columns;
-  const known = ctx.step?.final;
+  const known = ctx.step?.tried;
   mark(g, "rect", "card", { x: left, y: top, width: ctx.width - left, height: ctx.height - top, rx: 12, class: "fl-card" });
   mark(g, "text", "title", { x: left + 16, y: top + 25, class: "fl-node-title" }, known ? ctx.words.stale : ctx.words.trials);
-  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: ctx.narrow ? top + 25 : 60, class: ctx.narrow ? "fl-big" : "fl-huge" }, known ? ctx.step.tally : String(sample.length));
-  marks(g, "reads", known ? sample.map((stale) => (stale ? "failed" : "ok")) : sample.map(() => "untried"), (_look, i) => i, (one, look, i) => {
-    const [x, y] = [left + 14 + (i % columns + 0.5) * pitch, top + (ctx.narrow ? 42 : 92) + Math.floor(i / columns) * (ctx.narrow ? 12 : pitch)];
+  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: ctx.narrow ? top + 33 : 60, class: "fl-huge" }, known ? ctx.say(ctx.words.tally, { n: known.filter(Boolean).length, all: known.length }) : String(sample.length));
+  marks(g, "reads", sample.map((_stale, i) => LOOKS[known?.[i]] ?? "untried"), (_look, i) => i, (one, look, i) => {
+    const [x, y] = [left + 14 + (i % columns + 0.5) * pitch, top + (ctx.narrow ? 52 : 92) + Math.floor(i / columns) * (ctx.narrow ? 12 : pitch)];
     mark(one, "path", "read", { d: SHAPES[look === "failed" ? "cross" : "dot"](x, y, pitch * 0.29), class: `fl-quorum-read fl-shape-${look}` });
   });
 }
 
 function drawQuorums(view, ctx) {
   const { svg, step, revealed } = ctx;
-  const blank = { calls: [], nodes: view.nodes.map(({ name, place }) => ({ name, place, value: null })) };
+  const blank = { ...view, calls: [], nodes: view.nodes.map(({ name, place }) => ({ name, place, value: null })) };
   const scene = revealed ? { ...view, ...step } : blank;
   const sample = ctx.simple && view.sample;
   const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((one) => one.nodes[i]?.hints?.length)));
@@ -93,13 +96,13 @@ function drawQuorums(view, ctx) {
   setAttributes(marks(svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, placeOf(i), ctx)), { "data-untimed": true });
   marks(svg, "clients", ["write", "read"], String, (g, kind) => {
     setAttributes(g, { transform: `translate(${middle} ${ROWS[kind]})` });
-    drawClient(g, kind, scene.calls.findLast((one) => one.do === kind), ctx);
+    drawClient(g, kind, scene, ctx);
   });
   marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, sample, ctx));
   mark(svg, "text", "verdict", { x: middle, y: ROWS.foot + 17, "text-anchor": "middle", class: "fl-node-title fl-answer" }, ctx.simple ? "" : ctx.words[view.linearizable]);
   const { x, radius } = placeOf(nodes.findIndex(({ name }) => name === step?.node));
   const side = x > middle + 1 ? -1 : 1;
-  callout(ctx, svg, "says", pitch > 180 && step?.says, { x: x + side * (radius + 3), y: ROWS.nodes, side: side > 0 ? "right" : "left", width: 100 });
+  marks(svg, "says", pitch > 180 && step?.says ? [step.says] : [], String, (g, text) => callout(ctx, g, "says", text, { x: x + side * (radius + 3), y: ROWS.nodes, side: side > 0 ? "right" : "left", width: 100 }));
 }
 
 // ---- how old reads are
@@ -130,7 +133,7 @@ function drawChart(view, ctx) {
 
 export const picture = {
   actions,
-  views: { run: { height: (_width, _view, ctx) => ROWS.foot + (ctx.narrow ? 88 : 20 * !ctx.simple), draw: drawQuorums }, chart: { height: 372, draw: drawChart } },
+  views: { run: { height: (_width, _view, ctx) => ROWS.foot + (ctx.narrow ? 102 : 20 * !ctx.simple), draw: drawQuorums }, chart: { height: 372, draw: drawChart } },
 
   restart(ctx) {
     ctx.chosen = null;
