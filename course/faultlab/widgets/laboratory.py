@@ -19,7 +19,7 @@ from faultlab.widgets.kit.player._story import listed
 
 # Without the loss the same run has 50.
 STUCK_MAX, HALF_MAX = 2, 40
-BEFORE_THE_LOSS_S, AT_THE_END_S, IN_THE_CUT_S = 0.03, 1.0, 2.0
+BEFORE_THE_LOSS_S, AT_THE_END_S, IN_THE_CUT_S = 0.02, 1.0, 2.0
 
 
 def predict_pongs() -> dict[str, Json]:
@@ -38,7 +38,7 @@ def predict_pongs() -> dict[str, Json]:
         ("B lose 1", _("Nothing arrives"), _("The network drops the second ping and tells no one."), "key"),
         ("A idle 1", _("Still waiting for a pong"), "", "failed"),
     ]
-    story = {"steps": steps, "takeaway": _("Only a timeout can reveal a lost message.")}
+    story = {"steps": steps, "takeaway": _("Without a timeout, one lost message stops everything.")}
     return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S, "story": story}
 
 
@@ -65,11 +65,10 @@ def predict_suspects() -> dict[str, Json]:
         "and B. Which nodes does C suspect at 2 s?"
     )
     steps = [
-        ("C deliver 2", _("Hears from A and B"), _("Every node sends the others a heartbeat ten times per second.")),
-        ("B timer 12", _("Can't hear C"), _("The partition blocks heartbeats in both directions.")),
-        ("C timer 13", _("Are they down?"), _("C hears only silence, just as if A and B had crashed."), "key"),
-        ("C suspects 2", _("Over 0.35 s of silence"), _("The timeouts expire on both sides of the partition.")),
-        ("C end 1", _("Wrong: no one crashed"), "", "failed"),
+        ("C deliver 2", _("Hears from A and B"), _("Like every node, C gets a heartbeat from each peer every 0.1 s.")),
+        ("C timer 12", _("0.2 s of silence"), _("The partition blocks heartbeats in both directions.")),
+        ("C suspects 2", _("0.4 s of silence: too long"), _("To C, this looks just like two crashes."), "key"),
+        ("C end 1", _("False alarm: no one crashed"), "", "failed"),
     ]
     takeaway = _("A timeout can't tell a partition from a crash.")
     story = {"steps": steps, "labels": {"alive": _("I'm alive")}, "takeaway": takeaway}

@@ -48,7 +48,7 @@ from faultlab.sim.trace import GONE, KINDS, Trace
 from faultlab.widgets.kit import modules
 from faultlab.widgets.kit.panel import Json, Panel, assemble_spec, hidden_list, style
 from faultlab.widgets.kit.player._looks import ROLE_FIELDS
-from faultlab.widgets.kit.player._narrator import narrate
+from faultlab.widgets.kit.player._narrator import checked, narrate
 from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
 
@@ -501,7 +501,7 @@ class WorldPanel(PlayerPanel):
         **params: Any,
     ) -> None:
         self._setup, self._title, self._question, self._presets = setup, title, question, list(presets)
-        self._answers, self._faults, self._script = answers, faults, story
+        self._answers, self._faults, self._script = answers, faults, checked(story, setup.nodes)
         self.first_fields, self.hide_after_s = tuple(fields), hide_after_s
         super().__init__(**params)
 
@@ -550,7 +550,7 @@ class TracePanel(Panel):
     ) -> None:
         self.trace = trace
         self._given = {"title": title, "question": question, "fields": fields, "start": start, "hide": hide_after_s}
-        self._answers, self._script = answers, story
+        self._answers, self._script = answers, checked(story, trace.nodes)
         super().__init__(reveal=reveal)
 
     def describe(self) -> dict[str, Json]:

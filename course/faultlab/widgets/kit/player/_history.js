@@ -1,12 +1,12 @@
-// A trace as a sequence diagram that grows downward. Each node is a tall card, with a span for each of its states. See _history.py.
+// A trace as a sequence diagram that grows downward. A lifeline is thick while its node leads or holds the lock. See _history.py.
 
 import { callout } from "../_callout.js";
 import { between, overlap } from "../_cluster/layout.js";
 import { drawMessage, drawShape, zigzag } from "../_cluster/view.js";
-import { clamp, fitting, hueClass, inLines, makePressable, mark, marks, same, setAttributes, widthOf } from "../drawing.js";
+import { clamp, fitting, hueClass, inLines, line, makePressable, mark, marks, setAttributes, widthOf } from "../drawing.js";
 import { cutsAt, statusAt } from "./trace.js";
 
-const [HEAD_PX, TOP_PX, FOOT_PX, SPAN_PX, ROWS_MAX] = [34, 116, 88, 42, 14];
+const [FOOT_PX, CLASH_PX, ROWS_MAX] = [78, 62, 14];
 const centered = (g, key, text, x, y, className) => mark(g, "text", key, { x, y, "text-anchor": "middle", class: className }, text);
 export const historyHeight = (ctx) => (ctx.spec.question ? 400 : 490);
 
@@ -18,52 +18,36 @@ function levelOf(rows, { player, step }, goal) {
   return i < 0 ? 0 : i + Math.max(0, player.pos - stops[i]) / ((stops[i + 1] ?? Infinity) - stops[i]);
 }
 
-// A span also ends where a second leader appears, so that only the overlap is marked.
-function spansOf({ player: { trace, words } }, { name, title }, rows) {
-  return rows.filter(({ states }) => name in states).map(({ states, leaders, event, y, clash }) => {
-    const status = statusAt(trace, trace.nodes.indexOf(name), event);
-    const texts = status === "up" ? states[name].filter((one) => one !== title) : [words[`sign_${status}`]];
-    return { y, texts, lead: leaders.includes(name), hue: clash && leaders.includes(name) ? "failed" : Number(status === "up") };
-  }).filter(({ texts, hue }, i, all) => (i ? !same([texts, hue], [all[i - 1].texts, all[i - 1].hue]) : texts.length));
+function stateOf({ player: { trace, words } }, { name, title }, { states, event }) {
+  const status = name in states ? statusAt(trace, trace.nodes.indexOf(name), event) : "up";
+  return status === "up" ? (states[name] ?? []).filter((one) => one !== title).join(", ") : words[`sign_${status}`];
 }
 
-function drawColumn(g, ctx, { half, lane, ...node }, nowY) {
-  const spans = node.spans.filter(({ y }) => y <= nowY);
-  const top = node.spans.length && !ctx.narrow ? HEAD_PX : TOP_PX - 4;
-  const inner = half - (ctx.narrow ? 2 : 8);
+// A phone has no room for states beside the lifeline, so the current one goes under the node.
+function drawColumn(g, ctx, node, past) {
+  const leads = ({ leaders }) => leaders.includes(node.name);
+  const lines = [node.title, ...inLines(ctx.narrow ? stateOf(ctx, node, past.at(-1)) : "", node.room, 600)].filter(Boolean);
   setAttributes(g, { transform: `translate(${node.x} 0)`, "data-abridged": true });
-  mark(g, "rect", "card", { x: -half, y: top, width: 2 * half, height: ctx.height - FOOT_PX + SPAN_PX + 5 - top, rx: Math.min(half, 12), class: "fl-card" });
-  const head = mark(g, "g", "head", { transform: `translate(0 ${HEAD_PX + (node.title ? 29 : 38)})` });
-  drawShape(head, { ...node, hue: 1, ...spans.at(-1) }, node.title ? 21 : 27);
-  centered(head, "title", fitting(node.title ?? "", lane * 1.4, 600), 0, 39, "fl-node-title");
+  mark(g, "path", "life", { d: `M0 ${past[0].y - 12}V${ctx.height - 16}`, class: "fl-rows-life" });
+  mark(g, "path", "lead", { d: past.filter(leads).map(({ y, until }) => `M0 ${y}V${until}`).join(""), class: "fl-pl-lead" });
+  const head = mark(g, "g", "head", { transform: `translate(0 ${node.y})` });
+  drawShape(head, { ...node, hue: 1, lead: leads(past.at(-1)) }, 25);
+  marks(head, "lines", lines.slice(0, 2), (_text, i) => i, (row, text, i) => centered(row, "text", fitting(text, node.room, 600), 0, 43 + 16 * i, text === node.title ? "fl-soft" : "fl-strong"));
   if (node.press) makePressable(head, "fl-press", node.press.label, node.press.act);
-  marks(g, "spans", spans, (_span, i) => i, (span, { y, texts, lead, hue }, i) => {
-    const current = i === spans.length - 1;
-    const height = (current ? nowY + SPAN_PX : spans[i + 1].y) - y - 3;
-    const room = ctx.narrow ? 2 * inner + 2 : inner * 1.7;
-    const lines = texts.flatMap((text) => inLines(text, room, 600));
-    lines.push(lines.splice(clamp(Math.floor(height / 15), 1, lines.length) - 1).join(" "));
-    setAttributes(span, { class: `fl-pl-span ${hueClass(lead || (current && i > 0) ? hue : 0)}`, "data-lead": lead });
-    mark(span, "rect", "box", { x: -inner, y, width: 2 * inner, height, rx: 8 });
-    marks(span, "lines", lines, (_text, k) => k, (row, one, k) => centered(row, "text", fitting(one, room, 600), 0, y + height / 2 + 12 + 15 * (k - lines.length / 2)));
-  });
 }
 
-// Each label goes where it covers the least: beside its arrow, or on it if it's a button.
-function placeLabels(ctx, routes, columns) {
-  const taken = columns.filter(({ spans }) => spans.length).map(({ x, half }) => ({ x, y: 0, width: 2 * half, height: 2 * ctx.height }));
-  const dots = routes.flatMap((route) => Array.from({ length: 21 }, (_, i) => ({ ...between(route.start, route.end, i / 20), width: 7, height: 7, route })));
-  for (const route of routes) {
-    const size = { width: widthOf(route.text, 600, ctx.narrow ? 12 : 14) + (route.preset ? 14 : 4), height: route.preset ? 24 : 16 };
-    const obstacles = [...taken, ...dots.filter((dot) => !route.preset || dot.route !== route)];
-    const shifts = route.preset ? [[0, 0]] : [[0, -17], [0, -23], [0, -13], [0, 17], [size.width / 2, -12], [-size.width / 2, -12]];
-    const boxes = shifts.flatMap(([dx, dy]) => [0.5, 0.35, 0.65, 0.2, 0.8].map((share) => {
-      const { x, y } = between(route.start, route.end, share);
-      const box = { ...size, share, x: clamp(x + dx, size.width / 2, ctx.width - size.width / 2), y: Math.max(y + dy, TOP_PX) };
-      return { ...box, cost: obstacles.reduce((sum, other) => sum + overlap(box, other) * (other.route ? 1 : 20), 0) + 30 * Math.abs(share - 0.5) + Math.abs(dx) / 2 };
-    }));
-    [route.box] = boxes.sort((a, b) => a.cost - b.cost);
-    taken.push(route.box);
+// Each label goes where it covers the least: a message's on its arrow, and a state's beside its lifeline.
+function placeLabels(ctx, labels, columns) {
+  const taken = columns.map(({ x }) => ({ x, y: 0, width: 14, height: 2 * ctx.height }));
+  taken.push(...labels.filter(({ start }) => start).flatMap((route) => Array.from({ length: 31 }, (_, i) => ({ ...between(route.start, route.end, i / 30), width: 9, height: 9, route }))));
+  for (const label of labels) {
+    const size = { width: widthOf(label.text, 600, ctx.narrow ? 12 : 14) + (label.kind === "message" ? 8 : 20), height: label.kind === "message" ? 18 : 24 };
+    const outward = (size.width / 2 + 14) * (label.x < ctx.width / 2 ? -1 : 1);
+    const points = label.start ? [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8].map((share) => between(label.start, label.end, share)) : [0, -10, 10, -18].flatMap((dy) => [outward, -outward].map((dx) => ({ x: label.x + dx, y: label.y + dy })));
+    const boxes = points.map(({ x, y }) => ({ ...size, x: clamp(x, size.width / 2 + 6, ctx.width - size.width / 2 - 6), y }));
+    const cost = (box) => taken.filter(({ route }) => route !== label).reduce((sum, other) => sum + overlap(box, other) * (other.route ? 1 : 20), 0);
+    [label.box] = boxes.sort((a, b) => cost(a) - cost(b));
+    taken.push(label.box);
   }
 }
 
@@ -75,61 +59,68 @@ function presetFor({ player, spec }, { from, to, number }) {
 }
 
 export function drawHistory(svg, { history, goal }, ctx, nodes) {
-  const { player, width, step } = ctx;
+  const { player, width, narrow, step } = ctx;
   const { trace, panel, words } = player;
   const level = levelOf(history.rows, ctx, goal);
   const first = Math.max(0, Math.ceil(level) + 1 - ROWS_MAX);
-  const pitch = (ctx.height - FOOT_PX - TOP_PX) / clamp(history.rows.length - 1, 1, ROWS_MAX - 1);
-  const yOf = (row) => TOP_PX + (row - first) * pitch;
-  const rows = history.rows.slice(first, first + ROWS_MAX).map((row, i) => ({ ...row, y: yOf(first + i), clash: history.violated && row.leaders.length > 1 }));
+  const cardY = goal ? 30 : 0;
+  const top = cardY + (narrow ? 122 : 106);
+  const pitch = (ctx.height - FOOT_PX - top) / clamp(history.rows.length - 1, 1, ROWS_MAX - 1);
+  const yOf = (row) => top + Math.max(0, row - first) * pitch;
+  const rows = history.rows.slice(first, first + ROWS_MAX).map((row, i) => ({ ...row, y: yOf(first + i), until: yOf(Math.min(level, first + i + 1)) }));
   const past = rows.filter(({ y }) => y <= yOf(level));
-  const half = clamp(width / history.columns.length * 0.31, 34, 100);
-  const lane = (width - 2 * half - 2) / (history.columns.length - 1);
+  const clashes = past.filter(({ leaders }) => history.violated && leaders.length > 1);
+  if (clashes.includes(past.at(-1))) past.at(-1).until += CLASH_PX;
+  const pair = history.columns.length === 2;
+  const margin = width * (pair ? 0.24 : 0.14) + (narrow ? 0 : 80);
+  const lane = (width - 2 * margin) / (history.columns.length - 1);
   const columns = history.columns.map((name, i) => {
-    const node = { ...(nodes.find((one) => one.name === name) ?? { name, shape: "client" }), title: history.titles[name] };
-    const spans = spansOf(ctx, node, rows);
-    return { ...node, spans, lane, x: half + 1 + i * lane, half: spans.length ? half : 2, press: !goal && node.press };
+    const node = nodes.find((one) => one.name === name) ?? { name, shape: "client" };
+    return { ...node, title: history.titles[name], room: Math.min(lane, 2 * margin) - 6, x: margin + i * lane, y: cardY + 40, press: !goal && node.press };
   });
-  const columnOf = (name) => columns[history.columns.indexOf(name)];
-  const edge = (node, other, row) => ({ x: node.x + Math.sign(other.x - node.x) * (node.half + 3), y: yOf(Math.max(row, first)) + 12 });
+  const xOf = (name) => margin + history.columns.indexOf(name) * lane;
+  const edge = (name, other, row) => ({ x: xOf(name) + Math.sign(xOf(other) - xOf(name)) * 7, y: yOf(row) });
   const routes = history.arrows.filter(({ sent, arrived }) => (arrived ?? sent) >= first && sent < first + ROWS_MAX).map((arrow) => {
-    const [from, to] = [columnOf(arrow.from), columnOf(arrow.to)];
-    const [start, target] = [edge(from, to, arrow.sent), edge(to, from, arrow.arrived ?? arrow.sent + 0.6)];
-    // A message that never arrives stops short of its receiver.
-    const end = between(start, target, arrow.arrived === null ? 0.7 : 1);
-    const share = arrow.arrived > arrow.sent ? clamp((level - arrow.sent) / (arrow.arrived - arrow.sent), 0, 1) : Number(level >= arrow.sent);
-    return { ...arrow, start, end, share, angle: Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI, preset: goal && presetFor(ctx, arrow) };
+    // A lost message stops short of its receiver, and a stuck one is still on its way in the last row.
+    const due = arrow.arrived ?? arrow.sent + (arrow.lost ? 1 : rows.length - 1);
+    const reach = arrow.lost ? 0.75 : clamp((first + rows.length - (arrow.arrived === null ? 1.3 : 1) - arrow.sent) / (due - arrow.sent) || 1, 0, 1);
+    const start = edge(arrow.from, arrow.to, arrow.sent);
+    const target = edge(arrow.to, arrow.from, due);
+    const share = arrow.lost || level >= due ? 1 : (level - arrow.sent) / (due - arrow.sent);
+    const preset = goal && presetFor(ctx, arrow);
+    return { ...arrow, start, y: start.y, end: between(start, target, reach), head: between(start, target, Math.min(share, reach)), share: arrow.lost ? 1 : Math.min(share, reach), preset, kind: preset ? "button" : "message" };
   });
-  placeLabels(ctx, routes, columns);
-  // The opening frame previews the messages, but not their effects.
-  const preview = !step && ctx.revealed && !goal;
-  const shown = preview ? routes.filter(({ arrived }) => arrived < ROWS_MAX).map((one) => ({ ...one, share: 1, late: false, hue: Number(one.sent === 0) })) : routes.filter(({ share }) => share > 0);
-  const told = panel.guide.steps[panel.guide.index - 1]?.events[1] ?? -1;
-  const hueOf = ({ hue, sent, arrived, preset }) => (hue === 1 && !preset && history.rows[arrived ?? sent].event <= told ? 0 : hue);
+  const states = columns.flatMap((node) => rows.map((row, i) => {
+    const changed = !narrow && (i === 0 || stateOf(ctx, node, row) !== stateOf(ctx, node, rows[i - 1]));
+    const text = row.notes[node.name] ?? fitting(changed ? stateOf(ctx, node, row) : "", margin * 0.7, 600);
+    return { x: node.x, y: row.y, text, kind: "state", hue: Number(row.leaders.includes(node.name)) };
+  })).filter(({ text }) => text);
+  placeLabels(ctx, [...states, ...routes], columns);
+  const begun = ({ y }) => y <= yOf(level);
 
-  marks(svg, "clash", past.slice(past.findLastIndex(({ clash }) => !clash) + 1).slice(0, 1), () => "band", (g, { y, leaders }) => {
-    const [from, to] = leaders.map((name) => columnOf(name)?.x ?? 0);
-    mark(g, "path", "band", { d: `M${from} ${y}H${to}V${yOf(level) + SPAN_PX - 3}H${from}z`, class: "fl-pl-clash" });
+  mark(svg, "rect", "card", { y: cardY, width, height: ctx.height - cardY, rx: 12, class: "fl-card" });
+  mark(svg, "path", "clash", { d: clashes.map(({ y, until, leaders }) => `M${xOf(leaders[0])} ${y}H${xOf(leaders[1])}V${until}H${xOf(leaders[0])}z`).join(""), class: "fl-pl-clash" });
+  marks(svg, "columns", columns, ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawColumn(g, ctx, node, past));
+  marks(svg, "rows", past, ({ at }) => at, (g, { event, tick, gap = "", y, until }) => {
+    const cuts = cutsAt(trace, event).map((names) => names.map(xOf)).filter(([a, b]) => Math.min(a, b) >= margin && Math.abs(a - b) < lane + 1);
+    mark(g, "path", "barriers", { d: cuts.map(([a, b]) => zigzag([y, until + 7].map((end) => ({ x: (a + b) / 2, y: end })))).join(""), class: "fl-barrier" });
+    mark(g, "text", "tick", { x: 14, y: y + 4, class: "fl-soft" }, trace.untimed || (narrow && !pair) ? "" : tick);
+    centered(g, "gap", gap, margin + lane / 2, y + 5, narrow ? "fl-strong" : "fl-big");
   });
-  marks(svg, "columns", columns, ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawColumn(g, ctx, node, yOf(level)));
-  marks(svg, "rows", past, ({ at }) => at, (g, { event, note = "", y }) => {
-    const cuts = cutsAt(trace, event).map((pair) => pair.map((name) => history.columns.indexOf(name))).filter(([a, b]) => Math.min(a, b) >= 0 && Math.abs(a - b) === 1);
-    const barriers = cuts.map(([a, b]) => [y, Math.min(y + pitch, yOf(level) + SPAN_PX)].map((end) => ({ x: half + (a + b) / 2 * lane, y: end })));
-    mark(g, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });
-    centered(g, "note", note, half + lane / 2, y + 12, "fl-soft fl-halo");
+  marks(svg, "arrows", routes.filter(begun), (_route, i) => i, (g, { start, end, ...route }) => {
+    mark(g, "path", "ahead", { d: line([[start.x, start.y], [end.x, end.y]]), class: "fl-pl-ahead" });
+    drawMessage(g, { ...route, start, angle: Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI });
+    setAttributes(g, { "data-untimed": Boolean(route.lost) });
   });
-  marks(svg, "arrows", shown, (_route, i) => i, (g, route) => {
-    drawMessage(g, { ...route, hue: hueOf(route), head: between(route.start, route.end, route.share), share: route.arrived === null && !route.lost ? 0 : route.share });
-    setAttributes(g, { opacity: hueOf(route) ? 1 : 0.45, "stroke-dasharray": route.late ? "0.04" : null });
-  });
-  marks(svg, "labels", shown.filter(({ share, box }) => share > box.share - 0.1), ({ preset }, i) => `${i} ${Boolean(preset)}`, (g, { box, text, preset, ...route }) => {
-    const label = mark(g, "g", "label", { class: `fl-pl-label ${hueClass(hueOf({ preset, ...route }))}`, transform: `translate(${box.x} ${box.y})` });
-    if (preset) mark(label, "rect", "box", { x: -box.width / 2, y: -12, width: box.width, height: 24, rx: 12 });
-    centered(label, "text", text, 0, 4.5, preset ? null : "fl-halo");
+  marks(svg, "events", states.filter(begun), (_state, i) => i, (g, { x, y }) => mark(g, "circle", "dot", { cx: x, cy: y, r: 4, class: "fl-pl-client" }));
+  marks(svg, "labels", [...routes, ...states].filter(begun), ({ kind }, i) => `${i} ${kind}`, (g, { box, text, preset, hue, kind }) => {
+    const label = mark(g, "g", "label", { class: `fl-pl-label ${hueClass(hue)}`, "data-kind": kind, "data-abridged": true, transform: `translate(${box.x} ${box.y})` });
+    mark(label, "rect", "box", { x: -box.width / 2, y: -box.height / 2, width: box.width, height: box.height, rx: preset ? 6 : 12 });
+    centered(label, "text", text, 0, 4.5);
     if (preset) makePressable(g, "fl-press", preset.label, () => panel.choosePreset(preset === panel.preset ? ctx.spec.presets[0] : preset));
   });
-  centered(svg, "heading", goal ?? `${words.time_down} ${trace.untimed || !step ? "" : player.clock()}`, width / 2, 17, goal ? `${ctx.narrow ? "fl-strong" : "fl-big"} ${history.violated ? "fl-good" : ""}` : "fl-soft");
-  const says = ctx.arrived && step?.says;
-  const x = columnOf(says?.node)?.x;
-  callout(ctx, svg, "says", x && says?.text, { x, y: yOf(level) + SPAN_PX, side: "below", tone: says?.tone });
+  mark(svg, "text", "time", { x: 14, y: top - 26, class: "fl-soft" }, narrow ? "" : words.time_down);
+  centered(svg, "goal", goal ?? "", width / 2, 17, `${narrow ? "fl-strong" : "fl-big"} ${history.violated ? "fl-good" : ""}`);
+  const says = ctx.arrived && history.columns.includes(step?.says?.node) && step.says;
+  callout(ctx, svg, "says", says.text, { x: clashes.length ? width / 2 : xOf(says.node), y: yOf(level) + (routes.some(({ lost, sent }) => lost && sent === level) ? pitch : 0) + 12, side: "below", tone: says.tone });
 }

@@ -24,7 +24,6 @@ PHRASES = {
     "suspects": (N_("suspects {value}"), N_("trusts all")),
     "voted_for": (N_("voted for {value}"), N_("hasn't voted")),
     "log": (N_("stores {value}"), N_("no data")),
-    "missed": (N_("unanswered: {value}"),) * 2,
     "pings": (N_("pings received: {value}"),) * 2,
     "pongs": (N_("pongs received: {value}"),) * 2,
 }
@@ -76,13 +75,18 @@ def leads(state: Mapping[str, Plain]) -> bool:
     return "leader" in roles or "primary" in roles or state.get("holds") is True
 
 
+def hue_of(trace: Trace, candidate: Plain) -> int:
+    """A vote has the color of the candidate that it's for."""
+    return trace.nodes.index(candidate) + 1 if candidate in trace.nodes else 0
+
+
 def _look(node: str, state: Mapping[str, Plain], fields: Sequence[str]) -> dict[str, Any]:
     role = next((word_among(state[field], ROLES) for field in ROLE_FIELDS if field in state), None)
     title = [in_words(node)] if len(node) > NAME_CHARS_MAX else []
     title += [] if role is None else [in_words(role)]
     note = shorten("; ".join(phrases(state, fields)), NOTE_CHARS_MAX, placeholder="…")
     if not title:
-        return {"title": note, "hue": "failed" if state.get("suspects") else 1}
+        return {"title": note}
     return {"title": ": ".join(title), "note": note, "lead": leads(state)}
 
 
@@ -98,17 +102,22 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]
             # The opening frame comes before the first event, and should already show the initial state.
             since = -1 if kind == "start" and detail == "first" else event
             looks.append([since, trace.nodes.index(node), _look(node, states[node], fields[node])])
+            if "voted_for" in fields[node]:
+                looks[-1][2]["hue"] = hue_of(trace, states[node].get("voted_for"))
             if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
                 nodes[node]["shape"] = "database"
     return {"nodes": nodes, "looks": looks}
 
 
-def table(trace: Trace, field: str, title: str, entry: str, slots: Sequence[str] = ()) -> dict[str, Any]:
+def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[str, Any]:
     """Each node's items in a field, padded with empty slots."""
     logs = []
     for event, changed in trace.changes.items():
         if isinstance(items := changed.get(field), list | set):
-            entries = [{"text": entry.format(one), "hue": 1, "committed": -1} for one in sorted(map(in_words, items))]
-            entries += [{"text": text} for text in slots[len(entries) :]]
+            names = sorted(map(in_words, items))
+            entries = [{"text": entry.replace("{}", n), "hue": hue_of(trace, n) or 1, "committed": -1} for n in names]
+            if erased := not items and trace[event].at_s and trace.state(event - 1)[trace[event].node].get(field):
+                entries = [{"text": _("{value} erased", value=in_words(erased)), "hue": "failed"}]
             logs.append([event if trace[event].at_s else -1, trace.nodes.index(trace[event].node), 0, entries])
-    return {"logs": logs, "table": {"title": title}}
+    owners = [trace.nodes[log[1]] for log in logs]
+    return {"logs": logs, "table": {"title": title, "slots": slots, "names": owners}}

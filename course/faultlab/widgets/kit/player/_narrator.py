@@ -6,6 +6,7 @@ of the model checker is one turn and gets a caption. In a timed run, only the tu
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
@@ -22,9 +23,18 @@ from faultlab.wording import said
 
 TURNS_PER_FAULT, OPENING_TURNS, LEAD_UP_TURNS, SENTENCES_MAX = 8, 6, 3, 4
 EFFECTS = ("send", "reply", "refuse", "note", "error")
+REPLY_HUE, SLOW_HUE = 2, 3
 DROPPED = "dropped by hand"
 CALLS = {"request": 2, "reply": "ok", "refuse": "failed"}
 GOAL_OPEN, GOAL_MET = N_("Goal: {goal} (not met yet)"), N_("✓ Goal met: {goal}")
+FLAGS = {"key", "failed"}
+# An example of each part of an author's story.
+SCRIPT: dict[str, Any] = dict.fromkeys(("setup", "takeaway", "goal"), "text") | {
+    "steps": [("<node> deliver 1", "callout", "caption", "key")],
+    "labels": {"name": "label"},
+    "notes": {"<node> timer 1": "note"},
+    "table": ("field", "title", "entry {}", 2),
+}
 SENTENCES = {
     "start": N_("{node} starts."),
     "send": N_("It sends “{what}” to {other}."),
@@ -38,6 +48,30 @@ SENTENCES = {
     "refuse": N_("{node} rejects the request from client {other}."),
     "give up": N_("Client {other} times out."),
 }
+
+
+def checked(script: Any, nodes: Iterable[str]) -> Any:
+    """An author's `story`, or a ValueError that says what's wrong with it."""
+    if not isinstance(script, Mapping | None) or not set(script or ()) <= set(SCRIPT):
+        raise ValueError(_("story must be a dict with any of these keys: {keys}", keys=", ".join(SCRIPT)))
+    cue = re.compile(rf"({'|'.join(map(re.escape, nodes))}) \S+ [1-9]\d*").fullmatch
+    for key, value in (script or {}).items():
+        match key, value:
+            case "steps", [*steps]:
+                valid = all(_are_texts(one) and len(one) > 2 and cue(one[0]) and FLAGS >= {*one[3:]} for one in steps)
+            case "labels" | "notes", dict():
+                valid = _are_texts([*value, *value.values()]) and (key == "labels" or all(map(cue, value)))
+            case "table", [*texts, int()]:
+                valid = _are_texts(texts) and len(texts) == 3
+            case _:
+                valid = isinstance(value, str) and SCRIPT[key] == "text"
+        if not valid:
+            raise ValueError(_("story[{key}] must look like {example}", key=repr(key), example=repr(SCRIPT[key])))
+    return script
+
+
+def _are_texts(items: Any) -> bool:
+    return isinstance(items, list | tuple) and all(isinstance(one, str) for one in items)
 
 
 def narrate(trace: Trace, fields: Sequence[str] = (), script: Mapping[str, Any] | None = None) -> dict[str, Any]:
@@ -59,6 +93,7 @@ class Narrator:
         self.sent = {row[4]: event for event, row in enumerate(self.rows) if row[1] == "send"}
         for copy in trace.of("duplicate"):
             self.sent[copy.number] = self.sent.get(copy.detail, 0)
+        self.ends = {row[4]: event for event, row in enumerate(self.rows) if row[1] in ("deliver", "lose")}
         self.overtaken: set[int] = set()
         newest: dict[tuple[str, str], int] = {}
         for one in trace.of("deliver"):
@@ -78,9 +113,14 @@ class Narrator:
         arrows = list(self.arrows(times, complete=bool(scripted) or "goal" in script))
         scene = cluster(trace, self.fields) | (table(trace, *script["table"]) if "table" in script else {})
         scene["messages"] = {n: [self.subject(self.sent.get(n, 0)), 1] for one in scripted for n in one["messages"]}
+        if scripted:
+            scene |= {"clock": True, "links": sorted({tuple(sorted(self.rows[i][2:4])) for i in self.sent.values()})}
         if diagram := history(trace, self.fields, sorted(times), arrows):
             unnamed = [name for name in diagram["columns"] if scene["nodes"].get(name, {}).get("text") != name]
             diagram["titles"] = {name: in_words(name) for name in unnamed} | self.labels
+            notes = [(trace[i], text) for cue, text in script.get("notes", {}).items() for i in self.cued(cue)]
+            for row in diagram["rows"]:
+                row["notes"] = {one.node: text for one, text in notes if scripted and one.at_s == row["at"]}
         view = {"cluster": scene, "history": diagram, "guide": steps, "reading": script.get("setup")}
         if "goal" in script:
             view["goal"] = _(GOAL_MET if trace.violated else GOAL_OPEN, goal=script["goal"])
@@ -88,41 +128,56 @@ class Narrator:
             return view | {"conclusion": "", "takeaway": script.get("takeaway")}
         return view | {"conclusion": self.conclusion()}
 
+    def cued(self, cue: str) -> list[int]:
+        """The event that a cue names, if the run reaches it."""
+        node, what, count = cue.rsplit(" ", 2)
+        own = [event for event, row in enumerate(self.rows) if row[2] == node]
+        found = [event for event in own if what in (self.rows[event][1], *self.trace.changes.get(event, ()))]
+        return found[int(count) - 1 : int(count)]
+
     def scripted(self) -> list[Step]:
         """The author's steps, or none if the run doesn't reach their cues in order."""
-        trace, steps, first = self.trace, [], 0
+        trace, first = self.trace, 0
+        steps: list[Step] = []
         for cue, says, text, *flags in self.script.get("steps", ()):
-            node, what, count = cue.split()
-            own = [event for event, row in enumerate(self.rows) if row[2] == node]
-            found = [event for event in own if what in (trace[event].kind, *trace.changes.get(event, ()))]
-            cued = [event for event in found[int(count) - 1 : int(count)] if event >= first]
+            node, what, _count = cue.rsplit(" ", 2)
+            cued = [event for event in self.cued(cue) if event >= first]
             if not (cued or what == "end" or (what == "idle" and first == len(trace))):
                 return []
             at_s = trace[cued[0]].at_s if cued else trace.end_s
             start, kinds = (cued[0], ["send"]) if what == "send" else (first, ["deliver", "lose"])
             last = trace.index_at(at_s)
             latest = {row[2:4]: row[4] for row in self.rows[start : last + 1] if row[1] in kinds}
+            latest = {link: n for link, n in latest.items() if cued and (what != "deliver" or link[0] == node)}
             callout = {"node": node, "text": says, "tone": "failed" if "failed" in flags else "plain"}
             shown = {"events": [first, last], "messages": [*latest.values()], "says": callout, "both_ways": True}
+            shown["pending"] = [n for one in steps for n in one["messages"] if self.ends.get(n, len(trace)) > last]
+            shown["calls"] = [self.call(i, i < first) for i in range(last + 1) if self.rows[i][1] in CALLS]
             since = min((trace[self.sent.get(message, 0)].at_s for message in latest.values()), default=None)
             steps.append(step(text, at_s, key="key" in flags, since=since) | shown)
             first = last + 1
         return steps
 
+    def call(self, event: int, silent: bool) -> dict[str, Any]:
+        kind, node, client = self.rows[event][1:4]
+        who = {"client": self.labels.get(client, client), "node": node, "reply": kind != "request"}
+        return who | {"event": event, "text": self.subject(event), "hue": CALLS[kind], "silent": silent}
+
     def arrows(self, times: set[float], complete: bool) -> Iterator[dict[str, Any]]:
         """The messages that are sent or end at these times. If `complete`, also the rest, except ignored repeats."""
-        ends = {row[4]: event for event, row in enumerate(self.rows) if row[1] in ("deliver", "lose")}
+        ends = self.ends
         # The link with the longest backlog is the likely cause of a violation.
         backlog = Counter(self.rows[event][2:4] for message, event in self.sent.items() if message not in ends)
         slow = [link for link, count in backlog.most_common(1) if count > 1 and self.trace.untimed]
-        last_s, seen = max(times), set()
+        last_s = max(times)
+        seen: list[tuple[str, str, str]] = []
         for event, (at_s, kind, node, other, message, _detail) in enumerate(self.rows):
             end_s, fate = self.rows[ends[message]][:2] if message in ends and kind not in CALLS else (at_s, "")
             if kind not in ("send", "duplicate", *CALLS) or node == other or end_s > last_s:
                 continue
             what = self.subject(event)
             repeat = fate == "deliver" and (node, other, what) in seen and self.is_ignored(ends[message])
-            seen.add((node, other, what))
+            seen.append((node, other, what))
             if not times & {at_s, end_s} and (not complete or (repeat and message not in self.overtaken)):
                 continue
             arrow = {"from": node, "to": other, "sent": at_s, "arrived": end_s, "text": what, "number": message}
@@ -133,9 +188,10 @@ class Narrator:
             elif fate == "lose":
                 yield arrow | {"arrived": None, "lost": True, "hue": "failed", "text": _("{what}: lost", what=what)}
             elif message in self.overtaken or (not fate and (node, other) in slow):
-                yield arrow | {"late": True, "hue": "failed", "arrived": end_s if fate else None}
+                yield arrow | {"hue": SLOW_HUE, "arrived": end_s if fate else None}
             elif fate:
-                yield arrow | {"hue": 1}
+                asker = next(one[0] for one in seen if {node, other} == {*one[:2]})
+                yield arrow | {"hue": 1 if node == asker else REPLY_HUE}
 
     def is_ignored(self, event: int) -> bool:
         return event not in self.trace.changes and (event + 1 == len(self.rows) or self.starts_turn(event + 1))
@@ -153,7 +209,11 @@ class Narrator:
         else:
             detail = self.rows[self.sent[message]][5] if kind != "timer" and message in self.sent else detail
             name = in_words(detail if label(detail).startswith(("(", "[", "{")) else label(detail))
-        return self.labels.get(f"{name} to {other}", self.labels.get(name, name))
+        text = self.labels.get(f"{name} to {other}", self.labels.get(name, name))
+        if "{n}" not in text or message not in self.sent:
+            return text
+        rows = [(*row[1:4], label(row[5])) for row in self.rows[: self.sent[message] + 1]]
+        return text.replace("{n}", str(rows.count(rows[-1])))
 
     def sentences(self, turn: range, late: bool) -> Iterator[str]:
         receivers = defaultdict(list)
