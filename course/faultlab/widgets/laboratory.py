@@ -67,7 +67,7 @@ def predict_suspects() -> dict[str, Json]:
     steps = [
         ("C deliver 2", _("Hears from A and B"), _("Like every node, C gets a heartbeat from each peer every 0.1 s.")),
         ("C timer 12", _("0.2 s of silence"), _("The partition blocks heartbeats in both directions.")),
-        ("C suspects 2", _("0.4 s of silence: too long"), _("To C, this looks just like two crashes."), "key"),
+        ("C suspects 2", _("0.4 s: timed out"), _("To C, this looks just like two crashes."), "key"),
         ("C end 1", _("False alarm: no one crashed"), "", "failed"),
     ]
     takeaway = _("A timeout can't tell a partition from a crash.")

@@ -12,7 +12,7 @@ import pytest
 from faultlab.models.fencing import CONTROLLER, HastyController, around, safety
 from faultlab.sim import Node, always, drop, explore, simulate
 from faultlab.widgets import trace_panel
-from faultlab.widgets.kit.player._narrator import narrate
+from faultlab.widgets.kit.player._narrator import SLOW_HUE, narrate
 
 
 class Echo(Node):
@@ -59,7 +59,7 @@ def test_the_history_leaves_out_idle_nodes_and_marks_the_delayed_messages():
     trace = explore({**around(), CONTROLLER: HastyController}, safety(), timers=4).trace("one primary")
     history = narrate(trace)["history"]
     assert history["columns"] == ("east", "controller", "west")
-    assert [arrow["text"] for arrow in history["arrows"] if arrow["hue"] == "failed"] == ["ping"] * 3
+    assert [arrow["text"] for arrow in history["arrows"] if arrow["hue"] == SLOW_HUE] == ["ping"] * 3
     assert [row["leaders"] for row in history["rows"][-2:]] == [["east"], ["east", "west"]]
 
 
@@ -69,6 +69,22 @@ def test_an_authors_captions_apply_only_to_a_run_that_reaches_their_cues():
     steps = trace_panel(trace, story=story).view["guide"]
     assert [(step["text"], step["at"]) for step in steps] == [("First.", trace.of("deliver")[1].at_s), ("Last.", 1)]
     assert "takeaway" not in trace_panel(simulate(NODES, 1), story=story).view
+
+
+@pytest.mark.parametrize(
+    "story",
+    ["hi", {"step": []}, {"setup": 1}, {"steps": ["A"]}, {"steps": [("Z send 1", "", "")]}, {"table": ("count",)}],
+)
+def test_a_malformed_story_is_rejected_in_one_line(story):
+    with pytest.raises(ValueError, match=r"^story.* must .*$"):
+        trace_panel(simulate(NODES, 0.1), story=story)
+
+
+def test_labels_can_number_messages_and_a_final_silence_is_measured():
+    trace = simulate(NODES, 1, faults=[drop("A", "B", 2)])
+    history = narrate(trace, script={"labels": {"ball": "ball {n}"}})["history"]
+    assert [arrow["text"] for arrow in history["arrows"]] == ["ball 1", "ball 1", "ball 2: lost"]
+    assert history["rows"][-3]["gap"] == "973 ms of silence"
 
 
 def test_a_long_run_has_a_short_story():

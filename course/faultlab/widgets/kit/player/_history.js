@@ -41,9 +41,9 @@ function placeLabels(ctx, labels, columns) {
   const taken = columns.map(({ x }) => ({ x, y: 0, width: 14, height: 2 * ctx.height }));
   taken.push(...labels.filter(({ start }) => start).flatMap((route) => Array.from({ length: 31 }, (_, i) => ({ ...between(route.start, route.end, i / 30), width: 9, height: 9, route }))));
   for (const label of labels) {
-    const size = { width: widthOf(label.text, 600, ctx.narrow ? 12 : 14) + (label.kind === "message" ? 8 : 20), height: label.kind === "message" ? 18 : 24 };
+    const size = { width: widthOf(label.text, 600, ctx.narrow ? 12 : 14) + (label.kind === "message" ? 12 : 20), height: label.kind === "message" ? 18 : 24 };
     const outward = (size.width / 2 + 14) * (label.x < ctx.width / 2 ? -1 : 1);
-    const points = label.start ? [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8].map((share) => between(label.start, label.end, share)) : [0, -10, 10, -18].flatMap((dy) => [outward, -outward].map((dx) => ({ x: label.x + dx, y: label.y + dy })));
+    const points = label.start ? [0.4, 0.5, 0.3, 0.6, 0.7, 0.2].map((share) => between(label.start, label.end, share)) : [0, -10, 10, -18].flatMap((dy) => [outward, -outward].map((dx) => ({ x: label.x + dx, y: label.y + dy })));
     const boxes = points.map(({ x, y }) => ({ ...size, x: clamp(x, size.width / 2 + 6, ctx.width - size.width / 2 - 6), y }));
     const cost = (box) => taken.filter(({ route }) => route !== label).reduce((sum, other) => sum + overlap(box, other) * (other.route ? 1 : 20), 0);
     [label.box] = boxes.sort((a, b) => cost(a) - cost(b));
@@ -88,7 +88,7 @@ export function drawHistory(svg, { history, goal }, ctx, nodes) {
     const target = edge(arrow.to, arrow.from, due);
     const share = arrow.lost || level >= due ? 1 : (level - arrow.sent) / (due - arrow.sent);
     const preset = goal && presetFor(ctx, arrow);
-    return { ...arrow, start, y: start.y, end: between(start, target, reach), head: between(start, target, Math.min(share, reach)), share: arrow.lost ? 1 : Math.min(share, reach), preset, kind: preset ? "button" : "message" };
+    return { ...arrow, start, y: start.y, end: between(start, target, reach), head: between(start, target, Math.min(Math.max(share, 0.1), reach)), share: arrow.lost ? 1 : Math.min(share, reach), preset, kind: preset ? "button" : "message" };
   });
   const states = columns.flatMap((node) => rows.map((row, i) => {
     const changed = !narrow && (i === 0 || stateOf(ctx, node, row) !== stateOf(ctx, node, rows[i - 1]));
@@ -122,5 +122,7 @@ export function drawHistory(svg, { history, goal }, ctx, nodes) {
   mark(svg, "text", "time", { x: 14, y: top - 26, class: "fl-soft" }, narrow ? "" : words.time_down);
   centered(svg, "goal", goal ?? "", width / 2, 17, `${narrow ? "fl-strong" : "fl-big"} ${history.violated ? "fl-good" : ""}`);
   const says = ctx.arrived && history.columns.includes(step?.says?.node) && step.says;
-  callout(ctx, svg, "says", says.text, { x: clashes.length ? width / 2 : xOf(says.node), y: yOf(level) + (routes.some(({ lost, sent }) => lost && sent === level) ? pitch : 0) + 12, side: "below", tone: says.tone });
+  const near = [...routes, ...states].filter(begun).filter(({ box }) => box.y < yOf(level) + 66 && Math.abs(box.x - xOf(says.node)) < 160);
+  const clear = Math.max(yOf(level), ...near.map(({ box }) => box.y));
+  callout(ctx, svg, "says", says.text, { x: clashes.length ? width / 2 : xOf(says.node), y: Math.min(clear + 15, ctx.height - 44), side: "below", tone: says.tone });
 }

@@ -112,7 +112,9 @@ class Narrator:
         times = {0.0, *(one["at"] for one in steps)}
         arrows = list(self.arrows(times, complete=bool(scripted) or "goal" in script))
         scene = cluster(trace, self.fields) | (table(trace, *script["table"]) if "table" in script else {})
-        scene["messages"] = {n: [self.subject(self.sent.get(n, 0)), 1] for one in scripted for n in one["messages"]}
+        hues = {trace.nodes[who]: look.get("hue") or 1 for _event, who, look in scene["looks"]}
+        sends = {n: self.sent.get(n, 0) for one in scripted for n in one["messages"]}
+        scene["messages"] = {n: [self.subject(i), hues.get(self.rows[i][2], 1)] for n, i in sends.items()}
         if scripted:
             scene |= {"clock": True, "links": sorted({tuple(sorted(self.rows[i][2:4])) for i in self.sent.values()})}
         if diagram := history(trace, self.fields, sorted(times), arrows):
