@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Any
 
@@ -58,7 +58,7 @@ def checked(script: Any, nodes: Iterable[str]) -> Any:
     for key, value in (script or {}).items():
         match key, value:
             case "steps", [*steps]:
-                valid = all(_are_texts(one) and len(one) > 2 and cue(one[0]) and FLAGS >= {*one[3:]} for one in steps)
+                valid = all(_are_texts(one) and len(one) > 2 and cue(one[0]) and {*one[3:]} <= FLAGS for one in steps)
             case "labels" | "notes", dict():
                 valid = _are_texts([*value, *value.values()]) and (key == "labels" or all(map(cue, value)))
             case "table", [*texts, int()]:
