@@ -43,10 +43,10 @@ function placeLabels(ctx, labels, columns) {
   for (const label of labels) {
     const size = { width: widthOf(label.text, 600, ctx.narrow ? 12 : 14) + (label.kind === "message" ? 12 : 20), height: label.kind === "message" ? 18 : 24 };
     const outward = (size.width / 2 + 14) * (label.x < ctx.width / 2 ? -1 : 1);
-    const points = label.start ? [0.4, 0.5, 0.3, 0.6, 0.7, 0.2].map((share) => between(label.start, label.end, share)) : [0, -10, 10, -18].flatMap((dy) => [outward, -outward].map((dx) => ({ x: label.x + dx, y: label.y + dy })));
+    const points = label.start ? [0.4, 0.5, 0.3, 0.6, 0.7, 0.2, 0.8].map((share) => between(label.start, label.end, share)) : [0, -10, 10, -18].flatMap((dy) => [outward, -outward].map((dx) => ({ x: label.x + dx, y: label.y + dy })));
     if (label.start && ctx.narrow) points.push({ x: points[1].x, y: label.end.y + 4 });
     const boxes = points.map(({ x, y }) => ({ ...size, x: clamp(x, size.width / 2 + 6, ctx.width - size.width / 2 - 6), y }));
-    const cost = (box) => taken.filter(({ route }) => route !== label).reduce((sum, other) => sum + overlap(box, other) * (other.route ? 1 : 20), 20 * boxes.indexOf(box));
+    const cost = (box) => taken.filter(({ route }) => route !== label).reduce((sum, other) => sum + overlap(box, other) * (other.route ? 1 : 20), 0);
     [label.box] = boxes.toSorted((a, b) => cost(a) - cost(b));
     taken.push(label.box);
   }
