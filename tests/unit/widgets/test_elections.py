@@ -187,10 +187,10 @@ def test_a_control_that_is_not_there_is_named():
 
 def test_the_last_step_marks_the_fastest_range(whole):
     last, best = whole.view["guide"][-1], min(whole.view["graphs"]["levels"], key=lambda curve: curve["median"])
-    assert (last["row"], last["remark"]) == (best["name"], "Fastest")
+    assert last["row"] == best["name"]
 
 
 def test_short_timeouts_need_more_elections(whole):
-    starts, longest = whole.view["starts"], whole.view["graphs"]["levels"][4]
+    starts, longest = [one["starts"] for one in whole.view["replays"]], whole.view["graphs"]["levels"][4]
     assert len(starts[0]) > len(starts[4])
     assert 10 <= longest["ms"][(longest["runs"] - 1) // 2] - starts[4][-1] <= 20, "the vote takes one round trip"

@@ -190,7 +190,7 @@ def test_a_lie_on_a_path_that_does_not_exist_changes_nothing():
 
 
 def test_names_that_no_general_has_are_refused():
-    with pytest.raises(ValueError, match="no general named X when n = 4"):
+    with pytest.raises(ValueError, match=r"no general named X.* C, L1, L2, L3"):
         generals_panel(traitors=["X"])
 
 
@@ -251,3 +251,8 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 def test_the_key_step_points_at_the_liar():
     assert [one["says"]["node"] for one in generals_panel(traitors=["L2"]).view["guide"] if one["key"]] == ["L2"]
+
+
+def test_the_last_step_shows_the_same_lie_defeating_three_generals():
+    three = generals_panel().view["guide"][-1]["three"]
+    assert (three["decisions"]["L1"], three["ic2"]) == ("retreat", False)

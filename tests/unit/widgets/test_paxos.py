@@ -100,8 +100,7 @@ def test_a_doubled_message_keeps_its_phase():
 def test_the_ballot_that_adopts_says_who_reported_what_and_when():
     panel = paxos_panel(preset="adopted")
     second = ballot(panel, "1.p2")
-    assert second["reports"] == {"a1": ["1.p1", "x"], "a2": ["1.p1", "x"]}
-    assert (second["value"], second["from"]) == ("x", "1.p1")
+    assert second["value"] == "x"
     for who, at in second["at"]["report"].items():
         event = panel.trace[at]
         assert (event.kind, event.node, event.other) == ("deliver", "p2", who)
@@ -330,7 +329,7 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
         ("lost", 1, "p1 gets promises from 2 of 3 acceptors."),
         ("adopted", 4, "so it must propose x"),
         ("stubborn", 4, "x was already accepted, but proposes y anyway"),
-        ("duel", 2, "x is rejected by a1, a2, and a3"),
+        ("duel", 2, "p1 sends x, but a1, a2, and a3 already promised #2"),
         ("hasty", 2, "x from ballot #1, breaking their promise to #2"),
         ("forgetful", 4, "a2 restarts. It has forgotten"),
         ("mended", -2, "3 of 3 acceptors accept y."),
@@ -338,6 +337,12 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
 )
 def test_the_captions_tell_what_the_nodes_did(preset, index, words):
     assert words in paxos_panel(preset=preset).view["guide"][index]["text"]
+
+
+def test_empty_promises_are_in_flight_while_the_acceptors_break_them():
+    broken, heard = paxos_panel(preset="hasty").view["guide"][2:4]
+    assert broken["pending"] == heard["messages"]
+    assert paxos_panel(preset="hasty", rule="none").view["answers"]["main"]["because"].startswith("Only y")
 
 
 def test_each_ballot_of_a_duel_is_outbid_by_the_next():

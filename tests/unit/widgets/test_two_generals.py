@@ -93,7 +93,7 @@ def test_rules_that_cannot_be_read_are_refused_in_one_line(own):
 
 
 def test_a_message_that_there_is_not_is_refused():
-    with pytest.raises(ValueError, match=r"no message 3\. .* from 1 to 2"):
+    with pytest.raises(ValueError, match=r"no message 3\. Use 1 to 2"):
         two_generals_panel(2, lost=3)
 
 
@@ -114,7 +114,7 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 
 def test_the_captions_name_the_uncertain_general_and_the_risk():
-    _order, lost, _dawn, result = two_generals_panel().view["guide"]
+    lost, _dawn, same, result = two_generals_panel().view["guide"]
     assert "B can't tell whether his messenger arrived" in lost["text"]
-    assert result["blind"] == "B"
+    assert same["blind"] == "B" and result["longer"]["attackers"] == ["A"]
     assert two_generals_panel(lost=0).view["guide"][-1]["text"].endswith(f"is {0.8 * 0.2:.0%}.")

@@ -90,8 +90,8 @@ def _next_run(range_s: Range, broadcast_ms: int, seed: int) -> Iterator[None]:
 
 
 @lru_cache(maxsize=KEPT_MAX)
-def _starts_ms(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> list[float]:
-    """Replay the median run to find when each of its elections started. A livelock is cut off after a second."""
+def _replay(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> dict[str, Json]:
+    """Replay the median run to find its elections and their candidates. A livelock is cut off after a second."""
     known = _TIMES[range_s, broadcast_ms, seed][:runs]
     length_s = median_low(known) if median_low(known) < math.inf else 1.0
     run: Any = f"{seed}/{known.index(median_low(known))}/0"
@@ -99,11 +99,14 @@ def _starts_ms(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> list[
     nodes: dict[str, Any] = {name: partial(Survivor, i, range_s, []) for i, name in enumerate("BCDE", 1)}
     network = sim.Network(Uniform(broadcast_ms / 3000, broadcast_ms / 1500))
     trace = sim.simulate({"A": LastHeartbeat} | nodes, crash_s + length_s + 1e-6, seed=run, network=network)
-    won = max(one.detail[1] for one in trace.of("send") if one.detail[0] == "append_entries")
-    starts = {one.detail[1]: one.at_s for one in reversed(trace.of("send")) if one.detail[0] == "request_vote"}
-    return sorted(
-        round(1000 * (at_s - crash_s), 1) for term, at_s in starts.items() if term <= won or length_s not in known
-    )
+    won, winner = max((one.detail[1], one.node) for one in trace.of("send") if one.detail[0] == "append_entries")
+    terms: dict[int, dict[str, float]] = {}
+    for one in trace.of("send"):
+        if one.detail[0] == "request_vote" and (one.detail[1] <= won or length_s not in known):
+            terms.setdefault(one.detail[1], {}).setdefault(one.node, round(1000 * (one.at_s - crash_s), 1))
+    # Only D and E have logs long enough to win, so a term without either counts as waiting.
+    starts = sorted(min(one.values()) for one in terms.values() if one.keys() & {"D", "E"})
+    return {"starts": starts, "winner": winner, "rivals": list(next((t for t in terms.values() if len(t) > 1), ()))}
 
 
 def wanted(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> int:
@@ -153,8 +156,7 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Each lane is a typical run. Timers start just before the crash, and a node with a short log "
-                         "can't win."),
+            "reading": _("Each bar is a typical wait, from the crash until a node that can win asks for votes."),
             "featured": "broadcast_ms",
             "controls": [
                 choice("shown", _("Comparison"), "levels", shown, menu=True),
@@ -166,9 +168,8 @@ class ElectionsPanel(Panel):
                 *group(
                     _("All ranges"),
                     slider(
-                        "broadcast_ms", _("Round-trip time"), BROADCAST_MS, 3, 120, 3, _("ms"),
-                        help=_("Each message takes a random time between one-third and two-thirds of the round-trip "
-                               "time."),
+                        "broadcast_ms", _("Time to collect votes"), BROADCAST_MS, 3, 120, 3, _("ms"),
+                        help=_("Each message takes a random time between one-third and two-thirds of this."),
                     ),
                     slider("runs", _("Runs per range"), 100, 20, 400, 20),
                 ),
@@ -220,17 +221,14 @@ class ElectionsPanel(Panel):
     @staticmethod
     def _shortest() -> dict[str, Json]:
         options = [(str(place), range_text(range_s)) for place, range_s in enumerate(LEVELS_S)]
-        text = _("Votes take {ms} ms to collect. Which timeouts replace a crashed leader fastest?", ms=BROADCAST_MS)
+        text = _("When the leader crashes, each node waits a random timeout, then asks for votes, which takes about "
+                 "{ms} ms. Which timeouts give a new leader soonest?", ms=BROADCAST_MS)  # fmt: skip
         return question(text, options, name="level")
 
     @classmethod
     def _slow(cls) -> dict[str, Json]:
-        text = _(
-            "The round-trip time is {ms} ms, and election timeouts are {range}. How long does it typically take to "
-            "replace a crashed leader?",
-            ms=SLOW_BROADCAST_MS,
-            range=range_text(LEVELS_S[1]),
-        )
+        facts = {"ms": SLOW_BROADCAST_MS, "range": range_text(LEVELS_S[1])}
+        text = _("Votes take {ms} ms, and timeouts are {range}. How long does a new leader typically take?", **facts)
         return question(text, cls._when(), name="slow")
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
@@ -244,7 +242,7 @@ class ElectionsPanel(Panel):
         own = own_range(params)
         return {
             "graphs": {name: [curve(r, times[r], r == own) for r in rs] for name, rs in graphs.items()},
-            "starts": [_starts_ms(r, broadcast_ms, seed, needed[r]) for r in graphs[params["shown"]] if done == total],
+            "replays": [_replay(r, broadcast_ms, seed, needed[r]) for r in graphs[params["shown"]] if done == total],
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
             "conclusion": _("The simulation is still running."),
@@ -304,22 +302,13 @@ def _guide(params: Mapping[str, Json], times: Mapping[Range, Sequence[float]]) -
     """Uncover the usual timeouts, then the riskiest, and then the rest."""
     rows = SPREADS_S if params["shown"] == "spreads" else LEVELS_S
     safe, risky = map(range_text, (rows[-1], rows[0]))
-    fastest = range_text(min(rows, key=lambda one: median(times[one] or [math.inf])))
-    why = _("A timer that runs out before the votes return starts another election.")
-    result = step("", row=fastest, remark=_("Fastest"), tone="ok")
-    usual, trouble = _("A long wait"), _("Little time to vote")
-    if params["shown"] == "spreads":
-        usual, trouble = _("Timers far apart"), _("Votes keep splitting")
-        why = _("When timers run out together, each node votes for itself.")
+    last = min(rows, key=lambda one: median(times[one] or [math.inf]))
     if params["shown"] == "spreads" or params["broadcast_ms"] == SLOW_BROADCAST_MS:
         asked = rows[1] if params["shown"] == "levels" else rows[0]
-        result = step("", row=range_text(own_range(params) if own_range(params) in rows else asked))
-        result["remark"] = _("Our timeouts")
-    return [
-        step(line(rows[-1], times[rows[-1]]), rows=[safe], row=safe, remark=usual),
-        step(why, rows=[safe, risky], row=risky, remark=trouble, tone="failed", key=True),
-        result,
-    ]
+        last = own_range(params) if own_range(params) in rows else asked
+    why = _("With {range}, rivals time out before the first request reaches them. A split vote fails (✗).", range=risky)
+    usual = step(line(rows[-1], times[rows[-1]]), rows=[safe], row=safe)
+    return [usual, step(why, rows=[safe, risky], row=risky, key=True), step("", row=range_text(last))]
 
 
 def _by_when(times_s: Sequence[float]) -> str:
@@ -371,11 +360,8 @@ def line(range_s: Range, times_s: Sequence[float]) -> str:
 
 
 def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, total: int) -> str:
-    told = (
-        []
-        if done == total
-        else [_("The simulation is still running. Runs completed: {done} of {total}.", done=done, total=total)]
-    )
+    running = _("The simulation is still running. Runs completed: {done} of {total}.", done=done, total=total)
+    told = [running] if done < total else []
     told += [line(SPREADS_S[0], times[SPREADS_S[0]]), line(SPREADS_S[2], times[SPREADS_S[2]])]
     told += [_("Your range is {range}.", range=range_text(own)), line(own, times[own])]
     told.append(_("Times depend on the network. The Raft paper's round trip was about {ms} ms.", ms=BROADCAST_MS))
@@ -385,9 +371,10 @@ def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, tota
 def elections_words() -> dict[str, Json]:
     return {
         "x": _("Time without a leader (ms, log scale)"),
-        "stages": [_("Leader crashes"), _("A timer runs out"), _("An election may fail"), _("New leader")],
+        "roles": {"down": _("crashed"), "waiting": _("waits"), "rival": _("candidate"), "winner": _("new leader")},
+        "asks": _("Vote for me"),
         "timeout": _("Timeout"),
-        "waiting": _("timer"),
+        "waiting": _("wait"),
         "over": _("> {limit} s", limit=round(UNTIL_S)),
         "y": _("Election timeout"),
         "own": _("your range"),

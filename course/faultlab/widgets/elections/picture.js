@@ -1,14 +1,13 @@
 // A row for each range of election timeouts, with a bar for its median run. Explore has a dot for each run, and a line that reads
 // how many had a leader by then. While Python has not run everything yet, the picture asks for more.
 
-import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { clusterView } from "../kit/_cluster/view.js";
 import { axisX, clamp, draggable, logScale, mark, marks, paragraph, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
 const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };
 const X_MS = [20, 10000];
-const RACE = { top: 96, longestMs: 1000 };
-const STAGES = [{ down: true }, { hue: 1 }, { hue: "failed", text: "✗" }, { hue: "ok", text: "✓" }];
+const LONGEST_MS = 1000;
+const PLACES = { A: [0.5, 0.21], B: [0.13, 0.44], C: [0.87, 0.44], D: [0.25, 0.79], E: [0.75, 0.79] };
 const CURSOR_STEP = 1.05;
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
@@ -34,43 +33,53 @@ function drawRuns(g, curve, view, ctx) {
 function drawLane(g, { name, median }, starts, x, finished, ctx) {
   const end = x(median ?? Infinity);
   const edges = [x(0), ...starts.map(x).filter((px) => px < end), end];
-  mark(g, "text", "name", { x: 16, y: ctx.narrow ? -20 : 5, class: ctx.narrow ? "fl-node-title" : "fl-big" }, name);
-  mark(g, "rect", "track", { x: x(0), y: -14, width: x(Infinity) - x(0), height: 28, rx: 7, class: "fl-el-track" });
-  marks(g, "parts", edges.slice(0, finished ? -1 : 1), (_px, i) => `${i} ${finished}`, (one, left, i) => {
-    const election = median !== null && i === starts.length ? STAGES[3] : STAGES[2];
-    const { hue, text = ctx.words.waiting } = i ? election : STAGES[1];
+  mark(g, "text", "name", { x: 16, y: 5, class: ctx.narrow ? "fl-strong" : "fl-big" }, name);
+  marks(g, "parts", edges.slice(0, finished ? -1 : 1), (_px, i) => i, (one, left, i) => {
+    const election = median !== null && i === starts.length ? ["ok", "✓"] : ["failed", "✗"];
+    const [hue, text] = i ? election : [1, ctx.words.waiting];
     const width = Math.max(1, edges[i + 1] - left - 4);
-    setAttributes(one, { class: `fl-entry fl-hue-${hue} ${finished ? "fl-el-part" : ""}`, style: `animation-delay: ${3 * (left - x(0))}ms; animation-duration: ${3 * width}ms` });
-    mark(one, "rect", "box", { x: left, y: -13, width, height: 26, rx: 6 });
+    setAttributes(one, { class: `fl-entry fl-hue-${hue} ${i ? "fl-el-part" : ""}`, style: `animation-delay: ${5 * (left - edges[1])}ms; animation-duration: ${5 * width}ms` });
+    mark(one, "rect", "box", { x: left, y: -11, width, height: 22, rx: 6 });
     mark(one, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-node-title" }, widthOf(text, 600, 13) + 2 < width ? text : "");
   });
+  const best = ctx.step?.final && ctx.step.row === name && end < x(Infinity) - 40;
   const total = median === null ? ctx.words.over : ctx.say(ctx.words.ms, { ms: ctx.number(median) });
-  mark(g, "text", "total", { x: ctx.width - 14, y: 5, "text-anchor": "end", class: ctx.step?.tone === "ok" && ctx.step.row === name ? "fl-big fl-good" : "fl-big" }, finished ? total : "");
-  const at = end < ctx.width / 2 ? { x: end + 4, y: 0, side: "right", width: x(Infinity) - end } : { x: Math.max(end * 0.78, 186), y: -12 };
-  callout(ctx, g, "says", finished && ctx.step?.row === name && ctx.step.remark, { ...at, tone: ctx.step?.tone });
+  mark(g, "text", "total", { x: end + 6, y: best ? 9 : 5, class: best ? "fl-huge fl-good" : "fl-big" }, finished ? total : "");
 }
 
-function drawRace(view, ctx, svg) {
-  const { width } = ctx;
-  const curves = view.graphs[ctx.params.shown].slice(0, view.standard);
-  const longest = Math.min(RACE.longestMs, Math.max(...curves.map(({ median }) => median ?? Infinity)));
-  const left = ctx.narrow ? 16 : 132;
-  const x = (ms) => round(left + Math.min(1, ms / longest) * (width - left - 92));
-  marks(svg, "stages", STAGES, (_look, i) => i, (g, look, i) => {
-    setAttributes(g, { transform: `translate(${(i + 0.5) * width / 4} 26)`, "text-anchor": "middle" });
-    drawShape(g, { ...look, lead: true }, 22);
-    mark(g, "path", "clock", { d: i === 1 ? `${SHAPES.dot(0, 0, 13)}M0 -7V0l5 4` : "", class: "fl-el-clock" });
-    mark(g, "path", "next", { d: i ? `M${32 - width / 4} 0H-32m-6 -5l6 5l-6 5` : "", fill: "none", class: "fl-tick" });
-    paragraph(g, "name", ctx.words.stages[i], { x: 0, y: 41, width: width / 4 - 8, className: ctx.narrow ? "fl-strong" : "fl-node-title" });
+// The nodes of the current step's lane: a contested election at the key step, and otherwise the winner.
+function sceneOf(view, { step, words, params }) {
+  const { rivals = [], winner } = view.replays[view.graphs[params.shown].findIndex(({ name }) => name === step?.row)] ?? {};
+  const split = step?.key || winner === "A";
+  const nodes = Object.entries(PLACES).map(([name, place]) => {
+    const node = { name, text: name, place, hue: 1 };
+    if (name === "A") return { ...node, down: true, title: words.roles.down };
+    if (split && rivals.includes(name)) return { ...node, hue: "failed", title: words.roles.rival };
+    return !split && name === winner ? { ...node, hue: "ok", lead: true, crown: true, title: words.roles.winner } : { ...node, title: step ? "" : words.roles.waiting };
   });
-  mark(svg, "rect", "card", { y: RACE.top, width, height: ctx.height - RACE.top, rx: 12, class: "fl-card" });
-  mark(svg, "text", "title", { x: 16, y: RACE.top + 26, class: "fl-node-title fl-soft" }, ctx.narrow ? ctx.words.timeout : ctx.words.y);
-  mark(svg, "text", "unit", { x: width - 14, y: RACE.top + 26, "text-anchor": "end", class: "fl-node-title fl-soft" }, ctx.words.stroke);
-  marks(svg, "lanes", curves, ({ name }) => name, (g, curve, i) => {
-    setAttributes(g, { transform: `translate(0 ${round(ctx.height - 30 - (curves.length - 1 - i) * (ctx.narrow ? 248 : 192) / (curves.length - 1))})` });
+  const message = split ? { from: rivals[0], share: 0.7, hue: "failed", text: words.asks } : { from: winner, share: 1, hue: "ok" };
+  return { nodes, messages: [..."BCDE"].map((to) => ({ ...message, to })) };
+}
+
+const cluster = clusterView(sceneOf, { height: 340, narrowHeight: 226 });
+
+function drawRace(view, ctx, svg) {
+  const curves = view.graphs[ctx.params.shown].slice(0, view.standard);
+  const longest = Math.min(LONGEST_MS, Math.max(...curves.map(({ median }) => median ?? Infinity)));
+  const [inset, top, left] = ctx.narrow ? [0, 232, 104] : [ctx.width * 0.36, 0, 128];
+  const [width, pitch] = [ctx.width - inset, (ctx.height - top - 50) / curves.length];
+  const x = (ms) => round(left + Math.min(1, ms / longest) * (width - left - 80));
+  cluster.tick(view, { ...ctx, svg, width: ctx.narrow ? width : inset - 16 });
+  const card = mark(svg, "g", "race", { transform: `translate(${inset} ${top})` });
+  mark(card, "rect", "card", { width, height: ctx.height - top, rx: 12, class: "fl-card" });
+  mark(card, "text", "title", { x: 16, y: 26, class: "fl-node-title fl-soft" }, ctx.words.timeout);
+  mark(card, "text", "unit", { x: left, y: 26, class: "fl-node-title fl-soft" }, ctx.words.stroke);
+  marks(card, "lanes", curves, ({ name }) => name, (g, curve, i) => {
+    setAttributes(g, { transform: `translate(0 ${round(38 + (i + 0.5) * pitch)})` });
+    mark(g, "rect", "current", { x: 8, y: -pitch * 0.45, width: ctx.step?.row === curve.name ? width - 16 : 0, height: pitch * 0.9, rx: 8, class: "fl-el-track" });
     // Until the simulation is done, a lane shows only its minimum timeout.
-    const finished = view.starts[i] && ctx.revealed && (ctx.step?.rows?.includes(curve.name) ?? true);
-    drawLane(g, curve, view.starts[i] ?? [parseInt(curve.name, 10)], x, finished, ctx);
+    const finished = view.replays[i] && ctx.revealed && (ctx.step?.rows?.includes(curve.name) ?? true);
+    drawLane(g, curve, view.replays[i]?.starts ?? [parseInt(curve.name, 10)], x, finished, ctx);
   });
 }
 
@@ -107,7 +116,7 @@ function showStroke(parent, ctx) {
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => (ctx.simple && !ctx.narrow ? 380 : 456),
+  height: (_width, _view, ctx) => (ctx.simple && !ctx.narrow ? 350 : 456),
 
   build(panel) {
     panel.ctx.askForMore = () => queueMicrotask(() => { if (!panel.link.busy) panel.link.ask(panel.params); });

@@ -130,27 +130,22 @@ class EtcdPanel(Panel):
 
 
 def lane(run: Any, name: str) -> dict[str, Any]:
-    """One member: stretches [from, to, role, term], and the moments of signals, starts and candidacies.
+    """One member: stretches [from, to, role, term], and the moments of its candidacies.
 
     From the start to the first word in its log a member is still down.
     """
     stretches: list[list[Any]] = []
-    kills, restarts, candidacies = [], [], []
-    for event in run.of(ROLE, KILL, RESTART):
+    candidacies = []
+    for event in run.of(ROLE, KILL):
         if event.who != name:
             continue
-        if event.kind == RESTART:
-            restarts.append(event.at_s)
-            continue
-        if event.kind == KILL:
-            kills.append(event.at_s)
         if event.role in CANDIDATES:
             candidacies.append([event.at_s, event.term])
         role, term = (DOWN, None) if event.kind == KILL else (event.role, event.term)
         if stretches:
             stretches[-1][1] = event.at_s
         stretches.append([event.at_s, run.end_s, role, term])
-    return {"name": name, "stretches": stretches, "kills": kills, "restarts": restarts, "candidacies": candidacies}
+    return {"name": name, "stretches": stretches, "candidacies": candidacies}
 
 
 def gap_answer(length_s: float) -> str:
@@ -221,7 +216,7 @@ def _questions(limit_s: float) -> dict[str, dict[str, Any]]:
                 ("short", _("Under {s} s", s=text_number(GAPS_S[0][1], 1))),
                 ("timeouts", _("{a} to {b} s", a=text_number(GAPS_S[0][1], 1), b=text_number(GAPS_S[1][1]))),
                 ("long", _("{a} to {b} s", a=text_number(GAPS_S[1][1]), b=text_number(GAPS_S[2][1]))),
-                (VERY_LONG, _("Until the node restarts")),
+                (VERY_LONG, _("Until it restarts")),
             ],
             name="gap",
         ),
@@ -236,11 +231,7 @@ def _questions(limit_s: float) -> dict[str, dict[str, Any]]:
             name="alone",
         ),
         "lost": question(
-            _(
-                "The client gives up on a write if it gets no response within {s} s. How many of those writes are "
-                "applied anyway?",
-                s=text_number(limit_s, 1),
-            ),
+            _("Writes time out after {s} s. How many timed-out writes are applied anyway?", s=text_number(limit_s, 1)),
             [(NONE, _("None of the writes")), (SOME, _("Some of the writes")), (EVERY, _("All of the writes"))],
             name="lost",
         ),
@@ -256,10 +247,9 @@ def _words() -> dict[str, Any]:
             "pre-candidate": _("pre-vote, term {n}"),
             "down": _("killed"),
         },
-        "waiting": _("waiting {n} s"),
         "heartbeats": _("heartbeats"),
         "leader": _("Leader"),
-        "nobody": _("No leader for {n} s"),
+        "nobody": _("Waiting: {n} s"),
         "writes": _("Client writes"),
         "linearizable": _("Linearizable reads"),
         "serializable": _("Serializable reads"),
@@ -270,18 +260,19 @@ def _words() -> dict[str, Any]:
 def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
     killed_s = max(event.at_s for event in run.of(KILL) if event.at_s <= outage.to_s)
     says = {"node": outage.killed[0], "text": _("Goes silent"), "tone": "failed"}
-    steps = [step(_("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed)), killed_s, says=says)]
+    stopped = _("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed))
+    steps = [step(stopped, killed_s, says=says, travel_ms=500)]
     _old, new = led_before_and_after(run, outage)
     end_s = min(run.end_s, outage.to_s + AFTER_S)
     if new and not brief:
-        why, text = _("Without heartbeats, the followers wait out their timeouts."), _("Timer running out")
+        why, text = _("Nobody acts until the first follower's timer runs out."), _("First timer to run out")
         if len(outage.killed) > 1:
             why, text = _("One node of three is no majority, so it waits for a restart."), _("No quorum")
         steps.append(step(why, killed_s + 0.7 * (new.at_s - killed_s), key=True, says={"node": new.who, "text": text}))
         won = _("{node} times out, starts an election, and wins it.", node=new.who)
         began_s = max((at for at, _term in lane(run, new.who)["candidacies"] if at <= new.at_s), default=new.at_s)
-        says = {"node": new.who, "text": _("Elected in {ms} ms", ms=round(1000 * (new.at_s - began_s))), "tone": "ok"}
-        return [*steps, step(won, new.at_s, says=says), step("", end_s, says=says)]
+        vote = [new.at_s, _("Elected in {ms} ms", ms=round(1000 * (new.at_s - began_s)))]
+        return [*steps, step(won, new.at_s, vote=vote), step("", end_s, vote=vote)]
     explained = brief and outage == run.outages()[0]
     ringed = _("A cross is a write that timed out. A ring means that it was applied anyway.")
     return [*steps, step(ringed if explained else "", end_s, key=explained)]

@@ -1,18 +1,19 @@
 // A run of etcd: the cluster at the cursor, above a timeline of its leaders and the client's requests.
 
+import { callout } from "../kit/_callout.js";
 import { clusterView } from "../kit/_cluster/view.js";
 import { clamp, inLines, mark, marks, paragraph, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
-const CLUSTER_PX = 220;
-const PLACES = [[0.5, 0.33], [0.27, 0.65], [0.73, 0.65]];
+const CLUSTER_PX = 228;
+const PLACES = [[0.5, 0.33], [0.27, 0.63], [0.73, 0.63]];
 const NARROW_PLACES = [[0.5, 0.29], [0.13, 0.68], [0.87, 0.68]];
 
 // Only the question about losing the quorum involves reads.
 const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
-const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 120 + 42 * index : 108 + 30 * index);
-const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 24;
-const nowOf = (view, ctx) => (ctx.revealed ? ctx.time + 1e-9 : view.covered_s - 1e-3);
+const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 102 + 42 * index : 88 + 26 * index);
+const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 64;
+const nowOf = (view, ctx) => Math.max(ctx.revealed ? ctx.time + 1e-9 : 0, ctx.revealed && !ctx.simple ? 0 : view.covered_s - 1e-3);
 
 function sceneOf(view, ctx) {
   const now = nowOf(view, ctx);
@@ -20,11 +21,10 @@ function sceneOf(view, ctx) {
   const nodes = view.members.map(({ name, stretches, candidacies }, i) => {
     const [from, to, role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
     const note = ctx.say(ctx.words.roles[role], { n: term });
-    const node = { name, text: String(i + 1), title: name, note: ctx.simple ? note.split(",")[0] : note, place: (ctx.narrow ? NARROW_PLACES : PLACES)[i], hue: 1, lead: role === "leader", down: role === "down" };
-    if (role !== "follower" || from > killed || now < killed) return node;
+    const node = { name, text: String(i + 1), title: name, note: ctx.simple ? note.split(",")[0] : note, place: (ctx.narrow ? NARROW_PLACES : PLACES)[i], hue: 1, lead: role === "leader", crown: role === "leader", down: role === "down" };
     // The recording only has the length of a timeout that expired.
-    if (candidacies.some(([at]) => at === to)) node.timer = (to - now) / (to - killed);
-    return { ...node, note: ctx.say(ctx.words.waiting, { n: ctx.number(now - killed, 2, true) }) };
+    if (role === "follower" && from <= killed && killed <= now && candidacies.some(([at]) => at === to)) node.timer = (to - now) / (to - killed);
+    return node;
   });
   const messages = nodes.filter(({ lead }) => lead).flatMap((leader) => nodes.filter(({ down }) => !down).map(({ name }) => ({ from: leader.name, to: name, share: 1, hue: 1, text: ctx.words.heartbeats })));
   return { nodes, messages, links: nodes.map(({ name }, i) => ({ from: name, to: nodes.at(i - 1).name })) };
@@ -48,13 +48,16 @@ function drawSpan(g, [from, to], texts, hue, view, ctx) {
 
 function drawLeaders(g, view, ctx) {
   const terms = view.members.flatMap(({ name, stretches }) => stretches.filter(([, , role]) => role === "leader").map(([from, to]) => ({ name, from, to })));
-  drawTrack(g, ctx.words.leader, CLUSTER_PX + (ctx.narrow ? 40 : 27), ctx);
+  drawTrack(g, ctx.words.leader, CLUSTER_PX + 56, ctx);
   marks(g, "terms", terms.sort((a, b) => a.from - b.from), ({ from }) => from, (one, { name, from, to }, i) => {
     const next = Math.min(terms[i + 1]?.from ?? to, nowOf(view, ctx));
     const n = ctx.number(next - to, 2, true);
     drawSpan(mark(one, "g", "led"), [from, to], [name], 1, view, ctx);
     drawSpan(mark(one, "g", "none"), [to, next], [ctx.say(ctx.words.nobody, { n }), `${n} ${ctx.spec.labels.seconds}`], "failed", view, ctx);
   });
+  const [at, text] = ctx.step?.vote?.[0] <= nowOf(view, ctx) ? ctx.step.vote : [];
+  mark(g, "path", "vote", { d: text ? `M${round(ctx.x(at)) - 1} -14v28` : "", class: "fl-etcd-vote" });
+  callout(ctx, g, "says", text, { x: ctx.x(at) - 1, y: -14, tone: "ok" });
 }
 
 // A response is a dot, and a timeout is a cross, in a ring if the write was applied anyway.
@@ -71,7 +74,7 @@ function drawAttempts(g, attempts, view, ctx) {
 const cluster = clusterView(sceneOf, { height: CLUSTER_PX, narrowHeight: CLUSTER_PX });
 
 export const picture = {
-  height: (width, view, ctx) => bottomOf(ctx) + (ctx.simple ? 2 : 8 + 17 * inLines(view.source, width).length),
+  height: (width, view, ctx) => bottomOf(ctx) + (ctx.simple ? 2 : 6 + 17 * inLines(view.source, width).length),
   left: (_width, ctx) => (ctx.narrow ? 16 : Math.max(ctx.simple ? 0 : 172, ...rowsOf(ctx).map((row) => widthOf(ctx.words[row], 600, 13) + 32))),
   right: 16,
   cursor: (_view, ctx) => [ctx.simple ? bottomOf(ctx) : CLUSTER_PX, bottomOf(ctx)],
@@ -92,8 +95,8 @@ export const picture = {
       const to = Math.min(end, nowOf(view, ctx));
       const n = ctx.number(to - from, 2, true);
       const text = ctx.params.part === "whole" ? `${n} ${ctx.spec.labels.seconds}` : ctx.say(words.gap, { n });
-      mark(g, "path", "bracket", { d: `M${round(x(from))} ${CLUSTER_PX + 90}v-6H${round(x(to))}v6`, class: "fl-shape-failed" });
-      mark(g, "text", "length", { x: round(x((from + to) / 2)), y: CLUSTER_PX + 75, "text-anchor": "middle", class: `fl-wrong ${ctx.narrow || to < end ? "fl-big" : "fl-huge"}` }, text);
+      mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 49}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });
+      mark(g, "text", "length", { x: round(ctx.narrow && ctx.params.part !== "whole" ? ctx.width / 2 : x((from + end) / 2)), y: bottomOf(ctx) - 15, "text-anchor": "middle", class: `fl-wrong ${to < end ? "fl-big" : "fl-huge"}` }, text);
     });
     paragraph(svg, "source", ctx.simple ? "" : view.source, { x: 0, y: bottomOf(ctx) + 18, width: ctx.width, className: "fl-soft" });
   },

@@ -205,7 +205,7 @@ class GeneralsPanel(Panel):
             "question": self._what_do_they_do(),
             "controls": self._controls(),
             "views": {"run": _("Generals"), "heard": _("Messages"), "lies": _("All strategies")},
-            "reading": _("A traitor can say anything. Under Explore, click a general to switch his loyalty."),
+            "reading": _("The commander has sent his order. The loyal generals don't know who the traitor is."),
             "presets": self._presets(),
             "words": self._words(),
         }
@@ -229,7 +229,7 @@ class GeneralsPanel(Panel):
             preset(
                 "lieutenant",
                 _("4 generals, lying lieutenant"),
-                _("With four generals, two true reports outvote one lie. With three, it would be a tie."),
+                _("With only three generals, one lie makes a tie, and L1 retreats against a loyal order."),
             ),
             preset(
                 "commander",
@@ -307,16 +307,16 @@ class GeneralsPanel(Panel):
             "from": _("from {name}"),
             "decisions": {ATTACK: _("attacks"), RETREAT: _("retreats")},
             "votes": _("{name} hears"),
-            "undecided": _("Undecided"),
+            "sizes": [[_("4 generals"), _("2:1, obeyed")], [_("3 generals"), _("1:1, disobeyed")]],
             "hears": _("Recipient"),
-            "how": _("On the Messages tab, click a traitor's message to change it."),
+            "how": _("Click a general to switch his loyalty, or a traitor's message to change it."),
             "is_lie": _("this is a lie"),
             "change": _("click to change"),
             "new": _("new order"),
             "seen": _("Orders seen: {orders}"),
             "none_seen": _("no orders"),
             "ic1": _("They disagree."),
-            "ic2": _("A loyal commander is disobeyed."),
+            "ic2": _("Is disobeyed"),
             "conditions": [
                 _("All loyal lieutenants make the same decision."),
                 _("Loyal lieutenants obey a loyal commander."),
@@ -326,9 +326,7 @@ class GeneralsPanel(Panel):
             "others": _("Find a violation"),
             "opposite": _("Always lie"),
             "truth": _("Never lie"),
-            "table": _(
-                "Results for n generals with up to m traitors: ✓ consensus is guaranteed, ✗ traitors can break it."
-            ),
+            "table": _("For n generals with up to m traitors: ✓ consensus is guaranteed, ✗ traitors can break it."),
             "cell": _("n = {n}, m = {m}: {word}"),
             "cell_true": _("consensus is guaranteed"),
             "cell_false": _("traitors can break consensus"),
@@ -342,19 +340,11 @@ class GeneralsPanel(Panel):
         s = Scenario(params)
         run, said = s.outcome, s.said()
         trees = {name: run.tree(name) for name in s.names[1:]} if s.kind == ORAL else None
-        return {
-            "n": s.count,
+        return _camp(s) | {
             "m": s.m,
             "kind": s.kind,
-            "order": s.order,
-            "names": s.names,
-            "traitors": sorted(s.traitors),
-            "said": said,
             "trees": trees,
             "known": {name: list(orders) for name, orders in run.known.items()},
-            "decisions": dict(run.decisions),
-            "ic1": run.ic1,
-            "ic2": run.ic2,
             "all": against_all(s),
             "opposite": as_list(model.oral(s.count, s.m, s.traitors, s.order, model.opposite).lies),
             "table": table_of(s.kind),
@@ -367,10 +357,15 @@ class GeneralsPanel(Panel):
         }
 
 
+def _camp(s: Scenario) -> dict[str, Any]:
+    verdict = {"decisions": dict(s.outcome.decisions), "ic1": s.outcome.ic1, "ic2": s.outcome.ic2}
+    return verdict | {"n": s.count, "names": s.names, "traitors": sorted(s.traitors), "said": s.said()}
+
+
 def _guide(s: Scenario) -> list[Step]:
     rounds = [
         _("The commander sends his order to each lieutenant."),
-        _("Each lieutenant tells the others which order he got from the commander."),
+        _("Each loyal lieutenant tells the others which order he got."),
         _("Each lieutenant tells the others what he heard in round 2, and from whom."),
     ]
     rule = _("The majority wins, and a tie means retreat.")
@@ -378,15 +373,18 @@ def _guide(s: Scenario) -> list[Step]:
         rounds[1:] = [_("A lieutenant who receives a new order signs it and forwards it to the others.")] * M_MAX
         rule = _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats.")
     steps = [step(text, round=n, honest=n == 2) for n, text in enumerate(rounds[: s.m + 1], 1)]
-    steps[0]["says"] = {"node": COMMANDER, "text": _("Gives the order")}
     if liars := [one["path"][-1] for one in s.said() if one["lie"] and len(one["path"]) == 2]:
         says = {"node": liars[0], "text": _("Tells a lie"), "tone": "failed"}
-        text = _("{name} misreports the order, and the others can't tell who is lying.", name=liars[0])
+        text = _("{name} lies. For all the others know, the commander may have lied to {name}.", name=liars[0])
         steps.insert(2, step(text, round=2, lying=True, says=says))
     steps[-1]["key"] = True
     if s.kind == SIGNED or not liars:
         steps[-1]["text"] += f" {rule}"
-    return [*steps, step("")]
+    if (s.count, s.m, s.kind, s.order, liars) == (4, 1, ORAL, ATTACK, ["L3", "L3"]) and len(s.traitors) == 1:
+        three = Scenario({"n": 3, "m": 1, "kind": ORAL, "order": ATTACK} | _case(["L2"], _all_say(4, ["L2"], RETREAT)))
+        return [*steps[1:], step(_("Two true reports outvote one lie.")), step("", three=_camp(three))]
+    # The opening picture already shows round 1.
+    return [*(steps[1:] or steps), step("")]
 
 
 def _case(traitors: list[str], lies: Mapping[Entry, Any]) -> dict[str, Any]:
@@ -405,9 +403,7 @@ def _in_round_2(lies: Mapping[Entry, Any]) -> dict[Entry, Any]:
 
 def notice(s: Scenario, params: Mapping[str, Any]) -> str | None:
     if int(params["m"]) > s.m:
-        return _(
-            "With n = {n}, the protocol supports at most m = {m}. Add generals to use a higher m.", n=s.count, m=s.m
-        )
+        return _("With n = {n}, the protocol supports at most m = {m}.", n=s.count, m=s.m)
     return None
 
 
@@ -426,14 +422,9 @@ def answers(s: Scenario) -> dict[str, Any]:
     values = set(decided.values())
     good = cell(s.kind, s.count, s.m) if s.m else withstands(s.count, 0, plots=PLOTS[s.kind])
     values_of = {"n": s.count, "m": s.m}
+    because = _("With n = {n} and m = {m}, traitors can break consensus. It takes n > 3m, or signatures.", **values_of)
     if good:
-        because = _(
-            "With n = {n} and m = {m}, no choice of traitors and no set of lies can break consensus.", **values_of
-        )
-    else:
-        because = _(
-            "With n = {n} and m = {m}, traitors can break consensus. Without signatures, you need n > 3m.", **values_of
-        )
+        because = _("With n = {n} and m = {m}, no traitors and no lies can break consensus.", **values_of)
     return {
         "decide": outcome(values.pop() if len(values) == 1 else "differ", _decisions(s)),
         "any": outcome("no" if good else "yes", because),
@@ -522,14 +513,8 @@ def generals_panel(
     """
     names = sorted(model.generals(n)[-1:] if traitors is None else traitors)
     if strangers := set(names) - set(model.generals(n)):
-        raise ValueError(
-            _(
-                "There's no general named {name} when n = {n}. Use C for the commander and L1, L2, and "
-                "so on for the lieutenants.",
-                name=min(strangers),
-                n=n,
-            )
-        )
+        known = ", ".join(model.generals(n))
+        raise ValueError(_("There's no general named {name}. Use one of: {known}.", name=min(strangers), known=known))
     told = lies if lies is not None else model.oral(n, min(m, n - 2), names, order, model.opposite).lies
     chosen = {"n": n, "m": str(m), "order": order, "kind": SIGNED if signed else ORAL}
     return GeneralsPanel(**(chosen | params), traitors=as_traitors(names), lies=as_list(told))

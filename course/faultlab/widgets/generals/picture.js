@@ -5,9 +5,9 @@ import { clusterView } from "../kit/_cluster/view.js";
 import { clamp, html, inLines, line, makePressable, mark, marks, paragraph, round, same, setAttributes, widthOf } from "../kit/drawing.js";
 
 const TREE = { left: 1, top: 24, height: 398, leaf: 24, inner: 46, between: 4 };
-const HUES = { attack: 1, retreat: "failed" };
+const HUES = { attack: 1, retreat: 2 };
 // With the fourth general inside a triangle, no arrows cross.
-const TRIANGLE = { C: [0.5, 0.17], L1: [0.13, 0.82], L2: [0.87, 0.82], L3: [0.5, 0.53] };
+const TRIANGLE = { C: [0.5, 0.21], L1: [0.13, 0.8], L2: [0.87, 0.8], L3: [0.5, 0.55] };
 const CAMP = { height: 368, narrowHeight: 264 };
 const ROW = 26;
 const TABLE = { left: 70, top: 128, cell: 80, row: 40 };
@@ -98,9 +98,9 @@ function generalOf(name, view, ctx, decided) {
   const press = (ctx.revealed || !ctx.simple) && { label, act: () => toggleTraitor(name, view, ctx) };
   const node = { name, text: name, press, place: view.n <= 4 && TRIANGLE[name] };
   if (traitor) return { ...node, title: words.traitor, hue: "failed", lead: true };
-  if (name === "C") return { ...node, title: words.commander, hue: 1, lead: true };
+  if (name === "C") return { ...node, title: ctx.narrow && ctx.step?.three ? "" : words.commander, hue: 1, lead: true };
   if (!decided) return { ...node, title: words.lieutenant, hue: 1 };
-  return { ...node, title: words.decisions[view.decisions[name]], hue: view.ic1 && view.ic2 ? "ok" : 0 };
+  return { ...node, title: words.decisions[view.decisions[name]], hue: view.ic1 && view.ic2 ? "ok" : HUES[view.decisions[name]] };
 }
 
 // The lies of a round arrive one step after its true reports.
@@ -110,13 +110,13 @@ function campOf(view, ctx) {
   const { words } = ctx;
   const { step, last, lieutenant } = looking(view, ctx);
   // In a large camp, the arrows follow one lieutenant. If a sender told him several things, the arrow shows a lie, or else the first.
-  const followed = ({ path, to }) => (view.n > 4 ? step === 1 || to === lieutenant : path.length === 1 || !view.traitors.includes(to));
+  const followed = ({ path, to }) => (view.n > 4 ? step === 1 || to === lieutenant : path.length === 1 || ctx.step?.honest || !view.traitors.includes(to));
   const current = ({ path, lie }) => !ctx.step?.round || (path.length === step && (lie || !ctx.step.lying));
   const said = view.said.filter((m) => (m.says.length || m.lie) && followed(m) && hasArrived(m, step, ctx) && current(m));
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
   const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, text: inWords(says, ctx), hue: HUES[says[0]] }));
   const decided = ctx.revealed && step === last;
-  const verdict = ["ic2", "ic1"].find((name) => decided && !view[name]);
+  const verdict = ["ic2", "ic1"].find((name) => decided && !view[name] && !ctx.step?.three);
   const nodes = view.names.map((name) => generalOf(name, view, ctx, decided));
   const links = view.n > 4 ? [] : view.names.flatMap((from, i) => view.names.slice(i + 1).map((to) => ({ from, to })));
   return { nodes, links, messages, says: verdict ? { node: view.ic2 ? lieutenant : "C", text: `✗ ${words[verdict]}`, tone: "failed" } : ctx.step?.says };
@@ -135,18 +135,31 @@ function drawCard(g, name, view, ctx, { width, height }) {
   mark(g, "text", "title", { x: width / 2, y: 25, class: "fl-big" }, ctx.say(ctx.words.votes, { name }));
   marks(g, "votes", votes, (_vote, i) => i, (slot, [message, order], i) => {
     const [arrived, from] = [hasArrived(message, step, ctx), message.path.at(-1)];
-    setAttributes(slot, { transform: `translate(0 ${36 + i * pitch})`, class: arrived ? `fl-entry fl-hue-${HUES[order]}` : "fl-generals-empty" });
+    setAttributes(slot, { transform: `translate(0 ${36 + i * pitch})`, class: arrived ? `fl-generals-vote fl-hue-${HUES[order]}` : "fl-generals-empty" });
     mark(slot, "rect", "box", { x: 14, width: width - 28, height: pitch * 0.82, rx: 8 });
-    mark(slot, "text", "vote", { x: width / 2, y: pitch * 0.41 + 5, class: width > 170 && pitch > 24 ? "fl-big" : "fl-strong" }, arrived ? `${from}: ${ctx.words.orders[order]}` : ctx.say(ctx.words.from, { name: from }));
+    mark(slot, "text", "vote", { x: width / 2, y: pitch * 0.41 + 5, class: width > 170 && pitch > 24 ? "fl-big" : "fl-strong" }, arrived ? `${from}: ${GLYPH[order]} ${ctx.words.orders[order]}` : ctx.say(ctx.words.from, { name: from }));
   });
   const won = votes.filter(([, order]) => order === view.decisions[name]).length;
   const decision = `${ctx.words.orders[view.decisions[name]]} ${tree ? `${won}:${votes.length - won}` : ""}`;
   const look = `${!ctx.narrow && widthOf(decision, 700, 26) < width - 16 ? "fl-huge" : "fl-big"} ${view.ic1 && view.ic2 ? "fl-good" : "fl-wrong"}`;
-  const decided = ctx.revealed && step === last;
-  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: decided ? look : "fl-node-title fl-soft" }, decided ? decision : ctx.words.undecided);
+  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: look }, ctx.revealed && step === last ? decision : "");
 }
 
 const camp = clusterView(campOf, CAMP);
+
+const smallCamp = clusterView(campOf, { height: 316, narrowHeight: 226 });
+
+// The same lie among four generals and among three.
+function drawSizes(view, ctx) {
+  const [width, height] = ctx.narrow ? [ctx.width, 222] : [ctx.width / 2 - 6, ctx.height];
+  marks(ctx.svg, "sizes", ctx.words.sizes, String, (g, [title, result], i) => {
+    setAttributes(g, { transform: ctx.narrow ? `translate(0 ${i * (height + 6)})` : `translate(${i * (width + 12)} 0)` });
+    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
+    mark(g, "text", "title", { x: 16, y: 30, class: "fl-big" }, title);
+    mark(g, "text", "result", { x: width - 16, y: ctx.narrow ? 30 : 34, "text-anchor": "end", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${i ? "fl-wrong" : "fl-good"}` }, result);
+    smallCamp.tick(i ? { ...view, ...ctx.step.three } : view, { ...ctx, width, svg: mark(g, "g", "camp", { transform: `translate(0 ${ctx.narrow ? -14 : 46})` }) });
+  });
+}
 
 function drawCamp(view, ctx) {
   const { names, lieutenant } = looking(view, ctx);
@@ -159,6 +172,8 @@ function drawCamp(view, ctx) {
     drawCard(g, name, view, ctx, card);
   });
 }
+
+const drawRun = (view, ctx) => marks(ctx.svg, "run", [Boolean(ctx.step?.three)], String, (svg, both) => (both ? drawSizes : drawCamp)(view, { ...ctx, svg }));
 
 // ---- what one lieutenant hears
 
@@ -216,28 +231,11 @@ function drawHeard(g, node, message, { view, ctx, look, width, height }) {
   mark(g, "text", "sender", { x: 7, y: base, class: "fl-strong" }, sender);
   mark(g, "text", "glyph", { x: from, y: base, class: lookOf(message.says) }, glyphs(message.says));
   mark(g, "text", "heard", { x: from + 16, y: base }, widthOf(`${sender} ▲ ${text}`, 600) + 18 <= width ? text : "");
-  drawVotes(g, node, { ctx, width, shown: inner && look.step === look.last });
+  const votes = [node.heard, ...node.children.map((child) => child.value)];
+  const tally = Object.keys(GLYPH).map((order) => votes.filter((vote) => vote === order).length + GLYPH[order]).join(" ");
+  const result = `${tally} → ${width > 150 ? ctx.words.orders[node.value] : GLYPH[node.value]}`;
+  mark(g, "text", "votes", { x: 7, y: 35, class: `fl-answer fl-strong fl-generals-${node.value}` }, inner && look.step === look.last ? result : "");
   changeable(g, message, "fl-generals-heard", { view, ctx });
-}
-
-// The second line of a node that passes something on: the votes, and what the lieutenant concludes from them. Where there is
-// little room, the votes are counted.
-function drawVotes(g, node, { ctx, width, shown }) {
-  const votes = shown ? [node.heard, ...node.children.map((child) => child.value)] : [];
-  const group = mark(g, "g", "votes", { class: "fl-answer", display: shown ? null : "none" });
-  const pitch = 13;
-  const counted = ["attack", "retreat"].map((order) => [order, votes.filter((vote) => vote === order).length])
-    .filter(([, n]) => n).map(([order, n]) => [order, `${n}${GLYPH[order]}`]);
-  const roomy = votes.length * pitch + 42 <= width;
-  let x = roomy ? 7 : 5;
-  marks(group, "each", roomy ? votes.map((vote) => [vote, GLYPH[vote]]) : counted, (_vote, i) => i, (one, [vote, text]) => {
-    mark(one, "text", "glyph", { x, y: 35, class: `fl-generals-${vote}` }, text);
-    x += roomy ? pitch : 19;
-  });
-  mark(group, "text", "so", { x, y: 35, class: "fl-soft" }, "→");
-  mark(group, "text", "value", { x: x + 13, y: 35, class: `fl-strong fl-generals-${node.value}` }, GLYPH[node.value] ?? "");
-  const word = ctx.words.orders[node.value] ?? "";
-  mark(group, "text", "word", { x: x + 28, y: 35, class: "fl-strong" }, x + 32 + widthOf(word, 600) <= width ? word : "");
 }
 
 // Signed messages: the chains that reach him, and which order is new in each.
@@ -300,7 +298,7 @@ function drawTable(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: (_width, _view, ctx) => (ctx.narrow ? 450 : 368), draw: drawCamp },
+    run: { height: (_width, _view, ctx) => (ctx.narrow ? 450 : 368), draw: drawRun },
     heard: {
       height: TREE.top + TREE.height + 20,
       // One group for each kind of messages, so that the other leaves nothing behind.

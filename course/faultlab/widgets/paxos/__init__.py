@@ -201,16 +201,8 @@ def acceptors_of(trace: Trace) -> list[str]:
 
 
 def main_question(text: str = "") -> Json:
-    options = [
-        ("first", _("Only x")),
-        ("other", _("A value other than x")),
-        ("none", _("No value in this run")),
-        ("two", _("Two different values")),
-    ]
-    return question(
-        text or _("The first client wants x. Which value is chosen?"),
-        options,
-    )
+    options = [("first", _("Only x")), ("other", _("Only a rival value")), ("none", _("No value at all"))]
+    return question(text or _("The first client wants x. Which value is chosen?"), [*options, ("two", _("Two values"))])
 
 
 def controls() -> list[dict[str, Json]]:
@@ -324,9 +316,9 @@ def _duels() -> Iterator[dict[str, Json]]:
     yield preset(
         "duel",
         _("Competing proposers"),
-        _("Each proposer outbids the other before its accept arrives. This is a livelock."),
-        main_question(_("Promises take {need} ms to collect, and p1 and p2 take turns starting a ballot "
-                        "every {ms} ms. Which value is chosen?", need=2 * LATENCY_MS, ms=DUEL_APART_MS)),
+        _("Each ballot is outbid before its value arrives, over and over. This is a livelock."),
+        main_question(_("A ballot collects promises for {need} ms, then sends its value. A rival ballot starts "
+                        "every {ms} ms. Which value wins?", need=2 * LATENCY_MS, ms=DUEL_APART_MS)),
         backoff_ms=0,
         **duel,
     )  # fmt: skip
@@ -366,8 +358,8 @@ def _broken() -> Iterator[dict[str, Json]]:
     yield preset(
         "hasty",
         _("Bug: broken promise"),
-        _("The acceptors accept x after promising p2 to reject lower ballots, so p2 never learns about x."),
-        main_question(_("p1 wants x, p2 wants y, and acceptors ignore their promises. Which value is chosen?")),
+        _("Had the acceptors kept their promise, only y would have been chosen."),
+        main_question(_("A value is chosen if 2 of 3 accept it. These acceptors break promises. What is chosen?")),
         apart_ms=DUEL_APART_MS,
         until_ms=SHORT_MS,
         rule="comparison",
@@ -399,11 +391,10 @@ def main_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
     replies = [event.detail[1] for event in trace.of("reply")]
     winners = {shown(b.value): _numbered(opened)[b.ballot] for b in reversed(opened) if b.is_chosen}
     values = set(winners) | set(map(shown, replies))
-    if len(winners) > 1:
-        listed = ", ".join(_("{value} in ballot {ballot}", value=v, ballot=b) for v, b in sorted(winners.items()))
-        return outcome("two", _("Quorums accepted different values: {values}. That violates agreement.", values=listed))
     if len(values) > 1:
-        because = _("Agreement is violated: {values} each count as chosen.", values=", ".join(sorted(values)))
+        because = _(
+            "Different values are chosen ({values}), which violates agreement.", values=" ≠ ".join(sorted(values))
+        )
         return outcome("two", because)
     if not winners:
         return outcome("none", _("No ballot gets a majority to accept its value."))
@@ -514,18 +505,12 @@ def flow(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) -> 
 
 
 def ballot_json(view: BallotView) -> dict[str, Json]:
-    reports = {
-        who: ["" if ballot == model.NO_BALLOT else name_of(ballot), shown(value)]
-        for who, (ballot, value) in view.reports.items()
-    }
     return {
         "name": name_of(view.ballot),
         "order": list(view.ballot),
         "proposer": view.proposer,
         "at": view.at,
-        "reports": reports,
         "value": shown(view.value),
-        "from": "" if view.taken_from == model.NO_BALLOT else name_of(view.taken_from),
         "chosen": view.chosen_at,
     }
 
@@ -621,7 +606,9 @@ def words() -> dict[str, Json]:
         "promises": _("Promised"),
         "accepts": _("Accepted"),
         "conflict": _("Conflict: {values}"),
-        "broke": _("Broke a promise"),
+        "phases": [_("{name} collects promises"), _("sends {value}")],
+        "rejected": _("{value} is rejected"),
+        "ms": _("{ms} ms"),
         "needs": _("needs {q} of {total}"),
         "chosen": _("{value} is chosen"),
     }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from typing import Any
 
 from faultlab.i18n import _
@@ -34,7 +35,6 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
         if voted and trace.changes.get(fault.last, {}).get("accepted_ballot") == NO_BALLOT:
             fault.text += " " + _("It has forgotten what it accepted.")
             fault.spot, fault.key = f"node-{fault.node}", True
-    callouts = {}
     for ballot in [one for one in ballots if one in first or one in winners]:
         # The cards show the replies, so they only get steps where they matter.
         kinds = {"prepare", "accept"}
@@ -46,13 +46,15 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
                 if kind == "accept" and ballot in winners and ballot.chosen_at > min(w.chosen_at for w in winners):
                     says = _says(ballot.proposer, _("A second winner"), "failed")
                 numbers = [trace.rows[event][4] for event in ends]
-                callouts[ends[-1]] = says
                 key = says["tone"] == "failed" and not any(one.key for one in moments)
                 key |= kind == "promise" and (len(ballots) == 1 or ballot.taken_from != NO_BALLOT)
-                moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], key=key, messages=numbers))
+                moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], key=key, messages=numbers, says=says))
     labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
     cards = [_card(trace, one, names) for one in ballots]
-    steps = [one | {"says": callouts.get(one["events"][1])} for one in guide(trace, moments)]
+    steps = guide(trace, moments)
+    promised = {one.number: one.at_s for one in trace.of("send") if one.number in sent and one.detail[0] == "promise"}
+    for one, following in pairwise(steps):
+        one["pending"] = [n for n in following["messages"] if promised.get(n, one["at"]) < one["at"]]
     if steps and steps[-1]["says"]:
         steps[-1]["text"] = ""
     return {"cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": cards}, "guide": steps}
@@ -76,7 +78,7 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names
     if kind == "prepare":
         text = _("{node} starts ballot {ballot} and asks for promises to reject lower ballots.", **facts)
         if NO_BALLOT < promised < ballot.ballot and ballot.at.get("promise"):
-            text = _("{node} starts the higher ballot {ballot}, so the acceptors promise it instead.", **facts)
+            text = _("{node} starts ballot {ballot}, and acceptors promise to reject lower ones.", **facts)
             return text, _says(node, _("Outbids {ballot}", ballot=names[promised]))
         return text, _says(node, _("Goes first") if promised == NO_BALLOT else "")
     if kind == "accepted":
@@ -84,16 +86,19 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names
         return text, _says(node, "")
     if kind == "promise":
         text = _("{node} gets promises from {count} of {total} acceptors.", **facts)
+        if ballot.taken_from == NO_BALLOT and any(before[name].get("accepted_value") for name in senders):
+            text = _("These promises left before any value was accepted, so {node} is free to send {value}.", **facts)
+            return text, _says(node, _("Gets outdated news"))
         heard = _("Hears of no value") if ballot.taken_from == NO_BALLOT else _("Hears of an earlier value")
         return f"{text} {_proposal(ballot)}".strip(), _says(node, heard)
     facts |= {"count": len(ballot.accepted_by), "higher": names[promised]}
     text = _("{count} of {total} acceptors accept {value}.", **facts)
     if not ballot.is_chosen and (refused := sorted(ballot.at.get("refused in 2", ()))):
-        text = _("{value} is rejected by {names}, which promised a higher ballot.", names=listed(refused), **facts)
+        text = _("{node} sends {value}, but {names} already promised {higher}.", names=listed(refused), **facts)
         return text, _says(node, _("Too late for {ballot}", **facts), "failed")
     if any(_promise(before[name]) > ballot.ballot for name in ballot.accepted_by):
         text = _("Acceptors take {value} from ballot {ballot}, breaking their promise to {higher}.", **facts)
-        return text, _says(node, _("Should have been rejected"), "failed")
+        return text, _says(min(ballot.accepted_by), _("Breaks its promise"), "failed")
     return text, _says(node, _("Has a majority") if ballot.is_chosen else "", "ok")
 
 
@@ -120,6 +125,8 @@ def _label(body: Any, names: Names) -> tuple[str, int | str]:
         return f"{kind} {names[ballot]}: {value}", HUES.get(value, 0)
     if kind == "promise" and body[-1] is not None:
         return _("promise: I accepted {value}", value=value), HUES.get(value, 0)
+    if kind == "promise":
+        return _("promise: no value yet"), HUES.get(ballot[1], 0)
     return f"{kind} {names[ballot]}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
 
 
@@ -137,17 +144,16 @@ def _looks(trace: Trace, ballots: Sequence[BallotView], name: str) -> Iterator[t
                 look |= {"title": _("accepted {value}", value=shown(value)), "hue": HUES.get(shown(value))}
             yield event, look if ballot != NO_BALLOT else {}
         elif any(one.at.get("refused in 2", {}).get(name) == event for one in ballots):
-            yield event, look | {"title": _("✗ rejects")}
+            yield event, look | {"title": _("✗ rejects"), "hue": "failed"}
         elif "chosen" in changed:
             learned = {"title": _("learned: {value} won", value=shown(changed["chosen"])), "note": _("proposer")}
             yield event, learned if changed["chosen"] is not None else {}
 
 
 def _card(trace: Trace, ballot: BallotView, names: Names) -> dict[str, Any]:
-    """A ballot's name and hue, its fate, the event that settled it, and whether it won through a broken promise."""
+    """A ballot's name and hue, its fate, and the event that settled it."""
     card = {"name": names[ballot.ballot], "hue": HUES.get(ballot.proposer), "ended": None}
     if ballot.is_chosen:
-        card["broken"] = _promise(trace.state(ballot.chosen_at - 1)[trace.rows[ballot.chosen_at][2]]) > ballot.ballot
         return card | {"ended": ballot.chosen_at, "fate": _("{value} is chosen", value=shown(ballot.value))}
     for name, event in (ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {})).items():
         card |= {"ended": event, "fate": _("Outbid by {ballot}", ballot=names[_promise(trace.state(event)[name])])}
@@ -158,12 +164,14 @@ def _cluster(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
     acceptors = acceptors_of(trace)
     proposers = [name for name in trace.nodes if name not in acceptors]
     nodes: dict[str, Any] = {}
+    # A duel leaves room for a timeline under the nodes.
+    duel = (len(proposers), len(acceptors)) == (2, 3) and len(ballots) > 3 and not any(b.accepted_by for b in ballots)
     for i, name in enumerate(proposers):
         look = {"title": _("proposer"), "note": _("wants {value}", value=VALUES[i]), "hue": i + 1, "lead": True}
-        nodes[name] = look | {"place": [(i + 0.5) / len(proposers), 0.27]}
+        nodes[name] = look | {"place": [(i + 0.5) / len(proposers), 0.205 if duel else 0.27]}
     for i, name in enumerate(acceptors):
         # Five labels don't fit side by side on a phone.
         level = 0.66 if len(acceptors) > 3 and i % 2 == 0 else 0.78
-        nodes[name] = {"title": _("acceptor"), "place": [(i + 0.5) / len(acceptors), level]}
+        nodes[name] = {"title": _("acceptor"), "place": [(i + 0.5) / len(acceptors), 0.525 if duel else level]}
     looks = [[at, who, look] for who, name in enumerate(trace.nodes) for at, look in _looks(trace, ballots, name)]
-    return {"nodes": nodes, "links": [[one, other] for one in proposers for other in acceptors], "looks": looks}
+    return {"nodes": nodes, "links": [[p, a] for p in proposers for a in acceptors], "looks": looks, "duel": duel}

@@ -106,7 +106,7 @@ class TwoGeneralsPanel(Panel):
             preset(
                 "two",
                 _("One acknowledgment"),
-                _("Another acknowledgment wouldn't help, because it could be lost too."),
+                _("One more reply only moves the risk: if it's lost, A attacks alone."),
             ),
             preset(
                 "three",
@@ -140,7 +140,7 @@ class TwoGeneralsPanel(Panel):
     @staticmethod
     def _who_attacks(text: str = "") -> dict[str, Any]:
         options = [("both", _("Both generals")), ("A", _("Only A")), ("B", _("Only B")), ("none", _("Neither general"))]
-        text = text or _("A general attacks at dawn unless he's still waiting for a message. Who attacks?")
+        text = text or _("Each general attacks at dawn only if every message to him arrives. Who attacks?")
         return question(text, options, name="who")
 
     @staticmethod
@@ -163,6 +163,7 @@ class TwoGeneralsPanel(Panel):
             "attacks": _("attacks"),
             "waits": _("still waits"),
             "cases": [_("If it's lost"), _("If it arrives")],
+            "lengths": [_("One reply"), _("A reply to the reply")],
             "stays": _("doesn't attack"),
             "rule": _("Attack rule for {name}"),
             "nothing": _("No message"),
@@ -175,7 +176,6 @@ class TwoGeneralsPanel(Panel):
             "demand_a": _("Both attack if no messages are lost."),
             "demand_b": _("Neither general ever attacks alone."),
             "demand_c": _("B doesn't attack without hearing from A."),
-            "one_alone": _("One attacks alone"),
             "general": _("General {name}"),
             "alone": _("attacks alone"),
             "victory": _("Victory"),
@@ -226,15 +226,18 @@ class TwoGeneralsPanel(Panel):
 def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> list[Step]:
     final = lost or last
     sender = A if final % 2 else B
-    order = step(_("B gets the order, but A doesn't know that yet."), sent=1, speaker=B, thought=_("Got the order"))
     text = _("{name} can't tell whether his messenger arrived.", name=sender)
-    doubt = step(f"{_loss(lost)} {text}", key=True, sent=final, speaker=sender, thought=_("Did it get through?"))
-    steps = [doubt] if final == 1 else [order, doubt]
+    doubt = step(f"{_loss(lost)} {text}", key=True, sent=final, speaker=sender, thought=_("I've sent it"))
     if lost == last:
         dawn = step(_("Dawn comes, and each general acts on what he has heard.") + " " + _who(attackers))
-        return [*steps, dawn, step("", blind=sender, speaker=sender, thought=_("Looks the same"))]
+        same = step("", blind=sender, speaker=sender, thought=_("Looks the same"))
+        if last != 2 or attackers != [B]:
+            return [doubt, dawn, same]
+        same["text"] = _("B sees the same thing whether his reply is lost or not, so he attacks in both cases.")
+        longer = {"last": 3, "lost": 3, "attackers": model.attackers(model.all_heard(3), ends_of(3)[2])}
+        return [doubt, dawn, same, step("", blind=sender, longer=longer)]
     text = _("If {loss}% of messengers are captured, the risk of a lone attack is {risk}.", loss=loss, risk=risk)
-    return [*steps, step("" if lost else text)]
+    return [doubt, step("" if lost else text)]
 
 
 def _lost(number_: int) -> list[dict[str, int]]:
@@ -312,12 +315,6 @@ def two_generals_panel(
     """
     number_ = last if lost is None else lost
     if not 0 <= number_ <= last:
-        raise ValueError(
-            _(
-                "There's no message {n}. Set lost to a number from 1 to {last}, or to 0 for no loss.",
-                n=number_,
-                last=last,
-            )
-        )
+        raise ValueError(_("There's no message {n}. Use 1 to {last}, or 0 for no loss.", n=number_, last=last))
     own = [] if rules is None else [{"last": last, A: sorted(rules[0]), B: sorted(rules[1])}]
     return TwoGeneralsPanel(last=last, lost=_lost(number_) if number_ else [], rules=own, **params)

@@ -7,6 +7,7 @@ import { arrowHead, clamp, html, makePressable, mark, marks, paragraph, round, s
 const CASTLE = "M-34 0v-52h7v6h6v-6h7v20h7v-6h14v6h7v-20h7v6h6v-6h7v52h-26v-12a8 8 0 0 0 -16 0v12z";
 const ENVELOPE = "M-17 -11h34v22h-34zm34 0l-17 13l-17 -13";
 const MOON = "M4 -14a14 14 0 1 0 10 20a13 13 0 0 1 -10 -20z";
+const SUN = `${SHAPES.dot(0, 0, 9)}M0 -15v-5M0 15v5M15 0h5M-15 0h-5M11 11l3 3M-11 11l-3 3M11 -11l3 -3M-11 -11l-3 -3`;
 const ENDS = { top: 22, height: 322, row: 25, pitch: 58, columns: [0.1, 0.33, 0.56, 0.75, 0.86] };
 const NAMES = ["A", "B"];
 
@@ -37,30 +38,29 @@ function actions(view, ctx) {
 
 // ---- the messages
 
-// The last step sets the run beside the one in which the lost message arrives.
+// The last steps set the run beside one in which the lost message arrives, or one with another reply.
 function drawValley(view, ctx) {
   const compared = ctx.step?.blind && (!ctx.narrow || view.last <= 3);
-  const cases = compared ? [view.now, view.rows[view.lost]] : [view.now];
+  const cases = compared ? [view.now, ctx.step.longer ?? view.rows[view.lost]] : [view.now];
+  const titles = ctx.step?.longer ? ctx.words.lengths : ctx.words.cases;
   const [columns, rows] = ctx.narrow ? [1, cases.length] : [cases.length, 1];
-  const [width, height] = [(ctx.width + 12) / columns - 12, (ctx.height + 12) / rows - 12];
-  marks(ctx.svg, "cases", cases, (_one, i) => `${i} ${width} ${height}`, (g, one, i) => {
-    setAttributes(g, { transform: `translate(${(i % columns) * (width + 12)} ${(i % rows) * (height + 12)})`, "text-anchor": "middle" });
+  const [width, height] = [(ctx.width + 12) / columns - 12, Math.min(ctx.narrow && view.last < 4 ? 330 : Infinity, (ctx.height + 12) / rows - 12)];
+  marks(ctx.svg, "cases", cases, (_one, i) => `${titles[i]} ${width} ${height}`, (g, one, i) => {
+    setAttributes(g, { transform: `translate(${(i % columns) * (width + 12)} ${rows > 1 ? i * (height + 12) : (ctx.height - height) / 2})`, "text-anchor": "middle" });
     drawCase(g, { ...view, ...one }, { ...ctx, width, height });
-    const [x, anchor] = ctx.step?.blind === "A" ? [width - 16, "end"] : [16, "start"];
-    mark(g, "text", "title", { x, y: 28, "text-anchor": anchor, class: "fl-big" }, compared ? ctx.words.cases[i] : "");
+    mark(g, "text", "title", { x: 16, y: ctx.narrow ? 22 : 32, "text-anchor": "start", class: "fl-big" }, compared ? titles[i] : "");
     const [result, look] = one.attackers.length === 2 ? [ctx.words.victory, "fl-good"] : [ctx.words.defeat, "fl-wrong"];
-    const roomy = compared && !ctx.narrow && view.last <= 2;
-    mark(g, "text", "result", { x, y: 60, "text-anchor": anchor, class: `fl-huge ${look}` }, roomy && one.attackers.length ? result : "");
+    mark(g, "text", "result", { x: width - 16, y: ctx.narrow ? 22 : 36, "text-anchor": "end", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${look}` }, compared && one.attackers.length ? result : "");
   });
 }
 
 function drawCase(parent, view, ctx) {
   const { words, step, width, height } = ctx;
   const size = clamp(width / 500, 0.7, 1.3);
-  const top = clamp(height - 110 - 100 * size, 44, height * 0.42);
+  const top = Math.max(64, height - 110 - 100 * size);
   const [middle, reach, summit, floor] = [width / 2, width * 0.35, top + 66 * size, height - 26];
-  const decided = ctx.revealed && !step?.sent;
-  const [hue, className, attack] = view.attackers.length === 1 ? ["failed", "fl-wrong", words.alone] : ["ok", "fl-good", words.attacks];
+  const decided = ctx.revealed && (step ? !step.sent : !ctx.simple);
+  const [className, attack] = view.attackers.length === 1 ? ["fl-wrong", words.alone] : ["fl-good", words.attacks];
   const slope = (drop) => `c${width * 0.12} 0 ${width * 0.06} ${drop} ${width * 0.2} ${drop}`;
   mark(parent, "rect", "sky", { width, height, rx: 12, class: "fl-card" });
   mark(parent, "path", "hills", { d: `M0 ${summit + 20}Q${width * 0.06} ${summit} ${width * 0.18} ${summit}${slope(floor - summit)}H${width * 0.62}${slope(summit - floor)}Q${width * 0.94} ${summit} ${width} ${summit + 20}V${height - 12}q0 12 -12 12H12q-12 0 -12 -12z`, class: "fl-two-hills" });
@@ -69,7 +69,7 @@ function drawCase(parent, view, ctx) {
   marks(parent, "camps", [-1, 1], String, (g, side, i) => {
     const [name, x] = [NAMES[i], middle + side * reach];
     const attacks = decided && view.attackers.includes(name);
-    const look = { shape: "client", lead: true, hue: attacks ? hue : i + 1 };
+    const look = { shape: "client", lead: true, hue: i + 1 };
     const idle = view.natural ? words.waits : words.stays;
     const decision = attacks ? attack : idle;
     const [armyX, armyY] = attacks ? [middle + side * 76 * size, floor - 11 * size] : [x, summit + 58 + 16 * size];
@@ -78,16 +78,16 @@ function drawCase(parent, view, ctx) {
     drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
     mark(g, "text", "name", { x, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
     mark(g, "text", "decision", { x, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, decided ? decision : "");
-    callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name && step.thought, { x, y: top, width: top > 60 ? Math.max(96, width / 4) : width });
+    callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name && step.thought, { x, y: top, width: Math.max(96, width / 4) });
   });
-  const pitch = Math.min(64, 66 * size, (floor - 52 * size - 40) / view.last);
-  const first = Math.max(42, summit + 20 - pitch * view.last);
-  const light = decided ? SHAPES.dot(0, 0, 15) : MOON;
-  mark(parent, "path", "light", { d: first > 70 && !step?.blind ? light : "", transform: `translate(${middle} 36)`, class: "fl-two-light" });
-  const numbers = Array.from({ length: step?.sent ?? view.last }, (_unused, i) => i + 1);
+  const pitch = Math.min(64, 66 * size, (floor - 52 * size - 48) / view.last);
+  const first = Math.max(50, summit + 20 - pitch * view.last);
+  const light = decided ? SUN : MOON;
+  mark(parent, "path", "light", { d: first > 70 && !step?.blind ? light : "", transform: `translate(${middle} ${first * 0.4})`, class: "fl-two-light" });
+  const numbers = Array.from({ length: view.last }, (_unused, i) => i + 1);
   marks(parent, "messages", numbers, (n) => `${n} ${n === step?.sent}`, (g, n) => {
     setAttributes(g, { transform: `translate(${middle} ${round(first + (n - 0.5) * pitch)})` });
-    drawMessage(g, n, { view, ctx, reach: reach - 30 - 18 * size, size: Math.min(size, pitch / 58) });
+    drawMessage(g, n, { view, ctx, reach: reach - 38 - 18 * size, size: Math.min(size, pitch / 58) });
   });
 }
 
@@ -147,11 +147,11 @@ function drawEnds(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: (_width, _view, ctx) => (ctx.narrow ? 430 : 350), draw: drawValley },
+    run: { height: (_width, _view, ctx) => (ctx.narrow ? 464 : 350), draw: drawValley },
     ends: { height: (_width, view) => belowTop(view) + 78, draw: drawEnds },
   },
 
   signs(host, { words }) {
-    host.append(html("p", {}, words.how), html("p", {}, `▲ ${words.attacks}, – ${words.stays}, ✗ ${words.one_alone}`));
+    host.append(html("p", {}, words.how), html("p", {}, `▲ ${words.attacks}, – ${words.stays}, ✗ ${words.alone}`));
   },
 };
