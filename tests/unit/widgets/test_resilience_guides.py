@@ -16,16 +16,20 @@ from faultlab import widgets
         ("stack", {}, ["only 4 req/s", "adds 43 req/s", "already gave up"]),
         ("stack", {"order_a": "retry", "jitter_b": True}, ["43/s in A and 37/s in B", "Jitter changes when"]),
         ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
-        ("bulkhead", {}, ["“Reports” pool runs out", "they fail (shared pool)"]),
-        ("timeouts", {}, ["At 10 s, “DB driver” is the first", "work continues until 15 s"]),
-        ("timeouts", {"propagate": True}, ["Every layer has stopped"]),
-        ("balancing", {}, ["8 s: C returns errors.", "0 on C", "80 of the 255"]),
+        ("bulkhead", {}, ["“Reports” pool runs out", "In the shared pool, API requests now have to queue"]),
+        ("timeouts", {}, ["nobody tells the layers that are still working"]),
+        ("timeouts", {"propagate": True}, ["every layer stops"]),
+        ("balancing", {}, ["no health checks", "C is almost never busy"]),
     ],
 )
 def test_captions_have_the_values_of_the_run(name, params, expected):
     panel = getattr(widgets, f"{name}_panel")(**params)
     text = " ".join(step["text"] for step in panel.view["guide"])
     assert [part for part in expected if part not in text] == []
+
+
+def test_the_failing_worker_is_reported_with_its_share_of_requests():
+    assert any("80 requests" in one["because"] for one in widgets.balancing_panel().view["answers"].values())
 
 
 def test_a_broken_breaker_gets_its_error_as_the_caption():

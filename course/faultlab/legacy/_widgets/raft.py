@@ -35,7 +35,7 @@ def turns(trace: Trace, table: Mapping[tuple[str, str], str]) -> list[list[Any]]
     return found
 
 
-def _cause(ran_out: bool, new: str, new_term: bool) -> str:
+def _cause(ran_out: bool, new: str | None, new_term: bool) -> str:
     if ran_out:
         return raft.TIMEOUT
     if new == raft.FOLLOWER:

@@ -44,7 +44,7 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
             steps[1]["text"] = _("A's messages travel to the other nodes, and each replies as soon as it gets one.")
             steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
             steps.append(steps[-1] | {"messages": steps[-2]["messages"], "blocked": ["A", _("Outcome unknown")]})
-            steps[-2]["says"] = {"node": requests[-1]["node"], "text": requests[-1]["result"].capitalize()}
+            steps[-2]["says"] = {"node": requests[-1]["node"], "text": str(requests[-1]["result"]).capitalize()}
         steps[-1]["text"] = ""
     looks = {one.number: ["", 1 + (one.node > "C")] for one in trace.of("send")}
     looks |= {one.number: ["OK", "ok"] for one in trace.of("send") if register == "cp" and one.detail[0] == "stored"}

@@ -130,22 +130,27 @@ class EtcdPanel(Panel):
 
 
 def lane(run: Any, name: str) -> dict[str, Any]:
-    """One member: stretches [from, to, role, term], and the moments of its candidacies.
+    """One member: stretches [from, to, role, term], and the moments of signals, starts and candidacies.
 
     From the start to the first word in its log a member is still down.
     """
     stretches: list[list[Any]] = []
-    candidacies = []
-    for event in run.of(ROLE, KILL):
+    kills, restarts, candidacies = [], [], []
+    for event in run.of(ROLE, KILL, RESTART):
         if event.who != name:
             continue
+        if event.kind == RESTART:
+            restarts.append(event.at_s)
+            continue
+        if event.kind == KILL:
+            kills.append(event.at_s)
         if event.role in CANDIDATES:
             candidacies.append([event.at_s, event.term])
         role, term = (DOWN, None) if event.kind == KILL else (event.role, event.term)
         if stretches:
             stretches[-1][1] = event.at_s
         stretches.append([event.at_s, run.end_s, role, term])
-    return {"name": name, "stretches": stretches, "candidacies": candidacies}
+    return {"name": name, "stretches": stretches, "kills": kills, "restarts": restarts, "candidacies": candidacies}
 
 
 def gap_answer(length_s: float) -> str:

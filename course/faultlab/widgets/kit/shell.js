@@ -201,7 +201,7 @@ class FaultlabPanel {
       this.draw();
     }
     // A wide panel never shrinks, so nothing jumps when the rail has less to offer.
-    if (!this.ctx.narrow && !this.simple) this.body.style.minHeight = `${this.body.offsetHeight}px`;
+    if (!this.ctx.narrow && !this.simple) this.body.style.minHeight = getComputedStyle(this.body).height;
   }
 
   // In a narrow panel the controls follow the picture, for the keyboard and screen readers too.

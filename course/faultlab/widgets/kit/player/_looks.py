@@ -111,7 +111,7 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]
 
 def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[str, Any]:
     """Each node's items in a field, padded with empty slots."""
-    logs = []
+    logs: list[list[Any]] = []
     for event, changed in trace.changes.items():
         if isinstance(items := changed.get(field), list | set):
             names = sorted(map(in_words, items))
