@@ -322,7 +322,8 @@ def row(case: Case, strategy: str, copies: Sequence[Backup], ways: Ways) -> dict
         "kind": strategy,
         "copies": [
             {"at": copy.state_h, "gb": copy.size_gb, "state": state(case, copy),
-             "done": min(1.0, max(0.0, case.at_h - copy.state_h) * case.speed_gb_h / copy.size_gb)}
+             "done": min(1.0, max(0.0, case.at_h - copy.state_h) * case.speed_gb_h / copy.size_gb),
+             "base": None if copy.base is None else copies[int(copy.base)].state_h}
             for copy in copies
         ],
         "room_gb": sum(copy.size_gb for copy in copies),

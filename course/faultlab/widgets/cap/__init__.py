@@ -523,6 +523,12 @@ def picture(account: Account, params: Mapping[str, Json]) -> dict[str, Json]:
         "held": [[event, places[name], *held] for event, name, held in account.held],
         "sides": [[at, sides([*places], row[5])] for at, row in enumerate(account.trace.rows) if row[1] == "cut"],
         "shows_values": account.shows_values,
+        "verdict": {
+            "status": account.verdict.status,
+            "at_s": account.history[account.verdict.operations[0]].returned_s if account.blamed else None,
+            "reason": account.reason(),
+        },
+        "lost": {"texts": account.texts(account.lost or ()), "at_s": account.lost_at()},
         "cuts": cuts(params, account.trace.nodes, account.trace.end_s),
     }
 

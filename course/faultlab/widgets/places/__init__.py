@@ -307,6 +307,7 @@ def measured(hours: float, allowed_h: float) -> dict[str, Any]:
     known = hours if math.isfinite(hours) else None
     return {
         "hours": known,
+        "allowed": allowed_h,
         "good": hours <= allowed_h,
         "text": duration(hours),
         "most": duration(allowed_h),

@@ -144,8 +144,8 @@ class ReplicationPanel(Panel):
                 _("Read replicas"),
                 choice("stuck", _("Stalled replicas"), "C", [("C", "C"), ("both", _("B and C"))]),
                 slider("way_s", _("Replica lag"), 2.0, 0.1, 4.0, 0.1, _("s")),
-                slider("stuck_from_s", _("Stall start"), 5.0, 0.0, 10.0, 0.5, _("s")),
-                slider("stuck_s", _("Stall length"), 0.0, 0.0, 10.0, 0.5, _("s")),
+                slider("stuck_from_s", _("Stall start"), 5.0, 0.0, 10.0, 0.5, _("s"), more=True),
+                slider("stuck_s", _("Stall length"), 0.0, 0.0, 10.0, 0.5, _("s"), more=True),
             ),
             *group(
                 _("Application"),

@@ -226,7 +226,7 @@ class TakeoverPanel(Panel):
                     choice("what", _("Failure type"), DIES,
                            [(DIES, _("Process crash")), (CUT_OFF, _("Network partition")),
                             (STILL, _("Process pause"))], menu=True),
-                    slider("from_s", _("Outage start"), 4.0, 3.0, 8.0, 0.5, _("s")),
+                    slider("from_s", _("Outage start"), 4.0, 3.0, 8.0, 0.5, _("s"), more=True),
                     slider("silent_s", _("Outage duration"), 8.0, 0.5, 12.0, 0.5, _("s")),
                 ),
                 *group(
