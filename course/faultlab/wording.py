@@ -73,6 +73,8 @@ TITLES = {
     "a read returns 1": N_("a read returns 1"),
     "one copy": N_("the history is linearizable"),
     "Bob reads 1": N_("Bob reads 1"),
+    "some server has x": N_("some server has x"),
+    "each ping counts once": N_("each ping counts once"),
 }
 
 

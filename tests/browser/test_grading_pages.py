@@ -225,7 +225,7 @@ def test_a_chapter_is_opened_from_the_home_screen_and_runs_cell_by_cell(page, no
     chapter = open_chapter(page, NAME)
     assert page.evaluate("jupyterapp.shell.currentWidget.context.path") == f"course/ru/{NAME}.ipynb"
     # The opening panel runs by itself, and a Run button also runs the cells that were skipped above it.
-    option = notebook.panel("stack").locator(".fl-option").first
+    option = notebook.panel("stack").locator("button.fl-option").first
     assert page.locator(".fl-explanation[open]").count() == 0
     option.click()
     notebook.panel("stack").locator("[data-step]").last.click()

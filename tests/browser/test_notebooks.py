@@ -58,7 +58,7 @@ def the_puzzles_of_the_laboratory_are_solved_by_hand(notebook, language: str) ->
     act_and_wait(panel, panel.locator('[data-do="drop"]').click)
     seek(panel, 0.5)
     panel.locator('[data-view="fields"]').click()
-    rows = [panel.locator("tr", has_text=field).first.inner_text() for field in ("pongs", "pings")]
+    rows = [panel.locator("tr:visible", has_text=field).first.inner_text() for field in ("pongs", "pings")]
     pongs, pings = (int(re.search(r"\d+", row).group()) for row in rows)
     # One for the lost pong, and perhaps one for the ball that is in play.
     assert pings - pongs in (1, 2), rows

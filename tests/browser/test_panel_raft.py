@@ -76,11 +76,12 @@ def test_a_write_by_hand_is_added_shown_and_taken_away(stage):
 def test_a_fault_by_hand_forks_the_run_and_the_logs_follow(stage):
     panel = opened(stage, "raft_panel", 'preset="free", reveal=True, seed=3')
     seek(panel, 1.2)
-    leader = evaluate(panel, "(p) => p.faultlab.view.raft.turns.find((t) => t[4] === 'leader')[1]")
-    panel.locator('[data-action="target"]').select_option(str(leader))
+    leaders = panel.locator(".fl-node[data-lead] > text")
+    leader = leaders.text_content()
+    panel.locator('[data-action="target"]').select_option(str("ABCDE".index(leader)))
     act_and_wait(panel, panel.locator('[data-do="crash"]').click)
-    assert evaluate(panel, "(p) => p.faultlab.view.raft.turns.filter((t) => t[4] === 'leader').length") == 2
     seek(panel, 3)
+    assert leaders.text_content() in set("ABCDE") - {leader}
     assert panel.locator(".fl-node[data-down]").count() == 1
     shared = shared_scenario(panel)
     assert shared["panel"] == "raft" and shared["params"]["faults"][0]["kind"] == "crash"
@@ -121,7 +122,8 @@ class Raises(Raft):
     assert control(panel, "flaw").count() == 0
     panel = opened(stage, "raft_panel", "Raises, reveal=True", before=more)
     assert "RuntimeError in on_message: no" in panel.locator(".fl-status").inner_text()
-    assert seek(panel, 0.5)["sure"] == [0] * 5, "no election is won"
+    seek(panel, 0.5)
+    assert panel.locator(".fl-node[data-lead]").count() == 0, "no election is won"
     assert panel.locator(".fl-node[data-down]").count() >= 2
     assert not stage.complaints
 

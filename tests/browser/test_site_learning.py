@@ -55,7 +55,7 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
 
 def test_progress_survives_a_reload_and_a_change_of_language(page, site):
     page.goto(f"{site}/en/3.1-cap.html")
-    page.locator(".fl-option").first.click()
+    page.locator("button.fl-option").first.click()
     prediction = page.evaluate(f"{PANEL}.prediction")
     page.locator("main h2").nth(2).evaluate("(heading) => heading.scrollIntoView()")
     until(page, "localStorage['faultlab/progress/last'] === '3.1-cap#3'")
@@ -127,7 +127,7 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
 
 def test_a_prediction_opens_only_its_own_explanation_and_is_remembered(page, site):
     page.goto(f"{site}/en/3.2-resilience.html")
-    opened, option = page.locator(".fl-explanation[open]"), page.locator(".fl-option").first
+    opened, option = page.locator(".fl-explanation[open]"), page.locator("button.fl-option").first
     option.wait_for()
     expect(opened).to_have_count(0)
     option.click()
@@ -143,7 +143,7 @@ def test_a_prediction_opens_only_its_own_explanation_and_is_remembered(page, sit
 def test_a_definition_opens_by_tap_hover_and_keyboard_even_if_storage_is_blocked(page, site):
     page.add_init_script("Object.defineProperty(window, 'localStorage', { get() { throw new Error('blocked') } })")
     page.goto(f"{site}/ru/start-here.html")
-    page.locator(".fl-option").first.click()
+    page.locator("button.fl-option").first.click()
     term, definition = page.locator(".term").first, page.get_by_role("tooltip")
     for open_it in (term.tap, term.hover, lambda: term.press("Enter")):
         page.mouse.move(0, 0)

@@ -56,7 +56,7 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     page = reader(f"en/{CHAPTER}.html")
     panel = page.locator(".fl-panel").first
     # Long before Python is there: a scenario is played, and a bet is made.
-    panel.locator(".fl-option").first.click()
+    panel.locator("button.fl-option").first.click()
     assert "fl-hidden-answer" not in panel.get_attribute("class")
     panel.get_by_role("button", name="Explore").click()
     told = panel.locator(".fl-finding").inner_text()
@@ -69,7 +69,7 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     assert run(page, 5, "for i in range(2):\n    print(calls := 10 * i)") == "0\n10"
     # Names of the cells above are there, and a panel can be made.
     run(page, 7, "stack_panel(part='retries')")
-    code(page, 7).locator(".fl-option").first.click()
+    code(page, 7).locator("button.fl-option").first.click()
     code(page, 7).get_by_role("button", name="Result").click()
     assert re.search(r"\d", code(page, 7).locator(".fl-caption").inner_text())
     failed = run(page, 9, "half = 1\nhalf / 0")
@@ -161,7 +161,7 @@ def test_a_site_without_python_says_so_and_offers_no_run_buttons(reader):
 def test_a_telephone_loads_python_only_when_asked(reader):
     page = reader(f"en/{CHAPTER}.html", viewport={"width": 360, "height": 740})
     panel = page.locator(".fl-panel").first
-    panel.locator(".fl-option").first.click()
+    panel.locator("button.fl-option").first.click()
     page.locator(".start", has_text="MB").first.wait_for()
     assert page.locator(".python").get_attribute("data-state") == "off" and not panel.locator("aside input").count()
 
@@ -171,5 +171,5 @@ def test_where_python_cannot_start_the_page_says_what_works(reader, browser, sit
     page.route("**/pyodide.asm.wasm", lambda route: route.abort())
     page.locator(".start").first.click()
     page.locator('.python[data-state="failed"]', has_text="You can still read the chapter").wait_for()
-    page.locator(".fl-option").first.click()
+    page.locator("button.fl-option").first.click()
     assert page.locator(".fl-finding").first.inner_text()

@@ -52,7 +52,8 @@ DARK = {"ground": "#212121", "text": "#F0F0F0", "text_2": "#BDBDBD", "line": "#6
 
 CONTRAST_MARK_MIN = 3.0
 CONTRAST_TEXT_MIN = 4.5
-_TINT_MARGIN = 1.08  # pictures have a slightly tinted background
+# By whether the theme is dark: the tinted background on which a hue has the least contrast.
+_TINTED_GROUND = {False: "#F4F6F9", True: "#383838"}
 
 
 def rgb(colour: str) -> tuple[int, int, int]:
@@ -91,22 +92,24 @@ def readable(colour: str, ground: str, contrast_min: float) -> str:
 
 def mark_colour(name: str, dark: bool = False) -> str:
     """A hue of Okabe and Ito (or a role) as a line or mark that can be seen on the light or the dark ground."""
-    hue = _HUES[(ROLES_DARK if dark else ROLES).get(name, name)]
-    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_MARK_MIN * _TINT_MARGIN)
+    hue = OKABE_ITO[(ROLES_DARK if dark else ROLES).get(name, name)]
+    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_MARK_MIN)
 
 
 def text_colour(name: str, dark: bool = False) -> str:
     """The same hue for words: contrast of at least 4.5."""
-    hue = _HUES[(ROLES_DARK if dark else ROLES).get(name, name)]
-    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_TEXT_MIN * (1.4 if dark else _TINT_MARGIN))
+    hue = OKABE_ITO[(ROLES_DARK if dark else ROLES).get(name, name)]
+    return readable(hue, (DARK if dark else LIGHT)["ground"], CONTRAST_TEXT_MIN)
 
 
 def css_variables(scope: str = ".fl-panel") -> str:
     """The hues and roles as CSS variables (`--fl-blue`, `--fl-failed`, ...), for JupyterLab's light and dark themes."""
     blocks = []
     for selector, dark in ((scope, False), (f'[data-jp-theme-light="false"] {scope}', True)):
-        lines = [f"  --fl-{name}: {mark_colour(name, dark)};" for name in (*OKABE_ITO, *ROLES)]
-        lines += [f"  --fl-{name}-text: {text_colour(name, dark)};" for name in (*OKABE_ITO, *ROLES)]
-        lines += [f"  --fl-fill-{name}: {hue};" for name, hue in _HUES.items()]
+        lines = [f"  --fl-fill-{name}: {hue};" for name, hue in _HUES.items()]
+        for name in (*_HUES, *ROLES):
+            hue = _HUES[(ROLES_DARK if dark else ROLES).get(name, name)]
+            lines.append(f"  --fl-{name}: {readable(hue, _TINTED_GROUND[dark], CONTRAST_MARK_MIN)};")
+            lines.append(f"  --fl-{name}-text: {readable(hue, _TINTED_GROUND[dark], CONTRAST_TEXT_MIN)};")
         blocks.append(selector + " {\n" + "\n".join(lines) + "\n}")
     return "\n".join(blocks) + "\n"
