@@ -42,7 +42,7 @@ export function drawTable(card, table, ctx, cardWidth, pitch) {
     marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
       const texts = textsOf(entry);
       const x = round(left + (k + 0.5) * cell - gap / 2);
-      setAttributes(box, { class: `fl-entry ${hueClass(entry.hue)}`, "data-open": Boolean(entry.open), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
+      setAttributes(box, { class: `fl-entry ${hueClass(entry.gone ? "failed" : entry.hue)}`, "data-open": Boolean(entry.open || entry.gone), "data-gone": Boolean(entry.gone), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
       mark(box, "rect", "box", slot(k));
       marks(box, "texts", texts, (_text, n) => n, (one, words, n) =>
         mark(one, "text", "text", { x, y: 4.5 + 15 * (n - (texts.length - 1) / 2), "text-anchor": "middle", class: n ? null : "fl-strong" }, fitting(words, cell - 8, 600)));

@@ -7,8 +7,8 @@
 //              `timer` is the fraction of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost, dim }], where `share` is how far it has traveled. At 1, it's a plain arrow.
-//   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open }], text, tone }] }.
-//              An `open` entry is dashed, and `slots` is how many empty places to draw in each row.
+//   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open, gone }], text, tone }] }.
+//              An `open` entry is dashed, a `gone` one is struck out, and `slots` is how many empty places to draw in each row.
 //   says       optional: { node, text, tone }, a callout that points at a node. By default, it's the `says` of the current step.
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
@@ -21,6 +21,7 @@ import { between, distance, overlap, placeBarriers, placeLabel, placeNodes } fro
 import { drawTable, tableHeight } from "./table.js";
 
 const HINT_PX = 18;
+const LANE_PX = 8;
 const rowHeight = (ctx) => (ctx.narrow ? 27 : 54);
 const centered = (parent, key, text, x, y, className) => mark(parent, "text", key, { x: round(x), y: round(y), "text-anchor": "middle", class: className }, text);
 const moveTo = ({ x, y }) => `translate(${round(x)} ${round(y)})`;
@@ -79,14 +80,16 @@ export function zigzag([from, to]) {
   }));
 }
 
-// A message runs from the edge of its sender to the edge of its receiver, or to where it's lost.
-function route(message, nodes, links, radius) {
+// A message runs from the edge of its sender to the edge of its receiver, or to where it's lost. Opposite messages keep to the right.
+function route(message, all, nodes, links, radius) {
   const [a, b] = [nodes.get(message.from), nodes.get(message.to)];
   const edge = (node, other) => between(node, other, (node.shape === "client" ? radius * 0.7 : radius + 10) / distance(a, b));
   const link = links.find((one) => [one.a, one.b].includes(a) && [one.a, one.b].includes(b));
-  const start = edge(a, b);
+  let start = edge(a, b);
   let end = edge(b, a);
   if (message.lost) end = link?.blockedAt ? between(link.blockedAt, a, 14 / distance(link.blockedAt, a)) : between(start, end, b.down ? 0.95 : 0.6);
+  const lane = all.some(({ from, to }) => from === message.to && to === message.from) ? LANE_PX / distance(a, b) : 0;
+  [start, end] = [start, end].map(({ x, y }) => ({ x: x - (b.y - a.y) * lane, y: y + (b.x - a.x) * lane }));
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
 }
 
@@ -150,7 +153,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       const nodes = placeNodes(scene.nodes, area);
       const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to) }));
       const barriers = placeBarriers(links, area.radius);
-      const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to)).map((one) => route(one, nodes, links, area.radius));
+      const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to)).map((one) => route(one, scene.messages, nodes, links, area.radius));
       const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer && narrow ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
       marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press }) => {
         const d = line([[a.x, a.y], [b.x, b.y]]);
