@@ -53,12 +53,11 @@ def the_puzzles_of_the_laboratory_are_solved_by_hand(notebook, language: str) ->
         panel.get_by_text(right).first.wait_for()
         notebook.screenshot(f"laboratory-{language}-bet-{option}", panel)
     panel = player(notebook, COUNT_TWICE)
-    seek(panel, 0.1)
     choose(panel, "pong")
     act_and_wait(panel, panel.locator('[data-do="drop"]').click)
-    seek(panel, 0.5)
+    panel.evaluate("({ faultlab: { ctx: { player } } }) => player.seekPos(player.lastPos())")
     panel.locator('[data-view="fields"]').click()
-    rows = [panel.locator("tr:visible", has_text=field).first.inner_text() for field in ("pongs", "pings")]
+    rows = [panel.locator("tr", has_text=field).first.inner_text() for field in ("pongs", "pings")]
     pongs, pings = (int(re.search(r"\d+", row).group()) for row in rows)
     # One for the lost pong, and perhaps one for the ball that is in play.
     assert pings - pongs in (1, 2), rows
@@ -78,16 +77,12 @@ def player(notebook, place: int):
     return explore(panel)
 
 
-def seek(panel, moment: float) -> None:
-    panel.evaluate("(p, t) => p.faultlab.ctx.player.seekPos(t)", moment)
-
-
 def choose(panel, message: str) -> None:
-    """Choose the first message of that name after the cursor, as a click on its line does."""
+    """Choose the first message of that name, as a click on its line does."""
     panel.evaluate(
         """(p, name) => {
           const {player} = p.faultlab.ctx, {trace} = player;
-          player.select(trace.messages.find((m) => m.send > player.index && trace.texts[m.name] === name));
+          player.select(trace.messages.find((m) => trace.texts[m.name] === name));
         }""",
         message,
     )

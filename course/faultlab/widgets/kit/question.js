@@ -48,7 +48,7 @@ function makeQuestion(panel) {
   function rebuild(question) {
     current = question;
     const [, setup = "", asking] = question.text.match(/^(.*\. )?(.*)$/s);
-    text.replaceChildren(...unbroken(setup), html("strong", {}, ...unbroken(asking)));
+    text.replaceChildren(html("span", { class: "fl-premise" }, ...unbroken(setup)), html("strong", {}, ...unbroken(asking)));
     const choices = question.options.map(({ value, label }) =>
       button(html("span", {}, sentence(label)), () => commit(value), { class: "fl-option", "data-option": value }));
     options.replaceChildren(...choices, show);

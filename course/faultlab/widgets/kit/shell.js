@@ -249,6 +249,7 @@ class FaultlabPanel {
   // Reveals the result, and plays the steps that lead to it.
   predict(prediction) {
     const known = this.guide.steps.length;
+    this.root.classList.add("fl-predicted");
     this.reveal(prediction);
     if (!this.simple || !this.drawable) return;
     this.guide.show(known - 1);
@@ -310,6 +311,7 @@ class FaultlabPanel {
   }
 
   askAgain() {
+    this.root.classList.remove("fl-predicted");
     this.holdHeights(false);
     this.asked = this.preset?.question ?? this.spec.question;
     this.prediction = null;
