@@ -2,6 +2,8 @@
 
 import pytest
 
+from faultlab.sim import Node, simulate
+from faultlab.widgets import trace_panel
 from tests.animation import MANUAL_FRAMES
 from tests.panels import act_and_wait, evaluate, press
 from tests.workshop import Workshop, open_panel, served
@@ -18,6 +20,15 @@ WATCH = """(panel) => {
   }
   return frames;
 }"""
+
+
+class Greeter(Node):
+    def on_start(self, ctx):
+        for peer in ctx.peers:
+            ctx.send(peer, "hello")
+
+    def on_message(self, ctx, sender, message):
+        self.greeted = True
 
 
 @pytest.fixture(scope="module")
@@ -116,3 +127,15 @@ def test_the_last_step_offers_one_control_which_explore_takes_back(raft):
     assert caption(panel).startswith("No new leader was elected")
     panel.get_by_role("button", name="Explore").click()
     assert panel.locator(".fl-rail").get_by_role("switch").is_checked()
+
+
+def test_a_trace_without_a_question_announces_its_result_only_at_the_end(browser):
+    workshop = Workshop("trace")
+    key = workshop.add(trace_panel(simulate({"A": Greeter, "B": Greeter}, until_s=1), start=0))
+    with served(workshop, still=True) as address, browser.new_page(reduced_motion="reduce") as page:
+        page.add_init_script("window.results = 0; addEventListener('faultlab-result', () => results++)")
+        open_panel(page, address, key=key)
+        page.get_by_role("button", name="Play").click()
+        assert page.evaluate("results") == 0
+        page.get_by_role("button", name="Result").click()
+        assert page.evaluate("results") == 1

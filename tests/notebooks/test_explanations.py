@@ -12,7 +12,7 @@ from tests.notebooks.cells import _cells
 CHAPTERS = sorted(path.stem for path in (build.ROOT / build.CHAPTERS).glob("*.md"))
 PANEL = re.compile(r"^\w+_panel\(.*", re.MULTILINE)
 # Running the chapters would take a minute, so any other panel is assumed to ask for a prediction.
-UNMASKED = re.compile(r"^trace_panel|^world_panel(?!.*predict)|reveal=True")
+UNMASKED = re.compile(r"^trace_panel(?!.*start=0)|^world_panel(?!.*predict)|reveal=True")
 # The text under these panels doesn't state their result.
 WITHOUT_EXPLANATION = {
     "3.1-cap": ["convergence_panel"],

@@ -52,7 +52,7 @@ async function sized() {
 // ---- panels
 
 // What a reader has done to a panel: it is the same when the panel gets its controls.
-const DONE = ["params", "preset", "asked", "prediction", "revealed", "revealedFor", "resultPending", "time"];
+const DONE = ["params", "preset", "asked", "prediction", "revealed", "revealedFor", "firstAnswer", "resultPending", "time"];
 
 class PagePanel {
   constructor(host, cell, index) {

@@ -92,6 +92,7 @@ class FaultlabPanel {
     this.time = this.restingTime();
     this.redraw();
     this.settle();
+    this.resultPending = this.revealed && !this.guide.finished;
     if (this.incomplete) this.link.ask(this.params);
   }
 

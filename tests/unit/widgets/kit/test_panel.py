@@ -111,6 +111,9 @@ def test_marks_and_words_can_be_seen_on_the_ground(name, dark):
     ground = (theme.DARK if dark else theme.LIGHT)["ground"]
     assert theme.contrast(theme.mark_colour(name, dark), ground) >= theme.CONTRAST_MARK_MIN
     assert theme.contrast(theme.text_colour(name, dark), ground) >= theme.CONTRAST_TEXT_MIN
+    for variable, minimum in ((name, theme.CONTRAST_MARK_MIN), (f"{name}-text", theme.CONTRAST_TEXT_MIN)):
+        color = re.findall(rf"--fl-{variable}: (#\w+)", theme.css_variables())[dark]
+        assert theme.contrast(color, ground) >= minimum
 
 
 def test_contrast_is_that_of_the_standard():
