@@ -525,6 +525,20 @@ panel
 
 def test_clicking_a_message_attempts_the_goal_and_clicking_again_undoes_it(stage):
     panel = stage.show(CHALLENGE, "panel")
-    for heading in ("Goal met: B waits", "Goal: B waits (not met yet)"):
+    for heading in ("Goal met: B waits", "Goal: B waits"):
         act_and_wait(panel, panel.get_by_role("button", name="Drop it").click)
         assert heading in panel.text_content()
+
+
+def test_a_storys_verdict_is_hidden_until_the_prediction(stage):
+    asked = """
+from faultlab.widgets.laboratory import predict_pongs
+
+story = {"steps": [("A end 1", "The verdict", "It ends.")]}
+panel = world_panel({"A": Greeter, "B": Greeter}, 1, **predict_pongs() | {"story": story})
+panel
+"""
+    panel = stage.show(CHALLENGE + asked, "panel")
+    assert "The verdict" not in panel.text_content()
+    panel.evaluate("p => { p.faultlab.reveal(null); p.faultlab.guide.show(); }")
+    assert "The verdict" in panel.text_content()

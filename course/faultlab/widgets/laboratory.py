@@ -19,7 +19,7 @@ from faultlab.widgets.kit.player._story import listed
 
 # Without the loss the same run has 50.
 STUCK_MAX, HALF_MAX = 2, 40
-BEFORE_THE_LOSS_S, AT_THE_END_S, IN_THE_CUT_S = 0.02, 1.0, 2.0
+BEFORE_THE_LOSS_S, AT_THE_END_S, IN_THE_CUT_S = 0.005, 1.0, 2.0
 
 
 def predict_pongs() -> dict[str, Json]:
@@ -36,7 +36,7 @@ def predict_pongs() -> dict[str, Json]:
     steps = [
         ("B deliver 1", _("Replies with a pong"), _("The first ping gets through.")),
         ("B lose 1", _("Nothing arrives"), _("The network drops the second ping and tells no one."), "key"),
-        ("A idle 1", _("Still waiting for a pong"), "", "failed"),
+        ("A idle 1", _("A waits forever"), "", "failed"),
     ]
     story = {"steps": steps, "takeaway": _("Without a timeout, one lost message stops everything.")}
     return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S, "story": story}
@@ -65,13 +65,13 @@ def predict_suspects() -> dict[str, Json]:
         "and B. Which nodes does C suspect at 2 s?"
     )
     steps = [
-        ("C deliver 2", _("Hears from A and B"), _("Like every node, C gets a heartbeat from each peer every 0.1 s.")),
-        ("C timer 12", _("0.2 s of silence"), _("The partition blocks heartbeats in both directions.")),
-        ("C suspects 2", _("0.4 s: timed out"), _("To C, this looks just like two crashes."), "key"),
+        ("C deliver 20", _("Hears from A and B"), _("Like every node, C gets a heartbeat from each peer every 0.1 s.")),
+        ("C timer 12", _("Nothing arrives"), _("The partition blocks heartbeats in both directions.")),
+        ("C suspects 2", _("Over 0.35 s of silence"), _("To C, this looks just like two crashes."), "key"),
         ("C end 1", _("False alarm: no one crashed"), "", "failed"),
     ]
-    takeaway = _("A timeout can't tell a partition from a crash.")
-    story = {"steps": steps, "labels": {"alive": _("I'm alive")}, "takeaway": takeaway}
+    story: Json = {"steps": steps, "takeaway": _("A timeout can't tell a partition from a crash."), "listener": "C"}
+    story |= {"labels": {"alive": _("I'm alive")}, "notes": {"C suspects 2": _("timeout")}}
     return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 1.1, "story": story}
 
 

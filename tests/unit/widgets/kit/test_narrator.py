@@ -84,7 +84,14 @@ def test_labels_can_number_messages_and_a_final_silence_is_measured():
     trace = simulate(NODES, 1, faults=[drop("A", "B", 2)])
     history = narrate(trace, script={"labels": {"ball": "ball {n}"}})["history"]
     assert [arrow["text"] for arrow in history["arrows"]] == ["ball 1", "ball 1", "ball 2: lost"]
-    assert history["rows"][-3]["gap"] == "973 ms of silence"
+    assert history["rows"][-1]["gap"] == "973 ms of silence"
+
+
+def test_rows_are_spaced_by_time_and_mark_each_new_count():
+    start, ping, pong, end = narrate(simulate(NODES, 1, faults=[drop("A", "B", 2)]))["history"]["rows"]
+    assert (ping["depth"] - start["depth"]) / (pong["depth"] - start["depth"]) == pytest.approx(ping["at"] / pong["at"])
+    assert [row["badges"] for row in (start, ping, pong, end)] == [{}, {"B": "1"}, {"A": "1"}, {}]
+    assert end["skips"]
 
 
 def test_a_long_run_has_a_short_story():

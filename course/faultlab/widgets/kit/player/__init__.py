@@ -745,7 +745,8 @@ def page(
         # Pure ASCII without "<": nothing in it can end the element that holds it.
         text = json.dumps(data, allow_nan=False).replace("<", "\\u003c")
         filled = {"language": i18n.language(), "title": escape(spec["title"]), "data": text}
-        return PAGE.format(style=style(SCRIPT), script=modules.joined([SCRIPT], ""), **filled)
+        unindented = "\n".join(line.lstrip() for line in modules.joined([SCRIPT], "").split("\n"))
+        return PAGE.format(style=style(SCRIPT), script=unindented, **filled)
 
 
 def save_page(trace: Trace, path: str | Path, language: str | None = None, **options: Any) -> Path:

@@ -1,7 +1,7 @@
 // The player's opening view: a trace as a cluster. Python's `view.cluster` (see _story.py) says how nodes and messages look.
 
 import { clusterView } from "../_cluster/view.js";
-import { clamp, fill, marks } from "../drawing.js";
+import { clamp, fill, mark, marks, widthOf } from "../drawing.js";
 import { drawHistory, historyHeight } from "./_history.js";
 import { addAtCursor, nowOf } from "./faults.js";
 import { below, cutsAt, inFlight, K, statusAt } from "./trace.js";
@@ -75,7 +75,7 @@ function shareOf({ trace, pos, mode }, message) {
 // A step's messages stay on screen as arrows, the latest one on each link. Outside a step, only those in flight are drawn.
 function messagesAt(player) {
   const { trace, index, ctx, panel: { guide } } = player;
-  const own = player.runner.playing ? null : ctx.step?.messages?.map((number) => trace.messageOf.get(number));
+  const own = player.runner.playing ? null : ctx.step?.messages?.filter((number) => !ctx.step.pending?.includes(number)).map((number) => trace.messageOf.get(number));
   const candidates = own ?? inFlight(trace, index);
   const shown = new Map();
   for (const message of guide.skipping ? [] : candidates.slice(-MESSAGES_MAX)) {
@@ -85,7 +85,7 @@ function messagesAt(player) {
     let [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
     if (message.lost && trace.nodes.length > 3) text = "";
     if (trace.untimed && message.end < 0 && guide.arrived) [text, hue] = [player.panel.labels.in_transit, 0];
-    if (share > 0) shown.set(own && !(message.lost && ctx.step.both_ways) ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
+    if (share > 0) shown.set(own && !ctx.step.both_ways ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
   }
   // Once a step is over, the messages that got through tell its story.
   const delivered = [...shown.values()].filter(({ lost, share }) => !lost && share >= 1);
@@ -100,7 +100,7 @@ function rowsAt(changes, index, narrow) {
   return Array.from({ length: size }, (_row, i) => rows.slice(-size)[i] ?? { name: "" });
 }
 
-function sceneOf(view, { player, step, narrow }) {
+function sceneOf(view, { player, step, narrow, arrived }) {
   const { trace, index, words } = player;
   const { table, timer_label: timer } = view.cluster;
   const histories = (view.histories ??= historiesOf(view));
@@ -114,15 +114,21 @@ function sceneOf(view, { player, step, narrow }) {
   const messages = messagesAt(player);
   for (const message of step?.pending?.map((number) => trace.messageOf.get(number)) ?? []) {
     const [text, hue] = view.cluster.messages?.[message.number] ?? [];
-    if (message.send <= index) messages.push({ from: trace.names[message.from], to: trace.names[message.to], share: WAITING_SHARE, text, hue, dim: true });
+    const [from, to] = [trace.names[message.from], trace.names[message.to]];
+    const ahead = messages.filter((one) => one.from === from && one.to === to).length;
+    const share = (trace.untimed ? shareOf(player, message) : WAITING_SHARE * (message.send <= index)) * (1 + 0.45 * Math.min(ahead, 2));
+    const dim = !step.messages?.includes(message.number);
+    if (share > 0) messages.push({ from, to, share, text: view.finale && dim && !ahead ? "" : text, hue, dim });
   }
+  // An author's last callout is drawn as the verdict instead.
+  const says = arrived && !(view.finale && player.panel.guide.finished) && step?.says;
   const call = step?.calls?.findLast(({ event }) => event <= index);
   if (call) {
-    nodes.push({ name: call.client, title: call.client, note: call.text, shape: "client", near: call.node, hue: call.hue });
+    nodes.push({ name: call.client, title: call.client, note: call.text, shape: "client", near: call.node, hue: view.finale && step.says.tone === "failed" ? "failed" : call.hue });
     if (!call.silent) messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
   }
   const clock = !trace.untimed && (view.cluster.clock || player.panel.guide.skipping) ? player.clock() : "";
-  return { nodes, messages, clock, timer, links: linksAt(player), table: table && { ...table, rows: table.changes ? rowsAt(table.changes, index, narrow) : rows }, hint: canEdit(player) ? words.click_hint : "" };
+  return { nodes, messages, says, clock, timer, links: linksAt(player), table: table && { ...table, rows: table.changes ? rowsAt(table.changes, index, narrow) : rows }, hint: canEdit(player) ? words.click_hint : "" };
 }
 
 // A story that has a history opens with it, and shows the cluster under Explore.
@@ -131,10 +137,13 @@ export function makeCluster() {
   const showsHistory = (view, ctx) => Boolean(view.history && ctx.simple);
   return {
     ...cluster,
-    height: (width, view, ctx) => (showsHistory(view, ctx) ? historyHeight(ctx) : cluster.height(width, view, ctx)),
+    height: (width, view, ctx) => (showsHistory(view, ctx) ? historyHeight(ctx) : cluster.height(width, view, ctx) + (view.finale && ctx.simple ? 24 : 0)),
     tick: (view, ctx) => marks(ctx.svg, "stage", [showsHistory(view, ctx)], String, (g, history) => {
-      if (history) drawHistory(g, view, ctx, sceneOf(view, ctx).nodes);
+      if (history) drawHistory(g, view, ctx, sceneOf(view, ctx));
       else cluster.tick(view, Object.create(ctx, { svg: { value: g } }));
+      const { text = "", tone } = (ctx.simple && (view.goal ? { text: view.goal, tone: view.history?.violated && "ok" } : ctx.revealed && ctx.player.panel.guide.finished && view.finale)) || {};
+      const style = `font-size: ${Math.min(26, Math.floor(11 * ctx.width / widthOf(text, 700)))}px`;
+      mark(g, "text", "verdict", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", style, class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}` }, text);
     }),
   };
 }

@@ -1,14 +1,16 @@
 // A trace as a sequence diagram that grows downward. A lifeline is thick while its node leads or holds the lock. See _history.py.
 
 import { callout } from "../_callout.js";
-import { between, overlap } from "../_cluster/layout.js";
-import { drawMessage, drawShape, zigzag } from "../_cluster/view.js";
-import { clamp, fitting, hueClass, inLines, line, makePressable, mark, marks, setAttributes, widthOf } from "../drawing.js";
+import { between, placeLabel } from "../_cluster/layout.js";
+import { drawShape, zigzag } from "../_cluster/view.js";
+import { clamp, fitting, hueClass, line, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { cutsAt, statusAt } from "./trace.js";
 
-const [FOOT_PX, CLASH_PX, ROWS_MAX] = [78, 62, 14];
+const [FOOT_PX, ROWS_MAX] = [76, 16];
+const ICONS = { lock: "M-6 -1h12v8h-12zM-4.5 -1v-3a4.5 4.5 0 0 1 9 0v3h-2v-3a2.5 2.5 0 0 0 -5 0v3z", crown: "M-6 5l-2 -10l5 4l3 -6l3 6l5 -4l-2 10z" };
+const TIPS = { flying: "M-12 -8h24v16h-24zl12 9l12 -9", arrived: "M-11 -6L2 0L-11 6z", lost: SHAPES.cross(0, 0, 5) };
 const centered = (g, key, text, x, y, className) => mark(g, "text", key, { x, y, "text-anchor": "middle", class: className }, text);
-export const historyHeight = (ctx) => (ctx.spec.question ? 400 : 490);
+export const historyHeight = (ctx) => (ctx.spec.question ? 420 : 494);
 
 // The cursor as a fractional row number.
 function levelOf(rows, { player, step }, goal) {
@@ -18,38 +20,42 @@ function levelOf(rows, { player, step }, goal) {
   return i < 0 ? 0 : i + Math.max(0, player.pos - stops[i]) / ((stops[i + 1] ?? Infinity) - stops[i]);
 }
 
-function stateOf({ player: { trace, words } }, { name, title }, { states, event }) {
+// A node, its current state, and its lifeline. Each node of a pair has room for a large counter beside it.
+function drawColumn(g, ctx, node, past, hues) {
+  const { player: { trace, words }, narrow } = ctx;
+  const { name, room, outward } = node;
+  const { states, event, leaders } = past.at(-1);
   const status = name in states ? statusAt(trace, trace.nodes.indexOf(name), event) : "up";
-  return status === "up" ? (states[name] ?? []).filter((one) => one !== title).join(", ") : words[`sign_${status}`];
-}
-
-// A phone has no room for states beside the lifeline, so the current one goes under the node.
-function drawColumn(g, ctx, node, past) {
-  const leads = ({ leaders }) => leaders.includes(node.name);
-  const lines = [node.title, ...inLines(ctx.narrow ? stateOf(ctx, node, past.at(-1)) : "", node.room, 600)].filter(Boolean);
-  setAttributes(g, { transform: `translate(${node.x} 0)`, "data-abridged": true });
-  mark(g, "path", "life", { d: `M0 ${past[0].y - 12}V${ctx.height - 16}`, class: "fl-rows-life" });
-  mark(g, "path", "lead", { d: past.filter(leads).map(({ y, until }) => `M0 ${y}V${until}`).join(""), class: "fl-pl-lead" });
-  const head = mark(g, "g", "head", { transform: `translate(0 ${node.y})` });
-  drawShape(head, { ...node, hue: 1, lead: leads(past.at(-1)) }, 25);
-  marks(head, "lines", lines.slice(0, 2), (_text, i) => i, (row, text, i) => centered(row, "text", fitting(text, node.room, 600), 0, 43 + 16 * i, text === node.title ? "fl-soft" : "fl-strong"));
+  const state = status === "up" ? (states[name] ?? []).filter((one) => one !== node.title).join(", ") : words[`sign_${status}`];
+  const [, text = state, count = ""] = (node.paired && state.match(/^([^:]+): (\d{1,3})$/)) || [];
+  setAttributes(g, { transform: `translate(${node.x} 0)`, class: hueClass(hues[name]), "data-abridged": true });
+  mark(g, "path", "life", { d: `M0 ${past[0].y - 8}V${ctx.height - FOOT_PX + 24}`, class: "fl-pl-column" });
+  marks(g, "bars", past.filter(({ owners }) => owners[name]), ({ at }) => at, (bar, { y, until, owners }) =>
+    mark(bar, "path", "bar", { d: `M0 ${y}V${until}`, class: `fl-pl-lead ${hueClass(hues[owners[name]])}` }));
+  const head = mark(g, "g", "head", { transform: `translate(0 ${past[0].y - 66})` });
+  drawShape(head, { ...node, hue: hues[name], lead: leaders.includes(name) }, 28);
+  centered(head, "title", fitting(node.title ?? "", room, 600), 0, state ? -35 : 47, state ? "fl-soft" : "fl-pl-word");
+  centered(head, "state", fitting(text, room, 600), 0, 47, "fl-pl-word");
+  centered(head, "count", count, outward * (narrow ? 54 : 72), narrow ? 10 : 18, "fl-huge fl-pl-count");
   if (node.press) makePressable(head, "fl-press", node.press.label, node.press.act);
 }
 
-// Each label goes where it covers the least: a message's on its arrow, and a state's beside its lifeline.
-function placeLabels(ctx, labels, columns) {
-  const taken = columns.map(({ x }) => ({ x, y: 0, width: 14, height: 2 * ctx.height }));
-  taken.push(...labels.filter(({ start }) => start).flatMap((route) => Array.from({ length: 31 }, (_, i) => ({ ...between(route.start, route.end, i / 30), width: 9, height: 9, route }))));
-  for (const label of labels) {
-    const size = { width: widthOf(label.text, 600, ctx.narrow ? 12 : 14) + (label.kind === "message" ? 12 : 20), height: label.kind === "message" ? 18 : 24 };
-    const outward = (size.width / 2 + 14) * (label.x < ctx.width / 2 ? -1 : 1);
-    const points = label.start ? [0.4, 0.5, 0.3, 0.6, 0.7, 0.2, 0.8].map((share) => between(label.start, label.end, share)) : [0, -10, 10, -18].flatMap((dy) => [outward, -outward].map((dx) => ({ x: label.x + dx, y: label.y + dy })));
-    if (label.start && ctx.narrow) points.push({ x: points[1].x, y: label.end.y + 4 });
-    const boxes = points.map(({ x, y }) => ({ ...size, x: clamp(x, size.width / 2 + 6, ctx.width - size.width / 2 - 6), y }));
-    const cost = (box) => taken.filter(({ route }) => route !== label).reduce((sum, other) => sum + overlap(box, other) * (other.route ? 1 : 20), 0);
-    [label.box] = boxes.toSorted((a, b) => cost(a) - cost(b));
-    taken.push(label.box);
-  }
+// A label travels with its envelope, and then settles on the arrow.
+function labelOf(ctx, route, taken) {
+  const { start, end, head, text, preset, fate, arrived, slow } = route;
+  const size = { width: widthOf(text, 600, ctx.narrow ? 12 : 14) + (preset ? 18 : 8), height: preset ? 23 : 18 };
+  const points = (slow ? [0.8, 0.7, 0.2] : [0.55, 0.45, 0.7, 0.35]).map((share) => between(start, end, share));
+  const aside = Math.sign(end.x - start.x) * (size.width / 2 + 14) * (Math.abs(head.x - start.x) > size.width ? -1 : 1);
+  const nearby = arrived === null ? [{ x: head.x, y: head.y + 20 }] : [ctx.narrow && head.y > start.y + 40 ? between(start, head, 0.4) : { x: head.x + aside, y: head.y + 3 }];
+  const places = fate === "flying" ? nearby : [...points, { x: points[1].x, y: points[1].y + 20 }];
+  return { ...route, kind: preset ? "button" : "message", box: { ...(placeLabel(taken, places, size.width, ctx) ?? places[0]), ...size } };
+}
+
+function drawArrow(g, { start, end, head, fate, hue, old }) {
+  const angle = fate === "arrived" ? Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI : 0;
+  setAttributes(g, { class: `fl-pl-arrow ${hueClass(hue)}`, "data-fate": fate, opacity: old ? 0.45 : null });
+  mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]) });
+  mark(g, "path", "tip", { d: TIPS[fate], transform: `translate(${head.x} ${head.y}) rotate(${angle})` });
 }
 
 // A message is a button if some scenario applies a fault to it. A fault renumbers later messages, so then only its own is, to undo it.
@@ -59,71 +65,70 @@ function presetFor({ player, spec }, { from, to, number }) {
   return player.trace.faults.every(hits) && spec.presets.find(({ params }) => params.faults?.some(hits));
 }
 
-export function drawHistory(svg, { history, goal }, ctx, nodes) {
-  const { player, width, narrow, step } = ctx;
-  const { trace, panel, words } = player;
+export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
+  const { player: { trace, panel, words }, width, narrow, step } = ctx;
+  const { hues, columns: names } = history;
   const level = levelOf(history.rows, ctx, goal);
   const first = Math.max(0, Math.ceil(level) + 1 - ROWS_MAX);
-  const cardY = goal ? 30 : 0;
-  const top = cardY + (narrow ? 122 : 106);
-  const pitch = (ctx.height - FOOT_PX - top) / clamp(history.rows.length - 1, 1, ROWS_MAX - 1);
-  const yOf = (row) => top + Math.max(0, row - first) * pitch;
-  const rows = history.rows.slice(first, first + ROWS_MAX).map((row, i) => ({ ...row, y: yOf(first + i), until: yOf(Math.min(level, first + i + 1)) }));
-  const past = rows.filter(({ y }) => y <= yOf(level));
+  const shown = history.rows.slice(first, first + ROWS_MAX);
+  const [top, bottom] = [Object.keys(history.titles).length ? 116 : 100, ctx.height - FOOT_PX];
+  const pitch = (bottom - top) / (shown.at(-1).depth - shown[0].depth || 1);
+  const yOf = (row) => top + (shown[clamp(row - first, 0, shown.length - 1)].depth - shown[0].depth) * pitch;
+  const now = yOf(Math.floor(level)) + (level % 1) * (yOf(Math.ceil(level)) - yOf(Math.floor(level)));
+  const past = shown.map((row, i) => ({ ...row, y: yOf(first + i), until: Math.min(now, yOf(first + i + 1)) })).filter(({ y }) => y <= now);
   const clashes = past.filter(({ leaders }) => history.violated && leaders.length > 1);
-  if (clashes.includes(past.at(-1))) past.at(-1).until += CLASH_PX;
-  const pair = history.columns.length === 2;
-  const margin = width * (pair ? 0.24 : 0.14) + (narrow ? 0 : 80);
-  const lane = (width - 2 * margin) / (history.columns.length - 1);
-  const columns = history.columns.map((name, i) => {
+  if (clashes.includes(past.at(-1))) past.at(-1).until += 22;
+  const paired = names.length === 2;
+  const right = width * (paired ? 0.26 : 0.13);
+  const left = Math.max(right, trace.untimed ? 0 : 66);
+  const lane = (width - left - right) / (names.length - 1);
+  const xOf = (name) => left + names.indexOf(name) * lane;
+  const columns = names.map((name, i) => {
     const node = nodes.find((one) => one.name === name) ?? { name, shape: "client" };
-    return { ...node, title: history.titles[name], room: Math.min(lane, 2 * margin) - 6, x: margin + i * lane, y: cardY + 40, press: !goal && node.press };
+    return { ...node, paired, outward: i ? 1 : -1, title: history.titles[name], room: Math.min(lane, 2 * right) * (narrow ? 1 : 0.84), x: xOf(name), press: !goal && node.press };
   });
-  const xOf = (name) => margin + history.columns.indexOf(name) * lane;
-  const edge = (name, other, row) => ({ x: xOf(name) + Math.sign(xOf(other) - xOf(name)) * 7, y: yOf(row) });
+  const barriersAt = ({ event }) => cutsAt(trace, event).map((pair) => pair.map(xOf)).filter(([a, b]) => Math.min(a, b) >= left && Math.abs(a - b) < lane + 1);
+  const edge = (name, other, y) => ({ x: xOf(name) + Math.sign(xOf(other) - xOf(name)) * 15, y });
   const routes = history.arrows.filter(({ sent, arrived }) => (arrived ?? sent) >= first && sent < first + ROWS_MAX).map((arrow) => {
+    const { from, to, sent, arrived, lost } = arrow;
+    const start = edge(from, to, yOf(sent));
+    const blocked = lost && barriersAt(history.rows[sent]).length > 0;
     // A lost message stops short of its receiver, and a stuck one is still on its way in the last row.
-    const due = arrow.arrived ?? arrow.sent + (arrow.lost ? 1 : rows.length - 1);
-    const reach = arrow.lost ? 0.75 : clamp((first + rows.length - (arrow.arrived === null ? 1.3 : 1) - arrow.sent) / (due - arrow.sent) || 1, 0, 1);
-    const start = edge(arrow.from, arrow.to, arrow.sent);
-    const target = edge(arrow.to, arrow.from, due);
-    const share = arrow.lost || level >= due ? 1 : (level - arrow.sent) / (due - arrow.sent);
-    const preset = goal && presetFor(ctx, arrow);
-    return { ...arrow, start, y: start.y, end: between(start, target, reach), head: between(start, target, Math.min(Math.max(share, 0.1), reach)), share: arrow.lost ? 1 : Math.min(share, reach), preset, kind: preset ? "button" : "message" };
+    let end = edge(to, from, arrived === null ? start.y + (lost ? 10 : 40) : yOf(arrived));
+    if (arrived === null) end = between(start, end, blocked ? 0.5 - 14 / lane : 0.78);
+    const due = arrived === null ? bottom : end.y;
+    const share = lost || now >= due ? 1 : Math.max(arrived === null ? 0.6 : 0.08, (now - start.y) / (due - start.y));
+    const fate = level >= (arrived ?? Infinity) ? "arrived" : "flying";
+    const old = !goal && !panel.guide.finished && history.rows[arrived]?.event < step?.events[0];
+    return { ...arrow, start, end, old, blocked, head: between(start, end, share), fate: lost ? "lost" : fate, preset: goal && presetFor(ctx, arrow) };
   });
-  const states = columns.flatMap((node) => rows.map((row, i) => {
-    const changed = !narrow && (i === 0 || stateOf(ctx, node, row) !== stateOf(ctx, node, rows[i - 1]));
-    const text = row.notes[node.name] ?? fitting(changed ? stateOf(ctx, node, row) : "", margin * 0.7, 600);
-    return { x: node.x, y: row.y, text, kind: "state", hue: Number(row.leaders.includes(node.name)) };
-  })).filter(({ text }) => text);
-  placeLabels(ctx, [...states, ...routes], columns);
-  const begun = ({ y }) => y <= yOf(level);
+  // A message that has only just been sent belongs to the next step.
+  const begun = routes.filter(({ start, fate }) => start.y < now || (start.y === now && (fate !== "flying" || !says)));
+  const badges = past.flatMap(({ y, badges: all, owners }) => names.filter((name) => all[name]).map((name) => (
+    { text: all[name], hue: hues[owners[name] ?? name], kind: "badge", box: { x: xOf(name), y, width: ICONS[all[name]] ? 26 : Math.max(26, widthOf(all[name], 600, narrow ? 12 : 14) + 15), height: 26 } })));
+  const taken = [...badges.map(({ box }) => box), ...begun.map(({ head, fate }) => ({ ...head, width: fate === "flying" ? 24 : 12, height: 14 }))];
+  const labels = begun.filter(({ blocked }) => !blocked).map((route) => labelOf(ctx, route, taken));
 
-  mark(svg, "rect", "card", { y: cardY, width, height: ctx.height - cardY, rx: 12, class: "fl-card" });
-  mark(svg, "path", "clash", { d: clashes.map(({ y, until, leaders }) => `M${xOf(leaders[0])} ${y}H${xOf(leaders[1])}V${until}H${xOf(leaders[0])}z`).join(""), class: "fl-pl-clash" });
-  marks(svg, "columns", columns, ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawColumn(g, ctx, node, past));
-  marks(svg, "rows", past, ({ at }) => at, (g, { event, tick, gap = "", y, until }) => {
-    const cuts = cutsAt(trace, event).map((names) => names.map(xOf)).filter(([a, b]) => Math.min(a, b) >= margin && Math.abs(a - b) < lane + 1);
-    mark(g, "path", "barriers", { d: cuts.map(([a, b]) => zigzag([y, until + 7].map((end) => ({ x: (a + b) / 2, y: end })))).join(""), class: "fl-barrier" });
-    mark(g, "text", "tick", { x: 14, y: y + 4, class: "fl-soft" }, trace.untimed || (narrow && !pair) ? "" : tick);
-    centered(g, "gap", gap, margin + lane / 2, y + 5, narrow ? "fl-strong" : "fl-big");
+  mark(svg, "path", "clash", { d: clashes.map(({ y, until, leaders }) => `M${xOf(leaders[0])} ${y - 10}H${xOf(leaders[1])}V${until + 6}H${xOf(leaders[0])}z`).join(""), class: "fl-pl-clash" });
+  mark(svg, "path", "ahead", { d: routes.filter(() => ctx.revealed && !step).map(({ start, end }) => line([[start.x, start.y], [end.x, end.y]])).join(""), class: "fl-pl-ahead" });
+  marks(svg, "columns", columns, ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawColumn(g, ctx, node, past, hues));
+  marks(svg, "rows", past, ({ at }) => at, (g, { tick, gap = "", skips, y, until, ...row }, i) => {
+    const above = past[i - 1]?.y ?? 0;
+    mark(g, "path", "barriers", { d: barriersAt(row).map(([a, b]) => zigzag([y, Math.max(until, y + 10)].map((end) => ({ x: (a + b) / 2, y: end })))).join(""), class: "fl-barrier" });
+    mark(g, "text", "tick", { y: y + 4, class: "fl-soft" }, trace.untimed || y - above < 13 ? "" : tick);
+    mark(g, "path", "break", { d: skips && i ? `M8 ${(y + above) / 2}l16 -5m0 5l-16 5` : "", class: "fl-pl-out" });
+    centered(g, "gap", gap, (left + width - right) / 2, (y + above) / 2 + 18, narrow ? "fl-strong fl-halo" : "fl-big fl-halo");
   });
-  marks(svg, "arrows", routes.filter(begun), (_route, i) => i, (g, { start, end, ...route }) => {
-    mark(g, "path", "ahead", { d: line([[start.x, start.y], [end.x, end.y]]), class: "fl-pl-ahead" });
-    drawMessage(g, { ...route, start, angle: Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI });
-    setAttributes(g, { "data-untimed": Boolean(route.lost) });
-  });
-  marks(svg, "events", states.filter(begun), (_state, i) => i, (g, { x, y }) => mark(g, "circle", "dot", { cx: x, cy: y, r: 4, class: "fl-pl-client" }));
-  marks(svg, "labels", [...routes, ...states].filter(begun), ({ kind }, i) => `${i} ${kind}`, (g, { box, text, preset, hue, kind }) => {
+  marks(svg, "cuts", barriersAt(past.at(-1)), ([a, b]) => a + b, (g, [a, b]) => centered(g, "name", narrow && says ? "" : words.partition, (a + b) / 2, now + 25, "fl-strong fl-wrong"));
+  marks(svg, "arrows", begun, (_route, i) => i, drawArrow);
+  marks(svg, "labels", [...labels, ...badges], ({ kind }, i) => `${i} ${kind}`, (g, { box, text, preset, hue, kind }) => {
     const label = mark(g, "g", "label", { class: `fl-pl-label ${hueClass(hue)}`, "data-kind": kind, "data-abridged": true, transform: `translate(${box.x} ${box.y})` });
-    mark(label, "rect", "box", { x: -box.width / 2, y: -box.height / 2, width: box.width, height: box.height, rx: preset ? 6 : 12 });
-    centered(label, "text", text, 0, 4.5);
+    const icon = kind === "badge" && ICONS[text];
+    mark(label, "rect", "box", { x: -box.width / 2, y: -box.height / 2, width: box.width, height: box.height, rx: preset ? 6 : box.height / 2 });
+    mark(label, "path", "icon", { d: icon || "" });
+    centered(label, "text", icon ? "" : text, 0, 4.5, "fl-pl-word");
     if (preset) makePressable(g, "fl-press", preset.label, () => panel.choosePreset(preset === panel.preset ? ctx.spec.presets[0] : preset));
   });
-  mark(svg, "text", "time", { x: 14, y: top - 26, class: "fl-soft" }, narrow ? "" : words.time_down);
-  centered(svg, "goal", goal ?? "", width / 2, 17, `${narrow ? "fl-strong" : "fl-big"} ${history.violated ? "fl-good" : ""}`);
-  const says = ctx.arrived && history.columns.includes(step?.says?.node) && step.says;
-  const near = [...routes, ...states].filter(begun).filter(({ box }) => box.y < yOf(level) + 66 && Math.abs(box.x - xOf(says.node)) < 160);
-  const clear = Math.max(yOf(level), ...near.map(({ box }) => box.y));
-  callout(ctx, svg, "says", says.text, { x: clashes.length ? width / 2 : xOf(says.node), y: Math.min(clear + 15, ctx.height - 44), side: "below", tone: says.tone });
+  mark(svg, "text", "time", { y: narrow ? bottom + 42 : top - 19, class: "fl-soft" }, narrow && (panel.guide.finished || !trace.untimed) ? "" : words.time_down);
+  callout(ctx, svg, "says", names.includes(says?.node) && says.text, { x: xOf(says?.node), y: now + 15, side: "below", tone: says?.tone });
 }

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from itertools import permutations
+from itertools import pairwise, permutations
+from statistics import median
 from typing import Any
 
 from faultlab.i18n import _, number
@@ -11,6 +12,8 @@ from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.player._looks import ROLE_FIELDS, leads, phrases
 
 COLUMNS_MAX = 5
+# Time is to scale between these multiples of the median gap between rows.
+GAP_MIN, GAP_MAX = 0.5, 2.5
 
 
 def history(
@@ -26,22 +29,32 @@ def history(
     if not 0 < len(set(map(frozenset, pairs))) < len(names) <= COLUMNS_MAX:
         return None
     columns = min(permutations(names), key=lambda order: sum(abs(order.index(a) - order.index(b)) for a, b in pairs))
-    times = sorted({*times, *(arrow[end] or 0.0 for arrow in arrows for end in ("sent", "arrived"))})
-    quiet_s = max(times[:-1], default=0)
-    gap_s = times[-1] - quiet_s
-    # A long final stretch gets more rows, with room to say what fills it.
-    filler = [quiet_s + gap_s * share for share in (0.25, 0.5, 0.75) if gap_s > quiet_s > 0]
-    times = sorted(times + filler)
+    hues = dict.fromkeys(columns, 0) | {columns[0]: 1, columns[-1]: 2}
+    times = sorted({*times, *(arrow[end] or times[0] for arrow in arrows for end in ("sent", "arrived"))})
+    usual_s = median([b - a for a, b in pairwise(times)] or [1])
     rows: list[dict[str, Any]] = []
-    for at_s in times:
-        event = trace.index_at(at_s)
+    depth, before = 0.0, dict.fromkeys(trace.nodes, "")
+    for previous_s, at_s in pairwise([times[0], *times]):
+        event = trace.index_at(at_s + 1e-9)
         nodes = trace.state(event).items()
         states = {node: phrases(state, [*ROLE_FIELDS, *fields[node]]) for node, state in nodes}
-        rows.append({"at": at_s, "event": event, "states": states, "leaders": [n for n, one in nodes if leads(one)]})
-        rows[-1]["tick"] = "⋮" if at_s in filler else _("{t} ms", t=number(at_s * 1000, 0))
-    if filler:
-        busy = any(one.at_s > quiet_s for one in trace.of("send"))
-        rows[-3]["gap"] = _("and so on") if busy else _("{t} ms of silence", t=number(gap_s * 1000, 0))
+        row = {"at": at_s, "event": event, "states": states, "leaders": [n for n, one in nodes if leads(one)]}
+        gap = 1 if trace.untimed else (at_s - previous_s) / usual_s
+        depth += min(max(gap, GAP_MIN), GAP_MAX)
+        badges = {node: _badge(state, fields[node]) for node, state in nodes}
+        row["owners"] = {n: n if leads(one) else badges[n] for n, one in nodes if leads(one) or badges[n] in columns}
+        row["badges"], before = dict(sorted(badges.items() - before.items())), badges
+        rows.append(row | {"depth": depth, "skips": gap > GAP_MAX, "tick": _("{t} ms", t=number(at_s * 1000, 0))})
+    if rows[-1]["skips"] and not trace.violated:
+        busy = any(one.at_s > times[-2] for one in trace.of("send"))
+        rows[-1]["gap"] = _("and so on") if busy else _("{t} ms of silence", t=number((at_s - previous_s) * 1000, 0))
     row_at = {at_s: i for i, at_s in enumerate(times)}
-    arrows = [arrow | {end: row_at.get(arrow[end]) for end in ("sent", "arrived")} for arrow in arrows]
-    return {"columns": columns, "rows": rows, "arrows": arrows, "violated": bool(trace.violated)}
+    arrows = [{"hue": hues[a["from"]]} | a | {end: row_at.get(a[end]) for end in ("sent", "arrived")} for a in arrows]
+    return {"columns": columns, "hues": hues, "rows": rows, "arrows": arrows, "violated": bool(trace.violated)}
+
+
+def _badge(state: Mapping[str, Any], fields: Sequence[str]) -> str:
+    """What marks a new state on a lifeline: the name of an icon, or a short value such as a counter."""
+    if leads(state):
+        return "lock" if state.get("holds") else "crown"
+    return next((str(state[one]) for one in fields if state.get(one) and len(str(state[one])) < 3), "")

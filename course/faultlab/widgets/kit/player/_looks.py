@@ -24,6 +24,7 @@ PHRASES = {
     "suspects": (N_("suspects {value}"), N_("trusts all")),
     "voted_for": (N_("voted for {value}"), N_("hasn't voted")),
     "log": (N_("stores {value}"), N_("no data")),
+    "epoch": (N_("epoch {value}"),) * 2,
     "pings": (N_("pings received: {value}"),) * 2,
     "pongs": (N_("pongs received: {value}"),) * 2,
 }
@@ -76,7 +77,9 @@ def leads(state: Mapping[str, Plain]) -> bool:
 
 
 def hue_of(trace: Trace, candidate: Plain) -> int:
-    """A vote has the color of the candidate that it's for."""
+    """A vote has the color of the candidate that it's for, and each epoch has its own."""
+    if type(candidate) is int:
+        return candidate
     return trace.nodes.index(candidate) + 1 if candidate in trace.nodes else 0
 
 
@@ -87,7 +90,7 @@ def _look(node: str, state: Mapping[str, Plain], fields: Sequence[str]) -> dict[
     note = shorten("; ".join(phrases(state, fields)), NOTE_CHARS_MAX, placeholder="…")
     if not title:
         return {"title": note}
-    return {"title": ": ".join(title), "note": note, "lead": leads(state)}
+    return {"title": ": ".join(title), "note": note, "lead": leads(state), "crown": leads(state)}
 
 
 def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]:
@@ -102,8 +105,8 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]
             # The opening frame comes before the first event, and should already show the initial state.
             since = -1 if kind == "start" and detail == "first" else event
             looks.append([since, trace.nodes.index(node), _look(node, states[node], fields[node])])
-            if "voted_for" in fields[node]:
-                looks[-1][2]["hue"] = hue_of(trace, states[node].get("voted_for"))
+            if {"voted_for", "epoch"} & {*fields[node]}:
+                looks[-1][2]["hue"] = hue_of(trace, states[node].get("voted_for", states[node].get("epoch")))
             if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
                 nodes[node]["shape"] = "database"
     return {"nodes": nodes, "looks": looks}
@@ -117,7 +120,7 @@ def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[
             names = sorted(map(in_words, items))
             entries = [{"text": entry.replace("{}", n), "hue": hue_of(trace, n) or 1, "committed": -1} for n in names]
             if erased := not items and trace[event].at_s and trace.state(event - 1)[trace[event].node].get(field):
-                entries = [{"text": _("{value} erased", value=in_words(erased)), "hue": "failed"}]
+                entries = [{"text": entry.replace("{}", in_words(erased)), "hue": "failed", "gone": True}]
             logs.append([event if trace[event].at_s else -1, trace.nodes.index(trace[event].node), 0, entries])
     owners = [trace.nodes[log[1]] for log in logs]
     return {"logs": logs, "table": {"title": title, "slots": slots, "names": owners}}

@@ -23,13 +23,13 @@ from faultlab.wording import said
 
 TURNS_PER_FAULT, OPENING_TURNS, LEAD_UP_TURNS, SENTENCES_MAX = 8, 6, 3, 4
 EFFECTS = ("send", "reply", "refuse", "note", "error")
-REPLY_HUE, SLOW_HUE = 2, 3
+SLOW_HUE = 3
 DROPPED = "dropped by hand"
-CALLS = {"request": 2, "reply": "ok", "refuse": "failed"}
-GOAL_OPEN, GOAL_MET = N_("Goal: {goal} (not met yet)"), N_("✓ Goal met: {goal}")
+CALLS = {"request": 0, "reply": "ok", "refuse": "failed"}
+GOAL_OPEN, GOAL_MET = N_("Goal: {goal}"), N_("✓ Goal met: {goal}")
 FLAGS = {"key", "failed"}
-# An example of each part of an author's story.
-SCRIPT: dict[str, Any] = dict.fromkeys(("setup", "takeaway", "goal"), "text") | {
+# An example of each part of an author's story. A `listener` limits the diagram to that node's inbox and its wait.
+SCRIPT: dict[str, Any] = dict.fromkeys(("setup", "takeaway", "goal", "listener"), "text") | {
     "steps": [("<node> deliver 1", "callout", "caption", "key")],
     "labels": {"name": "label"},
     "notes": {"<node> timer 1": "note"},
@@ -111,23 +111,31 @@ class Narrator:
         steps = scripted or [one | {"messages": None} for one in guide(trace, moments)]
         times = {0.0, *(one["at"] for one in steps)}
         arrows = list(self.arrows(times, complete=bool(scripted) or "goal" in script))
+        if listener := len(scripted) > 1 and script.get("listener"):
+            since, until = steps[0]["since"] or 0.0, steps[-2]["at"]
+            arrows = [one for one in arrows if one["to"] == listener and since <= one["sent"] < until]
+            times.discard(0.0)
         scene = cluster(trace, self.fields) | (table(trace, *script["table"]) if "table" in script else {})
-        hues = {trace.nodes[who]: look.get("hue") or 1 for _event, who, look in scene["looks"]}
-        sends = {n: self.sent.get(n, 0) for one in scripted for n in one["messages"]}
-        scene["messages"] = {n: [self.subject(i), hues.get(self.rows[i][2], 1)] for n, i in sends.items()}
+        sends = {n: self.sent.get(n, 0) for one in scripted for n in one["messages"] + one["pending"]}
+        for n, i in sends.items():
+            looks = [look for event, who, look in scene["looks"] if event <= i and trace.nodes[who] == trace[i].node]
+            scene.setdefault("messages", {})[n] = [self.subject(i), looks[-1].get("hue", 1) if looks else 1]
         if scripted:
             scene |= {"clock": True, "links": sorted({tuple(sorted(self.rows[i][2:4])) for i in self.sent.values()})}
         if diagram := history(trace, self.fields, sorted(times), arrows):
             unnamed = [name for name in diagram["columns"] if scene["nodes"].get(name, {}).get("text") != name]
             diagram["titles"] = {name: in_words(name) for name in unnamed} | self.labels
-            notes = [(trace[i], text) for cue, text in script.get("notes", {}).items() for i in self.cued(cue)]
+            cues = script.get("notes", {}) if scripted or "goal" in script else {}
+            notes = [(trace[i], text) for cue, text in cues.items() for i in self.cued(cue)]
             for row in diagram["rows"]:
-                row["notes"] = {one.node: text for one, text in notes if scripted and one.at_s == row["at"]}
+                row["badges"] |= {one.node: text for one, text in notes if one.at_s == row["at"]}
+                if listener and steps[0]["at"] <= row["at"] < steps[-2]["at"]:
+                    row["owners"][listener] = listener
         view = {"cluster": scene, "history": diagram, "guide": steps, "reading": script.get("setup")}
         if "goal" in script:
             view["goal"] = _(GOAL_MET if trace.violated else GOAL_OPEN, goal=script["goal"])
         if scripted:
-            return view | {"conclusion": "", "takeaway": script.get("takeaway")}
+            return view | {"conclusion": "", "takeaway": script.get("takeaway"), "finale": steps[-1]["says"]}
         return view | {"conclusion": self.conclusion()}
 
     def cued(self, cue: str) -> list[int]:
@@ -150,10 +158,12 @@ class Narrator:
             start, kinds = (cued[0], ["send"]) if what == "send" else (first, ["deliver", "lose"])
             last = trace.index_at(at_s)
             latest = {row[2:4]: row[4] for row in self.rows[start : last + 1] if row[1] in kinds}
-            latest = {link: n for link, n in latest.items() if cued and (what != "deliver" or link[0] == node)}
+            latest = {link: n for link, n in latest.items() if cued and (what != "deliver" or node in link)}
             callout = {"node": node, "text": says, "tone": "failed" if "failed" in flags else "plain"}
             shown = {"events": [first, last], "messages": [*latest.values()], "says": callout, "both_ways": True}
-            shown["pending"] = [n for one in steps for n in one["messages"] if self.ends.get(n, len(trace)) > last]
+            told = [self.rows[self.sent.get(n, 0)][5] for one in (*steps, shown) for n in one["messages"]]
+            waiting = [n for n, i in self.sent.items() if i <= last < self.ends.get(n, len(trace))]
+            shown["pending"] = [n for n in waiting if self.rows[self.sent[n]][5] in told]
             shown["calls"] = [self.call(i, i < first) for i in range(last + 1) if self.rows[i][1] in CALLS]
             since = min((trace[self.sent.get(message, 0)].at_s for message in latest.values()), default=None)
             steps.append(step(text, at_s, key="key" in flags, since=since) | shown)
@@ -190,10 +200,9 @@ class Narrator:
             elif fate == "lose":
                 yield arrow | {"arrived": None, "lost": True, "hue": "failed", "text": _("{what}: lost", what=what)}
             elif message in self.overtaken or (not fate and (node, other) in slow):
-                yield arrow | {"hue": SLOW_HUE, "arrived": end_s if fate else None}
+                yield arrow | {"hue": SLOW_HUE, "slow": True, "arrived": end_s if fate else None}
             elif fate:
-                asker = next(one[0] for one in seen if {node, other} == {*one[:2]})
-                yield arrow | {"hue": 1 if node == asker else REPLY_HUE}
+                yield arrow
 
     def is_ignored(self, event: int) -> bool:
         return event not in self.trace.changes and (event + 1 == len(self.rows) or self.starts_turn(event + 1))

@@ -2,11 +2,11 @@
 
 import { fill, html } from "../drawing.js";
 import { button } from "../controls.js";
+import { page } from "./states.js";
 import { cutsAt, inFlight, indexAt, momentAfter, statusAt } from "./trace.js";
 
 const DELAYS_S = [0.01, 0.05, 0.2, 1, 5];
 const MESSAGES_OFFERED_MAX = 30;
-const SCHEDULE_PX = 400;
 
 export const nowOf = (player) => (player.mode === "rows" ? player.trace.at[player.index] ?? 0 : player.pos);
 
@@ -110,25 +110,15 @@ function targets(player, chosen) {
 // What goes wrong in this run, by hand or from the beginning: each line leads to its moment, and can be taken away.
 export function makeSchedule(planned) {
   const list = html("ul", { class: "fl-pl-faults" });
-  return {
-    height: 0,
-    around: SCHEDULE_PX,
-    cursor: false,
-    empty: (_view, ctx) => !ctx.player.spec.editable,
-    make(host) {
-      host.classList.add("fl-pl-page");
-      host.append(list);
-    },
-    draw(_view, ctx) {
-      const { player } = ctx;
-      const { faults } = ctx.params;
-      const byHand = faults.map((fault, i) => ({
-        at_s: fault.at_s, text: faultText(player, fault), remove: () => ctx.set("faults", faults.filter((_, k) => k !== i)),
-      }));
-      const lines = [...byHand, ...planned(ctx)].map((one, i) => scheduled(player, one, i));
-      list.replaceChildren(...(lines.length ? lines : [html("li", {}, player.words.none_yet)]));
-    },
-  };
+  function draw(_view, ctx) {
+    const { player, params: { faults } } = ctx;
+    const byHand = faults.map((fault, i) => ({
+      at_s: fault.at_s, text: faultText(player, fault), remove: () => ctx.set("faults", faults.filter((_, k) => k !== i)),
+    }));
+    const lines = [...byHand, ...planned(ctx)].map((one, i) => scheduled(player, one, i));
+    list.replaceChildren(...(lines.length ? lines : [html("li", {}, player.words.none_yet)]));
+  }
+  return page(() => ({ nodes: [list] }), { draw, cursor: false, empty: (_view, ctx) => !ctx.player.spec.editable });
 }
 
 function scheduled(player, { at_s, text, remove }, i) {

@@ -179,4 +179,3 @@ function linesAround(player) {
   for (let i = index; later.length < wanted && (i = nextOf(trace, group, i, 1)) !== null;) later.push(i);
   return [...earlier, index, ...later];
 }
-

@@ -47,10 +47,7 @@ export function makeRows({
       const { player, svg } = ctx;
       const at = places(ctx);
       setAttributes(svg, { role: "group", "aria-label": ctx.spec.title });
-      const rows = mark(svg, "g", "rows");
-      marks(rows, "grounds", player.trace.nodes, (_, who) => who, (g, _name, who) => {
-        mark(g, "rect", "ground", { x: -6, y: round(at[who].top + 1), width: ctx.width + 12, height: round(at[who].high - 2), rx: 6, class: "fl-rows-ground" });
-      });
+      mark(svg, "rect", "chosen", { x: -6, width: ctx.width + 12, rx: 6, class: "fl-rows-chosen" });
       const run = mark(svg, "g", "run");
       drawCuts(run, player, at, ctx, namesCuts);
       // Under the words that stand on them.
@@ -70,13 +67,13 @@ export function makeRows({
       if (key === drawn) return;
       drawn = key;
       const at = places(ctx);
+      mark(svg, "rect", "chosen", { y: at[player.target]?.top ?? 0, height: at[player.target]?.high ?? 0 });
       above(mark(svg, "g", "above"), player, ctx.width);
       marks(svg, "now", player.trace.nodes, (_, who) => who, (g, _name, who) => {
         showSide(g, player, who, at[who], side(player, who));
         setAttributes(g, { class: `fl-rows-node fl-rows-${statusAt(player.trace, who, player.index)}` });
         g.onclick = () => player.selectNode(who);
         if (!player.runner?.playing) setAttributes(g, { role: "img", "aria-label": told(player, who) });
-        mark(mark(mark(mark(svg, "g", "rows"), "g", "grounds"), "g", String(who)), "rect", "ground", { class: `fl-rows-ground${player.target === String(who) ? " fl-rows-chosen" : ""}` });
       });
     },
   };
@@ -102,7 +99,7 @@ function drawOut(run, player, at, ctx) {
     const { x, middle } = at[who];
     const words = ctx.spec.player.words[`sign_${word}`];
     const wide = x(to) - x(from);
-    mark(g, "rect", "box", { x: round(x(from)), y: round(middle - 9), width: round(Math.max(2, wide)), height: 18, fill: hatch(ctx, word, word === "paused" ? { gap: 6, angle: 90 } : { gap: 5 }), class: "fl-rows-out" });
+    mark(g, "rect", "box", { x: round(x(from)), y: round(middle - 9), width: round(Math.max(2, wide)), height: 18, fill: hatch(ctx, word, word === "paused" ? { gap: 6, angle: 90 } : { gap: 5 }), class: "fl-pl-out" });
     mark(g, "path", "cross", { d: word === "crashed" ? SHAPES.cross(x(from), middle, 6) : "", class: "fl-pl-cross" });
     mark(g, "text", "word", { x: round(x(to) - 4), y: round(middle + 4), "text-anchor": "end", class: "fl-halo" }, widthOf(words) < wide - 36 ? words : "");
   });
@@ -151,7 +148,7 @@ function drawMessages(run, player, at, ctx, shown) {
     if (m.lost) d.lost += SHAPES.cross(x2, y2, 4);
     else if (m.end >= 0) d.ends += SHAPES.dot(round(x2), round(y2), 2);
   }
-  mark(run, "path", "messages", { d: d.lines, class: "fl-rows-message" });
-  mark(run, "path", "ends", { d: d.ends, class: "fl-rows-end" });
+  mark(run, "path", "messages", { d: d.lines, class: "fl-pl-out" });
+  mark(run, "path", "ends", { d: d.ends, class: "fl-pl-pointer" });
   mark(run, "path", "lost", { d: d.lost, class: "fl-pl-cross" });
 }

@@ -228,7 +228,6 @@ export function nodeSign(parent, ctx, { x, y, r, status, role }) {
   mark(g, "circle", "outer", { r: r + 4, class: "fl-pl-ring", display: role === "leader" && status === "up" ? null : "none" });
   mark(g, "path", "cross", { d: SHAPES.cross(0, 0, r * 0.7), class: "fl-pl-cross", display: status === "crashed" ? null : "none" });
   mark(g, "path", "bars", { d: `M${-r * 0.3} ${-r * 0.5}v${r}M${r * 0.3} ${-r * 0.5}v${r}`, class: "fl-pl-bars", display: status === "paused" ? null : "none" });
-  return g;
 }
 
 // ------------------------------------------------------------------------------------------------ the diagram
@@ -239,14 +238,12 @@ export class SpaceDiagram {
   constructor(player, svg) {
     this.player = player;
     this.svg = svg;
-    this.drawn = null;
   }
 
   // A new trace, width, zoom or way to stretch time.
   layout(width, height) {
     const { trace, axis } = this.player;
     this.width = width;
-    this.height = height;
     this.plotHeight = height - SPACE.header;
     this.columns = columnsOf(trace, width);
     const byHand = new Set(trace.faults.filter((f) => f.kind === "delay").map((f) => `${f.node}\n${f.other}\n${f.number}`));
@@ -271,12 +268,12 @@ export class SpaceDiagram {
     const top = this.top();
     const plot = mark(this.svg, "svg", "plot");
     const under = mark(plot, "g", "under");
-    if (!this.drawn || this.drawnPast !== past || top < this.drawn.from + 4 || top + this.plotHeight > this.drawn.to - 4) this.draw(top);
+    if (!this.drawn || this.drawn.past !== past || top < this.drawn.from + 4 || top + this.plotHeight > this.drawn.to - 4) this.draw(top);
     const y = round(axis.y(pos) - top);
     // The cursor and the current message go under the content, so that they don't strike through its labels.
     mark(under, "line", "cursor", { x1: SPACE.gutter - 6, x2: this.width, y1: y, y2: y, class: "fl-pl-cursor" });
     this.showCurrent(under, top);
-    mark(plot, "g", "content", { transform: `translate(0 ${round(this.drawn.origin - top)})` });
+    mark(plot, "g", "content", { transform: `translate(0 ${round(this.drawn.from - top)})` });
     mark(plot, "rect", "veil", { x: SPACE.gutter - 6, y: y + 9, width: this.width, height: Math.max(0, this.plotHeight - y), class: "fl-pl-veil" });
     mark(plot, "path", "pointer", { d: `M${SPACE.gutter - 13} ${y - 4}l7 4l-7 4z`, class: "fl-pl-pointer" });
     this.showHeader();
@@ -315,8 +312,7 @@ export class SpaceDiagram {
   draw(top) {
     const { trace, axis } = this.player;
     const [from, to] = [top - this.plotHeight, top + 2 * this.plotHeight];
-    this.drawn = { from, to, origin: from };
-    this.drawnPast = this.player.past;
+    this.drawn = { from, to, past: this.player.past };
     const content = mark(mark(this.svg, "svg", "plot"), "g", "content");
     const [first, last] = axis.range(from, to);
     const y = (index) => axis.yOf(index) - from;

@@ -59,7 +59,7 @@ function makeStates(player) {
     const rows = order.map((f) => row(f, trace.onDisk[f] ? [trace.fields[f].slice(5), " ", html("span", { class: "fl-pl-disk" }, words.disk)] : [trace.fields[f]],
       trace.onDisk[f] ? words.on_disk : trace.fields[f]));
     if (trace.timer_event.length) rows.push(row("timers", [html("i", {}, words.timers)], words.timers));
-    table.replaceChildren(html("caption", {}, words.states_after), head, html("tbody", {}, ...rows));
+    table.replaceChildren(html("caption", { class: "fl-unseen" }, words.states_after), head, html("tbody", {}, ...rows));
   }
   table.addEventListener("click", (event) => {
     const cell = event.target.closest("td");
@@ -90,9 +90,8 @@ function makeStates(player) {
   }
   function showCell(cell, text, isNew, before, { node: name, field }) {
     const shown = (isNew ? "▸ " : "") + (text.length > 200 ? `${text.slice(0, 200)}…` : text);
-    if (cell.flText === shown && cell.flNew === isNew && cell.flFullText === text) return;
+    if (cell.flText === shown && cell.flFullText === text) return;
     setText(cell, shown);
-    cell.flNew = isNew;
     cell.flFullText = text;
     cell.classList.toggle("fl-pl-new", isNew);
     const was = isNew ? before() : null;

@@ -186,14 +186,10 @@ export function inFlight(trace, index) {
 // `fields`: the names of all fields, the disk's after those of memory. A state is an Int32Array with a text for each node and
 // field (-1: not there): state[node * fields.length + field].
 function deriveStates(trace) {
-  const place = new Map();
-  for (let c = 0; c < trace.change_field.length; c++) {
-    const text = trace.change_field[c];
-    if (!place.has(text)) place.set(text, place.size);
-  }
-  trace.fields = [...place.keys()].map((text) => trace.texts[text]);
+  const texts = [...new Set(trace.change_field)];
+  trace.fields = texts.map((text) => trace.texts[text]);
   trace.onDisk = trace.fields.map((name) => name.startsWith("disk."));
-  trace.fieldOf = place;
+  trace.fieldOf = new Map(texts.map((text, i) => [text, i]));
   trace.checkpoints = [];
   const state = new Int32Array(trace.nodes.length * trace.fields.length).fill(GONE);
   let change = 0;
@@ -260,8 +256,7 @@ export function roleOf(text) {
 }
 
 export function roleField(trace, names) {
-  const found = names.map((name) => trace.fields.indexOf(name)).find((f) => f >= 0);
-  return found ?? -1;
+  return names.map((name) => trace.fields.indexOf(name)).find((f) => f >= 0) ?? -1;
 }
 
 export function roleAt(trace, state, who, field) {
@@ -272,7 +267,6 @@ export function roleAt(trace, state, who, field) {
 export function rolesOf(trace, names) {
   const field = roleField(trace, names);
   const roles = trace.nodes.map(() => [[-1, "follower"]]);
-  if (field < 0) return roles;
   trace.change_event.forEach((i, c) => {
     if (trace.fieldOf.get(trace.change_field[c]) !== field) return;
     roles[trace.node[i]].push([i, roleOf(trace.texts[trace.change_value[c]])]);
