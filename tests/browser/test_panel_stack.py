@@ -17,7 +17,7 @@ def test_the_scenes_follow_the_time_cursor(stage):
     calm = now.all_text_contents()
     panel.locator('[data-action="time"]').fill("40")
     assert now.all_text_contents() != calm and now.last.text_content() == "0%"
-    assert panel.locator("text.fl-wrong", has_text="wait").count() == 1
+    assert panel.locator("text.fl-wrong", has_text="timed out").count() == 1
     assert panel.get_attribute("data-seq") == before and not stage.complaints
 
 

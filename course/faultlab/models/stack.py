@@ -179,6 +179,8 @@ class Timeline:
     failures: list[tuple[float, int]] = field(default_factory=list)
     sent_until_open: int | None = None
     latencies_s: list[float] = field(default_factory=list)
+    # The queue at the end of each bin, front first: "n" is a first attempt, "r" a retry, and "x" an abandoned call.
+    _queued: list[str] = field(default_factory=list, init=False, repr=False, compare=False)
 
     def load_factor(self, from_s: float = 0.0, to_s: float = float("inf")) -> float:
         """Attempts sent for each request wanted, in the bins from `from_s` to `to_s`."""
@@ -239,10 +241,11 @@ def _nothing() -> None:
 class _Call:
     """A request inside the service."""
 
-    __slots__ = ("abandoned", "done")
+    __slots__ = ("abandoned", "attempt", "done")
 
-    def __init__(self, done: Done) -> None:
+    def __init__(self, done: Done, attempt: int) -> None:
         self.done = done
+        self.attempt = attempt
         self.abandoned = False
 
     def abandon(self) -> None:
@@ -270,7 +273,7 @@ class _Service:
         self._world.count(self._timeline.sent)
         if attempt > 1:
             self._world.count(self._timeline.retries)
-        call = _Call(done)
+        call = _Call(done, attempt)
         if self._down:
             self._loop.after(REFUSAL_S, self._answer, call, ConnectionRefusedError())
         elif len(self._running) < self._model.workers:
@@ -539,6 +542,8 @@ class _World:
 
     def _look(self, number: int) -> None:
         self.timeline.queue[number] = len(self.service.queue)
+        letters = ("x" if call.abandoned else "r" if call.attempt > 1 else "n" for call in self.service.queue)
+        self.timeline._queued.append("".join(letters))
         if self.breakers:
             is_open = sum(breaker.state == OPEN for breaker in self.breakers)
             self.timeline.open_share[number] = is_open / len(self.breakers)

@@ -12,9 +12,9 @@ from faultlab import widgets
     [
         ("breaker", {"other": "numbers", "recovery_s": 3, "recovery_b_s": 60}, ["B is still waiting"]),
         ("breaker", {"outage_s": 0}, ["Breaker A never opened."]),
-        ("backoff", {}, ["come back in a wave", "none of them is writing"]),
+        ("backoff", {}, ["come back in a wave", "leave gaps"]),
         ("stack", {}, ["only 4 req/s", "adds 43 req/s", "already gave up"]),
-        ("stack", {"order_a": "retry", "jitter_b": True}, ["43/s in A and 37/s in B", "Jitter changes when"]),
+        ("stack", {"order_a": "retry", "jitter_b": True}, ["After 1 s, a client gives up", "Jitter changes when"]),
         ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
         ("bulkhead", {}, ["“Reports” pool runs out", "In the shared pool, API requests now have to queue"]),
         ("timeouts", {}, ["nobody tells the layers that are still working"]),
@@ -39,11 +39,18 @@ def test_a_broken_breaker_gets_its_error_as_the_caption():
 
 def test_the_breaker_steps_stop_at_its_changes_of_state():
     steps = widgets.breaker_panel().view["guide"]
-    assert [round(step["at"], 1) for step in steps] == [19.3, 31.6, 47.4, 49.4, 61.8, 90]
+    assert [round(step["at"], 1) for step in steps] == [18.0, 19.3, 31.6, 47.4, 49.4, 61.8, 90]
 
 
 def test_the_last_stack_step_points_at_the_overloaded_system():
-    assert widgets.stack_panel().view["guide"][-1]["lane"] == 1
+    assert widgets.stack_panel().view["guide"][-1]["says"] == ["Recovered", "Still failing"]
+
+
+def test_the_drawn_queue_holds_the_requests_of_the_run():
+    a, b = widgets.stack_panel().view["lanes"]
+    assert [len(letters) for letters in b["queued"]] == b["queue"]
+    assert "r" not in "".join(a["queued"])
+    assert b["queued"][-1].startswith("x") and set(b["queued"][-1].lstrip("x")) == {"n", "r"}
 
 
 @pytest.mark.parametrize(("threshold", "expected"), [(5, "few"), (10, "most")])

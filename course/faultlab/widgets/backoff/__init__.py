@@ -1,7 +1,7 @@
 """The backoff panel: many clients want to write the same row, and wait in different ways after each lost race.
 
 Two strategies run on the same clients and the same network, one above the other on one time axis. Every client is a dot
-that approaches the database, and below is the load that it sees. A second view says how long each strategy
+at the time of its next retry, or of its successful write. A second view says how long each strategy
 waits, and what it costs as the number of clients grows. The rules of the contention are those of
 `faultlab.models.backoff`.
 
@@ -95,12 +95,8 @@ class WaitsOf:
         self._waits: dict[int, list[float]] = {}
 
     def delay(self, attempt: int, previous_s: float | None, rng: random.Random) -> float:
-        waits = (
-            self._waits.setdefault(id(rng), [])
-            if attempt > 1
-            else self._waits.update({id(rng): []}) or self._waits[id(rng)]
-        )
-        if len(waits) < attempt:
+        waits = self._waits.setdefault(id(rng), [])
+        if attempt == 1 or len(waits) < attempt:
             waits[:] = self._listen(max(16, 2 * attempt), rng)
         return waits[attempt - 1]
 
@@ -184,14 +180,12 @@ class BackoffPanel(Panel):
         # The rail has room for a word or two.
         menu = {"exponential": _("No jitter"), "decorrelated": _("Decorrelated")}
         names = strategy_names() | menu | ({OWN: _("Your strategy")} if self.strategy is not None else {})
-        options, spans = (
-            list(names.items()),
-            [("1", _("1 s")), ("5", _("5 s")), ("20", _("20 s")), ("0", _("Entire run"))],
-        )
+        options = list(names.items())
+        spans = [("1", _("1 s")), ("5", _("5 s")), ("20", _("20 s")), ("0", _("Entire run"))]
         return {
             "title": _("Backoff and jitter"),
             "question": _who_is_sooner(),
-            "reading": _("Each dot is a client. The longer its wait, the farther it is from the database."),
+            "reading": _("Each dot is a client with one write to make. Jitter randomizes its delay."),
             "featured": "a",
             "views": {"curves": _("Strategy comparison")},
             "controls": [
@@ -321,29 +315,27 @@ def _presets() -> list[dict[str, Any]]:
         preset("source", _("Partial jitter"),
                _("Full jitter makes the waits shorter and more varied, so the database idles less."), _who_is_sooner()),
         preset("in-step", _("No jitter"),
-               _("Without jitter, clients that fail together retry together, so they collide again after every delay."),
+               _("Without jitter, clients that fail together retry together and collide again."),
                through, a="exponential", span="5"),
         preset("herd", _("Immediate retries"),
-               _("Without a delay, most writes conflict. "
-                 "Double the number of clients, and the number of calls roughly triples."),
+               _("Without a delay, twice as many clients make about three times the calls."),
                twenty, a="none", clients=20, span="1"),
-        preset("low-cap", _("Low delay cap"), _("A low cap stops the delays from growing enough to spread the clients "
-                                              "out, so their writes keep conflicting."),
+        preset("low-cap", _("Low delay cap"), _("A low cap keeps delays too short to spread the clients out."),
                each, a="full", b="decorrelated", cap_ms=50, span="5"),
     ]  # fmt: skip
 
 
 def _words() -> dict[str, Any]:
     return {
-        "load": _("Number of writes (log scale)"),
-        "busy": _("When the database gets writes"),
+        "load": _("gray: writes (log scale)"),
+        "idled": _("Database idle for {time} s"),
         "groups": [_("Group A"), _("Group B")],
         "database": _("Database"),
         "won": _("done"),
-        "waiting": _("Clients waiting: {n}"),
+        "seconds": _("{n} s"),
         "made": _("calls: {n}"),
         "rules": {"plus-minus": _("A 1 s delay becomes 0.75–1.25 s"), "full": _("A 1 s delay becomes 0–1 s")},
-        "done": _("All done in {time} s"),
+        "done": _("to finish"),
         "idle": _("idle"),
         "waits": _("Delay (s)"),
         "attempt": _("Retry number"),
@@ -386,14 +378,14 @@ def _side(name: str, result: backoff.Contention, end_s: float) -> dict[str, Any]
 
 def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[Step]:
     slower = int(b.finish_s > a.finish_s)
-    text = _("All the clients write at once. When writes conflict, the losers (✕) wait and retry.")
-    steps = [step(text, min(0.045, end_s), side=0, says=_("Only one write wins"), travel_ms=900)]
+    text = _("All the clients write at once. One wins (■), and the rest (✕) have to retry.")
+    steps = [step(text, min(0.045, end_s), travel_ms=900)]
     # Look for a pause while most of the slower group is still waiting.
     wins = _events((a, b)[slower], end_s)[: a.clients // 2]
     times = [at_s for _client, at_s, _won in (a, b)[slower].writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
-        text = _("Clients with similar delays all wait at the same time, so none of them is writing.")
+        text = _("Each dot sits at its next retry. Similar delays bunch them up and leave gaps.")
         steps.append(step(text, (from_s + to_s) / 2, key=True, side=slower, says=_("The database is idle")))
         lost = [at_s for _client, at_s, won in (a, b)[slower].writes if not won and to_s <= at_s < end_s]
         if lost:

@@ -1,96 +1,96 @@
-// Two groups of clients approach a database, each client as far away as its next retry. Below them is the load over time.
+// Two groups of clients write to a database. Each client then sits on a timeline, at its next retry or at the write that succeeded.
 // The second view has the waits, and what they cost when more clients contend.
 
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, widthOf } from "../kit/drawing.js";
+import { axisX, axisY, clamp, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
 
-const LANES = 6;  // rows of waiting clients
-const BOUNCE_S = 0.3;  // how long a client takes to fall back after a conflict
-const HISTORY = { head: 34, row: 38, height: 110 };
+const FIRST_S = 0.045;  // every client has made its first write by now
+const HOP_S = 0.2;  // how long a client takes to move to its next retry
+const IDLE_S = 0.1;  // the shortest gap between writes that counts as idle time
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
 const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
 const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
 // On a phone, headings take a second line.
 const extraLine = (ctx) => (ctx.narrow ? 18 : 0);
-const topOf = (ctx, i) => i * (142 + extraLine(ctx));
+const cardHeight = (ctx) => (ctx.narrow ? 224 : ctx.simple ? 212 : 198);
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 
 const label = (g, key, text, x, y, look = "fl-node-title", anchor = "middle") => mark(g, "text", key, { x: round(x), y, "text-anchor": anchor, class: look }, text);
 
-// Where the waiting clients are. Those that would overlap line up behind each other.
-function placesOf(side, time, x, pitch) {
-  const clients = side.writes.map((times) => {
-    const [last, next] = [times.findLast((t) => t <= time) ?? -Infinity, times.find((t) => t > time) ?? -1];
-    return { wait: (next - time) * Math.min(1, (time - last) / BOUNCE_S), lost: time - last < BOUNCE_S, done: next < 0 };
-  });
-  return [...Array(LANES).keys()].flatMap((lane) => {
-    const lined = clients.filter(({ done }, i) => !done && i % LANES === lane).sort((a, b) => a.wait - b.wait);
-    let front = x(0) + pitch;
-    return lined.map(({ wait, lost }, n) => {
-      const farthest = x.range[1] + (lined.length - 1 - n) * pitch;
-      front = Math.min(Math.max(x(wait), farthest), front - pitch);
-      return { at: [front, (lane - (LANES - 1) / 2) * 9.6], lost };
-    });
+// Where each client is on the timeline, and in what state. Clients that are due at about the same time pile up.
+function pilesOf(side, time, x, floor, pitch) {
+  const columns = side.writes.map((times) => Math.floor((Math.min(x(times.find((t) => t > time) ?? times.at(-1)), x.range[1] + pitch) - x(0)) / pitch));
+  const lasts = side.writes.map((times) => times.findLast((t) => t <= time) ?? 0);
+  const order = [...lasts.keys()].sort((a, b) => lasts[a] - lasts[b]);
+  return side.writes.map((times, client) => {
+    const [last, next] = [lasts[client], times.find((t) => t > time)];
+    const pile = order.filter((other) => columns[other] === columns[client]);
+    const y = floor - pitch / 2 - 1 - pile.indexOf(client) * Math.min(pitch, (floor - 92) / pile.length);
+    const ahead = last && next ? Math.max(0, 1 - (time - last) / Math.min(HOP_S, next - last)) : 0;
+    const target = x(0) + (columns[client] + 0.5) * pitch;
+    return { x: target + (x(time) - target) * ahead, y: y + (93 - y) * ahead ** 0.5, hue: ahead ? "failed" : next ? 1 : "ok" };
   });
 }
 
-function showGroup(card, view, ctx, side, i) {
-  const { words, width, narrow, step } = ctx;
-  const time = ctx.revealed ? ctx.time : 0;
-  const says = ctx.arrived && step?.side === i && step.says;
-  const name = `${width < 760 ? "AB"[i] : words.groups[i]}: ${side.name}`;
-  const rule = says && width < 760 ? "" : words.rules[ctx.params["ab"[i]]] ?? "";
-  mark(card, "rect", "card", { y: topOf(ctx, i), width, height: topOf(ctx, 1) - 10, rx: 12, class: "fl-card" });
-  const g = mark(card, "g", "scene", { transform: `translate(0 ${topOf(ctx, i) + 70 + extraLine(ctx)})` });
-  label(g, "name", name, 16, narrow ? -66 : -44, narrow ? "fl-node-title" : "fl-big", "start");
-  label(g, "rule", rule, narrow ? 16 : widthOf(name, 700, 15) + 30, -44, "fl-node-title fl-soft", "start");
-  const [gate, database, home, pitch] = narrow ? [width - 122, width - 94, width - 38, 7.6] : [width - 210, width - 154, width - 60, 11];
-  const x = scale(0, 0.05 + Math.max(...view.waits.map((waits) => waits?.bounds.at(-1)[1] ?? 0)), gate - 12, 24);
-  const places = placesOf(side, time, x, pitch);
-  const [losers, others] = [true, false].map((lost) => places.filter((one) => one.lost === lost).map((one) => one.at));
-  const done = side.writes.length - places.length;
-  mark(g, "path", "track", { d: `M24 -32H${gate - 6}l12 32l-12 32H24q-8 0 -8 -8v-48q0 -8 8 -8`, fill: "var(--fl-ground-2)" });
-  mark(g, "path", "clients", { d: shapes("dot", others, pitch * 0.38), fill: `var(--fl-${"ab"[i]})` });
-  mark(g, "path", "losers", { d: shapes("cross", losers, pitch * 0.3), stroke: "var(--fl-failed)", "stroke-width": pitch / 6 });
-  drawShape(mark(g, "g", "database", { transform: `translate(${database} 0)` }), { shape: "database", hue: 1 }, narrow ? 16 : 28);
-  const calls = ctx.simple && ctx.asked() === "sooner" ? "" : ` · ${ctx.say(words.made, { n: side.writes.flat().filter((t) => t <= time).length })}`;
-  label(g, "waiting", ctx.say(words.waiting, { n: places.length }) + calls, 16, 51, "fl-node-title", "start");
-  label(g, "store", narrow && calls ? "" : words.database, database, 51);
-  label(g, "count", `${done}`, home, 4, "fl-huge fl-good");
-  label(g, "unit", words.won, home, 24, "fl-node-title fl-good");
-  const look = `${gate < 400 ? "fl-big" : "fl-huge"} ${side.finish_s > view.sides[1 - i].finish_s ? "fl-wrong" : "fl-good"}`;
-  label(g, "result", done === view.clients ? ctx.say(words.done, { time: ctx.number(side.finish_s, 1) }) : "", gate / 2 + 8, gate < 400 ? 5 : 9, look);
-  callout(ctx, g, "callout", says, { x: database, y: narrow ? -26 : -29 });
+// The axis, and the gaps in which the database gets no writes. Explore also shows the load.
+function drawTimeline(g, view, ctx, side, time, floor) {
+  const { x, words } = ctx;
+  const times = side.writes.flat().sort((a, b) => a - b);
+  const gaps = times.map((from, n) => [from, Math.min(time, times[n + 1])]).filter(([from, to]) => to - from > IDLE_S);
+  const y = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), floor, 84);
+  const bars = side.load.map((n, bin) => `V${round(y(n + 1))}H${round(x(x.domain[1] * (bin + 1) / side.load.length))}`);
+  marks(g, "gaps", gaps, ([from]) => from, (one, [from, to]) => {
+    mark(one, "rect", "gap", { x: x(from), y: floor + 1, width: x(to) - x(from), height: 6, fill: "var(--fl-fill-orange)" });
+    label(one, "word", x(to) - x(from) > widthOf(words.idle, 600, 13) + (ctx.narrow ? 0 : 20) ? words.idle : "", x((from + to) / 2), floor - 10, "fl-node-title fl-backoff-idle");
+  });
+  mark(g, "path", "load", { d: ctx.simple ? "" : `M${x(0)} ${floor}${bars.join("")}V${floor}`, class: "fl-backoff-band" });
+  mark(g, "path", "now", { d: `M${x(Math.min(time, side.finish_s))} 70V${floor}`, class: "fl-backoff-curve" });
+  axisX(g, "axis", x, { y: floor + 7, values: ticks(...x.domain, ctx.narrow ? 5 : 8), format: (n) => ctx.say(words.seconds, { n: ctx.number(n, 2) }) });
+  return gaps.reduce((sum, [from, to]) => sum + to - from, 0);
 }
 
-// When the database gets writes. Explore also shows how many.
-function showLoad(g, view, ctx, side, i) {
-  const { x } = ctx;
-  const floor = topOf(ctx, 2) + HISTORY.head + i * HISTORY.row + 30;
-  const height = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), ctx.simple ? 30 : 0, 30);
-  const width = (x.range[1] - x.range[0]) / side.load.length;
-  const played = ctx.simple ? ctx.time : x.domain[1];
-  const busy = [...side.load.keys()].filter((bin) => ctx.revealed && side.load[bin] && x(0) + bin * width < x(played));
-  const bars = busy.map((bin) => `M${round(x(0) + bin * width)} ${floor}v${-round(height(side.load[bin] + 1))}H${round(Math.min(x(played), x(side.finish_s) + 2, x(0) + (bin + 1) * width))}V${floor}z`);
-  label(g, "name", ctx.narrow ? "AB"[i] : ctx.words.groups[i], 16, floor - 10, "fl-node-title", "start");
-  mark(g, "rect", "track", { x: x(0), y: floor - 30, width: x.range[1] - x(0), height: 30, fill: "var(--fl-ground-2)", opacity: 0.6 });
-  mark(g, "path", "bars", { d: bars.join(""), fill: `var(--fl-${"ab"[i]})` });
-  const gaps = busy.map((bin, n) => [busy[n - 1] + 1, bin]).filter(([from, to]) => (to - from) * width > widthOf(ctx.words.idle, 600, 13) + 8);
-  marks(g, "gaps", gaps, String, (one, [from, to]) => label(one, "word", ctx.words.idle, x(0) + (from + to) / 2 * width, floor - 10, "fl-node-title fl-wrong"));
-  label(g, "done", busy.length && played > side.finish_s - 1e-3 ? "✓" : "", x(Math.min(played, side.finish_s)) + 12, floor - 10, "fl-big fl-good");
+function showGroup(g, view, ctx, side, i) {
+  const { words, width, narrow, step, x } = ctx;
+  const [time, floor, pitch] = [ctx.revealed ? ctx.time : 0, cardHeight(ctx) - 33, narrow ? 7.5 : 12];
+  // The clients start as a crowd in front of the database, and then spread out on the timeline.
+  const spread = clamp((time - FIRST_S) / (0.05 * x.domain[1]), 0, 1);
+  const blend = (from, to) => from + (to - from) * spread;
+  const rows = Math.ceil(Math.sqrt(view.clients / (narrow ? 1 : 4)));
+  const [seat, gate] = [130 / Math.max(rows, 5), width * (narrow ? 0.5 : 0.67)];
+  const across = Math.min(seat, (gate - 20) / Math.ceil(view.clients / rows));
+  const clients = pilesOf(side, time, x, floor, pitch).map((one, n) =>
+    ({ hue: one.hue, at: [blend(gate - (Math.floor(n / rows) + 0.5) * across, one.x), blend(128 + (n % rows - (rows - 1) / 2) * seat, one.y)] }));
+  const placesOf = (hue) => clients.filter((one) => one.hue === hue).map((one) => one.at);
+  const [size, done] = [blend(across * 0.36, pitch * 0.44), placesOf("ok").length];
+  const database = { x: blend(width * 0.81, x(Math.min(time, side.finish_s))), y: blend(128, 71), r: blend(narrow ? 30 : 44, 13) };
+  mark(g, "rect", "card", { width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
+  const idle = drawTimeline(mark(g, "g", "timeline", { display: spread ? null : "none" }), view, ctx, side, time, floor);
+  mark(g, "path", "arrow", { d: spread ? "" : `M${gate + 12} 120H${database.x - database.r - 28}v-10l18 18l-18 18v-10H${gate + 12}z`, class: "fl-backoff-band" });
+  mark(g, "path", "waiting", { d: shapes("dot", placesOf(1), size), fill: "var(--fl-accent-text)" });
+  mark(g, "path", "done", { d: shapes("box", placesOf("ok"), size * 0.92), fill: "var(--fl-ok)" });
+  mark(g, "path", "losers", { d: shapes("cross", placesOf("failed"), size * 0.7), stroke: "var(--fl-failed-text)", "stroke-width": 2, "stroke-linecap": "round" });
+  drawShape(mark(g, "g", "database", { transform: `translate(${database.x} ${database.y})` }), { shape: "database", hue: 1 }, database.r);
+  label(g, "store", spread ? "" : words.database, database.x, database.y + database.r + 20);
+  const calls = ctx.say(ctx.simple || narrow ? words.made : `${words.made} · ${words.load}`, { n: side.writes.flat().filter((t) => t <= time).length });
+  const timed = ctx.simple && ctx.asked() === "sooner";
+  const summed = timed && idle > 0;
+  const rule = summed ? `▬ ${ctx.say(words.idled, { time: ctx.number(idle, 1) })}` : words.rules[ctx.params["ab"[i]]] ?? "";
+  const name = widthOf(side.name, 600, 13) < width - 140 ? side.name : ctx.spec.costs[ctx.params["ab"[i]]]?.[0] ?? side.name;
+  label(g, "name", `${"AB"[i]}: ${name}`, 16, 25, narrow ? "fl-node-title" : "fl-big", "start");
+  label(g, "rule", timed ? rule : calls, 16, 45, summed ? "fl-big fl-backoff-idle" : "fl-node-title fl-soft", "start");
+  const finished = done === view.clients;
+  label(g, "count", finished ? ctx.say(words.seconds, { n: ctx.number(side.finish_s, 1) }) : `${done}`, width - 16, 30, finished && side.finish_s > view.sides[1 - i].finish_s ? "fl-huge" : "fl-huge fl-good", "end");
+  label(g, "unit", finished ? words.done : `■ ${words.won}`, width - 16, 48, `fl-node-title ${finished ? "fl-soft" : "fl-good"}`, "end");
+  const left = database.x > width / 2;
+  callout(ctx, g, "callout", ctx.arrived && step?.side === i && step.says, { x: database.x + (left ? -16 : 16), y: database.y, side: left ? "left" : "right" });
 }
 
 const run = {
-  height: (_width, _view, ctx) => topOf(ctx, 2) + HISTORY.height + 1,
-  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [topOf(ctx, 2) + HISTORY.head, ctx.height]),
-
-  tick(view, ctx) {
-    marks(ctx.svg, "groups", view.sides, (_side, i) => i, (g, side, i) => showGroup(g, view, ctx, side, i));
-    mark(ctx.svg, "rect", "history", { y: topOf(ctx, 2), width: ctx.width, height: HISTORY.height + (ctx.simple ? 27 : 0), rx: 12, class: "fl-card" });
-    label(ctx.svg, "load", ctx.simple ? ctx.words.busy : ctx.words.load, 16, topOf(ctx, 2) + 23, "fl-node-title fl-soft", "start");
-    marks(ctx.svg, "loads", view.sides, (_side, i) => i, (g, side, i) => showLoad(g, view, ctx, side, i));
-  },
+  height: (_width, _view, ctx) => 2 * cardHeight(ctx) + 11,
+  cursor: () => [0, 0],
+  tick: (view, ctx) => view.sides.forEach((side, i) =>
+    showGroup(mark(ctx.svg, "g", `group-${i}`, { transform: `translate(0 ${i * (cardHeight(ctx) + 10)})` }), view, ctx, side, i)),
 };
 
 // ---- how long each strategy waits: the interval from which it chooses, and what some clients drew
@@ -152,4 +152,4 @@ const curves = {
   },
 };
 
-export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 36 : 100), right: 30, openAxis: true };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow || ctx.simple ? 22 : 100), right: 26 };

@@ -290,10 +290,7 @@ class BreakerPanel(Panel):
             preset(
                 "busy",
                 _("Higher call rate"),
-                _(
-                    "Under heavy traffic, even a modest error rate reaches a fixed failure count. Trip on the "
-                    "failure rate instead."
-                ),
+                _("Heavy traffic soon reaches a fixed failure count, so trip on the failure rate."),
                 question=self._which_opens(
                     _("A service gets four calls per second, and 18% of the calls fail at random.")
                 ),
@@ -354,16 +351,20 @@ class BreakerPanel(Panel):
             "calls": _("Calls"),
             "direct": _("Direct"),
             "via": _("Via {name}"),
-            "flows": [_("← replies"), _("rejected calls")],
+            "flows": {"s": _("← replies"), "f": _("← errors"), "c": "← 404", "r": _("← rejected")},
             "breaker": _("Breaker is {state}"),
             "totals": {"s": _("{n} succeeded"), "f": _("{n} failed"), "c": "{n} × 404", "r": _("{n} rejected")},
-            "results": {"opens": _("Breaker trips"), "serves": _("Successful calls")},
-            "reached": _("{n} of {all} reached the service"),
+            "results": {
+                "opens": _("Breaker trips"),
+                "serves": _("succeeded ({failed} failed)"),
+                "reach": _("reached the service"),
+            },
+            "reached": _("{n} of {all}"),
             "waits": _("waits {recovery_s} s"),
-            "row": _("Breaker"),
+            "during": _("Calls during the outage"),
             "up": _("Healthy"),
             "error_rate": _("{share}% error rate"),
-            "lost": _("Service healthy, breaker still open"),
+            "lost": _("Rejected though healthy"),
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),
@@ -382,7 +383,9 @@ class BreakerPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         calls = client_calls(params)
         fates = "".join(fate(call) for call in calls)
-        lanes = [self._lane_a(params, calls), self._lane_b(params, calls)]
+        first = _windowed(params["threshold"], params["window_s"], params["recovery_s"])
+        breakers = {"A": first, "B": self._second(params)}
+        lanes = [run_lane(make, calls) | {"name": name, "rule": rule} for name, (make, rule) in breakers.items()]
         for lane in lanes:
             lane["counts"] = count(lane, fates)
         a, b = (lane["counts"] for lane in lanes)
@@ -414,16 +417,6 @@ class BreakerPanel(Panel):
             "notice": _notice(lanes[1]),
         }
 
-    @staticmethod
-    def _lane_a(params: Mapping[str, Any], calls: Sequence[model.Call]) -> dict[str, Any]:
-        config = model.BreakerConfig(params["threshold"], params["window_s"], recovery_time_s=params["recovery_s"])
-        rule = window_rule(params["threshold"], params["window_s"], params["recovery_s"])
-        return run_lane(lambda clock: model.CircuitBreaker(clock, config), calls) | {"name": "A", "rule": rule}
-
-    def _lane_b(self, params: Mapping[str, Any], calls: Sequence[model.Call]) -> dict[str, Any]:
-        make, rule = self._second(params)
-        return run_lane(make, calls) | {"name": "B", "rule": rule}
-
     def _second(self, params: Mapping[str, Any]) -> tuple[Callable[[VirtualClock], Any], dict[str, Any]]:
         """How to make breaker B, and the rule by which the picture counts."""
         kind, window_s = params["other"], params["window_s"]
@@ -431,9 +424,7 @@ class BreakerPanel(Panel):
         if kind == "none":
             return lambda clock: Unguarded(), {"kind": "none", "label": _("No breaker")}
         if kind == "numbers":
-            threshold, recovery_s = params["threshold_b"], params["recovery_b_s"]
-            config = model.BreakerConfig(threshold, window_s, recovery_time_s=recovery_s)
-            return lambda clock: model.CircuitBreaker(clock, config), window_rule(threshold, window_s, recovery_s)
+            return _windowed(params["threshold_b"], window_s, params["recovery_b_s"])
         if kind == "rate":
             config = model.BreakerConfig(
                 window_s=window_s, failure_rate=RATE_SHARE, calls_min=RATE_CALLS_MIN, recovery_time_s=recovery_s
@@ -495,6 +486,11 @@ class BreakerPanel(Panel):
         }
 
 
+def _windowed(threshold: int, window_s: float, recovery_s: float) -> tuple[Callable[..., Any], dict[str, Any]]:
+    config = model.BreakerConfig(threshold, window_s, recovery_time_s=recovery_s)
+    return lambda clock: model.CircuitBreaker(clock, config), window_rule(threshold, window_s, recovery_s)
+
+
 def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s: float) -> list[Step]:
     """The steps for one breaker or both, starting from `calm_s`. A learner's class gets them to itself."""
     other, back_s = params["other"], params["outage_start_s"] + params["outage_s"]
@@ -528,6 +524,9 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s
                 at_s = later_s if before[2] == model.HALF_OPEN else start_s
                 steps.append(step(text, at_s, key=key, lane=index, says=says))
             if key and other == "none":
+                if not params["failing"] and start_s - 1.3 > params["outage_start_s"] + 1:
+                    text = _("The service goes down, and the breaker counts each error that comes back.")
+                    steps.append(step(text, start_s - 1.3, lane=index))
                 text = _("While the breaker is open, calls fail fast and never reach the service.")
                 steps.append(step(text, later_s, lane=index, says=_("Calls are rejected here")))
                 if params["outage_s"] and later_s < back_s < end_s - 3:

@@ -6,20 +6,23 @@ import { arrowHead, clamp, draggableStretch, mark, marks, round, shapes, widthOf
 
 const GAP_PX = 10;
 const SIGNS = { s: "✓", f: "✕", c: "✕", r: "" };
-const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -28 }, HALF_OPEN: { column: 1, hue: 3, angle: 0 } };
+const GLYPHS = { call: "m-1 -3l3 3l-3 3", s: "m-3.5 0l2.5 3l4.5 -6", f: "m-3 -3l6 6m0 -6l-6 6", r: "m-3.5 0h7" };
+const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -28 }, HALF_OPEN: { column: 1, hue: 3, angle: -12 } };
 
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 const lanesOf = (view, ctx) => (ctx.simple ? view.lanes.filter(hasBreaker) : view.lanes);
+const lastAnswered = (view, time) => view.calls.findLastIndex((at) => at + view.latency_s <= time + 1e-6);
 const isDown = ({ outage: [start, length] }, time) => time >= start && time < start + length;
 
 // One or two cards, side by side or stacked, above the history. `zoom` scales the scene on a card.
 function layoutOf(view, ctx) {
   const count = lanesOf(view, ctx).length;
   const compact = ctx.narrow && ctx.simple && count === 2;
-  const [height, row] = [compact ? 140 : 244, ctx.narrow ? 47 : 38];
   const width = ctx.narrow ? ctx.width : (ctx.width + GAP_PX) / count - GAP_PX;
+  const zoom = compact ? 0.72 : clamp(width / 400, 0.85, 1.5);
+  const [height, row] = [compact ? 186 : Math.round(158 + 86 * zoom), ctx.narrow ? 28 : 36];
   const history = (height + GAP_PX) * (ctx.narrow ? count : 1);
-  return { compact, width, height, row, history, zoom: compact ? 0.72 : clamp(width / 400, 0.8, 1.15), bottom: history + 3 * row + (ctx.narrow ? 36 : 44) };
+  return { compact, width, height, row, history, zoom, bottom: history + (count + 1) * row + 32 };
 }
 
 // ---- where a lane stands at a moment
@@ -63,56 +66,56 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   const state = segmentAt(lane, time)[2];
   const [, slots, filled] = standing(view, ctx, lane, time);
   // Calls are evenly spaced, and far slower than real ones, so that the eye can follow them.
-  const places = reach > 220 ? [0, 1, 2, 3, 4] : [0, 1, 2];
-  const pitch = (reach - 90) / places.length;
-  const size = Math.min(9, (reach - 80) / 11);
-  const last = view.calls.findLastIndex((at) => at <= time + 1e-6);
-  const [previous, next] = [view.calls[last] ?? 0, view.calls[last + 1]];
-  const moved = next ? clamp((time - previous) / (next - previous), 0, 1) : 0.3;
-  mark(g, "path", "wire", { d: `M${38 - reach} 0H${reach}`, class: "fl-breaker-wire" });
-  const passed = places.filter((n) => state === "CLOSED" && "sfc".includes(lane.outcomes[last - n])).map((n) => [64 + (n + moved) * pitch, 0]);
-  mark(g, "path", "calls", { d: shapes("dot", [...places.map((n) => [(moved - n - 1) * pitch - 50, 0]), ...passed], size), class: "fl-breaker-call" });
-  const replies = lane.outcomes.endsWith("rrr", last + 1) ? [] : [0, 1, 2, 3, 4];
-  for (const letter of "sfcr") {
-    const ages = (letter === "r" ? places : replies).filter((n) => state !== "HALF_OPEN" && lane.outcomes[last - n] === letter).map((n) => n + moved);
-    // A rejected call bounces off the breaker, and a reply travels back from the service.
-    const points = ages.map((age) => (letter === "r" ? [-66 - age * pitch * 0.72, 22 + 36 * age / (age + 2)] : [reach - 30 - age * (reach - 82) / 5, -27]));
-    mark(g, "path", letter, { d: shapes("dot", points, size), class: `fl-breaker-${letter}` });
-    mark(g, "path", `${letter}-sign`, { d: letter === "f" ? shapes("cross", points, size * 0.36) : "", class: "fl-breaker-sign" });
+  const places = reach > 220 ? [0, 1, 2, 3, 4] : [0, 1];
+  const pitch = (reach - 104) / places.length;
+  const last = lastAnswered(view, time);
+  const [previous, next] = [view.calls[last] ?? -1, view.calls[last + 1]];
+  const moved = next ? clamp((time - view.latency_s - previous) / (next - previous), 0, 1) : 0.3;
+  mark(g, "path", "wire", { d: `M${42 - reach} -4H${reach}M${42 - reach} 24H${reach}`, class: "fl-breaker-wire" });
+  // Calls go out on the upper wire. Replies return on the lower one, through the breaker's counter.
+  const dots = places.flatMap((n) => [["call", (moved - n - 1) * pitch - 63, -4], [lane.outcomes[last - n], -64 - (n + moved) * pitch, 24]]);
+  const away = 64 + (reach - 100) * (1 - Math.abs(2 * moved - 1));
+  if (state === "CLOSED") dots.push(moved < 0.5 || !ctx.revealed ? ["call", away, -4] : [lane.outcomes[last + 1], away, 24]);
+  for (const look of ["call", ..."sfcr"]) {
+    const points = dots.filter(([kind]) => kind === look).map(([, x, y]) => [x, y]);
+    mark(g, "path", look, { d: shapes("dot", points, Math.min(8.5, pitch * 0.45)), class: `fl-breaker-${look}` });
+    mark(g, "path", `${look}-sign`, { d: points.map(([x, y]) => `M${x} ${y}${GLYPHS[look] ?? ""}`).join(""), class: "fl-breaker-sign" });
   }
-  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[(reach + 28) / 2, 0]], 13) : "", class: "fl-breaker-probe" });
+  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[(reach + 22) / 2, -4]], 13) : "", class: "fl-breaker-probe" });
   const box = mark(g, "g", "breaker", { class: `fl-hue-${STATES[state].hue}` });
   mark(box, "rect", "housing", { x: -54, y: -44, width: 108, height: 86, rx: 16, class: "fl-breaker-housing" });
-  mark(box, "path", "contacts", { d: `M-51 0H-32M32 0H51${shapes("dot", [[-32, 0], [32, 0]], 3)}`, class: "fl-breaker-switch" });
-  mark(box, "path", "arm", { d: "M0 0h64", style: `translate: -32px; rotate: ${STATES[state].angle}deg`, class: "fl-breaker-switch" });
+  mark(box, "path", "contacts", { d: `M-51 -4H-32M32 -4H51${shapes("dot", [[-32, -4], [32, -4]], 3)}`, class: "fl-breaker-switch" });
+  mark(box, "path", "arm", { d: "M0 0h64", "stroke-dasharray": state === "HALF_OPEN" ? "5 10" : null, style: `translate: -32px -4px; rotate: ${STATES[state].angle}deg`, class: "fl-breaker-switch" });
   marks(box, "meter", [...Array(slots).keys()], String, (one, i) => {
     const slot = { x: round(-40 + i * 83 / slots), y: 18, width: round(83 / slots - 3), height: 13, rx: 4 };
     mark(one, "rect", "slot", { ...slot, class: "fl-card" });
     mark(one, "rect", "filled", { ...slot, width: round(slot.width * clamp(filled - i, 0, 1)), class: "fl-breaker-f" });
   });
-  drawShape(mark(g, "g", "client", { transform: `translate(${-reach} 2)` }), { shape: "client", hue: 1 }, 34);
-  drawShape(mark(g, "g", "service", { transform: `translate(${reach} 0)` }), { hue: 1, down: isDown(view, time) }, 25);
+  drawShape(mark(g, "g", "client", { transform: `translate(${-reach} 12)` }), { shape: "client", hue: 1 }, 34);
+  drawShape(mark(g, "g", "service", { transform: `translate(${reach} 10)` }), { hue: 1, down: isDown(view, time) }, 29);
 }
 
 function showScene(g, view, ctx, lane, time) {
-  const { compact, width, zoom } = layoutOf(view, ctx);
+  const { compact, width, height, zoom } = layoutOf(view, ctx);
   const { words, step } = ctx;
-  const [middle, y, reach] = [width / 2, compact ? 97 : 128, width / 2 - Math.max(40, 46 * zoom)];
+  const [middle, y, reach] = [width / 2, (compact ? 65 : 80) + 44 * zoom, width / 2 - Math.max(36, 42 * zoom)];
   const [state, [status]] = [words.states[segmentAt(lane, time)[2]], standing(view, ctx, lane, time)];
   const rule = ctx.params.other === "numbers" && ctx.params.threshold === ctx.params.threshold_b ? ctx.say(words.waits, lane.rule) : lane.rule.label;
   const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${rule}` : rule;
   centered(g, "title", title, middle, compact ? 21 : 26, widthOf(title, 600, 15) < width - 24 ? "fl-big" : "fl-strong");
   drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
-  const latest = (width > 700 || !(compact || ctx.revealed)) && segmentAt(lane, time)[2] !== "HALF_OPEN" && lane.outcomes[view.calls.findLastIndex((at) => at < time) - 1];
-  centered(g, "flow", latest ? words.flows[Number(latest === "r")] : "", ...(latest === "r" ? [middle - reach * 0.6, y + 82] : [middle + reach * 0.62, y - 45 * zoom]), "fl-soft fl-breaker-note");
-  centered(g, "client", words.client, middle - reach, y + 25 * zoom + (compact ? 14 : 20), "fl-node-title");
-  centered(g, "service", words.service, middle + reach, y + 25 * zoom + (compact ? 14 : 20), "fl-node-title");
-  const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}` }[ctx.asked()];
-  const says = ctx.arrived && view.lanes[step?.lane] === lane && step.says;
-  const lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), compact ? "" : status];
-  centered(g, "state", compact && says ? "" : lines[0], compact && result ? middle + 4 + widthOf(lines[1], 400, 14) / 2 : middle, compact ? 54 : y + 42 * zoom + 30, result ? "fl-huge" : "fl-big");
-  centered(g, "status", lines[1], compact ? middle - 26 : middle, compact ? 50 : y + 42 * zoom + 50, "fl-soft fl-breaker-note");
-  callout(ctx, g, "callout", says, { x: middle, y: y - 44 * zoom - 2, width });
+  centered(g, "flow", words.flows[lane.outcomes[lastAnswered(view, time)]] ?? "", middle - reach / 2 - 24, y + 41 * zoom + 10, width > 700 ? "fl-soft fl-breaker-note" : "fl-soft");
+  centered(g, "client", words.client, middle - reach, y - 22 * zoom - 6, "fl-node-title");
+  centered(g, "service", words.service, middle + reach, y - 22 * zoom - 6, "fl-node-title");
+  const during = [...lane.outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
+  const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
+  const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}`, reach: reached }[ctx.asked()];
+  const lines = result ? [result, ctx.say(words.results[ctx.asked()], lane.counts)] : [ctx.say(words.breaker, { state }), status];
+  centered(g, "state", lines[0], middle, height - (compact ? 29 : 40), result ? "fl-huge" : "fl-big");
+  centered(g, "status", lines[1], middle, height - (compact ? 10 : 18), "fl-soft fl-breaker-note");
+  const probing = width > 700 && segmentAt(lane, time)[2] === "HALF_OPEN";
+  const tip = probing ? { x: middle + reach / 2 + 11 * zoom, y: y - 18 * zoom } : { x: middle, y: y - 44 * zoom - 2 };
+  callout(ctx, g, "callout", ctx.arrived && view.lanes[step?.lane] === lane && step.says, { ...tip, width });
 }
 
 function showMachine(card, view, ctx, lane, time) {
@@ -145,7 +148,7 @@ function showMachine(card, view, ctx, lane, time) {
 // A row of the history. Each block is labeled with the first of its `texts` that fits.
 function drawRow(g, ctx, name, blocks, y, height) {
   const { x } = ctx;
-  mark(g, "text", "name", { x: 16, y: ctx.narrow ? y - 6 : y + height / 2 + 4.5, class: "fl-node-title" }, name);
+  mark(g, "text", "name", { x: x(0) - 8, "text-anchor": "end", y: y + height / 2 + 4.5, class: "fl-node-title" }, name);
   mark(g, "rect", "track", { x: x.range[0], y, width: x.range[1] - x.range[0], height, rx: 5, fill: "var(--fl-ground-2)" });
   marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts }) => {
     const width = Math.max(1, x(to) - x(from) - 1);
@@ -161,29 +164,24 @@ function blocksOf(view, ctx, lane, time) {
   return starts.map((first, i) => {
     const [n, look] = [(starts[i + 1] ?? calls.length) - first, lane.outcomes[first]];
     const texts = n > (ctx.params.failing ? 8 : 3) * ctx.params.rate ? [ctx.say(ctx.words.totals[look], { n }), `${SIGNS[look]} ${n}`.trim(), `${n}`] : [];
-    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look: look === "r" && !ctx.params.failing && !isDown(view, calls[first]) ? "lost" : look, texts };
+    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, needless: look === "r" && !ctx.params.failing && !isDown(view, calls[first]), texts };
   });
 }
 
 function showHistory(view, ctx, time) {
   const { x, words, svg } = ctx;
-  const { history, row, bottom } = layoutOf(view, ctx);
-  const [top, height, lanes] = [history + (ctx.narrow ? 26 : 16), ctx.narrow ? 22 : 30, lanesOf(view, ctx)];
+  const { history, row } = layoutOf(view, ctx);
+  const [top, height, lanes] = [history + 32, row - 5, lanesOf(view, ctx)];
   const [from, to] = [view.outage[0], Math.min(view.outage[0] + view.outage[1], x.domain[1])];
   const up = { from: 0, to: x.domain[1], look: "up", texts: [ctx.params.failing ? ctx.say(words.error_rate, { share: ctx.params.failing }) : words.up] };
-  mark(svg, "rect", "history", { y: history, width: ctx.width, height: bottom - history + (ctx.simple ? 26 : -1), rx: 12, class: "fl-card" });
   drawRow(mark(svg, "g", "service"), ctx, words.service, from < to ? [{ ...up, to: from }, { from, to, look: "down", texts: [words.outage] }, { ...up, from: to }] : [up], top, height);
-  const states = lanes[0].ribbon.map(([start, end, state]) => ({ from: start, to: Math.min(end, time), look: state, texts: [words.states[state]] }));
-  marks(svg, "states", lanes.length > 1 ? [] : [words.row], String, (g, name) => drawRow(g, ctx, name, states, top + row, height));
   marks(svg, "lanes", lanes, (lane) => lane.name, (g, lane, i) => {
-    const [y, until] = [top + (i + 3 - lanes.length) * row, ctx.simple || !ctx.revealed ? time : x.domain[1]];
+    const [y, until] = [top + (i + 1) * row, ctx.simple || !ctx.revealed ? time : x.domain[1]];
     const blocks = blocksOf(view, ctx, lane, until);
     const probes = lane.ribbon.filter(([start, , state]) => state === "HALF_OPEN" && start <= until);
     if (lane.broken && ctx.revealed) blocks.push({ from: lane.end_s, to: x.domain[1], look: "down", texts: [words.stopped] });
     const route = hasBreaker(lane) ? ctx.say(words.via, lane) : words.direct;
-    const n = view.calls.filter((at, call) => at + view.latency_s <= until && lane.outcomes[call] === "r").length;
-    const total = ctx.narrow && lanes.length === 1 && n ? ` · ${ctx.say(words.totals.r, { n })}` : "";
-    drawRow(g, ctx, (lanes.length > 1 ? route : words.calls) + total, blocks, y, height);
+    drawRow(g, ctx, lanes.length > 1 ? route : words.calls, blocks, y, height);
     mark(g, "path", "probes", { d: shapes("diamond", probes.map(([start]) => [x(start), y + 2]), ctx.narrow ? 4.5 : 6), class: "fl-breaker-probe" });
     // Explore underlines the time spent open, and outlines the window in which failures count.
     const detailed = ctx.revealed && !ctx.simple;
@@ -192,15 +190,15 @@ function showHistory(view, ctx, time) {
     mark(g, "path", "open", { d: open.map(([start, end]) => `M${x(start)} ${y + height - 3}H${x(end)}v3H${x(start)}z`).join(""), class: "fl-breaker-f" });
     mark(g, "rect", "window", { x: oldest, y: y - 2, width: detailed ? x(time) - oldest : 0, height: height + 4, rx: 5, class: "fl-breaker-edge" });
   });
-  // The result brackets what the question is about: the outage, or the needless rejections after it.
-  const lost = blocksOf(view, ctx, lanes.at(-1), time).find((block) => block.look === "lost");
-  const during = [...lanes[0].outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
-  const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
-  const span = ctx.step?.final && ctx.arrived && from < to && { reach: { from, to, text: reached }, serves: lost }[ctx.asked()];
-  marks(svg, "result", span ? [span] : [], () => "span", (g, { text = words.lost }) => {
-    const [y, half] = [top + 2 * row + height + 4, widthOf(text, 700, 15) / 2 + 12];
-    mark(g, "path", "bracket", { d: `M${x(span.from)} ${y}v6H${x(span.to)}v-6`, class: "fl-breaker-edge", "data-taken": true });
-    centered(g, "text", text, clamp(x((span.from + span.to) / 2), half, ctx.width - half), y + 25, "fl-big");
+  mark(svg, "path", "now", { d: ctx.simple && time < x.domain[1] ? shapes("triangle", [[x(time), ctx.height]], 4.5) : "", fill: "var(--fl-text)" });
+  // A frame marks the needless rejections, and at the end, the calls that the question is about.
+  const asked = ctx.step?.final && ctx.arrived && from < to && ctx.asked() === "reach";
+  const span = asked ? { from, to } : ctx.simple && blocksOf(view, ctx, lanes.at(-1), time).find((block) => block.needless);
+  marks(svg, "result", span ? [asked ? words.during : `${lanes.length > 1 ? "B: " : ""}${words.lost}`] : [], () => "span", (g, text) => {
+    const half = widthOf(text, 600, 13) / 2;
+    mark(g, "rect", "frame", { x: x(span.from), y: top + lanes.length * row, width: x(span.to) - x(span.from), height, rx: 5, class: "fl-breaker-edge", "data-taken": true });
+    mark(g, "path", "bracket", { d: `M${x(span.from)} ${top - 3}v-6H${x(span.to)}v6`, class: "fl-breaker-edge", "data-taken": true });
+    centered(g, "text", text, clamp(x((span.from + span.to) / 2), half, ctx.width - half), top - 16, "fl-node-title");
   });
   draggableStretch(ctx, "handles", {
     from: "outage_start_s", length: "outage_s", y: top + height / 2, height, labels: [words.outage_start, words.outage_end], text: (n) => ctx.say(words.seconds, { n }),
@@ -210,7 +208,7 @@ function showHistory(view, ctx, time) {
 
 // The panel opens with a scene for each breaker. Explore shows the scene and the state machine of one.
 const viewOf = (index) => ({
-  height: (_width, view, ctx) => layoutOf(view, ctx).bottom,
+  height: (width, view, { narrow, simple }) => layoutOf(view, { width, narrow, simple }).bottom,
   cursor: (view, ctx) => (ctx.simple ? [0, 0] : [layoutOf(view, ctx).history, ctx.height]),
   empty: (view) => !hasBreaker(view.lanes[index]),
 
@@ -220,11 +218,11 @@ const viewOf = (index) => ({
     const cards = ctx.simple ? lanesOf(view, ctx).map((lane) => [showScene, lane]) : [showScene, showMachine].map((show) => [show, view.lanes[index]]);
     marks(ctx.svg, "cards", cards, (_card, i) => `${ctx.simple} ${i}`, (g, [show, lane], i) => {
       const card = mark(g, "g", "card", { transform: ctx.narrow ? `translate(0 ${i * (height + GAP_PX)})` : `translate(${i * (width + GAP_PX)} 0)` });
-      mark(card, "rect", "ground", { width, height, rx: 12, class: "fl-card" });
+      mark(card, "rect", "ground", { width, height, rx: 12, class: "fl-card", display: cards.length > 1 ? null : "none" });
       show(card, view, ctx, lane, time);
     });
     showHistory(view, ctx, time);
   },
 });
 
-export const picture = { left: (_width, ctx) => (ctx.narrow ? 16 : Math.max(90, widthOf(ctx.words.row, 600, 13) + 26)), right: 16, openAxis: true, views: { run: viewOf(0), second: viewOf(1) } };
+export const picture = { left: (_width, ctx) => (ctx.simple ? 68 : 90), right: 12, openAxis: true, views: { run: viewOf(0), second: viewOf(1) } };

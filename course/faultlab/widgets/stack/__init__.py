@@ -16,6 +16,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
+from itertools import accumulate
+from random import Random
 from statistics import fmean
 from typing import Any
 
@@ -185,6 +187,8 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
     order = in_plain_words(case, params)[1].lower() if len(case.order) < 3 else order_words(params[f"order_{lane}"])
     extras = [word for key, word in (("jitter", _("jitter")), ("budget", _("budget"))) if params[f"{key}_{lane}"]]
     window_s = 1 if params["trouble"] == "herd" else 5
+    rng, attempts = Random(params["seed"]), int(params["attempts"]) if "retry" in case.order else 1
+    pauses = [case.patterns.retry.delays.delay(attempt, None, rng) for attempt in range(1, attempts)]
     return {
         "name": lane.upper(),
         "frames": nested(case, params, lane),
@@ -198,6 +202,8 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
         "good": run.good,
         "failed": run.failed,
         "queue": run.queue,
+        "queued": run._queued,
+        "paused": [0, *accumulate(pauses)],
         "open": open_count(run, clients),
         "ribbon": ribbons(run, clients),
         "failures": [round(at_s, 2) for at_s, _client in run.failures],
@@ -238,7 +244,7 @@ class StackPanel(Panel):
             "parts": {"retries": self._retries(), "cures": self._cures()},
             "words": self._words(),
             "reading": _("Requests wait in a queue, and fail if they outlast the timeout."),
-            "views": {"nesting": _("Nesting order")},
+            "views": {"load": _("Load"), "nesting": _("Nesting order")},
             "time": {"end_s": DURATION_S, "speeds": [2, 5, 15]},
         }
 
@@ -251,7 +257,7 @@ class StackPanel(Panel):
         return part(
             ["storm"],
             ["attempts", "rate", "queue", "start_s", "length_s"],
-            ["run", "words"],
+            ["run", "load", "words"],
             title=_("Retries during a slowdown"),
             question={**self._when_back(), "text": asked},
         )
@@ -262,8 +268,8 @@ class StackPanel(Panel):
         return part(
             ["jitter", "budget", "breaker"],
             ["order_b", "jitter_b", "budget_b", "attempts", "queue", "start_s", "length_s"],
-            ["run", "nesting", "numbers", "words"],
-            title=_("Stopping a retry storm"),
+            ["run", "load", "nesting", "numbers", "words"],
+            title=_("What stops a retry storm?"),
         )
 
     @staticmethod
@@ -342,7 +348,6 @@ class StackPanel(Panel):
                 _("The budget limits B's retries to about 10% of its traffic, so the queue drains."),
                 question=self._which_back(_("Both systems retry, but only B has a retry budget.")),
                 order_a="retry",
-                order_b="retry",
                 budget_b=True,
             ),
             preset(
@@ -361,20 +366,15 @@ class StackPanel(Panel):
                     _("Both systems retry, but only B uses jitter, which shortens each pause by a random amount.")
                 ),
                 order_a="retry",
-                order_b="retry",
                 jitter_b=True,
             ),
             preset(
                 "herd",
                 _("Thundering herd"),
-                _(
-                    "In A, rejected requests all come back together and overflow the queue again. In B, jitter "
-                    "spreads them out."
-                ),
-                question=self._who_fails_less(),
+                _("A's rejected requests all come back together, but jitter spreads out B's."),
+                question=self._which_system("fails"),
                 trouble="herd",
                 order_a="retry",
-                order_b="retry",
                 jitter_b=True,
                 rate=8,
                 attempts=8,
@@ -390,7 +390,7 @@ class StackPanel(Panel):
                 "down",
                 _("Service outage"),
                 _("A's breaker counts every failed attempt, but B's counts only failed requests."),
-                question=self._who_opens_first(),
+                question=self._which_system("opens", ("none", _("Neither one"))),
                 trouble="down",
                 order_a="retry-breaker",
                 order_b="breaker-retry",
@@ -400,7 +400,7 @@ class StackPanel(Panel):
                 "flaky",
                 _("Flaky service"),
                 _("A's breaker trips on errors that retries would have hidden."),
-                question=self._who_serves_more(),
+                question=self._which_system("serves"),
                 trouble="errors",
                 order_a="retry-breaker",
                 order_b="breaker-retry",
@@ -431,56 +431,40 @@ class StackPanel(Panel):
         return question(text, options, "which")
 
     @staticmethod
-    def _who_fails_less() -> dict[str, Any]:
-        options = [("A", _("System A")), ("B", _("System B")), ("same", _("No difference"))]
-        return question(
-            _(
+    def _which_system(name: str, *more: tuple[str, str]) -> dict[str, Any]:
+        texts = {
+            "fails": _(
                 "A spike of 200 requests hits a service. Both systems retry, but only B adds jitter. Which system has "
                 "fewer failed requests?"
             ),
-            options,
-            "fails",
-        )
-
-    @staticmethod
-    def _who_opens_first() -> dict[str, Any]:
-        options = [("A", _("System A")), ("B", _("System B")), ("same", _("No difference")), ("none", _("Neither one"))]
-        return question(
-            _(
+            "opens": _(
                 "A service goes down. The breaker is inside the retry loop in A and outside it in B. "
                 "Which system opens its breaker first?"
             ),
-            options,
-            "opens",
-        )
-
-    @staticmethod
-    def _who_serves_more() -> dict[str, Any]:
-        options = [("A", _("System A")), ("B", _("System B")), ("same", _("No difference"))]
-        return question(
-            _(
+            "serves": _(
                 "A service fails 30% of the time. The breaker is inside the retry loop in A and outside it in B. "
                 "Which system completes more requests?"
             ),
-            options,
-            "serves",
-        )
+        }
+        options = [("A", _("System A")), ("B", _("System B")), ("same", _("No difference")), *more]
+        return question(texts[name], options, name)
 
     @staticmethod
     def _words() -> dict[str, Any]:
         return {
             "service": _("Service"),
             "capacity": _("Capacity"),
-            "load": _("Load"),
+            "load": _("Attempts/s (dotted: successes)"),
             "can": _("capacity: {n} req/s"),
-            "clients": _("Clients"),
+            "attempts": _("One request's attempts"),
             "rate": _("{n}/s"),
             "first": _("{n} req/s"),
             "retries": plural_forms("+ {n} retry/s", "+ {n} retries/s"),
             "good": _("succeed"),
-            "wait": _("{s} s wait"),
+            "expired": _("✕ {n} timed out"),
             "queue": _("Queue"),
-            "full": _("Full queue"),
+            "total": _("Total retries: {n}"),
+            "open": _("Open breakers: {n} of {all}"),
             "breakers": _("{name} open"),
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
             "trouble_down": _("Outage"),
@@ -532,32 +516,29 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
     """The fault, the retries that it causes, and what they do to B's queue. A spike gets the next eight seconds."""
     from_s, to_s = trouble_of(params)
     start, end, b = int(from_s), int(to_s if to_s > from_s else from_s + 8), lanes[1]
-    steps = []
+    steps, timeout = [], text_number(params["timeout_s"], int(params["timeout_s"] % 1 > 0))
     if params["trouble"] in ("slow", "down") and end > start + 3 and to_s > from_s:
         most = round(capacity_steps(params)[1][1])
         text = _("In both systems, the service can now handle only {n} req/s.", n=most)
-        steps.append(step(text, start + 3, says=_("More than it can handle") if b["load"][start + 3] > most else ""))
+        steps.append(step(text, start + 1, travel_ms=1200))
+        if "x" in b["queued"][start + 2]:
+            text = _("After {s} s, a client gives up (✕), but its request stays in the queue.", s=timeout)
+            steps.append(step(text, start + 3))
     shown = min(end, start + 20)
     if retries := b["retry_rate"][shown]:
         text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
-        if others := lanes[0]["retry_rate"][shown]:
-            text = _("Failed attempts come back as retries: {a}/s in A and {b}/s in B.", a=others, b=retries)
-        steps.append(
-            step(text, shown, says=_("Retries add load") if end == to_s and retries > 2 * params["rate"] else "")
-        )
+        if params["jitter_b"]:
+            text = _("Jitter changes when B retries, but each request still gets as many attempts.")
+        steps.append(step(text, shown, spot="attempts"))
     if (later := end + 12) < DURATION_S:
-        text, says = _("After the fault, B's queue is short enough to beat the timeout."), _("Served in time")
-        if b["queue"][later - 1] * SERVICE_S / WORKERS > params["timeout_s"]:
+        says = [_("Replies too late") if lane["queued"][later - 1].startswith("x") else "" for lane in lanes]
+        text = _("After the fault, B's queue is short enough to beat the timeout.")
+        if says[1]:
             text = _("B's service is back at full speed, but it's answering clients that already gave up.")
-            if params["jitter_b"]:
-                text = _("Jitter changes when B's retries arrive, but they still time out in the queue.")
-            says = _("Still overloaded")
         steps.append(step(text, later, key=True, says=says))
-    last = step("", DURATION_S)
-    for index, lane in enumerate(lanes):
-        if lane["facts"]["back_s"] is None and lane["load"][-1] > WORKERS / SERVICE_S + 1:
-            last |= {"lane": index, "says": _("Stuck above capacity")}
-    return [one | {"since": start, "skip_ms": 0, "travel_ms": 3500} for one in [*steps, last]]
+    verdicts = [_("Still failing") if lane["facts"]["back_s"] is None else _("Recovered") for lane in lanes]
+    last = step("", DURATION_S, says=verdicts if params["trouble"] == "slow" else [])
+    return [{"since": start, "skip_ms": 0, "travel_ms": 3500} | one for one in [*steps, last]]
 
 
 def _rates(counts: Sequence[int], window_s: int) -> list[int]:

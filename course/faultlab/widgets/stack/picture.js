@@ -1,19 +1,17 @@
-// A card for each system, with its clients, queue, and service, above one chart of both loads. A second view shows how the patterns nest.
+// A card for each system, with its clients, the requests in its queue, and its service. Other views show the load and how the patterns nest.
 
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clamp, draggableStretch, line, mark, marks, round, scale, shapes, widthOf } from "../kit/drawing.js";
+import { axisY, clamp, draggableStretch, line, mark, marks, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
 const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };
-const TROUBLE_PX = 22;
+const TROUBLE_PX = 29;
 const BREAKERS_PX = 14;
-const DOT_RATE = 4;  // requests per second that one dot stands for
+const DOT_RATE = 3;  // requests per second that one moving dot stands for
 
-const isStacked = (ctx) => ctx.width < 660;
-const cardHeight = (ctx) => (isStacked(ctx) ? 138 : 170);
-const chartTop = (ctx) => (cardHeight(ctx) + 10) * (isStacked(ctx) ? 2 : 1);
-const label = (g, key, text, x, y, look = "", anchor = "middle") => mark(g, "text", key, { x: round(x), y: round(y), "text-anchor": anchor, class: `fl-node-title ${look}` }, text);
-const valueAt = (values, t) => values[Math.floor(t)] * (1 - t % 1) + values[Math.ceil(t)] * (t % 1);
+const cardHeight = (ctx) => (ctx.narrow ? 212 : ctx.simple ? 170 : 156);
+const troubleTop = (ctx) => 2 * (cardHeight(ctx) + 10);
+const label = (g, key, text, x, y, look = "fl-stack-label", anchor = "middle") => mark(g, "text", key, { x: round(x), y: round(y), "text-anchor": anchor, class: look }, text);
 const mean = (values, from, to) => values.slice(from, to).reduce((sum, n) => sum + n, 0) / (to - from);
 
 // ---- the stacks as nested frames
@@ -39,139 +37,145 @@ function drawFrames(view, ctx) {
   });
 }
 
-// ---- the chart
+// ---- the load over time
 
-function drawTrouble(view, ctx) {
-  const { x, words } = ctx;
-  const [kind, from, to] = view.trouble;
-  const top = chartTop(ctx) + 10;
-  const g = mark(ctx.svg, "g", "trouble");
-  mark(g, "rect", "card", { y: top - 10, width: ctx.width, height: ctx.height - top + (ctx.simple ? 36 : 9), rx: 12, class: "fl-card" });
-  label(g, "unit", x(from) > widthOf(words.load, 600, 13) + 20 ? words.load : "", 16, top + 15, "", "start");
-  const [left, right] = [round(x(from)), round(x(to))];
-  const text = ctx.say(words[`trouble_${kind}`], { n: view.herd, share: ctx.number(view.errors) });
-  mark(g, "rect", "shade", { x: left, y: top, width: Math.max(8, right - left), height: ctx.height - top - 4, rx: 6, class: "fl-stack-shade" });
-  mark(g, "text", "word", { x: Math.min(left + 8, ctx.width - widthOf(text, 600)), y: top + 15, class: "fl-strong" }, text);
-  draggableStretch(ctx, "handles", {
-    from: "start_s", length: "length_s", y: top + TROUBLE_PX / 2, height: 18, labels: [words.start, words.end], text: (n) => ctx.say(words.seconds, { n }),
-  });
-  const handles = mark(ctx.svg, "g", "handles", { display: ctx.simple || kind === "errors" ? "none" : null });
-  mark(handles, "g", "end", { display: kind === "herd" ? "none" : null });
-}
-
-// The lane's load up to the time `until`, with its name and value at the end of the line.
-function drawLoad(g, view, ctx, lane, y, until) {
-  const { x } = ctx;
-  const pointsOf = (values) => [...values.slice(0, Math.floor(until) + 1).map((n, t) => [x(t), y(n)]), [x(until), y(valueAt(values, until))]];
-  const path = line(pointsOf(lane.load));
-  const [own, other] = [lane, view.lanes.find((one) => one !== lane)].map((one) => y(valueAt(one.load, until)));
-  const above = own < other || (own === other && lane.name === "A");
-  const middle = Math.min((own + other) / 2, y(0) - 14);
-  const text = `${lane.name}: ${ctx.say(ctx.words.rate, { n: lane.load[Math.floor(until)] })}`;
-  mark(g, "path", "area", { d: `${path}V${y(0)}H${x(0)}z`, fill: "currentColor", opacity: 0.08 });
-  mark(g, "path", "line", { d: path, class: "fl-stack-line" });
-  mark(g, "path", "good", { d: ctx.simple ? "" : line(pointsOf([0, ...lane.good])), class: "fl-stack-good" });
-  mark(g, "circle", "end", { cx: x(until), cy: own, r: 4.5, fill: "currentColor" });
-  label(g, "value", until > view.trouble[1] + 5 ? text : "", x(until) + 9, 4 + (above ? Math.min(own, middle - 8) : Math.max(own, middle + 8)), "fl-stack-ink fl-halo", "start");
-}
-
-function showChart(view, ctx, until) {
-  const { x, svg, step } = ctx;
-  const guarded = view.lanes.filter((lane) => lane.breaker);
-  const usual = view.capacity[0][1];
-  // The scale mustn't give away how high the load will go.
-  const most = Math.max(3.5 * usual, ...view.lanes.flatMap((lane) => lane.load.slice(0, Math.ceil(until) + 1)));
-  const y = scale(0, most, ctx.height - 4 - guarded.length * (BREAKERS_PX + 4), chartTop(ctx) + (ctx.simple ? 72 : 36));
+function drawLoad(view, ctx) {
+  const { x, svg } = ctx;
+  const y = scale(0, Math.max(30, ...view.lanes.flatMap((lane) => lane.load)), ctx.height - 2 * (BREAKERS_PX + 6), 28);
   const changes = view.capacity.map(([t, n]) => `H${round(x(t))}V${round(y(n))}`);
-  mark(svg, "path", "floor", { d: `M${x(0)} ${y(0)}H${x.range[1]}`, class: "fl-wire" });
-  mark(svg, "path", "capacity", { d: `M${x(0)} ${y(usual)}${changes.join("")}H${x.range[1]}`, class: "fl-stack-capacity" });
-  [ctx.words.capacity, ctx.say(ctx.words.rate, { n: usual })].forEach((text, i) =>
-    label(svg, `limit-${i}`, text, ctx.narrow ? x(0) : 16, y(usual) + 16 * i - (ctx.narrow ? 24 : 16), "fl-soft", "start"));
-  marks(svg, "loads", view.lanes, (lane) => lane.name, (g, lane) => drawLoad(mark(g, "g", "load", { class: `fl-stack-${lane.name}` }), view, ctx, lane, y, until));
-  marks(svg, "breakers", guarded, (lane) => lane.name, (g, lane, i) => drawBreakers(g, view, ctx, lane, until, y(0) + 4 + i * (BREAKERS_PX + 4)));
-  // The callout stays above the nearby peaks of its line, and of the other line if the two run together.
-  const peaks = view.lanes.map((lane) => Math.max(...lane.load.slice(0, Math.floor(until) + 1).slice(step?.final ? -14 : -8)));
-  const top = Math.abs(peaks[0] - peaks[1]) < usual ? Math.max(...peaks) : peaks[step?.lane ?? 1];
-  const at = step?.final ? Math.min(until - 6, view.lanes[peaks.indexOf(top)].load.lastIndexOf(top)) : until;
-  const place = x(at) < 200 && until <= view.trouble[1] + 5 ? { x: x(at) + 8, y: y(top), side: "right" } : { x: x(at), y: y(top) - 9 };
-  callout(ctx, svg, "callout", ctx.arrived && step?.says, place);
+  const pathOf = (values) => line(values.map((n, t) => [x(t), y(n)]));
+  axisY(svg, "axis", y, { x: x(0), label: ctx.words.load });
+  mark(svg, "path", "capacity", { d: `M${x(0)} ${y(0)}${changes.join("")}H${x.range[1]}V${y(0)}`, fill: "var(--fl-ground-2)" });
+  label(svg, "limit", ctx.words.capacity, x(0) + 6, y(view.capacity[0][1]) - 6, "fl-soft", "start");
+  view.lanes.forEach((lane, i) => {
+    const g = mark(svg, "g", lane.name, { class: `fl-answer fl-stack-${lane.name}` });
+    mark(g, "path", "line", { d: pathOf(lane.load), class: "fl-stack-line" });
+    mark(g, "path", "good", { d: pathOf([0, ...lane.good]), class: "fl-stack-good" });
+    label(g, "letter", lane.name, x.range[1] + 9 + 13 * i, y(lane.load.at(-1)) + 5, "fl-big fl-stack-ink");
+    drawBreakers(g, view, ctx, lane, y(0) + 6 + i * (BREAKERS_PX + 4));
+  });
 }
 
 // Every client's breaker is a row: a bar while it's open, and a diamond for the probe. Ticks are the failures that were counted.
-function drawBreakers(g, view, ctx, lane, seconds, top) {
+function drawBreakers(g, view, ctx, lane, top) {
   const { x } = ctx;
   const row = BREAKERS_PX / view.clients;
-  const stretches = (state) => lane.ribbon.filter((one) => one[3] === state && one[1] < seconds);
-  const open = stretches(1).map(([client, from, to]) => `M${round(x(from))} ${round(top + client * row)}H${round(x(Math.min(to, seconds)))}v${round(row)}H${round(x(from))}z`);
+  const stretches = (state) => lane.ribbon.filter((one) => one[3] === state);
+  const open = stretches(1).map(([client, from, to]) => `M${round(x(from))} ${round(top + client * row)}H${round(x(to))}v${round(row)}H${round(x(from))}z`);
   mark(g, "path", "open", { d: open.join(""), fill: "var(--fl-open)" });
   mark(g, "path", "probes", { d: shapes("diamond", stretches(2).map(([client, from]) => [x(from), top + (client + 0.5) * row]), clamp(row / 2, 2, 6)), class: "fl-stack-probe" });
-  mark(g, "path", "failures", { d: shapes("bar", lane.failures.filter((t) => t < seconds).map((t) => [x(t), top]), 2), class: "fl-stack-failure" });
-  label(g, "name", open.length ? ctx.say(ctx.words.breakers, lane) : "", x.range[1] + 6, top + 12, "fl-wrong", "start");
+  mark(g, "path", "failures", { d: shapes("bar", lane.failures.map((t) => [x(t), top]), 2), class: "fl-stack-failure" });
+  label(g, "name", open.length ? ctx.say(ctx.words.breakers, lane) : "", x(0), top + 12, "fl-wrong fl-halo", "start");
 }
 
 // ---- one system
 
-// New requests take the middle row. Retries are rings on both sides of it.
-function drawTraffic(g, ctx, [first, retries], [left, right]) {
+// New requests take the upper lane. Failed ones loop back to the clients, and return in the lower lane as retries.
+function drawTraffic(g, ctx, lane, seconds, { left, gate, half, size }) {
+  const [first, retries] = [Math.round(mean(lane.first, Math.max(0, seconds - 5), seconds)), lane.retry_rate[seconds]];
   const shares = (count) => Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1) / count).filter((share) => share <= 1);
-  const row = (rate, y) => shares(Math.min(7, rate / DOT_RATE)).map((share) => [left + 6 + share * (right - left - 20), y]);
-  mark(g, "path", "track", { d: `M${left + 6} -20H${right - 10}l10 20l-10 20H${left + 6}q-8 0 -8 -8v-24q0 -8 8 -8`, fill: "var(--fl-ground-2)" });
-  mark(g, "path", "first", { d: shapes("dot", row(first, 0), 4.5), fill: "currentColor" });
-  mark(g, "path", "retries", { d: shapes("dot", [...row(retries / 2, -12), ...row(retries / 2, 12)], 3.5), fill: "none", stroke: "currentColor", "stroke-width": 1.8 });
+  const row = (rate, y) => shares(Math.min(6, rate / DOT_RATE)).map((share) => [left + size + share * (gate - left - 4 * size), y]);
+  const pipe = (y, r) => `M${left} ${y - r}H${gate - 12}l9 ${r}l-9 ${r}H${left}z`;
+  const [top, clients] = [retries ? -0.75 * half : 0, left * 0.54];
+  mark(g, "path", "pipe", { d: pipe(top, half / 4), class: "fl-hue-1 fl-stack-pipe" });
+  mark(g, "path", "first", { d: shapes("dot", row(first, top), size), class: "fl-hue-1 fl-stack-request" });
+  label(g, "rate", ctx.say(ctx.words.first, { n: first }), (left + gate) / 2 - 6, top - half / 4 - 9);
+  drawShape(mark(g, "g", "clients", { transform: `translate(${clients} 0)` }), { shape: "client", hue: 1 }, left * 0.38);
+  const again = mark(g, "g", "again", { class: "fl-hue-3", display: retries ? null : "none" });
+  const rows = retries > 15 ? [-0.15, 0.3, 0.75] : [0.3];
+  const total = ctx.step?.final && ctx.arrived && ctx.say(ctx.words.total, { n: ctx.number(lane.retries.reduce((sum, n) => sum + n)) });
+  mark(again, "path", "pipe", { d: pipe(0.3 * half, rows.length * half * 0.235), class: "fl-stack-pipe" });
+  mark(again, "path", "retries", { d: shapes("diamond", rows.flatMap((y) => row(retries / rows.length, y * half)), size * 1.15), class: "fl-stack-request" });
+  mark(again, "path", "loop", { d: `M${gate + 20} ${half + 6}q0 11 -11 11H${clients + 12}q-12 0 -12 -12V${left * 0.34}m-6 7l6 -7l6 7`, class: "fl-stack-loop" });
+  label(again, "rate", total || ctx.say(ctx.words.retries, { n: retries }), ctx.narrow ? 14 : left, half + 35, "fl-stack-label fl-stack-tinted", "start");
 }
 
-function showScene(g, view, ctx, lane, time, width) {
-  const { words } = ctx;
-  const [clients, gate, front, service] = [42, width * 0.47, width - 84, width - 48];
-  const [middle, below] = [(gate + front) / 2, isStacked(ctx) ? 38 : 42];
+// One request's attempts, as far apart as the pauses between them.
+function drawAttempts(g, view, ctx, lane) {
+  const [left, y, room] = ctx.narrow ? [24, 194, 160] : [ctx.width - 236, 17, 210];
+  const x = scale(0, Math.max(...view.lanes.map((one) => one.paused.at(-1))), left, left + room - 20 * (lane.paused.length - 1));
+  const places = lane.paused.map((seconds, n) => x(seconds) + 20 * n);
+  label(g, "name", ctx.narrow || ctx.width > 760 ? ctx.words.attempts : "", left - (ctx.narrow ? 10 : 20), y + (ctx.narrow ? -16 : 5), "fl-node-title fl-soft", ctx.narrow ? "start" : "end");
+  mark(g, "path", "pauses", { d: `M${left} ${y}H${places.at(-1)}`, "stroke-dasharray": "1 6", class: "fl-hue-0 fl-stack-loop" });
+  marks(g, "attempts", places, (_at, n) => n, (one, at, n) =>
+    drawShape(mark(one, "g", "attempt", { transform: `translate(${at} ${y})` }), { text: `${n + 1}`, hue: n ? 3 : 1, lead: true }, 9.5));
+}
+
+function showScene(g, view, ctx, lane, time) {
+  const { words, width, narrow, step } = ctx;
+  const [left, gate, front, service] = narrow ? [46, 122, width - 66, width - 34] : [92, width * 0.33, width - 222, width - 168];
+  const [half, radius] = narrow || !ctx.simple ? [27, 24] : [34, 31];
   const seconds = Math.max(1, Math.floor(time));
-  const retries = lane.retry_rate[seconds];
-  const first = lane.load[seconds] - retries;
   const [, capacity] = view.capacity.findLast(([from]) => from < time) ?? view.capacity[0];
-  const queued = lane.queue[seconds - 1];
-  const wait = capacity ? queued / capacity : 0;
-  const late = wait > ctx.params.timeout_s;
-  drawShape(mark(g, "g", "clients", { transform: `translate(${clients} 0)` }), { shape: "client", hue: 1 }, 24);
-  drawTraffic(g, ctx, [first, retries], [clients + 28, gate - 6]);
-  const filled = (front - gate) * valueAt([0, ...lane.queue], time) / (view.queue_max || 1);
-  mark(g, "rect", "queue", { x: gate, y: -20, width: front - gate, height: 40, rx: 6, fill: "var(--fl-ground-2)" });
-  mark(g, "rect", "queued", { x: front - filled, y: -20, width: filled, height: 40, rx: 6, fill: late ? "var(--fl-failed)" : "currentColor" });
-  mark(g, "path", "slots", { d: [1, 2, 3, 4, 5].map((n) => `M${round(gate + n * (front - gate) / 6)} -20v40`).join(""), stroke: "var(--fl-card)", "stroke-width": 2 });
+  const queued = [...lane.queued[seconds - 1]];
+  const rows = narrow ? 5 : 4;
+  const pitch = (front - gate - 8) / Math.ceil(view.queue_max / rows || 1);
+  const size = 0.36 * Math.min(pitch, 2 * half / rows);
+  const slot = (n) => [front - 4 - (Math.floor(n / rows) + 0.5) * pitch, ((n % rows + 0.5) * 2 / rows - 1) * half];
+  const slotsOf = (letter) => [...Array(view.queue_max).keys()].filter((n) => queued[n] === letter).map(slot);
+  drawTraffic(mark(g, "g", "traffic"), ctx, lane, seconds, { left, gate, half, size });
+  mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V0H${service}H${front}V${half - 4}q0 8 -8 8H${gate}`, class: "fl-hue-0 fl-stack-loop" });
+  mark(g, "path", "free", { d: shapes("dot", slotsOf(undefined), size / 2.5), fill: "var(--fl-line-soft)" });
+  mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request" });
+  mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size * 1.15), class: "fl-hue-3 fl-stack-request" });
+  mark(g, "path", "expired", { d: shapes("cross", slotsOf("x"), size * 0.62), class: "fl-hue-failed fl-stack-loop" });
   const node = { text: ctx.say(words.rate, { n: capacity }), hue: capacity < view.capacity[0][1] ? "failed" : 1, down: !capacity };
-  drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), node, 23);
-  const names = [[ctx.narrow ? "" : words.clients, clients], [queued > 0.9 * view.queue_max ? words.full : words.queue, middle], [words.service, service]];
-  names.forEach(([text, x], i) => label(g, `name-${i}`, text, x, -29, "fl-soft"));
-  label(g, "rate", ctx.say(words.first, { n: first }), (clients + 26 + gate) / 2, -29, "fl-stack-ink");
-  mark(g, "path", "loop", { d: retries ? `M${gate + 4} 24q0 14 -14 14H${clients + 10}q-10 0 -10 -9v-6` : "", class: "fl-stack-loop", "marker-end": arrowHead(ctx, "plain") });
-  label(g, "again", retries ? ctx.say(words.retries, { n: retries }) : "", (clients + gate) / 2 - 6, below + 16, "fl-stack-ink");
-  label(g, "wait", ctx.say(words.wait, { s: ctx.number(wait, 1) }), middle, below, late ? "fl-wrong" : "");
-  label(g, "timeout", lane.plain[2], middle, below + 16, "fl-soft");
+  drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), node, radius);
+  label(g, "queue-name", words.queue, (gate + front) / 2, -half - 11);
+  label(g, "service-name", words.service, service, -half - 11);
+  const says = ctx.arrived && step?.says?.[view.lanes.indexOf(lane)];
+  const expired = slotsOf("x").length;
+  label(g, "late", expired && !says ? ctx.say(words.expired, { n: expired }) : "", narrow ? width - 14 : front, half + 24, "fl-stack-label fl-wrong", "end");
+  const tone = step?.final && lane.facts.back_s !== null ? "ok" : "failed";
+  callout({ narrow, width: width - 8 }, g, "callout", says, { x: service, y: radius + 4, side: "below", tone });
   // A spike or random errors are judged by all their requests, and other faults by the latest ones.
   const judged = ["herd", "errors"].includes(view.trouble[0]) && seconds > view.trouble[1] ? view.trouble[1] : Math.max(0, seconds - 2);
   const [good, failed] = [lane.good, lane.failed].map((values) => mean(values, judged, seconds));
-  label(g, "share", `${Math.round(100 * good / (good + failed || 1))}%`, service, below + 5, `fl-stack-share ${good > failed ? "fl-good" : "fl-wrong"}`);
-  label(g, "unit", words.good, service, below + 23, "fl-soft");
+  const [x, y] = narrow ? [lane.breaker || ctx.params.jitter_b ? width - 52 : width / 2, 96] : [width - 66, 4];
+  label(g, "share", `${Math.round(100 * good / (good + failed || 1))}%`, x, y, `fl-huge fl-stack-share ${good > 4 * failed ? "fl-good" : "fl-wrong"}`);
+  label(g, "unit", words.good, x, y + 20, "fl-stack-label fl-soft");
+  const open = lane.breaker && !(ctx.simple && ctx.params.jitter_b) ? ctx.say(words.open, { n: lane.open[seconds - 1], all: view.clients }) : "";
+  label(g, "open", open, narrow ? 14 : width - 14, narrow ? 110 : -half - 35, "fl-stack-label", narrow ? "start" : "end");
+}
+
+// The time bar: how far the run has got, and when the service has its fault.
+function showTrouble(view, ctx, time) {
+  const { x, words, svg } = ctx;
+  const [kind, from, to] = view.trouble;
+  const bar = { y: troubleTop(ctx) + 16, height: 8, rx: 4 };
+  const text = ctx.say(words[`trouble_${kind}`], { n: view.herd, share: ctx.number(view.errors) });
+  mark(svg, "rect", "run", { ...bar, x: x(0), width: x.range[1] - x(0), fill: "var(--fl-line-soft)" });
+  mark(svg, "rect", "fault", { ...bar, x: x(from), width: Math.max(8, x(to) - x(from)), fill: "var(--fl-failed)" });
+  mark(svg, "circle", "now", { cx: x(time), cy: bar.y + 4, r: 6, fill: "var(--fl-text)" });
+  label(svg, "word", text, Math.max(x((from + to) / 2), widthOf(text, 600, 14) / 2), bar.y - 7, "fl-stack-label fl-wrong");
+  draggableStretch(ctx, "handles", {
+    from: "start_s", length: "length_s", y: bar.y + 4, height: 14, labels: [words.start, words.end], text: (n) => ctx.say(words.seconds, { n }),
+  });
+  const handles = mark(svg, "g", "handles", { display: ctx.simple || kind === "errors" ? "none" : null });
+  mark(handles, "g", "end", { display: kind === "herd" ? "none" : null });
 }
 
 const run = {
-  height: (width, _view, ctx) => (isStacked({ width }) ? 466 : 394) - (ctx.simple ? 0 : 36),
-  cursor: (_view, ctx) => (ctx.simple ? [0, 0] : [chartTop(ctx) + TROUBLE_PX + 10, ctx.height]),
-  draw: drawTrouble,
+  height: (_width, _view, ctx) => troubleTop(ctx) + TROUBLE_PX,
+  cursor: () => [0, 0],
 
   tick(view, ctx) {
-    const time = ctx.revealed ? clamp(ctx.time, ctx.simple ? view.trouble[1] : 0, ctx.x.domain[1]) : view.trouble[1];
-    const [stacked, height] = [isStacked(ctx), cardHeight(ctx)];
-    const width = stacked ? ctx.width : ctx.width / 2 - 5;
+    // The picture opens at the last second before the fault when both queues are the same.
+    const calm = view.lanes[0].queued.findLastIndex((queued, n) => n < view.trouble[1] && queued === view.lanes[1].queued[n]) + 1;
+    const time = ctx.revealed ? clamp(ctx.time, ctx.simple ? calm : 0, ctx.x.domain[1]) : calm;
+    const height = cardHeight(ctx);
     marks(ctx.svg, "lanes", view.lanes, (lane) => lane.name, (one, lane, i) => {
-      const g = mark(one, "g", "card", { class: `fl-stack-${lane.name}`, transform: stacked ? `translate(0 ${i * (height + 10)})` : `translate(${i * (width + 10)} 0)` });
-      mark(g, "rect", "ground", { width, height, rx: 12, class: "fl-card" });
-      label(g, "name", `${lane.name}: ${lane.patterns}`, 16, stacked ? 20 : 28, stacked ? "fl-stack-ink" : "fl-stack-ink fl-big", "start");
-      showScene(mark(g, "g", "scene", { transform: `translate(0 ${stacked ? 68 : 89})` }), view, ctx, lane, time, width);
+      const g = mark(one, "g", "card", { transform: `translate(0 ${i * (height + 10)})` });
+      mark(g, "rect", "ground", { width: ctx.width, height, rx: 12, class: "fl-card" });
+      label(g, "name", `${lane.name}: ${lane.patterns}`, 14, 25, ctx.narrow ? "fl-node-title" : "fl-big", "start");
+      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow || !ctx.simple ? 86 : 91})` }), view, ctx, lane, time);
+      drawAttempts(mark(g, "g", "attempts", { "data-spot": "attempts", display: ctx.simple && ctx.params.jitter_b ? null : "none" }), view, ctx, lane);
     });
-    showChart(view, ctx, ctx.simple || !ctx.revealed ? time : ctx.x.domain[1]);
+    showTrouble(view, ctx, time);
   },
 };
 
+const load = { height: 340, draw: drawLoad };
 const nesting = { height: 2 * FRAMES.height, cursor: false, draw: drawFrames };
 
-export const picture = { left: (_width, ctx) => (ctx.narrow ? 20 : 84), right: 72, openAxis: true, views: { run, nesting } };
+export const picture = { left: (_width, ctx) => (ctx.narrow || ctx.simple ? 32 : 84), right: 32, openAxis: true, views: { run, load, nesting } };
