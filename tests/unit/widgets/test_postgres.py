@@ -63,4 +63,4 @@ def test_the_panel_needs_no_client_of_postgresql():
 def test_playback_pauses_just_before_the_primary_is_killed():
     view = postgres_panel().view
     (key,) = (one for one in view["guide"] if one["key"])
-    assert key["says"] == "48 only here" and 0 < view["zero_s"] - key["at"] < 0.001
+    assert key["says"] == "48 only on east" and 0 < view["zero_s"] - key["at"] < 0.001

@@ -77,9 +77,7 @@ class Case:
 
     def logs(self) -> Logs:
         """What is there of the log when the disk dies, in half days. The last piece goes up to that moment."""
-        gone = {one["at"] for one in self.damage if one["in"] == LOG}
-        begins = [n * PIECE_H for n in range(int(WEEK_H / PIECE_H)) if n * PIECE_H < self.at_h]
-        return [(begin, min(begin + PIECE_H, self.at_h)) for begin in begins if self.log and begin not in gone]
+        return [(one["at"], min(one["at"] + PIECE_H, self.at_h)) for one in pieces(self) if one["state"] == "ok"]
 
     def restored(self, copies: Sequence[Backup]) -> Recovery | None:
         return model.recovery(copies, self.at_h, self.logs(), now_h=self.at_h)
@@ -180,7 +178,7 @@ class BackupPanel(Panel):
                 hidden_list("damage", []),
             ],
             "presets": self._presets(),
-            "reading": _("Each cylinder is one night's backup."),
+            "reading": _("Each stack of blocks is one night's backup, with its size in GB."),
             "featured": "speed",
             "words": self._words(),
         }  # fmt: skip
@@ -249,7 +247,6 @@ class BackupPanel(Panel):
             "lost": _("{n} h lost"),
             "saved": _("Saved in {n} h"),
             "needs": _("Cut off: needs {n} h"),
-            "spans": {"restored": _("Data recovered"), "replayed": "WAL", "lost": _("Data lost")},
             "gb": _("{n} GB"),
             "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
@@ -337,10 +334,9 @@ def row(case: Case, strategy: str, copies: Sequence[Backup], ways: Ways) -> dict
 
 def pieces(case: Case) -> list[dict[str, Any]]:
     """The half days of the log, and which of them are there when the disk dies."""
-    there = {begin for begin, _end in case.logs()}
     gone = {one["at"] for one in case.damage if one["in"] == LOG}
     begins = [n * PIECE_H for n in range(int(WEEK_H / PIECE_H))] if case.log else []
-    return [{"at": at, "state": "damaged" if at in gone else "ok" if at in there else "later"} for at in begins]
+    return [{"at": at, "state": "damaged" if at in gone else "ok" if at < case.at_h else "later"} for at in begins]
 
 
 def state(case: Case, copy: Backup) -> str:

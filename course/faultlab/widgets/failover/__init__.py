@@ -257,7 +257,7 @@ class FailoverPanel(Panel):
                 "path",
                 _("One minute less"),
                 _("Only steps on the critical path affect the total time."),
-                question(_("You can cut a minute from one of the three highlighted steps. Which one makes the "
+                question(_("You can cut a minute from one step of this runbook. Which one makes the "
                            "failover finish sooner?"), options, name="shorter"),
             ),
             preset(
@@ -271,7 +271,7 @@ class FailoverPanel(Panel):
             preset(
                 "meeting",
                 _("Parallel steps"),
-                _("The next step waits for the slowest parallel branch, so finishing the others early saves no time."),
+                _("The next step always waits for the slowest parallel branch."),
                 _sum_question(),
                 estimates=FAIR_ESTIMATES,
                 changed=[{"of": TOGETHER, "step": "start applications", "minutes": 5}],
@@ -365,11 +365,9 @@ class FailoverPanel(Panel):
             timed = model.schedule(steps, minutes | {name: max(0.0, minutes[name] - 1)})
             times = {key: {"begin": one.begin, "end": one.end} for key, one in timed.items()}
             text = _("Cutting a minute from “{step}” only adds to its spare time.", step=self._named(name))
-            look = {"says": _("No time saved"), "tone": "failed"}
             if saved:
                 text = _("Cutting a minute from “{step}” moves up the rest of the chain.", step=self._named(name))
-                look = {"says": _("Saves {n} min", n=minutes_text(saved)), "tone": "ok"}
-            cuts.append(_guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved) | look)
+            cuts.append(_guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved, says=_("No gain")))
         return [*cuts, *(last | {"text": "", "key": False} for last in cuts[-1:])]
 
     def _named(self, name: str) -> str:
@@ -462,11 +460,9 @@ def _sum_question() -> dict[str, Any]:
 def _own_presets() -> list[dict[str, Any]]:
     return [
         preset("mine", _("Your runbook"), _("To finish sooner, shorten a step on the critical path.")),
-        preset("fair", _("Unbiased estimates"), _("The next step waits for the slowest parallel branch, so "
-                                                  "finishing the others early saves no time."), _sum_question(),
-               estimates=FAIR_ESTIMATES),
-        preset("alone", _("Single responder"), _("One person can do only one step at a time. A dashed arrow "
-                                                       "marks a step that's waiting for its owner."), alone=True),
+        preset("fair", _("Unbiased estimates"), _("The next step always waits for the slowest parallel branch."),
+               _sum_question(), estimates=FAIR_ESTIMATES),
+        preset("alone", _("Single responder"), _("A dashed arrow marks a step waiting for its owner."), alone=True),
     ]  # fmt: skip
 
 

@@ -1,7 +1,7 @@
 // The failover picture: the steps of a runbook in time; under them, on the same axis, many runs of it, and the clients that follow.
 
 import { callout } from "../kit/_callout.js";
-import { arrowHead, axisX, clamp, clipped, draggable, fitting, grip, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
+import { arrowHead, axisX, clamp, clipped, draggable, fitting, grip, line, mark, marks, round, scale, ticks, widthOf } from "../kit/drawing.js";
 
 const OWNERS = 112;
 const NAMES = 184;
@@ -36,19 +36,20 @@ function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines, spareUntil }
   const { step, narrow } = ctx;
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
-  const planned = ctx.view.rows[n];
   const isCut = step?.cut === row.step;
   const offered = !ctx.revealed && ctx.question().options.some(({ value }) => value === row.step);
   mark(g, "rect", "lane", { x: 6, y: y - high / 2, width: isCut || offered ? ctx.width - 12 : 0, height: high, rx: 8, class: "fl-failover-lane" });
   mark(g, "text", "owner", { x: 12, y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
   const width = left - owners - (narrow || owners ? 18 : 36);
   clipped(g, "name", row.name, { x: owners + 14, y: y + (lines > 1 && widthOf(row.name) > width ? -4 : 4), width, count: lines, className: ctx.simple && !narrow ? "fl-node-title" : null });
-  mark(g, "rect", "before", { x: to + 1, y: y - bar / 2 + 1, width: isCut && row.critical ? Math.max(0, x(planned.end) - to - 1) : 0, height: bar - 2, rx: 6, class: "fl-failover-cut" });
   const spare = spareUntil(n) - row.end;
   const slack = x(spareUntil(n)) - to;
   mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
-  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare)].find((one) => widthOf(one) + 6 < slack);
-  mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle" }, label ?? "");
+  const removed = isCut ? x(ctx.view.rows[n].end) - to : 0;
+  mark(g, "rect", "cut", { x: to, y: y - bar / 2, width: Math.max(0, removed), height: bar, rx: 6, class: "fl-failover-cut", fill: row.critical ? "var(--fl-card)" : "none" });
+  mark(g, "text", "less", { x: to + removed / 2, y: y + 4, "text-anchor": "middle", class: "fl-strong" }, removed > 20 ? `−${ctx.number(ctx.view.rows[n].end - row.end, 1)}` : "");
+  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare)].find((one) => widthOf(one) + 4 < slack - removed);
+  mark(g, "text", "spare", { x: to + (removed + slack) / 2, y: y + 4, "text-anchor": "middle" }, label ?? "");
   const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-slack": ctx.revealed && !row.critical, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
   const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
@@ -67,14 +68,12 @@ function drawWaits(g, ctx, { x, yOf, bar, rows, spareUntil }, row, n) {
 }
 
 // What the guide says about the step that it shortens, and the time that this saves.
-function drawGain(g, view, ctx, { x, yOf, rows, bottom, limit }) {
-  const { says, cut, final, tone } = ctx.step;
+function drawGain(g, view, ctx, { x, yOf, rows, bottom, limit, charts }) {
+  const { says, cut, saved_min } = ctx.step;
   const first = rows.findIndex((row) => row.critical);
   const at = cut ? { x: x(limit.minutes) - 3, y: 50, side: "left" } : { x: x(rows[first].end) + 6, y: yOf(first) - 3, side: "right" };
-  callout(ctx, g, "says", !final && says, { ...at, tone });
+  callout(ctx, g, "says", !saved_min && !(ctx.narrow && charts.length) && says, at);
   mark(g, "rect", "saved", { x: x(limit.minutes), y: 10, width: cut ? x(view.whole_min) - x(limit.minutes) : 0, height: bottom - 10, fill: "var(--fl-ok)", opacity: 0.22 });
-  const gain = `${ctx.number(view.whole_min, 1)} → ${inMinutes(ctx, limit.minutes)}`;
-  mark(g, "text", "gain", { x: x(limit.minutes) - 12, y: 60, "text-anchor": "end", class: "fl-good fl-huge", style: ctx.narrow && "font-size: 18px" }, cut && final ? gain : "");
 }
 
 // The end of a bar: how long the step takes.
@@ -131,7 +130,7 @@ function drawClients(parent, view, ctx, { x, top, bottom }, rto) {
 
 function besideRto(parent, key, rto, y, text, ctx) {
   const before = rto + 10 + widthOf(text, 600, 13) > ctx.width - RIGHT && rto > ctx.width / 2;
-  mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: ctx.simple && ctx.asked() === "shorter" ? "fl-big" : "fl-node-title fl-halo", "data-spot": key !== "word" && ctx.asked() }, text);
+  mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: ctx.simple && ctx.asked() === "shorter" ? (ctx.step?.saved_min ? "fl-huge fl-good" : "fl-big") : "fl-node-title fl-halo", "data-spot": key !== "word" && ctx.asked() }, text);
 }
 
 // The line that runs are measured against: the RTO, unless the question is about the runbook's own length.
@@ -141,11 +140,11 @@ function limitOf(view, { simple, asked, words, params, say, number, step }) {
   return { minutes, text: say(own || words.rto, { n: number(minutes, 1) }), met: own ? words.on_time : words.kept };
 }
 
-function drawRto(group, ctx, { x, bottom, limit: { text } }, rto) {
+function drawRto(group, ctx, { x, bottom, limit: { text, minutes } }, rto) {
   const { words, params, spec } = ctx;
   const { min, max, step } = spec.controls.find((control) => control.name === "rto_min");
   mark(group, "path", "line", { d: `M${round(rto)} 10V${bottom}`, class: "fl-failover-rto" });
-  besideRto(group, "word", rto, 24, text, ctx);
+  besideRto(group, "word", rto, 26, ctx.step?.saved_min ? `${ctx.number(ctx.view.whole_min, 1)} → ${inMinutes(ctx, minutes)}` : text, ctx);
   if (ctx.simple) return;
   draggable(grip(group, "handle", rto, 18, 16), {
     label: words.rto_label, value: params.rto_min, min, max, step, text, at: (px) => x.invert(px), set: (v) => ctx.set("rto_min", v),
@@ -177,8 +176,7 @@ export const picture = {
     const spareUntil = (n) => Math.max(rows[n].end, ctx.revealed && !charts.length ? neededAt(n) : 0);
     const frame = { ...places, x, rows, limit, spareUntil };
     const rto = x(limit.minutes);
-    mark(svg, "rect", "card", { width: ctx.width, height: ctx.height, rx: 12, class: "fl-card" });
-    axisX(svg, "axis", at, { y: bottom, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
+    axisX(svg, "axis", at, { y: bottom, values: ctx.narrow && !charts.length ? ticks(0, ctx.end, 3) : null, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
     const keyOf = (row) => `${row.step} ${ctx.simple} ${ctx.width}`;  // a new layout isn't animated
     marks(svg, "arrows", rows.toSorted((a, b) => a.critical - b.critical), keyOf, (g, row) => drawWaits(g, ctx, frame, row, rows.indexOf(row)));
     marks(svg, "steps", rows, keyOf, (g, row, n) => drawStep(g, ctx, frame, row, n));

@@ -197,7 +197,7 @@ class ObjectivesPanel(Panel):
             "incident": _("Incident"),
             "hour": _("just before hour {n}"),
             "hours": _("{n} h"),
-            "writes": _("Writes, one block per hour"),
+            "writes": _("1 block = 1 h of writes"),
             "backup": _("Snapshot"),
             "complete": _("Fully saved"),
             "unfinished": _("Incomplete"),
@@ -307,10 +307,8 @@ def answers(how: Policy, rpo_h: float, rto_h: float) -> dict[str, Any]:
         most = _("WAL is archived every {span}, so you can lose at most that much data.", span=span(how.log_every_h))
     worst = _("In the worst case, data loss is {loss} and downtime is {downtime}.",
               loss=span(loss_h), downtime=span(downtime_h))  # fmt: skip
-    compared = _("Downtime is {downtime_now} and data loss is {loss_now}, compared with {downtime} and {loss} when "
-                 "backups run every {often} h.",
-                 often=OFTEN_H, loss=span(often_loss_h), downtime=span(often_downtime_h), loss_now=span(loss_h),
-                 downtime_now=span(downtime_h))  # fmt: skip
+    compared = _("Downtime: {downtime} → {downtime_now}. Data loss: {loss} → {loss_now}.", loss=span(often_loss_h),
+                 loss_now=span(loss_h), downtime=span(often_downtime_h), downtime_now=span(downtime_h))  # fmt: skip
     return {
         "most": outcome(f"{loss_h:g}", most),
         "broken": outcome(which("rpo", loss_h > rpo_h, "rto", downtime_h > rto_h), worst),

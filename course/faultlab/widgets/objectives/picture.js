@@ -27,29 +27,28 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   const { view, words } = ctx;
   const unfinished = failed && ready >= view.at_h;
   // A backup that fails at its last moment still leaves a visible gap.
-  const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.8 : 1) : 0;
+  const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.95 : 1) : 0;
   const bar = { x: x(begin), y: WRITES.bottom + 8, width: x(ready) - x(begin), height: 12, rx: 3 };
   const roomy = x(ctx.params.every) - x(0) > 84;
   mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.top - 4}V${y - radius}`, class: "fl-objectives-bracket" });
   mark(g, "rect", "track", { ...bar, fill: "var(--fl-card)", stroke: "var(--fl-line)" });
-  mark(g, "rect", "saved", { ...bar, class: "fl-objectives-progress", fill: unfinished ? "var(--fl-fill-orange)" : "var(--fl-ok)", width: bar.width * done });
-  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 31, class: "fl-node-title" }, roomy && !full ? ctx.say(ctx.narrow ? words.hours : words.takes, { n: ctx.number(ready - begin, 1) }) : "");
-  const icon = mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})` });
-  drawShape(icon, { shape: "database", hue: 1 }, radius);
-  drawShape(mark(icon, "g", "level", { class: "fl-objectives-progress", style: `clip-path: inset(${100 * (1 - done)}% 0 0)` }), { shape: "database", hue: unfinished ? 3 : "ok", lead: true }, radius);
+  mark(g, "rect", "saved", { ...bar, class: "fl-objectives-progress", fill: unfinished ? "var(--fl-fill-orange)" : "var(--fl-ok-text)", width: bar.width * done });
+  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 31, class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, roomy && !full ? ctx.say(ctx.narrow ? words.hours : words.takes, { n: ctx.number(ready - begin, 1) }) : "");
+  const icon = mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})`, "stroke-dasharray": done < 1 && "6 4" });
+  drawShape(icon, { shape: "database", hue: unfinished ? 3 : done && "ok", lead: done === 1 }, radius);
   let name = done === 1 ? words.complete : words.backup;
   if (unfinished) name = words.unfinished;
-  mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + 19, "text-anchor": "middle", class: "fl-node-title", "data-saved": done === 1 }, roomy ? name : "");
+  mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + 19, "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-saved": done === 1 }, roomy ? name : "");
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
-function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged, radius, y }) {
+function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged }) {
   const { every } = ctx.params;
   const late = at_h - copy_h - every;
-  const [left, right] = [x(copy_h) + radius + 10, x(copy_h + every) - radius - 10];
+  const [left, right] = [x(copy_h), x(copy_h + every)];
   const between = late > 0 && [ctx.say(ctx.words.between, { n: every }), hours(ctx, every)].find((text) => widthOf(text, 600, 15) < right - left);
-  mark(g, "path", "interval", { d: between ? `M${left} ${y}H${right}m-7 -6l7 6l-7 6` : "", class: "fl-objectives-bracket" });
-  mark(g, "text", "between", { x: (left + right) / 2, y: y - 10, "text-anchor": "middle", class: "fl-big" }, between || "");
+  mark(g, "path", "interval", { d: between ? `M${left + 7} 174l-7 6l7 6m-7 -6H${right}m-7 -6l7 6l-7 6` : "", class: "fl-objectives-bracket" });
+  mark(g, "text", "between", { x: (left + right) / 2, y: 171, "text-anchor": "middle", class: "fl-big" }, between || "");
   const sum = ctx.say(ctx.words.lost, { span: late > 0 && state_h === copy_h ? `${every} + ${ctx.number(late, 1)} = ${loss.text}` : loss.text });
   mark(g, "path", "lost", { d: judged ? `M${x(state_h)} 62v-8H${x(at_h)}v8` : "", class: "fl-objectives-incident" });
   mark(g, "text", "sum", { x: ctx.width / 2, y: 40, "text-anchor": "middle", class: "fl-wrong fl-huge", style: ctx.narrow && "font-size: 21px" }, judged ? sum : "");
@@ -59,7 +58,6 @@ function drawDowntime(g, view, ctx) {
   const { downtime, phases } = view;
   const [left, top] = ctx.narrow ? [14, DOWNTIME.top + 88] : [290, DOWNTIME.top + 14];
   const x = scale(0, Math.max(downtime.h, downtime.promise_h), left + 180, ctx.width - 22);
-  mark(g, "rect", "card", { y: DOWNTIME.top, width: ctx.width, height: ctx.height - DOWNTIME.top, rx: 12, class: "fl-card" });
   marks(g, "results", ["loss", "downtime"], String, (one, key, i) => {
     const { text, kept, always, promise } = view[key];
     const y = DOWNTIME.top + (ctx.narrow ? 22 + 40 * i : 36 + 52 * i);
@@ -70,7 +68,6 @@ function drawDowntime(g, view, ctx) {
   marks(g, "phases", phases.filter(([, length]) => length), ([name]) => name, (row, [name, length, text], i) => {
     const y = top + i * DOWNTIME.row;
     mark(row, "text", "name", { x: left, y: y + 12 }, ctx.words.phases[name] + (ctx.revealed ? `: ${text}` : ""));
-    mark(row, "rect", "track", { x: x(0), y, width: x.range[1] - x(0), height: 15, rx: 4, fill: "var(--fl-ground-2)" });
     mark(row, "rect", "bar", { x: x(elapsed), y, width: Math.max(1.5, x(length) - x(0)), height: 15, rx: 4, fill: "var(--fl-accent)", class: "fl-answer", "data-spot": name });
     elapsed += length;
   });
@@ -80,7 +77,7 @@ function drawDowntime(g, view, ctx) {
 
 export const picture = {
   height(_width, _view, ctx) {
-    if (!showsDowntime(ctx)) return 284;
+    if (!showsDowntime(ctx)) return 310;
     return DOWNTIME.top + (ctx.narrow ? 206 : 136);
   },
   prepare(view, ctx) { view.guide = view.steps.filter((step) => showsDowntime(ctx) || !step.spot); },
@@ -89,12 +86,11 @@ export const picture = {
     const { svg, words, width, step, params } = ctx;
     const full = showsDowntime(ctx);
     const [from, to] = !full && view.copy_h >= 24 && view.at_h <= 54 ? [18, 54] : [0, view.end_h];
-    const x = scale(from, to, from ? 22 : 42, width - 22);
-    const radius = Math.min(full ? 20 : 36, width / 12, x(view.copy_h) - 2, (x(params.every) - x(0)) * 0.4);
+    const x = scale(from, to, from ? 2 : 42, width - (from ? 2 : 22));
+    const radius = Math.min(full ? 20 : 42, width / 12, x(view.copy_h) - 2, (x(params.every) - x(0)) * 0.4);
     const now = ctx.revealed || full ? step?.now_h ?? view.at_h : view.copy_h;
-    const scene = { now, full, radius, y: full ? 166 : 206, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
-    mark(svg, "rect", "card", { width, height: full ? DOWNTIME.top - 12 : ctx.height, rx: 12, class: "fl-card" });
-    mark(svg, "text", "title", { x: 22, y: full ? 43 : 56, class: "fl-node-title" }, (full || !step) && x(params.at) > widthOf(words.writes, 600, 13) + 34 ? words.writes : "");
+    const scene = { now, full, radius, y: full ? 166 : 238, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
+    mark(svg, "text", "title", { x: full ? 22 : width / 2, y: full ? 43 : WRITES.bottom + 19, "text-anchor": !full && "middle", class: ctx.narrow ? "fl-soft" : "fl-node-title fl-soft" }, (full ? x(params.at) - 34 : x(params.every) - x(0)) > widthOf(words.writes, 600, 13) ? words.writes : "");
     drawWrites(view, ctx, x, scene);
     const copies = view.copies.filter(([begin]) => from <= begin && begin < view.at_h);
     marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(g, copy, ctx, x, scene));

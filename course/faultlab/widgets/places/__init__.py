@@ -27,6 +27,7 @@ from faultlab.models.backup_plan import (
     DISASTERS,
     FULL,
     HERE,
+    LOAD_GB_H,
     LOG,
     MISTAKE,
     PLACES,
@@ -192,9 +193,10 @@ class PlacesPanel(Panel):
 def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaster) -> list[Step]:
     """In each step, `waiting` lists the backups that aren't in use yet, and `phases` counts the finished phases."""
     caught_up = _("Catching up") if disaster.since_h else _("All but the last {loss}", loss=duration(found.loss_h))
+    loading = _("{gb} GB at {speed} GB/min", gb=written(TRANSACTIONS.size_gb), speed=written(LOAD_GB_H / 60))
     actions = {
         HOT: (_("The hot backup is already running, so it takes over."), _("Nothing to load")),
-        WARM: (_("A warm backup is only a file, so it has to be loaded into a database."), _("500 GB at 15 GB/min")),
+        WARM: (_("A warm backup is only a file, so it has to be loaded into a database."), loading),
         COLD: (_("The cold backup has to be retrieved from the archive, then loaded."), _("Waiting for the archive")),
         LOG: (_("Replaying the write-ahead log (WAL) adds the writes made since that backup."), caught_up),
     }
@@ -210,7 +212,7 @@ def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaste
         phases = len(found.steps) - 1 - len(waiting[n:])
         steps.append(step(text, key=n == 1, waiting=waiting[n:], phases=phases, says=says, source=card["i"]))
     if used and found.steps[-1][0] == "check":
-        steps.append(step(_("The team verifies the restored data before letting clients in."), waiting=[]))
+        steps.append(step(_("The team checks the data before clients return."), waiting=[], says=_("Verification")))
     steps.append(step("", waiting=[], says=_("Back online") if used and used[0]["kind"] != HOT else "", tone="ok"))
     return [steps[0], *(one | {"remote": remote} for one in steps[1:])]
 
@@ -366,6 +368,7 @@ def sentence(found: Outcome) -> str:
 
 def questions() -> dict[str, dict[str, Any]]:
     """By scenario. Which copy it is, how long it takes, and how much is lost are asked; the model answers."""
+    speed = written(LOAD_GB_H / 60)
     copies = [*((kind, _(TITLES[kind])) for kind in (HOT, WARM, COLD)), (NOTHING, _("None of the backups"))]
     downtimes = [
         ("minutes", _("Under 15 min")),
@@ -381,7 +384,7 @@ def questions() -> dict[str, dict[str, Any]]:
     ]
     return {
         "region": question(
-            _("The primary region goes down, and backups load at 15 GB/min. How long is the downtime?"),
+            _("The primary region goes down, and backups load at {n} GB/min. How long is the downtime?", n=speed),
             downtimes,
             "downtime",
         ),
@@ -404,17 +407,18 @@ def questions() -> dict[str, dict[str, Any]]:
 
 
 def _words() -> dict[str, Any]:
+    file = _("{gb} GB file", gb=written(TRANSACTIONS.size_gb))
     return {
         "titles": {kind: _(text) for kind, text in TITLES.items()},
         "places": {place: _(text) for place, text in PLACE_WORDS.items()},
         "region": _("Primary region"),
         "why": {why: _(text) for why, text in WHY.items()},
-        "about": {HOT: _("Already running"), WARM: _("500 GB file"), COLD: _("Takes hours"), LOG: _("Latest writes")},
+        "about": {HOT: _("Already running"), WARM: file, COLD: _("Takes hours"), LOG: _("Latest writes")},
         "databases": [_("Payments DB"), _("New database")],
         "promoted": _("Promoted to primary"),
         "off": _("Turned off"),
         "clock": _("Downtime"),
-        "zero": _("{n} min", n=0),
+        "unsent": _("{t} unsent"),
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),
         "downtime": _("Downtime: {t} (RTO {most})"),

@@ -5,9 +5,9 @@ import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, makePressable, mark, marks, paragraph, scale, SHAPES, widthOf } from "../kit/drawing.js";
 
 const LOCK = "M22 12h11v9H22zM24 12V9a3.5 3.5 0 0 1 7 0v3";
-// The outline and the detail of a running server, a file, a log, and an archive box.
+// The outline and the detail of a running database, a file, a log, and an archive box.
 const ICONS = {
-  hot: [SHAPES.dot(0, 0, 24), "M-6 -10v20l16 -10z"],
+  hot: ["M-22 -17a22 7 0 0 1 44 0v34a22 7 0 0 1 -44 0z", "M22 -17a22 7 0 0 1 -44 0"],
   warm: ["M-19 -24h24l14 14v34h-38z", "M4 -22v13h13M-10 3h20m-20 9h20"],
   log: ["M-27 -12h54v24h-54z", "M-13.5 -12v24M0 -12v24M13.5 -12v24"],
   cold: ["M-26 -21h52v12h-4v30h-44v-30h-4z", "M-22 -9h44M-7 2h14"],
@@ -30,7 +30,7 @@ function drawBackup(g, card, [x, y], { column, filled, database: [toX, toY] }, c
   const fate = known || off ? card.fate : "spare";
   const d = narrow ? `M${x} ${y}C${x + 50} ${y} ${x + 10} ${toY} ${toX} ${toY}` : `M${x} ${y}C${x} ${y + 80} ${toX} ${y + 10} ${toX} ${toY}`;
   const flowing = filled && ctx.step?.source === card.i;
-  marks(g, "flow", flowing ? ["pipe", "data"] : ["link"], String, (one, part) => mark(one, "path", part, { d: simple ? d : "", class: `fl-places-${part}` }));
+  mark(g, "path", "flow", { d: simple ? d : "", class: flowing ? "fl-places-data" : "fl-places-link" });
   const press = mark(g, "g", "press", { transform: `translate(${x} ${y})`, "text-anchor": narrow ? "start" : "middle" });
   mark(press, "path", "target", { d: narrow ? `M${8 - x} -19H20v38H${8 - x}z` : "M-44 -76h88v104h-88z", class: "fl-target" });
   const icon = mark(press, "g", "icon", { transform: narrow && "scale(0.58)", class: `fl-places-icon fl-places-${fate}` });
@@ -65,8 +65,19 @@ function drawRegion(parent, cards, second, view, ctx) {
   const radius = narrow ? 24 : 32;
   drawShape(database, { shape: "database", hue: filled ? "ok" : 1, lead: filled ? !step || step.final : !second, down: revealed && !second && !filled }, radius);
   mark(database, "text", "name", { y: radius + 19, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, words.databases[second]);
-  const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + radius + 6, y, side: "right", width: x - radius - 22 };
+  const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + (radius + 6) * (second ? 1 : -1), y: y - (x < 130 ? 14 : 0), side: second ? "right" : "left", width: x - radius - 22 };
   return { ...at, x: room.x + at.x, y: room.y + at.y };
+}
+
+// WAL on its way to the archive, which is the first backup of the second region. An outage loses what's still in flight.
+function drawShipping(g, count, ctx) {
+  const [{ database: [x, y], width }, second] = [layout(ctx, 0, count), layout(ctx, 1, count)];
+  const [toX, toY] = [second.x + second.at(0)[0], second.y + second.at(0)[1]];
+  const [cutX, cutY] = ctx.narrow ? [x, 120] : [width + 6, y];
+  const d = ctx.narrow ? `M${x} 106V${cutY}Q${x - 70} ${cutY} ${toX + 12} ${toY - 14}` : `M${x + 42} ${y}H${cutX}Q${toX - 16} ${y} ${toX - 16} ${toY + 20}`;
+  mark(g, "path", "wal", { d, class: "fl-places-data", style: `stroke: var(--fl-${ctx.revealed ? "line" : "accent-text"})` });
+  mark(g, "path", "cut", { d: SHAPES.cross(cutX, cutY, 8), class: "fl-node-cross fl-answer" });
+  mark(g, "text", "lost", { x: ctx.narrow ? width - 8 : cutX + 16, y: cutY + 28, "text-anchor": ctx.narrow && "end", class: "fl-node-title fl-wrong fl-answer" }, ctx.say(ctx.words.unsent, { t: ctx.view.loss.text }));
 }
 
 function drawClock(g, view, ctx) {
@@ -74,11 +85,9 @@ function drawClock(g, view, ctx) {
   const done = view.steps.slice(0, ctx.revealed ? step?.phases : 0);
   const [left, y] = narrow ? [12, 64] : [176, 33];
   const x = scale(0, view.downtime.hours, left, width - 14);
-  mark(g, "rect", "card", { width, height: y + 49, rx: 12, class: "fl-card" });
   mark(g, "text", "name", { x: 14, y: 27, class: "fl-big" }, words.clock);
-  const total = ctx.revealed && view.downtime.hours === null ? "∞" : done.at(-1)?.total ?? words.zero;
+  const total = ctx.revealed && view.downtime.hours === null ? "∞" : done.at(-1)?.total ?? "–";
   mark(g, "text", "total", { x: narrow ? width - 14 : 14, y: narrow ? 30 : 62, "text-anchor": narrow && "end", class: done.length ? "fl-huge fl-wrong" : "fl-huge fl-soft" }, total);
-  mark(g, "rect", "track", { x: left, y, width: width - 14 - left, height: 16, rx: 4, fill: "var(--fl-ground-2)" });
   const free = [0, 0];  // labels alternate above and below the bar
   marks(g, "phases", done, (_phase, i) => i, (one, { from, to, text }, i) => {
     mark(one, "rect", "bar", { x: x(from), y, width: Math.max(1, x(to) - x(from) - 2), height: 16, rx: 4, class: "fl-places-phase", opacity: to - from > view.downtime.hours / 2 ? 1 : 0.55 });
@@ -94,13 +103,15 @@ function drawClock(g, view, ctx) {
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => clockTop(ctx) + (ctx.narrow ? 114 : 83) + (ctx.simple ? 0 : 42) * (ctx.narrow ? 2 : 1),
+  height: (_width, _view, ctx) => clockTop(ctx) + (ctx.narrow ? 114 : 83) * (ctx.revealed || !ctx.simple) + (ctx.simple ? 0 : 42) * (ctx.narrow ? 2 : 1),
 
   draw(view, ctx) {
     const { svg, step } = ctx;
     const [here, zone, remote] = view.places.map((cards) => cards.filter((card) => !ctx.simple || card.fate !== "off"));
+    if (ctx.simple && view.lost.includes("zone")) remote.sort((a, b) => (b.kind === "log") - (a.kind === "log"));
     const spots = [[...zone, ...here], remote].map((cards, i) => drawRegion(mark(svg, "g", `region${i}`), cards, i, view, ctx));
-    drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})` }), view, ctx);
+    marks(svg, "shipping", ctx.simple && view.lost.includes("zone") && remote[0]?.kind === "log" && remote[0].fate === "used" ? ["wal"] : [], String, (g) => drawShipping(g, remote.length, ctx));
+    drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})`, display: ctx.simple && !ctx.revealed && "none" }), view, ctx);
     callout(ctx, svg, "says", (step?.remote || !ctx.narrow) && step?.says, { ...spots[step?.remote ? 1 : 0], tone: step?.tone });
   },
 };

@@ -1,6 +1,6 @@
 """The panel of a failover: what was measured when a real PostgreSQL primary was killed under its clients.
 
-1. Under each server are the payments that it holds: acknowledged and kept, acknowledged and lost, or unanswered.
+1. Inside each server are the payments that it holds: acknowledged and kept, acknowledged and lost, or unanswered.
 2. Between them runs the link that carries the log. While it is stuck, an asynchronous primary goes on confirming
    alone, and a synchronous one keeps its clients waiting.
 3. Time is counted from the kill. The whole story is one stretch of it, the recovery another, which shows the phases:
@@ -221,9 +221,9 @@ def ask_compared() -> dict[str, Any]:
 def _words() -> dict[str, Any]:
     return {
         "roles": [[_("Primary"), _("Killed primary")], [_("Standby"), _("New primary")]],
-        "holds": _("Payments: {n}"),
+        "holds": _("{n} copied"),
         "lost": _("Lost: {n}"),
-        "told": _("OKs from {server}: {n}"),
+        "told": _("{n} acknowledged"),
         "kill": _("Killed"),
         "clients": _("Clients"),
         "replication": _("Replication"),
@@ -241,12 +241,8 @@ def _lost_sentence(run: Failover) -> str:
 
 
 def _phases_sentence(run: Failover) -> str:
-    ms = {name.replace(" ", "_"): text_number(1000 * took_s) for name, took_s in run.phases().items()}
-    return _(
-        "Detection took {detection} ms, fencing {decision} ms, promotion {promotion} ms, and the first payment "
-        "{first_write} ms.",
-        **ms,
-    )
+    ms = {name: _("{n} ms", n=text_number(1000 * took_s)) for name, took_s in run.phases().items()}
+    return " ".join(f"{_(PHASES[name])}: {took}." for name, took in ms.items())
 
 
 def numbers(runs: Sequence[Failover]) -> list[dict[str, Any]]:
@@ -280,7 +276,7 @@ def _events(run: Failover) -> list[str]:
             old=old,
         ),
         _("The controller fences {old} so that it can't restart as a primary.", old=old),
-        _("The controller promotes {new} to primary.", new=new),
+        _("The standby, {new}, is promoted to primary.", new=new),
         _("The new primary, {new}, acknowledges its first payment.", new=new),
     ]
 
@@ -289,15 +285,15 @@ def _steps(run: Failover, moments: Sequence[float], end_s: float, part: str) -> 
     stalled, killed, detected, fenced, promoted, paid = map(step, _events(run), moments)
     if part == WHOLE:
         alone = _("The primary doesn't wait for the standby, so it keeps acknowledging payments.")
-        says = _("{n} only here", n=run.count(LOST))
+        says = _("{n} only on {old}", n=run.count(LOST), old=servers(run)[0])
         if run.synchronous:
             alone, says = _("The primary can't acknowledge a payment until the standby has it."), _("Clients wait")
         return [
             stalled | {"travel_ms": 700},
             step(alone, killed["at"] - 2e-4, key=True, says=says),
-            killed | {"at": detected["at"], "says": _("Out of reach"), "tone": "failed"},
+            killed | {"at": detected["at"]},
             promoted,
-            step("", end_s),
+            step("", end_s, travel_ms=300),
         ]
     return [killed, detected | {"key": True}, fenced, promoted, paid, step("", end_s)]
 

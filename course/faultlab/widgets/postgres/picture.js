@@ -1,71 +1,73 @@
-// Clients pay into the primary, which copies each payment to the standby. A card under each server holds the payments that it has.
+// Clients pay into the primary, which copies each payment to the standby. Each cylinder holds the payments that it has.
 
-import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, mark, marks, paragraph, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
-const WIRE_Y = 100;
-const CARD_TOP = 142;
-const GRID_PX = 100;
+const LID_Y = 92;
 const PHASE_PX = 33;
-const SPAN_COLORS = ["accent", "fill-orange", "failed", "accent"];
+const SPAN_COLORS = ["ok-text", "fill-orange", "failed", "accent"];
 const [KEPT, LOST, FAILED, UNKNOWN] = [0, 1, 2, 3];
 const [STUCK, KILLED, PROMOTED, FIRST] = [0, 1, 4, 5];  // in `view.events`
 
 const isWhole = (view) => view.part === "whole";
-const stripTop = (view) => CARD_TOP + (isWhole(view) ? 200 : 54);
+const floorOf = (view) => LID_Y + (isWhole(view) ? 196 : 50);
+const stripTop = (view) => floorOf(view) + (isWhole(view) ? 70 : 46);
 const bottomOf = (view) => stripTop(view) + (isWhole(view) ? 28 : view.spans.length * PHASE_PX);
 
-// The look of each payment on a server's card. A lost payment leaves a hole on the standby.
+// The look of each payment on a server. A lost payment leaves a hole on the standby.
 function lookOf([, , server, kind], holder, promoted) {
   if (server > holder) return "none";
-  if (kind === KEPT) return server ? "alone" : "kept";
+  if (kind === KEPT) return server ? "new" : "kept";
   if (holder === 0) return kind === LOST ? "alone" : "unanswered";
   if (kind === UNKNOWN) return "unanswered";
   return kind === LOST && promoted ? "lost" : "none";
 }
 
-function drawServer(g, view, ctx, i, { payments, paid, passed, card, centers }) {
-  const { words, narrow } = ctx;
-  const left = centers[i] - card / 2;
-  const [down, lead] = i ? [false, passed(PROMOTED)] : [passed(KILLED), true];
-  drawShape(mark(g, "g", "icon", { transform: `translate(${centers[i]} ${WIRE_Y})` }), { shape: "database", text: view.servers[i], hue: 1, lead, down }, narrow ? 27 : 32);
-  mark(g, "rect", "card", { x: left, y: CARD_TOP, width: card, height: stripTop(view) - CARD_TOP - 18, rx: 12, class: "fl-card" });
-  mark(g, "text", "role", { x: left + card / 2, y: CARD_TOP + 23, class: "fl-big" }, words.roles[i][Number(i ? lead : down)]);
-  const rows = Math.ceil(Math.sqrt(Math.max(payments.length, 70) * GRID_PX / (card - 36)));
-  const cell = GRID_PX / rows;
-  const columns = Math.ceil((card - 36) / cell);
-  marks(g, "payments", Array.from({ length: isWhole(view) ? rows * columns : 0 }), (_slot, n) => n, (one, _slot, n) => {
-    const look = paid[n] ? lookOf(paid[n], i, passed(PROMOTED)) : "none";
-    const d = SHAPES[look === "unanswered" ? "cross" : "dot"](left + card / 2 + (n % columns + 0.5 - columns / 2) * cell, CARD_TOP + 36 + (Math.floor(n / columns) + 0.5) * cell, cell * (look === "none" ? 0.16 : 0.36));
-    mark(one, "path", "payment", { d, class: `fl-postgres-${look}`, opacity: down ? 0.45 : 1 });
+function drawServer(g, view, ctx, i, { payments, paid, passed, r, centers }) {
+  const [x, floor] = [centers[i], floorOf(view)];
+  const changed = passed(i ? PROMOTED : KILLED);
+  const down = !i && changed;
+  const arc = (way) => `a${r} 18 0 0 1 ${2 * r * way} 0`;
+  mark(g, "path", "body", { d: `M${x - r} ${LID_Y}${arc(1)}V${floor}${arc(-1)}zm${2 * r} 0${arc(-1)}`, class: "fl-postgres-server", "data-primary": i ? changed : !down });
+  mark(g, "path", "killed", { d: down ? SHAPES.cross(x - r + 16, LID_Y - 10, 12) : "", class: "fl-node-cross" });
+  mark(g, "text", "name", { x, y: LID_Y + 5, class: "fl-big" }, view.servers[i]);
+  mark(g, "text", "role", { x, y: floor + 37, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${down ? "fl-wrong" : ""}` }, ctx.words.roles[i][Number(changed)]);
+  const columns = (ctx.narrow ? 6 : 10) * Math.ceil(Math.sqrt(payments.length / 130));
+  const cell = Math.min((2 * r - 24) / columns, 170 / Math.ceil(payments.length / columns));
+  marks(g, "payments", paid, (_payment, n) => n, (one, payment, n) => {
+    const look = lookOf(payment, i, passed(PROMOTED) && (!ctx.step || ctx.step.final));
+    const d = SHAPES[look === "lost" ? "cross" : "dot"](x + (n % columns + 0.5 - columns / 2) * (2 * r - 24) / columns, floor - (Math.floor(n / columns) + 0.5) * cell, cell * (look === "lost" ? 0.26 : 0.4));
+    mark(one, "path", "payment", { d: look === "none" ? "" : d, class: `fl-postgres-${look}`, opacity: down ? 0.4 : 1 });
   });
-  const n = paid.filter((payment) => payment[3] === LOST).length;
-  const says = !i && ctx.arrived && ctx.step?.says;
-  const lost = i && lead;
-  const count = lost ? ctx.say(words.lost, { n }) : ctx.say(words.holds, { n: paid.filter((payment) => ["kept", "alone"].includes(lookOf(payment, i))).length });
-  const verdict = { class: `fl-huge ${n ? "fl-wrong" : "fl-good"}`, style: narrow && "font-size: 18px" };
-  mark(g, "text", "count", { x: centers[i], y: stripTop(view) - 32, ...(lost ? verdict : { class: "fl-big", style: null }) }, isWhole(view) && !says ? count : "");
-  callout(ctx, g, "says", says, { x: centers[i], y: stripTop(view) - 62, side: "below", tone: ctx.step?.tone });
 }
 
-function drawWires(g, view, ctx, { paid, passed, centers: [primary, standby] }) {
+// Acknowledged minus copied is what's at risk, and what's lost in the end.
+function drawSum(g, view, ctx, { paid, passed, centers: [primary, standby] }) {
+  const [kept, lost] = [KEPT, LOST].map((wanted) => paid.filter(([, , server, kind]) => !server && kind === wanted).length);
+  const judged = passed(PROMOTED) && (!ctx.step || ctx.step.final);
+  const terms = [[primary, ctx.say(ctx.words.told, { n: kept + lost })], [standby, ctx.say(ctx.words.holds, { n: kept })]];
+  terms.forEach(([x, text], i) => mark(g, "text", `term${i}`, { x, y: floorOf(view) + 57, style: `font-size: ${ctx.narrow ? 13 : 15}px` }, text));
+  const verdict = judged ? ctx.say(ctx.words.lost, { n: `${kept + lost} − ${kept} = ${lost}` }) : ctx.arrived && ctx.step?.says;
+  const at = ctx.simple ? { y: bottomOf(view) - 7, style: ctx.narrow && "font-size: 20px" } : { y: 66, style: "font-size: 14px" };
+  mark(g, "text", "verdict", { ...at, x: ctx.width / 2, class: judged ? `fl-huge ${lost ? "fl-wrong" : "fl-good"}` : "fl-huge" }, verdict || "");
+}
+
+function drawWires(g, view, ctx, { passed, centers: [primary, standby] }) {
   const { words } = ctx;
-  const middle = ctx.width / 2;
+  const [middle, wireY] = [ctx.width / 2, (LID_Y + floorOf(view)) / 2];
   const paying = !passed(KILLED) && !(view.synchronous && passed(STUCK));
-  const wires = [[`M${middle - 34} 26H${primary + 24}q-24 0 -24 24V${WIRE_Y}`, paying], [`M${primary} ${WIRE_Y}H${standby}`, !passed(STUCK)]];
-  if (passed(FIRST)) wires.push([`M${middle + 34} 26H${standby - 24}q24 0 24 24V${WIRE_Y}`, true]);
+  const [target, turn] = passed(PROMOTED) ? [standby, 24] : [primary, -24];
+  const wires = [[`M${middle + 1.4 * turn} 26H${target - turn}q${turn} 0 ${turn} 24V${LID_Y}`, paying || passed(FIRST)], [`M${primary} ${wireY}H${standby}`, !passed(STUCK)]];
   marks(g, "wires", wires, (_wire, i) => i, (one, [d, flowing]) => {
     mark(one, "path", "wire", { d, class: "fl-postgres-wire" });
     mark(one, "path", "payments", { d: flowing ? d : "", class: "fl-postgres-flow", "stroke-dashoffset": -600 * ctx.time });
   });
   mark(g, "text", "reply", { x: primary + (middle - primary - 44) * (ctx.time * 4 % 1), y: 12, class: "fl-strong fl-good" }, paying ? "OK →" : "");
-  mark(g, "path", "stall", { d: passed(STUCK) ? `M${middle - 5} ${WIRE_Y - 18}${"l10 6l-10 6".repeat(3)}` : "", class: "fl-barrier" });
-  mark(g, "text", "link", { x: middle, y: WIRE_Y + 33, class: `fl-node-title ${passed(STUCK) ? "fl-wrong" : ""}` }, passed(STUCK) ? words.stalled : words.replication);
+  mark(g, "path", "stall", { d: passed(STUCK) ? `M${middle - 5} ${wireY - 18}${"l10 6l-10 6".repeat(3)}` : "", class: "fl-barrier" });
+  mark(g, "text", "link", { x: middle, y: wireY + 38, class: `${ctx.narrow ? "" : "fl-big"} ${passed(STUCK) ? "fl-wrong" : ""}` }, passed(STUCK) ? words.stalled : words.replication);
   drawShape(mark(g, "g", "clients", { transform: `translate(${middle} 24)` }), { shape: "client", hue: 0 }, 30);
-  const told = ctx.say(words.told, { server: view.servers[0], n: paid.filter(([, , server, kind]) => !server && kind < FAILED).length });
-  mark(g, "text", "name", { x: middle, y: 62, class: "fl-big" }, isWhole(view) ? told : words.clients);
+  mark(g, "text", "name", { x: middle, y: 62, class: "fl-big" }, ctx.simple ? words.clients : "");
 }
 
 // The whole run is one strip. The phases of the failover get a row each, because some are too short to hold a label.
@@ -83,7 +85,6 @@ function drawSpan(g, view, ctx, [from, to, name], i, now) {
 export const picture = {
   height: (_width, view, ctx) => bottomOf(view) + (ctx.simple ? 0 : 44),
   left: (_width, { simple, narrow }) => (simple || narrow ? 22 : 116),
-  openAxis: true,
   cursor: (view, ctx) => [ctx.simple ? bottomOf(view) : stripTop(view) + 16, bottomOf(view)],
 
   // Counted from the kill, which stands at a round number of seconds.
@@ -96,25 +97,25 @@ export const picture = {
   },
 
   draw(view, ctx) {
-    mark(ctx.svg, "rect", "card", { y: stripTop(view) - 9, width: ctx.simple ? ctx.width : 0, height: bottomOf(view) - stripTop(view) + 35, rx: 12, class: "fl-card" });
-    const note = ctx.simple ? "" : `✕ ${ctx.words.unanswered}. ${view.source}`;
+    const note = ctx.simple ? "" : `○ ${ctx.words.unanswered}. ${view.source}`;
     ctx.grow(paragraph(ctx.svg, "source", note, { x: 0, y: bottomOf(view) + 20, width: ctx.width, className: "fl-soft" }) - (note ? 9 : 20));
   },
 
   tick(view, ctx) {
     const { svg, width } = ctx;
-    // Guided playback continues from the opening frame, just before the stall.
+    // Guided playback continues from the opening frame, just before the stall. The count of lost payments is final at the promotion.
     const opening = view.events[STUCK] - 1e-3;
     let now = ctx.revealed ? ctx.time : opening;
-    if (ctx.simple) now = Math.max(now, opening);
+    if (ctx.simple) now = clamp(now, opening, isWhole(view) ? view.events[PROMOTED] : Infinity);
     const payments = view.payments.filter(([, end, server, kind]) => isWhole(view) && end >= view.from_s && end <= view.time_end_s && (!ctx.simple || (!server && kind < FAILED)));
     // An acknowledgment can reach its client just after the kill.
     const paid = payments.filter(([, end, , kind]) => (kind === LOST ? Math.min(end, view.events[KILLED] - 1e-3) : end) < now);
-    const card = width / 2 - 5;
-    const scene = { payments, paid, card, centers: [card / 2, width - card / 2], passed: (event) => now >= view.events[event] - 1e-4 };
+    const [r, inset] = ctx.narrow ? [width / 4 - 24, width / 4 - 18] : [0.15 * width, 0.23 * width];
+    const scene = { payments, paid, r, centers: [inset, width - inset], passed: (event) => now >= view.events[event] - 1e-4 };
     const g = mark(svg, "g", "scene", { "text-anchor": "middle" });
     drawWires(g, view, ctx, scene);
     marks(g, "servers", view.servers, (_name, i) => i, (one, _name, i) => drawServer(one, view, ctx, i, scene));
-    marks(svg, "spans", view.spans, (_span, i) => i, (one, span, i) => drawSpan(one, view, ctx, span, i, now));
+    marks(g, "sum", isWhole(view) ? ["sum"] : [], String, (one) => drawSum(one, view, ctx, scene));
+    marks(svg, "spans", ctx.simple && isWhole(view) ? [] : view.spans, (_span, i) => i, (one, span, i) => drawSpan(one, view, ctx, span, i, now));
   },
 };

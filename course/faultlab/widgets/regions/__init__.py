@@ -40,8 +40,8 @@ class RegionsPanel(Panel):
             "title": _("Surviving a region outage"),
             "chance": False,
             "question": later_question(
-                _("Two regions each get 60 requests per second and reject anything over 100. One goes down. What's "
-                  "the success rate five minutes later?")
+                _("Two regions each get 60 requests per second and reject anything over 100. One goes down, and its "
+                  "users fail over. What's the success rate five minutes later?")
             ),
             "controls": [
                 slider("ready_percent", _("Surviving capacity"), SIXTY, 50, 120, 1, "%", drawn=True),
@@ -157,7 +157,7 @@ def words() -> Json:
         "now": _("{share}% at {n} min"),
         "lost": _("✗ {n} min of traffic lost"),
         "before": _("Before the outage"),
-        "after": _("{n} min into the outage"),
+        "after": _("{n} into the outage"),
         "region": _("Region {n}"),
         "rate": _("{n}/s"),
         "limit": _("Limit: {n}/s"),
@@ -200,14 +200,13 @@ def _cured(params: Mapping[str, Any], cure: str) -> Outage:
 
 def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     """The steps for each question."""
-    text = _("One of the two active regions goes down, so half of all requests fail.")
-    down = step(text, active.back_min, says=_("Down"), tone="failed")
+    down = step(_("One of the two active regions goes down, so half of all requests fail."), active.back_min)
     text = _("Users switch to Region 2 as their cached copies of the old address expire.")
     moving = step(text, min(LATER_MIN / 2, active.back_min + active.preparation.ttl_min * 0.357))
     minutes = (n / 500 for n in range(500 * LATER_MIN))
     full_min = next((at for at in minutes if active.reached(at) > active.capacity(at)), None)
-    text = _("Region 2 reaches its limit, and more users are still on their way.")
-    full = [step(text, full_min, key=True, says=_("Full"), level=92)] if full_min else []
+    text = _("Region 2 is full. Any more traffic hurts its own users as much as the newcomers.")
+    full = [step(text, full_min, key=True, says=_("Full"))] if full_min else []
     waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
     queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))
     return {
@@ -249,8 +248,7 @@ def what_helps(params: Mapping[str, Any]) -> dict[str, str]:
     before = missed_min(lose_region(prepared(ACTIVE, {**params, "sheds": False})))
     after = {name: missed_min(_cured(params, name)) for name in ("shed", "start")}
     near = abs(after["shed"] - after["start"]) < 0.05 * before
-    because = _("The outage costs {before} min of traffic. Load shedding cuts that to {shed} min, and faster "
-                "scaling cuts it to {start} min.",
+    because = _("Shedding cuts {before} min of lost traffic to {shed} min, and faster scaling to {start} min.",
                 before=text_number(before, 1), shed=text_number(after["shed"], 1),
                 start=text_number(after["start"], 1))  # fmt: skip
     return outcome("same" if near else min(after, key=after.__getitem__), because)

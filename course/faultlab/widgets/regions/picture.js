@@ -40,11 +40,9 @@ function drawTank(g, { words, say }, { half, y }, { x, limit, layers }, i) {
 }
 
 function drawSuccess(g, { narrow, width, words, say, number }, share, total) {
-  const card = narrow ? { x: 1, y: 328, width: width - 2, height: 80 } : { x: width - READOUT_PX, y: 1, width: READOUT_PX - 1, height: 348 };
-  const [cx, cy, r] = narrow ? [54, 368, 25] : [card.x + card.width / 2, 170, 66];
+  const [cx, cy, r] = narrow ? [54, 368, 25] : [width - READOUT_PX / 2, 170, 66];
   const [x, lines] = narrow ? [width / 2 + 40, [349, 377, 397]] : [cx, [68, 179, 284]];
   const ring = { cx, cy, r, pathLength: 99.9, "stroke-width": r / 3.5, transform: `rotate(-90 ${cx} ${cy})` };
-  mark(g, "rect", "card", { ...card, rx: 12, class: "fl-card" });
   mark(g, "circle", "failed", { ...ring, "stroke-dasharray": `0 ${share} 100`, class: "fl-regions-ring fl-hue-failed" });
   mark(g, "circle", "served", { ...ring, "stroke-dasharray": `${share} 100`, class: "fl-regions-ring fl-hue-ok" });
   centered(g, "name", words.answered, x, lines[0], "fl-big");
@@ -62,7 +60,6 @@ function drawScene(g, { designs: [, active], step }, ctx) {
   const y = scale(0, Math.max(110, unit * active.capacity.at(-1)), ctx.narrow ? 260 : 292, 108);
   const [load, limit] = [reached, active.capacity[now]].map((share) => Math.round(unit * share));
   const own = Math.round(50 * unit * Math.min(1, limit / load));
-  mark(g, "rect", "card", { x: 1, y: 1, width: room - 2, height: y(0) + 56, rx: 12, class: "fl-card" });
   const [moved, inlet] = [reached / 50 - 1, centers[1] - half / 2];
   const streams = [
     [`M${centers[0]} 82V${y(100) - 8}`, 1 - moved, time ? "failed" : 2],
@@ -80,16 +77,14 @@ function drawScene(g, { designs: [, active], step }, ctx) {
     const x = centers[home] + (seat - USERS / 4 + 0.5) * room / 15;
     drawShape(mark(user, "g", "person", { transform: `translate(${x} 52)` }), { shape: "client", hue: 2 - home, down: seat < Math.round(USERS / 2 * (1 - success[home])) }, Math.min(20, room / 22));
   });
-  centered(g, "clock", time ? ctx.say(ctx.words.after, { n: ctx.number(time, 1) }) : ctx.words.before, room / 2, 22, "fl-node-title fl-soft");
+  centered(g, "clock", time ? ctx.say(ctx.words.after, { n: `${Math.floor(time)}:${String(Math.floor(time * 60) % 60).padStart(2, "0")}` }) : ctx.words.before, room / 2, 18, "fl-big fl-soft");
   const excess = load > limit ? [ctx.say(ctx.words.rate, { n: load - limit }), ctx.words[ctx.params.sheds ? "rejected" : "queued"]] : ["", ""];
   excess.forEach((text, i) => centered(g, `excess${i}`, text, room / 2, y(0) - 24 + 18 * i, `fl-wrong ${i ? "fl-strong" : "fl-big"}`));
   const layers = served ? [[0, own, 1], [own, Math.min(load, limit), 2]] : [[0, limit, "failed"]];
   const tanks = [{ x: centers[0], limit: 100, layers: time ? [] : [[0, own, 2]] }, { x: centers[1], limit, layers }];
   marks(g, "tanks", tanks, (_tank, i) => i, (one, tank, i) => drawTank(one, ctx, { half, y }, tank, i));
   drawSuccess(mark(g, "g", "success"), ctx, time ? served : 100, 100 * unit);
-  const { says, tone, level } = ctx.step ?? {};
-  const tip = level ? { x: centers[1] - half - 6, y: y(level), side: "left" } : { x: centers[0], y: y(36) };
-  callout(ctx, g, "callout", ctx.arrived && says, { ...tip, tone });
+  callout(ctx, g, "callout", ctx.arrived && ctx.step?.says, { x: centers[1] - half - 6, y: y(92), side: "left" });
 }
 
 function drawDesign(g, design, i, ctx) {

@@ -57,12 +57,7 @@ def duration(minutes: float) -> str:
 
 def money(usd: float) -> str:
     """Dollars, with three digits that mean something."""
-    return _dollars(float(f"{usd:.3g}"))
-
-
-def _dollars(usd: float) -> str:
-    """Whole dollars, so that the amounts in the picture add up."""
-    return _("${n}", n=written(round(usd)))
+    return _("${n}", n=written(round(float(f"{usd:.3g}"))))
 
 
 class StrategiesPanel(Panel):
@@ -90,7 +85,7 @@ class StrategiesPanel(Panel):
                 ),
             ],
             "presets": presets(),
-            "reading": _("Lost revenue covers both failed requests and lost data."),
+            "reading": _("Each dot is a server. Time lost counts both failed requests and lost data."),
             "views": {"run": _("Monthly cost"), "time": _("Downtime")},
             "words": words(),
         }
@@ -101,18 +96,15 @@ class StrategiesPanel(Panel):
                  for way, one in found.items()}  # fmt: skip
         totals = {way: sum(parts) for way, parts in costs.items()}
         best = cheapest(totals)
-        ways: list[Json] = [row(one) | {"usd": costs[way], "total": _dollars(totals[way]),
-                "best": way == best["answer"]}
+        ways: list[Json] = [row(one) | {"usd": costs[way], "total": money(totals[way]), "best": way == best["answer"]}
                 for way, one in found.items()]  # fmt: skip
         for one in ways:
             bill, total = one["usd"][0], sum(one["usd"])
-            lost = _dollars(round(total) - round(bill))
-            time = duration(60 * (total - bill) * months / params["usd_hour"])
-            one["bill"], one["lost"] = _("{usd} standby", usd=_dollars(bill)), _("{usd} outages", usd=lost)
-            one["missed"] = _("An outage costs {time} of revenue", time=time)
-            one["sum"] = _("{time} × {rate}/h ÷ {n} months ≈ {usd}", time=time, rate=_dollars(params["usd_hour"]),
-                           n=months, usd=lost)  # fmt: skip
-            one["costs"] = [[0, bill, _("Running cost")], [bill, total, _("Outage losses")]]
+            one["bill"], one["lost"] = money(bill), money(total - bill)
+            one["missed"] = duration(60 * (total - bill) * months / params["usd_hour"])
+            one["sum"] = _("{time} × {rate}/h ÷ {n} mo ≈ {usd}", time=one["missed"], rate=money(params["usd_hour"]),
+                           n=months, usd=one["lost"])  # fmt: skip
+            one["costs"] = [[0, bill, _("Standby per month")], [bill, total, _("Outage losses per month")]]
         losses = _("Spread the cost of one outage over the months between outages.")
         replica = _("Pilot light adds a live replica, so there's no old backup to load.")
         servers = _("Warm standby also keeps servers running, which saves only their startup time.")
@@ -120,8 +112,8 @@ class StrategiesPanel(Panel):
         return {
             "ways": ways,
             "guides": {
-                "cheapest": [step(losses, key=True), _upgrade(replica, *ways[:2]), _upgrade(servers, *ways[1:3]),
-                             step("")],
+                "cheapest": [step(losses, key=True, way=BACKUP, says=ways[0]["sum"], tone="failed"),
+                             _upgrade(replica, *ways[:2]), _upgrade(servers, *ways[1:3]), step("")],
                 "times": [pilot, warm | {"key": True, "spot": f"{PILOT} {WARM}"}],
                 "data": [pilot, backup | {"key": True}],
                 "addresses": [warm, active | {"key": True}],
@@ -147,9 +139,9 @@ class StrategiesPanel(Panel):
 
 
 def _upgrade(text: str, before: Json, after: Json) -> Step:
-    extra = round(after["usd"][0]) - round(before["usd"][0])
-    saved = round(sum(before["usd"])) - round(sum(after["usd"])) + extra
-    says = _("{extra} more saves {saved}", extra=_dollars(extra), saved=_dollars(saved))
+    extra = after["usd"][0] - before["usd"][0]
+    saved = sum(before["usd"][1:]) - sum(after["usd"][1:])
+    says = _("{extra} more saves {saved}", extra=money(extra), saved=money(saved))
     return step(text, way=after["way"], says=says, tone="ok" if saved > extra else "failed")
 
 
@@ -205,6 +197,7 @@ def words() -> Json:
         "month": _("Monthly cost"),
         "downtime": _("Downtime"),
         "loss": _("Data loss"),
+        "missed": _("Time lost per outage"),
     }
 
 
@@ -252,7 +245,7 @@ def told(way: Json) -> str:
 
 def cheapest(totals: Mapping[str, float]) -> dict[str, str]:
     first = min(totals, key=totals.__getitem__)
-    because = _("{first} is the cheapest at {usd} a month.", first=_(NAMES[first]), usd=_dollars(totals[first]))
+    because = _("{first} is the cheapest at {usd} a month.", first=_(NAMES[first]), usd=money(totals[first]))
     return outcome(first, because)
 
 
