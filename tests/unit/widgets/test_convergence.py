@@ -167,4 +167,4 @@ def test_every_message_leaves_on_a_marked_turn():
     view = convergence_panel().view
     phases = dict(zip(view["names"], view["phases"], strict=True))
     assert [one["sent_s"] % 1 for one in view["tells"]] == pytest.approx([phases[one["from"]] for one in view["tells"]])
-    assert [step["says"] for step in view["guide"] if step["key"]] == [{"node": "C", "text": "Skips 2"}]
+    assert [step["at"] for step in view["guide"] if step["key"]] == [view["converged_s"] - 0.03]

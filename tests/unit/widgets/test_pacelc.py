@@ -139,5 +139,5 @@ def test_every_word_of_the_picture_is_in_its_words():
 def test_the_steps_follow_a_write_to_its_quorum():
     local, _readers, quorum, _result = pacelc_panel().view["guide"]
     assert [lane["text"] for lane in local["lanes"]] == ["new", "old", "old", "old"]
-    assert (quorum["awaited"], quorum["says"], quorum["latency"]) == (3, "Last reply", "186 ms")
+    assert (quorum["awaited"], quorum["lanes"][2]["name"], quorum["latency"]) == (3, "asia", "186 ms")
     assert "26 ms of other delays = 186 ms" in quorum["text"]

@@ -215,7 +215,7 @@ def test_the_chart_is_remembered_while_steps_are_added():
 
 def test_the_example_read_is_stale_only_without_overlap():
     for size, stale in ((1, 10), (2, 0)):
-        last = next(step for step in quorum_panel().view["guide"] if step.get("w") == size)
+        last = quorum_panel(w=size, r=size).view["guide"][-1]
         wrote, asked = (set(call["quorum"]) for call in last["calls"])
         assert len(wrote) == len(asked) == size and wrote.isdisjoint(asked) == bool(stale)
         assert (sum(last["tried"]), len(last["tried"])) == (stale, 80)

@@ -468,7 +468,7 @@ def _failover_steps(run: Run) -> list[Json]:
     if [fault.kind for fault in run.faults] != [DATABASE] or not found or down_s != found[-1][3] - found[0][2]:
         return []
     told = {
-        NOTICE: (_("The primary crashes, and it takes time for monitoring to notice."), HERE, _("Crash detected")),
+        NOTICE: (_("The primary crashes, and it takes time for monitoring to notice."), HERE, ""),
         DECIDE: (_("Requests keep failing while the engineer investigates."), ZONE, _("Healthy but unused")),
         PROMOTE: (_("The standby is promoted, but the bank hasn't reconnected."), "bank", _("Uses the old address")),
     }

@@ -1,6 +1,6 @@
 // The bank at one moment: who asks, the connections that this takes, the services that are asked meanwhile, and the database's servers.
 
-import { fitting, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
+import { fitting, line as pathThrough, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROW = 27;
 const LINE_HEIGHT = 22;
@@ -77,8 +77,7 @@ function drawLine(g, ctx, now, name, line, y) {
 
 // Dashes that move on with the time of the bank.
 function flow(parent, key, points, width, now, still = false) {
-  const d = points.map(([x, y], i) => `${i ? "L" : "M"}${round(x)} ${round(y)}`).join("");
-  mark(parent, "path", key, { d, "stroke-width": round(width), "stroke-dashoffset": still ? 0 : round(-(now.time * PX_PER_S) % 12), class: "fl-bank-flow", display: still ? "none" : null });
+  mark(parent, "path", key, { d: pathThrough(points), "stroke-width": round(width), "stroke-dashoffset": still ? 0 : round(-(now.time * PX_PER_S) % 12), class: "fl-bank-flow", display: still ? "none" : null });
 }
 
 function drawPool(g, ctx, now, pool, y, height) {

@@ -1,14 +1,17 @@
 // The control room: the requirements on top, the bank at the cursor, and under it fifteen minutes of failures and of what was answered.
 
-import { clusterView } from "../kit/_cluster/view.js";
-import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { between, distance } from "../kit/_cluster/layout.js";
+import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 import { addFault, at, drawMap, mapLayout } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
 const LINE_ROW = 15;
 const SCENE_PX = 226;
-const ROUTES = { notice: { from: "here", to: "operator" }, decide: { from: "operator", to: "here" }, promote: { from: "operator", to: "zone" } };
+const BANK_ICON = "M-36 -14l36 -22l36 22zm8 4h12v32h-12zm22 0h12v32h-12zm22 0h12v32h-12zM-36 26h72v8h-72z";
+const MONITOR_ICON = "M-34 -26h68v46h-68zM0 20v10m-14 0h28M-26 -2h8l5 -12l8 24l5 -12h26";
 const SERVICES = { "slow fraud": "fraud", "slow bureau": "bureau", silence: "processor", errors: "processor" };
 
 const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
@@ -17,7 +20,7 @@ const isAboutDowntime = (ctx) => ctx.simple && !ctx.spec.reveal && ctx.asked() =
 // The y coordinates of the parts. In a narrow panel, the requirements take two rows, and labels get lines of their own.
 function layoutOf(ctx) {
   const { narrow, params } = ctx;
-  if (ctx.simple) return { lines: SCENE_PX + 40, bottom: SCENE_PX + (narrow && isAboutDowntime(ctx) ? 178 : 138) };
+  if (ctx.simple) return { lines: SCENE_PX + 40, bottom: SCENE_PX + (narrow && isAboutDowntime(ctx) ? 190 : 138) };
   const headline = narrow ? 124 : 68;
   const map = headline + (narrow ? 40 : 8);
   const faults = map + mapLayout(ctx).height + 8;
@@ -159,31 +162,31 @@ function drawAnswered(ctx) {
     mark(one, "text", "name", { y: lines + (i + 0.5) * pitch + 4, class: ctx.simple ? "fl-node-title" : "fl-soft" }, words.lines[name] ?? words.requests));
 }
 
-// Each phase of the failover starts where the last one ends, and together they add up to the downtime.
-function drawDowntime({ phases }, ctx) {
+// The phases add up to the downtime. A short one is widened to fit its label, and all look alike before the prediction.
+function drawDowntime(phases, manual, ctx) {
   const { svg, words, narrow, width } = ctx;
   const { second, time } = momentOf(ctx);
   const [start, end] = [phases[0][2], phases.at(-1)[3]];
-  const x = scale(start, end, narrow ? 146 : 160, width - (narrow ? 66 : 230));
-  const card = mark(svg, "g", "downtime", { transform: `translate(0 ${SCENE_PX + 6})`, class: "fl-bank-downtime" });
+  const edges = phases.reduce((sums, [, , from, to]) => [...sums, sums.at(-1) + (ctx.revealed ? clamp((to - from) / (end - start), 1 / 6, 0.4) : 1)], [0]);
+  const x = (i) => 2 + edges[i] / edges.at(-1) * (width - (narrow ? 0 : 150));
+  const bar = mark(svg, "g", "downtime", { transform: "translate(0 304)", "text-anchor": "middle", class: "fl-bank-downtime" });
   const span = (s) => (s % 60 ? ctx.say(words.seconds, { n: s }) : `${s / 60} ${words.minutes}`);
-  mark(card, "rect", "card", { width, height: ctx.height - SCENE_PX - 7, rx: 12, class: "fl-card" });
-  marks(card, "phases", phases, ([, name]) => name, (g, [, name, from, to], i) => {
-    setAttributes(g, { transform: `translate(0 ${16 + i * 110 / phases.length})` });
-    mark(g, "text", "name", { x: 16, y: 14, class: narrow ? null : "fl-node-title" }, capitalized(words.steps[name]));
-    mark(g, "rect", "track", { x: x(start), width: x(end) - x(start), height: 18, rx: 5, class: "fl-bank-track" });
-    mark(g, "rect", "elapsed", { x: x(from), width: x(clamp(time, from, to)) - x(from), height: 18, rx: 5, class: "fl-bank-elapsed" });
-    mark(g, "text", "length", { x: x(end) + 10, y: 14, class: "fl-node-title" }, second >= to || name === "promote" ? span(to - from) : "");
+  marks(bar, "phases", phases, ([, name]) => name, (g, [, name, from, to], i) => {
+    const box = { x: x(i), width: x(i + 1) - x(i) - 5, height: 36, rx: 8 };
+    const [middle, half] = [box.x + box.width / 2, widthOf(words.steps[name], 600, 14) / 2];
+    const part = mark(g, "g", "part", { class: `fl-entry fl-hue-${manual && ["decide", "promote"].includes(name) ? 2 : 0}`, "data-open": second < to });
+    mark(part, "rect", "box", box);
+    mark(part, "path", "elapsed", { d: `M${box.x + 4} 30h${clamp((time - from) / (to - from), 0, 1) * (box.width - 8)}v4H${box.x + 4}z`, fill: "var(--fl-hue)" });
+    mark(part, "text", "length", { x: middle, y: 23, class: narrow ? "fl-strong" : "fl-big" }, second >= to || name === "promote" ? span(to - from) : "?");
+    mark(g, "text", "name", { x: clamp(middle, half, width - half), y: (width < 700 || !manual) && i % 2 === 0 ? -8 : 55, class: "fl-node-title" }, capitalized(words.steps[name]));
   });
-  svg.style.setProperty("--fl-bank-travel", -0.18 - 0.29 * time / 20);
-  const down = clamp(second, start, end) - start;
-  mark(card, "text", "total", { x: width - (narrow ? 64 : 85), y: narrow ? 155 : 68, "text-anchor": "middle", class: `fl-huge ${down ? "fl-wrong" : "fl-soft"}` }, span(down));
-  mark(card, "text", "name", { x: narrow ? 16 : width - 85, y: narrow ? 152 : 92, "text-anchor": narrow ? "start" : "middle", class: "fl-big" }, words.downtime);
+  mark(bar, "text", "total", { x: width - 72, y: narrow ? 100 : 27, class: "fl-huge fl-wrong" }, ctx.revealed ? span(clamp(second, start, end) - start) : `? ${words.minutes}`);
+  mark(bar, "text", "name", { x: width - (narrow ? 186 : 72), y: narrow ? 97 : 55, class: "fl-big" }, words.downtime);
 }
 
 function drawOpening(view, ctx) {
+  if (isAboutDowntime(ctx)) return drawFailover(view, ctx);
   overview.tick(view, ctx);
-  if (isAboutDowntime(ctx)) return drawDowntime(view, ctx);
   drawAnswered(ctx);
   const { kept, limit, value } = view.requirements.find(({ name }) => name === "money");
   const money = kept ? `✓ ${ctx.spec.views.money}: ${limit.toLowerCase()}` : `✗ ${limit}: ${value}`;
@@ -194,36 +197,50 @@ function drawOpening(view, ctx) {
   mark(ctx.svg, "text", "verdict", { x: ctx.width / 2, y: SCENE_PX + 29, "text-anchor": "middle", class: look }, ctx.step?.final ? text : "");
 }
 
-function failoverScene({ phases }, ctx) {
-  const { words, narrow } = ctx;
+function drawFailover({ phases }, ctx) {
+  const { svg, words, narrow, width, step } = ctx;
   const { second, time } = momentOf(ctx);
-  const done = (phase) => phases.some(([, name, , to]) => name === phase && second >= to);
-  const crashed = second >= phases[0][2];
-  const target = second < phases.at(-1)[3] ? "here" : "zone";
-  const down = crashed && target === "here";
-  const manual = phases.some(([, name]) => name === "decide");
-  const request = { share: 1, hue: down ? "failed" : 1 };
-  return {
-    nodes: [
-      { name: "clients", shape: "client", title: words.clients, note: down && `✗ ${words.errors}`, hue: request.hue, place: [0.07, 0.5] },
-      { name: "bank", text: words.bank, hue: request.hue, place: [narrow ? 0.33 : 0.3, 0.5] },
-      { name: "here", shape: "database", title: capitalized(words.servers[crashed ? "dead" : "leads"]), hue: 1, lead: true, down: crashed, place: [0.6, 0.25] },
-      { name: "zone", shape: "database", title: capitalized(words.servers[done("promote") ? "leads" : "follows"]), hue: 1, lead: done("promote"), place: [0.6, 0.74] },
-      { name: "operator", ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2, lead: done("notice"), place: [0.9, 0.5] },
-    ],
-    links: [{ from: "here", to: "zone" }, { from: "clients", to: "bank" }, { from: "bank", to: target }],
-    messages: [
-      { from: "clients", to: "bank", ...request },
-      { from: "bank", to: target, ...request, lost: down },
-      ...phases.filter(([, name, from, to]) => name in words.actions && from < second && second <= to).map(([, name, from, to]) =>
-        ({ ...ROUTES[name], share: (time - from) / (to - from), hue: 2, text: words.actions[name] })),
-    ],
+  const done = Object.fromEntries(phases.map(([, name, from, to]) => [name, clamp((time + 1e-6 - from) / (to - from), 0, 1)]));
+  const [crashed, promoted, manual] = [second >= phases[0][2], done.promote === 1, "decide" in done];
+  const down = crashed && second < phases.at(-1)[3];
+  const [radius, hue] = [narrow ? 23 : 36, down ? "failed" : 1];
+  const nodes = {
+    clients: { x: 0.1 * width, y: 136, shape: "client", title: down ? words.errors : words.clients, hue },
+    bank: { x: 0.33 * width, y: 136, icon: BANK_ICON, title: words.bank, hue: 1, lead: true },
+    here: { x: 0.58 * width, y: 62, shape: "database", title: words.servers[crashed ? "dead" : "leads"], hue: 1, lead: true, down: crashed },
+    zone: { x: 0.58 * width, y: 210, shape: "database", title: words.servers[promoted ? "leads" : "follows"], hue: 1, lead: promoted },
+    monitor: { x: 0.86 * width, y: 62, icon: MONITOR_ICON, title: words.monitoring, hue: down && done.notice === 1 ? "failed" : 0 },
+    operator: { x: 0.86 * width, y: 210, ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2 },
   };
+  const arrows = [
+    { from: "clients", to: "bank", share: 1, hue: 1 },
+    { from: "bank", to: crashed && !down ? "zone" : "here", share: 1, hue, lost: down },
+    { from: "here", to: "zone", share: Number(!crashed), hue: 0 },
+    { from: "monitor", to: "here", share: Number(!crashed || second <= phases[0][3]), hue: 0, lost: crashed },
+    { from: "monitor", to: "operator", share: Number(done.notice === 1 && done.promote < 0.01), hue: 0, text: words.actions.notice },
+    { from: "operator", to: "zone", share: down && done.promote, hue: 2, text: words.actions.promote },
+  ];
+  marks(svg, "arrows", arrows.filter(({ share }) => share > 0.01), ({ from, to }) => from + to, (g, arrow) => {
+    const [a, b] = [nodes[arrow.from], nodes[arrow.to]];
+    const [start, end] = [between(a, b, 1.35 * radius / distance(a, b)), between(b, a, 1.35 * radius / distance(a, b))];
+    drawMessage(g, { ...arrow, start, head: between(start, end, arrow.share), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI });
+    const label = a.x === b.x ? { x: a.x - 10, y: 140, "text-anchor": "end" } : { x: (a.x + b.x) / 2, y: a.y - (narrow ? 30 : 12), "text-anchor": "middle" };
+    mark(g, "text", "label", { ...label, class: "fl-node-title" }, arrow.text ?? "");
+  });
+  marks(svg, "nodes", Object.values(nodes), (_node, i) => i, (g, node) => {
+    setAttributes(g, { transform: `translate(${node.x} ${node.y})`, class: `fl-hue-${node.hue}` });
+    if (node.icon) mark(g, "path", "icon", { d: node.icon, transform: `scale(${radius / 36})`, class: "fl-bank-icon", "data-solid": node.lead });
+    else drawShape(g, node, radius * (node.shape === "client" ? 1.35 : 1));
+    mark(g, "text", "title", { y: node.y < 100 ? -radius - 10 : radius + 20, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, capitalized(node.title));
+  });
+  const { x, y } = nodes[step?.says?.node ?? "bank"];
+  const tip = step?.says?.node === "bank" ? { x, ...(down ? { y: y + radius + 26, side: "below" } : { y: y - radius - 4 }) } : { x: x - radius - 4, y: y + 10, side: "left" };
+  callout(ctx, svg, "says", ctx.arrived && step?.says?.text, { ...tip, width: narrow ? 104 : 200, tone: step?.says?.tone });
+  drawDowntime(phases, manual, ctx);
 }
 
 // The opening view: the path of a request, and only the services that fail in this run.
 const overview = clusterView((view, ctx) => {
-  if (isAboutDowntime(ctx)) return failoverScene(view, ctx);
   const { words, say, params } = ctx;
   const { second, leader, faults } = momentOf(ctx);
   const [pool] = Object.values(view.bank.pools).map(({ used, size }) => ({ n: at(used, second), all: size })).sort((a, b) => b.n / b.all - a.n / a.all);

@@ -183,6 +183,7 @@ def words() -> Json:
         "stuck": _("Retries keep the app down"),
         "errors": _("Errors"),
         "engineer": _("Engineer"),
+        "monitoring": _("Monitoring"),
         "controller": _("Controller"),
         "downtime": _("Downtime"),
         "actions": {recovery.NOTICE: _("alert"), recovery.DECIDE: _("inspect"), recovery.PROMOTE: _("promote")},

@@ -272,7 +272,7 @@ STORIES: dict[str, Story] = {
         "cp",
         (write("C", 1, 0.2), write("A", 2, 1.0), read("A", 2.0), read("D", 2.4), read("A", 6.5)),
         tuple(partition("A | B C D E", 1.55, HEAL_S)),
-        1.54,
+        1.72,
         _before_the_heal,
         N_("CP: interrupted write"),
         N_("It can't say that the write failed, either: it may have taken effect, as Bob's read shows."),

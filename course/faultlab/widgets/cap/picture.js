@@ -1,9 +1,8 @@
 // CAP in the trace player: a row for each node with what it holds and what its client heard, and the partition between the rows.
 // With `spec.plain` the nodes are on two coasts, and majorities and tags are left out.
 
-import { callout } from "../kit/_callout.js";
 import { drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { clamp, fill, html, mark, marks, setAttributes } from "../kit/drawing.js";
+import { fill, html, mark, marks, setAttributes } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";
 import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
@@ -68,7 +67,7 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
   remove: () => ctx.set("ops", ctx.params.ops.filter((_, k) => k !== i)),
 }));
 
-// A client's card: its latest request, the result, and a slot for each confirmation that the request needs.
+// A client: its latest request, the result, and a slot for each confirmation that the request needs.
 function drawClient(g, side, request, width, { words, narrow, player: { index, trace }, ...ctx }) {
   const text = (key, y, content, look) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look }, content || "");
   const done = request?.end >= 0 && request.end <= index;
@@ -76,13 +75,16 @@ function drawClient(g, side, request, width, { words, narrow, player: { index, t
   const slots = Array.from({ length: acks ? Math.floor(trace.nodes.length / 2) + 1 : 0 }, (_slot, i) => acks[i]?.[1]);
   const [top, pitch] = narrow ? [25, 18] : [98, 24];
   const lost = index >= (request?.lost ?? Infinity);
-  mark(g, "rect", "card", { width, height: narrow ? 122 : 236, rx: 12, class: "fl-card", display: ctx.spec.plain && "none" });
-  drawShape(mark(g, "g", "person", { transform: narrow ? `translate(${width / 2 - 34} 20)` : `translate(${width / 2} 50)` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 14 : 42);
+  const verdict = lost ? words.card.lost : ctx.revealed && ctx.arrived && ctx.step?.blocked?.[0] === request?.node && ctx.step?.blocked?.[1];
+  drawShape(mark(g, "g", "person", { transform: narrow ? `translate(${width / 2 + (side ? 44 : -44)} 18)` : `translate(${width / 2} 50)` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 17 : 42);
   text("name", top, words.clients[side], "fl-big");
   text("asked", top + pitch, request?.asked ?? words.idle, narrow || !request ? "fl-node-title fl-soft" : "fl-big");
-  text("result", top + 2 * pitch, done ? request.result : ctx.revealed && request && words.card.waiting, `fl-node-title ${done && request.good ? "fl-good" : "fl-wrong"}`);
+  const result = done ? request.result : ctx.revealed && request && words.card.waiting;
+  const tone = request?.good ? "fl-good" : "fl-wrong";
+  text("result", top + 2 * pitch, !(narrow && acks && verdict) && result, `fl-node-title ${done ? tone : "fl-soft"}`);
   text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.filter(Boolean).length, all: slots.length }), narrow ? null : "fl-node-title");
-  callout({ ...ctx, narrow, width }, g, "lost", lost && words.card.lost, { x: width / 2, y: top + 2 * pitch + 8, side: "below", tone: "failed" });
+  const corner = narrow ? { x: width / 2, y: top + (acks ? 2 : 3.2) * pitch, "text-anchor": "middle" } : { x: side ? width - 16 : 16, y: -12, "text-anchor": side ? "end" : "start" };
+  mark(g, "text", "verdict", { ...corner, class: `fl-wrong ${narrow || ctx.width < 760 ? "fl-node-title" : "fl-huge"}` }, verdict || "");
   marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
     setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205})`, "stroke-dasharray": !name && "4 3" });
     drawShape(slot, { text: name, lead: name, hue: name && "ok" }, narrow ? 11 : 16);
@@ -90,12 +92,11 @@ function drawClient(g, side, request, width, { words, narrow, player: { index, t
 }
 
 function drawConflict(g, { rule, rivals, final }) {
-  mark(g, "rect", "card", { x: -88, width: 176, height: 98, rx: 12, fill: "var(--fl-ground-2)" });
   mark(g, "text", "rule", { y: 22, "text-anchor": "middle", class: "fl-node-title" }, rule);
   marks(g, "rivals", rivals, (_rival, i) => i, (one, [text, label, wins], side) => {
-    setAttributes(one, { transform: `translate(${side ? 42 : -42} 52)` });
-    drawShape(one, { shape: "database", text, hue: side + 1, lead: true, down: final && !wins }, 19);
-    mark(one, "text", "label", { y: 36, "text-anchor": "middle", class: wins ? "fl-node-title fl-good" : "fl-node-title" }, wins ? `✓ ${label}` : label);
+    setAttributes(one, { transform: `translate(0 ${32 + 30 * side})`, class: `fl-entry fl-hue-${side + 1}`, "data-open": !wins });
+    mark(one, "rect", "chip", { x: -72, width: 144, height: 24, rx: 12 });
+    mark(one, "text", "label", { y: 17, "text-anchor": "middle", class: "fl-node-title", "text-decoration": final && !wins && "line-through" }, `${wins ? "✓ " : ""}${text}, ${label}`);
   });
 }
 
@@ -104,31 +105,28 @@ function withClients(cluster) {
     const { svg, narrow, width, words } = ctx;
     const [margin, card, high] = [narrow ? 0 : 168, narrow ? width / 2 - 12 : 148, cluster.height(width, view, ctx) - 18];
     marks(svg, "coasts", ctx.spec.plain ? [words.sides[0], words.sides.at(-1)] : [], String, (g, name, i) => {
-      mark(g, "rect", "region", { x: i * (width / 2 + 38), width: width / 2 - 38, height: high - 4, rx: 12, display: narrow && "none", class: "fl-card" });
+      mark(g, "rect", "region", { x: i * (width / 2 + (narrow ? 10 : 38)), width: width / 2 - (narrow ? 10 : 38), height: high + (narrow ? 120 : -4), rx: 12, class: "fl-card" });
       mark(g, "text", "name", { x: i ? width - 16 : 16, y: 26, "text-anchor": i ? "end" : null, class: "fl-big" }, name);
     });
     marks(svg, "clients", [0, 1], String, (g, side) => {
       const request = view.requests.findLast((one) => one.side === side && one.event <= ctx.player.index);
-      drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 118})` }), side, request, card, ctx);
+      drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 52})` }), side, request, card, ctx);
       const place = !ctx.step?.rule && view.cluster.nodes[request?.node]?.place;
       marks(g, "arrow", place && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
-        const start = narrow ? { x: x * width, y: high + 8 } : { x: side ? width - card : card, y: clamp(y * high, high / 2 - 70, high / 2 + 70) };
+        const start = narrow ? { x: x * width, y: high + 8 } : { x: side ? width - card + 36 : card - 36, y: high / 2 };
         const head = narrow ? { x: x * width, y: y * high + 52 } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
         drawMessage(arrow, { start, head, share: 1, hue: side + 1, angle: Math.atan2(head.y - start.y, head.x - start.x) * 180 / Math.PI });
       });
     });
     cluster.tick(view, Object.create(ctx, { svg: { value: mark(svg, "g", "cluster", { transform: `translate(${margin} 0)` }) }, width: { value: width - 2 * margin }, simple: { value: false } }));
     marks(svg, "conflict", ctx.step?.rule && (ctx.arrived || ctx.step.final) ? [ctx.step] : [], () => "conflict", (g, step) => {
-      drawConflict(mark(g, "g", "card", { transform: `translate(${width / 2 + (narrow ? width / 2 - 90 : 144)} ${high - (narrow ? 94 : 118)})` }), step);
+      drawConflict(mark(g, "g", "card", { transform: `translate(${width / 2 + (narrow ? width / 4 + 5 : width / 5)} ${high - (width < 760 ? 94 : 114)})` }), step);
     });
-    const [x, y] = view.cluster.nodes[ctx.step?.blocked?.[0]]?.place ?? [];
-    callout(ctx, svg, "blocked", ctx.arrived && x && ctx.step.blocked[1], { x: margin + x * (width - 2 * margin), y: y * high - (y < 0.5 ? 56 : 34), width: 110, tone: "failed" });
   }
   return { ...cluster, tick, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 134 : 0) };
 }
 
 const LAST_S = 4;
-const SIGNS = ["answered", "refused", "open", "blamed"];
 
 export function picture() {
   const player = playerPicture({
@@ -143,7 +141,7 @@ export function picture() {
     // Not at the very end: what is written then reaches nobody any more.
     revealed: (ctx) => (ctx.spec.plain ? ctx.player.seekPos(ctx.view.cap.until_s - LAST_S) : player.revealed(ctx)),
     signs(host, ctx) {
-      const shown = ctx.spec.plain ? ["answered"] : SIGNS;
+      const shown = ctx.spec.plain ? ["answered"] : ["answered", "refused", "open", "blamed"];
       host.append(html("ul", { class: "fl-pl-legend" }, ...shown.map((name) => sign(ctx, ctx.words[`sign_${name}`], (svg) => drawSample(svg, name)))));
       if (!ctx.spec.plain) player.signs(host, ctx);
     },

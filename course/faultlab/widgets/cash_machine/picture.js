@@ -14,6 +14,7 @@ const LOOKS = {
 };
 
 const signed = (ctx, n) => ctx.number(n).replace("-", "−");
+const isDeclined = (kind) => kind === "refused" || kind === "denied";
 const rowStep = (view) => Math.min(ROWS.most, (ROWS.bottom - ROWS.far) / (view.machines.length - 1));
 const rowY = (view, i) => (i ? ROWS.far + (i - 0.5) * rowStep(view) : ROWS.top + 8);
 
@@ -111,21 +112,25 @@ function drawNow(view, ctx) {
 function drawNote(g, kind, x, y, width) {
   setAttributes(g, { transform: `translate(${round(x)} ${round(y)}) scale(${width / 50})`, class: "fl-cash_machine-note", "data-kind": kind });
   mark(g, "rect", "paper", { x: -25, y: -14, width: 50, height: 28, rx: 4 });
-  mark(g, "path", "print", { d: `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10` });
+  mark(g, "path", "print", { d: isDeclined(kind) ? SHAPES.cross(0, 0, 7) : `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10`, "stroke-dasharray": "none" });
 }
 
-// The balance that the bank knows of, with a banknote for each withdrawal that it covers or lacks.
-function drawBank({ svg, width, narrow, ...ctx }, known, opening, amount) {
+// The balance that the bank knows of, with a banknote for each withdrawal that it covers or lacks. Unreported ones are dashed.
+function drawBank({ svg, width, narrow, ...ctx }, known, left, opening, amount) {
   const [zero, y] = narrow ? [width / 2, 80] : [width / 2 + 104, 28];
-  const pitch = Math.min(48, (width - zero - 20) * amount / Math.max(opening, Math.abs(known)));
+  const pitch = Math.min(48, (width - zero - 20) * amount / Math.max(opening, Math.abs(known), -left));
   mark(svg, "rect", "card", { width, height: narrow ? 124 : 76, rx: 12, class: "fl-card" });
   mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", class: "fl-cash_machine-case" });
   mark(svg, "text", "name", { x: 80, y: 28, class: "fl-node-title" }, ctx.words.known);
   mark(svg, "text", "balance", { x: 80, y: 59, class: known < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, known));
   mark(svg, "path", "zero", { d: `M${zero} ${y - 16}v34H${width - 16}H${2 * zero - width + 16}`, fill: "none", stroke: "var(--fl-line)", "stroke-width": 2 });
   [ctx.words.scene.debt, "0", ctx.words.scene.funds].forEach((text, i) => mark(svg, "text", `side${i}`, { x: zero + (i - 1) * (width - zero) / 2, y: y + 35, "text-anchor": "middle", class: "fl-node-title fl-soft" }, text));
-  const notes = Array.from({ length: Math.abs(known) / amount }, (_note, i) => zero + Math.sign(known) * (4 + (i + 0.5) * pitch));
-  marks(svg, "account", notes, (_x, i) => i, (g, x) => drawNote(g, known < 0 ? "owed" : "paid", x, y, pitch * 0.92));
+  const lowest = Math.min(0, known, left);
+  const notes = Array.from({ length: (Math.max(0, known) - lowest) / amount }, (_note, i) => lowest + (i + 0.5) * amount);
+  marks(svg, "account", notes, String, (g, sum) => {
+    const kind = sum < 0 ? "owed" : "paid";
+    drawNote(g, left < sum && sum < known ? "unreported" : kind, zero + 4 * Math.sign(sum) + pitch * sum / amount, y, pitch * 0.9);
+  });
 }
 
 function drawAtm(g, name, served, offline, ctx) {
@@ -137,9 +142,9 @@ function drawAtm(g, name, served, offline, ctx) {
   mark(g, "path", "keys", { d: "M-15 65h8m3 0h8m3 0h8m-30 8h8m3 0h8m3 0h8M-22 87h44", class: "fl-cash_machine-keys" });
   screen.forEach((text, i) => mark(g, "text", `line${i}`, { y: 27 + 19 * i, "text-anchor": "middle", class: i ? "fl-big" : null }, text));
   mark(g, "text", "name", { y: 138, "text-anchor": "middle", class: "fl-node-title" }, narrow ? "" : name);
-  marks(g, "cash", served.filter(({ kind }) => kind === "paid" || kind === "alone"), (_one, i) => i, (note, { kind, age }, i) => {
+  marks(g, "cash", served, (_one, i) => i, (note, { kind, age }, i) => {
     const [dx, dy] = narrow ? [30 * (i % 2) - 15, 28 + 19 * Math.floor(i / 2)] : [62, 18 - 22 * i];
-    const moved = ctx.step && ctx.arrived ? 1 : clamp(age / 0.9, 0, 1);
+    const moved = (ctx.step && ctx.arrived) || isDeclined(kind) ? 1 : clamp(age / 0.9, 0, 1);
     drawNote(note, kind, dx * moved, 87 + dy * moved, narrow ? 29 : 37);
   });
 }
@@ -151,7 +156,7 @@ function drawScene(view, ctx) {
   const cut = now >= view.dead[0] && now < view.dead[1];
   const served = view.customers.map(([name, , told, kind]) => ({ name, kind, age: now - (told ?? Infinity) })).filter(({ age }) => age >= 0 && age < now - start);
   const [pitch, top] = [width / view.machines.length, narrow ? 200 : 164];
-  drawBank(ctx, at(view.books, now), at(view.books, start), view.amount);
+  drawBank(ctx, at(view.books, now), cut ? at(view.balance, now) : at(view.books, now), at(view.books, start), view.amount);
   marks(svg, "atms", view.machines, String, (g, name, i) => {
     setAttributes(g, { transform: `translate(${round((i + 0.5) * pitch)} ${top})` });
     drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, served.filter((one) => one.name === name), cut && i > 0, ctx);
@@ -162,7 +167,7 @@ function drawScene(view, ctx) {
     drawNote(mark(g, "g", "note"), kind, x, y, 32);
     mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${ctx.number(view.amount * served.filter((one) => one.kind === kind).length)}`);
   });
-  callout(ctx, svg, "says", ctx.arrived && step?.says, { x: pitch, y: narrow ? 126 : 78, side: "below" });
+  callout(ctx, svg, "says", ctx.arrived && step?.says, { x: width / 2 + (narrow || step?.key || step?.final ? 0 : 104), y: narrow ? 126 : 78, side: "below" });
 }
 
 export const picture = {

@@ -239,8 +239,8 @@ class ConvergencePanel(Panel):
             "no_cut": _("Drag the handle to add a partition"),
             "turn": _("● turn to send"),
             "wrote": _("write {value}"),
-            "converged": _("Converged in {s} s"),
-            "not_converged": _("Not converged after {s} s"),
+            "converged": _("until all agree"),
+            "not_converged": _("no agreement"),
         }  # fmt: skip
 
     # -------- what happens
@@ -321,13 +321,12 @@ def _guide(seen: Seen) -> list[Step]:
     steps = [step(text, wrote_s, says=says, travel_ms=3500)]
     if hops:
         text = _("On its turn, each replica passes on what it holds. This is called gossip.")
+        if run.setup.rule == LWW:
+            text = _("On its turn, each replica passes on its value. The receiver keeps the newer one.")
         steps.append(step(text, hops[0]["at_s"] + 0.7, travel_ms=4500))
     if hops and not seen.pair:
-        sender, receiver = hops[-1]["from"], hops[-1]["to"]
-        text = _("{node} sends only its newest value, and only when its turn comes.", node=sender)
-        missed = {look.shown for look in run.looks[sender]} - {look.shown for look in run.looks[receiver]}
-        says = {"node": receiver, "text": _("Skips {value}", value=min(missed))} if missed else None
-        steps.append(step(text, hops[-1]["at_s"] - 0.03, key=True, says=says))
+        text = _("Each replica passes the latest write on when its next turn comes.")
+        steps.append(step(text, hops[-1]["at_s"] - 0.03, key=True))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
     if seen.pair:
@@ -490,9 +489,8 @@ def summary(seen: Seen, others: Mapping[str, Any]) -> str:
     strong = _(
         "This merge rule guarantees strong eventual consistency: the same writes produce the same state in any order."
     )
-    rule = (
-        strong if seen.run.setup.rule in STRONG else _("This merge rule doesn't guarantee strong eventual consistency.")
-    )
+    weak = _("This merge rule doesn't guarantee strong eventual consistency.")
+    rule = strong if seen.run.setup.rule in STRONG else weak
     return " ".join([delivered_text(seen), converged_text(seen), promise_text(seen), rule, agreed])
 
 

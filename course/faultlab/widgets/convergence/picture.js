@@ -1,12 +1,11 @@
 // Convergence: the replicas, and a band for each that shows its value over time, with the messages that brought something new.
 
-import { callout } from "../kit/_callout.js";
 import { clusterView, zigzag } from "../kit/_cluster/view.js";
 import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
-const ROWS = { top: 58, bottom: 264, height: 34 };
+const ROWS = { top: 58, bottom: 238, height: 34 };
 
 const rowY = (view, i) => ROWS.top + i * ((view.bottom ?? ROWS.bottom) - ROWS.top) / (view.names.length - 1);
 const rowOf = (view, name) => rowY(view, view.names.indexOf(name));
@@ -46,7 +45,7 @@ function remove(ctx, index) {
 function drawWrite(g, item, view, ctx) {
   const text = ctx.say(ctx.words.wrote, item);
   const crowded = view.writes.some((other) => other !== item && other.at === item.at && Math.abs(ctx.x(other.s) - ctx.x(item.s)) < widthOf(text, 600) + 2);
-  g.flClass = `fl-convergence-write${ctx.chosen === item.index ? " fl-convergence-chosen" : ""}`;
+  g.flClass = `${hueClass(hueOf(view, shownAt(view, item.at, item.s)))} fl-convergence-write${ctx.chosen === item.index ? " fl-convergence-chosen" : ""}`;
   setAttributes(g, { transform: `translate(${round(ctx.x(item.s))} ${rowOf(view, item.at)})` });
   mark(g, "rect", "target", { x: -9, y: -20, width: 18, height: 22, class: "fl-target" });
   mark(g, "path", "sign", { d: "M-5 -7h10l-5 8z" });
@@ -104,6 +103,7 @@ function drawRows(svg, view, ctx, until = view.end_s) {
     mark(g, "path", "turns", { d: turns.map((s) => SHAPES.dot(x(s), rowY(view, i) + ROWS.height + 4, 3)).join(""), fill: "var(--fl-text-2)" });
   });
   const answer = mark(group, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
+  marks(answer, "verdict", until > view.last_write_s ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx, until));
   const parts = view.names.flatMap((name) => view.bands[name].map((part) => ({ ...part, y: rowOf(view, name) })));
   marks(answer, "shown", parts.filter((part) => part.shown && part.from_s < until), (_part, i) => i, (g, { from_s, to_s, shown, y }) => {
     const width = Math.max(1, x(Math.min(to_s, until)) - x(from_s) - 4);
@@ -118,7 +118,6 @@ function drawRows(svg, view, ctx, until = view.end_s) {
     mark(g, "line", "line", { x1: round(x(one.sent_s)), y1, x2: round(x(Math.min(until, one.at_s))), y2: Math.min(1, (until - one.sent_s) / (one.at_s - one.sent_s)) * (y2 - y1) + y1, class: "fl-convergence-tells", "marker-end": arrowHead(ctx, "plain") });
   });
   drawPair(answer, { ...view, pair: view.pair?.at_s <= until && view.pair }, ctx);
-  marks(answer, "verdict", ctx.revealed && until >= (view.converged_s ?? view.end_s) ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx));
   marks(group, "writes", view.writes, (item) => item.index, (g, item) => drawWrite(g, item, view, ctx));
 }
 
@@ -136,13 +135,18 @@ function drawPair(parent, { pair, ...view }, ctx) {
 }
 
 // The interval from the last write, or the end of a later partition, to convergence.
-function drawVerdict(g, view, ctx) {
+function drawVerdict(g, view, ctx, until) {
   const { converged_s: at, end_s: end, last_write_s: wrote, cut } = view;
-  const from = Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0);
-  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 11;
-  const text = ctx.say(at === null ? ctx.words.not_converged : ctx.words.converged, { s: ctx.number(at === null ? end : at - from, 1) });
-  mark(g, "path", "moment", { d: at === null ? "" : `M${ctx.x(from)} ${ROWS.top}V${y}H${ctx.x(at)}V${ROWS.top}z`, "fill-opacity": 0.22, fill: "var(--fl-ok)" });
-  callout(ctx, g, "verdict", text, { x: ctx.x((from + (at ?? end)) / 2), y, side: "below", tone: at === null ? "failed" : "ok" });
+  const to = Math.min(until, at ?? end);
+  const from = Math.min(to, Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0));
+  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 14;
+  const over = ctx.revealed && until >= (at ?? end);
+  const text = over && at === null ? ctx.words.not_converged : ctx.words.converged;
+  const look = { x: clamp(ctx.x((from + to) / 2), ctx.x(0) + 145, ctx.width - widthOf(text, 600, 14) / 2), "text-anchor": "middle" };
+  const result = at === null ? "✗" : `${ctx.number(to - from, 1)} ${ctx.spec.labels.seconds}`;
+  mark(g, "path", "bracket", { d: `M${ctx.x(from) - 2} ${ROWS.top}V${y}H${ctx.x(to) - 2}${over ? "v-14" : "h14m-5 -4l5 4l-5 4"}`, class: "fl-convergence-bracket" });
+  mark(g, "text", "took", { ...look, y: y + 28, class: "fl-huge" }, over ? result : "?");
+  mark(g, "text", "name", { ...look, y: y + 47, class: "fl-node-title" }, text);
 }
 
 // The replicas at one moment, with the gossip that carries news.
@@ -165,16 +169,14 @@ const ring = clusterView((view, { time, params }) => {
 function drawCloseUp(g, view, ctx) {
   const end = Math.min(view.end_s, Math.ceil(Math.max(view.converged_s ?? Infinity, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
   const opening = Math.min(end, ...view.writes.map(({ s }) => s + 0.5), ...view.tells.map((one) => one.sent_s), view.guide[0].at);
-  const time = clamp(ctx.revealed ? ctx.time : 0, opening, end);
-  // The axis starts out long enough for any answer, and zooms in during the first second.
-  const zoom = scale(0, 1, Math.min(view.end_s, Math.max(view.last_write_s, view.cut?.to_s ?? 0) + 7), end);
+  const asked = ctx.asked() === "when" ? view.guide[0].at : 0;
+  const time = clamp(ctx.revealed ? ctx.time : asked, opening, end);
   const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 164] : [ctx.width * 0.38, 0];
-  const x = scale(0, zoom(ctx.revealed ? Math.min(1, ctx.time) : 0), left + 38, ctx.width - 20);
+  const x = scale(0, end, left + 38, ctx.width - 20);
   marks(g, "ring", left || top ? [view] : [], () => "ring", (svg) => ring.tick(view, { ...ctx, svg, time, width: left ? left - 12 : ctx.width }));
-  mark(g, "rect", "card", { x: left, y: top && top + 20, width: ctx.width - left, height: ctx.height - (top && top + 20), rx: 12, class: "fl-card" });
-  mark(g, "text", "turn", { x: left + 16, y: ctx.height - 42, class: "fl-node-title fl-soft" }, ctx.words.turn);
-  axisX(g, "x", x, { y: ctx.height - 28, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
-  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 114 }, { ...ctx, x }, time);
+  mark(g, "text", "turn", { x: left + 38, y: ctx.height - 70, class: "fl-node-title fl-soft" }, ctx.words.turn);
+  axisX(mark(g, "g", "axis", { class: "fl-answer" }), "x", x, { y: ctx.height - 22, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
+  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 134 }, { ...ctx, x }, time);
 }
 
 // Under Explore: each replica's value at the cursor, which a short band has no room for.
@@ -188,7 +190,7 @@ function drawValues(view, ctx) {
 export function picture() {
   let context;
   const run = {
-    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 28 + 84 * ctx.narrow : 0),
+    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 28 + 110 * ctx.narrow : 0),
     // The close-up has its own time axis.
     get cursor() { return !context?.simple && (() => [ROWS.top - 1, HEIGHT]); },
     draw: (view, ctx) => marks(ctx.svg, "whole", ctx.simple ? [] : [view], () => "rows", (svg) => drawRows(svg, view, ctx)),

@@ -131,7 +131,7 @@ class PacelcPanel(Panel):
                 slider("batch", _("Replication interval"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
             ],
             "views": {"cluster": _("Regions"), "run": _("Trade-off"), "boxes": _("PACELC classes")},
-            "reading": _("Each loop is a round trip to a replica."),
+            "reading": _("Each arc is a round trip to a replica."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -206,8 +206,8 @@ class PacelcPanel(Panel):
     @staticmethod
     def _words() -> Json:
         return {
-            "meters": {"time": _("Latency:"), "old": _("Stale reads:")},
-            "scene": {"later": _("sent later"), "waits": _("Waits for {n} of 4"), "reader": _("Reader")},
+            "stale_share": _("Stale reads:"),
+            "reads_old": _("reads old"),
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
@@ -218,7 +218,6 @@ class PacelcPanel(Panel):
             "forget": plural_forms("Clear {n} point", "Clear {n} points"),
             "frontier": _("Best trade-offs so far"),
             "point": _("Restore {name} (latency {ms} ms, stale reads {stale}%)"),
-            "one_way": _("{ms} ms each way"),
             "regions": {"eu": _("Europe"), "us": _("United States"), "asia": _("Asia"), "oce": _("Oceania")},
             "latency": _("Otherwise: latency (EL)"),
             "consistency": _("Otherwise: consistency (EC)"),
@@ -226,7 +225,6 @@ class PacelcPanel(Panel):
             "consistent": _("In a partition: consistency (PC)"),
             "yours": _("Current"),
             "leads": _("primary"),
-            "local": _("local replica"),
             "source": _("Daniel Abadi classified these databases in 2012, by their defaults at the time."),
             "none": _("100% rejected ({what})"),
         }
@@ -289,11 +287,11 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
 
 def _comparison(one: Step, three: Step) -> list[Step]:
     """W = 1 and W = 3, each followed by what local readers see."""
-    reads = _("Other regions read the old value until the write arrives: {n} of a minute's reads.", n=one["stale"])
+    reads = _("Until the write reaches the other regions, their clients still read the old value.")
     far = three["lanes"][2]["ms"]
     text = _("A typical write takes {far} ms to Asia + {far} ms back + {rest} ms of other delays = {three} ms.",
              far=far, rest=text_number(three["ms"] - 2 * far), three=text_number(three["ms"]))  # fmt: skip
-    readers = {"says": "", "readers": True}
+    readers = {"readers": True}
     return [one, one | readers | {"text": reads}, three | {"text": text, "key": True}, three | readers | {"text": ""}]
 
 
@@ -318,15 +316,13 @@ def _request(design: Design, conditions: Conditions, kind: str) -> Step:
     client = _("Client: {region}", region=places[region])
     if place != region:
         client += _(", via the primary {ms} ms away", ms=int(one_way_ms(region, place)))
-    text, says = _("The request can't reach the replicas it needs."), ""
+    text = _("The request can't reach the replicas it needs.")
     if awaited == 1:
-        text, says = _("One reply is enough, so the client doesn't wait for the other replicas."), _("Replies at once")
+        text = _("One reply is enough, so the client doesn't wait for the other replicas.")
     elif awaited:
         text = _("The request waits for the {n} nearest replicas, so the farthest of them sets the pace.", n=awaited)
-        says = _("Last reply")
     card: Json = {"label": label.format(n=needed), "latency": _("{ms} ms", ms=in_ms(ms)) if ms else _("rejected")}
-    card |= {"ms": ms, "share": told["stale"], "stale": percent(told["stale"])}
-    return step(text, says=says, client=client, lanes=lanes, awaited=awaited) | card
+    return step(text, client=client, lanes=lanes, awaited=awaited, ms=ms, stale=percent(told["stale"])) | card
 
 
 # -------- predictions
@@ -354,7 +350,7 @@ def _three_copies(design: Design, plain: Conditions) -> dict[str, str]:
     one, three = (figures(replace(design, route=OWN, w=w), eu)[WRITE]["p50"] for w in (1, 3))
     more = three - one
     kind = "same" if more < 1 else "less" if more <= 100 else "more" if more <= 200 else "most"
-    return outcome(kind, _("W = 3 takes {ms} ms longer, and one replica lags briefly.", ms=text_number(more)))
+    return outcome(kind, _("W = 3 takes {ms} ms longer, because it waits for Asia.", ms=text_number(more)))
 
 
 def _stale(told: Mapping[str, Any]) -> dict[str, str]:

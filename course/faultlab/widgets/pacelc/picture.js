@@ -1,21 +1,10 @@
 // PACELC in three views: a request's round trips to the regions, every design tried as a point, and the four classes.
 
-import { callout } from "../kit/_callout.js";
 import { drawShape, zigzag } from "../kit/_cluster/view.js";
 import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const TRADE = { right: 20, top: 28, bottom: 300, least: 0.8, most: 1000 };
-// On a phone, the chart's legend goes below it.
-const WIDE = {
-  trade: { left: 296 }, keys: { y: 40, width: 244 },
-  boxes: { left: 136, top: 30, row: 120, label: 0, source: 50 },
-};
-const NARROW = {
-  trade: { left: 34 }, keys: { y: 356 },
-  boxes: { left: 0, top: 66, row: 144, label: 28, source: 76 },
-};
-const layoutOf = (ctx) => (ctx.narrow ? NARROW : WIDE);
-const RACE = { pitch: 58, farthestMs: 140, slowdown: 12 };
+const RACE = { ground: 178, farthestMs: 140, slowdown: 12 };
 const tripMs = (ms = 0) => 300 + 2 * ms * RACE.slowdown;
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
@@ -27,74 +16,67 @@ function triedOf(view, ctx) {
   return tried;
 }
 
-// A round trip to one replica, as long as the replica is far. All dots move at the same speed.
-function drawLane(g, { name, ms, cut, text, fresh, leads }, awaited, x, ctx) {
-  const [left, end] = [x(0) - 56, x(ms)];
-  const d = `M${left} -11H${end - 41}a11 11 0 0 1 0 22H${left}`;
-  setAttributes(g, { "data-awaited": awaited, style: `--trip: ${tripMs(ms)}ms` });
-  mark(g, "path", "track", { d: `${d}m7 -5l-7 5l7 5`, class: "fl-pacelc-track" });
+// The round trip from the client to one replica. The farther the replica, the higher the arc.
+function drawLane(g, { name, ms, cut, text, fresh, leads }, { from, to, rise, awaited }, ctx) {
+  const { narrow, words } = ctx;
+  const radius = narrow ? 28 : 36;
+  const [half, y] = [(to - from) / 2, -radius - 6];
+  const d = `M${from} ${y}A${half} ${rise} 0 0 1 ${to} ${y}`;
+  const lit = ctx.revealed && (fresh ?? awaited);
+  setAttributes(g, { "data-awaited": awaited, style: `--trip: ${tripMs(ms)}ms`, "text-anchor": "middle" });
+  mark(g, "path", "track", { d, class: "fl-pacelc-track" });
   mark(g, "circle", "dot", { r: 8, style: `offset-path: path("${d}")`, class: "fl-pacelc-dot" });
-  mark(g, "path", "wall", { d: cut ? zigzag([{ x: left + 20, y: -24 }, { x: left + 20, y: 24 }]) : "", class: "fl-barrier" });
-  mark(g, "path", "reply", { d: SHAPES.dot(left - 25, 8, 13) + (awaited ? "m8 0l4 4l7 -8" : ""), class: "fl-pacelc-slot" });
-  drawShape(mark(g, "g", "node", { transform: `translate(${end} 0)` }), { shape: "database", text: ctx.revealed ? text : "", hue: Number(awaited || !ctx.revealed), lead: awaited }, 24);
-  mark(g, "text", "name", { x: end + 33, y: -2, class: "fl-big" }, leads && !ctx.narrow && ms < RACE.farthestMs ? `${ctx.words.regions[name]}, ${ctx.words.leads}` : ctx.words.regions[name]);
-  mark(g, "text", "far", { x: end + 33, y: 16, class: "fl-node-title fl-soft" }, ms ? ctx.say(ctx.narrow ? `2 × {ms} ${ctx.words.ms}` : ctx.words.one_way, { ms }) : ctx.words.local);
-  mark(g, "text", "later", { x: left + 12, y: 3, class: "fl-soft" }, ctx.step?.awaited && text && !awaited && !cut && ctx.params.batch && left + widthOf(ctx.words.scene.later) + 36 < end ? ctx.words.scene.later : "");
-  marks(g, "reader", ctx.view.guide.at(-1).readers ? [ctx.step?.readers] : [], () => "reader", (one, reads) => {
-    const [hue, sign, look] = fresh ? ["ok", "✓", "fl-good"] : ["failed", "✗", "fl-wrong"];
-    setAttributes(one, { transform: `translate(${ctx.width - (ctx.narrow ? 12 : 98)} 0)` });
-    drawShape(one, { shape: "client", hue: reads ? hue : 2, lead: true }, ctx.narrow ? 16 : 24);
-    mark(one, "text", "name", { ...(ctx.narrow ? { x: 10, y: -24, "text-anchor": "end" } : { x: 22, y: reads ? -3 : 5 }), class: "fl-node-title" }, ctx.narrow && ms ? "" : ctx.words.scene.reader);
-    mark(one, "text", "sees", { x: ctx.narrow ? -5 : 22, y: ctx.narrow ? 25 : 14, class: `fl-node-title ${look}` }, reads ? `${sign} ${ctx.narrow ? "" : text}` : "");
+  mark(g, "path", "wall", { d: cut ? zigzag([{ x: to - 24, y: y - 10 }, { x: to + 24, y: y - 10 }]) : "", class: "fl-barrier" });
+  drawShape(mark(g, "g", "node", { transform: `translate(${to} 0)` }), { shape: "database", text: ctx.revealed ? text : "", hue: Number(lit || !ctx.revealed), lead: lit }, radius);
+  paragraph(g, "name", words.regions[name], { x: to, y: radius + 22, width: narrow ? 64 : 88, className: narrow ? "fl-strong" : "fl-big" });
+  marks(g, "far", ms || leads ? [ms ? `2 × ${ms} ${words.ms}` : words.leads] : [], String, (tag, trip) => {
+    const width = widthOf(trip, 600, narrow ? 12 : 15) + 16;
+    setAttributes(tag, { transform: `translate(${round(from + 1.35 * half)} ${round(y - 0.94 * rise)})`, class: `fl-tag fl-hue-${Number(awaited)}` });
+    mark(tag, "rect", "box", { x: -width / 2, y: -12, width, height: 24, rx: 12 });
+    mark(tag, "text", "trip", { y: 5, class: narrow ? "fl-strong" : "fl-big" }, trip);
   });
 }
 
-function drawRace(view, ctx) {
+// A request's latency, and a band under the replicas that it waits for. `xs` is empty if they're drawn in another order.
+function drawWait(g, request, xs, ctx) {
+  const { narrow, step, view: { guide } } = ctx;
+  const played = ctx.revealed && (!step || request === guide[0] || step.label === request.label);
+  const awaited = played || guide.at(-1).readers ? xs.slice(0, request.awaited) : [];
+  const reads = played && guide.at(-1).readers && (step?.readers || step?.label !== request.label);
+  setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(request.lanes[request.awaited - 1]?.ms)}ms` });
+  mark(g, "text", "label", { y: narrow ? -34 : -13, class: "fl-big fl-soft" }, request.label);
+  mark(g, "text", "latency", { x: narrow ? ctx.width : 0, y: narrow ? -32 : 18, "text-anchor": narrow && "end", class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${ctx.words.ms}`);
+  mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 10} 0H${awaited.at(-1) + 10}` : "", class: "fl-pacelc-band" });
+  marks(g, "replies", awaited, String, (one, x, i) => mark(one, "path", "reply", { d: SHAPES.dot(x, 0, 13) + (played ? "m8 0l4 4l7 -8" : ""), style: `--trip: ${tripMs(request.lanes[i].ms)}ms`, class: "fl-pacelc-slot fl-pacelc-timed" }));
+  marks(g, "stale", xs.filter((_x, i) => reads && !request.lanes[i].fresh), String, (one, x) => {
+    drawShape(mark(one, "g", "reader", { transform: `translate(${x} -9)` }), { shape: "client", hue: "failed" }, 18);
+    mark(one, "text", "sees", { x, y: 19, "text-anchor": "middle", class: "fl-node-title fl-wrong" }, narrow ? request.lanes.at(-1).text : ctx.words.reads_old);
+  });
+}
+
+function drawRace({ guide, leader }, ctx) {
   const { svg, narrow, width, step } = ctx;
-  const { lanes, awaited, client, label } = step ?? view.guide[0];
-  const [top, home, half] = [narrow ? 44 : 0, narrow ? 42 : 168, width / 2 - 6];
-  const far = widthOf(ctx.say(ctx.words.one_way, { ms: 100 }), 600, 13) + 38;
-  const { readers = false } = view.guide.at(-1);
-  const x = scale(0, RACE.farthestMs, home + 60, width - (narrow ? 116 + 22 * readers : far + 136 * readers));
-  const trip = `--trip: ${tripMs(lanes[awaited - 1]?.ms)}ms`;
-  mark(svg, "rect", "readers", { x: width - 126, width: 126, height: 4 * RACE.pitch + 12, rx: 12, class: "fl-card", display: (narrow || !readers) && "none" });
-  mark(svg, "rect", "home", { y: top, width: home, height: 4 * RACE.pitch + 12, rx: 12, class: "fl-card" });
-  drawShape(mark(svg, "g", "client", { transform: narrow ? "translate(21 20)" : "translate(66 100)" }), { shape: "client", hue: 1, lead: true }, narrow ? 26 : 46);
-  setAttributes(mark(svg, "g", "who"), { "text-anchor": narrow ? null : "middle" });
-  paragraph(svg, "who", readers && step ? ctx.say(ctx.words.scene.waits, { n: awaited }) : client, { ...(narrow ? { x: 50, y: 20, width: width - 80 } : { x: 66, y: 152, width: 104 }), className: "fl-strong fl-node-title" });
-  marks(svg, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) => {
-    setAttributes(g, { transform: `translate(0 ${top + 33 + i * RACE.pitch})` });
-    drawLane(g, lane, ctx.revealed && i < awaited, x, ctx);
+  const { lanes, awaited, client, label, stale } = step ?? guide[0];
+  const [from, first, pitch, margin] = narrow ? [20, 78, 62, 30] : [54, 196, 84, 66];
+  const xs = lanes.map(({ ms }, i) => round(first + i * pitch + (width - margin - first - 3 * pitch) * ms / RACE.farthestMs));
+  const ground = RACE.ground + 20 * narrow;
+  const scene = mark(svg, "g", "scene", { transform: `translate(0 ${ground})` });
+  drawShape(mark(scene, "g", "client", { transform: `translate(${from} 4)` }), { shape: "client", hue: 1 }, narrow ? 32 : 50);
+  paragraph(svg, "who", client, { x: 0, ...(narrow ? { y: 14, width: width - 70 } : { y: ground + 58, width: 104 }), className: "fl-node-title" });
+  marks(scene, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) => drawLane(g, lane, { from, to: xs[i], rise: 28 + 33 * i, awaited: ctx.revealed && i < awaited }, ctx));
+  marks(svg, "waits", [guide[0], guide.at(-1)].slice(0, ctx.revealed || !leader ? 2 : 1), (_one, i) => i, (g, request, i) => {
+    setAttributes(g, { transform: `translate(0 ${narrow ? 328 + 85 * i : 306 + 60 * i})` });
+    drawWait(g, request, request.lanes[0].name === lanes[0].name ? xs : [], ctx);
   });
-  const cards = ctx.height - 106;
-  marks(svg, "cards", [view.guide[0], view.guide.at(-1)].slice(0, ctx.revealed || !view.leader ? 2 : 1), (_one, i) => i, (g, one, i) => {
-    const known = ctx.revealed && (!i || !step || label === one.label);
-    setAttributes(g, { transform: `translate(${i * (half + 12)} ${cards})` });
-    mark(g, "rect", "card", { width: half, height: 106, rx: 12, class: step && label === one.label ? "fl-card fl-pacelc-running" : "fl-card" });
-    mark(g, "text", "label", { x: 14, y: 25, class: narrow ? "fl-strong" : "fl-big" }, one.label);
-    const longest = Math.max(RACE.farthestMs, ...view.guide.map(({ ms }) => ms));
-    const meters = [["time", one.latency, one.ms / longest, known], ["old", one.stale, one.share, known && (!step || step.final || step.readers || (readers && label !== one.label))]];
-    marks(g, "meters", meters, ([kind]) => kind, (row, [kind, value, share, shown], k) => {
-      const bar = narrow ? { x: 14, y: 52 + 35 * k, width: half - 28, height: 8, rx: 4 } : { x: 122, y: 40 + 31 * k, width: half - 216, height: 20, rx: 6 };
-      setAttributes(row, { style: trip, class: shown && !k && label === one.label ? "fl-pacelc-timed" : null });
-      const y = bar.y + (narrow ? -6 : 15);
-      mark(row, "text", "name", { x: 14, y, class: narrow ? null : "fl-node-title fl-soft" }, narrow && shown && !k && !one.awaited ? "" : ctx.words.meters[kind]);
-      mark(row, "rect", "track", { ...bar, fill: "var(--fl-ground-2)" });
-      mark(row, "rect", "bar", { ...bar, width: shown && share ? Math.max(4, share * bar.width) : 0, fill: k ? "var(--fl-failed)" : "var(--fl-accent)" });
-      mark(row, "text", "value", { x: half - 14, y, "text-anchor": "end", class: narrow ? "fl-strong" : "fl-big" }, shown ? value : "");
-    });
-  });
-  marks(svg, "says", !narrow && (!readers || width > 780) && step?.says && lanes[awaited - 1].ms < RACE.farthestMs ? [lanes[awaited - 1]] : [], () => label, (g, { ms, leads }) => {
-    setAttributes(g, { style: trip, class: "fl-pacelc-timed" });
-    callout(ctx, g, "says", step.says, { x: x(ms) + far + 60 * leads, y: 33 + (awaited - 1) * RACE.pitch, side: "right", width: ms ? 120 : 176 });
-  });
+  const told = ctx.revealed && (!step || (step.final && !step.readers));
+  mark(svg, "text", "stale", { x: width, y: narrow ? 450 : 14, "text-anchor": "end", class: "fl-big" }, told ? `${ctx.words.stale_share} ${stale}` : "");
 }
 
 // ---- every design a point
 
 function drawTrade(view, ctx) {
   const { words, width } = ctx;
-  const { left } = layoutOf(ctx).trade;
+  const left = ctx.narrow ? 34 : 296;
   const right = width - TRADE.right;
   const x = logScale(TRADE.least, TRADE.most, left, right);
   const y = scale(0, 1, TRADE.bottom, TRADE.top);
@@ -145,10 +127,10 @@ function drawKeys(parent, view, ctx, joined) {
     keys.push(["cut", SHAPES.box(8, 0, 5.5), `${ctx.say(words.cut, { region: view.cut })}: ${parts.join(", ")}`]);
   }
   if (joined) keys.push(["frontier", "M0 -5h8v10h10", words.frontier]);
-  let { y } = layoutOf(ctx).keys;
+  let y = ctx.narrow ? 356 : 40;  // on a phone, the legend goes below the chart
   marks(parent, "keys", keys, ([key]) => key, (g, [key, sign, text]) => {
     mark(g, "path", "sign", { d: sign, transform: `translate(0 ${y - 4})`, class: `fl-pacelc-${key}` });
-    y = paragraph(g, "text", text, { x: 26, y, width: (layoutOf(ctx).keys.width ?? ctx.width) - 26 }) + 2;
+    y = paragraph(g, "text", text, { x: 26, y, width: (ctx.narrow ? ctx.width : 244) - 26 }) + 2;
   });
 }
 
@@ -156,7 +138,7 @@ function drawKeys(parent, view, ctx, joined) {
 
 function drawBoxes(view, ctx) {
   const { words, width } = ctx;
-  const { boxes } = layoutOf(ctx);
+  const boxes = ctx.narrow ? { left: 0, top: 66, row: 144, label: 28 } : { left: 136, top: 30, row: 120, label: 0 };
   const cell = (width - boxes.left) / 2;
   const [left, top] = [(i) => round(boxes.left + i * cell), (i) => boxes.top + i * (boxes.row + boxes.label)];
   [words.latency, words.consistency].forEach((text, i) => paragraph(ctx.svg, `column${i}`, text, { x: left(i) + 4, y: 18, width: cell - (ctx.narrow ? 14 : 4), className: "fl-soft" }));
@@ -177,14 +159,8 @@ function drawBoxes(view, ctx) {
 export const picture = {
   prepare: triedOf,
   views: {
-    cluster: { height: (_width, _view, ctx) => (ctx.narrow ? 408 : 364), draw: drawRace },
+    cluster: { height: (_width, _view, ctx) => (ctx.narrow ? 454 : 390), draw: drawRace },
     run: { height: (_width, _view, ctx) => TRADE.bottom + (ctx.narrow ? 160 : 50), draw: drawTrade },
-    boxes: {
-      height(_width, _view, ctx) {
-        const { top, row, label, source } = layoutOf(ctx).boxes;
-        return top + 2 * row + label + source;
-      },
-      draw: drawBoxes,
-    },
+    boxes: { height: (_width, _view, ctx) => (ctx.narrow ? 458 : 320), draw: drawBoxes },
   },
 };

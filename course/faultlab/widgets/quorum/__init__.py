@@ -323,7 +323,7 @@ class QuorumPanel(StepsPanel):
     @staticmethod
     def _how_old() -> dict[str, Any]:
         options = [("none", _("Never")), ("some", _("Sometimes")), ("many", _("Most of the time"))]
-        text = _("Requests go to all replicas and wait for the fastest. How often is a read right after a write stale?")
+        text = _("A read follows a write. Each waits only for the fastest replicas. How often is the read stale?")
         return question(text, options, name="old")
 
     def _presets(self) -> list[dict[str, Any]]:
@@ -336,7 +336,7 @@ class QuorumPanel(StepsPanel):
                            node=THREE), held, name="third")  # fmt: skip
         return [
             preset("one_one", _("Consistency level ONE"),
-                   _("If both wait for 2 of 3, they always share a replica (2 + 2 > 3), and no read is stale.")),
+                   _("To rule this out, make both wait for 2 of 3, so that they always share a replica.")),
             preset("overlap", _("Consistency level QUORUM"),
                    _("The two quorums always share a replica."),
                    self._how_old(), w=2, r=2),
@@ -375,7 +375,6 @@ class QuorumPanel(StepsPanel):
             "write_set": _("Write waits for {w} of {n}"),
             "read_set": _("Read waits for {r} of {n}"),
             "both": _("overlap"),
-            "trials": _("Reads to try"),
             "stale": _("Stale reads"),
             "tally": _("{n} of {all}"),
             "fresh": _("Fresh reads (no failures)"),
@@ -404,9 +403,6 @@ class QuorumPanel(StepsPanel):
         pairs = _sample(n, r, w, params["t"], params["seed"]) if steps == plain() else []
         if pairs:
             guide = _sample_steps(replicas, pairs)
-            if (n, w, r) == (3, 1, 1):
-                guide.append(_sample_steps(replicas, _sample(n, 2, 2, params["t"], params["seed"]))[-1])
-            guide[-1]["text"] = ""
         else:
             # A call can outlast its own step, and its caption has to wait for the response.
             pauses = [max(call["step"], bisect_left(times_s(steps), call["at_s"] or 0)) for call in calls]
@@ -450,8 +446,7 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         told = _guide.step(text.format(names=", ".join(asked)), key=count == len(examples), nodes=nodes, calls=calls)
         steps.append(told | {"node": (shared or asked)[0], "says": says, "tried": [one[0] for one in examples[:count]]})
     tried = [pair[0] for pair in examples + [one for one in pairs if all(one is not shown for shown in examples)]]
-    text = _("Over many tries, a read is stale only when it overtakes the write.")
-    return [*steps, steps[-1] | {"text": text, "key": False, "tried": tried, "w": len(wrote), "r": len(asked)}]
+    return [*steps, steps[-1] | {"text": "", "key": False, "tried": tried}]
 
 
 def _result(call: Mapping[str, Any]) -> str:
@@ -544,11 +539,8 @@ SENTENCES = {
 
 def log(steps: Sequence[Step], calls: Sequence[Mapping[str, Any]]) -> list[str]:
     said = {call["step"]: call_text(call) for call in calls}
-    lines = []
-    for i, step in enumerate(steps, 1):
-        do, at = step["do"], step["at"]
-        lines.append(f"{said[i]}." if i in said else _(SENTENCES[do], at=at))
-    return lines
+    actions = ((step["do"], step["at"]) for step in steps)
+    return [f"{said[i]}." if i in said else _(SENTENCES[do], at=at) for i, (do, at) in enumerate(actions, 1)]
 
 
 def notice(params: Mapping[str, Any], n: int) -> str | None:

@@ -3,9 +3,9 @@
 import { callout } from "../kit/_callout.js";
 import { between } from "../kit/_cluster/layout.js";
 import { drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { axisX, axisY, clamp, line, makePressable, mark, marks, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { axisX, axisY, clamp, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const ROWS = { write: 0, nodes: 162, read: 284, card: 56, foot: 340 };
+const ROWS = { write: 0, nodes: 176, read: 316, client: 56, foot: 372 };
 const LOOKS = { true: "failed", false: "ok" };
 const CHART = { left: 44, right: 14, top: 30, bottom: 266, keys: 322 };
 
@@ -25,8 +25,14 @@ function actions(view, ctx) {
 
 // ---- the quorums
 
-function drawNode(g, node, { x, middle, radius }, ctx) {
+function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   const { words, say, simple } = ctx;
+  const [wrote, asked] = ["write", "read"].map((kind) => calls.findLast((call) => call.do === kind)?.quorum);
+  // The two quorums are frames, which overlap on a shared replica.
+  [wrote, asked].forEach((quorum, i) => mark(g, "rect", `quorum${i}`, {
+    x: x - radius * (1.2 + 0.12 * i), y: ROWS.nodes - radius - 14 + 7 * i, width: radius * (2.4 + 0.24 * i), height: 2 * radius + 40, rx: 14,
+    class: `fl-quorum-set fl-hue-${i + 1}`, display: !quorum?.includes(node.name) && "none",
+  }));
   const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})` });
   const has = node.value !== null;
   const age = has ? words.new : words.old;
@@ -39,10 +45,10 @@ function drawNode(g, node, { x, middle, radius }, ctx) {
   if (ctx.narrow && ctx.step?.node === node.name) note = ctx.step.says;
   const below = ROWS.nodes + radius + 19;
   mark(g, "text", "name", { x, y: below, "text-anchor": "middle", class: "fl-big" }, node.name);
-  mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 16, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
-  const port = middle + (x - middle) / 4;
-  const write = { start: { x: port, y: ROWS.card + 4 }, end: { x, y: ROWS.nodes - radius - 8 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
-  const read = { start: { x, y: below + (note ? 24 : 9) }, end: { x: port, y: ROWS.read - 6 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
+  mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 28, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
+  const port = middle + (x - middle) / 8;
+  const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - 20 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
+  const read = { start: { x: port, y: ROWS.read - 4 }, end: { x, y: below + (note ? 35 : 20) }, shown: node.in_read || (node.sent && asked), share: node.in_read ? 1 : 0.5, hue: 2 };
   marks(g, "ways", [write, read], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
     mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
     const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
@@ -55,30 +61,22 @@ function drawNode(g, node, { x, middle, radius }, ctx) {
   }, { pressed: node.name === (ctx.chosen ?? ctx.view.nodes[0].name) });
 }
 
-// A client, with a slot for each reply that it waits for.
 function drawClient(g, kind, scene, ctx) {
   const call = scene.calls.findLast((one) => one.do === kind);
-  const needed = kind === "write" ? scene.w : scene.r;
   const good = call?.answered && (kind === "write" || call.value !== null);
-  mark(g, "rect", "card", { x: -160, width: 320, height: ROWS.card, rx: 12, class: "fl-card" });
-  drawShape(mark(g, "g", "person", { transform: "translate(-132 29)" }), { shape: "client", lead: true, hue: kind === "write" ? 1 : 2 }, 26);
-  mark(g, "text", "title", { x: -106, y: call ? 24 : 33, class: needed > 2 ? "fl-node-title" : "fl-big" }, ctx.say(ctx.words[`${kind}_set`], scene));
-  mark(g, "text", "result", { x: -106, y: 43, class: `fl-node-title ${good ? "fl-good" : "fl-wrong"}` }, call?.result ?? "");
-  const radius = needed > 3 ? 10 : 15;
-  marks(g, "slots", Array.from({ length: needed }, (_slot, i) => call?.quorum[i]), (_name, i) => i, (slot, text, i) => {
-    setAttributes(slot, { transform: `translate(${152 - (needed - i - 0.5) * 2.2 * radius} 28)`, "stroke-dasharray": !text && "4 3" });
-    drawShape(slot, { text, lead: text, hue: text && (good ? "ok" : "failed") }, radius);
-  });
+  const className = ctx.narrow ? "fl-strong" : "fl-big";
+  drawShape(mark(g, "g", "person", { transform: "translate(0 30)" }), { shape: "client", hue: kind === "write" ? 1 : 2 }, ctx.narrow ? 32 : 40);
+  paragraph(mark(g, "g", "title", { "text-anchor": "end" }), "text", ctx.say(ctx.words[`${kind}_set`], scene), { x: -32, y: 32, width: ctx.width < 760 ? 100 : 140, className });
+  mark(g, "text", "result", { x: 32, y: 32, class: `${className} ${good ? "fl-good" : "fl-wrong"}` }, call?.result ?? "");
 }
 
-function drawSample(g, sample, ctx) {
-  const [left, top, columns] = ctx.narrow ? [0, ROWS.foot + 10, 27] : [ctx.width - 224, 0, 8];
+function drawSample(g, sample, known, ctx) {
+  const [left, top, columns] = ctx.narrow ? [0, ROWS.foot + 10, 27] : [ctx.width - 208, 34, 8];
   const pitch = (ctx.width - left - 28) / columns;
-  const known = ctx.step?.tried;
-  mark(g, "rect", "card", { x: left, y: top, width: ctx.width - left, height: ctx.height - top, rx: 12, class: "fl-card" });
-  mark(g, "text", "title", { x: left + 16, y: top + 25, class: "fl-node-title" }, known ? ctx.words.stale : ctx.words.trials);
-  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: ctx.narrow ? top + 33 : 60, class: "fl-huge" }, known ? ctx.say(ctx.words.tally, { n: known.filter(Boolean).length, all: known.length }) : String(sample.length));
-  marks(g, "reads", sample.map((_stale, i) => LOOKS[known?.[i]] ?? "untried"), (_look, i) => i, (one, look, i) => {
+  ctx.grow(top + 82);
+  mark(g, "text", "title", { x: left + 16, y: top + 25, class: ctx.narrow ? "fl-node-title" : "fl-big" }, ctx.words.stale);
+  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: top + (ctx.narrow ? 28 : 60), class: "fl-huge" }, known.length ? ctx.say(ctx.words.tally, { n: known.filter(Boolean).length, all: known.length }) : "?");
+  marks(g, "reads", sample.map((_stale, i) => LOOKS[known[i]] ?? "untried"), (_look, i) => i, (one, look, i) => {
     const [x, y] = [left + 14 + (i % columns + 0.5) * pitch, top + (ctx.narrow ? 52 : 92) + Math.floor(i / columns) * (ctx.narrow ? 12 : pitch)];
     mark(one, "path", "read", { d: SHAPES[look === "failed" ? "cross" : "dot"](x, y, pitch * 0.29), class: `fl-quorum-read fl-shape-${look}` });
   });
@@ -88,21 +86,21 @@ function drawQuorums(view, ctx) {
   const { svg, step, revealed } = ctx;
   const blank = { ...view, calls: [], nodes: view.nodes.map(({ name, place }) => ({ name, place, value: null })) };
   const scene = revealed ? { ...view, ...step } : blank;
-  const sample = ctx.simple && view.sample;
+  const sample = ctx.simple && revealed && view.sample;
   const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((one) => one.nodes[i]?.hints?.length)));
-  const middle = (ctx.width - (sample && !ctx.narrow ? 240 : 0)) / 2;
-  const pitch = Math.min(200, 2 * middle / nodes.length);
-  const placeOf = (i) => ({ x: round(middle + (i - (nodes.length - 1) / 2) * pitch), middle, radius: Math.min(36, pitch * 0.42) });
-  setAttributes(marks(svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, placeOf(i), ctx)), { "data-untimed": true });
+  const middle = (ctx.width - (sample && !ctx.narrow ? 208 : 0)) / 2;
+  const pitch = Math.min(216, 2 * middle / nodes.length * (ctx.narrow || !sample ? 1 : 1.06));
+  const placeOf = (i) => ({ x: round(middle + (i - (nodes.length - 1) / 2) * pitch), middle, radius: Math.min(ctx.narrow ? 34 : 40, pitch * 0.36) });
+  setAttributes(marks(svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, placeOf(i), scene.calls, ctx)), { "data-untimed": true });
   marks(svg, "clients", ["write", "read"], String, (g, kind) => {
     setAttributes(g, { transform: `translate(${middle} ${ROWS[kind]})` });
     drawClient(g, kind, scene, ctx);
   });
-  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, sample, ctx));
+  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, sample, step?.tried ?? [], ctx));
   mark(svg, "text", "verdict", { x: middle, y: ROWS.foot + 17, "text-anchor": "middle", class: "fl-node-title fl-answer" }, ctx.simple ? "" : ctx.words[view.linearizable]);
   const { x, radius } = placeOf(nodes.findIndex(({ name }) => name === step?.node));
   const side = x > middle + 1 ? -1 : 1;
-  marks(svg, "says", pitch > 180 && step?.says ? [step.says] : [], String, (g, text) => callout(ctx, g, "says", text, { x: x + side * (radius + 3), y: ROWS.nodes, side: side > 0 ? "right" : "left", width: 100 }));
+  marks(svg, "says", pitch > 180 && step?.says ? [step.says] : [], String, (g, text) => callout(ctx, g, "says", text, { x: x + side * (1.32 * radius), y: ROWS.nodes, side: side > 0 ? "right" : "left", width: 100 }));
 }
 
 // ---- how old reads are
@@ -110,12 +108,11 @@ function drawQuorums(view, ctx) {
 function drawChart(view, ctx) {
   const { chart } = view;
   const [left, right] = [CHART.left, ctx.width - CHART.right];
-  const group = mark(ctx.svg, "g", "chart");
   const x = scale(0, chart.end_ms, left, right);
   const y = scale(0, 1, CHART.bottom, CHART.top);
-  axisX(group, "x", x, { y: CHART.bottom, label: ctx.words.after });
-  axisY(group, "y", y, { x: left, label: ctx.words.fresh, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => `${ctx.number(v * 100)}%`, grid: right - left });
-  const answer = mark(group, "g", "answer", { class: "fl-answer" });
+  axisX(ctx.svg, "x", x, { y: CHART.bottom, label: ctx.words.after });
+  axisY(ctx.svg, "y", y, { x: left, label: ctx.words.fresh, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => `${ctx.number(v * 100)}%`, grid: right - left });
+  const answer = mark(ctx.svg, "g", "answer", { class: "fl-answer" });
   mark(answer, "path", "bound", { d: line([[left, y(chart.bound)], [right, y(chart.bound)]]), class: "fl-quorum-bound" });
   mark(answer, "path", "wars", { d: line(chart.curve.map(([t, share]) => [x(t), y(share)])), class: "fl-quorum-wars" });
   mark(answer, "path", "now", { d: `M${round(x(ctx.params.t))} ${CHART.top}V${CHART.bottom}`, class: "fl-quorum-cursor" });
@@ -133,7 +130,7 @@ function drawChart(view, ctx) {
 
 export const picture = {
   actions,
-  views: { run: { height: (_width, _view, ctx) => ROWS.foot + (ctx.narrow ? 102 : 20 * !ctx.simple), draw: drawQuorums }, chart: { height: 372, draw: drawChart } },
+  views: { run: { height: (_width, _view, ctx) => ROWS.foot + 20 * !ctx.simple, draw: drawQuorums }, chart: { height: 372, draw: drawChart } },
 
   restart(ctx) {
     ctx.chosen = null;
