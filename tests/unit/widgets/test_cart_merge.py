@@ -277,7 +277,7 @@ def test_every_answer_is_an_option_whatever_is_done():
 def test_every_word_of_the_picture_is_in_its_words():
     source = (WIDGETS / "picture.js").read_text("utf-8")
     used = set(re.findall(r"words\.(\w+)", source)) | {"cut", "heal"}  # of the button that does the one or the other
-    assert cart_merge_panel().spec["words"].keys() == used | {"lww", "union", "or_set", "linked", "no_link"}
+    assert cart_merge_panel().spec["words"].keys() == used | {"lww", "union", "or_set"}
 
 
 def test_every_missing_or_unwanted_item_has_a_look():
@@ -291,4 +291,4 @@ def test_every_missing_or_unwanted_item_has_a_look():
 
 def test_the_key_step_is_the_merge_that_loses_items():
     (key,) = (step for step in cart_merge_panel().view["guide"] if step["key"])
-    assert key["cards"] == 1 and "EU-West cart wins on timestamp (5\xa0s vs. 4\xa0s)" in key["text"]
+    assert key["merge"] == "lww" and "EU-West cart wins on timestamp (5\xa0s vs. 4\xa0s)" in key["text"]

@@ -411,10 +411,7 @@ class CartPanel(StepsPanel):
         own = {"merge": OWN} if self.learner else {}
         back = [("yes", _("Yes")), ("no", _("No"))]
         tea = question(
-            _(
-                "While both devices are offline, the tablet removes tea and the phone adds bread. Is there "
-                "tea in the cart after they sync?"
-            ),
+            _("Offline, the tablet removes tea and the phone adds bread. Is there tea after they sync?"),
             back,
             name="tea",
         )
@@ -429,17 +426,11 @@ class CartPanel(StepsPanel):
         )
         asks = [*((n, _("Only {n}", n=n)) for n in "35"), ("asks", _("Both 3 and 5")), ("other", _("Something else"))]
         asked = question(
-            _(
-                "Offline, the phone sets the quantity of milk to 3 and the tablet sets it to 5. What does the cart "
-                "show after they sync?"
-            ),
+            _("Offline, the phone sets milk to 3 and the tablet sets it to 5. What does the merged cart show?"),
             asks,
             name="asks",
         )
-        both = _(
-            "The cart has 1 carton of milk. Offline, the phone and the tablet each add another. "
-            "How many cartons are there after they sync?"
-        )
+        both = _("The cart has 1 carton of milk. Offline, each device adds another. How many are there after a sync?")
         removed = _(
             "The cart has 2 cartons of milk. Offline, the tablet removes the milk and the phone adds 1 carton. "
             "How many are left after they sync?"
@@ -453,18 +444,14 @@ class CartPanel(StepsPanel):
                    _("A merge that picks one cart loses the edit made to the other."),
                    self._how_many(both, "both", "2", "3"), **own),
             preset("removed", _("Concurrent add and remove"),
-                   _(
-                    "A removal should cancel only the 2 cartons the tablet had seen, leaving the one added on the "
-                    "phone."),
+                   _("A removal should cancel only the 2 cartons that the tablet had seen."),
                    self._how_many(removed, "removed", "0", "1", "3"),
                    steps=removed_and_added(), **({"merge": COUNTER} | own)),
             preset("back", _("Deleted item"),
                    _("A union can't tell a deleted item from one that was never added, so deleted items come back."),
                    tea, steps=comes_back(), **({"merge": UNION} | own)),
             preset("sets", _("Two different quantities"),
-                   _(
-                    "A counter records the two edits as +1 and +3, so it arrives at a quantity that neither device "
-                    "chose."),
+                   _("A counter adds up +1 and +3, and gets a quantity that neither device chose."),
                    self._how_many(sets, "sets", "3", "5", "6"),
                    steps=both_set(), **({"merge": COUNTER} | own)),
             preset("asks", _("Change log"),
@@ -489,7 +476,8 @@ class CartPanel(StepsPanel):
             "settle": _("{at}: set the quantity of {item} to {n}"),
             "unsent": _("Not synced: {listed}"),
             "stamp": _("Saved at {clock} s"),
-            "overwritten": _("Edit overwritten"),
+            "overwritten": {PHONE: _("Phone's edit lost"), TABLET: _("Tablet's edit lost")},
+            "newer": _("{newer} s beats {older} s"),
         }
 
     # -------- what happens

@@ -45,15 +45,17 @@ function actions(view, ctx) {
 // `units` has the look of each icon: who added it, or that it's lost. Returns the x coordinate of the last icon.
 function drawRow(g, row, units, { y, width, height }) {
   const stacked = height > 70;
+  const labeled = !(stacked && row.quantity > 0 && row.quantity < 4);
   const room = stacked ? width - 24 : width - 104;
-  const size = Math.min(1.3, (height - (stacked ? 30 : 5)) / 56, room / 46 / Math.max(1, units.length));
-  const middle = y + height / 2 + (stacked ? 13 : 0);
-  const label = stacked ? { x: width / 2, y: middle - 28 * size - 9, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
-  mark(g, "text", "item", { ...label, class: stacked ? "fl-big" : null }, `${row.title} ×${row.quantity}`);
+  const size = Math.min(1.6, (height - (stacked && labeled ? 30 : 8)) / 56, room / 46 / Math.max(1, units.length));
+  const middle = y + height / 2 + (stacked && labeled ? 13 : 0);
+  const label = stacked ? { x: width / 2, y: middle - 28 * size - 12, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
+  mark(g, "text", "item", { ...label, class: stacked ? "fl-big" : null }, labeled ? `${row.title} ×${row.quantity}` : "");
   const place = (i) => width - 12 - room / 2 + (i - (units.length - 1) / 2) * 46 * size;
   marks(g, "units", units, (look, i) => `${look} ${i}`, (unit, look, i) => {
     setAttributes(unit, { transform: `translate(${place(i)} ${middle}) scale(${size})` });
     mark(unit, "path", "icon", { d: ICONS[row.item], class: `fl-cart-item fl-cart-${look}` });
+    mark(unit, "path", "strike", { d: look.endsWith("lost") ? "M-19 26L19 -24" : "", class: "fl-barrier" });
   });
   return place(units.length - 1);
 }
@@ -69,13 +71,13 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
   mark(g, "rect", "case", { width, height, rx, ry, class: "fl-cart-case" });
   mark(g, "path", "trim", { d: trim, class: "fl-cart-case" });
   centered("name", cart.title, 32 + 1.3 * inset, "fl-big fl-cart-name");
-  centered("stamp", cart.stamp ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", 68 + 2 * inset, inset ? "fl-node-title" : null);
+  centered("stamp", cart.stamp && !cart.says ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", height - 14 - inset, inset ? "fl-big fl-cart-name" : "fl-cart-name");
   const unsent = cart.unsent.join(", ");
-  const status = unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : unsent;
+  const status = unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : (!cart.stamp && unsent) || "";
   clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: 50 + 1.5 * inset, width: width - 30, count: 1, className: "fl-cart-label fl-cart-name" });
   const rows = cart.rows.filter(({ item }) => !ctx.simple || view.steps.some((step) => step.item === item));
-  const top = (cart.stamp ? 74 : 58) + 2.5 * inset;
-  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 54 : 12)) / rows.length;
+  const top = (isDevice && !status && !inset ? 42 : 56) + 1.5 * inset;
+  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 50 : 30)) / rows.length;
   let tip;
   marks(g, "rows", rows, ({ item }) => `${item} ${ctx.simple}`, (one, row, i) => {
     const editable = isDevice && !ctx.simple;
@@ -84,7 +86,7 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
     const choose = () => { ctx.chosen = { at: cart.name, item: row.item }; ctx.redraw(); };
     if (editable) makePressable(one, "fl-press fl-cart-row", `${cart.title}: ${row.title} ${row.quantity}`, choose, { pressed: chosen(view, ctx).row === row });
   });
-  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - 54, side: "below", tone: "failed" });
+  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - (inset && rows.length === 1 ? 66 : 52), side: "below", tone: "failed" });
   drawQuestion(g, cart, { view, ctx, y: height - 38 - inset, width });
 }
 
@@ -117,8 +119,8 @@ function layoutOf({ width }) {
     const link = (from, to) => ({ start: { x: from * width, y: 150 }, head: { x: to * width, y: 150 }, angle: from < to ? 0 : 180 });
     return { boxes: [box(0, 0.205, 4, 290), box(0.735, 1, 4, 290), box(0.315, 0.625, 4, 290)], links: [link(0.222, 0.305), link(0.719, 0.636)] };
   }
-  const links = [0.22, 0.75].map((share) => ({ start: { x: share * width, y: 190 }, head: { x: share * width, y: 226 }, angle: 90 }));
-  return { boxes: [box(0, 0.44, 4, 176), box(0.49, 1, 4, 176), box(0.03, 0.97, 232, 202)], links };
+  const links = [0.22, 0.75].map((share) => ({ start: { x: share * width, y: 177 }, head: { x: share * width, y: 212 }, angle: 90 }));
+  return { boxes: [box(0, 0.44, 4, 166), box(0.49, 1, 4, 166), box(0.08, 0.92, 216, 212)], links };
 }
 
 // Until the last step, the devices still show the carts that they sent, so that the merge can be compared with its inputs.
@@ -128,13 +130,14 @@ function drawMerge(view, ctx) {
   const sent = step.at > apart?.at ? apart : step;
   const { merged } = step;
   const winners = sent.devices.filter((cart, i) => step.devices[i].online && String(cart.stamp) === String(merged.stamp));
+  const loser = winners.length === 1 && merged.wrong ? sent.devices.find((cart) => cart.stamp && cart !== winners[0]) : null;
   const judged = ctx.revealed && (step.final || !ctx.simple);
   const synced = step.final && sent !== step;
   function unitsOf(cart, { item, quantity, missing }) {
     const count = ({ rows }) => rows.find((row) => row.item === item).quantity;
     const sources = (cart.name === "server" || synced ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
     const added = sources.flatMap((one) => Array(Math.max(0, count(one) - count(sent.merged))).fill(one.name)).slice(0, quantity);
-    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(cart.says || (judged && !synced) ? missing : 0).fill("lost")].slice(0, 12);
+    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(cart.says || (judged && !synced) ? missing : 0).fill(`${loser?.name ?? "shared"} fl-cart-lost`)].slice(0, 12);
   }
   const { boxes, links } = layoutOf(ctx);
   const g = mark(ctx.svg, "g", "carts", { class: !apart && "fl-answer" });
@@ -143,17 +146,18 @@ function drawMerge(view, ctx) {
     const way = synced ? { start: link.head, head: link.start, angle: link.angle + 180 } : link;
     const [x, y] = [(link.start.x + link.head.x) / 2, (link.start.y + link.head.y) / 2];
     const [dx, dy] = inOneRow(ctx.width) ? [0, 22] : [18, 0];
-    const state = online ? ctx.words.online : ctx.words.offline;
     drawMessage(mark(one, "g", "arrow"), { ...way, share: 1, hue: online && !synced ? i + 1 : 0 });
     mark(one, "path", "cut", { d: online ? "" : zigzag([{ x: x - dx, y: y - dy }, { x: x + dx, y: y + dy }]), class: "fl-barrier" });
-    mark(one, "text", "state", { x: x + (i ? -1.4 : 1.4) * dx, y: dx ? y + 4 : y - 32, "text-anchor": dx ? ["start", "end"][i] : "middle", class: online ? "fl-strong" : "fl-strong fl-wrong" }, state);
+    mark(one, "text", "state", { x: x + (i ? -1.4 : 1.4) * dx, y: dx ? y + 4 : y - 32, "text-anchor": dx ? ["start", "end"][i] : "middle", class: "fl-strong fl-wrong" }, online ? "" : ctx.words.offline);
   });
-  const says = judged ? merged.wrong : merged.stamp && merged.wrong && ctx.words.overwritten;
+  const says = loser ? ctx.words.overwritten[loser.name] : judged && merged.wrong;
+  const compared = loser && merged.stamp[0] > loser.stamp[0] ? ctx.say(ctx.words.newer, { newer: merged.stamp[0], older: loser.stamp[0] }) : "";
+  mark(g, "text", "headline", { x: boxes[2].x + boxes[2].width / 2, y: ctx.height - 8, "text-anchor": "middle", class: "fl-huge" }, step.final && !merged.questions.length && widthOf(view.server, 700, 26) < 0.9 * ctx.width ? view.server : compared);
   marks(g, "carts", [...(synced ? step : sent).devices, { ...merged, says }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
 }
 
 export const picture = {
-  height: (width) => (inOneRow(width) ? 300 : 438),
+  height: (width) => (inOneRow(width) ? 338 : 466),
   actions,
   draw: drawMerge,
 

@@ -296,7 +296,7 @@ class CartMergePanel(StepsPanel):
             "controls": [slider("skew", _("EU-West clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s"))],
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _("The cart splits in two during the partition, and the versions merge when it heals."),
+            "reading": _("When the partition heals, we merge three ways: last writer wins, union, and OR-Set."),
         }
 
     @staticmethod
@@ -311,10 +311,7 @@ class CartMergePanel(StepsPanel):
     def _presets(self) -> list[dict[str, Any]]:
         carts = [("ACD", "A C D"), ("ABCD", "A B C D"), ("AC", "A C"), ("other", _("Something else"))]
         union = question(
-            _(
-                "The cart holds A, B, and C. During a partition, US-East adds D and EU-West removes B. "
-                "What's in the cart after a union merge?"
-            ),
+            _("During a partition, US-East adds D and EU-West removes B. What's in the cart after a union merge?"),
             carts,
             name="union",
         )
@@ -347,13 +344,10 @@ class CartMergePanel(StepsPanel):
                    _("The slow clock gives the later edit a lower timestamp."),
                    clock, skew=-5, steps=clock_behind()),
             preset("again", _("Item added back"),
-                   _(
-                    "Adding B back creates a new dot. EU-West never saw that dot, so removing B there doesn't "
-                    "cancel it."),
+                   _("Adding B back creates a new dot, which EU-West never saw and so didn't remove."),
                    which, steps=added_again()),
             preset("twice", _("Duplicate messages"),
-                   _("The version vector shows that these messages have already been merged, so the union ignores "
-                     "them."),
+                   _("The version vector shows that these messages are old, so the union ignores them."),
                    twice, steps=merged_twice()),
         ]  # fmt: skip
 
@@ -366,7 +360,6 @@ class CartMergePanel(StepsPanel):
             "again": _("Resend messages"),
             "no_link": _("partitioned"),
             "before": _("Initial cart"),
-            "linked": _("reconnected"),
             "merge": _("merge"),
             LWW: _("Picks the newer cart"),
             UNION: _("Combines the two carts"),
@@ -403,7 +396,7 @@ def _steps(results: Sequence[Mapping[str, Any]]) -> list[_guide.Step]:
     usual = {OR_SET: _("An OR-Set (observed-remove set) keeps each addition unless someone saw it and removed it.")}
     texts = [usual.get(one["merge"], one["lines"][-1]["text"]) for one in results]
     key = max((i for i, one in enumerate(results, 1) if one["lines"][0]["kind"] in (LOST, BACK)), default=0)
-    return [_guide.step(text, key=i == key, cards=i) for i, text in enumerate(texts, 1)]
+    return [_guide.step(text, key=i == key, merge=MERGES[i - 1]) for i, text in enumerate(texts, 1)]
 
 
 def region(run: Run, at: str) -> dict[str, Any]:
@@ -469,6 +462,7 @@ def version(run: Run, i: int, step: Mapping[str, Any] | None) -> dict[str, Any]:
         found |= {"label": label, "title": f"{TITLES[at]}, {label}", "times": moments(step)}
         found["action"] = (_("Adds {item}") if step["do"] == ADD else _("Removes {item}")).format(**step)
         found["saved"] = _("Saved at {clock} s", clock=signed(step["clock_s"]))
+    found["winner"] = step and step.get("winner")
     return {**found, "carts": groups(frame["carts"][at]), "cards": [carrying(frame, at, merge) for merge in MERGES]}
 
 
@@ -596,20 +590,17 @@ def answers(run: Run) -> dict[str, Any]:
         return dict.fromkeys(("keep", "union", "lost", "or_set", "twice"), pending)
     carts = run.last["carts"][US]
     gone = {merge: [i for i, state in standings(run.last, merge).items() if state == LOST] for merge in MERGES}
-    shown = _(
-        "The merged cart is {lww} with last writer wins, {union} with a union, and {or_set} with an OR-Set.",
-        **{merge: "{" + listed(carts[merge]) + "}" for merge in MERGES},
-    )
+    shown = {merge: f"{_(MERGE_TITLES[merge])}: {listed(carts[merge]) or _('empty')}." for merge in MERGES}
     lossy = _("Last writer wins keeps only the newer cart, so it loses {items}.", items=listed(gone[LWW]))
     keep = "one" if gone[UNION] else "two" if gone[LWW] else "all"
     lost = {"": "none", "D": "us", "E": "eu"}.get("".join(gone[LWW]), "other")
     left = {(True, True): "both", (True, False): "B", (False, True): "C", (False, False): "none"}
     return {
-        "keep": outcome(keep, lossy if gone[LWW] else shown),
-        "union": outcome(carts[UNION] if carts[UNION] in ("ACD", "ABCD", "AC") else "other", shown),
-        "lost": outcome(lost, shown),
-        "or_set": outcome(left["B" in carts[OR_SET], "C" in carts[OR_SET]], shown),
-        "twice": outcome("yes" if "B" in carts[UNION] else "no", shown),
+        "keep": outcome(keep, lossy if gone[LWW] else shown[LWW]),
+        "union": outcome(carts[UNION] if carts[UNION] in ("ACD", "ABCD", "AC") else "other", shown[UNION]),
+        "lost": outcome(lost, shown[LWW]),
+        "or_set": outcome(left["B" in carts[OR_SET], "C" in carts[OR_SET]], shown[OR_SET]),
+        "twice": outcome("yes" if "B" in carts[UNION] else "no", shown[UNION]),
     }
 
 

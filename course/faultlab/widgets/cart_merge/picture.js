@@ -1,7 +1,7 @@
-// The cart in each of two regions, and below them, what three strategies make of the two. Explore adds every version's metadata.
+// The cart in each of two regions, and what three strategies make of the two. Explore adds every version's metadata.
 
 import { zigzag } from "../kit/_cluster/view.js";
-import { arrowHead, inLines, makePressable, mark, marks, paragraph, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { inLines, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const SIGNS = { lost: "✕", back: "↩", kept: "?", gone: "?", good: "✓" };
 
@@ -57,91 +57,105 @@ function drawVersions(view, ctx, y) {
 
 // ---- the carts
 
-function layoutOf(width, view, ctx) {
+const askedMerge = (ctx) => ({ union: "union", twice: "union", or_set: "or_set" })[ctx.asked()] ?? "lww";
+const sceneHeight = (ctx) => (ctx.narrow ? 430 : 310 + 24 * ctx.simple);
+
+function notesOf(width, view, ctx) {
   const now = selected(view, ctx);
-  const cards = now?.cards ?? view.results;
-  const roomy = ctx.simple && width > 700;
-  const region = ctx.simple ? 140 : 132;
-  const size = roomy ? 32 : 21;
-  const top = region + (roomy ? 36 : 26);
-  const height = ctx.narrow ? 273 : Math.round(2.5 * size) + 120;
   const said = now ? ctx.say(ctx.words.version, { n: now.n, what: titleOf(now, view, ctx) }) + (view.results ? "" : `. ${ctx.words.choose}`) : view.meant;
-  const reasons = cards.flatMap(({ title, lines }) => lines.filter(({ kind }, i) => i || kind === "why").map(({ text }) => `${title}. ${text}`));
-  const notes = ctx.simple ? [] : [said, ...reasons].flatMap((text) => inLines(text, width));
-  return { cards, roomy, region, top, height, notes, notesTop: top + height + (ctx.narrow ? 78 : 52), size, gap: roomy ? 54 : 14 };
+  const reasons = (now?.cards ?? view.results).flatMap(({ title, lines }) => lines.filter(({ kind }, i) => i || kind === "why").map(({ text }) => `${title}. ${text}`));
+  return ctx.simple ? [] : [said, ...reasons].flatMap((text) => inLines(text, width));
 }
 
-// A shopping cart centered on `x`, with a fixed place for each item. An item has the color of the region that added it.
-function drawCart(parent, slots, { x, y, size }, view) {
+// A shopping cart centered on `x`, with a fixed place for each item. An item has the color of the region that edited it.
+// `removals` are the edits that the cart remembers.
+function drawCart(parent, { slots, removals }, { x, y, size }, view) {
   const g = mark(parent, "g", "cart", { transform: `translate(${x} ${y})` });
   const pitch = size + 3;
   const [half, floor] = [1.5 * pitch + 4, 2 * pitch + 3];
   mark(g, "path", "basket", { d: `M${-half - size / 2} -4h${size / 3}L${-half} ${floor}H${half}L${half + size / 6} 6`, class: "fl-cm-basket" });
   mark(g, "path", "wheels", { d: [-pitch, pitch].map((at) => SHAPES.dot(at, floor + size / 3, size / 8)).join(""), class: "fl-cm-basket" });
-  const shown = slots.filter(({ state }) => state !== "absent");
-  marks(g, "slots", shown, ({ item }) => item, (slot, { item, state }) => {
-    const i = slots.findIndex((one) => one.item === item);
-    const owner = view.picture.apart.findLast(({ label }) => label === `+${item}`)?.at ?? "shared";
-    setAttributes(slot, { transform: `translate(${(i % 3 - 1) * pitch} ${i < 3 ? pitch : 0})`, class: `fl-cm-slot fl-cm-${owner} fl-cm-${state}` });
-    mark(slot, "rect", "box", { x: -size / 2, width: size, height: size, rx: size / 5 });
-    mark(slot, "text", "letter", { y: size / 2 + 5.5, "text-anchor": "middle", class: "fl-big" }, item);
+  const removal = ({ item, state }) => removals.find(({ label }) => state === "absent" && label === `−${item}`);
+  marks(g, "slots", slots.filter((one) => one.state !== "absent" || removal(one)), ({ item }) => item, (slot, one) => {
+    const i = slots.indexOf(one);
+    const owner = (removal(one) || view.picture.apart.findLast(({ label }) => label === `+${one.item}`))?.at ?? "shared";
+    setAttributes(slot, { transform: `translate(${(i % 3 - 1) * pitch} ${i < 3 ? pitch : 0})`, class: `fl-cm-slot fl-cm-${owner} fl-cm-${one.state}` });
+    mark(slot, "rect", "box", { x: -size / 2, width: size, height: size, rx: size / (removal(one) ? 2 : 5) });
+    mark(slot, "text", "letter", { y: size / 2 + (size > 38 ? 9 : 5.5), "text-anchor": "middle", class: size > 38 ? "fl-huge" : "fl-big" }, removal(one)?.label ?? one.item);
+    mark(slot, "path", "strike", { d: `M${-0.4 * size} ${0.9 * size}L${0.4 * size} ${0.1 * size}` });
   });
 }
 
-function drawRegion(g, { name, title, clock }, i, { roomy, region, size, gap }, ctx) {
-  const { root, apart, after, cut } = ctx.view.picture;
-  const own = apart.filter(({ at }) => at === name);
-  const width = ctx.width / 2 - gap;
-  const edits = own.map(({ label, action }) => (roomy || own.length === 1 ? action : label)).slice(-3);
-  if (after[1]?.at === name) edits.push(...after.slice(0, 4 - edits.length).map((one) => one.label || titleOf(one, ctx.view, ctx)));
-  setAttributes(g, { transform: `translate(${i * (ctx.width - width)} 1)`, class: `fl-cm-${name}` });
-  mark(g, "rect", "card", { width, height: region, rx: 12, class: "fl-card" });
-  mark(g, "text", "name", { x: roomy ? 24 : 10, y: roomy ? 38 : 20, class: "fl-big fl-cm-name" }, title);
-  const lines = [roomy && clock, ...(roomy ? edits : inLines(edits.join(", "), width - 12)), !after[1] && own.at(-1)?.saved].filter(Boolean).slice(roomy ? -4 : -2);
-  marks(g, "edits", lines, (_text, k) => k, (row, text, k) => mark(row, "text", "edit", roomy ? { x: 24, y: 64 + 21 * k, class: "fl-node-title" } : { x: 10, y: 38 + 15 * k, class: null }, text));
-  // After an earlier merge, the strategies may disagree. A region shows the last of them, the OR-Set.
-  drawCart(g, ((cut ? own : after).at(-1) ?? root).cards.at(-1).slots, { x: roomy ? width - 90 : width / 2, y: roomy ? 28 : region - 71, size }, ctx.view);
+// A cart between its title and its footer. In a low, wide box, the text is to the left of the cart.
+function drawLabeledCart(g, cart, { x, y, width, height }, ctx) {
+  const [beside, large] = [width > 2 * height, width > 220 && height > 240];
+  const size = beside ? Math.min(26, height / 4.4) : Math.min(width / 5, (height - (large ? 166 : 100)) / 2.6);
+  const top = beside ? height / 2 - 1.3 * size : height / 2 - 1.3 * size + (large ? 9 : 4);
+  const write = (key, text, from, px, look) => marks(g, key, inLines(text, (width - 14 - beside * 5 * size) * 12 / px, key === "note" ? 400 : 600), (_line, i) => i, (row, line, i) =>
+    mark(row, "text", "line", { x: beside ? 10 : width / 2, y: from + i * px * 1.25, "text-anchor": beside ? "start" : "middle", style: `font-size: ${px}px`, class: look }, line)).childElementCount;
+  setAttributes(g, { transform: `translate(${x} ${y})` });
+  const titleLines = write("title", cart.title, beside ? height / 2 - 24 : top - (large ? 60 : 34), large ? 18 : 13, "fl-strong fl-cm-name");
+  write("note", titleLines > 1 ? "" : cart.note, beside ? height / 2 - 7 : top - (large ? 36 : 17), large ? 15 : 12, null);
+  write("footer", cart.footer, beside ? height / 2 + 23 : top + 2.5 * size + (large ? 44 : 28), large ? 18 : 12 + 2 * ctx.simple, `fl-strong ${cart.look ?? ""}`);
+  drawCart(g, cart, { x: beside ? width - 2.4 * size : width / 2, y: top, size }, ctx.view);
 }
 
-// On a phone, the strategies are rows with the cart on the right.
-function drawStrategy(g, { merge, title, slots, lines: [verdict] }, i, { top, height, size }, ctx) {
-  const { view, step, words, narrow } = ctx;
-  const width = narrow ? ctx.width - 16 : (ctx.width - 28) / 3;
-  const shown = ctx.revealed && i < (step?.cards ?? 3);
-  const focused = step?.final ? merge === ({ union: "union", twice: "union", or_set: "or_set" }[ctx.asked()] ?? "lww") : step?.cards === i + 1;
-  const text = shown && verdict.kind !== "why" ? `${SIGNS[verdict.kind]} ${verdict.text.replace(/\.$/, "")}` : "";
-  const look = { good: "fl-good", lost: "fl-wrong", back: "fl-wrong" }[verdict.kind] ?? "";
-  const write = (key, content, y, className, margin = 8) => paragraph(g, key, content, { x: narrow ? 12 : width / 2, y, width: width - (narrow ? 104 : margin), className: `fl-cm-text ${className}` });
-  setAttributes(g, { transform: narrow ? `translate(15 ${top + i * height / 3})` : `translate(${i * (width + 14)} ${top})` });
-  mark(g, "path", "input", { d: narrow ? `M-14 ${-14 - i * height / 3}V42h12` : `M${width / 2} -14v12`, class: "fl-cm-way", "marker-end": arrowHead(ctx, "plain") });
-  mark(g, "rect", "card", { width, height: narrow ? height / 3 - 6 : height, rx: 12, class: "fl-card fl-cm-card", "data-focused": focused });
-  const titleWraps = write("title", title, 22, size > 21 ? "fl-strong fl-big" : "fl-strong", 2 * size - 24) > 41;
-  write("rule", titleWraps ? "" : words[merge], 41, "");
-  write("verdict", text, narrow ? 60 : 2.5 * size + 97, `fl-strong ${look}`, 28);
-  drawCart(g, shown ? slots : [], narrow ? { x: width - 54, y: 16, size } : { x: width / 2, y: 64, size }, view);
+// A region shows only what the strategy `merge` looks at: the time of its last edit, or what it removed.
+function drawRegion(g, { name, title, clock }, box, merge, ctx) {
+  const { root, apart, after, cut } = ctx.view.picture;
+  const own = apart.filter(({ at }) => at === name);
+  const edits = own.map(({ label, action }) => (own.length === 1 && !after[1] ? action : label)).slice(-3);
+  if (after[1]?.at === name) edits.push(...after.slice(0, 4 - edits.length).map((one) => one.label || titleOf(one, ctx.view, ctx)));
+  // After an earlier merge, the strategies may disagree. A region shows the last of them, the OR-Set.
+  const { slots } = ((cut ? own : after).at(-1) ?? root).cards.at(-1);
+  const note = ((merge === "lww" || !ctx.simple) && own.at(-1)?.saved) || clock;
+  setAttributes(g, { class: `fl-cm-${name}` });
+  drawLabeledCart(g, { title, note, slots, footer: edits.join(", "), removals: merge === "or_set" ? own : [] }, box, ctx);
+}
+
+function drawStrategy(g, { merge, title, slots, lines: [verdict] }, box, ctx) {
+  const footer = ctx.revealed && verdict.kind !== "why" ? `${SIGNS[verdict.kind]} ${verdict.text.replace(/\.$/, "")}` : "";
+  const look = { good: "fl-good", lost: "fl-wrong", back: "fl-wrong" }[verdict.kind];
+  mark(g, "rect", "card", { width: box.width, height: box.height, rx: 12, class: "fl-card fl-cm-card", "data-focused": ctx.step?.final && merge === askedMerge(ctx) });
+  drawLabeledCart(g, { title, note: ctx.words[merge], slots: ctx.revealed ? slots : [], footer, look, removals: merge === "or_set" && ctx.simple ? ctx.view.picture.apart : [] }, box, ctx);
+}
+
+// The boxes of the regions and of `count` strategies. A single strategy goes between the regions if there's room.
+function layoutOf(count, ctx) {
+  const height = sceneHeight(ctx);
+  const row = (n, y, tall, gap) => Array.from({ length: n }, (_box, i) => ({ x: 1 + i * (ctx.width - 2 + gap) / n, y, width: (ctx.width - 2 + gap) / n - gap, height: tall }));
+  const thirds = row(3, 1, height - 2, 30);
+  if (count === 1 && !ctx.narrow) return { regions: [thirds[0], thirds[2]], merges: [thirds[1]] };
+  if (!count && ctx.narrow) return { regions: [0, height - 204].flatMap((y) => row(1, y, 204, 0)), merges: [] };
+  const top = !ctx.simple ? (ctx.narrow ? 160 : 108) : { 0: height, 1: 180, 3: 1 }[count];
+  const pitch = (height + 4 - top) / count;
+  const merges = ctx.narrow ? [0, 1, 2].flatMap((i) => row(1, top + i * pitch, pitch - 5, 0)) : row(3, top, height - top - 1, 14);
+  return { regions: top > 1 ? row(2, 0, top - 12, 24) : [], merges };
 }
 
 export const picture = {
   actions,
-
-  height(width, view, ctx) {
-    const { top, height, notes, notesTop } = layoutOf(width, view, ctx);
-    return ctx.simple ? top + height + 2 : notesTop + 16 * notes.length - 10;
-  },
+  height: (width, view, ctx) => sceneHeight(ctx) + (ctx.simple ? 0 : (ctx.narrow ? 68 : 42) + 16 * notesOf(width, view, ctx).length),
+  // The strategy in question goes first.
+  prepare: (view, ctx) => view.guide.sort((a, b) => (b.merge === askedMerge(ctx)) - (a.merge === askedMerge(ctx))),
 
   draw(view, ctx) {
-    const { svg, width } = ctx;
-    const layout = layoutOf(width, view, ctx);
-    const cut = view.picture.cut && !(view.connected && (ctx.simple ? ctx.step?.cards : ctx.revealed));
-    marks(svg, "regions", view.regions, ({ name }) => name, (g, region, i) => drawRegion(g, region, i, layout, ctx));
-    const link = `M${width / 2 - layout.gap} ${layout.region / 2}h${2 * layout.gap}`;
-    mark(svg, "path", "barrier", { d: cut ? zigzag([{ x: width / 2, y: 26 }, { x: width / 2, y: layout.region - 8 }]) : link, class: cut ? "fl-barrier" : "fl-cm-link" });
-    mark(svg, "text", "link", { x: width / 2, y: cut ? 15 : 56, class: `fl-cm-text ${cut ? "fl-wrong" : "fl-good"}` }, layout.roomy ? ctx.words[cut ? "no_link" : "linked"] : "");
-    const inset = (width - 28) / 6;
-    mark(svg, "path", "fork", { d: `M${inset} ${layout.region + 2}V${layout.top - 14}H${ctx.narrow ? 1 : inset}H${width - inset}V${layout.region + 2}`, class: "fl-cm-way" });
-    marks(svg, "cards", layout.cards, ({ merge }) => merge, (g, card, i) => drawStrategy(g, card, i, layout, ctx));
-    drawVersions(view, ctx, layout.top + layout.height + 8);
-    marks(svg, "notes", layout.notes, (_text, i) => i, (g, text, i) => mark(g, "text", "line", { y: layout.notesTop + 16 * i, class: "fl-answer" }, text));
+    const { svg, width, step, narrow } = ctx;
+    const merge = !step?.final && step?.merge;
+    const cards = (selected(view, ctx)?.cards ?? view.results).filter((one) => !ctx.simple || (step?.final && view.connected) || one.merge === merge);
+    const { regions, merges } = layoutOf(cards.length, ctx);
+    const cut = view.picture.cut && !(view.connected && (ctx.simple ? step : ctx.revealed));
+    marks(svg, "regions", regions, (_box, i) => i, (g, box, i) => drawRegion(g, view.regions[i], box, merge, ctx));
+    mark(svg, "path", "barrier", { d: cut ? zigzag(regions[1].y ? [130, width].map((x) => ({ x, y: ctx.height / 2 })) : [0.2, 0.9].map((share) => ({ x: width / 2, y: share * regions[0].height }))) : "", class: "fl-barrier" });
+    mark(svg, "text", "link", { x: narrow ? 62 : width / 2, y: narrow ? ctx.height / 2 + 4 : 44, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && ctx.simple ? ctx.words.no_link : "");
+    marks(svg, "cards", cards, (one) => one.merge, (g, card, i) => drawStrategy(g, card, merges[i], ctx));
+    marks(svg, "inputs", merge ? view.regions : [], ({ name }) => name, (g, { name }, i) => {
+      const place = narrow ? `translate(${regions[i].x + regions[i].width / 2} 168) rotate(90) scale(0.5)` : `translate(${merges[0].x + i * merges[0].width + (2 * i - 1) * 24} 160) rotate(${180 * i})`;
+      const discarded = merge === "lww" && (view.picture.after[0]?.winner ?? name) !== name;
+      mark(g, "path", "arrow", { d: discarded ? SHAPES.cross(0, 0, 10) : "M-18 0h36m-10 -10l10 10l-10 10", transform: place, class: discarded ? "fl-barrier" : `fl-cm-way fl-cm-${name}` });
+    });
+    drawVersions(view, ctx, sceneHeight(ctx) + 8);
+    marks(svg, "notes", notesOf(width, view, ctx), (_text, i) => i, (g, text, i) => mark(g, "text", "line", { y: sceneHeight(ctx) + (narrow ? 78 : 52) + 16 * i, class: "fl-answer" }, text));
   },
 
   restart(ctx) {

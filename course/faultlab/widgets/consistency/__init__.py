@@ -159,7 +159,7 @@ def _verdict_text(editor: Editor, model: str) -> str:
 
 def _check_text(editor: Editor, model: str) -> str:
     if model == "sequential" and editor.verdicts[model].ok:
-        return _("Sequential consistency may slide one client's operations past another's until every read fits.")
+        return _("Sequential consistency may reorder different clients' operations so every read fits.")
     if model == "linearizable":
         return _("Under linearizability, an operation that has finished comes before any that starts later.")
     return _verdict_text(editor, model)
@@ -223,8 +223,8 @@ class HistoryPanel(Panel):
                 "own": _("{name}'s operation"),
                 "key": _("Data item"),
                 "replica": _("Replica {name}"),
-                "missing": _("Not here yet"),
                 "late": _("Slow copy"),
+                "broken": _("{name} is violated"),
                 "signs": self._words()["signs"][3:],
             },
             plain=True,
@@ -295,11 +295,10 @@ class HistoryPanel(Panel):
             "write": _("Write"),
             "read": _("Read"),
             "promises": {name: _(text) for name, text in (PROMISES | _DEFINITIONS).items()},
-            "time": _("Real time →"),
-            "fits": _("In this order, every read fits"),
-            "fails": [_("This read misses a write"), _("This read doesn't fit")],
+            "time": _("Real time"),
+            "order": _("Possible order"),
             "allows": {OK: _("Allows it"), VIOLATED: _("Forbids it")},
-            "finished": _("Write finished"),
+            "finished": _("Now {key} = {value}").replace(" = ", "\u00a0=\u00a0"),
             "missed": _("empty"),
             "key": _("Register"),
             "value": _("Value"),

@@ -1,12 +1,10 @@
 // A history as bars that are dragged, and below it the map of the models with the verdict of each. With `spec.plain` the clients are
 // people, and below stand the four promises to one of them.
 
-import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
+import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
-const OPENING = { top: 48, lane: 48, bar: 40 };
 const REASON_Y = 204;
 const MAP = { top: 234, row: 42, box: 28, frame: 19, guarantee: 36, height: 464 };
 // Where a model stands on the map: the middle of its box as a share of the width, and its row. Stronger is higher.
@@ -17,7 +15,8 @@ const STANDS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const STORY = { screen: 134, lanes: [200, 310] };
+const STORY = { screen: 176, replicas: 276, height: 384 };
+const BUBBLE = "M-16 -15h32q6 0 6 6v15q0 6 -6 6h-20l-9 8v-8h-3q-6 0 -6 -6v-15q0 -6 6 -6z";
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
 // ---- what can be done: the browser alone knows which operation is chosen, and which model is looked at
@@ -123,45 +122,51 @@ function drawHistory(parent, view, ctx) {
 
 // ---- a user's story: each request is a screen, served by one of two replicas. The first write is slow to reach the second.
 
-function drawScreen(g, { client, verb, noun, value }, i, { ctx, x, width }) {
-  const size = width > 130 ? "fl-big" : "fl-strong";
-  setAttributes(g, { transform: `translate(${x(i)} 1)` });
-  mark(g, "rect", "card", { x: -width / 2, width, height: STORY.screen, rx: 12, class: "fl-card" });
-  drawShape(mark(g, "g", "user", { transform: "translate(0 38)" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 28);
-  const lines = width > 200 ? [`${i + 1}. ${nameOf(ctx, client)}`, `${verb} ${noun}`] : [`${i + 1}. ${nameOf(ctx, client)}`, verb, noun];
-  marks(g, "lines", lines, String, (row, text, k) => mark(row, "text", "line", { y: 100 + (k - (lines.length - 1) / 2) * 19, class: `${size}${k && !value && ctx.revealed ? " fl-wrong" : ""}` }, text));
+// What a user wrote, in the hue of its data item.
+function drawPost(parent, key, { x, y, size = 1, missing = false }) {
+  mark(parent, "path", "post", { d: BUBBLE + (missing ? "" : "M-12 -6h24M-12 2h15"), style: `translate: ${x}px ${y}px; scale: ${size}`, class: `fl-history-post fl-hue-${key === "x" ? 1 : 3}`, "data-missing": missing });
 }
 
-// A replica's lane turns blue when it gets the first write.
-function drawReplicas(g, { operations, guide, models }, { ctx, x }) {
-  const { words, step } = ctx;
-  const [upper, lower] = STORY.lanes;
-  const missed = guide.findIndex(({ key }) => key);
-  mark(g, "path", "empty", { d: `M${x(0)} ${lower}H${ctx.width - 4}`, class: "fl-history-lane" });
-  mark(g, "path", "stored", { d: `M${x(0)} ${upper}H${ctx.width - 4}M${x(missed + 0.36)} ${lower}H${ctx.width - 4}`, class: "fl-history-lane fl-hue-1" });
-  mark(g, "text", "late", { x: Math.max(100, x(0.3 * missed + 0.2) - ctx.narrow * 14), y: lower - 40, class: "fl-node-title fl-arrow-copy" }, words.late);
-  marks(g, "requests", operations.slice(0, step.at + 1), (_one, i) => i, (row, { kind, key, value }, i) => {
-    const y = STORY.lanes[guide[i].replica - 1];
-    const ends = [STORY.screen + 8, y - (i ? 15 : 28)];
-    const [from, to, back] = kind === "write" ? [...ends, -7] : [...ends.toReversed(), 7];
-    const arrival = x(i ? i + 0.7 : missed + 0.36);
-    setAttributes(row, { class: `fl-hue-${value ? ctx.view.keys.indexOf(key) + 1 : "failed"}` });
-    mark(row, "path", "copy", { d: kind === "write" ? `M${x(i)} ${y}C${x(i) + 60} ${y + 50} ${arrival} ${y + 20} ${arrival} ${lower - 8}` : "", class: "fl-history-dashed", "marker-end": arrowHead(ctx, i ? "plain" : "copy") });
-    mark(row, "path", "arrow", { d: `M${x(i)} ${from}V${to}m-7 ${back}l7 ${-back}l7 ${back}`, class: "fl-history-link" });
-    mark(row, "circle", "dot", { cx: x(i), cy: y, r: 9, class: "fl-history-link", style: "fill: var(--fl-card)" });
+function drawScreen(g, { client, key, verb, noun, value }, i, { ctx, x, width, active }) {
+  const size = width > 130 ? "fl-big" : "fl-strong";
+  setAttributes(g, { transform: `translate(${x(i)} 1)`, class: `fl-hue-${hueOf(client, ctx)}`, "data-idle": Boolean(ctx.step) && !active.includes(i) });
+  mark(g, "rect", "card", { x: -width / 2, width, height: STORY.screen, rx: 12, class: "fl-card" });
+  mark(g, "path", "bar", { d: `M${-width / 2} 36v-24q0 -12 12 -12h${width - 24}q12 0 12 12v24z`, class: "fl-history-tint" });
+  drawShape(mark(g, "g", "user", { transform: `translate(${22 - width / 2} 19)`, display: width < 130 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 14);
+  mark(g, "text", "name", { y: 23, class: size }, `${i + 1}. ${nameOf(ctx, client)}`);
+  drawPost(g, key, { x: 0, y: 82, size: Math.min(2, width / 60), missing: !value });
+  marks(g, "lines", width > 200 ? [`${verb} ${noun}`] : [verb, noun], String, (row, text, k) =>
+    mark(row, "text", "line", { y: (width > 200 ? 152 : 143) + k * 18, class: `${size}${!value && active.includes(i) ? " fl-wrong" : ""}` }, text));
+}
+
+function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
+  const { words, step, width } = ctx;
+  const [y, places] = [STORY.replicas, [Math.max(50, x(0)), width - Math.max(50, x(0))]];
+  const written = operations.slice(0, step.at + 1).filter(({ kind }) => kind === "write").map(({ key }) => key);
+  mark(g, "path", "copy", { d: `M${places[0] + 52} ${y}H${places[1] - 52}`, class: "fl-history-dashed fl-hue-0", "marker-end": arrowHead(ctx, "plain") });
+  drawPost(g, "x", { x: width * (0.43 + 0.14 * step.at / guide.length), y });
+  mark(g, "text", "late", { x: width / 2, y: y + 42, class: "fl-big" }, words.late);
+  marks(g, "requests", active, String, (row, i) => {
+    const ends = [[x(i), STORY.screen + 6], [places[guide[i].replica - 1], y - 50]];
+    const [[x1, y1], [x2, y2], back] = operations[i].kind === "write" ? [...ends, -7] : [...ends.toReversed(), 7];
+    mark(row, "path", "arrow", { d: `M${x1} ${y1}V${(y1 + y2) / 2}H${x2}V${y2}m-7 ${back}l7 ${-back}l7 ${back}`, class: `fl-history-link fl-hue-${operations[i].value ? 0 : "failed"}` });
   });
-  marks(g, "replicas", STORY.lanes, String, (row, y, i) => {
-    drawShape(mark(row, "g", "store", { transform: `translate(${x(0)} ${y})` }), { shape: "database", hue: 1 - i, lead: !i }, 21);
-    mark(row, "text", "name", { x: Math.max(40, x(0) - (ctx.narrow ? 10 : 0)), y: y + 40, class: "fl-node-title" }, ctx.say(words.replica, { name: i + 1 }));
+  marks(g, "replicas", places, (_x, i) => i, (row, at, i) => {
+    setAttributes(row, { transform: `translate(${at} ${y})` });
+    drawShape(row, { shape: "database" }, 44);
+    marks(row, "posts", written, String, (one, key, k) => drawPost(one, key, { x: (k - (written.length - 1) / 2) * 40, y: 10, size: 1.6 - 0.4 * written.length, missing: i > 0 && key === "x" }));
+    mark(row, "text", "name", { y: 65, class: "fl-big" }, ctx.say(words.replica, { name: i + 1 }));
   });
   const broken = step.final && Object.keys(models).find((name) => models[name].status === "violated");
-  const says = broken ? `${SIGN.violated} ${words.names[broken]}` : (step.key || step.final) && words.missing;
-  callout(ctx, g, "says", says, { x: x(missed), y: lower + 14, side: "below", tone: "failed", width: 2 * (x(missed) - x(0) - 32) });
+  mark(g, "text", "verdict", { x: width / 2, y: y + 96, class: "fl-huge fl-wrong" }, broken ? (ctx.narrow ? `${SIGN.violated} ${words.names[broken]}` : ctx.say(words.broken, { name: words.names[broken] })) : "");
 }
 
+// The last step shows the first write together with the read that missed it.
 function drawStory(g, view, ctx) {
-  const pitch = (ctx.width + 6) / view.operations.length;
-  const scene = { ctx, width: pitch - 8, x: (i) => round((i + 0.5) * pitch - 3) };
+  const gap = ctx.narrow ? 4 : 16;
+  const pitch = (ctx.width - 2 + gap) / view.operations.length;
+  const active = ctx.step?.final ? [0, view.guide.findIndex(({ key }) => key)] : [ctx.step?.at];
+  const scene = { ctx, active, width: pitch - gap, x: (i) => round((i + 0.5) * pitch + 1 - gap / 2) };
   setAttributes(g, { "text-anchor": "middle" });
   marks(g, "screens", view.operations, (_one, i) => i, (row, one, i) => drawScreen(row, one, i, scene));
   marks(g, "replicas", ctx.step ? ["both"] : [], String, (row) => drawReplicas(row, view, scene));
@@ -243,73 +248,76 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-function cardsOf(width, view, ctx) {
-  const lanes = clientsOf(view, ctx).length;
-  if (isStory(view, ctx)) return { top: STORY.screen + 24, columns: 1, height: 56 };
-  if (ctx.spec.plain) return { top: REASON_Y + 40, columns: 1, height: 52 };
-  return { top: 1, columns: lanes > 2 && width > 700 ? 2 : 1, height: OPENING.top + lanes * OPENING.lane + 46 };
-}
-
-// An operation in its client's color, spelled out if there is room.
-function drawRequest(g, { client, kind, key, value, text }, ctx, { width, blamed }) {
-  const spelled = [ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
+// An operation in its client's color, spelled out if there is room. `place` is its number in the order that a model found.
+function drawRequest(g, { client, kind, key, value, text }, ctx, { width, height, place, blamed }) {
+  const spelled = [`${place ? `${place}. ` : ""}${ctx.words[kind]}`, `${key} ${value ? `= ${value}` : ctx.words.missed}`];
   const lines = spelled.every((one) => widthOf(one, 600) < width - 4) ? spelled : [client, text];
+  const looks = width > 125 && height > 60 ? ["fl-big", "fl-huge"] : ["fl-strong", width > 80 ? "fl-big" : "fl-strong"];
   setAttributes(g, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed || kind === "write" });
-  mark(g, "rect", "box", { x: -width / 2, width, height: OPENING.bar, rx: 6, class: "fl-node-shape" });
-  lines.forEach((one, i) => mark(g, "text", i, { y: 16 + 17 * i, class: i && width > 80 ? "fl-big" : "fl-strong" }, widthOf(one, 600) < width ? one : ""));
+  mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: 10, class: "fl-node-shape" });
+  mark(g, "path", "cross", { d: blamed ? SHAPES.cross(-width / 2 - 11, 0, 5) : "", class: "fl-node-cross" });
+  lines.forEach((one, i) => mark(g, "text", i, { y: 5 + (i - 0.48) * height * 0.42, class: looks[i] }, widthOf(one, 600) < width ? one : ""));
 }
 
-// The history as one model sees it. Once checked, the operations slide into the order that it found, or show where it fails.
-function drawAttempt(g, name, checked, { view, ctx, width }) {
-  const model = checked ? view.models[name] : { order: [], operations: [] };
+// The history as the model `name` sees it: the operations slide into the order that it found, or show where it fails.
+function drawAttempt(g, name, { view, ctx, width, top, bottom }) {
+  const { order, operations } = view.models[name] ?? { order: [], operations: [] };
   const clients = clientsOf(view, ctx);
   const end = Math.max(...view.operations.map(({ to }) => to));
-  const x = scale(0, end, ctx.narrow ? 30 : 70, width - 12);
-  const yOf = (client) => OPENING.top + clients.indexOf(client) * OPENING.lane;
-  const bottom = yOf(clients.at(-1)) + OPENING.bar;
-  const culprit = model.operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from).findLast(({ kind }) => kind === "read");
-  marks(g, "lanes", clients, String, (lane, client) => {
-    mark(lane, "rect", "track", { x: x(0), y: yOf(client), width: x(end) - x(0), height: OPENING.bar, rx: 6, class: "fl-history-track" });
-    drawShape(mark(lane, "g", "user", { transform: `translate(28 ${yOf(client) + 21})`, display: ctx.narrow && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 18);
-    mark(lane, "text", "name", { x: x(0) - 20, y: yOf(client) + 26, class: "fl-big" }, client);
+  const x = scale(0, end, width < 600 ? 32 : 84, width - 20);
+  const lane = (bottom - top) / clients.length;
+  const height = Math.min(width < 600 ? 50 : 68, lane - 8);
+  const yOf = (client) => top + (clients.indexOf(client) + 0.5) * lane;
+  const spanOf = (one) => (order.length ? [0.07, 0.93].map((side) => (order.indexOf(view.operations.indexOf(one)) + side) * end / order.length) : [one.from, one.to]).map(x);
+  const culprit = operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from).findLast(({ kind }) => kind === "read");
+  // In a single order with only one write, every later read must return its value.
+  const writes = view.operations.filter(({ kind }) => kind === "write");
+  marks(g, "after", writes.length === 1 && (order.length || name === "linearizable") ? writes : [], () => "write", (zone, write) => {
+    const left = spanOf(write)[1] + 4;
+    mark(zone, "rect", "zone", { x: left, y: top, width: width - 8 - left, height: bottom - top, class: `fl-history-tint fl-hue-${hueOf(write.client, ctx)}` });
+    const fits = write.to === endOf(write.client, view.operations) && left < width - 100;
+    paragraph(zone, "label", fits && ctx.say(ctx.words.finished, write), { x: left + 8, y: yOf(write.client) + 5, width: (width - left - 20) * 0.8, className: "fl-strong fl-big" });
   });
-  const finished = view.operations.filter(({ kind, key, to }) => name === "linearizable" && kind === "write" && key === culprit?.key && to < culprit.from);
-  marks(g, "finished", finished.slice(-1), () => "write", (row, { client, to }) => {
-    mark(row, "path", "line", { d: `M${x(to) + 1} ${OPENING.top - 3}V${bottom + 4}`, class: "fl-history-dashed fl-hue-0" });
-    mark(row, "text", "label", { x: x(to) + 10, y: yOf(client) + 25, class: "fl-node-title" }, to === endOf(client, view.operations) && x(to) < width - 160 ? ctx.words.finished : "");
+  marks(g, "lanes", clients, String, (row, client) => {
+    drawShape(mark(row, "g", "user", { transform: `translate(30 ${yOf(client)})`, display: width < 600 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 32);
+    mark(row, "text", "name", { x: x(0) - 22, y: yOf(client) + 5, class: "fl-big" }, client);
   });
   marks(g, "requests", view.operations, (_one, i) => i, (row, one, i) => {
-    const [from, to] = model.order.length ? [0.02, 0.98].map((side) => (model.order.indexOf(i) + side) * end / model.order.length) : [one.from, one.to];
-    setAttributes(row, { style: `translate: ${round(x((from + to) / 2))}px ${yOf(one.client)}px` });
-    drawRequest(row, one, ctx, { width: round(x(Math.min(to - from, one.to - one.from)) - x(0)), blamed: one === culprit });
+    const [from, to] = spanOf(one);
+    setAttributes(row, { style: `translate: ${round((from + to) / 2)}px ${yOf(one.client)}px` });
+    drawRequest(row, one, ctx, { width: round(to - from + 8), height, place: order.indexOf(i) + 1, blamed: one === culprit });
   });
-  // A callout under an upper lane would cover the next one.
-  const fails = culprit?.client === clients.at(-1) && ctx.words.fails[Math.sign(culprit.value)];
-  const says = model.order.length ? ctx.words.fits : fails;
-  mark(g, "text", "time", { x: x(end), y: bottom + 26, "text-anchor": "end", class: "fl-node-title fl-soft" }, says ? "" : ctx.words.time);
-  callout({ width: width - 8, narrow: ctx.narrow }, g, "says", says, { x: fails ? x((culprit.from + culprit.to) / 2) : width / 2, y: bottom + 2, side: "below", tone: fails ? "failed" : "ok" });
+  mark(g, "path", "axis", { d: `M${x(0)} ${bottom}H${width - 8}m-7 -6l7 6l-7 6`, class: "fl-history-link fl-hue-0" });
+  mark(g, "text", "time", { x: x(end) - 4, y: bottom + 21, "text-anchor": "end", class: "fl-big fl-soft" }, order.length ? ctx.words.order : ctx.words.time);
 }
 
-function drawVerdicts(names, view, ctx) {
-  const { words, spec: { plain } } = ctx;
-  const { top, columns, height } = cardsOf(ctx.width, view, ctx);
-  const width = (ctx.width + 10) / columns - 12;
-  marks(ctx.svg, "verdicts", names, (name) => name, (g, name, i) => {
-    const { status } = view.models[name];
-    const result = isJudged(ctx) ? (!plain && words.allows[status]) || words.status[status] : "";
-    const wide = width > 740;
-    const y = wide ? 29 : 20;
-    setAttributes(g, { transform: `translate(${1 + (i % columns) * (width + 12)} ${top + Math.floor(i / columns) * height})` });
-    mark(g, "rect", "box", { width, height: height - 8, rx: 12, class: "fl-card" });
-    mark(g, "text", "name", { x: 14, y, class: wide ? "fl-big" : "fl-strong" }, words.names[name]);
-    const beside = { x: 34 + Math.max(...names.map((one) => widthOf(words.names[one], 600, 15))), y, style: "font-size: 14px" };
-    mark(g, "text", "text", wide ? beside : { x: 14, y: y + 17, style: null }, words.promises[name]);
-    const taken = wide ? beside.x + widthOf(words.promises[name], 400, 14) : widthOf(words.names[name], 600);
-    const verdict = taken + widthOf(result, 600, 13) < width - 52 ? result : "";
-    mark(g, "text", "result", { x: width - 12, y, "text-anchor": "end", class: `fl-node-title ${status === "ok" ? "fl-good" : "fl-wrong"}` }, result && `${SIGN[status]} ${verdict}`);
-    makePressable(g, "fl-press fl-told", `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
-    if (!plain) drawAttempt(g, name, isJudged(ctx) || i < ctx.step?.checked, { view, ctx, width });
+// One model at a time, and at the end, both side by side.
+function drawAttempts(parent, view, ctx) {
+  const names = ctx.step?.final ? modelsOf(view, ctx) : [ctx.step?.name];
+  const [width, height] = ctx.narrow ? [ctx.width, (ctx.height + 8) / names.length - 8] : [(ctx.width + 14) / names.length - 14, ctx.height];
+  marks(parent, "models", names, (_name, i) => `${i} of ${names.length}`, (g, name, i) => {
+    const status = view.models[name]?.status;
+    setAttributes(g, { transform: ctx.narrow ? `translate(0 ${i * (height + 8)})` : `translate(${i * (width + 14)} 0)` });
+    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card", display: names.length < 2 && "none" });
+    mark(g, "text", "name", { x: 12, y: 24, class: width < 360 ? "fl-node-title" : "fl-big" }, ctx.words.names[name] ?? "");
+    mark(g, "text", "verdict", { x: 12, y: ctx.narrow ? 48 : 58, class: `fl-huge ${status === "ok" ? "fl-good" : "fl-wrong"}` }, status ? `${SIGN[status]} ${ctx.words.allows[status] ?? ctx.words.status[status]}` : "");
+    drawAttempt(g, name, { view, ctx, width, top: name ? 48 + height / 12 : 0, bottom: height - (name ? 30 : 124) });
   });
+}
+
+// What each model promises, listed at the bottom of the picture.
+function drawPromise(g, name, rowsBelow, view, ctx) {
+  const { words, width } = ctx;
+  const { status } = view.models[name];
+  const result = isJudged(ctx) ? words.status[status] : "";
+  const wide = width > 740;
+  setAttributes(g, { transform: `translate(0 ${ctx.height - (rowsBelow + 1) * 46})` });
+  mark(g, "rect", "target", { width, height: 44, fill: "transparent" });
+  mark(g, "line", "rule", { x2: width, class: "fl-wire" });
+  mark(g, "text", "name", { x: 4, y: wide ? 28 : 19, class: wide ? "fl-big" : "fl-strong" }, words.names[name]);
+  mark(g, "text", "text", wide ? { x: 320, y: 28, style: "font-size: 15px" } : { x: 4, y: 36, style: null }, words.promises[name]);
+  mark(g, "text", "result", { x: width - 4, y: 19, "text-anchor": "end", class: `fl-strong ${status === "ok" ? "fl-good" : "fl-wrong"}` }, result && `${SIGN[status]} ${result}`);
+  makePressable(g, "fl-press fl-told", `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
 }
 
 // The arrows from a model to what it implies by itself, not only through another one. One that implies all session guarantees
@@ -327,20 +335,22 @@ function arrowsFrom(strong, weaker, view, width) {
 
 export const picture = {
   height(width, view, ctx) {
-    const { top, columns, height } = cardsOf(width, view, ctx);
-    if (ctx.simple || ctx.spec.plain) return top + modelsOf(view, ctx).length / columns * height;
+    if (ctx.spec.plain) return isStory(view, ctx) ? STORY.height : MAP.height - 20;
+    if (ctx.simple) return ctx.narrow ? 290 + 64 * Math.max(2, clientsOf(view, ctx).length) : 350;
     if (!ctx.narrow) return MAP.height;
     return ctx.revealed ? NARROW.height + reasonHeight(width, view) : NARROW.covered;
   },
   actions,
   prepare(view, ctx) {
-    if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ name, text: view.checks[name], checked: i + 1, key: i === 0 }));
+    if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ name, text: view.checks[name], key: i === 0 }));
   },
 
   draw(view, ctx) {
-    marks(ctx.svg, "scene", ctx.simple && !ctx.spec.plain ? [] : [isStory(view, ctx)], String, (g, story) => (story ? drawStory : drawHistory)(g, view, ctx));
+    const opening = ctx.simple && !ctx.spec.plain ? drawAttempts : isStory(view, ctx) && drawStory;
+    marks(ctx.svg, "scene", [opening || drawHistory], ({ name }) => name, (g, drawScene) => drawScene(g, view, ctx));
     const listed = ctx.simple || ctx.spec.plain;
-    drawVerdicts(listed && !(isStory(view, ctx) && ctx.step) ? modelsOf(view, ctx) : [], view, ctx);
+    const names = listed && !(opening && ctx.step) ? modelsOf(view, ctx) : [];
+    marks(ctx.svg, "promises", names, String, (g, name, i) => drawPromise(g, name, names.length - 1 - i, view, ctx));
     drawReason(view, ctx);
     marks(ctx.svg, "map", listed ? [] : ["map"], String, (parent) => {
       drawMap(parent, view, ctx);

@@ -508,9 +508,9 @@ class CrdtPanel(StepsPanel):
             "copy": _("Extra copy"),
             "origin": _("From {name}"),
             "local": _("Its own"),
-            "twice": _("The same likes, counted again"),
-            "safe": _("Safe merge: one count per replica"),
-            "safe_sum": _("max({a}, {a}) from A + {b} from B"),
+            "again": _("Again"),
+            "merges": [_("Add the totals"), _("Take the max per replica")],
+            "counted": [_("Counted twice"), _("Counted once")],
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
@@ -549,6 +549,7 @@ class CrdtPanel(StepsPanel):
             "lattice": lattice_of(run),
             "sizes": sizes,
             "opening": opening,
+            "reading": _(RULES[kind]) if opening else None,
             "guide": [one | {"since": opening, "skip_ms": 0} for one in _steps(run) if one["at"] > opening],
             "answers": answers(run, sizes),
             "numbers": numbers(run, after, sizes),
@@ -575,7 +576,7 @@ def _steps(run: Run) -> list[Step]:
             merge = step["merges"][0]
             values = {name: value_text(run.kind, run.states[merge[name]]) for name in ("before", "sent", "after")}
             texts[i] = _("{to} has {before}, merges in {sent}, and gets {after}.", to=merge["to"], **values)
-            says = _("Nothing new") if merge["before"] == merge["after"] else _("Treated as new")
+            says = _("Nothing new") if merge["before"] == merge["after"] else _("Merged in")
             callouts[i + 1] = {"says": says, "replica": merge["to"]}
     pauses = [*callouts, *(message.sent for message in run.messages)]
     return [one | callouts.get(one["at"], {}) for one in _captions(texts, pauses)]
@@ -629,7 +630,7 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
     values = run.values
     shown = _("The final values are {values}.", values=_values_text(run))
     if any(merge["again"] for merge in run.merges):
-        duplicates = _("A bare total doesn't say whose likes it includes, so B can't spot the duplicate.")
+        duplicates = _("B stores only the total, not where each like came from, so it can't spot the duplicate.")
     else:
         duplicates = _("The merge is idempotent, so a duplicate message has no effect.")
     inside = {_shows(run.states[run.at[name]].value, "x") for name in NAMES}

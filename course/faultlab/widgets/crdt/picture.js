@@ -5,7 +5,7 @@ import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, clamp, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
-const SCENE = { card: 204, network: 284, bottom: 320, gap: 14 };
+const SCENE = { card: 214, network: 290, bottom: 324, gap: 14 };
 const HEART = "M0 10C-17 -2 -8 -16 0 -6C8 -16 17 -2 0 10z";
 const STRIPS = { pitch: 180, height: 110 };
 const HEIGHT = 372;
@@ -83,48 +83,47 @@ function sceneOf(view, ctx) {
   return { view, ctx, time, now: Math.floor(time), names, width, portOf, leftOf: (name) => 1 + names.indexOf(name) * (width + SCENE.gap) };
 }
 
-const drawHeart = (g, x, y, size, hue) => mark(g, "path", "heart", { d: HEART, transform: `translate(${round(x)} ${y}) scale(${round(size / 26)})`, class: `fl-crdt-like${hue ? ` fl-hue-${hue}` : ""}` });
-
 // Likes that don't fit in `width` are written as a number.
 function drawLikes(g, count, { x, width, pitch }) {
   const fits = count > 0 && count * pitch <= width;
-  marks(g, "hearts", Array.from({ length: fits ? count : 0 }), (_like, k) => k, (like, _like, k) => drawHeart(like, x + (k + 0.5) * pitch, 0, pitch));
+  marks(g, "hearts", Array.from({ length: fits ? count : 0 }), (_like, k) => k, (like, _like, k) =>
+    mark(like, "path", "heart", { d: HEART, transform: `translate(${round(x + (k + 0.5) * pitch)} 0) scale(${round(pitch / 26)})`, class: "fl-crdt-like" }));
   mark(g, "text", "count", { x: x + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, fits ? "" : fitting(String(count), width * 0.8, 600));
 }
 
-function drawReplica(g, name, i, { view, ctx, now, width, leftOf }) {
+// With `compares`, both cards show B: as it merged by adding, and as a safe merge would have left it.
+function drawReplica(g, place, { view, ctx, now, width, leftOf, compares }) {
   const { words, say } = ctx;
+  const [name, safe] = compares ? ["B", place === "B"] : [place, false];
+  const i = view.names.indexOf(name);
   const { value, detail } = view.lattice.nodes[view.frames[now].at[i]];
   const likes = view.likes?.[now][i] ?? {};
   const excess = view.likes ? value - Object.values(likes).reduce((sum, count) => sum + count) : 0;
-  const [roomy, wrong] = [width > 240, Boolean(excess && ctx.step?.final)];
+  const [roomy, tone] = [width > 240, safe ? "fl-good" : "fl-wrong"];
   const pad = roomy ? 20 : 8;
-  const card = mark(g, "g", "card", { transform: `translate(${round(leftOf(name))} 1)`, "data-abridged": true });
-  mark(card, "rect", "box", { width, height: SCENE.card, rx: 12, class: "fl-card" });
+  const card = mark(g, "g", "card", { transform: `translate(${round(leftOf(place))} 1)`, "data-abridged": true });
+  mark(card, "rect", "box", { width, height: compares ? SCENE.bottom - 2 : SCENE.card, rx: 12, class: "fl-card" });
   mark(card, "title", "stored", {}, `${name}: ${value} (${detail})`);
   drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1, lead: true }, 20);
   mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 300 ? say(words.at, { name }) : "");
   const size = widthOf(value, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
-  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value${wrong ? " fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
-  // A bare total is one pile, with no record of where its likes came from.
-  const piled = view.likes && ctx.params.kind === "SummedCounter";
-  const [columns, pitch] = width > 380 ? [8, 44] : [4, Math.min(40, width / 4.6)];
-  marks(card, "pile", Array.from({ length: piled && value <= 12 ? value : 0 }), (_like, k) => k, (like, _like, k) =>
-    drawHeart(like, width / 2 + (k % columns - (Math.min(columns, value) - 1) / 2) * pitch, 128 + (Math.floor(k / columns) - (Math.ceil(value / columns) - 1) / 2) * pitch, pitch, wrong && k >= value - excess ? "failed" : i + 1));
+  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value ${excess ? tone : ""}` }, fitting(safe ? String(value - excess) : value, (width - 56) * 0.8, 600));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
-  const rows = origins.filter(([, count]) => count && !piled);
+  const rows = [...origins, [words.again, excess, safe ? "0 fl-crdt-ignored" : "failed"]].filter(([, count]) => count);
   marks(card, "likes", rows, ([label]) => label, (row, [label, count, hue], k) => {
-    setAttributes(row, { transform: `translate(${pad} ${135 + (k - (rows.length - 1) / 2) * 41})`, class: `fl-hue-${hue}` });
-    mark(row, "text", "origin", { y: 5, class: roomy ? "fl-big" : "fl-strong" }, label);
-    drawLikes(row, count, roomy ? { x: 84, width: width - 110, pitch: 40 } : { x: 52, width: width - 62, pitch: Math.max(18, Math.floor((width - 62) / 5.2)) });
+    setAttributes(row, { transform: `translate(${pad} ${(roomy ? 136 : 144) + (k - (rows.length - 1) / 2) * Math.min(46, 138 / rows.length)})`, class: `fl-hue-${hue}` });
+    mark(row, "text", "origin", { y: roomy ? 5 : -16, class: roomy ? "fl-big" : "fl-strong" }, label);
+    drawLikes(row, count, roomy ? { x: 84, width: width - 110, pitch: Math.min(48, (width - 112) / 5) } : { x: 0, width: width - 14, pitch: Math.min(28, (width - 16) / 5) });
   });
   const parts = view.parts.length > 1 ? detail.replace(/^\+ /, "").split(/, [−†] |; /) : [detail];
   marks(card, "parts", view.likes ? [] : view.parts, String, (row, label, k) => {
     mark(row, "text", "label", { x: pad, y: 88 + k * 60, class: "fl-soft" }, label);
     clipped(row, "text", parts[k], { x: pad, y: 107 + k * 60, width: (width - 2 * pad) * (roomy ? 0.8 : 1), count: 2, className: roomy ? "fl-strong fl-big" : "fl-strong" });
   });
-  const says = ctx.arrived && ctx.step?.replica === name && (wrong ? words.twice : (view.likes || !ctx.step.final) && ctx.step.says);
-  callout(ctx, g, "says", says, { x: leftOf(name) + width / (roomy ? 2 : 4), y: SCENE.card + 3, side: "below", tone: wrong ? "failed" : "plain" });
+  paragraph(card, "rule", compares && words.merges[Number(safe)], { x: pad, y: 250, width: (width - 2 * pad) * 0.8, className: "fl-strong fl-big" });
+  mark(card, "text", "verdict", { x: pad, y: 292, class: `${width > 340 ? "fl-huge" : "fl-strong"} ${tone}` }, compares ? words.counted[Number(safe)] : "");
+  const says = ctx.arrived && !compares && ctx.step?.replica === name && (view.likes || !ctx.step.final) && (excess ? words.counted[0] : ctx.step.says);
+  callout(ctx, g, "says", says, { x: leftOf(name) + width / (roomy ? 2 : 4), y: SCENE.card + 3, side: "below", tone: excess ? "failed" : "plain" });
 }
 
 // A message leaves its sender, waits in the network, and goes on to its receiver. In a plain run, it leaves an outline behind.
@@ -144,16 +143,6 @@ function drawMessages(stage, { view, ctx, time, portOf }) {
     const room = value > 0 ? Math.min(width, value * heart) : width;
     drawLikes(mark(letter, "g", "likes", { transform: "translate(0 12)" }), value, { x: -room / 2, width: room, pitch: heart });
   });
-}
-
-// What the same two messages do to a counter with one count per replica.
-function drawSafeMerge(g, { A, B }, ctx) {
-  const pad = ctx.narrow ? 12 : 24;
-  setAttributes(g, { transform: `translate(0 ${SCENE.network})`, class: "fl-hue-ok" });
-  mark(g, "rect", "card", { x: 1, y: -34, width: ctx.width - 2, height: 68, rx: 12, class: "fl-crdt-letter" });
-  mark(g, "text", "title", { x: pad, y: -7, class: ctx.narrow ? "fl-strong" : "fl-big" }, ctx.words.safe);
-  mark(g, "text", "sum", { x: pad, y: 17, class: "fl-big fl-good" }, ctx.say(ctx.words.safe_sum, { a: A, b: B }));
-  mark(g, "text", "total", { x: ctx.width - pad, y: 10, "text-anchor": "end", class: "fl-huge fl-good" }, String(A + B));
 }
 
 function drawStep(g, step, i, { view, ctx, now }) {
@@ -207,21 +196,20 @@ const cost = {
 const ruleHeight = (ctx) => (ctx.narrow ? 54 : 38);
 
 const run = {
-  height: (_width, view, ctx) => SCENE.bottom + ruleHeight(ctx) + (isPlain(view, ctx) ? 0 : 50),
+  height: (_width, view, ctx) => SCENE.bottom + (isPlain(view, ctx) ? 0 : ruleHeight(ctx) + 50),
   cursor: () => [0, 0],
 
   tick(view, ctx) {
     const scene = sceneOf(view, ctx);
     const pipes = scene.names.map(scene.portOf).map((x) => `M${x} ${SCENE.card + 6}V${SCENE.network - 28}q0 28 ${28 * Math.sign(Math.round(ctx.width / 2 - x))} 28H${ctx.width / 2}`);
-    paragraph(ctx.svg, "rule", view.rule, { x: 2, y: 13, width: ctx.width * (ctx.narrow ? 0.98 : 0.85), className: "fl-strong fl-crdt-rule" });
-    const stage = mark(ctx.svg, "g", "stage", { transform: `translate(0 ${ruleHeight(ctx)})` });
-    const compares = isPlain(view, ctx) && ctx.step?.final;
+    paragraph(ctx.svg, "rule", !isPlain(view, ctx) && view.rule, { x: 2, y: 13, width: ctx.width * (ctx.narrow ? 0.98 : 0.85), className: "fl-strong fl-crdt-rule" });
+    const stage = mark(ctx.svg, "g", "stage", { transform: `translate(0 ${isPlain(view, ctx) ? 0 : ruleHeight(ctx)})` });
+    const compares = isPlain(view, ctx) && ctx.step?.final && ctx.params.kind === "SummedCounter";
     const network = mark(stage, "g", "network", { display: compares && "none" });
     if (isPlain(view, ctx)) pipes.push(`M${scene.portOf("B") - 9} ${SCENE.card + 16}l9 -10l9 10`);
     mark(network, "path", "pipes", { d: pipes.join(""), class: "fl-crdt-network" });
-    marks(stage, "replicas", scene.names, String, (g, name, i) => drawReplica(g, name, i, scene));
+    marks(stage, "replicas", scene.names, String, (g, name) => drawReplica(g, name, { ...scene, compares }));
     drawMessages(network, scene);
-    marks(stage, "safe", compares ? [view.likes.at(-1)[1]] : [], () => "card", (g, likes) => drawSafeMerge(g, likes, ctx));
     const sizes = ctx.step ? ctx.question().options.filter(({ value }) => value in view.sizes) : [];
     marks(stage, "sizes", sizes, ({ value }) => value, (g, option, i) => drawSize(g, option, i, scene));
     marks(stage, "steps", sizes.length || isPlain(view, ctx) ? [] : view.steps, (_step, i) => i, (g, step, i) => drawStep(g, step, i, scene));

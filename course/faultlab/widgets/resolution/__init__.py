@@ -239,7 +239,7 @@ class ResolutionPanel(Panel):
             "clocks": [_("Clock {n} s slow"), _("Accurate clock"), _("Clock {n} s fast")],
             "turns": {A: _("Writes first"), B: _("{n} s later", n=round(B_WRITES_S - A_WRITES_S))},
             "stamp": _("Stamp {time}"),
-            "orders": [_("Real order of the writes"), _("Order by stamps: the last wins")],
+            "result": _("Expected {all}, got {value}"),
         }
 
     # -------- what happens
@@ -250,7 +250,7 @@ class ResolutionPanel(Panel):
         stamps = {A: case.clock_s(A, A_WRITES_S), B: case.clock_s(B, B_WRITES_S)}
         ends = [verdict(method, rows, case) | {"guide": _steps(method, rows, case)} for method, rows in runs.items()]
         return {
-            "heard_s": case.heard_s, "by": dict(case.by),
+            "heard_s": case.heard_s, "by": dict(case.by), "expected": case.all,
             "writes_s": {A: A_WRITES_S, B: B_WRITES_S}, "a_hears_s": A_HEARS_S, "stamps_s": stamps,
             "range_s": [HEARD_MIN_S, HEARD_MAX_S],
             "relation": relation(case),
@@ -330,7 +330,7 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
         what, at_s = row["what"], row["at_s"]
         name = B if what in (WRITE_B, B_HEARS) else A
         sender = B if what in (WRITE_B, A_HEARS) else A
-        text, says = N_("{name} adds {n} and sends the new total."), N_("{name} now holds {value}")
+        text, says = N_("{name} adds {n} and sends the new total."), ""
         if what == SETTLE:
             text = N_("A replaces any siblings with one value and sends it to B.")
         elif method == LWW and name == sender:
@@ -345,7 +345,7 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
             text = N_("{name} receives the write, and keeps both values if they conflict.")
         values = {"name": name, "n": case.by[name], "value": row["values"][name], "old": previous["values"][name]}
         key = what == (WRITE_B if method == LWW else SETTLE)
-        steps.append(_guide.step(_(text, **values), at_s, key=key, sender=sender, says=_(says, **values)))
+        steps.append(_guide.step(_(text, **values), at_s, key=key, sender=sender, says=says and _(says, **values)))
     gone = lost(rows[-1])
     says = _("{name}'s +{n} is lost", name=gone[0], n=case.by[gone[0]]) if gone else _("Both increments survive")
     steps[0]["travel_ms"] = 800

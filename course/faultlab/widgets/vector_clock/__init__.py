@@ -380,8 +380,6 @@ class VectorClockPanel(Panel):
             "after": _("After event Y"),
             "concurrent": _("Concurrent with event Y"),
             "process": _("Process {name}"),
-            "known": _("Events known, by process"),
-            "message": _("Message"),
             "stopped": _("no result"),
         }
 
@@ -499,26 +497,22 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
         says = N_("{a} knows about {b}") if knows else N_("{a} never heard of {b}")
         counts = ", ".join(_("{n} on {p}", n=n, p=p) for p, n in zip(picture.names, picture.row(place), strict=True))
         text = _("{name} knows only the events on the paths that lead to it: {counts}.", name=names[0], counts=counts)
-        if other.at < place.at and not knows:
-            text += " " + _("{other} is earlier in time, but isn't among them.", other=names[1])
         steps.append(_guide.step(text, key=i == 1, event=place.plain(), says=_(says, a=names[0], b=names[1]), known=i))
-    says = _("Each is ahead somewhere") if picture.relation(*pair) == CONCURRENT else _("Only one is ahead")
-    return [*steps, _guide.step("", says=says, known=2)]
+    says = {BEFORE: _("Y knows about X"), AFTER: _("X knows about Y"), CONCURRENT: _("X and Y are concurrent")}
+    return [*steps, _guide.step("", says=says[picture.relation(*pair)])]
 
 
 def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
     text = N_("At each of its events, {p} adds 1 to its own counter, so its clock now reads {stamp}.")
-    says = _("{p} counts its events", p=place.p)
     sender = picture.source.get(place)
     if sender:
         text = N_("The message carries {sent}. {p} keeps the higher of each counter and adds 1 to its own: {stamp}.")
-        says = _("{p} learns about {sender}", p=place.p, sender=sender.p)
     sent, stamp = (
         picture.stamps[one].lamport if clocks == LAMPORT else written(picture.row(one))
         for one in (sender or place, place)
     )
     caption = _(text, p=place.p, sent=sent, stamp=stamp)
-    return _guide.step(caption, spot=picture.name(place), event=place.plain(), says=says)
+    return _guide.step(caption, spot=picture.name(place), event=place.plain())
 
 
 def mine_line(
@@ -551,7 +545,7 @@ def reason(picture: Picture, pair: tuple[Place, Place]) -> str:
     relation = picture.relation(one, two)
     if relation == CONCURRENT:
         return _(
-            "Neither knows about the other, so they're concurrent: X has heard more from {mine}, and Y from {theirs}.",
+            "Neither knows about the other: X has heard more from {mine}, and Y from {theirs}.",
             mine=", ".join(picture.greater(one, two)),
             theirs=", ".join(picture.greater(two, one)),
         )

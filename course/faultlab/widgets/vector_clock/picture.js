@@ -4,7 +4,6 @@ import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const FRAME = { top: 40, margin: 48, mark: 17 };
-const CLOCKS = { width: 274, height: 200 };
 const NARROW = { top: 76, margin: 72, mark: 13, stagger: 16 };
 
 const nameOf = (place) => `${place.p}${place.at}`;
@@ -114,17 +113,14 @@ const knows = (event, other) => other.row.every((count, k) => count <= event.row
 
 // Vectors that may be wrong are written at every event instead.
 const showsClocks = (view, ctx) => ctx.simple && !view.labelled && !view.mine;
-const isStacked = (ctx) => ctx.width < 720;
 
 function frameOf(view, ctx) {
   const { top, margin, mark: radius } = ctx.narrow ? NARROW : FRAME;
-  const beside = showsClocks(view, ctx) && !isStacked(ctx);
-  const [width, height] = beside ? [ctx.width - CLOCKS.width, ctx.height] : [ctx.width, ctx.height - showsClocks(view, ctx) * CLOCKS.height];
-  const [first, last] = ctx.simple ? Array(2).fill(showsClocks(view, ctx) ? radius + 21 : margin) : [top + 44, 56];
-  const left = width < 520 || !ctx.simple ? 26 : 104;
-  const step = (width - left - 8) / view.places;
-  const pitch = (height - first - last - footOf(view)) / (view.names.length - 1);
-  return { width, height, left, step, radius, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(first + view.names.indexOf(p) * pitch) };
+  const [first, last] = showsClocks(view, ctx) ? [radius + 86, radius + 58] : ctx.simple ? [margin, margin] : [top + 44, 56];
+  const left = ctx.width < 520 || !ctx.simple ? 26 : 104;
+  const step = (ctx.width - left - 8) / view.places;
+  const pitch = (ctx.height - first - last - footOf(view)) / (view.names.length - 1);
+  return { left, step, radius, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(first + view.names.indexOf(p) * pitch) };
 }
 
 // The events whose causal past is lit: the step's own, or the marked two.
@@ -136,13 +132,18 @@ function subjectsOf(view, ctx) {
 function drawLanes(view, ctx, frame) {
   marks(ctx.svg, "lanes", view.names, (name) => name, (g, name, k) => {
     setAttributes(g, { transform: `translate(0 ${frame.y(name)})`, class: `fl-hue-${k + 1}` });
-    const half = showsClocks(view, ctx) ? frame.radius + (isStacked(ctx) ? 9 : 13) : 19;
-    mark(g, "rect", "lane", { y: -half, width: frame.width, height: 2 * half, rx: 12, class: "fl-card" });
-    mark(g, "line", "life", { x1: frame.x(0), x2: frame.width - 10, class: "fl-clocks-life" });
+    mark(g, "line", "life", { x1: frame.x(0), x2: ctx.width - 10, class: "fl-clocks-life" });
     mark(g, "text", "name", { x: frame.left / 2 + 2, y: 5, "text-anchor": "middle", class: "fl-big" }, frame.left < 100 ? name : ctx.say(ctx.words.process, { name }));
     const known = view.events.filter((event) => event.p === name && subjectsOf(view, ctx).some((one) => knows(one, event)));
     marks(g, "past", known.slice(1), nameOf, (edge, { at }, i) => mark(edge, "line", "line", { x1: frame.x(known[i].at), x2: frame.x(at), class: "fl-clocks-past" }));
   });
+}
+
+// A band along every path that leads to `event`. For two concurrent events, it leaves out what both know.
+function shadePast(g, event, { view, ctx }, { x, y, radius }) {
+  const known = view.events.filter((one) => knows(event, one) && subjectsOf(view, ctx).every((other) => knows(event, other) || !knows(other, one)));
+  const paths = known.map((one) => line([known.find(({ p }) => p === one.p), one, eventAt(known, one.from) ?? one].map(({ p, at }) => [x(at), y(p)])));
+  mark(g, "path", "band", { d: paths.join(""), "stroke-width": 3 * radius, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
 }
 
 function drawMessages(view, ctx, { x, y, radius }) {
@@ -300,44 +301,36 @@ function drawHint(view, ctx) {
   paragraph(group, "lines", ctx.simple ? "" : hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
 }
 
-// The clocks that a step is about: those that combine into its event's, or those of the marked two.
-function rowsOf(view, { step, words }) {
-  if (!step?.spot) return view.pair.map((place, i) => ({ label: "XY"[i], event: eventAt(view.events, place), known: i < step?.known, lead: !step?.final && i + 1 === step?.known }));
-  const event = eventAt(view.events, step.event);
-  const previous = view.events.findLast(({ p, at }) => p === event.p && at < event.at);
-  return [{ label: previous?.name, event: previous }, { label: words.message, event: eventAt(view.events, event.from) }, { label: event.name, event, lead: true }];
-}
-
-// A row for each clock and a column for each counter, so that counters are compared from top to bottom.
-function drawClocks(g, view, ctx, frame) {
-  const { step, words, params: { clocks } } = ctx;
-  const [x, y] = isStacked(ctx) ? [0, frame.height + 4] : [frame.width + 14, 8];
-  const [width, height] = [ctx.width - x, ctx.height - y - 8];
-  const rows = rowsOf(view, ctx).filter(({ event }) => event);
-  const columns = clocks === "lamport" && step?.spot ? [] : view.names.map((name, k) => ({ name, hue: k + 1, count: ({ row }) => row[k] }));
-  if (clocks === "lamport" || clocks === "both") columns.push({ name: "L", hue: 0, count: ({ lamport }) => lamport });
-  const pitch = Math.min(52, (width - 104) / columns.length);
-  const yOf = (i) => round(height * (0.6 + (i - (rows.length - 1) / 2) * (rows.length > 2 ? 0.21 : 0.36)));
-  const half = round(height * 0.04 + 9);
-  setAttributes(g, { transform: `translate(${x} ${y})`, "text-anchor": "middle" });
-  mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
-  mark(g, "text", "title", { x: width / 2, y: height * 0.125, class: "fl-big" }, step?.says ?? words.known);
-  marks(g, "labels", rows, ({ label }) => label, (row, { label }, i) => mark(row, "text", "label", { x: 48, y: yOf(i) + 5, class: label.length > 3 ? "fl-strong" : "fl-big" }, label));
-  marks(g, "columns", columns, ({ name }) => name, (column, { name, hue, count }, k) => {
-    setAttributes(column, { transform: `translate(${round(width / 2 + 40 + (k - (columns.length - 1) / 2) * pitch)} 0)` });
-    mark(column, "text", "name", { y: yOf(0) - half - 8, class: "fl-node-title" }, name);
-    mark(column, "text", "sign", { y: height * 0.6 + 8, class: "fl-huge" }, step?.final ? "<=>"[Math.sign(count(rows[0].event) - count(rows[1].event)) + 1] : "");
-    marks(column, "cells", rows, ({ label }) => label, (cell, { event, known = true, lead }, i) => {
-      setAttributes(cell, { class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": lead, "data-ahead": step?.final && hue > 0 && count(event) > count(rows[1 - i].event) });
-      mark(cell, "rect", "box", { x: 3 - pitch / 2, y: yOf(i) - half, width: pitch - 6, height: 2 * half, rx: 8, class: "fl-node-shape" });
-      mark(cell, "text", "count", { y: yOf(i) + 6, class: "fl-big" }, known || !hue ? String(count(event)) : "");
-    });
+// A clock above (`side` is -1) or below its event. A counter is filled if it just changed, or if it's ahead of the `other` clock.
+function drawClock(g, event, other, side, { view, ctx, frame }) {
+  const { step, params: { clocks } } = ctx;
+  const cells = clocks === "lamport" && step?.spot ? [] : view.names.map((name, k) => ({ name, hue: k + 1, count: event.row[k], ahead: event.row[k] > other.row[k] }));
+  if (clocks === "lamport" || clocks === "both") cells.push({ name: "L", hue: 0, count: event.lamport });
+  const pitch = ctx.narrow ? 30 : 38;
+  const left = clamp(frame.x(event.at) - cells.length * pitch / 2, 0, ctx.width - cells.length * pitch);
+  marks(g, "cells", cells, ({ name }) => name, (cell, { name, hue, count, ahead }, k) => {
+    const change = step?.final ? ahead && `${count}>${other.row[k]}` : step?.spot === event.name && { [event.from?.p]: "max", [event.p]: "+1" }[name];
+    setAttributes(cell, { transform: `translate(${left + (k + 0.5) * pitch} ${frame.y(event.p) + side * (frame.radius + 25)})`, "text-anchor": "middle" });
+    const box = mark(cell, "g", "box", { class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": Boolean(change) });
+    mark(box, "rect", "box", { x: 1 - pitch / 2, y: -15, width: pitch - 2, height: 30, rx: 7, class: "fl-node-shape" });
+    mark(box, "text", "count", { y: 6, class: "fl-big" }, step || !hue ? String(count) : "?");
+    mark(cell, "text", "name", { y: 5 + side * 25, class: `fl-node-title${change ? "" : " fl-soft"}` }, change || name);
   });
 }
 
+// The clocks of the marked two, or of the step's event and the message that it receives. They face away from each other.
+function drawClocks(g, view, ctx, frame) {
+  const { step } = ctx;
+  const places = step?.spot ? [eventAt(view.events, step.event).from, step.event].filter(Boolean) : view.pair;
+  const events = places.map((place) => eventAt(view.events, place));
+  const upper = events.toSorted((a, b) => frame.y(a.p) - frame.y(b.p))[0];
+  mark(g, "text", "title", { x: 8, y: ctx.narrow ? 18 : 24, class: "fl-huge" }, (!step?.spot && step?.says) || "");
+  marks(g, "events", events.slice(0, step?.known), nameOf, (one, event, i) => drawClock(one, event, events.at(i - 1), event === upper ? -1 : 1, { view, ctx, frame }));
+}
+
 export const picture = {
-  height(width, view, ctx) {
-    if (showsClocks(view, ctx)) return isStacked({ width }) ? CLOCKS.height + 130 + view.names.length * 32 : 340;
+  height(_width, view, ctx) {
+    if (showsClocks(view, ctx)) return view.names.length > 3 ? 422 : 380;
     if (ctx.simple) return ctx.narrow ? Math.max(384, 58 + view.names.length * 87) : 420;
     return ctx.narrow ? 96 + view.names.length * 110 + footOf(view) : 464;
   },
@@ -346,10 +339,11 @@ export const picture = {
   draw(view, ctx) {
     const frame = frameOf(view, ctx);
     drawHint(view, ctx);
+    marks(ctx.svg, "pasts", showsClocks(view, ctx) ? subjectsOf(view, ctx) : [], nameOf, (g, event) => shadePast(g, event, { view, ctx }, frame));
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["card"] : [], String, (g) => drawClocks(g, view, ctx, frame));
+    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["all"] : [], String, (g) => drawClocks(g, view, ctx, frame));
     const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
     paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
   },
