@@ -50,9 +50,9 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
     panel = paxos('preset="adopted", reveal=True')
     seq = panel.get_attribute("data-seq")
     seek(panel, 0.015)
-    assert filled_slots(panel) == ["a1", "a2", "a3"]
+    assert panel.locator(".fl-px-promise").all_text_contents() == ["#1"] * 3 and not filled_slots(panel)
     seek(panel, 0.035)
-    assert filled_slots(panel)[3:] == ["a1", "a2"], "the accept message to a3 is lost"
+    assert filled_slots(panel) == ["x", "x"], "the accept message to a3 is lost"
     assert panel.get_attribute("data-seq") == seq
 
 
@@ -61,7 +61,7 @@ def test_the_cluster_shows_the_result_only_after_the_prediction(stage):
     assert "x is chosen" in texts(panel) and "learned" not in texts(panel)
     panel.locator('[data-option="x"]').click()
     seek(panel, 0.15)
-    assert texts(panel).count("x is chosen") == 2 and "learned: x won" in texts(panel)
+    assert texts(panel).count("x is chosen") == 2 and "learned x" in texts(panel)
 
 
 def test_a_violation_shows_at_its_event_and_not_before(paxos):

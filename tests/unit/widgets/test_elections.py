@@ -36,7 +36,7 @@ def test_a_range_of_the_figure_that_is_the_learners_own_stands_there_once():
 
 def test_a_run_that_livelocks_is_spread_over_many_updates(monkeypatch):
     monkeypatch.setattr(elections, "_TIMES", {})
-    panel = elections_panel(slice_s=0.0, **FEW)
+    panel = elections_panel(slice_s=0.0, shown="spreads", **FEW)
     done = []
     for seq in range(1, 101):
         panel.params = {**panel.params, "seq": seq}
@@ -188,6 +188,16 @@ def test_a_control_that_is_not_there_is_named():
 def test_the_last_step_marks_the_fastest_range(whole):
     last, best = whole.view["guide"][-1], min(whole.view["graphs"]["levels"], key=lambda curve: curve["median"])
     assert last["row"] == best["name"]
+
+
+def test_the_comparison_runs_first_and_shows_nothing_until_it_is_final(monkeypatch, whole):
+    monkeypatch.setattr(elections, "_TIMES", {})
+    panel = elections_panel(slice_s=0.0, **FEW)
+    while panel.view["percent"] < 100:
+        assert panel.view["guide"] == panel.view["replays"] == [] and "will appear" in panel.view["takeaway"]
+        panel._answer(panel.params)
+    assert panel.view["guide"] == whole.view["guide"] and not panel.view["takeaway"]
+    assert curves(panel, "spreads")["150–150 ms"]["runs"] == 0
 
 
 def test_short_timeouts_need_more_elections(whole):

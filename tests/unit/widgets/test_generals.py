@@ -253,6 +253,7 @@ def test_the_key_step_points_at_the_liar():
     assert [one["says"]["node"] for one in generals_panel(traitors=["L2"]).view["guide"] if one["key"]] == ["L2"]
 
 
-def test_the_last_step_shows_the_same_lie_defeating_three_generals():
-    three = generals_panel().view["guide"][-1]["three"]
+def test_a_step_shows_the_same_lie_defeating_three_generals():
+    three = generals_panel().view["guide"][-2]["three"]
+    assert three["traitors"] == ["L3"]
     assert (three["decisions"]["L1"], three["ic2"]) == ("retreat", False)

@@ -339,9 +339,11 @@ def test_the_captions_tell_what_the_nodes_did(preset, index, words):
     assert words in paxos_panel(preset=preset).view["guide"][index]["text"]
 
 
-def test_empty_promises_are_in_flight_while_the_acceptors_break_them():
-    broken, heard = paxos_panel(preset="hasty").view["guide"][2:4]
-    assert broken["pending"] == heard["messages"]
+def test_every_acceptor_that_breaks_its_promise_is_marked():
+    promises = [
+        look["promise"] for *_, look in paxos_panel(preset="hasty").view["cluster"]["looks"] if "promise" in look
+    ]
+    assert [(promised, accepted) for promised, _, accepted in promises if accepted] == [("#2", "#1")] * 3
     assert paxos_panel(preset="hasty", rule="none").view["answers"]["main"]["because"].startswith("Only y")
 
 

@@ -27,7 +27,7 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from faultlab import sim
-from faultlab.i18n import _, ngettext, number, plural_forms
+from faultlab.i18n import _, ngettext, number
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, LastHeartbeat, Survivor, _election_steps
 from faultlab.sim.latency import Uniform
 from faultlab.widgets.kit import panel as shell
@@ -35,6 +35,7 @@ from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, choice, group, outcome, preset, question, slider
 
 Range = tuple[float, float]
+_Ranges = Sequence[Range]
 
 SLICE_S = 0.03
 UNTIL_S = 10.0
@@ -156,7 +157,7 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Each bar is a typical wait, from the crash until a node that can win asks for votes."),
+            "reading": _("Leader A has crashed. The next leader needs three votes, including its own."),
             "featured": "broadcast_ms",
             "controls": [
                 choice("shown", _("Comparison"), "levels", shown, menu=True),
@@ -235,19 +236,24 @@ class ElectionsPanel(Panel):
         runs, broadcast_ms, seed = int(params["runs"]), int(params["broadcast_ms"]), int(params["seed"])
         graphs = ranges(params)
         every = tuple(dict.fromkeys(r for rs in graphs.values() for r in rs))
-        self._run_slice(every, runs, broadcast_ms, seed)
+        rows = SPREADS_S if params["shown"] == "spreads" else LEVELS_S
+        self._run_slice(every, runs, broadcast_ms, seed, first=graphs[params["shown"]])
         needed = {r: wanted(r, broadcast_ms, seed, runs) for r in every}
         times = {r: sorted(_TIMES.get((r, broadcast_ms, seed), ())[:n]) for r, n in needed.items()}
         done, total = sum(map(len, times.values())), sum(needed.values())
         own = own_range(params)
+        percent = int(100 * sum(len(times[r]) / needed[r] for r in rows) / len(rows))
+        replays = [_replay(r, broadcast_ms, seed, needed[r]) for r in rows if percent == 100]
         return {
             "graphs": {name: [curve(r, times[r], r == own) for r in rs] for name, rs in graphs.items()},
-            "replays": [_replay(r, broadcast_ms, seed, needed[r]) for r in graphs[params["shown"]] if done == total],
+            "replays": replays,
+            "percent": percent,
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
             "conclusion": _("The simulation is still running."),
-            "standard": len(SPREADS_S if params["shown"] == "spreads" else LEVELS_S),
-            "guide": _guide(params, times),
+            "standard": len(rows),
+            "takeaway": "" if replays else _("The comparison will appear when its runs are done."),
+            "guide": _guide(params, rows, times, replays[0]) if replays else [],
             "answers": self._answers({r: t for r, t in times.items() if len(t) == needed[r]}),
             "columns": [_("Median (ms)"), _("Worst case (ms)")],
             "numbers": [shell.number(range_text(r), *_ms(times[r])) for r in every],
@@ -255,9 +261,9 @@ class ElectionsPanel(Panel):
             "log": [line(r, times[r]) for r in every],
         }
 
-    def _run_slice(self, every: Sequence[Range], runs: int, broadcast_ms: int, seed: int) -> None:
+    def _run_slice(self, every: _Ranges, runs: int, broadcast_ms: int, seed: int, first: _Ranges = ()) -> None:
         stop_s = time.perf_counter() + self._slice_s
-        for range_s in _turns(every, runs, broadcast_ms, seed):
+        for range_s in (one for some in (first, every) for one in _turns(some, runs, broadcast_ms, seed)):
             key = (range_s, broadcast_ms, seed)
             run = self._paused.pop(key, None) or _next_run(*key)
             for _step in run:
@@ -298,17 +304,19 @@ class ElectionsPanel(Panel):
         return found
 
 
-def _guide(params: Mapping[str, Json], times: Mapping[Range, Sequence[float]]) -> list[Step]:
-    """Uncover the usual timeouts, then the riskiest, and then the rest."""
-    rows = SPREADS_S if params["shown"] == "spreads" else LEVELS_S
+def _guide(params: Mapping[str, Json], rows: _Ranges, times: Mapping[Range, Sequence[float]], run: Json) -> list[Step]:
+    """Show the rivals of the riskiest timeouts and what they cost, then the usual timeouts, and then the rest."""
     safe, risky = map(range_text, (rows[-1], rows[0]))
-    last = min(rows, key=lambda one: median(times[one] or [math.inf]))
+    last = best = min(rows, key=lambda one: median(times[one]))
     if params["shown"] == "spreads" or params["broadcast_ms"] == SLOW_BROADCAST_MS:
         asked = rows[1] if params["shown"] == "levels" else rows[0]
         last = own_range(params) if own_range(params) in rows else asked
-    why = _("With {range}, rivals time out before the first request reaches them. A split vote fails (✗).", range=risky)
-    usual = step(line(rows[-1], times[rows[-1]]), rows=[safe], row=safe)
-    return [usual, step(why, rows=[safe, risky], row=risky, key=True), step("", row=range_text(last))]
+    why = _("With {range}, several nodes time out together and compete for the same votes.", range=risky)
+    again = _("An election without a majority fails (✗), and the nodes have to try again.")
+    split = [step(why, rivals=run["rivals"], key=True), step(again, rows=[risky], row=risky)]
+    usual = step(line(rows[-1], times[rows[-1]]), rows=[safe, risky], row=safe)
+    contested = run["rivals"] and len(run["starts"]) > 1
+    return [*(split if contested else []), usual, step("", row=range_text(last), fastest=last == best)]
 
 
 def _by_when(times_s: Sequence[float]) -> str:
@@ -383,7 +391,7 @@ def elections_words() -> dict[str, Json]:
         "within": _("Runs with a leader within {ms} ms"),
         "paper": _("Result from the Raft paper"),
         "published": _("Raft paper, timeouts of {range}: {n}% of runs had a leader within {ms} ms"),
-        "progress": plural_forms("{done} of {n} run", "{done} of {n} runs"),
+        "progress": _("Simulating: {percent}%"),
         "stroke": _("Time without a leader"),
         "ms": _("{ms} ms"),
     }

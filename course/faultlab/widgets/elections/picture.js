@@ -2,12 +2,11 @@
 // how many had a leader by then. While Python has not run everything yet, the picture asks for more.
 
 import { clusterView } from "../kit/_cluster/view.js";
-import { axisX, clamp, draggable, logScale, mark, marks, paragraph, round, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
+import { axisX, clamp, draggable, logScale, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
 const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };
 const X_MS = [20, 10000];
 const LONGEST_MS = 1000;
-const PLACES = { A: [0.5, 0.21], B: [0.13, 0.44], C: [0.87, 0.44], D: [0.25, 0.79], E: [0.75, 0.79] };
 const CURSOR_STEP = 1.05;
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
@@ -20,7 +19,7 @@ function drawRuns(g, curve, view, ctx) {
   const half = widthOf(text, 600) / 2;
   const dots = Array.from({ length: curve.runs }, (_, i) => [x(curve.ms[i]), 3 + (i * 7) % 11]);
   mark(g, "path", "runs", { d: shapes("dot", dots, 3), class: "fl-el-runs" });
-  mark(g, "path", "median", { d: failed ? SHAPES.cross(x(null), 8, 7) : SHAPES.bar(x(curve.median), 8, 9), class: failed ? "fl-el-failed" : "fl-el-median" });
+  mark(g, "path", "median", { d: failed ? SHAPES.cross(x(null), 8, 7) : SHAPES.bar(x(curve.median), 8, 9), class: failed ? "fl-node-cross" : "fl-el-median" });
   mark(g, "text", "label", { x: clamp(x(curve.median), PLOT.left + half, ctx.width - half - 8), y: -6, "text-anchor": "middle", class: `fl-answer fl-strong fl-halo ${failed ? "fl-wrong" : ""}` }, text);
   mark(g, "text", "share", { x: ctx.width, y: 14, "text-anchor": "end", class: "fl-answer fl-el-share" }, `${Math.round(100 * curve.ms.filter((ms) => ms <= ctx.strokeMs).length / curve.runs)}%`);
   marks(g, "published", view.published.filter(([name]) => name === curve.name), ([name]) => name, (one, [range, ms, share]) => {
@@ -30,56 +29,44 @@ function drawRuns(g, curve, view, ctx) {
 }
 
 // The wait for the first timeout, then each election. Only the last one can succeed.
-function drawLane(g, { name, median }, starts, x, finished, ctx) {
+function drawLane(g, { name, median }, starts, x, ctx) {
   const end = x(median ?? Infinity);
   const edges = [x(0), ...starts.map(x).filter((px) => px < end), end];
-  mark(g, "text", "name", { x: 16, y: 5, class: ctx.narrow ? "fl-strong" : "fl-big" }, name);
-  marks(g, "parts", edges.slice(0, finished ? -1 : 1), (_px, i) => i, (one, left, i) => {
+  marks(g, "parts", edges.slice(0, -1), (_px, i) => i, (one, left, i) => {
     const election = median !== null && i === starts.length ? ["ok", "✓"] : ["failed", "✗"];
     const [hue, text] = i ? election : [1, ctx.words.waiting];
     const width = Math.max(1, edges[i + 1] - left - 4);
-    setAttributes(one, { class: `fl-entry fl-hue-${hue} ${i ? "fl-el-part" : ""}`, style: `animation-delay: ${5 * (left - edges[1])}ms; animation-duration: ${5 * width}ms` });
-    mark(one, "rect", "box", { x: left, y: -11, width, height: 22, rx: 6 });
-    mark(one, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-node-title" }, widthOf(text, 600, 13) + 2 < width ? text : "");
+    setAttributes(one, { class: `fl-entry fl-hue-${hue} fl-el-part`, style: `animation-delay: ${3 * (left - edges[0])}ms; animation-duration: ${3 * width}ms` });
+    mark(one, "rect", "box", { x: left, y: -15, width, height: 30, rx: 6 });
+    mark(one, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, widthOf(text, 600, 15) < width ? text : "");
   });
-  const best = ctx.step?.final && ctx.step.row === name && end < x(Infinity) - 40;
+  mark(g, "text", "winner", { x: (edges.at(-2) + end) / 2, y: -21, "text-anchor": "middle", class: "fl-node-title fl-good" }, (median ?? Infinity) <= LONGEST_MS && !ctx.narrow && ctx.step?.row === name ? ctx.words.roles.winner : "");
   const total = median === null ? ctx.words.over : ctx.say(ctx.words.ms, { ms: ctx.number(median) });
-  mark(g, "text", "total", { x: end + 6, y: best ? 9 : 5, class: best ? "fl-huge fl-good" : "fl-big" }, finished ? total : "");
+  const large = ctx.step?.row === name && end + widthOf(total, 700, 26) + 6 < ctx.width;
+  mark(g, "text", "total", { x: end + 6, y: large ? 9 : 5, class: large ? `fl-huge ${ctx.step.fastest ? "fl-good" : ""}` : "fl-big" }, total);
 }
 
-// The nodes of the current step's lane: a contested election at the key step, and otherwise the winner.
-function sceneOf(view, { step, words, params }) {
-  const { rivals = [], winner } = view.replays[view.graphs[params.shown].findIndex(({ name }) => name === step?.row)] ?? {};
-  const split = step?.key || winner === "A";
-  const nodes = Object.entries(PLACES).map(([name, place]) => {
-    const node = { name, text: name, place, hue: 1 };
-    if (name === "A") return { ...node, down: true, title: words.roles.down };
-    if (split && rivals.includes(name)) return { ...node, hue: "failed", title: words.roles.rival };
-    return !split && name === winner ? { ...node, hue: "ok", lead: true, crown: true, title: words.roles.winner } : { ...node, title: step ? "" : words.roles.waiting };
-  });
-  const message = split ? { from: rivals[0], share: 0.7, hue: "failed", text: words.asks } : { from: winner, share: 1, hue: "ok" };
-  return { nodes, messages: [..."BCDE"].map((to) => ({ ...message, to })) };
+// The survivors wait with their timers set, until a step names the ones that ask for votes together.
+function sceneOf(_view, { step, words }) {
+  const rivals = step?.rivals ?? [];
+  const nodes = [..."BCDE"].map((name, i) => ({ name, text: name, hue: 1, above: i % 3 === 0, ...(rivals.includes(name) ? { hue: i + 2, lead: true, title: words.roles.rival } : { timer: 1, title: words.roles.waiting }) }));
+  const messages = nodes.filter(({ lead }) => lead).flatMap(({ name, hue }) => nodes.filter(({ lead }) => !lead).map((to) => ({ from: name, to: to.name, share: 1, hue, text: words.asks })));
+  return { nodes: [{ name: "A", text: "A", down: true, title: words.roles.down }, ...nodes], messages, timer: words.y };
 }
 
-const cluster = clusterView(sceneOf, { height: 340, narrowHeight: 226 });
+const cluster = clusterView(sceneOf, { height: 350, narrowHeight: 410 });
 
+// The bars appear only once their medians are final.
 function drawRace(view, ctx, svg) {
   const curves = view.graphs[ctx.params.shown].slice(0, view.standard);
   const longest = Math.min(LONGEST_MS, Math.max(...curves.map(({ median }) => median ?? Infinity)));
-  const [inset, top, left] = ctx.narrow ? [0, 232, 104] : [ctx.width * 0.36, 0, 128];
-  const [width, pitch] = [ctx.width - inset, (ctx.height - top - 50) / curves.length];
-  const x = (ms) => round(left + Math.min(1, ms / longest) * (width - left - 80));
-  cluster.tick(view, { ...ctx, svg, width: ctx.narrow ? width : inset - 16 });
-  const card = mark(svg, "g", "race", { transform: `translate(${inset} ${top})` });
-  mark(card, "rect", "card", { width, height: ctx.height - top, rx: 12, class: "fl-card" });
-  mark(card, "text", "title", { x: 16, y: 26, class: "fl-node-title fl-soft" }, ctx.words.timeout);
-  mark(card, "text", "unit", { x: left, y: 26, class: "fl-node-title fl-soft" }, ctx.words.stroke);
-  marks(card, "lanes", curves, ({ name }) => name, (g, curve, i) => {
-    setAttributes(g, { transform: `translate(0 ${round(38 + (i + 0.5) * pitch)})` });
-    mark(g, "rect", "current", { x: 8, y: -pitch * 0.45, width: ctx.step?.row === curve.name ? width - 16 : 0, height: pitch * 0.9, rx: 8, class: "fl-el-track" });
-    // Until the simulation is done, a lane shows only its minimum timeout.
-    const finished = view.replays[i] && ctx.revealed && (ctx.step?.rows?.includes(curve.name) ?? true);
-    drawLane(g, curve, view.replays[i]?.starts ?? [parseInt(curve.name, 10)], x, finished, ctx);
+  const [axis, pitch] = [scale(0, longest, ctx.narrow ? 6 : 120, ctx.width - (ctx.narrow ? 90 : 116)), (ctx.height - 66) / curves.length];
+  mark(svg, "text", "title", { y: 16, class: "fl-big fl-soft" }, ctx.words.timeout);
+  axisX(svg, "axis", axis, { y: ctx.height - 38, label: ctx.words.stroke, format: (ms) => (ms ? ctx.say(ctx.words.ms, { ms }) : "0") });
+  marks(svg, "lanes", curves, ({ name }) => name, (g, curve, i) => {
+    setAttributes(g, { transform: `translate(0 ${round((ctx.narrow ? 36 : 24) + (i + 0.5) * pitch)})` });
+    mark(g, "text", "name", { y: ctx.narrow ? -22 : 5, class: "fl-big" }, curve.name);
+    marks(g, "run", ctx.step?.rows?.includes(curve.name) === false ? [] : [i], String, (one) => drawLane(one, curve, view.replays[i].starts, (ms) => round(axis(Math.min(ms, longest))), ctx));
   });
 }
 
@@ -128,8 +115,12 @@ export const picture = {
 
   draw(view, ctx) {
     ctx.strokeMs ??= 400;
-    const [done, total] = view.runs;
-    marks(ctx.svg, "stage", [ctx.simple], String, (g) => (ctx.simple ? drawRace : drawRows)(view, ctx, g));
-    mark(ctx.svg, "text", "progress", { x: ctx.width - 14, y: ctx.height - 4, "text-anchor": "end", class: "fl-soft" }, done < total ? ctx.say(ctx.words.progress, { done: ctx.number(done), n: total }) : "");
+    const racing = ctx.revealed && view.replays.length > 0 && !ctx.step?.rivals;
+    marks(ctx.svg, "stage", [`${ctx.simple} ${racing}`], String, (svg) => {
+      if (ctx.simple && !racing) cluster.tick(view, { ...ctx, svg });
+      else (ctx.simple ? drawRace : drawRows)(view, ctx, svg);
+    });
+    const place = ctx.simple ? { x: ctx.width / 2, y: ctx.narrow ? 160 : 180, "text-anchor": "middle" } : { x: ctx.width, y: 14, "text-anchor": "end" };
+    mark(ctx.svg, "text", "progress", { ...place, class: "fl-big" }, ctx.revealed && !view.replays.length ? ctx.say(ctx.words.progress, view) : "");
   },
 };

@@ -253,6 +253,8 @@ def _words() -> dict[str, Any]:
             "down": _("killed"),
         },
         "heartbeats": _("heartbeats"),
+        "unaware": _("timer running"),
+        "vote": _("my vote"),
         "leader": _("Leader"),
         "nobody": _("Waiting: {n} s"),
         "writes": _("Client writes"),
@@ -270,7 +272,7 @@ def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
     _old, new = led_before_and_after(run, outage)
     end_s = min(run.end_s, outage.to_s + AFTER_S)
     if new and not brief:
-        why, text = _("Nobody acts until the first follower's timer runs out."), _("First timer to run out")
+        why, text = _("Nobody acts until the first follower's timer runs out."), _("No heartbeat yet")
         if len(outage.killed) > 1:
             why, text = _("One node of three is no majority, so it waits for a restart."), _("No quorum")
         steps.append(step(why, killed_s + 0.7 * (new.at_s - killed_s), key=True, says={"node": new.who, "text": text}))

@@ -11,30 +11,32 @@ const NARROW_PLACES = [[0.5, 0.29], [0.13, 0.68], [0.87, 0.68]];
 
 // Only the question about losing the quorum involves reads.
 const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
-const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 102 + 42 * index : 88 + 26 * index);
+const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 114 + 52 * index : 88 + 26 * index);
 const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 64;
 const nowOf = (view, ctx) => Math.max(ctx.revealed ? ctx.time + 1e-9 : 0, ctx.revealed && !ctx.simple ? 0 : view.covered_s - 1e-3);
 
 function sceneOf(view, ctx) {
   const now = nowOf(view, ctx);
   const [[killed]] = view.outages;
-  const nodes = view.members.map(({ name, stretches, candidacies }, i) => {
-    const [from, to, role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
+  const nodes = view.members.map(({ name, stretches }, i) => {
+    const [from, , role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
     const note = ctx.say(ctx.words.roles[role], { n: term });
     const node = { name, text: String(i + 1), title: name, note: ctx.simple ? note.split(",")[0] : note, place: (ctx.narrow ? NARROW_PLACES : PLACES)[i], hue: 1, lead: role === "leader", crown: role === "leader", down: role === "down" };
-    // The recording only has the length of a timeout that expired.
-    if (role === "follower" && from <= killed && killed <= now && candidacies.some(([at]) => at === to)) node.timer = (to - now) / (to - killed);
+    if (ctx.simple && ctx.params.part === "one" && role === "follower" && from <= killed && killed <= now) node.note = ctx.words.unaware;
     return node;
   });
-  const messages = nodes.filter(({ lead }) => lead).flatMap((leader) => nodes.filter(({ down }) => !down).map(({ name }) => ({ from: leader.name, to: name, share: 1, hue: 1, text: ctx.words.heartbeats })));
+  const [leader, up] = [nodes.find(({ lead }) => lead)?.name, nodes.filter(({ down }) => !down)];
+  // With two nodes up, the winner must have had the other one's vote.
+  const voting = ctx.step?.vote && !ctx.step.final && up.length === 2;
+  const messages = up.map(({ name }) => (voting ? { from: name, to: leader, share: 1, hue: "ok", text: ctx.words.vote } : { from: leader, to: name, share: 1, hue: 1, text: ctx.words.heartbeats }));
   return { nodes, messages, links: nodes.map(({ name }, i) => ({ from: name, to: nodes.at(i - 1).name })) };
 }
 
 function drawTrack(g, name, y, ctx) {
   const [left, right] = ctx.x.range;
   setAttributes(g, { transform: `translate(0 ${y})` });
-  mark(g, "rect", "track", { x: left, y: -11, width: right - left, height: 22, rx: 11, class: "fl-etcd-track" });
-  mark(g, "text", "name", { x: 16, y: ctx.narrow ? -17 : 5, class: "fl-node-title" }, name);
+  mark(g, "rect", "track", { x: left, y: -12, width: right - left, height: 24, rx: 6, class: "fl-etcd-track" });
+  mark(g, "text", "name", { x: 16, y: ctx.narrow ? -21 : 5, class: "fl-node-title" }, name);
 }
 
 // Draws the part of a span that has happened, with the first of `texts` that fits.
@@ -42,8 +44,8 @@ function drawSpan(g, [from, to], texts, hue, view, ctx) {
   const left = ctx.x(clamp(from, view.from_s, view.to_s));
   const width = Math.max(0, ctx.x(Math.min(to, nowOf(view, ctx), view.to_s)) - left - 3);
   setAttributes(g, { class: `fl-entry fl-hue-${hue}`, "data-open": hue === "failed" });
-  mark(g, "rect", "bar", { x: round(left), y: -12, width: round(width), height: 24, rx: 6 });
-  mark(g, "text", "word", { x: round(left + width / 2), y: 5, "text-anchor": "middle", class: "fl-node-title" }, texts.find((text) => widthOf(text, 600, 13) + 6 < width) ?? "");
+  mark(g, "rect", "bar", { x: round(left), y: -15, width: round(width), height: 30, rx: 6 });
+  mark(g, "text", "word", { x: round(left + width / 2), y: 5, "text-anchor": "middle", class: "fl-big" }, texts.find((text) => widthOf(text, 600, 15) + 6 < width) ?? "");
 }
 
 function drawLeaders(g, view, ctx) {
@@ -56,8 +58,8 @@ function drawLeaders(g, view, ctx) {
     drawSpan(mark(one, "g", "none"), [to, next], [ctx.say(ctx.words.nobody, { n }), `${n} ${ctx.spec.labels.seconds}`], "failed", view, ctx);
   });
   const [at, text] = ctx.step?.vote?.[0] <= nowOf(view, ctx) ? ctx.step.vote : [];
-  mark(g, "path", "vote", { d: text ? `M${round(ctx.x(at)) - 1} -14v28` : "", class: "fl-etcd-vote" });
-  callout(ctx, g, "says", text, { x: ctx.x(at) - 1, y: -14, tone: "ok" });
+  mark(g, "path", "vote", { d: text ? `M${round(ctx.x(at)) - 1} -16v32` : "", class: "fl-etcd-vote" });
+  callout(ctx, g, "says", text, { x: ctx.x(at) - 1, y: -16, tone: "ok" });
 }
 
 // A response is a dot, and a timeout is a cross, in a ring if the write was applied anyway.
@@ -85,7 +87,6 @@ export const picture = {
   tick(view, ctx) {
     const { svg, x, words } = ctx;
     cluster.tick(view, ctx);
-    mark(svg, "rect", "card", { y: CLUSTER_PX, width: ctx.width, height: bottomOf(ctx) - CLUSTER_PX, rx: 12, class: "fl-card" });
     drawLeaders(mark(svg, "g", "leaders"), view, ctx);
     marks(svg, "rows", rowsOf(ctx), String, (g, row, i) => {
       drawTrack(g, words[row], rowY(i, ctx), ctx);
@@ -95,8 +96,8 @@ export const picture = {
       const to = Math.min(end, nowOf(view, ctx));
       const n = ctx.number(to - from, 2, true);
       const text = ctx.params.part === "whole" ? `${n} ${ctx.spec.labels.seconds}` : ctx.say(words.gap, { n });
-      mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 49}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });
-      mark(g, "text", "length", { x: round(ctx.narrow && ctx.params.part !== "whole" ? ctx.width / 2 : x((from + end) / 2)), y: bottomOf(ctx) - 15, "text-anchor": "middle", class: `fl-wrong ${to < end ? "fl-big" : "fl-huge"}` }, text);
+      mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 45}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });
+      mark(g, "text", "length", { x: round(ctx.narrow && ctx.params.part !== "whole" ? ctx.width / 2 : x((from + end) / 2)), y: bottomOf(ctx) - 10, "text-anchor": "middle", class: `fl-wrong ${to < end ? "fl-big" : "fl-huge"}` }, text);
     });
     paragraph(svg, "source", ctx.simple ? "" : view.source, { x: 0, y: bottomOf(ctx) + 18, width: ctx.width, className: "fl-soft" });
   },

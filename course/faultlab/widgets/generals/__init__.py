@@ -14,6 +14,7 @@ At most seven generals and m = 2: that is 156 messages, and the first case of tw
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any
@@ -229,7 +230,7 @@ class GeneralsPanel(Panel):
             preset(
                 "lieutenant",
                 _("4 generals, lying lieutenant"),
-                _("With only three generals, one lie makes a tie, and L1 retreats against a loyal order."),
+                _("With four generals, two true reports outvote one lie. Three would not be enough."),
             ),
             preset(
                 "commander",
@@ -307,7 +308,6 @@ class GeneralsPanel(Panel):
             "from": _("from {name}"),
             "decisions": {ATTACK: _("attacks"), RETREAT: _("retreats")},
             "votes": _("{name} hears"),
-            "sizes": [[_("4 generals"), _("2:1, obeyed")], [_("3 generals"), _("1:1, disobeyed")]],
             "hears": _("Recipient"),
             "how": _("Click a general to switch his loyalty, or a traitor's message to change it."),
             "is_lie": _("this is a lie"),
@@ -339,11 +339,9 @@ class GeneralsPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         s = Scenario(params)
         run, said = s.outcome, s.said()
-        trees = {name: run.tree(name) for name in s.names[1:]} if s.kind == ORAL else None
         return _camp(s) | {
             "m": s.m,
             "kind": s.kind,
-            "trees": trees,
             "known": {name: list(orders) for name, orders in run.known.items()},
             "all": against_all(s),
             "opposite": as_list(model.oral(s.count, s.m, s.traitors, s.order, model.opposite).lies),
@@ -359,6 +357,7 @@ class GeneralsPanel(Panel):
 
 def _camp(s: Scenario) -> dict[str, Any]:
     verdict = {"decisions": dict(s.outcome.decisions), "ic1": s.outcome.ic1, "ic2": s.outcome.ic2}
+    verdict["trees"] = {name: s.outcome.tree(name) for name in s.names[1:]} if s.kind == ORAL else None
     return verdict | {"n": s.count, "names": s.names, "traitors": sorted(s.traitors), "said": s.said()}
 
 
@@ -382,7 +381,10 @@ def _guide(s: Scenario) -> list[Step]:
         steps[-1]["text"] += f" {rule}"
     if (s.count, s.m, s.kind, s.order, liars) == (4, 1, ORAL, ATTACK, ["L3", "L3"]) and len(s.traitors) == 1:
         three = Scenario({"n": 3, "m": 1, "kind": ORAL, "order": ATTACK} | _case(["L2"], _all_say(4, ["L2"], RETREAT)))
-        return [*steps[1:], step(_("Two true reports outvote one lie.")), step("", three=_camp(three))]
+        # The traitor keeps his name, so that it's the loyal L2 who leaves the picture.
+        camp = json.loads(json.dumps(_camp(three)).replace("L2", "L3"))
+        tie = step(_("Suppose L2 weren't there. L1 would have a tie, and no way to tell who is lying."), three=camp)
+        return [*steps[1:], tie, step("")]
     # The opening picture already shows round 1.
     return [*(steps[1:] or steps), step("")]
 

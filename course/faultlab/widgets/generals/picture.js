@@ -8,7 +8,6 @@ const TREE = { left: 1, top: 24, height: 398, leaf: 24, inner: 46, between: 4 };
 const HUES = { attack: 1, retreat: 2 };
 // With the fourth general inside a triangle, no arrows cross.
 const TRIANGLE = { C: [0.5, 0.21], L1: [0.13, 0.8], L2: [0.87, 0.8], L3: [0.5, 0.55] };
-const CAMP = { height: 368, narrowHeight: 264 };
 const ROW = 26;
 const TABLE = { left: 70, top: 128, cell: 80, row: 40 };
 const GLYPH = { attack: "▲", retreat: "▽" };
@@ -95,12 +94,12 @@ function generalOf(name, view, ctx, decided) {
   const { words } = ctx;
   const traitor = view.traitors.includes(name);
   const label = ctx.say(words[traitor ? "make_loyal" : "make_traitor"], { name });
-  const press = (ctx.revealed || !ctx.simple) && { label, act: () => toggleTraitor(name, view, ctx) };
-  const node = { name, text: name, press, place: view.n <= 4 && TRIANGLE[name] };
+  const press = (ctx.revealed || !ctx.simple) && !ctx.step?.three && { label, act: () => toggleTraitor(name, view, ctx) };
+  const node = { name, text: name, press, place: view.n <= 4 && TRIANGLE[view.n === 3 && name === "L3" ? "L2" : name] };
   if (traitor) return { ...node, title: words.traitor, hue: "failed", lead: true };
-  if (name === "C") return { ...node, title: ctx.narrow && ctx.step?.three ? "" : words.commander, hue: 1, lead: true };
-  if (!decided) return { ...node, title: words.lieutenant, hue: 1 };
-  return { ...node, title: words.decisions[view.decisions[name]], hue: view.ic1 && view.ic2 ? "ok" : HUES[view.decisions[name]] };
+  if (name === "C") return { ...node, title: words.commander, hue: 1, lead: true };
+  if (!decided) return { ...node, title: words.lieutenant, hue: 0 };
+  return { ...node, title: words.decisions[view.decisions[name]], hue: HUES[view.decisions[name]] };
 }
 
 // The lies of a round arrive one step after its true reports.
@@ -116,7 +115,7 @@ function campOf(view, ctx) {
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
   const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, text: inWords(says, ctx), hue: HUES[says[0]] }));
   const decided = ctx.revealed && step === last;
-  const verdict = ["ic2", "ic1"].find((name) => decided && !view[name] && !ctx.step?.three);
+  const verdict = ["ic2", "ic1"].find((name) => decided && !view[name]);
   const nodes = view.names.map((name) => generalOf(name, view, ctx, decided));
   const links = view.n > 4 ? [] : view.names.flatMap((from, i) => view.names.slice(i + 1).map((to) => ({ from, to })));
   return { nodes, links, messages, says: verdict ? { node: view.ic2 ? lieutenant : "C", text: `✗ ${words[verdict]}`, tone: "failed" } : ctx.step?.says };
@@ -141,25 +140,11 @@ function drawCard(g, name, view, ctx, { width, height }) {
   });
   const won = votes.filter(([, order]) => order === view.decisions[name]).length;
   const decision = `${ctx.words.orders[view.decisions[name]]} ${tree ? `${won}:${votes.length - won}` : ""}`;
-  const look = `${!ctx.narrow && widthOf(decision, 700, 26) < width - 16 ? "fl-huge" : "fl-big"} ${view.ic1 && view.ic2 ? "fl-good" : "fl-wrong"}`;
+  const look = `${widthOf(decision, 700, 26) < width - 16 ? "fl-huge" : "fl-big"} fl-generals-${view.decisions[name]}`;
   mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: look }, ctx.revealed && step === last ? decision : "");
 }
 
-const camp = clusterView(campOf, CAMP);
-
-const smallCamp = clusterView(campOf, { height: 316, narrowHeight: 226 });
-
-// The same lie among four generals and among three.
-function drawSizes(view, ctx) {
-  const [width, height] = ctx.narrow ? [ctx.width, 222] : [ctx.width / 2 - 6, ctx.height];
-  marks(ctx.svg, "sizes", ctx.words.sizes, String, (g, [title, result], i) => {
-    setAttributes(g, { transform: ctx.narrow ? `translate(0 ${i * (height + 6)})` : `translate(${i * (width + 12)} 0)` });
-    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
-    mark(g, "text", "title", { x: 16, y: 30, class: "fl-big" }, title);
-    mark(g, "text", "result", { x: width - 16, y: ctx.narrow ? 30 : 34, "text-anchor": "end", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${i ? "fl-wrong" : "fl-good"}` }, result);
-    smallCamp.tick(i ? { ...view, ...ctx.step.three } : view, { ...ctx, width, svg: mark(g, "g", "camp", { transform: `translate(0 ${ctx.narrow ? -14 : 46})` }) });
-  });
-}
+const camp = clusterView(campOf, { height: 368, narrowHeight: 264 });
 
 function drawCamp(view, ctx) {
   const { names, lieutenant } = looking(view, ctx);
@@ -172,8 +157,6 @@ function drawCamp(view, ctx) {
     drawCard(g, name, view, ctx, card);
   });
 }
-
-const drawRun = (view, ctx) => marks(ctx.svg, "run", [Boolean(ctx.step?.three)], String, (svg, both) => (both ? drawSizes : drawCamp)(view, { ...ctx, svg }));
 
 // ---- what one lieutenant hears
 
@@ -298,7 +281,7 @@ function drawTable(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: (_width, _view, ctx) => (ctx.narrow ? 450 : 368), draw: drawRun },
+    run: { height: (_width, _view, ctx) => (ctx.narrow ? 450 : 368), draw: (view, ctx) => drawCamp({ ...view, ...ctx.step?.three }, ctx) },
     heard: {
       height: TREE.top + TREE.height + 20,
       // One group for each kind of messages, so that the other leaves nothing behind.

@@ -4,8 +4,8 @@
     paxos_panel(preset="adopted")              a value that must be adopted
     paxos_panel(MyProposer, MyAcceptor)        one's own classes in the place of the model's
 
-1. Beside the cluster, each ballot has a card whose slots show which acceptors promised and which accepted. An acceptor
-   that accepted on one card and promised on the next is in both quorums.
+1. Under the acceptors, each ballot has a row of slots that show which of them promised and which accepted. An acceptor
+   that accepted in one row and promised in the next is in both quorums.
 2. Another view shows the messages with their phases (1a prepare, 1b promise, 2a accept, 2b accepted).
 3. The invariants are those of `models/paxos.py`, asked with all messages remembered (`judge_remembering`).
 4. A rule can be left out (`LEFT_OUT`), and faults added by hand: break it.
@@ -105,7 +105,6 @@ class PaxosPanel(PlayerPanel):
                 _("Unknown scenario “{name}”. Choose one of: {known}.", name=preset, known=", ".join(chosen))
             )
         self._preset = chosen[preset]
-        self._first_faults = self._preset["params"].get("faults", [])
         super().__init__(**{**self._preset["params"], **params})
 
     def describe(self) -> dict[str, Json]:
@@ -148,7 +147,7 @@ class PaxosPanel(PlayerPanel):
         return self._made[key]
 
     def first_faults(self) -> Schedule:
-        return self._first_faults
+        return self._preset["params"]["faults"]
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
         view = super().compute(params)
@@ -182,6 +181,7 @@ class PaxosPanel(PlayerPanel):
         scenario = next((name for name, values in self._scenarios.items() if values.items() <= params.items()), "")
         return {
             "hide_after_s": PLAYED_MS.get(scenario, PLAYED_MS_USUAL) / 1000,
+            "featured": "backoff_ms" if params["retry_ms"] == IMPATIENT_MS else None,
             "flow": flow(trace, opened, members),
             "numbers": numbers(trace, opened, len(members)),
             "summary": summary(trace, opened, members),
@@ -610,10 +610,12 @@ def words() -> dict[str, Json]:
     return {
         "ballot": _("Ballot {name}"),
         "promises": _("Promised"),
-        "accepts": _("Accepted"),
+        "acceptors": _("acceptors").capitalize(),
         "conflict": _("Conflict: {values}"),
-        "phases": [_("{name} collects promises"), _("sends {value}")],
-        "rejected": _("{value} is rejected"),
+        "accepts": _("Accepted in {name}"),
+        "phases": _("{name} collects promises"),
+        "nothing": _("Nothing is chosen"),
+        "rejected": _("too late"),
         "ms": _("{ms} ms"),
         "needs": _("needs {q} of {total}"),
         "chosen": _("{value} is chosen"),

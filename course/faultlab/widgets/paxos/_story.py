@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
 from typing import Any
 
 from faultlab.i18n import _
@@ -36,79 +35,62 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
             fault.text += " " + _("It has forgotten what it accepted.")
             fault.spot, fault.key = f"node-{fault.node}", True
     for ballot in [one for one in ballots if one in first or one in winners]:
-        # The cards show the replies, so they only get steps where they matter.
+        # The slots show the replies, so they only get steps where they matter.
         kinds = {"prepare", "accept"}
         if len(ballots) == 1 or any(one.accepted_by for one in ballots if one.ballot < ballot.ballot):
             kinds.add("promise")
         for kind, ends in batches[ballot.ballot].items():
             if kind in kinds or (kind == "accepted" and len(winners) == 1 and _senders(trace, ends)):
-                text, says = _caption(trace, ballot, kind, ends, names)
-                if kind == "accept" and ballot in winners and ballot.chosen_at > min(w.chosen_at for w in winners):
-                    says = _says(ballot.proposer, _("A second winner"), "failed")
+                text, failed = _caption(trace, ballot, kind, ends, names)
                 numbers = [trace.rows[event][4] for event in ends]
-                key = says["tone"] == "failed" and not any(one.key for one in moments)
+                key = failed and not any(one.key for one in moments)
                 key |= kind == "promise" and (len(ballots) == 1 or ballot.taken_from != NO_BALLOT)
-                moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], key=key, messages=numbers, says=says))
+                moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], key=key, messages=numbers))
     labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
     cards = [_card(trace, one, names) for one in ballots]
     steps = guide(trace, moments)
-    promised = {one.number: one.at_s for one in trace.of("send") if one.number in sent and one.detail[0] == "promise"}
-    for one, following in pairwise(steps):
-        one["pending"] = [n for n in following["messages"] if promised.get(n, one["at"]) < one["at"]]
-    if steps and steps[-1]["says"]:
+    if steps and steps[-1]["messages"]:
         steps[-1]["text"] = ""
     return {"cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": cards}, "guide": steps}
-
-
-def _says(node: str, text: str, tone: str = "plain") -> dict[str, str]:
-    return {"node": node, "text": text, "tone": tone}
 
 
 def _senders(trace: Trace, ends: list[int]) -> set[str]:
     return {trace.rows[event][3] for event in ends if trace.rows[event][1] == "deliver"}
 
 
-def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names: Names) -> tuple[str, dict[str, str]]:
-    """What a batch of messages led to, as a caption and a callout."""
+def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names: Names) -> tuple[str, bool]:
+    """A caption for a batch of messages, and whether something went wrong."""
     node, value, total = ballot.proposer, shown(ballot.value), len(acceptors_of(trace))
     senders = _senders(trace, ends)
     facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": len(senders), "total": total}
     before = trace.state(ends[0] - 1)
     promised = max(_promise(before[name]) for name in acceptors_of(trace))
     if kind == "prepare":
-        text = _("{node} starts ballot {ballot} and asks for promises to reject lower ballots.", **facts)
         if NO_BALLOT < promised < ballot.ballot and ballot.at.get("promise"):
-            text = _("{node} starts ballot {ballot}, and acceptors promise to reject lower ones.", **facts)
-            return text, _says(node, _("Outbids {ballot}", ballot=names[promised]))
-        return text, _says(node, _("Goes first") if promised == NO_BALLOT else "")
+            return _("{node} starts ballot {ballot}, and acceptors promise to reject lower ones.", **facts), False
+        return _("{node} starts ballot {ballot} and asks for promises to reject lower ballots.", **facts), False
     if kind == "accepted":
-        text = _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts)
-        return text, _says(node, "")
+        return _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts), False
     if kind == "promise":
         text = _("{node} gets promises from {count} of {total} acceptors.", **facts)
         if ballot.taken_from == NO_BALLOT and any(before[name].get("accepted_value") for name in senders):
             text = _("These promises left before any value was accepted, so {node} is free to send {value}.", **facts)
-            return text, _says(node, _("Gets outdated news"))
-        heard = _("Hears of no value") if ballot.taken_from == NO_BALLOT else _("Hears of an earlier value")
-        return f"{text} {_proposal(ballot)}".strip(), _says(node, heard)
+            return text, False
+        return f"{text} {_proposal(ballot)}".strip(), False
     facts |= {"count": len(ballot.accepted_by), "higher": names[promised]}
-    text = _("{count} of {total} acceptors accept {value}.", **facts)
     if not ballot.is_chosen and (refused := sorted(ballot.at.get("refused in 2", ()))):
-        text = _("{node} sends {value}, but {names} already promised {higher}.", names=listed(refused), **facts)
-        return text, _says(node, _("Too late for {ballot}", **facts), "failed")
+        return _("{node} sends {value}, but {names} already promised {higher}.", names=listed(refused), **facts), True
     if any(_promise(before[name]) > ballot.ballot for name in ballot.accepted_by):
-        text = _("Acceptors take {value} from ballot {ballot}, breaking their promise to {higher}.", **facts)
-        return text, _says(min(ballot.accepted_by), _("Breaks its promise"), "failed")
-    return text, _says(node, _("Has a majority") if ballot.is_chosen else "", "ok")
+        return _("Acceptors take {value} from ballot {ballot}, breaking their promise to {higher}.", **facts), True
+    return _("{count} of {total} acceptors accept {value}.", **facts), False
 
 
 def _proposal(ballot: BallotView) -> str:
     value = shown(ballot.value)
-    facts = {"node": ballot.proposer, "value": value}
     if "accept" not in ballot.at:
         return ""
     if ballot.taken_from == NO_BALLOT:
-        return _("Its quorum knew of no value when it promised, so {node} proposes {value}.", **facts)
+        return _("Its quorum knew of no value when it promised, so it proposes {value}.", value=value)
     reported = shown(dict(ballot.reports.values())[ballot.taken_from])
     if reported == value:
         return _("It learns that {value} was already accepted, so it must propose {value}.", value=value)
@@ -133,20 +115,15 @@ def _label(body: Any, names: Names) -> tuple[str, int | str]:
 def _looks(trace: Trace, ballots: Sequence[BallotView], name: str) -> Iterator[tuple[int, dict[str, Any]]]:
     names = _numbered(ballots)
     state: dict[str, Any] = {}
-    look: dict[str, Any] = {}
     for event in (event for event, row in enumerate(trace.rows) if row[2] == name):
         changed = trace.changes.get(event, {})
         state |= changed
-        if changed.keys() & {"promised", "accepted_value"}:
-            ballot, value = _promise(state), state.get("accepted_value")
-            look = {"note": _("promised {ballot}", ballot=names[ballot]), "hue": HUES.get(ballot[1])}
-            if value is not None:
-                look |= {"title": _("accepted {value}", value=shown(value)), "hue": HUES.get(shown(value))}
-            yield event, look if ballot != NO_BALLOT else {}
-        elif any(one.at.get("refused in 2", {}).get(name) == event for one in ballots):
-            yield event, look | {"title": _("✗ rejects"), "hue": "failed"}
+        if changed.keys() & {"promised", "accepted_ballot"}:
+            ballot, accepted = _promise(state), ballot_spoken_of(("prepare", changed.get("accepted_ballot")))
+            broken = names[accepted] if accepted and NO_BALLOT < accepted < ballot else ""
+            yield event, {"promise": [names[ballot], HUES.get(ballot[1]), broken]} if ballot != NO_BALLOT else {}
         elif "chosen" in changed:
-            learned = {"title": _("learned: {value} won", value=shown(changed["chosen"])), "note": _("proposer")}
+            learned = {"title": _("learned {value}", value=shown(changed["chosen"]))}
             yield event, learned if changed["chosen"] is not None else {}
 
 
@@ -156,22 +133,19 @@ def _card(trace: Trace, ballot: BallotView, names: Names) -> dict[str, Any]:
     if ballot.is_chosen:
         return card | {"ended": ballot.chosen_at, "fate": _("{value} is chosen", value=shown(ballot.value))}
     for name, event in (ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {})).items():
-        card |= {"ended": event, "fate": _("Outbid by {ballot}", ballot=names[_promise(trace.state(event)[name])])}
+        by = names[_promise(trace.state(event)[name])]
+        card |= {"ended": event, "by": by, "fate": _("Outbid by {ballot}", ballot=by)}
     return card
 
 
 def _cluster(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
     acceptors = acceptors_of(trace)
     proposers = [name for name in trace.nodes if name not in acceptors]
-    nodes: dict[str, Any] = {}
-    # A duel leaves room for a timeline under the nodes.
-    duel = (len(proposers), len(acceptors)) == (2, 3) and len(ballots) > 3 and not any(b.accepted_by for b in ballots)
+    nodes: dict[str, Any] = {name: {"above": False} for name in acceptors}
     for i, name in enumerate(proposers):
-        look = {"title": _("proposer"), "note": _("wants {value}", value=VALUES[i]), "hue": i + 1, "lead": True}
-        nodes[name] = look | {"place": [(i + 0.5) / len(proposers), 0.205 if duel else 0.27]}
-    for i, name in enumerate(acceptors):
-        # Five labels don't fit side by side on a phone.
-        level = 0.66 if len(acceptors) > 3 and i % 2 == 0 else 0.78
-        nodes[name] = {"title": _("acceptor"), "place": [(i + 0.5) / len(acceptors), 0.525 if duel else level]}
+        nodes[name] = {"title": _("wants {value}", value=VALUES[i]), "hue": i + 1, "lead": True}
+    # A duel is drawn with one lane for all the acceptors, so they must act alike.
+    refusals = [len(one.at.get("refused in 2", ())) for one in ballots[:3]]
+    duel = len(proposers) == 2 and refusals == [len(acceptors)] * 3 and not any(one.accepted_by for one in ballots)
     looks = [[at, who, look] for who, name in enumerate(trace.nodes) for at, look in _looks(trace, ballots, name)]
     return {"nodes": nodes, "links": [[p, a] for p in proposers for a in acceptors], "looks": looks, "duel": duel}

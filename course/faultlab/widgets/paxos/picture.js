@@ -1,15 +1,17 @@
-// Paxos in the trace player: the cluster with a card for each ballot, then the messages with their phases.
+// Paxos in the trace player: the cluster with a row for each ballot, then the messages with their phases.
 
-import { axisX, fill, mark, marks, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { between } from "../kit/_cluster/layout.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { axisX, fill, hueClass, mark, marks, scale, setAttributes } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";
 import { nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { firstThatFits } from "../kit/player/space.js";
+import { statusAt } from "../kit/player/trace.js";
 
 const PHASES = { "1a": "1a prepare", "1b": "1b promise", "2a": "2a accept", "2b": "2b accepted", refusal: "nack" };
-const HUES = 4;
 
-const hueOf = (place) => `fl-px-hue fl-px-hue-${place % HUES}`;
+const hueOf = (place) => `fl-px-hue ${hueClass(place + 1)}`;
 // The event at which a node did something in a ballot, or -1.
 const happened = (ballot, what, who) => ballot.at[what]?.[who] ?? -1;
 // The nodes that had done it by event `index`.
@@ -41,78 +43,98 @@ function lookOf(trace, flow, words) {
 
 const cluster = makeCluster();
 
-// One phase of a ballot, with a slot for each acceptor's answer.
-function drawSlots(g, { label, yes, no }, { ballot, hue }, ctx, width) {
-  const { acceptors } = ctx.view.flow;
-  const pitch = Math.min(46, (width - (width > 260 ? 144 : 84)) / acceptors.length);
-  mark(g, "text", "label", { x: 12, y: 17, class: ctx.narrow ? null : "fl-node-title fl-soft" }, label);
-  marks(g, "slots", acceptors, String, (slot, name, i) => {
-    const [agreed, refused] = [yes, no].map((what) => doneBy(ballot, what, ctx.player.index).includes(name));
-    const look = `fl-entry fl-hue-${agreed ? hue : "failed"}`;
-    const text = pitch > 21 ? name : String(i + 1);
-    const x = width - 8 - (acceptors.length - i) * pitch;
-    setAttributes(slot, { class: agreed || refused ? look : "fl-px-empty", "data-open": refused && !agreed });
-    mark(slot, "rect", "box", { x, width: pitch * 0.84, height: 24, rx: 7 });
-    mark(slot, "text", "sign", { x: x + pitch * 0.42, y: 16.5, "text-anchor": "middle", class: pitch > 30 ? "fl-node-title" : null }, agreed ? text : "");
-    mark(slot, "path", "cross", { d: refused && !agreed ? SHAPES.cross(x + pitch * 0.42, 12, 4) : "", class: "fl-shape-failed" });
-  });
+// A box with a text, centered on (x, y).
+function drawChip(g, text, { x, y, width, height, hue, look = "", font = "fl-big" }) {
+  setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-hue-${hue} ${look || "fl-px-promise"}` });
+  mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: 9 });
+  mark(g, "text", "text", { y: font === "fl-huge" ? 6 : 5, "text-anchor": "middle", class: font }, text);
 }
 
-// The nodes, and a card for each of the latest ballots. Each proposer's first card is there from the start.
+// An acceptor's slot is dashed once it has promised, and then holds the value that it accepted, or a dash if it refused.
+function drawSlot(g, { ballot, hue }, name, index, box) {
+  const states = [["accepted", "fl-entry", ballot.value], ["refused in 2", "fl-px-refused", "–"], ["promise", "fl-px-pending"]];
+  const [, look = "fl-px-empty", text = ""] = states.find(([what]) => doneBy(ballot, what, index).includes(name)) ?? [];
+  drawChip(g, text, { ...box, hue, look, font: text.length > 1 || box.height < 30 ? "fl-strong" : "fl-huge" });
+}
+
+// Under each acceptor are its promise and a slot for each of the latest ballots. Each proposer's first ballot is there from the start.
 function drawBallots(view, ctx) {
-  const { words, narrow, player: { index } } = ctx;
-  const width = narrow ? ctx.width / 2 - 4 : Math.max(250, ctx.width * 0.34);
-  cluster.tick(view, { ...ctx, width: narrow ? ctx.width : ctx.width - width - 16 });
-  const all = view.cluster.ballots.map((card, place) => ({ ...card, ballot: view.flow.ballots[place], over: card.ended !== null && card.ended <= index }));
+  const { svg, words, width, narrow, player: { index } } = ctx;
+  const { acceptors, majority } = view.flow;
+  const [left, room, top] = narrow ? [86, width - 86, 252] : [width * 0.2, width * 0.6, 240];
+  const column = (i, { length }) => left + (i + 0.5) * room / length;
+  view.trace.nodes.filter((name) => !acceptors.includes(name)).forEach((name, i, all) => { view.cluster.nodes[name].place = [column(i, all) / width, narrow ? 0.2 : 0.15]; });
+  acceptors.forEach((name, i) => { view.cluster.nodes[name].place = [column(i, acceptors) / width, narrow ? 0.7 : 0.51]; });
+  cluster.tick(view, ctx);
+  const label = (g, key, text, y, look) => mark(g, "text", key, { x: narrow ? 0 : left - 4, y, "text-anchor": narrow ? null : "end", class: `${narrow ? "fl-node-title" : "fl-big"} ${look}` }, text);
+  label(svg, "acceptors", words.acceptors, top - (narrow ? 37 : 45), "fl-soft");
+  label(svg, "promises", words.promises, top + 5, "fl-soft");
+  const slot = (name) => ({ x: column(acceptors.indexOf(name), acceptors), y: 0, width: Math.min(96, room / acceptors.length - 6) });
+  marks(svg, "badges", acceptors.filter((name) => statusAt(view.trace, view.trace.nodes.indexOf(name), index) === "up"), String, (g, name) => {
+    const [promise, hue, broken] = view.cluster.looks.findLast(([event, who]) => event <= index && view.trace.nodes[who] === name)?.[2].promise ?? ["–", 0];
+    const text = broken && slot(name).width > 66 ? `${broken} < ${promise}` : promise;
+    drawChip(g, text, { ...slot(name), y: top, height: 28, hue: broken ? "failed" : hue, look: broken && "fl-entry", font: narrow ? "fl-node-title" : "fl-big" });
+  });
+  const all = view.cluster.ballots.map((row, place) => ({ ...row, ballot: view.flow.ballots[place], over: row.ended !== null && row.ended <= index }));
   const opened = all.filter(({ ballot }) => ballot.order[0] === 1 || doneBy(ballot, "promise", index).length);
   const ended = all.filter(({ over }) => over);
-  const cards = (ctx.step?.final && ctx.arrived && ended.length ? ended : opened).slice(narrow ? -2 : -3);
+  const rows = (ctx.step?.final && ctx.arrived && ended.length ? ended : opened).slice(-3);
   const values = new Set(ended.filter(({ ballot }) => ballot.chosen >= 0).map(({ ballot }) => ballot.value));
-  const conflict = values.size > 1 && cards.length < 3 ? fill(words.conflict, { values: [...values].join(" ≠ ") }) : "";
-  mark(ctx.svg, "text", "conflict", { x: narrow ? ctx.width / 2 : ctx.width - width / 2, y: narrow ? 447 : 350, "text-anchor": "middle", class: `fl-wrong ${ctx.simple ? "fl-huge" : "fl-big"}` }, conflict);
-  marks(ctx.svg, "ballots", cards, ({ name }) => name, (g, card, i) => {
-    const [x, y] = narrow ? [i * (width + 8), 306] : [ctx.width - width, 196 + (i - cards.length / 2) * 124];
-    const look = card.ballot.chosen >= 0 && values.size === 1 ? "fl-good" : "fl-wrong";
-    const needs = fill(words.needs, { q: view.flow.majority, total: view.flow.acceptors.length });
-    const phases = [{ label: words.promises, yes: "promise", no: "refused in 1" }, { label: words.accepts, yes: "accepted", no: "refused in 2" }];
-    const corner = narrow ? { x: 12, y: 105 } : { x: width - 14, y: 26, "text-anchor": "end" };
-    setAttributes(g, { transform: `translate(${x} ${y})` });
-    mark(g, "rect", "card", { width, height: 114, rx: 12, class: "fl-card" });
-    mark(g, "text", "name", { x: 12, y: narrow ? 21 : 26, class: `fl-big fl-px-name fl-hue-${card.hue}` }, ctx.simple ? fill(words.ballot, card) : `${card.name} (${card.ballot.name})`);
-    mark(g, "text", "fate", { "text-anchor": null, ...corner, class: card.over ? `${width > 260 ? "fl-big" : "fl-strong"} ${look}` : "fl-soft" }, card.over ? card.fate : needs);
-    phases.forEach((phase, row) => drawSlots(mark(g, "g", row, { transform: `translate(0 ${(narrow ? 30 : 43) + row * 32})` }), phase, card, ctx, width));
+  const pitch = (narrow ? 120 : 90) / Math.max(2, rows.length);
+  marks(svg, "ballots", rows, ({ name }) => name, (g, row, i) => {
+    const won = values.size > 1 ? "fl-wrong" : "fl-good";
+    const look = `${narrow ? "" : "fl-big"} ${row.over && row.ballot.chosen >= 0 ? won : "fl-soft"}`;
+    setAttributes(g, { transform: `translate(0 ${top + 20 + (i + 0.5) * pitch})` });
+    label(g, "name", ctx.simple ? fill(width < 720 ? words.ballot : words.accepts, row) : `${row.name} (${row.ballot.name})`, narrow ? -3 : 5, `fl-px-name fl-hue-${row.hue}`);
+    mark(g, "text", "fate", { x: narrow ? 0 : left + room, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : fill(words.needs, { q: majority, total: acceptors.length }));
+    marks(g, "slots", acceptors, String, (one, name) => drawSlot(one, row, name, index, { ...slot(name), height: pitch - 8 }));
   });
+  drawVerdict(ctx, values.size > 1 ? fill(words.conflict, { values: [...values].join(" ≠ ") }) : "");
 }
 
-// A lane for each proposer shows every ballot starting before its rival's has finished.
+const drawVerdict = (ctx, text) => mark(ctx.svg, "text", "verdict", { x: ctx.width / 2, y: ctx.height - 24, "text-anchor": "middle", class: "fl-huge fl-wrong" }, text);
+
+// Time runs to the right. Between the two proposers, the acceptors' promise rises just before each value arrives.
 function drawDuel(view, ctx) {
-  const { words, width, narrow, player } = ctx;
-  const [inset, top, pitch] = narrow ? [36, 280, 52] : [0, 272, 31];
-  const x = scale(0, 1000 * view.guide.at(-1).at, 44, width - 28);
-  const xOf = (event) => x(1000 * Math.min(view.trace.at[event] ?? Infinity, nowOf(player), view.guide.at(-1).at));
-  cluster.tick(view, { ...ctx, svg: mark(ctx.svg, "g", "nodes", { transform: `translate(0 ${inset})` }), height: ctx.height - inset });
-  mark(ctx.svg, "rect", "card", { y: top, width, height: 2 * pitch + 38, rx: 12, class: "fl-card" });
-  axisX(ctx.svg, "axis", x, { y: top + 2 * pitch + 12, values: [0, 1, 2, 3, 4].map((i) => i * x.domain[1] / 4), format: (ms) => fill(words.ms, { ms: Math.round(ms) }) });
-  for (const hue of [1, 2]) mark(ctx.svg, "text", hue, { x: 14, y: top + 12 + (hue - 0.5) * pitch, class: `fl-big fl-px-name fl-hue-${hue}` }, `p${hue}`);
-  marks(ctx.svg, "ballots", view.cluster.ballots, ({ name }) => name, (g, { name, hue, ended }, place) => {
-    const { at, proposer, value } = view.flow.ballots[place];
-    const edges = [at.prepare[proposer], at.accept?.[proposer] ?? ended, ended].map(xOf);
-    marks(g, "phases", [0, 1].filter((i) => edges[i + 1] - edges[i] > 4), String, (bar, i) => {
-      const [room, rejected] = [edges[i + 1] - edges[i] - 4, i && ended !== null && ended <= player.index];
-      const texts = rejected ? [fill(words.rejected, { value }), "✗"] : [fill(words.phases[i], { name, value }), [name, value][i]];
-      const text = texts.find((one) => widthOf(one, 600, 13) + 20 < room) ?? "";
-      setAttributes(bar, { transform: `translate(${edges[i]} ${top + 11 + (hue - 1) * pitch})`, class: `fl-entry fl-hue-${rejected ? "failed" : hue}`, "data-open": Boolean(i) });
-      mark(bar, "rect", "box", { width: room, height: pitch - 8, rx: 6 });
-      mark(bar, "text", "text", { x: 10, y: pitch / 2 + 0.5, class: "fl-node-title" }, text);
+  const { svg, words, width, narrow } = ctx;
+  const [middle, reach, edge, end] = [ctx.height / 2 - 40, ctx.height / 2 - 66, 24, view.guide.at(-1).at];
+  const [x, now] = [scale(0, end, narrow ? 60 : 110, width - 24), Math.min(end, nowOf(ctx.player)) + 1e-9];
+  const when = (place, what) => view.trace.at[Object.values(view.flow.ballots[place]?.at[what] ?? {})[0]] ?? Infinity;
+  axisX(svg, "axis", x, { y: middle + reach + 26, values: [0, end / 2, end], format: (s) => fill(words.ms, { ms: Math.round(1000 * s) }) });
+  mark(svg, "path", "lanes", { d: `M30 ${middle - reach}H${width}M30 ${middle + reach}H${width}`, class: "fl-wire" });
+  mark(mark(svg, "g", "band", { class: "fl-px-empty" }), "rect", "box", { y: middle - edge, width, height: 2 * edge, rx: 9 });
+  mark(svg, "text", "acceptors", { x: 10, y: middle + 5, class: narrow ? "fl-node-title" : "fl-big" }, words.acceptors);
+  [-1, 1].forEach((side, i) => drawShape(mark(svg, "g", side, { transform: `translate(${narrow ? 19 : 46} ${middle + side * reach})` }), { text: `p${i + 1}`, hue: i + 1, lead: true }, narrow ? 17 : 24));
+  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "promise") < end), ({ name }) => name, (g, { name, hue, by }, place) => {
+    const side = hue === 1 ? -1 : 1;
+    const times = ["prepare", "promise", "accept", "refused in 2"].map((what) => when(place, what));
+    const points = [reach - 14, edge + 2, reach, edge + 18].map((dy, i) => ({ x: x(times[i]), y: middle + side * dy }));
+    const shareOf = (i) => Math.min(1, (now - times[i]) / (times[i + 1] - times[i]));
+    const headOf = (i) => between(points[i], points[i + 1], shareOf(i));
+    marks(g, "legs", [0, 1, 2].filter((i) => shareOf(i) > 0.01), String, (leg, i) => {
+      const angle = Math.atan2(points[i + 1].y - points[i].y, points[i + 1].x - points[i].x) * 180 / Math.PI;
+      drawMessage(leg, { start: points[i], head: headOf(i), angle, share: shareOf(i), hue, dim: i === 1 || (i === 0 && now > times[2]) });
     });
+    drawChip(mark(g, "g", "start"), narrow ? name : fill(words.ballot, { name }), { x: points[0].x + (narrow ? 0 : 20), y: middle + side * reach, width: narrow ? 38 : 96, height: 28, hue, look: now < times[0] && "fl-px-pending" });
+    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => {
+      const next = when(place + 1, "promise");
+      const room = (next < end ? x(next) - 3 : width) - points[1].x;
+      drawChip(one, room > 120 ? `${words.promises} ${name}` : name, { x: points[1].x + room / 2, y: middle, width: room, height: 2 * edge, hue });
+    });
+    marks(g, "value", shareOf(2) > 0.01 ? [view.flow.ballots[place].value] : [], String, (one, value) => drawChip(one, value, { ...headOf(2), width: 32, height: 32, hue, look: now < times[3] ? "fl-entry" : "fl-px-refused", font: "fl-huge" }));
+    mark(g, "text", "phase", { x: points[1].x + 4, y: middle - reach + 32, "text-anchor": "middle", class: "fl-node-title" }, place || width < 760 ? "" : fill(words.phases, { name }));
+    mark(g, "text", "wants", { x: narrow ? 0 : 18, y: middle + side * (reach - 42) + 5, class: `fl-px-name fl-hue-${hue} ${narrow ? "fl-strong" : "fl-big"}` }, place < 2 ? view.cluster.nodes[`p${hue}`].title : "");
+    const reason = narrow ? words.rejected : `${words.rejected}: ${name} < ${by}`;
+    mark(g, "text", "rejected", { x: Math.min(width, points[3].x - 22), y: middle + side * (edge + 14) + 5, "text-anchor": "end", class: `fl-wrong fl-halo ${narrow ? "fl-node-title" : "fl-big"}` }, now < times[3] ? "" : reason);
   });
+  drawVerdict({ ...ctx, height: ctx.height + 14 }, now > end ? words.nothing : "");
 }
 
 const tick = (view, ctx) => marks(ctx.svg, "layout", [view.cluster.duel && ctx.simple], String, (svg, duel) => (duel ? drawDuel : drawBallots)(view, { ...ctx, svg }));
 
 export const picture = () => ({
   ...playerPicture({
-    first: { cluster: { ...cluster, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 152 : 0), tick } },
+    first: { cluster: { ...cluster, height: (_width, _view, ctx) => (ctx.narrow ? 456 : 404), tick } },
     receive(view, spec) {
       spec.player.hide_after_s = view.hide_after_s;
       view.trace.look = lookOf(view.trace, view.flow, spec.words);

@@ -227,15 +227,15 @@ def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> 
     final = lost or last
     sender = A if final % 2 else B
     text = _("{name} can't tell whether his messenger arrived.", name=sender)
-    doubt = step(f"{_loss(lost)} {text}", key=True, sent=final, speaker=sender, thought=_("I've sent it"))
+    doubt = step(f"{_loss(lost)} {text}", key=lost != last, sent=final, speaker=sender, thought=_("I've sent it"))
     if lost == last:
         dawn = step(_("Dawn comes, and each general acts on what he has heard.") + " " + _who(attackers))
         same = step("", blind=sender, speaker=sender, thought=_("Looks the same"))
         if last != 2 or attackers != [B]:
-            return [doubt, dawn, same]
+            return [doubt | {"key": True}, dawn, same]
         same["text"] = _("B sees the same thing whether his reply is lost or not, so he attacks in both cases.")
         longer = {"last": 3, "lost": 3, "attackers": model.attackers(model.all_heard(3), ends_of(3)[2])}
-        return [doubt, dawn, same, step("", blind=sender, longer=longer)]
+        return [doubt, dawn, same | {"key": True}, step("", blind=sender, longer=longer)]
     text = _("If {loss}% of messengers are captured, the risk of a lone attack is {risk}.", loss=loss, risk=risk)
     return [doubt, step("" if lost else text)]
 

@@ -2,7 +2,7 @@
 
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clamp, html, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES } from "../kit/drawing.js";
+import { clamp, html, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES } from "../kit/drawing.js";
 
 const CASTLE = "M-34 0v-52h7v6h6v-6h7v20h7v-6h14v6h7v-20h7v6h6v-6h7v52h-26v-12a8 8 0 0 0 -16 0v12z";
 const ENVELOPE = "M-17 -11h34v22h-34zm34 0l-17 13l-17 -13";
@@ -44,20 +44,20 @@ function drawValley(view, ctx) {
   const cases = compared ? [view.now, ctx.step.longer ?? view.rows[view.lost]] : [view.now];
   const titles = ctx.step?.longer ? ctx.words.lengths : ctx.words.cases;
   const [columns, rows] = ctx.narrow ? [1, cases.length] : [cases.length, 1];
-  const [width, height] = [(ctx.width + 12) / columns - 12, Math.min(ctx.narrow && view.last < 4 ? 330 : Infinity, (ctx.height + 12) / rows - 12)];
+  const [width, height] = [(ctx.width + 12) / columns - 12, (ctx.height + 12) / rows - 12];
   marks(ctx.svg, "cases", cases, (_one, i) => `${titles[i]} ${width} ${height}`, (g, one, i) => {
-    setAttributes(g, { transform: `translate(${(i % columns) * (width + 12)} ${rows > 1 ? i * (height + 12) : (ctx.height - height) / 2})`, "text-anchor": "middle" });
+    setAttributes(g, { transform: `translate(${(i % columns) * (width + 12)} ${(i % rows) * (height + 12)})`, "text-anchor": "middle" });
     drawCase(g, { ...view, ...one }, { ...ctx, width, height });
     mark(g, "text", "title", { x: 16, y: ctx.narrow ? 22 : 32, "text-anchor": "start", class: "fl-big" }, compared ? titles[i] : "");
     const [result, look] = one.attackers.length === 2 ? [ctx.words.victory, "fl-good"] : [ctx.words.defeat, "fl-wrong"];
-    mark(g, "text", "result", { x: width - 16, y: ctx.narrow ? 22 : 36, "text-anchor": "end", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${look}` }, compared && one.attackers.length ? result : "");
+    mark(g, "text", "result", { x: width - 16, y: ctx.narrow ? 22 : 36, "text-anchor": "end", class: `${ctx.narrow || width < 360 ? "fl-big" : "fl-huge"} ${look}` }, compared && one.attackers.length ? result : "");
   });
 }
 
 function drawCase(parent, view, ctx) {
   const { words, step, width, height } = ctx;
   const size = clamp(width / 500, 0.7, 1.3);
-  const top = Math.max(64, height - 110 - 100 * size);
+  const top = Math.max(64, Math.min(height * 0.45, height - 110 - 100 * size));
   const [middle, reach, summit, floor] = [width / 2, width * 0.35, top + 66 * size, height - 26];
   const decided = ctx.revealed && (step ? !step.sent : !ctx.simple);
   const [className, attack] = view.attackers.length === 1 ? ["fl-wrong", words.alone] : ["fl-good", words.attacks];
@@ -78,7 +78,7 @@ function drawCase(parent, view, ctx) {
     drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
     mark(g, "text", "name", { x, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
     mark(g, "text", "decision", { x, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, decided ? decision : "");
-    callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name && step.thought, { x, y: top, width: Math.max(96, width / 4) });
+    callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name && step.thought, { x, y: top, width: ctx.narrow ? 140 : Math.max(96, width / 4) });
   });
   const pitch = Math.min(64, 66 * size, (floor - 52 * size - 48) / view.last);
   const first = Math.max(50, summit + 20 - pitch * view.last);
@@ -97,11 +97,11 @@ function drawMessage(g, n, { view, ctx, reach, size }) {
   const unsent = view.lost > 0 && n > view.lost;
   g.flClass = `fl-two-message fl-hue-${lost ? "failed" : 2 - n % 2}`;
   mark(g, "rect", "target", { x: -reach, y: -40 * size, width: 2 * reach, height: 58 * size, rx: 6, class: "fl-target" });
-  mark(g, "path", "line", { d: unsent ? "" : `M${-way * reach} 0H${lost ? 0 : way * reach}`, class: "fl-two-road", "marker-end": lost ? null : arrowHead(ctx, "plain") });
-  mark(g, "path", "letter", { d: unsent ? "" : ENVELOPE, style: `--fl-from: ${-way * reach}px; translate: ${lost ? 0 : way * (reach - 36)}px; scale: ${size}`, class: "fl-two-letter", "data-moving": n === ctx.step?.sent });
+  mark(g, "path", "line", { d: unsent ? "" : `M${-way * reach} 0H${lost ? 0 : way * reach}`, class: "fl-two-road" });
+  mark(g, "path", "letter", { d: unsent ? "" : ENVELOPE, style: `--fl-from: ${-way * reach}px; translate: ${lost ? 0 : way * (reach - 14 * size)}px; scale: ${size}`, class: "fl-two-letter", "data-moving": n === ctx.step?.sent });
   mark(g, "path", "cross", { d: lost ? SHAPES.cross(way * 36 * size, 0, 8 * size) : "", class: "fl-node-cross" });
   const text = n === 1 ? ctx.words.order : ctx.words.understood;
-  mark(g, "text", "word", { y: round(-20 * size), class: reach > 140 ? "fl-big" : "fl-node-title" }, ctx.say(unsent ? ctx.words.not_sent : text, { n }));
+  mark(g, "text", "word", { y: round(-20 * size), class: reach > 140 ? "fl-big" : "fl-node-title" }, ctx.say(unsent ? ctx.words.not_sent : text, { n }) + (lost || unsent || ctx.narrow ? "" : " ✓"));
   // After the loss a message is not sent: losing it first makes it the one that is lost.
   makePressable(g, "fl-press", ctx.say(lost ? ctx.words.deliver : ctx.words.lose, { n }), () => lose(n, view, ctx), { pressed: lost });
 }
