@@ -53,4 +53,4 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 
 def test_the_captions_follow_the_run():
     says = [step.get("says") for step in map_reduce_panel().view["guide"]]
-    assert says == ["B takes a task", "Everyone waits for B", None]
+    assert says == ["B takes a task", "Everyone waits for B", "B again", None]

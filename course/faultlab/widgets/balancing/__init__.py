@@ -211,7 +211,7 @@ class BalancingPanel(Panel):
                 slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
-            "reading": _("Each dot is a request. The bars will count how many each worker gets."),
+            "reading": _("Each circle is a worker, and each dot is a request."),
             "views": {"workers": _("Workers"), "run": _("Over time")},
             "featured": "load",
             "time": {"end_s": UNTIL_S},
@@ -233,6 +233,7 @@ class BalancingPanel(Panel):
             worker["arrivals"] = [round(one.at_s, 4) for one in served if one.worker == worker["name"]]
         return {
             "guide": _guide(workers, setting, params["failure_s"] if params["rule"] in COUNTING else 0),
+            "featured": "failure_s" if setting.trouble == "fails" else "load",
             "period": _period(setting),
             "rules": list(rules.values()),
             "workers": workers,
@@ -368,7 +369,7 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     if setting.trouble == "fails" and not own:
         text = _("An error takes almost no time, so C is almost never busy.")
         says = _("Its errors count as load") if penalty_s else _("Looks idle")
-    start = _("The balancer runs no health checks, so any worker can get the next request.")
+    start = _("The balancer runs no health checks, so every worker stays in rotation.")
     fault = words()["troubles"][setting.trouble]
     # These scenarios ask about latency, so they end by comparing the algorithms.
     compare = setting.trouble in ("none", "slow")

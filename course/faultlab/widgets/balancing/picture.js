@@ -1,8 +1,8 @@
 // A load balancer and its workers' queues. The second view has every algorithm's latency, and the queues as a heat map over time.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
-import { axisX, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, paragraph, round, shapes, widthOf } from "../kit/drawing.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { axisX, clamp, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 // `gap` holds the rules' axis and the fault. On a phone, names go above the marks, which move down by `drop`.
 const WIDE = { top: 24, step: 19, drop: 0, gap: 60, left: 170, right: 80 };
@@ -126,59 +126,56 @@ const run = {
   },
 };
 
-const sceneOf = ({ narrow }) => (narrow ? { left: 6, radius: 15, tray: 220, floor: 388, height: 422 } : { left: 116, radius: 22, tray: 204, floor: 374, height: 388 });
-const [BALANCER_Y, WORKERS_Y, BAR_PX, TRAVEL_S] = [44, 160, 74, 0.25];
+const [BALANCER_Y, FLOOR_Y, BAR_PX, TRAVEL_S] = [46, 350, 106, 0.25];
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 
-function showWorker(g, view, ctx, { name, open, arrivals }, i, time) {
-  const { left, radius, tray, floor } = sceneOf(ctx);
+function showWorker(g, view, ctx, { name, open, arrivals }, i, { time, y, counting }) {
   const [from, to] = view.period;
-  const [x, middle] = [left + (i + 0.5) * (ctx.width - left - 6) / view.workers.length, (left + ctx.width - 6) / 2];
+  const pitch = ctx.width / view.workers.length;
+  const [x, middle, radius] = [(i + 0.5) * pitch, ctx.width / 2, Math.min(32, pitch / 2 - 2)];
   const troubled = view.trouble[0] !== "none" && name === view.trouble[1] && time > from && time <= to;
   const hue = troubled ? "failed" : 1;
   // A point on the wire from the worker (0) to the balancer (1).
-  const along = (share) => [x + (middle - x) * share ** 2, BALANCER_Y + (WORKERS_Y - BALANCER_Y) * (1 - share) * (1 - share / 3)];
+  const along = (share) => [x + (middle - x) * share ** 2, BALANCER_Y + (y - BALANCER_Y) * (1 - share) * (1 - share / 3)];
   const aside = ctx.step?.key && ctx.arrived && ctx.step.worker !== name;  // the key moment shows one wire's requests
   const shares = arrivals.filter((at) => !aside && at > time && (at < to || !ctx.simple)).map((at) => (at - time) / TRAVEL_S).filter((share) => share < 1);
   const failing = troubled && view.trouble[0] === "fails" && arrivals.some((at) => at >= from && at <= time && at > time - 1);
-  const errors = failing ? [along(0.3 + 0.5 * (time % 1))] : [];
   const received = arrivals.filter((at) => at >= from && at < Math.min(time, to)).length;
   const height = BAR_PX * received / Math.max(1, ...view.workers.map((one) => one.got));
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
-  const dots = Array.from({ length: count > 3 ? 0 : count }, (_dot, n) => [x + (n - (count - 1) / 2) * radius * 0.72, tray + 15]);
-  mark(g, "path", "wire", { d: `M${along(0)}Q${x} ${(2 * BALANCER_Y + WORKERS_Y) / 3} ${along(1)}`, "stroke-width": troubled ? 3 + height / 6 : 2, class: `fl-balancing-flow fl-hue-${hue}` });
-  mark(g, "rect", "tray", { x: x - 1.15 * radius, y: tray, width: 2.3 * radius, height: 30, rx: 10, class: "fl-balancing-tray" });
-  mark(g, "path", "requests", { d: shapes("dot", [...dots, ...shares.map(along)], radius * 0.3), class: "fl-balancing-solid fl-hue-1" });
-  mark(g, "path", "responses", { d: shapes("dot", errors, 10), class: "fl-card" });
-  mark(g, "path", "errors", { d: shapes("cross", errors, 4), class: "fl-node-cross" });
-  drawShape(mark(g, "g", "node", { transform: `translate(${along(0)})` }), { text: name, hue }, radius);
-  centered(g, "open", dots.length ? "" : count, x, tray + 20, `fl-big ${troubled ? "fl-wrong" : "fl-soft"}`);
-  mark(g, "rect", "track", { x: x - radius, y: floor - BAR_PX, width: 2 * radius, height: BAR_PX, rx: 6, opacity: 0.5, class: "fl-balancing-tray" });
-  mark(g, "rect", "bar", { x: x - radius, y: floor - height, width: 2 * radius, height, rx: 6, class: `fl-balancing-solid fl-hue-${hue}` });
-  centered(g, "received", received, x, floor - height - 7, `fl-big ${troubled ? "fl-wrong" : ""}`);
-  const tip = ctx.step?.final ? { y: floor - BAR_PX - 24 } : { y: tray + 33, side: "below" };
+  const dots = Array.from({ length: count > 3 ? 0 : count }, (_dot, n) => [x + (n - (count - 1) / 2) * radius * 0.46, y + radius * 0.36]);
+  mark(g, "path", "wire", { d: `M${along(0)}Q${x} ${(2 * BALANCER_Y + y) / 3} ${along(1)}`, "stroke-width": Math.max(2, height / 14), class: `fl-balancing-flow fl-hue-${hue}` });
+  mark(g, "path", "requests", { d: shapes("dot", shares.map(along), radius * 0.2), class: "fl-balancing-solid fl-hue-1" });
+  const [tail, head] = [0.3, 0.45].map((share) => along(share + 0.3 * (time % 1))).map(([px, py]) => ({ x: px + 9, y: py + 9 }));
+  const angle = Math.atan2(head.y - tail.y, head.x - tail.x) * 180 / Math.PI;
+  drawMessage(mark(g, "g", "error", { display: !failing && "none" }), { start: tail, head, angle, share: 1, hue });
+  drawShape(mark(g, "g", "node", { transform: `translate(${x} ${y})` }), { hue }, radius);
+  mark(g, "path", "active", { d: shapes("dot", dots, radius * 0.2), class: "fl-balancing-solid fl-hue-1" });
+  centered(g, "name", name, x, y - radius * 0.3 + 3, ctx.narrow ? "fl-strong" : "fl-big");
+  centered(g, "open", count > 3 ? count : "", x, y + radius * 0.4 + 5, "fl-strong");
+  mark(g, "rect", "bar", { x: x - radius, y: FLOOR_Y - height, width: 2 * radius, height: counting ? height : 0, rx: 5, class: `fl-balancing-solid fl-hue-${hue}` });
+  centered(g, "received", counting ? received : "", x, FLOOR_Y - height - 7, `${troubled && widthOf(`${received}`, 700, 26) < pitch ? "fl-huge" : "fl-big"} ${troubled ? "fl-wrong" : ""}`);
+  const tip = ctx.step?.final && height === BAR_PX ? { y: FLOOR_Y - BAR_PX - 32 } : { y: y + radius + 2, side: "below" };
   callout(ctx, g, "callout", ctx.arrived && ctx.step?.worker === name && ctx.step.says, { x, ...tip });
 }
 
 function showCluster(g, view, ctx) {
   const { width, words, narrow } = ctx;
-  const { left, tray, floor, height } = sceneOf(ctx);
   const opening = Math.max(0, view.period[0] - 1);
   const time = ctx.revealed ? Math.max(ctx.time, ctx.simple ? opening : 0) : opening;
   const { name } = view.rules.find(({ rule }) => rule === ctx.params.rule);
   const total = view.trouble[0] === "none" ? words.got[0] : words.got.join(" ");
-  const note = { x: 16, width: narrow ? width : left - 26, className: "fl-node-title" };
-  mark(g, "rect", "card", { x: 1, y: 192, width: width - 2, height: height - 193, rx: 12, class: "fl-card" });
-  paragraph(g, "row", narrow ? "" : ctx.spec.views.workers, { ...note, y: WORKERS_Y + 5 });
-  paragraph(g, "open", words.in_flight, { ...note, y: tray + (narrow ? -9 : 11) });
-  paragraph(g, "total", total, { ...note, y: floor + (narrow ? 22 : -40) });
-  marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, time));
-  drawShape(mark(g, "g", "balancer", { transform: `translate(${(left + width - 6) / 2} ${BALANCER_Y + 2})` }), { text: "⇄", hue: 1, lead: true }, 22);
-  centered(g, "name", narrow ? words.balancer : `${words.balancer}: ${name}`, (left + width - 6) / 2, 14, "fl-big");
+  // The workers move up as the bars grow under them.
+  const [from, to] = view.period;
+  const moment = { time, y: 246 - BAR_PX * clamp((time - from) / (to - from), 0, 1) ** 0.7, counting: time > from + 0.2 };
+  centered(g, "legend", moment.counting ? total : "", width / 2, FLOOR_Y + 21, "fl-big fl-soft");
+  marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, moment));
+  drawShape(mark(g, "g", "balancer", { transform: `translate(${width / 2} ${BALANCER_Y + 2})` }), { text: "⇄", hue: 1, lead: true }, 24);
+  centered(g, "name", narrow ? words.balancer : `${words.balancer}: ${name}`, width / 2, 14, "fl-big");
 }
 
 const workers = {
-  height: (_width, _view, ctx) => sceneOf(ctx).height,
+  height: FLOOR_Y + 26,
   cursor: false,
   tick(view, ctx) {
     const scene = ctx.step?.compare ? "rules" : "cluster";

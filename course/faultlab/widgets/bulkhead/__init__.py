@@ -451,6 +451,8 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
     steps[-1]["key"] = True
     after_s = (shown["first_lost_s"] or 0) - start_s
     says = _("First API error at {n} s", n=number(after_s, 1)) if params["hang_s"] and after_s > 0 else ""
+    if says and steps[-1]["at"] < (failed_s := start_s + after_s + STEP_S) < end_s:
+        steps.append(step(_("Stuck reports crowd out API requests."), failed_s, lane=shown["key"], says=says))
     threads, rate = shown["pools"][0]["threads"], params["reports_rate"]
     if says and abs(threads / rate - after_s) < 1:
         says = _("{n} threads ÷ {rate}/s ≈ {time} s", n=threads, rate=number(rate, 1), time=number(threads / rate))
@@ -755,6 +757,7 @@ def words() -> dict[str, Json]:
         "waiting": _("Queue"),
         "full": _("Queue full"),
         "size": plural_forms("{n} thread", "{n} threads"),
+        "rate": "{n}" + _("/s"),
         "so_far": _("API errors: {lost}"),
         "database": _("Reporting database"),
         "busy": _("Average busy threads"),

@@ -8,7 +8,7 @@ import {
 
 const CHART_PX = 414;
 const BAND_PX = 44;
-const POOL_X = 144;
+const POOL_X = 132;
 const KINDS = ["api", "reports", "admin", "hung"];
 const TEXTURE = { reports: { gap: 5, angle: 45 }, admin: { gap: 4, angle: 0 }, hung: { gap: 5, angle: -45 } };
 
@@ -39,18 +39,18 @@ function drawTrouble(view, ctx) {
 
 // ---- the pools at one moment, with a square for each thread
 
-// A card for each design. Reports come last, next to their database.
-function cardsOf(room, view, { narrow }) {
+// A card for each design. Reports come last.
+function cardsOf(room, view, { narrow, simple }) {
   const lanes = view.lanes.filter((lane) => view.shown.includes(lane.key)).reverse();
-  const width = narrow ? room - 16 : room / 2 - 8;
+  const width = narrow ? room - 2 : room / 2 - 8;
   const columns = Math.max(10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
-  const cell = Math.min(narrow ? 12 : 22, (width - POOL_X - 20) / columns);
-  let bottom = -39;
+  const cell = Math.min(narrow ? 15 : simple ? 25 : 21, (width - POOL_X - 18) / columns);
+  let bottom = 8;
   return lanes.map((lane, i) => {
-    const top = narrow ? bottom + 40 : 1;
-    bottom = top + (narrow ? 52 : 62);
+    const top = narrow ? bottom + 38 : 52;
+    bottom = top + (narrow ? 58 : 64);
     const boxes = lane.pools.toSorted((a, b) => a.classes.includes(1) - b.classes.includes(1)).map((pool) => {
-      const box = { pool, y: bottom, height: Math.max(30 * pool.classes.length, Math.ceil(pool.threads / columns) * cell + 6) };
+      const box = { pool, y: bottom, height: Math.max(20 * pool.classes.length, Math.ceil(pool.threads / columns) * cell + 6) };
       bottom += box.height + 8;
       return box;
     });
@@ -58,12 +58,12 @@ function cardsOf(room, view, { narrow }) {
   });
 }
 
-// Each workload's requests flow through the queue into the threads, or bounce off.
-function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height }, { at, time, down }) {
+// A pool: its workloads, its queue, and its threads.
+function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height }, { at, down }) {
   const hues = [1, 2, 0].map((hue) => `fl-bulkhead-solid fl-hue-${hue}`);
   const [api, reports, admin] = hues.map((hue, kind) => Array(pool.busy[pool.classes.indexOf(kind)]?.[at] ?? 0).fill(hue));
   const free = Array(Math.max(0, pool.threads - api.length - reports.length - admin.length)).fill("fl-bulkhead-free");
-  const [x, queued] = [left + POOL_X, (height - 12) * pool.waiting[at] / (pool.queue || 1)];
+  const [x, queued] = [left + POOL_X, height * pool.waiting[at] / (pool.queue || 1)];
   const top = y + (height - Math.ceil(pool.threads / columns) * cell) / 2;
   const rate = (kind) => ctx.params[`${KINDS[kind]}_rate`];
   const [busiest] = pool.classes.toSorted((a, b) => rate(b) - rate(a));  // fills most of the queue
@@ -73,21 +73,19 @@ function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height },
     mark(one, "rect", "thread", { ...square, class: look });
     mark(one, "rect", "stuck", { ...square, fill: down && look === hues[1] ? hatch(ctx, "bulkhead-reports", TEXTURE.reports) : "none" });
   });
-  mark(g, "rect", "queue", { x: x - 24, y, width: 18, height, rx: 5, class: "fl-bulkhead-free" });
-  mark(g, "path", "queued", { d: queued ? `M${x - 15} ${y + height - 8}v${-queued}` : "", class: `fl-bulkhead-queued fl-hue-${[1, 2, 0][busiest]}` });
+  mark(g, "rect", "queue", { x: x - 16, y, width: 10, height, rx: 5, class: "fl-bulkhead-free" });
+  mark(g, "rect", "queued", { x: x - 16, y: y + height - queued, width: 10, height: queued, rx: 5, class: hues[busiest] });
   marks(g, "inlets", [0, 2, 1].filter((kind) => pool.classes.includes(kind)), String, (inlet, kind, i) => {
-    const level = y + (i + 0.5) * height / pool.classes.length + 7;
-    const count = ctx.simple ? "" : ` ${pool.busy[pool.classes.indexOf(kind)][at]}`;
-    const spaced = (count) => Array.from({ length: count }, (_dot, n) => (n / count + time / 3) % 1);
-    const failing = lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean);
-    mark(inlet, "text", "name", { x: left + 16, y: level - 10, class: `fl-node-title ${hues[kind]}` }, ctx.words.classes[kind] + count);
-    mark(inlet, "path", "wire", { d: `M${left + 16} ${level}H${x - 32}${failing ? "" : "m-5 -5l5 5l-5 5"}`, class: "fl-bulkhead-wall" });
-    mark(inlet, "path", "requests", { d: shapes("dot", spaced(Math.min([5, 3, 1][kind], Math.ceil(rate(kind)))).map((share) => [left + 20 + share * (POOL_X - 66), level]), 4), class: hues[kind] });
-    mark(inlet, "path", "rejected", { d: failing ? shapes("cross", [[x - 34, level]], 5) : "", class: "fl-node-cross" });
+    const level = y + (i + 0.5) * height / pool.classes.length;
+    const count = ctx.simple ? ctx.say(ctx.words.rate, { n: ctx.number(rate(kind), 1) }) : pool.busy[pool.classes.indexOf(kind)][at];
+    const rejected = lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean) ? [[x - 11, level]] : [];
+    mark(inlet, "text", "name", { x: x - 25, y: level + 5, "text-anchor": "end", class: `fl-node-title ${hues[kind]}` }, `${ctx.words.classes[kind]} ${count}`);
+    mark(inlet, "path", "badge", { d: shapes("dot", rejected, 10), class: "fl-card" });
+    mark(inlet, "path", "rejected", { d: shapes("cross", rejected, 4), class: "fl-node-cross" });
   });
 }
 
-const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + (ctx.narrow ? 76 : 106);
+const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + 36;
 
 const snapshot = {
   height: (width, view, ctx) => sceneHeight(width, view, ctx) + (ctx.simple ? 0 : 2 * BAND_PX),
@@ -104,22 +102,27 @@ const snapshot = {
     marks(svg, "designs", cardsOf(ctx.width, view, ctx), ({ lane }) => lane.key, (g, card) => {
       const { lane, left, top, width, bottom, boxes } = card;
       const [lost, x] = [sum(lane.lost[0].slice(0, at)), left + POOL_X + card.columns * card.cell / 2];
-      const heading = width < 335 ? "fl-strong" : "fl-big";
-      mark(g, "rect", "card", { x: left, y: top, width, height: narrow ? bottom - top + 33 : height - 70, rx: 12, class: "fl-card" });
-      mark(g, "path", "link", { d: narrow ? `M${2 * x - left - POOL_X + 6} ${bottom - 22}H${ctx.width - 4}V${height - 19}h-30` : `M${x} ${bottom - 8}V${height - 54}Q${x} ${height - 42} ${x + 12 * Math.sign(ctx.width / 2 - x)} ${height - 42}H${ctx.width / 2}`, class: "fl-bulkhead-wall" });
-      mark(g, "text", "name", { x: left + 16, y: top + 25, class: heading }, lane.name);
-      mark(g, "text", "errors", { x: left + width - 14, y: top + 25, "text-anchor": "end", class: `${heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
+      const heading = width < 360 ? "fl-strong" : "fl-big";
+      mark(g, "rect", "card", { x: left, y: top, width, height: narrow ? bottom - top + 32 : height - top - 1, rx: 12, class: "fl-card" });
+      mark(g, "text", "name", { x: left + 16, y: top + 28, class: heading }, lane.name);
+      const errors = mark(g, "text", "errors", { x: left + width - 14, y: top + 28, "text-anchor": "end", class: `${heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: "" }));
+      mark(errors, "tspan", "count", { "font-size": ctx.simple && width > 320 && 26 }, ctx.number(lost));
       const full = boxes.every(({ pool }) => pool.queue && pool.waiting[at] >= pool.queue);
       const queue = ctx.simple ? words[full ? "full" : "waiting"] : `${words.waiting}: ${sum(lane.pools.map((pool) => pool.waiting[at]))}`;
       const sizes = boxes.map(({ pool }) => pool.threads);
       mark(g, "text", "queue", { x: left + POOL_X - 6, y: boxes[0].y - 8, "text-anchor": "end", class: `fl-node-title ${full ? "fl-wrong" : "fl-soft"}` }, queue);
       mark(g, "text", "size", { x: x + 6, y: boxes[0].y - 8, "text-anchor": "middle", class: "fl-node-title fl-soft" }, (width < 300 && sizes.length > 1 ? sizes : sizes.with(-1, ctx.say(words.size, { n: sizes.at(-1) }))).join(width < 380 ? "+" : " + "));
-      marks(g, "pools", boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, card, box, { at, time, down }));
+      marks(g, "pools", boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, card, box, { at, down }));
       callout(ctx, g, "callout", ctx.arrived && ctx.step?.lane === lane.key && ctx.step.says, { x: narrow ? width / 2 + 10 : x, y: bottom - 8, side: "below" });
     });
-    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
-    drawShape(mark(svg, "g", "database", { transform: `translate(${narrow ? [ctx.width - 40, height - 19] : [ctx.width / 2, height - 42]})` }), { shape: "database", hue: 2, down }, 17);
-    mark(svg, "text", "state", { ...(narrow ? { x: ctx.width - 66, y: height - 14 } : { x: ctx.width / 2, y: height - 5 }), "text-anchor": narrow ? "end" : "middle", class: `fl-node-title ${down ? "fl-wrong" : ""}` }, state);
+    const state = down ? `${words.hang}: ` : words.database;
+    const left = Math.max(0, (ctx.width - widthOf(state, 600, 15) - (down ? 104 : 46)) / 2);
+    const database = mark(svg, "g", "database", { transform: `translate(${left + 19} 21)` });
+    drawShape(database, { shape: "database", hue: 2 }, 18);
+    mark(database, "path", "hourglass", { d: down ? "M-6 -3h12l-12 16h12z" : "", class: "fl-bulkhead-solid fl-hue-2" });
+    const clock = mark(database, "text", "state", { x: 27, y: 8, class: narrow ? "fl-node-title" : "fl-big" });
+    mark(clock, "tspan", "name", {}, state);
+    mark(clock, "tspan", "time", { "font-size": 26 }, down ? ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) }) : "");
   },
 };
 

@@ -107,6 +107,10 @@ def _steps(bars: Sequence[Bar], dies_s: float) -> list[Json]:
     says = _("Everyone waits for {name}", name=name) if previous.end_s < last.end_s else ""
     # Just before the phase ends, so that its last task is still unfinished.
     steps.append(step(text, reduce_s - 0.01, key=True, says=says, worker=last.worker))
+    final = max(bars, key=lambda bar: bar.end_s)
+    if says and final.worker == last.worker and final.end_s - final.begin_s > 2 * TASK_S:
+        text = _("{name} also takes a reduce task, and the job can't end without it.", name=name)
+        steps.append(step(text, final.begin_s + TASK_S, says=_("{name} again", name=name), worker=last.worker))
     if dies_s < min(NEVER_S, end_s(bars)):
         text = _("D crashes at {n} s, and its local disk goes with it.", n=in_s(dies_s))
         steps.append(step(text, dies_s, says=_("Crashed"), worker=MORTAL))

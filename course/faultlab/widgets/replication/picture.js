@@ -1,7 +1,7 @@
 // The cluster with the pages that Rob sees, and a timeline of when each write reaches each replica.
 
 import { callout } from "../kit/_callout.js";
-import { clusterView } from "../kit/_cluster/view.js";
+import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, clamp, mark, marks, round, setAttributes, shapes } from "../kit/drawing.js";
 
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
@@ -63,61 +63,52 @@ function sceneOf(view, ctx) {
   };
 }
 
-const renamePlaces = ({ narrow }) => (narrow ? [0.05, 0.3, 5 / 6] : [0.07, 0.36, 5 / 6]);
-
 // Only what the question about Rob's name needs: one write, one replica, and his reloads.
-const renaming = clusterView((_view, ctx) => {
-  const { words } = ctx;
-  const [client, primary, replica] = renamePlaces(ctx).map((x) => ({ place: [x, 0.45], shape: "database", hue: 1 }));
-  return {
-    nodes: [{ ...client, name: "client", shape: "client", title: words.old_name }, { ...primary, name: "A", title: words.primary, lead: true }, { ...replica, name: "C", title: words.replica }],
-    links: [linkTo("C", ctx.time, ctx)],
-    messages: [
-      { from: "client", to: "A", hue: 1, share: 1, text: !ctx.narrow && words.save },
-      { from: "A", to: "C", hue: 1, share: 1 },
-    ],
-  };
-}, { height: 140, narrowHeight: 140 });
-
-// Each server holds a name tag, and a copy of the new one travels to the replica.
 function drawRename(view, ctx) {
   const { svg, words, narrow, step } = ctx;
   const [saved] = view.writes[view.saved - 1];
   const time = ctx.revealed ? Math.max(saved, ctx.time) : saved;
-  const [, from, to] = renamePlaces(ctx).map((share) => share * ctx.width);
-  const [card, tag] = narrow ? [80, 54] : [124, 86];
+  const [client, from, to] = [0.05, narrow ? 0.3 : 0.36, 5 / 6].map((share) => share * ctx.width);
+  const [radius, tag, y] = narrow ? [32, 56, 78] : [50, 86, 82];
   const [written, copied] = ["A", "C"].map((name) => lengthAt(view.logs[name], time) >= view.saved);
-  const moving = from + (card + tag) / 2 + clamp((time - saved) / ctx.params.way_s, 0, 1) * (to - from - card - tag);
-  marks(svg, "cards", [from, to], (_x, i) => i, (g, x) => mark(g, "rect", "card", { x: x - card / 2, y: 1, width: card, height: 143, rx: 12, class: "fl-card" }));
-  renaming.tick(view, ctx);
   const lag = { n: ctx.number(ctx.params.way_s, 1) };
-  mark(svg, "text", "lag", { x: (from + to) / 2, y: 34, "text-anchor": "middle", class: "fl-big" }, ctx.say(words.copy, lag));
-  const tags = [[from, written], [to, copied], ...(time > saved && !copied ? [[moving, true, 63]] : [])];
-  marks(svg, "tags", tags, (_tag, i) => i, (g, [x, fresh, y = 118]) => {
-    setAttributes(g, { transform: `translate(${round(x)} ${y})`, class: `fl-entry fl-hue-${Number(fresh)}` });
-    mark(g, "rect", "tag", { x: -tag / 2, y: -13, width: tag, height: 26, rx: 13 });
-    mark(g, "text", "name", { y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, fresh ? words.new_name : words.old_name);
+  const heading = (g, text, x, level) => mark(g, "text", "heading", { x, y: level, "text-anchor": "middle", class: "fl-big" }, text);
+  drawShape(mark(svg, "g", "client", { transform: `translate(${client} ${y})` }), { shape: "client" }, 0.8 * radius);
+  const hops = [[client + 0.6 * radius, from, narrow ? "" : words.save], [from + radius + 4, to, ctx.say(words.copy, lag), linkTo("C", time, ctx).cut]];
+  marks(svg, "hops", hops, (_hop, i) => i, (g, [start, end, text, lost]) => {
+    drawMessage(g, { start: { x: start, y }, head: { x: end - radius - 6, y }, angle: 0, share: 1, hue: 1, lost });
+    heading(g, text, (start + end - radius) / 2, y - 22);
   });
+  marks(svg, "servers", [[from, written, words.primary], [to, copied, words.replica]], (_server, i) => i, (g, [x, fresh, title]) => {
+    setAttributes(g, { transform: `translate(${x} ${y})` });
+    drawShape(g, { shape: "database", text: `\u00a0${fresh ? words.new_name : words.old_name}\u00a0`, hue: Number(fresh), lead: fresh }, radius);
+    heading(g, title, 0, -radius - 12);
+  });
+  const moving = from + radius + tag / 2 + clamp((time - saved) / ctx.params.way_s, 0, 1) * (to - from - 2 * radius - tag - 12);
+  const copy = mark(svg, "g", "copy", { transform: `translate(${round(moving)} ${y})`, class: "fl-entry fl-hue-1", display: (time <= saved || copied) && "none" });
+  mark(copy, "rect", "tag", { x: -tag / 2, y: -13, width: tag, height: 26, rx: 13 });
+  mark(copy, "text", "name", { y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, words.new_name);
   const pitch = drawPages(view, ctx, view.reloads, 184, 96);
-  marks(svg, "reads", view.reloads, ({ at_s }) => at_s, (g, { at_s }, i) =>
-    mark(g, "path", "read", { d: `M${to} 145v16H${(i + 0.5) * pitch}v19`, class: "fl-replication-read", "data-now": Math.abs(at_s - time) < 0.05, "marker-end": arrowHead(ctx, "plain") }));
+  const read = Math.max(0, view.reloads.findLastIndex(({ at_s }) => at_s <= time + 1e-9));
+  const fresh = ctx.revealed && !view.reloads[read].broken;
+  mark(svg, "path", "read", { d: `M${to} ${y + radius + 4}V156H${(read + 0.5) * pitch}v24m-5 -6l5 6l5 -6`, display: copied && !fresh && "none", class: `fl-timer fl-hue-${Number(fresh)}` });
   // The bar is a time axis under the reloads, colored by the name that the replica has.
   const x = (at) => Math.min(ctx.width - 6, (0.5 + (at - view.reloads[0].at_s) / (view.pages[1].at_s - view.pages[0].at_s)) * pitch);
   const arrival = Math.min(time, saved + ctx.params.way_s);
   mark(svg, "path", "axis", { d: view.reloads.map(({ at_s }) => `M${x(at_s)} 281v29`).join("") + `M${x(saved)} 302v16m0 -8H${ctx.width - 8}`, class: "fl-replication-read", "marker-end": arrowHead(ctx, "plain") });
   mark(svg, "text", "zero", { x: x(saved) - (narrow ? 3 : 7), y: 315, "text-anchor": "end", class: "fl-strong" }, ctx.say(words.seconds, { n: 0 }));
-  drawNames(svg, [saved, arrival, time].map(x), 310, words);
+  drawNames(svg, [saved, arrival, time].map(x), 310, words, words.replica);
   const note = copied ? ctx.say(words.arrives, lag) : ctx.arrived && step && words.old;
   callout(ctx, svg, "verdict", note, { x: x(arrival), y: 325, side: "below" });
 }
 
 // A server's old name lasts from the first of the three `edges` to the second, and its new name to the third.
-function drawNames(parent, edges, y, words) {
+function drawNames(parent, edges, y, words, holder = "") {
   marks(parent, "names", [words.old_name, words.new_name], String, (g, name, i) => {
     const width = edges[i + 1] - edges[i];
     setAttributes(g, { class: `fl-entry fl-hue-${i}` });
     mark(g, "rect", "bar", { x: edges[i], y: y - 11, width, height: 22, rx: 3 });
-    mark(g, "text", "name", { x: edges[i] + width / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, width > 48 ? name : "");
+    mark(g, "text", "name", { x: edges[i] + width / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, holder && width > 130 ? `${holder}: ${name}` : width > 48 ? name : "");
   });
 }
 

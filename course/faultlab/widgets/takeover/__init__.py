@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Any
 
-from faultlab.i18n import _, ngettext
+from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models.replication import FIRST, PRIMARY, SERVERS
 from faultlab.models.takeover import ASK_S, CONTROLLER, MAJORITY, Controller, HastyController, servers
 from faultlab.sim.faults import Fault, crash, cut, flat, heal, partition, pause, restart
@@ -214,10 +214,10 @@ class TakeoverPanel(Panel):
             "title": _("Automatic failover"),
             "chance": False,
             "question": _gone(
-                _("Primary A acknowledges a write once two servers have it. B falls 2 s behind, A crashes, and B is "
+                _("Primary A acknowledges a write once two servers have it. B misses four writes, A crashes, and B is "
                   "promoted. How many acknowledged writes are lost?")
                 if "mine" not in self.controllers else
-                _("Primary A acknowledges a write once two servers have it. B falls 2 s behind, A crashes, and your "
+                _("Primary A acknowledges a write once two servers have it. B misses four writes, A crashes, and your "
                   "controller steps in. How many acknowledged writes are lost?")
             ),
             "controls": [
@@ -378,7 +378,7 @@ def _words() -> Json:
         "replica": _("Replica"),
         "clients": _("Clients"),
         "logs": _("Writes (✓ acknowledged)"),
-        "lost": _("Acknowledged, then lost: {n}"),
+        "lost": plural_forms("{n} write lost", "{n} writes lost"),
         "list": _("List: B, C"),
         "stalled": _("link stalled"),
         "overwrite": _("copy my log"),

@@ -1,11 +1,13 @@
 // The cluster during a failover, and a timeline of the servers' roles, the controller's decisions, and each write's outcome.
 
-import { callout } from "../kit/_callout.js";
 import { clusterView } from "../kit/_cluster/view.js";
-import { arrowHead, fitting, hatch, mark, marks, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, hatch, mark, marks, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROW = { top: 10, step: 48, band: 22 };
-const PLACES = { A: [0.56, 0.25], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.25], clients: [0.9, 0.25] };
+// In a wide panel, each server is level with its log. On a phone, the logs go underneath.
+const PLACES = { A: [0.89, 0.5], B: [0.52, 0.2], C: [0.52, 0.8], controller: [0.1, 0.2], clients: [0.1, 0.5] };
+const NARROW_PLACES = { A: [0.56, 0.25], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.25], clients: [0.9, 0.25] };
+const STAGE_PX = 368;
 const HOP_S = 0.05;
 const FATES = ["acknowledged", "lost", "refused", "unanswered"];
 
@@ -111,16 +113,17 @@ function messagesAt(time, view, ctx) {
 function sceneOf(view, ctx) {
   const { words, say, params } = ctx;
   const time = momentOf(ctx);
+  const places = ctx.narrow ? NARROW_PLACES : PLACES;
   const press = (label, name, value) => ctx.revealed && { label, act: () => ctx.set(name, value) };
   const servers = view.rows.map(({ name, parts }) => {
     const [, status, lead, n] = at(parts, time);
     const epoch = ctx.simple && ctx.asked() === "gone" ? "" : say(words.epoch, { n });
     const labels = status === "up" ? { title: lead ? words.primary : words.replica, note: epoch } : { title: words[status] };
-    return { name, text: name, shape: "database", place: PLACES[name], hue: lead ? hueOf(name, ctx) : 1, lead, down: status !== "up", ...labels };
+    return { name, text: name, shape: "database", place: places[name], hue: lead ? hueOf(name, ctx) : 1, lead, down: status !== "up", ...labels };
   });
   const other = params.what === "dies" ? "still" : "dies";
   servers[0].press = press(words.silent[other], "what", other);
-  const controller = { name: "controller", title: words.controller, note: ctx.simple && !params.away && params.decides === "hasty" && words.list, text: "⚙", place: PLACES.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
+  const controller = { name: "controller", title: words.controller, note: ctx.simple && !params.away && params.decides === "hasty" && words.list, text: "⚙", place: places.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
   const cuts = view.cuts.findLast(([from]) => from <= time && !servers[0].down)?.[1] ?? [];
   const links = [
     { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
@@ -129,8 +132,8 @@ function sceneOf(view, ctx) {
     ...servers.map(({ name }) => ({ from: name, to: "controller" })),
   ];
   return {
-    nodes: [...servers, controller, { name: "clients", shape: "client", place: PLACES.clients, title: words.clients }],
-    links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })),
+    nodes: [...servers, controller, { name: "clients", shape: "client", place: places.clients, title: words.clients }],
+    links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })).filter(({ cut, press }) => cut || press || params.what === "cut"),
     messages: messagesAt(time, view, ctx).filter(({ from, lost }) => (from === "A" ? !servers[0].down : !(lost && ["B", "C"].includes(from)))),
     barrier: params.what === "cut" ? null : words.stalled,
     clock: ctx.simple && ctx.asked() !== "again" ? "" : say(words.seconds, { n: ctx.number(time, 1, true) }),
@@ -139,7 +142,7 @@ function sceneOf(view, ctx) {
 }
 
 // A column for each write: whether it was acknowledged, and which servers have it.
-function drawLogs(view, ctx, { x, y, width, pitch }) {
+function drawLogs(view, ctx, { x, y, width }) {
   const { svg, words } = ctx;
   const time = momentOf(ctx);
   const names = view.rows.map(({ name }) => name);
@@ -151,39 +154,39 @@ function drawLogs(view, ctx, { x, y, width, pitch }) {
   const acked = writes.filter((write) => ["acknowledged", "lost"].includes(view.writes[write][2]) && view.writes[write][3] <= time);
   // An acknowledged write isn't lost while a running server still has it.
   const lost = acked.filter((write) => view.writes[write][2] === "lost" && !running.some((name) => has(name, write)));
-  const left = ctx.narrow ? 106 : 16;
-  const cell = (width - left - 14) / Math.max(8, writes.length);
+  const left = ctx.narrow ? 22 : 0;
+  const cell = (width - left - 8) / Math.max(8, writes.length);
   const column = (write) => x + left + (writes.indexOf(write) + 0.5) * cell;
-  const rowY = (i) => y + 54 + (i + 0.8) * pitch;
-  const [wide, tall] = [0.86 * cell - 2, Math.min(32, pitch - 7)];
-  mark(svg, "rect", "card", { x, y, width, height: 2.8 * pitch + tall / 2 + 104, rx: 12, class: "fl-card" });
-  mark(svg, "text", "title", { x: x + 16, y: y + 24, class: "fl-node-title" }, words.logs);
-  marks(svg, "lost", lost, String, (g, write) => mark(g, "rect", "column", { x: column(write) - cell / 2, y: y + 35, width: cell, height: rowY(2) + tall / 2 - y - 30, class: "fl-takeover-lost" }));
-  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${y + 48}l${wide / 6} 5l${wide / 3} -11`, class: "fl-takeover-check", "data-lost": lost.includes(write) }));
-  marks(svg, "logs", sceneOf(view, ctx).nodes.slice(0, 3), ({ name }) => name, (row, { name, title }, i) => {
-    mark(row, "text", "name", { x: x + 16, y: rowY(i) + (ctx.narrow ? 4 : -24), class: "fl-strong" }, fitting(`${name} · ${title}`, ctx.narrow ? left - 16 : width, 600));
+  const rowY = (i) => (ctx.narrow ? y + 62 + 34 * i : PLACES[names[i]][1] * STAGE_PX);
+  const [wide, tall] = [0.86 * cell - 2, ctx.narrow ? 26 : 40];
+  mark(svg, "text", "title", { x: x + left, y: y + 14, class: "fl-big" }, words.logs);
+  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${y + 35}l${wide / 6} 5l${wide / 3} -11`, class: `fl-timer fl-hue-${lost.includes(write) ? "failed" : "ok"}` }));
+  marks(svg, "logs", names, String, (row, name, i) => {
+    mark(row, "text", "name", { x, y: rowY(i) + 5, class: "fl-big" }, ctx.narrow ? name : "");
     marks(row, "writes", writes, String, (g, write, k) => {
       const stored = had(name, write, time);
       const erased = stored && !has(name, write);
       const hue = hueOf(view.writes[write][1], ctx);
       const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${running.includes(name) ? hue : "0 fl-takeover-offline"}`;
-      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": erased || !acked.includes(write) });
+      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": !erased && !acked.includes(write) });
       mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
       const number = stored && cell > 20 ? String(k + 1) : "";
       mark(g, "text", "number", { y: 5, "text-anchor": "middle", "text-decoration": erased && "line-through", class: cell > 30 ? "fl-big" : "fl-strong" }, number);
     });
   });
-  callout({ narrow: ctx.narrow, width: ctx.width - 10 }, svg, "loss", lost.length && ctx.say(words.lost, { n: lost.length }), { x: (column(lost[0]) + column(lost.at(-1))) / 2, y: rowY(2) + tall / 2 + 6, side: "below", tone: "failed" });
+  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 52 : 66), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length ? ctx.say(words.lost, { n: lost.length }) : "");
 }
 
-const nodes = clusterView(sceneOf, { height: 320, narrowHeight: 238 });
+const nodes = clusterView(sceneOf, { height: STAGE_PX, narrowHeight: 238 });
 const cluster = {
   cursor: false,
-  height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 177 : 0),
+  height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 192 : 0),
   tick(view, ctx) {
     const width = ctx.narrow ? ctx.width : Math.round(0.54 * ctx.width);
+    marks(ctx.svg, "shelves", ctx.narrow ? [] : view.rows.map(({ name }) => PLACES[name]), String, (g, [x, y]) =>
+      mark(g, "rect", "shelf", { x: x * width, y: y * STAGE_PX - 27, width: ctx.width - x * width - 1, height: 54, rx: 12, class: "fl-card" }));
     nodes.tick(view, Object.create(ctx, { width: { value: width } }));
-    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 238, width, pitch: 28 } : { x: width + 16, y: 8, width: ctx.width - width - 17, pitch: 74 });
+    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 244, width } : { x: width + 8, y: 0, width: ctx.width - width - 9 });
   },
 };
 

@@ -215,9 +215,13 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
 
 
 def _steps(found: Outcome, work: Work) -> list[Step]:
+    # Follow the task that the crash interrupts, if there's time to show its ack first.
+    own = next((one for one in found.attempts if one.end == DIED and one.end_s - one.begin_s >= 1), found.attempts[0])
+    taken = _("Worker {name} takes task {n} and acks it immediately.", name=WORKERS[own.worker], n=own.task + 1)
+    deleted = _("The queue deletes task {n}, though its email hasn't been sent yet.", n=own.task + 1)
     steps = [
-        step(_("Each worker takes a task and immediately sends back an ack (acknowledgment)."), _ACK_IN_FLIGHT_S),
-        step(_("The queue deletes the acked tasks, though their emails haven't been sent yet."), work.tasks_s[0] * 0.7),
+        step(taken, own.begin_s + _ACK_IN_FLIGHT_S, worker=own.worker, travel_ms=5000),
+        step(deleted, own.begin_s + 0.7, worker=own.worker, says=_("Deleted"), column=own.task),
     ]
     if work.late:
         text = _("The queue keeps each task until a worker finishes it and sends an ack.")
@@ -234,7 +238,7 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     for i, (one, at_s, text, says, row) in enumerate(notable):
         caption = text.format(name=WORKERS[one.worker], n=one.task + 1)
         column = one.worker if row == "workers" else one.task
-        steps.append(step(caption, at_s, key=i == 0, says=says, row=row, column=column, travel_ms=4000))
+        steps.append(step(caption, at_s, key=i == 0, says=says, row=row, column=column, worker=one.worker))
     task = next(iter(found.lost), notable[0][0].task if notable else 0)
     count = found.effects[task]
     says = _("Emails received: {n}", n=count) if count else _("Never sent")
@@ -268,8 +272,10 @@ def words() -> Json:
         "crashed": _("Crashed at {n} s"),
         "deleted": _("deleted"),
         "lost": _("lost"),
-        "inboxes": _("Customers' inboxes"),
-        "queue": _("Task queue"),
+        "inboxes": _("Recipients"),
+        "workers": _("Workers"),
+        "missed": _("{n} of {all} lost"),
+        "queue": _("Queue"),
     }
 
 

@@ -234,7 +234,7 @@ class TimeoutsPanel(Panel):
             "presets": self._own_presets() if self.is_own else _usual_presets(),
             "words": _words(),
             "views": {"tree": _("Call tree")},
-            "reading": _("A timeout is the longest that a caller will wait for a response."),
+            "reading": _("A timeout limits how long a layer spends on one attempt."),
         }
 
     def _controls(self) -> list[dict[str, Any]]:
@@ -473,7 +473,7 @@ class TimeoutsPanel(Panel):
 
 def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
     first = first_to_fire(chain, tree)
-    text = _("Each layer calls the next one and waits until its own timer (the ring) runs out.")
+    text = _("Each layer waits for the one below it, up to its own limit (the dashed outline).")
     first_s = first.end_s if first else tree.took_s
     steps = [step(text, until=0.8 * first_s, depth=tree.bottom, says=_("No response yet"))]
     if first and first_s < tree.took_s:
@@ -511,12 +511,9 @@ def _words() -> dict[str, Any]:
         "answered": _("Success"),
         "waiting": _("Waiting"),
         "attempt": _("Try {n}"),
-        "tries": _("Try {attempt} of {n}, {pause} s apart"),
-        "per_try": _("{n} s per try"),
-        "quits": _("{name} gives up"),
+        "limit": _("limit {n} s"),
         "gave_up": _("Timeout"),
         "error": _("Error"),
-        "error_at": _("Error at {n} s"),
         "orphaned": _("Wasted work"),
         "wasted": _("Wasted work: {n} s"),
         "nothing_wasted": _("✓ No wasted work"),

@@ -4,7 +4,7 @@
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import {
-  axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
+  arrowHead, axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
 const LEFT = 132;
@@ -13,7 +13,7 @@ const TREE = { row: 31, words: 17, bracket: 27, legend: 38, marked: 5 };
 const TAIL = { above: 70, histogram: 66, gap: 24, strip: 38, axis: 20 };
 // On a phone, each row of the tree has an extra line for its name, the legend and the histogram's title wrap, and the cost
 // of a hung call goes under the chart.
-const NARROW = { left: 46, name: 16, legend: 18, above: 44, costs: 20, chain: 76 };
+const NARROW = { left: 46, name: 16, legend: 18, above: 44, costs: 20 };
 const STEP_MS = 2000;
 const BIN_S = 0.01;
 const ANSWERS_FROM_S = 0.01;
@@ -101,11 +101,11 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     const heard = Math.min(alone === null ? to : x(alone), right);
     const innermost = depth === view.levels.length - 1;
     const tries = ctx.simple ? view.spans.slice(0, i + 1).filter((span) => span[0] === depth).length : attempt;
-    const label = innermost || view.levels[depth].attempts > 1 ? ctx.say(ctx.words.attempt, { n: tries }) : ctx.words.waiting;
+    const label = innermost || view.levels.slice(0, depth + 1).some((level) => level.attempts > 1) ? ctx.say(ctx.words.attempt, { n: tries }) : ctx.words.waiting;
     const box = (left, look) => ({ x: round(left), y, width: round(Math.max(1, to - left - 1)), height: tall, class: `fl-timeouts-${look}` });
     bars.push(box(from, "bar"));
     if (heard < to) bars.push(box(heard, "orphan"));
-    const text = [label, innermost ? `${tries}` : ""].find((one) => widthOf(one, 600, 13) + 12 < to - from);
+    const text = [label, label === ctx.words.waiting ? "" : `${tries}`].find((one) => widthOf(one, 600, 13) + 12 < to - from);
     if (tall > 14 && text) labels.push([text, from + 7, y + tall / 2 + 4]);
     if (ctx.simple || height < TREE.marked) return;
     if (x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
@@ -147,7 +147,8 @@ function drawWasted(parent, view, ctx, { x, left, right, bottom }) {
   const text = joined.length ? ctx.say(ctx.words.wasted, { n: ctx.number(view.wasted_s, 1) }) : ctx.words.nothing_wasted;
   const start = joined.length ? place(joined[0][0]) : left;
   mark(parent, "path", "brackets", { d: joined.map(([from, to]) => `M${place(from)} ${bottom}v4H${place(to)}v-4`).join(""), class: "fl-timeouts-bracket" });
-  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 600, 15)), y: bottom + 20, class: `fl-big fl-halo ${joined.length ? "fl-timeouts-wasted" : "fl-good"}` }, text);
+  const [size, look] = ctx.simple && widthOf(text, 700, 26) < right ? [26, "fl-huge"] : [15, "fl-big"];
+  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 700, size)), y: bottom + 5 + size, class: `${look} fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
 }
 
 function drawLegend(parent, ctx, y) {
@@ -163,68 +164,54 @@ function drawLegend(parent, ctx, y) {
   });
 }
 
-// A layer at the moment `until`. Its ring fills as its timeout runs out.
-function drawLayer(g, ctx, level, depth, until) {
+// A layer at the moment `until`. A dashed outline is the time that its current attempt may take.
+function drawLayer(g, ctx, { x, right, bar, barOf }, level, depth, until) {
   const { view, words, narrow } = ctx;
-  const [pitch, radius] = [(narrow ? 290 : ctx.width) / view.levels.length, narrow ? 15 : 30];
-  const [x, y] = narrow ? [26, (depth + 0.5) * pitch] : [(depth + 0.5) * pitch, 78];
-  const [, attempt, start, end, outcome, alone] = view.spans.findLast((span) => span[0] === depth && span[2] <= until && span[3] >= until) ?? view.spans.findLast((span) => span[0] === depth && span[2] <= until);
-  const orphan = alone !== null && until > alone && until <= end;
-  const hue = orphan ? 2 : Number(until < end);
-  const innermost = depth === view.levels.length - 1;
-  const node = mark(g, "g", "node", { transform: `translate(${x} ${y})` });
-  const ring = { r: radius + (narrow ? 3 : 7), pathLength: 1, transform: "rotate(-90)" };
-  const [elapsed, digits] = [Math.min(until, end) - start, Number(view.end_s < 15)];
-  const [failed, reach] = [outcome === "f" && until >= end && !orphan, ring.r + (narrow ? 5 : 11)];
-  const arrow = failed ? `M${pitch - reach} 0H${reach}m6 -5l-6 5l6 5` : `M${reach} 0H${pitch - reach}m-6 -5l6 5l-6 5`;
-  mark(node, "path", "call", { d: innermost ? "" : arrow, transform: narrow && "rotate(90)", class: `fl-timeouts-call fl-hue-${failed ? "failed" : hue}` });
-  mark(node, "text", "error", { x: pitch / 2, y: -12, "text-anchor": "middle", class: "fl-node-title fl-wrong" }, failed && !narrow ? words.error : "");
-  mark(node, "circle", "track", { ...ring, class: "fl-timer-track" });
-  mark(node, "circle", "timer", { ...ring, "stroke-dasharray": `${elapsed / level.timeout_s} 1`, class: `fl-timeouts-timer fl-hue-${outcome === "t" && until >= end && !orphan ? "failed" : hue}` });
-  if (!depth || innermost) drawShape(node, { shape: depth ? "database" : "client", hue }, depth ? 0.7 * radius : radius);
-  else drawShape(node, { hue, text: narrow ? ctx.number(elapsed, digits) : seconds(ctx, elapsed, digits) }, radius - 2);
-  const tries = level.attempts > 1 ? ctx.say(words.tries, { attempt, n: level.attempts, pause: ctx.number(level.pause_s, 2) }) : "";
-  const lines = [level.name, ctx.say(tries ? words.per_try : words.timeout, { n: ctx.number(level.timeout_s, 2) }), tries];
-  lines.forEach((text, i) => mark(node, "text", `line${i}`, { x: narrow ? 32 : 0, y: narrow ? 16 * i - (tries ? 11 : 3) : 63 + 18 * i, "text-anchor": narrow ? "start" : "middle", class: `${i || pitch < 140 ? "fl-node-title" : "fl-big"} ${i ? "fl-soft" : ""}` }, text));
-  const edge = 66 + Math.max(...lines.map((text) => widthOf(text, 600, 13)));
-  const tip = narrow ? { x: edge, y, side: "right", width: ctx.width - edge - 8 } : { x, y: y - radius - 13 };
-  callout(ctx, g, "callout", ctx.step?.depth === depth && until === ctx.step.until && ctx.step.says, tip);
+  const [y, innermost] = [barOf(depth) + bar / 2, depth === view.levels.length - 1];
+  const spans = view.spans.filter((span) => span[0] === depth && span[2] <= until);
+  const [, , start, end] = spans.at(-1);
+  const limit = Math.min(right, x(until < end ? start + level.timeout_s : end));
+  const [middle, radius] = narrow ? [13, 12] : [22, Math.min(19, bar * 0.6)];
+  const shape = innermost ? "database" : "server";
+  drawShape(mark(g, "g", "node", { transform: `translate(${middle} ${y})` }), { shape: depth ? shape : "client", hue: Number(until < end) }, depth ? radius : 1.3 * radius);
+  mark(g, "path", "call", { d: innermost ? "" : `M${middle} ${y + radius + 4}V${barOf(depth + 1) + bar / 2 - radius - 4}`, class: "fl-tick", "marker-end": arrowHead(ctx, "plain") });
+  const given = ctx.say(narrow ? `≤ ${words.seconds}` : words.limit, { n: ctx.number(level.timeout_s, 2) }) + attemptsOf(level);
+  const name = fitting(level.name, 120, 600);
+  mark(g, "text", "name", { x: narrow ? x(0) : 54, y: narrow ? barOf(depth) - 7 : y - 3, class: narrow ? "fl-node-title" : "fl-big" }, name);
+  mark(g, "text", "limit", { x: narrow ? x(0) + widthOf(name, 600, 13) + 8 : 54, y: narrow ? barOf(depth) - 7 : y + 15, class: "fl-node-title fl-soft fl-halo" }, given);
+  mark(g, "rect", "allowed", { x: x(start) + 1, y: barOf(depth) + 1, width: until < end ? Math.max(0, limit - x(start) - 1) : 0, height: bar - 2, rx: 4, class: "fl-timeouts-allowed" });
+  const fired = spans.filter((span) => span[3] <= until && span[4] === "t").map((span) => [Math.min(right, x(span[3])), y]);
+  mark(g, "path", "badges", { d: shapes("dot", fired, narrow ? 8 : 11), class: "fl-card" });
+  mark(g, "path", "fired", { d: shapes("cross", fired, narrow ? 3 : 4), class: "fl-node-cross" });
+  const tip = { x: limit + 12, y, side: "right", width: ctx.width - limit - 20 };
+  const error = !depth && until >= view.took_s && !view.answered && ctx.step?.depth !== 0 && tip.width > 60;
+  mark(g, "text", "error", { x: tip.x + 4, y: y + 5, class: "fl-big fl-wrong" }, error ? words.error : "");
+  callout(ctx, g, "callout", tip.width > 84 && ctx.step?.depth === depth && until === ctx.step.until && ctx.step.says, tip);
 }
 
 // The chain has no time bar, so it moves its own clock forward to each step.
 function playTo(ctx, to) {
   if (ctx.leg?.to !== to) ctx.leg = { from: ctx.leg?.to ?? to, to, began: performance.now() };
   const share = (performance.now() - ctx.leg.began) / STEP_MS;
-  if (ctx.reduced || !ctx.step || share >= 1 || ctx.leg.from >= to) return to;
+  const skipsStep = ctx.step?.final && ctx.view.guide.at(-2).until > ctx.leg.from;
+  if (ctx.reduced || skipsStep || !ctx.step || share >= 1 || ctx.leg.from >= to) return to;
   cancelAnimationFrame(ctx.leg.frame);
   ctx.leg.frame = requestAnimationFrame(() => ctx.redraw());
   return ctx.leg.from + share * (to - ctx.leg.from);
 }
 
-// The layers, and under them the outermost one's wait against the innermost one's work.
+// A row for each layer, on one time axis.
 function drawChain(g, view, ctx) {
-  const { narrow, width, height } = ctx;
-  const until = playTo(ctx, ctx.step?.until ?? view.guide[0].until / 2);
-  const [top, left, right, last] = [narrow ? 292 : 214, narrow ? 16 : LEFT, width - 24, view.levels.length - 1];
-  const [x, bar, cardTop] = [scale(0, view.end_s, left, right), narrow ? 26 : 36, narrow ? top : top - 18];
-  const barOf = (depth) => top + (depth ? 100 : 52) - bar;
-  marks(g, "layers", view.levels, (_level, depth) => depth, (layer, level, depth) => drawLayer(layer, ctx, level, depth, until));
-  mark(g, "rect", "card", { x: 1, y: cardTop, width: width - 2, height: height - cardTop - 1, rx: 12, class: "fl-card" });
-  marks(g, "tracks", [0, last], String, (track, depth) => {
-    mark(track, "rect", "track", { x: left, y: barOf(depth), width: right - left, height: bar, rx: 4, class: "fl-timeouts-track" });
-    mark(track, "text", "name", { x: 16, y: barOf(depth) + (narrow ? -6 : 23), class: "fl-node-title" }, fitting(view.levels[depth].name, narrow ? width : 100, 600));
-  });
-  axisX(g, "axis", x, { y: top + 134, values: ticks(0, view.end_s, 4), format: (n) => seconds(ctx, n) });
-  const spans = view.spans.filter(([depth, , start]) => [0, last].includes(depth) && start < until).map((span) => span.with(3, Math.min(span[3], until)));
-  drawSpans(mark(g, "g", "spans"), { ...view, spans }, ctx, { x, right, bar, barOf });
-  const errors = until >= view.took_s && !view.answered ? [ctx.say(ctx.words.error_at, { n: ctx.number(view.took_s, 2) }), ctx.words.error] : [];
-  const error = errors.find((text) => x(view.took_s) + 8 + widthOf(text, 600, 13) < right) ?? "";
-  mark(g, "text", "error", { x: x(view.took_s) + 8, y: barOf(0) + bar / 2 + 4, class: "fl-node-title fl-wrong" }, error);
-  const quitter = errors.length ? ctx.say(ctx.words.quits, { name: view.levels[view.guide.at(-2).depth].name }) : "";
-  const half = widthOf(quitter, 600, 13) / 2;
-  mark(g, "path", "limit", { d: quitter ? `M${x(view.took_s)} ${barOf(0) - 4}V${top + 103}` : "", class: "fl-timeouts-stem" });
-  mark(g, "text", "quitter", { x: clamp(x(view.took_s), 84 + half, right - half), y: barOf(0) - 7, "text-anchor": "middle", class: "fl-node-title" }, quitter);
-  drawWasted(mark(g, "g", "waste", { display: !(ctx.step?.final && until === ctx.step.until) && "none" }), view, ctx, { x, left, right, bottom: top + 103 });
+  const until = playTo(ctx, ctx.step?.until ?? 0.65 * view.guide[0].until);
+  const [left, right, pitch] = [ctx.narrow ? 34 : 204, ctx.width - 18, 300 / view.levels.length];
+  const [x, bar] = [scale(0, view.end_s, left, right), Math.min(40, pitch * (ctx.narrow ? 0.46 : 0.6))];
+  const frame = { x, left, right, bar, bottom: 309, barOf: (depth) => 4 + (depth + 1) * pitch - bar };
+  axisX(g, "axis", x, { y: 354, values: ticks(0, view.end_s, ctx.narrow ? 4 : 8), format: (n) => seconds(ctx, n) });
+  const spans = view.spans.filter(([, , start]) => start < until).map((span) => span.with(3, Math.min(span[3], until)));
+  drawSpans(mark(g, "g", "spans"), { ...view, spans }, ctx, frame);
+  mark(g, "path", "abandoned", { d: until >= view.took_s ? `M${x(view.took_s)} ${frame.barOf(0) - 4}V${frame.bottom}` : "", class: "fl-timeouts-stem" });
+  marks(g, "layers", view.levels, (_level, depth) => depth, (layer, level, depth) => drawLayer(layer, ctx, frame, level, depth, until));
+  drawWasted(mark(g, "g", "waste", { display: !(ctx.step?.final && until === ctx.step.until) && "none" }), view, ctx, frame);
 }
 
 // ---- many answers
@@ -342,7 +329,7 @@ const heightOf = (_width, view, ctx) => view.levels.length * (TREE.row + extra(c
 // The opening view has only the half that the scenario asks about.
 const run = {
   make,
-  height: (width, view, ctx) => (ctx.simple ? 378 + extra(ctx, "chain") : heightOf(width, view, ctx)),
+  height: (width, view, ctx) => (ctx.simple ? 376 : heightOf(width, view, ctx)),
   draw(view, ctx) {
     const halves = ctx.simple ? [view.subject] : ["tree", "latency"];
     marks(ctx.svg, "halves", halves, String, (g, half) => {
