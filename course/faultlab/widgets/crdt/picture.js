@@ -121,7 +121,7 @@ function drawReplica(g, place, { view, ctx, now, width, leftOf, compares }) {
     clipped(row, "text", parts[k], { x: pad, y: 107 + k * 60, width: (width - 2 * pad) * (roomy ? 0.8 : 1), count: 2, className: roomy ? "fl-strong fl-big" : "fl-strong" });
   });
   paragraph(card, "rule", compares && words.merges[Number(safe)], { x: pad, y: 250, width: (width - 2 * pad) * 0.8, className: "fl-strong fl-big" });
-  mark(card, "text", "verdict", { x: pad, y: 292, class: `${width > 340 ? "fl-huge" : "fl-strong"} ${tone}` }, compares ? words.counted[Number(safe)] : "");
+  mark(card, "text", "verdict", { x: pad, y: 292, class: compares && `${width > 340 ? "fl-huge" : "fl-strong"} ${tone}` }, compares ? words.counted[Number(safe)] : "");
   const says = ctx.arrived && !compares && ctx.step?.replica === name && (view.likes || !ctx.step.final) && (excess ? words.counted[0] : ctx.step.says);
   callout(ctx, g, "says", says, { x: leftOf(name) + width / (roomy ? 2 : 4), y: SCENE.card + 3, side: "below", tone: excess ? "failed" : "plain" });
 }
