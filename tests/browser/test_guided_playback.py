@@ -85,9 +85,9 @@ def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     assert "B overwrites Bob's entry on A" in caption(panel)
     spot, erased = (
         panel.locator(".fl-spot").last.bounding_box(),
-        panel.locator(".fl-log-row text.fl-wrong").first.bounding_box(),
+        panel.locator(".fl-entry[data-gone]").first.bounding_box(),
     )
-    assert spot["y"] < erased["y"] < spot["y"] + spot["height"]
+    assert spot["x"] < erased["x"] < spot["x"] + spot["width"]
     assert panel.locator(".fl-finding").inner_text() == "You predicted: It's overwritten"
     panel.get_by_role("button", name="Continue").click()
     watch(panel)

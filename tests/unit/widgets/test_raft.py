@@ -85,7 +85,9 @@ def test_figure_8_without_its_rule_had_committed_what_is_overwritten():
 
 def test_the_part_on_elections_speaks_of_leaders_and_of_one_promise_and_of_no_log():
     part = raft_panel(part="elections")
-    assert part.view["answers"]["one_cable"]["because"].endswith("A had to step down and get reelected 2 times.")
+    assert part.view["answers"]["one_cable"]["because"].endswith(
+        "A leads on and off, and no one can write in the gaps."
+    )
     assert [f.name for f in part.trace.findings] == [raft_properties.ELECTION_SAFETY]
     assert "ntries" not in part.text()
     assert [place for _event, place, _kept, _added in part.view["raft"]["logs"]] == [0, 1]  # C misses the write

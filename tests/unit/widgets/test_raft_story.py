@@ -30,7 +30,7 @@ def test_figure_8_is_told_in_the_stages_of_the_paper(seed):
     for step in panel.view["guide"]:
         states = panel.trace.state(step["events"][1]).values()
         stages.append("".join(str(state["disk.log"][-1][0]) for state in states))
-    assert stages == ["22111", "22113", "22213", "22213", "23313", "33333"], "the term of each node's last entry"
+    assert stages == ["22111"] * 2 + ["22113"] * 2 + ["22213"] * 3 + ["23333", "33333", "33333"], "last entries' terms"
 
 
 @pytest.mark.parametrize("change", [{"no_op": True}, {"flaw": "5.4.2"}, {"faults": []}, {"timeouts": "random"}])
@@ -53,10 +53,10 @@ def test_a_forgotten_vote_is_the_key_moment():
             ctx.disk.update(term=self.term, log=self.log)
 
     panel = trace_panel(search_from(rivals, VoteInMemory, crashes=1).trace())
-    assert key_moments(panel)[0] == "C crashes. C restarts. It doesn't recover its vote from disk."
-    rows = {place: row for _event, place, row in panel.view["cluster"]["table"]["changes"]}
-    assert [row["text"] for row in rows.values()] == ["A wins", "B wins"]
-    assert [row["entries"][-1] for row in rows.values()] == [{"text": "C", "hue": 1}, {"text": "C", "hue": "failed"}]
+    assert key_moments(panel)[0] == "C crashes. Its vote doesn't survive the crash."
+    votes = {who: added for _event, who, _kept, added in panel.view["cluster"]["logs"]}
+    assert [(one["text"], "gone" in one) for one in votes[2]] == [("voted for A", True), ("voted for B", False)]
+    assert panel.view["cluster"]["table"]["rack"]["verdict"][0] == "Two leaders in term 1"
     assert panel.view["takeaway"].endswith("It forgot its first vote when it crashed.")
 
 
@@ -71,8 +71,16 @@ def test_a_takeover_by_b_is_not_reported_as_one_by_c():
 
 def test_the_last_picture_says_that_bob_got_no_reply_only_if_he_did_not():
     ending = raft_panel(preset="stale_leader").view["guide"][-1]
-    assert ending["says"] == {"node": "Bob", "text": "Never got an OK", "tone": "failed"}
-    assert raft_panel(preset="stale_leader", faults=[]).view["guide"][-1]["says"]["text"] == "Leads term 1"
+    assert ending["says"] == {"node": "Bob", "text": "Never got an OK", "tone": "plain"}
+    healthy = raft_panel(preset="stale_leader", faults=[]).view
+    assert healthy["guide"][-1]["says"] is None
+    assert healthy["cluster"]["table"]["rack"]["verdict"][0] == "A is the leader in term 1"
+
+
+def test_the_leader_strip_has_a_gap_each_time_a_steps_down():
+    rack = raft_panel(part="elections").view["cluster"]["table"]["rack"]
+    assert [one["hue"] for one in rack["reigns"]] == [1, "failed", 3, "failed", 5, "failed"]
+    assert rack["verdict"][0] == "3.0 s without a leader"
 
 
 def test_pre_vote_ends_with_the_refusal():

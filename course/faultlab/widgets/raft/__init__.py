@@ -30,6 +30,7 @@ from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import raft, raft_properties, raft_stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Raft
+from faultlab.models.raft_properties import elections as _leaders
 from faultlab.sim.latency import Uniform
 from faultlab.sim.node import Context, Factory
 from faultlab.sim.plain import Plain, is_builtin, literal
@@ -136,10 +137,6 @@ def steps(trace: Trace) -> Iterator[tuple[float, str, dict[str, Any]]]:
             yield row[0], name, fields[name]
 
 
-def _leaders(trace: Trace, after_s: float = 0.0) -> list[tuple[float, int, str]]:
-    return raft_properties.elections(trace, after_s)
-
-
 def _s(seconds: float) -> str:
     return text_number(seconds, 2)
 
@@ -150,70 +147,27 @@ def _elected(at_s: float, term: int, name: str) -> str:
 
 def _who_wins_first(trace: Trace) -> dict[str, str]:
     """Who is elected in term 1, and who at last."""
-    votes = [
-        (row[2], row[3])
-        for row in trace.rows
-        if row[1] == "send" and isinstance(row[5], (tuple, list)) and list(row[5]) == ["vote", 1, True]
-    ]
-    counts = {name: 1 + sum(to == name for _voter, to in votes) for name in dict.fromkeys(to for _v, to in votes)}
     won = next((name for _at_s, term, name in _leaders(trace) if term == 1), None)
-    shared = ", ".join(f"{name}: {n}" for name, n in sorted(counts.items())) or "–"
-    told = []
-    if won is None:
-        told.append(
-            ngettext(
-                "In term 1, no candidate got the {n} vote needed to win ({votes}).",
-                "In term 1, no candidate got the {n} votes needed to win ({votes}).",
-                len(trace.nodes) // 2 + 1,
-                votes=shared,
-            )
-        )
+    told = [] if won else [_("In term 1, no candidate got a majority.")]
     told += [_elected(*election) for election in _leaders(trace)[:1]]
     return outcome(won if won in ("A", "B") else "nobody" if won is None else "other", " ".join(told))
 
 
-def _fate_of(trace: Trace, client: str) -> tuple[str, int]:
-    """What became of a client's entry: "committed", "overwritten", "refused" or "waiting"; and how many hold it."""
-    request = f"{client}.1"
-    ends = trace.state(len(trace) - 1)
-    held = committed = 0
-    for fields in ends.values():
-        log: Any = fields.get("log", fields.get("disk.log", ()))
-        places = [i for i, entry in enumerate(log) if entry[1] is not None and entry[1][0] == request]
-        held += bool(places)
-        committed += bool(places) and places[0] < fields.get("commit_index", 0)
-    if committed:
-        return "committed", held
-    if any(row[1] == "refuse" and row[5][0] == request for row in trace.rows):
-        return "refused", held
-    return ("waiting" if held else "overwritten"), held
-
-
-def _fate_in_words(trace: Trace) -> dict[str, str]:
-    fate, held = _fate_of(trace, "bob")
-    text = {
-        "committed": ngettext(
-            "Bob's entry was committed and is stored on {n} node.",
-            "Bob's entry was committed and is stored on {n} nodes.",
-            held,
-        ),
-        "overwritten": _("Bob's entry is gone from every log."),
-        "refused": _("Bob's write was rejected."),
-        "waiting": ngettext(
-            "Bob's entry is stored on {n} node but isn't known to be committed.",
-            "Bob's entry is stored on {n} nodes but isn't known to be committed.",
-            held,
-        ),
-    }
-    return outcome(fate, text[fate])
+def _bobs_entry(fields: Mapping[str, Any]) -> int:
+    """The index of Bob's entry in a node's log, or 0."""
+    log = fields.get("log", fields.get("disk.log", ()))
+    return next((i for i, entry in enumerate(log, 1) if entry[1] is not None and entry[1][0] == "bob.1"), 0)
 
 
 def _what_becomes_of_bob(trace: Trace) -> dict[str, str]:
-    told = _fate_in_words(trace)
-    last = _leaders(trace)[-1] if _leaders(trace) else None
-    if last and told["answer"] == "overwritten":
-        told["because"] += " " + _("{name}, the leader for term {term}, overwrote it.", name=last[2], term=last[1])
-    return told
+    ends = trace.state(len(trace) - 1).values()
+    if any(0 < _bobs_entry(fields) <= fields.get("commit_index", 0) for fields in ends):
+        return outcome("committed", _("Bob's entry was committed."))
+    if any(row[1] == "refuse" and row[5][0] == "bob.1" for row in trace.rows):
+        return outcome("refused", _("Bob's write was rejected."))
+    if any(map(_bobs_entry, ends)):
+        return outcome("waiting", _("Bob's entry is stored, but isn't known to be committed."))
+    return outcome("overwritten", _("Bob's entry is gone from every log."))
 
 
 def _where_it_commits(trace: Trace) -> dict[str, str]:
@@ -248,19 +202,9 @@ def _what_does_the_old_leader(trace: Trace) -> dict[str, str]:
         if name != "A" or at_s < back_s:
             continue
         if now["role"] != FOLLOWER:
-            text = _(
-                "After restarting, A became a {role} in term {term} at {t} s.",
-                t=_s(at_s),
-                role=role_word(now["role"]),
-                term=now["term"],
-            )
-            return outcome("elects", text)
+            return outcome("elects", _("After restarting, A started an election at {t} s.", t=_s(at_s)))
         if now.get("leader"):
-            text = _(
-                "A restarted at {a} s with its old term. At {b} s, it heard from {leader} and became its follower "
-                "in term {term}.",
-                a=_s(back_s), b=_s(at_s), leader=now["leader"], term=now["term"],
-            )  # fmt: skip
+            text = _("A heard from {leader} and followed it in term {term}.", leader=now["leader"], term=now["term"])
             return outcome("follows", text)
     return outcome("down", _("After restarting, A never heard from a leader."))
 
@@ -270,27 +214,18 @@ def _what_does_the_high_term(trace: Trace) -> dict[str, str]:
     heal_s = next((row[0] for row in trace.rows if row[1] == "cut" and not row[5]), None)
     if heal_s is None:
         return outcome("stays", _("The partition never heals in this run."))
-    before = [e for e in _leaders(trace) if e[0] < heal_s]
     after = _leaders(trace, heal_s)
     high = _at(trace, heal_s)["E"].get("term", 0)
     if not after:
-        name = before[-1][2] if before else "–"
-        return outcome(
-            "stays",
-            _("E rejoined with term {term}, and no new leader was elected to replace {name}.", term=high, name=name),
-        )
+        return outcome("stays", _("E rejoined with term {term}, and no new leader was elected.", term=high))
     deposed = _("E rejoined with term {term}, which forced a new election.", term=high)
     return outcome("E" if after[0][2] == "E" else "deposed", f"{deposed} {_elected(*after[0])}")
 
 
 def _does_a_majority_last(trace: Trace) -> dict[str, str]:
-    fate, _held = _fate_of(trace, "bob")
-    told = _fate_in_words(trace)["because"]
-    ever = any(
-        f.get("commit_index", 0) > i and entry[1] is not None and entry[1][0] == "bob.1"
-        for _at_s, _name, f in steps(trace)
-        for i, entry in enumerate(f.get("log", ()))
-    )
+    result = _what_becomes_of_bob(trace)
+    fate, told = result["answer"], result["because"]
+    ever = any(0 < _bobs_entry(now) <= now.get("commit_index", 0) for _at_s, _name, now in steps(trace))
     if fate == "overwritten":
         told += " " + (
             _("It had already been committed, so this is a safety violation.")
@@ -311,12 +246,7 @@ def _who_leads_beside_the_cable(trace: Trace) -> dict[str, str]:
     names = ", ".join(name for _at_s, _term, name in after)
     winners = {name for _at_s, _term, name in after}
     if winners == {"A"}:
-        told = ngettext(
-            "After the link failed, A had to step down and get reelected {n} time.",
-            "After the link failed, A had to step down and get reelected {n} times.",
-            len(after),
-        )
-        return outcome("reelected", told)
+        return outcome("reelected", _("A leads on and off, and no one can write in the gaps."))
     told = _("After the link failed, the elected leaders were: {names}.", names=names)
     return outcome({"C": "once", "AC": "turns"}.get("".join(sorted(winners)), "other"), told)
 
@@ -329,11 +259,7 @@ def _how_long_nobody_leads(trace: Trace) -> dict[str, str]:
     back_s = next((row[0] for row in trace.rows if row[1] == "start" and row[0] > crash_s), trace.end_s)
     next_s, _term, name = next(iter(_leaders(trace, crash_s)), (trace.end_s, 0, ""))
     if name:
-        told = _(
-            "The cluster had no leader for {t} s, until {name} timed out and won the election.",
-            t=_s(next_s - crash_s),
-            name=name,
-        )
+        told = _("After {t} s, {name} timed out and won the election.", t=_s(next_s - crash_s), name=name)
     else:
         told = _("No new leader was elected after A crashed.")
     return outcome("back" if next_s > back_s else "second" if next_s - crash_s > MOMENT_S else "moment", told)
@@ -389,15 +315,15 @@ STORIES: dict[str, Story] = {
         1.35,
         _what_becomes_of_bob,
         N_("Isolated leader"),
-        N_("An isolated leader can append entries to its own log, but it can't commit them without a quorum."),
+        N_("An isolated leader can append entries, but it can't commit them without a quorum."),
         N_(
-            "A partition isolates the leader, A. Bob sends A a write, and later the partition heals. What happens to "
-            "Bob's write?"
+            "A partition isolates the leader, A, and the rest elect B. Bob writes to A, and then the partition heals. "
+            "What happens to Bob's write?"
         ),
         {
             "committed": N_("It's committed late"),
             "overwritten": N_("It's overwritten"),
-            "refused": N_("It's rejected right away"),
+            "refused": N_("A returns an error"),
         },
     ),
     "figure_8": Story(
@@ -405,7 +331,7 @@ STORIES: dict[str, Story] = {
         2.05,
         _does_a_majority_last,
         N_("Earlier-term entry (Figure 8)"),
-        N_("That's why a leader commits by counting copies only for entries from its own term."),
+        N_("A majority commits an entry only if it's from the leader's own term."),
         N_("Bob's entry is on three of five nodes. Next, A crashes and E restarts. Is the entry safe?"),
         {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it can be erased")},
     ),
@@ -447,10 +373,7 @@ STORIES: dict[str, Story] = {
         1.95,
         _what_does_the_high_term,
         N_("Isolated node rejoins"),
-        N_(
-            "Even a node that can't win can depose a healthy leader if its term is higher. Turn on pre-vote and "
-            "compare."
-        ),
+        N_("Even a node that can't win can depose a healthy leader if its term is higher."),
         N_(
             "While E is isolated, it keeps starting elections, so its term rises above that of the leader, A. What "
             "happens when E rejoins?"
@@ -649,7 +572,8 @@ class RaftPanel(PlayerPanel):
     # -------- what it consists of
 
     def describe(self) -> dict[str, Json]:
-        shown = self._presets()
+        first = set(ELECTIONS) - {"split_vote", self.first}  # the whole panel need not repeat them
+        shown = [self._preset(name, story) for name, story in STORIES.items() if self.elections or name not in first]
         return {
             "title": _("Raft: elections and replication"),
             "question": next(one["question"] for one in shown if one["name"] == self.first),
@@ -657,7 +581,6 @@ class RaftPanel(PlayerPanel):
             "presets": shown,
             "views": {"findings": _("Safety")},
             "tabs": ["cluster", "run", "messages", "findings", "fields", "schedule", "words"],
-            "reading": _("Each circle is a server. If its timer runs out, it starts an election for a new term."),
             "words": raft_words(),
             "parts": {"elections": self._elections()},
         }
@@ -690,20 +613,13 @@ class RaftPanel(PlayerPanel):
             said = _("Turn off one of Raft's rules to see which safety properties depend on it.")
             controls.append(choice("flaw", _("Disabled rule"), "none", list(flaw_words().items()), help=said))
         if self._can("pre_vote"):
-            controls.append(self._pre_vote())
+            said = _("Before starting an election, a node asks the others whether they would vote for it.")
+            label = _("Pre-vote (poll before an election)") if self.elections else _("Pre-vote")
+            controls.append(toggle("pre_vote", label, False, help=said))
         if self._can("no_op"):
             said = _("A new leader appends an empty entry as soon as it's elected.")
             controls.append(toggle("no_op", _("No-op entry"), False, help=said, more=True))
         return controls
-
-    def _pre_vote(self) -> dict[str, Json]:
-        said = _("Before starting an election, a node asks the others whether they would vote for it.")
-        label = _("Pre-vote (poll before an election)") if self.elections else _("Pre-vote")
-        return toggle("pre_vote", label, False, help=said)
-
-    def _presets(self) -> list[dict[str, Json]]:
-        first = set(ELECTIONS) - {"split_vote", self.first}  # the whole panel need not repeat them
-        return [self._preset(name, story) for name, story in STORIES.items() if self.elections or name not in first]
 
     def _preset(self, name: str, story: Story) -> dict[str, Json]:
         # A single letter is a node's name, the same in every language.

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
+from collections.abc import Iterator
+from itertools import pairwise
 from typing import Any
 
 from faultlab.i18n import _
-from faultlab.models.raft import CANDIDATE, ELECTION, FOLLOWER, LEADER
+from faultlab.models.raft import ELECTION, FOLLOWER, LEADER
 from faultlab.widgets.raft import role_word
 from faultlab.widgets.raft._moments import Run, client_name
 
@@ -23,74 +26,66 @@ def _label(message: Any) -> str:
     return _("vote for me?") if kind == "request_vote" else _("would you vote for me?")
 
 
-def _hue(message: Any, logs: bool) -> int | str:
-    if message[0] in ("vote", "pre_vote", "appended") and not message[2]:
-        return "failed"
-    return int(message[1]) if logs else 1
-
-
-def cluster_of(run: Run, logs: bool) -> dict[str, Any]:
-    # Hues tie nodes to the log entries of their term.
-    logs = logs and bool(run.log_changes)
+def cluster_of(run: Run, slots_max: int) -> dict[str, Any]:
+    """Hues stand for terms."""
     looks = []
     firsts = {node: (-1, node, role, term) for _event, node, role, term in reversed(run.roles)}
     for event, node, role, term in [*firsts.values(), *run.roles]:
-        look = {"inner": _("term {n}", n=term), "hue": max(term, 1) if logs else 1}
-        look |= {
-            "lead": role == LEADER,
-            "crown": role == LEADER,
-            "note" if role == FOLLOWER else "title": role_word(role),
-        }
+        look = {"inner": _("term {n}", n=term), "hue": term, "lead": role == LEADER, "crown": role == LEADER}
+        look["title"] = role_word(role) if role != FOLLOWER else ""
         looks.append([event, run.trace.nodes.index(node), look])
-    messages = {str(one.number): [_label(one.body), _hue(one.body, logs)] for one in run.messages}
-    cluster = {
-        "looks": looks,
-        "messages": messages,
-        "timers": [ELECTION],
-        "timer_label": _("election timer"),
-        "tidy": not run.trace.untimed,
-    }
-    return cluster | (_logs(run) if logs else _votes(run))
+    messages = {str(one.number): [_label(one.body), int(one.body[1])] for one in run.messages}
+    logs = list(_logs(run) if run.log_changes else _votes(run))
+    table: dict[str, Any] = {"title": _("Each server's vote"), "empty": _("no vote yet")}
+    if run.log_changes:
+        table = {"title": _("Each server's log"), "empty": _("no writes"), "legend": [_("committed"), _("uncommitted")]}
+    table["slots"] = min(slots_max, max([1, *(kept + len(added) for _event, _who, kept, added in logs)]))
+    timers = {"timers": [ELECTION], "timer_label": _("election timer")}
+    return {"looks": looks, "messages": messages, "logs": logs, "table": table, "tidy": True, **timers}
 
 
-def _logs(run: Run) -> dict[str, Any]:
-    longest = max(kept + len(added) for _event, _who, kept, added in run.log_changes)
-    # Long logs fit only if each entry is just its index.
-    compact = longest > LABELED_ENTRIES_MAX
-    logs = []
+def _logs(run: Run) -> Iterator[list[Any]]:
+    """An overwritten entry stays in view, struck out, until the log's next change."""
+    compact = max(kept + len(added) for _event, _who, kept, added in run.log_changes) > LABELED_ENTRIES_MAX
+    logs: dict[int, list[Any]] = defaultdict(list)
     for event, who, kept, added in run.log_changes:
-        entries = [
+        gone = [entry | {"gone": True} for entry in logs[who][kept : kept + 1]]
+        logs[who][kept:] = [
             {
                 "text": str(index) if compact else client_name(client),
+                "long": f"{index}. {client_name(client)}" if compact and client else None,
                 "note": "" if compact else _("term {n}", n=term),
                 "hue": term,
                 "committed": run.commits.get((index, term)),
             }
             for index, (term, client, _command) in enumerate(added, kept + 1)
         ]
-        logs.append([event, who, kept, entries])
-    table = {"title": _("Each server's log"), "legend": [_("committed"), _("uncommitted")], "slots": max(3, longest)}
-    return {"logs": logs, "table": table | {"dropped": "" if compact else _("← was {name}")}}
+        yield [run.since(event), who, kept, logs[who][kept:] + gone]
 
 
-def _votes(run: Run) -> dict[str, Any]:
-    """A row for each campaign, with the nodes that voted for the candidate."""
-    campaigns = [(event, node, term) for event, node, role, term in run.roles if role == CANDIDATE]
-    changes = []
-    for place, (event, node, term) in enumerate(campaigns):
-        row: dict[str, Any] = {"name": _("term {n}", n=term).capitalize(), "entries": [{"text": node, "hue": 1}]}
-        row["text"] = _("for {node}", node=node)
-        changes.append([event, place, row])
-        granted = [one for one in run.by_term["vote", term] if one.body[2]]
-        won = run.wins.get((node, term))
-        for vote in (one for one in granted if one.receiver == node and one.sent <= (won or one.sent)):
-            again = any(one.sender == vote.sender and one.receiver != node and one.sent < vote.sent for one in granted)
-            row = row | {"entries": [*row["entries"], {"text": vote.sender, "hue": "failed" if again else 1}]}
-            changes.append([vote.sent, place, row])
-        replies = [one.delivered for one in run.by_term["vote", term] if one.receiver == node and one.delivered >= 0]
-        if won:
-            changes.append([won, place, row | {"text": _("{node} wins", node=node), "tone": "ok"}])
-        elif replies:
-            changes.append([max(replies), place, row | {"text": _("{node} loses", node=node), "tone": "failed"}])
-    title = _("Votes ({n} to win)", n=len(run.trace.nodes) // 2 + 1)
-    return {"table": {"title": title, "changes": changes}}
+def _votes(run: Run) -> Iterator[list[Any]]:
+    """Each node's vote in its current term, after any that it forgot."""
+    cast: dict[str, list[Any]] = defaultdict(list)
+    voting = [event for event, changed in run.trace.changes.items() if {"voted_for", "term"} & changed.keys()]
+    for event in sorted(voting + run.crashes):
+        node = run.trace.rows[event][2]
+        state: Any = run.trace.state(event)[node]
+        saved, term = state.get("disk.voted_for"), state.get("term", state.get("disk.term", 0))
+        vote = state.get("voted_for", saved)
+        text = _("for {node}", node=vote) if len(run.trace.nodes) > 3 else _("voted for {name}", name=vote)
+        cast[node] = [one | {"gone": True} for one in cast[node][-1:] if one["hue"] >= term and one["text"] != text]
+        if vote:
+            note = _("term {n}", n=term) if saved else _("not on disk")
+            cast[node].append({"text": text, "note": note, "hue": term, "committed": event if saved else None})
+        yield [event, run.trace.nodes.index(node), 0, cast[node]]
+
+
+def reigns(run: Run) -> Iterator[dict[str, Any]]:
+    """The time from the first election on, divided by who the newest leader is."""
+    rows, wins = run.trace.rows, list(run.wins.items())
+    starts = [*(rows[won][0] for _winner, won in wins), run.trace.end_s]
+    ends = [*(one[:2] for one in run.roles), *((event, rows[event][2]) for event in run.crashes)]
+    for ((node, term), won), (from_s, next_s) in zip(wins, pairwise(starts), strict=True):
+        to_s = min([next_s, *(rows[event][0] for event, name in ends if event > won and name == node)])
+        yield {"from": from_s, "to": to_s, "text": f"{node}, " + _("term {n}", n=term), "short": node, "hue": term}
+        yield {"from": to_s, "to": next_s, "text": _("no leader"), "short": "×", "hue": "failed"}

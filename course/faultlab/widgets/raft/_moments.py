@@ -44,6 +44,7 @@ class Run:
         self.commits: dict[tuple[int, int], int] = {}
         # The rule that a node was seen to break, in words.
         self.bug = ""
+        self.verdict = "", "plain"  # the last picture's headline and its tone
         self.by_number: dict[int, Message] = {}
         self.by_term: dict[tuple[str, int], list[Message]] = defaultdict(list)
         states: dict[str, dict[str, Any]] = defaultdict(dict)
@@ -59,13 +60,26 @@ class Run:
             if "role" in changed or "term" in changed:
                 self.roles.append((event, node, state["role"], state["term"]))
             for index, entry in enumerate(state.get("log", ())[known : state.get("commit_index", 0)], known + 1):
-                self.commits.setdefault((index, entry[0]), event)
+                self.commits.setdefault((index, entry[0]), self.since(event))
         self.wins = {(node, term): event for event, node, role, term in self.roles if role == LEADER}
+        self.crashes = [event for event, row in enumerate(trace.rows) if row[1] == "crash"]
         self.messages = list(self.by_number.values())
 
     def terms_in_log(self, node: str, event: int) -> list[int]:
         state: Any = self.trace.state(event)[node]
         return [entry[0] for entry in state.get("log", state.get("disk.log", ()))]
+
+    def since(self, event: int) -> int:
+        """A recording begins with each node's state, which was true all along."""
+        return -1 if event < len(self.trace.nodes) else event
+
+    def delayed(self, event: int) -> list[Message]:
+        """The requests that are on their way at `event`, and arrive later."""
+        waiting = [one for one in self.messages if one.sent <= event < one.delivered]
+        return [one for one in waiting if one.body[0] in ("request_vote", "append_entries")]
+
+    def leaders(self, event: int) -> dict[str, Any]:
+        return {name: state["term"] for name, state in self.trace.state(event).items() if state.get("role") == LEADER}
 
     def cause(self, event: int) -> Message | None:
         return self.by_number.get(self.trace.rows[event][4]) if self.trace.rows[event][1] == "deliver" else None
@@ -114,6 +128,7 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     rows, size = run.trace.rows, len(run.trace.nodes)
     requests = [one for one in run.by_term["request_vote", term] if one.sender == node]
     replies = [one for one in run.by_term["vote", term] if one.receiver == node and one.delivered >= 0]
+    requests = [one for one in requests if one.delivered >= 0 or not run.trace.untimed]
     asked = max([event, *(one.sent for one in requests[: size - 1])])
     # Replies can arrive long after the candidate has moved on.
     ended = next((later for later, name, _role, _term in run.roles if later > event and name == node), len(rows))
@@ -121,25 +136,24 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
     text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
-    says = callout(node, _("Calls an election"))
+    says = callout(node, _("Calls an election, restarts its timer"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
     reason, remark = _log_comparison(
         run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last]
     )
-    says = remark or callout(node, _("{votes} of {size} votes", **values), "ok" if won else "failed")
+    says = remark or callout(node, _("{votes} of {size} votes", **values), "plain" if won else "failed")
     if not won:
         text = _("{node} gets {votes} of {size} votes in term {term}, short of a majority.", **values)
-        yield _moment("lost", f"{text} {reason}".strip(), requests + replies, last, node, says=says)
+        yield _moment("lost", reason or text, requests + replies, last, node, says=says)
         return
     text = _("{node} is elected leader for term {term} with {votes} of {size} votes.", **values)
     compared = [node, *voters] if remark else []
     spot = " ".join(f"entry-{name}-{len(run.terms_in_log(name, won))}" for name in compared)
-    stale = [name for name, state in run.trace.state(won).items() if name != node and state.get("role") == LEADER]
+    stale = [name for name in run.leaders(won) if name != node]
     if stale and not reason:
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
-    yield _moment(
-        "won", f"{text} {reason}".strip(), requests + replies, won, node, key=bool(remark), says=says, spot=spot
-    )
+    text = f"{text} {reason}".strip()
+    yield _moment("won", text, requests + replies, won, node, key=bool(remark), says=says, spot=spot)
     # The second round of heartbeats, when the followers' timers have visibly run down.
     beats = [one for one in run.by_term["append_entries", term] if one.sender == node][size - 1 : 2 * (size - 1)]
     if term == 1 and beats and all(one.delivered >= 0 and not one.body[4] for one in beats):
@@ -153,20 +167,14 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str
     for vote in votes:
         ours, theirs = run.terms_in_log(candidate, vote.sent), run.terms_in_log(vote.sender, vote.sent)
         behind = (ours[-1:], len(ours)) < (theirs[-1:], len(theirs))
-        values = {
-            "voter": vote.sender,
-            "node": candidate,
-            "term": max(ours, default=0),
-            "other": max(theirs, default=0),
-        }
+        values = {"voter": vote.sender, "node": candidate, "term": max([0, *ours]), "other": max([0, *theirs])}
         if behind and vote.body[2]:
             run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
-            text = _("{voter} should refuse: its log ends in term {other}, and {node}'s in term {term}.", **values)
-            if ours[-1:] == theirs[-1:]:
-                text = _("{voter} should refuse, because its own log is longer.", **values)
-            return text, callout(vote.sender, _("Votes for an older log"), "failed")
+            text = _("{voter} should have refused.", **values)
+            remark = _("{node}'s log is longer, but older: term {term} < {other}", **values)
+            return text, callout(vote.sender, remark if len(ours) > len(theirs) else _("Its log is newer"), "failed")
         if behind:
-            text = _("{voter} adopts that term but says no, because {node} missed a write.", **values)
+            text = _("{voter} adopts the new term but refuses to vote for {node}, which missed a write.", **values)
             return text, callout(vote.sender, _("{node} is out of date", **values))
         if vote.body[2] and ours[: len(theirs)] != theirs:
             text = _("Its log ends in term {term}, so it counts as more up to date than {voter}'s.", **values)
@@ -181,19 +189,11 @@ def _double_votes(run: Run) -> Iterator[Moment]:
         first = firsts.setdefault((node, term), vote)
         if first.receiver != vote.receiver:
             run.bug = _("The bug: {node} voted twice in one term.", node=node)
-            if any(row[1:3] == ("crash", node) for row in run.trace.rows[first.sent : vote.sent]):
+            if crashes := [i for i in run.crashes if first.sent < i < vote.sent and run.trace.rows[i][2] == node]:
                 run.bug += " " + _("It forgot its first vote when it crashed.")
-                restart = max(event for event in range(vote.sent) if run.trace.rows[event][1:3] == ("start", node))
                 says = callout(node, _("Forgets its vote for {node}", node=first.receiver), "failed")
-                yield _moment(
-                    "fault", _("It doesn't recover its vote from disk."), [], restart, node, says=says, key=True
-                )
-            text = _("{node} votes for {other} in term {term}.", node=node, other=first.receiver, term=term)
-            says = callout(node, _("Votes for {node}", node=first.receiver))
-            yield _moment("vote", text, [first], first.sent, node, linger_s=LINGER_S, says=says)
-            text = _(
-                "{node} votes a second time in term {term}, now for {other}.", node=node, other=vote.receiver, term=term
-            )
+                yield _moment("forgot", _("Its vote doesn't survive the crash."), [], crashes[-1], node, says=says)
+            text = _("{other}'s request arrives, and {node} votes again.", node=node, other=vote.receiver)
             says = callout(node, _("Second vote in term {term}", term=term), "failed")
             yield _moment("revote", text, [vote], vote.sent, node, linger_s=LINGER_S, says=says)
 
@@ -214,7 +214,7 @@ def replication(run: Run) -> Iterator[Moment]:
             leader = cause.sender if cause else node
             groups[bool(dropped), leader, index, term, client, bisect(repairs, event)].append(event)
     overwriters = set()
-    for (overwrites, leader, index, term, client, _repairs), events in groups.items():
+    for (overwrites, leader, index, term, client, epoch), events in groups.items():
         causes = [cause for event in events if (cause := run.cause(event))]
         is_old = (
             any(cause.body[1] != term for cause in causes) and run.commits.get((index, term), len(rows)) > events[0]
@@ -222,14 +222,15 @@ def replication(run: Run) -> Iterator[Moment]:
         # After an overwrite, a scenario's own writes add nothing to the story.
         is_news = client and (leader not in overwriters or client.startswith("you"))
         if overwrites:
+            appended = [group for key, group in groups.items() if (*key[:3], key[5]) == (False, leader, index, epoch)]
+            causes += [cause for group in appended for event in group if (cause := run.cause(event))]
             names = sorted({rows[event][2] for event in events})
             values = {"node": leader, "client": client_name(client) or "no-op", "names": listed(names)}
-            text = _("The leader's log wins: {node} overwrites {client}'s entry on {names}.", **values)
+            text = _("{node} overwrites {client}'s entry on {names}.", **values)
             spot = " ".join(f"entry-{name}-{index}" for name in names)
             says = callout(names[0], _("{client}'s entry is erased", **values), "failed")
-            yield _moment(
-                "overwrite", text, causes, events[-1], client, spot=spot, says=says, key=leader not in overwriters
-            )
+            last = max(event for event, row in enumerate(rows) if row[0] == rows[events[-1]][0])
+            yield _moment("overwrite", text, causes, last, client, spot=spot, says=says, key=leader not in overwriters)
             overwriters.add(leader)
         elif is_news and (is_old or rows[events[0]][1] == "request"):
             yield _write(run, events, leader, index, term, client_name(client))

@@ -10,27 +10,30 @@ from typing import Any
 
 from faultlab.i18n import N_, _
 from faultlab.models import raft_stages
-from faultlab.models.raft import LEADER
 from faultlab.models.raft_properties import LEADER_COMPLETENESS
 from faultlab.sim.trace import Trace
+from faultlab.widgets.kit.panel import text_number
 from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
 from faultlab.widgets.raft import in_contract_form
-from faultlab.widgets.raft._cluster import cluster_of
+from faultlab.widgets.raft._cluster import cluster_of, reigns
 from faultlab.widgets.raft._moments import Run, callout, client_name, elections, replication
 from faultlab.wording import said
 
 STEPS_MAX = 8
+SLOTS_MAX = 5
 # A log entry as a violation's message quotes it: (2, ('bob.1', ('write', 'x', 2))).
 ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
-# The steps of the unchanged Figure 8 scenario that match the paper's stages, by their position.
+# The moments of the unchanged Figure 8 scenario that tell the paper's story, by their position.
 FIGURE_8 = {
-    2: N_("A leads term 2, but a partition lets it copy Bob's write only to B."),
-    4: N_("A crashes, and E wins term 3. E puts Cid's write in the same slot, but is cut off before it can copy it."),
-    6: N_("E crashes, and A returns to lead term 4. It copies Bob's old entry to C, which makes a majority."),
-    7: N_(
-        "A crashes, and E returns. Voters compare last entries: E's is from term 3 and Bob's from term 2, so E wins."
-    ),
-    8: N_("Followers must match the leader's log, so Cid's entry replaces Bob's. A will do the same when it restarts."),
+    9: N_("A leads term 2, but a partition lets it copy Bob's write only to B."),
+    13: N_("A crashes. E wins term 3 with votes from C and D, which never saw Bob's write."),
+    15: N_("E puts Cid's write in the same slot, but is cut off before it can copy it."),
+    22: N_("E crashes too. A comes back and wins term 4."),
+    23: N_("A, now in term 4, copies Bob's entry from term 2 to C. That makes a majority."),
+    26: N_("A crashes before it writes anything in term 4. E comes back, and the network heals."),
+    30: N_("Voters compare last entries: E's is from term 3 and Bob's from term 2, so E wins."),
+    31: N_("Followers must match the leader's log, so Cid's entry replaces Bob's."),
+    34: N_("A restarts, and the last copy of Bob's entry is overwritten too."),
 }
 _figure_8_run = cache(raft_stages.FIGURE_8.run)
 
@@ -45,75 +48,76 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         return None
     try:
         run = Run(in_contract_form(trace))
-        writes = [one if logs else replace(one, spot="") for one in replication(run)]
-        moments = [*faults(trace), *elections(run), *writes]
-        cluster = cluster_of(run, logs)
+        moments = sorted([*faults(trace), *elections(run), *replication(run)], key=lambda one: one.last)
+        cluster = cluster_of(run, SLOTS_MAX if logs else 1)
     except (KeyError, TypeError, AttributeError, IndexError, ValueError):
         return None
-    moments.sort(key=lambda one: one.last)
-    # The introductory panel gets one more step, to explain heartbeats.
-    moments = _shortened(_combined(trace, _without_repeats(moments)), STEPS_MAX if logs else STEPS_MAX + 1)
-    for violation in violations(trace):
+    if _is_figure_8(trace) and len(moments) > max(FIGURE_8):
+        moments = [replace(moments[place], text=_(text)) for place, text in FIGURE_8.items()]
+    else:
+        # The introductory panel gets one more step, to explain heartbeats.
+        moments = _shortened(_combined(trace, _without_repeats(moments)), STEPS_MAX if logs else STEPS_MAX + 1)
+    conclusion, rack = "", {"title": _("Leader over time"), "reigns": None if logs else list(reigns(run)) or None}
+    if broken := violations(trace):
         moments = [replace(one, key=one.key and one.kind != "deposed") for one in moments]
-        moments.append(_in_plain_words(run, violation))
-    conclusion = ""
-    if moments and moments[-1].kind != "violation":
-        conclusion, ending = _ending(run, moments)
+        moments.append(_in_plain_words(run, broken[0]))
+    elif moments:
+        conclusion, ending = _ending(run, moments, [] if logs else list(reigns(run)))
         moments.append(ending)
-    reading = _("Each circle is a server. If its timer runs out, it starts an election for a new term.")
-    if run.bug:
-        reading = _("Raft promises one leader per term, who has every committed write. Watch a bug break that.")
+    cluster["table"]["rack"] = rack | {"verdict": run.verdict}
+    reading = _("Each circle is a server. To lead a term, it needs votes from a majority.")
+    if logs and run.log_changes:
+        reading = _("Each server's log is below it. Which writes will survive a change of leader?")
+    elif broken:
+        reading = _("Each server gets one vote per term. Can one term have two leaders?")
     steps = guide(trace, moments)
-    if _is_figure_8(trace) and len(steps) > max(FIGURE_8):
-        steps[:-1] = [steps[place] | {"text": _(text), "skip_ms": 2500} for place, text in FIGURE_8.items()]
+    for step in steps[:-1] if trace.untimed else ():
+        step["pending"] = [one.number for one in run.delayed(step["events"][1]) if one.number not in step["messages"]]
     return {"cluster": cluster, "guide": steps, "reading": reading, "conclusion": conclusion, "takeaway": run.bug}
 
 
-def _ending(run: Run, moments: list[Moment]) -> tuple[str, Moment]:
+def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tuple[str, Moment]:
     """The last picture, without messages, and its caption for a panel that has no question."""
-    last = max(moments, key=lambda one: one.last)
-    ending = Moment("result", "", last.last, last.last, linger_s=last.linger_s)
-    states = run.trace.state(last.last)
-    leaders = [(state["term"], name) for name, state in states.items() if state.get("role") == LEADER]
-    if not leaders:
+    last = len(run.trace) - 1 if spans else max(one.last for one in moments)
+    ending = Moment("result", "", last, last, linger_s=moments[-1].linger_s)
+    if gap_s := sum(one["to"] - one["from"] for one in spans if one["hue"] == "failed"):
+        run.verdict = _("{t} s without a leader", t=text_number(gap_s, 1)), "failed"
+        return run.verdict[0], replace(ending, linger_s=run.trace.end_s - run.trace.rows[last][0])
+    if not (leaders := run.leaders(last)):
         return _("The cluster has no leader."), ending
-    term, leader = max(leaders)
-    text = _("{node} is the leader in term {term}.", node=leader, term=term)
-    ending.says = callout(leader, _("Leads term {term}", term=term))
-    kept = {*enumerate(run.terms_in_log(leader, last.last), 1), *run.commits}
+    leader = max(leaders, key=leaders.__getitem__)
+    text = _("{node} is the leader in term {term}.", node=leader, term=leaders[leader])
+    run.verdict = text.rstrip("."), "plain"
+    kept = {*enumerate(run.terms_in_log(leader, last), 1), *run.commits}
     for node in run.trace.nodes:
-        stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last.last), 1) if entry not in kept]
+        stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last), 1) if entry not in kept]
         if stranded and not ending.spot:
-            text += " " + _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
+            text = _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
-            ending.says = callout(node, _("Never confirmed to clients"))
-    erased = {one.node for one in moments if one.kind == "overwrite"}
-    unanswered = erased - {row[3] for row in run.trace.rows if row[1] == "reply"}
-    for _at_s, kind, node, client, _number, _detail in run.trace.rows:
-        if kind == "request" and client in unanswered:
-            call = {"event": last.last, "client": client_name(client), "node": node, "hue": "failed", "silent": True}
-            ending.calls = [call]
-            ending.says = callout(client_name(client), _("Never got an OK"), "failed")
-            break
+            run.verdict = _("Writes stranded on {node}: {n}", node=node, n=len(stranded)), "failed"
+    unanswered = {one.node for one in moments if one.kind == "overwrite"} - {one.other for one in run.trace.of("reply")}
+    if request := next((one for one in run.trace.of("request") if one.other in unanswered), None):
+        client = client_name(request.other)
+        ending.calls = [{"event": last, "client": client, "node": request.node, "silent": True}]
+        ending.says = callout(client, _("Never got an OK"))
+        run.verdict = _("{client}'s entry is erased", client=client), "failed"
     return text, ending
 
 
 def _in_plain_words(run: Run, violation: Moment) -> Moment:
-    states = run.trace.state(violation.last)
-    leaders = [name for name, state in states.items() if state.get("role") == LEADER]
+    leaders = run.leaders(violation.last)
     node, entry = run.trace.rows[violation.last][2], ENTRY.search(violation.text)
     if entry and said(LEADER_COMPLETENESS) in violation.text and node in leaders:
-        text = _(
-            "{node} now leads without {client}'s committed write, and is free to erase it. "
-            "This violates Leader Completeness."
-        )
         client = client_name(entry[1])
-        says = callout(node, _("{client}'s write is missing", client=client), "failed")
-        return replace(violation, text=text.format(node=node, client=client), spot=f"row-{node}", says=says)
+        text = _("{node} leads without {client}'s committed write. This violates Leader Completeness.")
+        run.verdict = _("The leader lacks {client}'s write", client=client), "failed"
+        calls = [{"event": violation.last, "client": client, "node": node, "silent": True}]
+        says = callout(client, _("Where's my write?"), "failed")
+        return replace(violation, text=text.format(node=node, client=client), spot="", says=says, calls=calls)
+    if list(leaders.values()).count(leaders.get(node, -1)) > 1:
+        run.verdict = _("Two leaders in term {term}", term=leaders[node]), "failed"
     text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
-    rivals = [name for name in leaders if states[name]["term"] == states.get(node, {}).get("term")]
-    says = callout(node, _("A second leader in one term") if len(rivals) > 1 else "", "failed")
-    return replace(violation, text=text, spot="", says=says)
+    return replace(violation, text=text, spot="")
 
 
 def _without_repeats(moments: list[Moment]) -> list[Moment]:
@@ -132,7 +136,8 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
         wins = [one for one in repeats if one.kind == "won"]
         if len(repeats) > 1:
             last = (wins or repeats)[-1]
-            kept.append(replace(last, kind="repeat", text=_("The elections keep coming.") + " " + last.text))
+            luck = _("Any up-to-date node could win; this time it's {node}.", node=last.node) if wins else last.text
+            kept.append(replace(last, kind="repeat", text=_("The elections keep coming.") + " " + luck))
         else:
             kept += wins
     return sorted(kept, key=lambda one: (one.last, one.kind != "deposed", one.kind == "lost"))
@@ -144,8 +149,9 @@ def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
     for one in moments[1:]:
         previous = result[-1]
         if previous.kind == one.kind == "stuck write" and previous.calls[0]["node"] == one.calls[0]["node"]:
-            text = _("{node} takes more writes, but they don't reach a majority, so it can't commit them.")
+            text = _("{node} takes more writes, but its messages are delayed or lost, so it can't commit them.")
             result[-1] = replace(one, text=text.format(node=one.calls[0]["node"]), spot=f"{previous.spot} {one.spot}")
+            result[-1].messages = []
         elif previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
             result[-1] = replace(
                 one, text=f"{previous.text} {one.text}", first=min(previous.first, one.first), key=True

@@ -1,14 +1,8 @@
 // What a Raft node is at the cursor: its role, term, vote, and log.
 
-import { hueClass } from "../kit/drawing.js";
 import { statusAt, roleOf } from "../kit/player/trace.js";
 
-const bare = (text) => (text ?? "").replace(/^['"]|['"]$/g, "");
-const plainWord = (text) => { const word = bare(text); return word === "None" ? "" : word; };
-export const hueOf = hueClass;
-const lastUpTo = (items, index) => items.findLast(([event]) => event <= index);
-
-// ------------------------------------------------------------------------------------------------ what a node is at the cursor
+const plainWord = (text) => (text ?? "").replace(/^['"]|['"]$|^None$/g, "");
 
 // For each node [[event, entries], ...], of the changes that came from Python.
 export function rebuildLogs(trace, changes) {
@@ -25,7 +19,7 @@ export function nodeNow(player, who) {
   return {
     status, role, term, sign: roleOf(role), commit: Number(player.value(who, "commit_index")) || 0,
     voted: plainWord(player.value(who, status === "crashed" ? "disk.voted_for" : "voted_for")),
-    log: lastUpTo(player.raft.logs[who], index)[1],
+    log: player.raft.logs[who].findLast(([event]) => event <= index)[1],
   };
 }
 

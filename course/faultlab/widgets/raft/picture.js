@@ -1,10 +1,10 @@
 // Raft in the trace player: the cluster, then the timeline, the messages, and the safety properties.
 
-import { fill } from "../kit/drawing.js";
+import { fill, hueClass } from "../kit/drawing.js";
 import { addAtCursor } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { textWidth } from "../kit/player/space.js";
-import { chosenNode, hueOf, rebuildLogs } from "./nodes.js";
+import { chosenNode, rebuildLogs } from "./nodes.js";
 import { makeRun } from "./run.js";
 
 const VALUE_FIRST = 100;  // as in Python: what is written by hand counts on from here
@@ -26,8 +26,7 @@ function messageLook(trace, words) {
     const whole = fill(words.messages[key], values);
     return values.index || room === undefined || textWidth(whole) <= room ? whole : fill(words.messages[key], { term: "" }).trim();
   };
-  const termOf = (m) => Number((trace.texts[m.detail] ?? "").match(/^[([]'\w+', (\d+),/)?.[1] ?? NaN);
-  return { label: say, hue: (m) => hueOf(termOf(m)) };
+  return { label: say, hue: (m) => hueClass(Number(kindOf(m)[1].term)) };
 }
 
 // ------------------------------------------------------------------------------------------------ writes by hand
@@ -59,9 +58,7 @@ export function picture() {
       return view;
     },
     prepare(view, { player }) {
-      player.raft = {
-        chosen: player.raft?.chosen ?? 0, logs: rebuildLogs(player.trace, view.raft.logs), terms: view.raft.terms,
-      };
+      player.raft = { chosen: player.raft?.chosen ?? 0, logs: rebuildLogs(player.trace, view.raft.logs) };
     },
   });
   return { ...player, left: 110, right: (_width, ctx) => (ctx.narrow ? 8 : 16) };

@@ -1,9 +1,9 @@
 // The timeline: who leads when, what is written, and which nodes it reaches.
 
-import { fill, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
+import { fill, hueClass, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
 import { makeRows } from "../kit/player/rows.js";
 import { rolesOf } from "../kit/player/trace.js";
-import { hueOf, nodeNow, roleWord } from "./nodes.js";
+import { nodeNow, roleWord } from "./nodes.js";
 
 const ROW_PX = 120;
 const WRITTEN = { high: 20, margin: 8 };
@@ -55,7 +55,7 @@ function drawLeads(g, player, who, { x, middle }) {
   const bars = turns.flatMap(([i, role], k) => {
     if (role === "follower") return [];
     const end = Math.min(turns[k + 1]?.[0] ?? Infinity, crashed.find((at) => at > i) ?? Infinity);
-    const term = player.raft.terms[who].findLast(([event]) => event <= i)?.[1];
+    const term = player.view.raft.terms[who].findLast(([event]) => event <= i)?.[1];
     return [{ i, role, term, from: axis.posOf(i), to: Number.isFinite(end) ? axis.posOf(end) : axis.end }];
   });
   marks(g, "bars", bars, ({ i }) => i, (bar, { role, term, from, to }) => {
@@ -63,7 +63,7 @@ function drawLeads(g, player, who, { x, middle }) {
     const text = fill(ctx.words.term, { n: term });
     const whole = `${ctx.words.roles[role] ?? role}, ${text}`;
     const room = wide - 6;
-    setAttributes(bar, { class: hueOf(term) });
+    setAttributes(bar, { class: hueClass(term) });
     mark(bar, "rect", "bar", { x: round(x(from)), y: middle - 11, width: round(wide), height: 22, rx: 4, class: `fl-raft-${role}` });
     mark(bar, "text", "term", { x: round(x(from) + 6), y: middle - 15, class: "fl-strong fl-halo" }, [whole, text, ctx.narrow ? String(term) : ""].find((words) => widthOf(words, 600) < room) ?? "");
   });
@@ -93,7 +93,7 @@ function drawWrites(g, player, who, { x, middle }) {
   }
   // On a phone, thin marks can pile up past the end of the lane.
   marks(g, "written", boxes.filter(({ place }) => !player.ctx.narrow || place < end), ({ event }) => event, (one, { place, wide, text, term, told }) => {
-    setAttributes(one, { class: hueOf(term) });
+    setAttributes(one, { class: hueClass(term) });
     mark(one, "rect", "box", { x: place, y: middle - WRITTEN.high / 2, width: wide, height: WRITTEN.high, rx: 3, class: "fl-raft-box" });
     mark(one, "text", "who", { x: place + wide / 2, y: middle + 4, "text-anchor": "middle" }, text);
     mark(one, "title", "all", {}, told);

@@ -18,8 +18,7 @@ export function placeNodes(nodes, { width, height, radius }) {
     const level = ring.length > 2 ? ((levels[i] - top) / (bottom - top)) ** (ring.length === 5 ? 0.72 : 1) : 0.5;
     const x = node.place ? node.place[0] * width : width / 2 + Math.sin(angles[i]) * Math.min(width / 2 - (ring.length === 5 ? 26 : 52), Math.max(width * (ring.length === 5 ? 0.39 : 0.33), 140), 215);
     const y = node.place ? node.place[1] * height : margin + level * (height - 2 * margin);
-    const lean = ring.length === 5 && [1, 4].includes(i) ? Math.sign(x - width / 2) * 14 : 0;
-    placed.set(node.name, { lean, above: y < height / 2 - 1, ...node, x, y });
+    placed.set(node.name, { above: y < height / 2 - 1, ...node, x, y });
   }
   for (const node of nodes.filter((one) => placed.has(one.near))) {
     const { x, y, above } = placed.get(node.near);
@@ -79,6 +78,21 @@ export function placeBarriers(links, radius) {
     add([link.blockedAt], { x: (b.x - a.x) / distance(a, b), y: (b.y - a.y) / distance(a, b) }, radius * 1.2);
   }
   return barriers;
+}
+
+// In a row of servers, a link is an arc. Returns the point at each share of the way. Longer arcs enclose shorter ones.
+export function arc(a, b, radius, count) {
+  const span = Math.abs(a.column - b.column) / (count - 1);
+  const inset = Math.sign(b.x - a.x) * Math.min(radius * (1.15 - 0.95 * span), distance(a, b) / 5);
+  return (share) => ({ x: a.x + inset + (b.x - a.x - 2 * inset) * share, y: a.y - radius - 7 - 4 * share * (1 - share) * (13 + (radius > 30 ? 62 : 46) * span ** 1.6) });
+}
+
+// `placeBarriers` for a row: a wall stands between two neighbors if no working link passes over it.
+export function placeWalls(links, bottom) {
+  const over = (x) => links.filter(({ a, b, cut }) => (a.x < x) !== (b.x < x) && (cut || !(a.down || b.down)));
+  const walls = links.filter(({ a, b, cut }) => cut && b.column === a.column + 1).map(({ a, b }) => (a.x + b.x) / 2).filter((x) => over(x).every(({ cut }) => cut));
+  const single = links.filter((link) => link.cut && !walls.some((x) => over(x).includes(link))).map(({ path }) => path(0.5));
+  return [...walls.map((x) => [{ x, y: 52 }, { x, y: bottom }]), ...single.map(({ x, y }) => [{ x, y: y - 17 }, { x, y: y + 18 }])];
 }
 
 // The area shared by two boxes, each given by its center and size.

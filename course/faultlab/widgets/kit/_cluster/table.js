@@ -5,7 +5,7 @@ import { clipped, fitting, hueClass, mark, marks, round, setAttributes, widthOf 
 export const tableHeight = (table, pitch) => (table ? table.rows.length * pitch + (table.legend ? 64 : 44) : 0);
 
 // A pair of texts explains solid and dashed entries.
-function drawLegend(g, legend, y, width) {
+export function drawLegend(g, legend, y, width) {
   const pair = Array.isArray(legend) ? legend : [];
   clipped(g, "legend", pair.length ? "" : legend, { x: 0, y, width, count: 1, className: "fl-soft" });
   marks(g, "samples", pair, String, (one, text, i) => {
@@ -16,6 +16,20 @@ function drawLegend(g, legend, y, width) {
 }
 
 // Long logs show their last entries or the highlighted one, in the same columns for every node.
+export function firstShown(rows, room, { step }) {
+  const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
+  const highlighted = Number(step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);
+  return Math.max(0, Math.min(longest - room, highlighted - Math.min(2, room)));
+}
+
+export function drawEntry(g, { hue, open, gone }, texts, spot, box, size = 12) {
+  const [x, y] = [round(box.x + box.width / 2), box.y + box.height / 2 + size * 0.375];
+  setAttributes(g, { class: `fl-entry ${hueClass(gone ? "failed" : hue)}`, "data-open": Boolean(open || gone), "data-gone": Boolean(gone), "data-spot": spot, "data-abridged": true });
+  mark(g, "rect", "box", box);
+  marks(g, "texts", texts, (_text, n) => n, (one, words, n) =>
+    mark(one, "text", "text", { x, y: y + 15 * (n - (texts.length - 1) / 2), "text-anchor": "middle", class: n ? null : "fl-strong", style: n ? null : `font-size: ${size}px` }, fitting(words, box.width - 3, n ? 400 : 600)));
+}
+
 export function drawTable(card, table, ctx, cardWidth, pitch) {
   const { title, legend = "", rows, slots = 0 } = table;
   const width = cardWidth - 28;
@@ -27,10 +41,8 @@ export function drawTable(card, table, ctx, cardWidth, pitch) {
   const textsOf = ({ text, note }) => (stacked ? [text, note] : [[text, note].filter(Boolean).join(" · ")]).filter(Boolean);
   const needed = Math.max(9, ...all.flatMap(textsOf).map((text) => widthOf(text, 600))) + 16;
   const cell = Math.min(width - left, Math.max(needed, slots && Math.floor((width - left) / slots)));
-  const longest = Math.max(...rows.map(({ entries = [] }) => entries.length));
   const room = Math.floor((width - left) / cell);
-  const highlighted = Number(ctx.step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);
-  const first = Math.max(0, Math.min(longest - room, highlighted - Math.min(2, room)));
+  const first = firstShown(rows, room, ctx);
   const height = Math.min(pitch - (stacked ? 12 : 6), cell - 3);
   const gap = cell > needed + 7 ? 12 : 5;
   const slot = (k) => ({ x: left + k * cell, y: -height / 2, width: cell - gap, height, rx: 7 });
@@ -39,14 +51,8 @@ export function drawTable(card, table, ctx, cardWidth, pitch) {
     setAttributes(row, { transform: `translate(0 ${round(24 + (i + 0.5) * pitch)})`, class: "fl-log-row", "data-spot": `row-${name}` });
     mark(row, "text", "name", { y: 5, class: "fl-node-title" }, name);
     marks(row, "slots", [...Array(text ? 0 : Math.min(slots, room)).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
-    marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) => {
-      const texts = textsOf(entry);
-      const x = round(left + (k + 0.5) * cell - gap / 2);
-      setAttributes(box, { class: `fl-entry ${hueClass(entry.gone ? "failed" : entry.hue)}`, "data-open": Boolean(entry.open || entry.gone), "data-gone": Boolean(entry.gone), "data-spot": `entry-${name}-${first + k + 1}`, "data-abridged": true });
-      mark(box, "rect", "box", slot(k));
-      marks(box, "texts", texts, (_text, n) => n, (one, words, n) =>
-        mark(one, "text", "text", { x, y: 4.5 + 15 * (n - (texts.length - 1) / 2), "text-anchor": "middle", class: n ? null : "fl-strong" }, fitting(words, cell - 8, 600)));
-    });
+    marks(row, "entries", entries.slice(first, first + room), (entry, k) => `${first + k} ${entry.text} ${entry.hue}`, (box, entry, k) =>
+      drawEntry(box, entry, textsOf(entry), `entry-${name}-${first + k + 1}`, slot(k)));
     const x = left + Math.max(0, entries.length - first) * cell + 4;
     const count = stacked && widthOf(text, tone ? 600 : 400) > width - x ? 2 : 1;
     clipped(row, "text", text, { x, y: 12 - 8 * count, width: width - x, count, className: { ok: "fl-strong fl-good", failed: "fl-strong fl-wrong" }[tone] });

@@ -9,6 +9,7 @@
 //   messages   [{ from, to, share, text, hue, lost, dim }], where `share` is how far it has traveled. At 1, it's a plain arrow.
 //   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open, gone }], text, tone }] }.
 //              An `open` entry is dashed, a `gone` one is struck out, and `slots` is how many empty places to draw in each row.
+//              With `rack`, the opening view is a row of servers instead (rack.js).
 //   says       optional: { node, text, tone }, a callout that points at a node. By default, it's the `says` of the current step.
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
@@ -17,7 +18,8 @@
 
 import { callout, calloutBox } from "../_callout.js";
 import { clamp, hueClass, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
-import { between, distance, overlap, placeBarriers, placeLabel, placeNodes } from "./layout.js";
+import { arc, between, distance, overlap, placeBarriers, placeLabel, placeNodes, placeWalls } from "./layout.js";
+import { drawRack, placeRow, RACK, rackBottom } from "./rack.js";
 import { drawTable, tableHeight } from "./table.js";
 
 const HINT_PX = 18;
@@ -25,6 +27,8 @@ const LANE_PX = 8;
 const rowHeight = (ctx) => (ctx.narrow ? 27 : 54);
 const centered = (parent, key, text, x, y, className) => mark(parent, "text", key, { x: round(x), y: round(y), "text-anchor": "middle", class: className }, text);
 const moveTo = ({ x, y }) => `translate(${round(x)} ${round(y)})`;
+const curve = (path, until = 1) => line(Array.from({ length: 33 }, (_, i) => path(until * i / 32)).map(({ x, y }) => [x, y]));
+const angleOf = (a, b) => Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI;
 
 const CROWN = "M-9 0l-2 -12l6 5l5 -8l5 8l6 -5l-2 12z";
 const OUTLINES = {
@@ -57,7 +61,7 @@ function drawNode(g, node, area, taken) {
   taken.push({ ...node, width: 2 * reach, height: 2 * reach });
   marks(g, "lines", lines, (_text, i) => i, (row, text, i) => {
     const width = widthOf(text, i ? 400 : 600, i ? 12 : 13);
-    const x = clamp(node.x + (node.lean ?? 0), width / 2, area.width - width / 2);
+    const x = clamp(node.x, width / 2, area.width - width / 2);
     const y = node.above ? -reach - 5 - (lines.length - 1 - i) * 16 : reach + 14 + i * 16;
     centered(row, "text", text, x - node.x, y, text !== node.title ? "fl-soft fl-halo" : "fl-node-title fl-halo");
     taken.push({ x, y: node.y + y - 4, width: width + 6, height: 16, isLabel: true });
@@ -90,12 +94,21 @@ function route(message, all, nodes, links, radius) {
   if (message.lost) end = link?.blockedAt ? between(link.blockedAt, a, 14 / distance(link.blockedAt, a)) : between(start, end, b.down ? 0.95 : 0.6);
   const lane = all.some(({ from, to }) => from === message.to && to === message.from) ? LANE_PX / distance(a, b) : 0;
   [start, end] = [start, end].map(({ x, y }) => ({ x: x - (b.y - a.y) * lane, y: y + (b.x - a.x) * lane }));
-  return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI };
+  return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: angleOf(a, b) };
 }
 
-export function drawMessage(g, { start, head, angle, share, lost, hue, dim }) {
+// Bends a route along `path`. A lost message stops at the first wall.
+function bend(message, path, walls) {
+  const [start, end] = [path(0), path(1)];
+  const stops = walls.map(([{ x }]) => (x - start.x) / (end.x - start.x)).filter((share) => share > 0);
+  const reach = message.lost ? Math.min(0.8, ...stops) - 11 / distance(start, end) : 1;
+  const share = reach * clamp(message.share, 0, 1);
+  return { ...message, start, end, head: path(share), angle: angleOf(path(share - 0.03), path(share)), trail: curve(path, share), points: [0.5, 0.3, 0.7].map((at) => path(at * reach)) };
+}
+
+export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trail }) {
   setAttributes(g, { opacity: dim ? 0.4 : null, class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
-  mark(g, "path", "trail", { d: line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
+  mark(g, "path", "trail", { d: trail ?? line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
   let d = "M9 0L-1 -6.2A7 7 0 1 0 -1 6.2z";
   if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : "M-10 -5.5L2 0L-10 5.5z";
   mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${lost && share >= 1 ? 0 : round(angle)})`, class: "fl-flight-head" });
@@ -104,12 +117,12 @@ export function drawMessage(g, { start, head, angle, share, lost, hue, dim }) {
 // Messages that say the same thing share a label.
 function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   const wanted = new Map();
-  for (const { text, hue, start, end, share } of routes.filter((one) => one.text).sort((a, b) => distance(b.start, b.end) - distance(a.start, a.end))) {
+  for (const { text, hue, start, end, share, head, points } of routes.filter((one) => one.text).sort((a, b) => distance(b.start, b.end) - distance(a.start, a.end))) {
     const key = `${hue} ${text}`;
     if (!wanted.has(key)) wanted.set(key, { text, hue, points: [] });
-    wanted.get(key).points.push(between(start, end, 0.5), between(start, end, 0.3));
+    wanted.get(key).points.push(...points ?? [between(start, end, 0.5), between(start, end, 0.3)]);
     taken.push({ ...end, width: 24, height: 24 });
-    if (share < 1) taken.push({ ...between(start, end, 0.45), width: 14, height: 14 });
+    if (share < 1) taken.push({ ...points ? head : between(start, end, 0.45), width: 14, height: 14 });
   }
   const labels = [...wanted.values()];
   if (barriers.length) labels.unshift({ text: barrier, hue: "failed", points: barriers.flat() });
@@ -124,6 +137,7 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
 // The bubble takes the side of its node where it covers the least. It's left out if it would hide a label.
 function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
   const reach = node.shape === "client" ? area.radius * 0.7 + 6 : area.radius + 9;
+  if (node.column !== undefined) return { x: node.x + (node.x > area.width * 0.6 ? -reach : reach), y: node.y - 20, side: node.x > area.width * 0.6 ? "left" : "right", tone };
   const labels = 16 * [node.title, node.note].filter(Boolean).length + 3;
   const tips = [["right", reach, 0], ["left", -reach, 0], ["below", 0, reach + (node.above ? 0 : labels)], ["above", 0, -reach - (node.above ? labels : 0)]];
   const arrows = routes.flatMap(({ start, end }) => [0, 0.15, 0.3, 0.5, 0.7, 0.85, 1].map((share) => ({ ...between(start, end, share), width: 8, height: 8 })));
@@ -136,29 +150,37 @@ function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
   }));
   const [best] = choices.sort((a, b) => a.cost - b.cost);
   if (taken.some((other) => other.isLabel && overlap(best.box, other) > 20)) return null;
-  taken.push(best.box);
   return best.at;
 }
 
 export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) {
   return {
     cursor: false,
-    height: (_width, view, ctx) => HINT_PX + (ctx.narrow ? narrowHeight + tableHeight(sceneOf(view, ctx).table, rowHeight(ctx)) : height),
+    height(_width, view, ctx) {
+      if (ctx.simple && view.cluster?.table?.rack) return RACK.height + HINT_PX * (ctx.narrow ? 2 : 1);
+      return HINT_PX + (ctx.narrow ? narrowHeight + tableHeight(sceneOf(view, ctx).table, rowHeight(ctx)) : height);
+    },
     tick(view, ctx) {
       const { svg, narrow } = ctx;
       const { table, clock = "", hint = "", timer = "", says = ctx.arrived && ctx.step?.says, ...scene } = sceneOf(view, ctx);
-      const tableWidth = table && !narrow ? clamp(Math.round(ctx.width * 0.33), 226, 300) : 0;
+      const columns = ctx.simple && table?.rack ? table.rows.length : 0;
+      const tableWidth = table && !narrow && !columns ? clamp(Math.round(ctx.width * 0.33), 226, 300) : 0;
       const area = { width: ctx.width - (tableWidth && tableWidth + 16), height: narrow ? narrowHeight - (table ? 6 : 0) : height, radius: narrow || scene.nodes.length > 8 ? 20 : 28 };
-      if (scene.nodes.some((node) => node.inner)) area.radius += narrow ? 7 : 5;
-      const nodes = placeNodes(scene.nodes, area);
-      const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to) }));
-      const barriers = placeBarriers(links, area.radius);
-      const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to)).map((one) => route(one, scene.messages, nodes, links, area.radius));
-      const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer && narrow ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
-      marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press }) => {
-        const d = line([[a.x, a.y], [b.x, b.y]]);
+      if (scene.nodes.some((node) => node.inner)) area.radius += narrow && columns > 3 ? 5 : narrow ? 7 : 5;
+      const nodes = columns ? placeRow(scene.nodes, ctx.width / columns) : placeNodes(scene.nodes, area);
+      const arcOf = ({ from, to }) => columns && !nodes.get(from).near && !nodes.get(to).near && arc(nodes.get(from), nodes.get(to), area.radius, columns);
+      const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to), path: arcOf(link) }));
+      const barriers = columns ? placeWalls(links, rackBottom(table)) : placeBarriers(links, area.radius);
+      const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to))
+        .filter((one, _i, all) => !(columns && one.lost) || one === all.findLast(({ from, lost }) => lost && from === one.from))
+        .map((one) => (arcOf(one) ? bend(one, arcOf(one), barriers) : route(one, scene.messages, nodes, links, area.radius)));
+      const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer && narrow && !columns ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
+      const saysBelow = columns && table.rows.some(({ name }) => name === says?.node);
+      marks(svg, "rack", columns ? [table] : [], ({ rack }) => Boolean(rack.reigns), (g) => drawRack(g, table, nodes, saysBelow ? says : null, ctx));
+      marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press, path }) => {
+        const d = path ? curve(path) : line([[a.x, a.y], [b.x, b.y]]);
         mark(g, "path", "target", { d, class: "fl-wire-target" });
-        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut) });
+        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut), "data-among": columns });
         if (press) pressable(g, press);
       });
       mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });
@@ -166,17 +188,19 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       setAttributes(marks(svg, "messages", routes, ({ from, to }, i) => `${i} ${from} ${to}`, drawMessage), { "data-untimed": !ctx.x });
       marks(svg, "nodes", [...nodes.values()], ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawNode(g, node, area, taken));
       for (const ends of barriers) for (let share = 0; share <= 1; share += 0.125) taken.push({ ...between(...ends, share), width: 14, height: 14 });
-      const bubble = nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
-      drawLabels(ctx, routes, barriers, scene.barrier ?? ctx.spec.labels.partition, taken, area);
+      const bubble = !saysBelow && nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
+      if (bubble) taken.push(calloutBox(ctx, says.text, bubble));
+      const beyond = columns ? barriers.map(([top, foot]) => [{ ...top, y: top.y - 18 }, { ...foot, y: foot.y + 18 }]) : barriers;
+      drawLabels(ctx, routes, beyond, scene.barrier ?? ctx.spec.labels.partition, taken, columns ? { ...area, height: RACK.height } : area);
       callout(ctx, svg, "says", bubble && says.text, bubble);
-      marks(svg, "table", table ? [table] : [], () => "table", (g) => {
+      marks(svg, "table", table && !columns ? [table] : [], () => "table", (g) => {
         const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 64) / table.rows.length);
         setAttributes(g, { transform: moveTo(narrow ? { x: 0, y: narrowHeight } : { x: ctx.width - tableWidth, y: (height - tableHeight(table, pitch)) / 2 }) });
         drawTable(g, table, ctx, tableWidth || ctx.width, pitch);
       });
       mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
       marks(svg, "key", timer && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
-        setAttributes(g, { transform: narrow ? null : moveTo({ x: ctx.width - area.width, y: ctx.height - 16 }) });
+        setAttributes(g, { transform: narrow && !columns ? null : moveTo({ x: ctx.width - area.width, y: ctx.height - (narrow ? 40 : 16) }) });
         mark(g, "path", "ring", { d: SHAPES.dot(area.width - widthOf(timer) - 13, 10, 6), class: "fl-timer fl-hue-1" });
         mark(g, "text", "name", { x: area.width, y: 14, "text-anchor": "end", class: "fl-soft" }, timer);
       });

@@ -1,0 +1,58 @@
+// The cluster as a row of servers. Messages arc above them, and each one's entries are stacked below it. A table's `rack` has
+// the `verdict` of the last step, [text, tone], and optionally `reigns`, a timeline of leaders: [{ from, to, text, hue }] in seconds.
+
+import { callout } from "../_callout.js";
+import { clamp, fitting, hueClass, mark, marks, setAttributes, widthOf } from "../drawing.js";
+import { drawEntry, drawLegend, firstShown } from "./table.js";
+
+export const RACK = { client: 40, server: 136, stack: 199, height: 372 };
+export const rackBottom = ({ slots }) => RACK.stack + Math.min(126, 56 * slots) + 3;
+
+// A client stands above its server.
+export function placeRow(nodes, pitch) {
+  return new Map(nodes.map((node) => {
+    const column = nodes.findIndex(({ name }) => name === (node.near ?? node.name));
+    const smaller = !node.near && widthOf(node.title ?? "", 600, 13) > pitch - 2 && { title: "", note: fitting(node.title, pitch - 2) };
+    return [node.name, { ...node, ...smaller, column, x: (column + 0.5) * pitch, y: node.near ? RACK.client : RACK.server, above: Boolean(node.near) }];
+  }));
+}
+
+export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, says, ctx) {
+  const bottom = rackBottom({ slots });
+  const pitch = (bottom - 3 - RACK.stack) / slots;
+  const width = Math.min(ctx.width / rows.length - (ctx.narrow ? 8 : ctx.width / 24), 170);
+  const cell = width - (ctx.narrow ? 9 : 20);
+  const first = firstShown(rows, slots, ctx);
+  const slot = (k) => ({ x: -cell / 2, y: RACK.stack + k * pitch, width: cell, height: pitch - 6, rx: 7 });
+  marks(g, "servers", rows, ({ name }) => name, (server, { name, entries }) => {
+    setAttributes(server, { transform: `translate(${nodes.get(name).x} 0)`, class: "fl-log-row" });
+    mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: bottom - RACK.server, rx: 12, class: "fl-card", opacity: nodes.get(name).down ? 0.4 : 1 });
+    marks(server, "slots", [...Array(slots).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+    mark(server, "text", "empty", { y: RACK.stack + pitch / 2 + 1, "text-anchor": "middle", class: "fl-soft" }, entries.length || widthOf(empty) > cell ? "" : empty);
+    const shown = entries.slice(first, first + slots);
+    // In a long log, the top entry also stands for those before it.
+    if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: `1–${Math.min(first + 1, entries.length)}` };
+    marks(server, "entries", shown, (_entry, k) => first + k, (box, entry, k) =>
+      drawEntry(box, entry, [entry.long ?? entry.text, pitch > 40 && !entry.gone && entry.note].filter(Boolean), `entry-${name}-${first + k + 1}`, slot(k), cell > 100 ? 14 : 12));
+  });
+  const [verdict, tone] = ctx.arrived && ctx.step?.final ? rack.verdict : [""];
+  const style = `font-size: ${Math.min(26, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
+  mark(g, "text", "verdict", { x: ctx.width / 2, y: bottom + (slots === 2 ? 42 : 31), "text-anchor": "middle", class: `fl-huge ${tone === "failed" ? "fl-wrong" : ""}`, style }, verdict);
+  callout(ctx, g, "says", !verdict && says?.text, { x: nodes.get(says?.node)?.x, y: bottom, side: "below", tone: says?.tone });
+  const key = mark(g, "g", "key", { transform: `translate(${ctx.narrow ? 0 : Math.max(300, ctx.width / 2 - 90)} 0)` });
+  drawLegend(key, rack.reigns ? "" : legend, RACK.height + (ctx.narrow ? 10 : 16), ctx.width);
+  if (rack.reigns) drawReigns(g, rack, ctx);
+}
+
+function drawReigns(g, { reigns, title }, { width, player: { trace, index, mode, pos } }) {
+  const x = (at) => width * clamp((Math.min(at, mode === "rows" ? trace.at[index] ?? 0 : pos) - reigns[0].from) / (trace.end - reigns[0].from), 0, 1);
+  const track = { y: RACK.height - 48, width, height: 38, rx: 7 };
+  mark(g, "text", "title", { y: track.y - 8, class: "fl-node-title" }, title);
+  mark(g, "rect", "track", { ...track, class: "fl-card" });
+  marks(g, "reigns", reigns.filter(({ from, to }) => x(to) > x(from)), ({ from }) => from, (bar, { from, to, text, short, hue }) => {
+    const length = Math.max(2, x(to) - x(from) - 4);
+    setAttributes(bar, { class: `${hue === "failed" ? "fl-gap" : "fl-entry"} ${hueClass(hue)}` });
+    mark(bar, "rect", "bar", { ...track, x: x(from) + 2, width: length });
+    mark(bar, "text", "name", { x: x(from) + 2 + length / 2, y: track.y + 24, "text-anchor": "middle", class: "fl-big" }, [text, short].find((one) => widthOf(one, 600, 15) < length - 2) ?? "");
+  });
+}
