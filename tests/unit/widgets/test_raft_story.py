@@ -77,6 +77,12 @@ def test_the_last_picture_says_that_bob_got_no_reply_only_if_he_did_not():
     assert healthy["cluster"]["table"]["rack"]["verdict"][0] == "A is the leader in term 1"
 
 
+def test_an_overwritten_entry_is_shown_in_the_slot_that_it_lost():
+    logs = raft_panel(preset="stale_leader").view["cluster"]["logs"]
+    kept, added = [(kept, added) for _event, who, kept, added in logs if who == 0][-1]
+    assert (kept, [(one["text"], one["replaced"]) for one in added]) == (1, [("Cid", "Bob")])
+
+
 def test_the_leader_strip_has_a_gap_each_time_a_steps_down():
     rack = raft_panel(part="elections").view["cluster"]["table"]["rack"]
     assert [one["hue"] for one in rack["reigns"]] == [1, "failed", 3, "failed", 5, "failed"]

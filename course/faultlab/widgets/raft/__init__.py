@@ -280,8 +280,8 @@ STORIES: dict[str, Story] = {
         N_("Single link failure"),
         N_("C can't hear A, so it keeps starting elections that force A to step down."),
         N_(
-            "A is the leader, and a client is writing to it. The link between A and C fails, but B can still reach "
-            "both. Who is the leader afterward?"
+            "A is the leader. Its link to C fails, and then a client writes to it. B can still reach both, and has "
+            "the slowest timer. Who is the leader afterward?"
         ),
         {
             "stays": N_("A, without interruption"),
@@ -317,13 +317,13 @@ STORIES: dict[str, Story] = {
         N_("Isolated leader"),
         N_("An isolated leader can append entries, but it can't commit them without a quorum."),
         N_(
-            "A partition isolates the leader, A, and the rest elect B. Bob writes to A, and then the partition heals. "
-            "What happens to Bob's write?"
+            "A partition isolates the leader, A, and the rest elect B. Bob writes to A, Cid writes to B, and the "
+            "network heals. What happens to Bob's write?"
         ),
         {
             "committed": N_("It's committed late"),
             "overwritten": N_("It's overwritten"),
-            "refused": N_("A returns an error"),
+            "refused": N_("A rejects it at once"),
         },
     ),
     "figure_8": Story(
@@ -332,7 +332,7 @@ STORIES: dict[str, Story] = {
         _does_a_majority_last,
         N_("Earlier-term entry (Figure 8)"),
         N_("A majority commits an entry only if it's from the leader's own term."),
-        N_("Bob's entry is on three of five nodes. Next, A crashes and E restarts. Is the entry safe?"),
+        N_("Bob's entry reaches three of five nodes. Then A crashes and E rejoins. Is the entry safe?"),
         {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it can be erased")},
     ),
     "minority": Story(

@@ -45,7 +45,7 @@ def cluster_of(run: Run, slots_max: int) -> dict[str, Any]:
 
 
 def _logs(run: Run) -> Iterator[list[Any]]:
-    """An overwritten entry stays in view, struck out, until the log's next change."""
+    """An overwritten entry stays in view, struck out, in the slot that it lost."""
     compact = max(kept + len(added) for _event, _who, kept, added in run.log_changes) > LABELED_ENTRIES_MAX
     logs: dict[int, list[Any]] = defaultdict(list)
     for event, who, kept, added in run.log_changes:
@@ -56,11 +56,12 @@ def _logs(run: Run) -> Iterator[list[Any]]:
                 "long": f"{index}. {client_name(client)}" if compact and client else None,
                 "note": "" if compact else _("term {n}", n=term),
                 "hue": term,
+                "replaced": gone[0]["text"] if gone and index == kept + 1 else None,
                 "committed": run.commits.get((index, term)),
             }
             for index, (term, client, _command) in enumerate(added, kept + 1)
         ]
-        yield [run.since(event), who, kept, logs[who][kept:] + gone]
+        yield [run.since(event), who, kept, logs[who][kept:] or gone]
 
 
 def _votes(run: Run) -> Iterator[list[Any]]:

@@ -114,7 +114,7 @@ def elections(run: Run) -> Iterator[Moment]:
             if roles.get(node) == LEADER:
                 text = _("{node} learns of the newer term {term} from {other}, so it steps down.", **values)
                 if cause.body[0] == "request_vote":
-                    text = _("{other} times out and asks for votes in term {term}, so {node} steps down.", **values)
+                    text = _("{other} misses heartbeats and runs for term {term}, so {node} steps down.", **values)
                 says = callout(node, _("Sees term {term}, steps down", term=term))
                 yield _moment("deposed", text, [cause], event, node, says=says, key=True)
             elif roles.get(node) == "restarted" and cause.body[0] == "append_entries":
@@ -136,7 +136,7 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
     text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
-    says = callout(node, _("Calls an election, restarts its timer"))
+    says = callout(node, _("Calls an election") if run.trace.untimed else _("Calls an election, restarts its timer"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
     reason, remark = _log_comparison(
         run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last]
@@ -152,6 +152,8 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     stale = [name for name in run.leaders(won) if name != node]
     if stale and not reason:
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
+        if run.leaders(won)[stale[0]] == term:
+            reason = _("But {node} already leads the same term.", node=stale[0])
     text = f"{text} {reason}".strip()
     yield _moment("won", text, requests + replies, won, node, key=bool(remark), says=says, spot=spot)
     # The second round of heartbeats, when the followers' timers have visibly run down.
@@ -170,8 +172,8 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str
         values = {"voter": vote.sender, "node": candidate, "term": max([0, *ours]), "other": max([0, *theirs])}
         if behind and vote.body[2]:
             run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
-            text = _("{voter} should have refused.", **values)
-            remark = _("{node}'s log is longer, but older: term {term} < {other}", **values)
+            text = _("{voter} should have refused: its own log is newer.", **values)
+            remark = _("Picks the longer log, though term {term} < {other}", **values)
             return text, callout(vote.sender, remark if len(ours) > len(theirs) else _("Its log is newer"), "failed")
         if behind:
             text = _("{voter} adopts the new term but refuses to vote for {node}, which missed a write.", **values)

@@ -25,15 +25,15 @@ SLOTS_MAX = 5
 ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
 # The moments of the unchanged Figure 8 scenario that tell the paper's story, by their position.
 FIGURE_8 = {
-    9: N_("A leads term 2, but a partition lets it copy Bob's write only to B."),
+    9: N_("Earlier: A leads term 2, but a partition lets it copy Bob's write only to B."),
     13: N_("A crashes. E wins term 3 with votes from C and D, which never saw Bob's write."),
     15: N_("E puts Cid's write in the same slot, but is cut off before it can copy it."),
-    22: N_("E crashes too. A comes back and wins term 4."),
+    22: N_("E crashes too, and the partition shifts. A comes back and wins term 4 with B and C."),
     23: N_("A, now in term 4, copies Bob's entry from term 2 to C. That makes a majority."),
-    26: N_("A crashes before it writes anything in term 4. E comes back, and the network heals."),
-    30: N_("Voters compare last entries: E's is from term 3 and Bob's from term 2, so E wins."),
+    26: N_("To commit Bob's entry, A needs one from its own term on top. It crashes first; E rejoins."),
+    30: N_("Voters back a newer last entry. E's is from term 3 and Bob's from term 2, so E wins."),
     31: N_("Followers must match the leader's log, so Cid's entry replaces Bob's."),
-    34: N_("A restarts, and the last copy of Bob's entry is overwritten too."),
+    34: N_("A restarts and loses Bob's entry too. Cid's stays uncommitted until E writes in term 5."),
 }
 _figure_8_run = cache(raft_stages.FIGURE_8.run)
 
@@ -66,7 +66,9 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         moments.append(ending)
     cluster["table"]["rack"] = rack | {"verdict": run.verdict}
     reading = _("Each circle is a server. To lead a term, it needs votes from a majority.")
-    if logs and run.log_changes:
+    if broken and said(LEADER_COMPLETENESS) in broken[0].text:
+        reading = _("A new leader's log must hold every committed write. Can a bug break that rule?")
+    elif logs and run.log_changes:
         reading = _("Each server's log is below it. Which writes will survive a change of leader?")
     elif broken:
         reading = _("Each server gets one vote per term. Can one term have two leaders?")
@@ -89,12 +91,13 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     text = _("{node} is the leader in term {term}.", node=leader, term=leaders[leader])
     run.verdict = text.rstrip("."), "plain"
     kept = {*enumerate(run.terms_in_log(leader, last), 1), *run.commits}
+    stored = {entry for node in run.trace.nodes for entry in enumerate(run.terms_in_log(node, last), 1)}
     for node in run.trace.nodes:
         stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last), 1) if entry not in kept]
         if stranded and not ending.spot:
             text = _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
-            run.verdict = _("Writes stranded on {node}: {n}", node=node, n=len(stranded)), "failed"
+            run.verdict = _("Committed writes that survived: {n}", n=len(stored & run.commits.keys())), "ok"
     unanswered = {one.node for one in moments if one.kind == "overwrite"} - {one.other for one in run.trace.of("reply")}
     if request := next((one for one in run.trace.of("request") if one.other in unanswered), None):
         client = client_name(request.other)

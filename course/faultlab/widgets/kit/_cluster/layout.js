@@ -80,11 +80,11 @@ export function placeBarriers(links, radius) {
   return barriers;
 }
 
-// In a row of servers, a link is an arc. Returns the point at each share of the way. Longer arcs enclose shorter ones.
+// In a row of servers, a link is an arc. Returns the point at each share of the way. Arcs nest, and land steeply to keep arrowheads apart.
 export function arc(a, b, radius, count) {
-  const span = Math.abs(a.column - b.column) / (count - 1);
-  const inset = Math.sign(b.x - a.x) * Math.min(radius * (1.15 - 0.95 * span), distance(a, b) / 5);
-  return (share) => ({ x: a.x + inset + (b.x - a.x - 2 * inset) * share, y: a.y - radius - 7 - 4 * share * (1 - share) * (13 + (radius > 30 ? 62 : 46) * span ** 1.6) });
+  const hops = Math.abs(a.column - b.column);
+  const inset = Math.sign(b.x - a.x) * Math.min(13, distance(a, b) / hops / 8.5) * (Math.max(3, count - 1) - hops);
+  return (share) => ({ x: a.x + inset + (b.x - a.x - 2 * inset) * (1 - Math.cos(Math.PI * share)) / 2, y: a.y - radius - 7 - 4 * share * (1 - share) * (13 + (radius > 30 ? 62 : 46) * (hops / (count - 1)) ** 1.6) });
 }
 
 // `placeBarriers` for a row: a wall stands between two neighbors if no working link passes over it.

@@ -6,7 +6,7 @@ import { clamp, fitting, hueClass, mark, marks, setAttributes, widthOf } from ".
 import { drawEntry, drawLegend, firstShown } from "./table.js";
 
 export const RACK = { client: 40, server: 136, stack: 199, height: 372 };
-export const rackBottom = ({ slots }) => RACK.stack + Math.min(126, 56 * slots) + 3;
+export const rackBottom = ({ slots }) => RACK.stack + (slots > 1 ? 126 : 56) + 3;
 
 // A client stands above its server.
 export function placeRow(nodes, pitch) {
@@ -27,17 +27,22 @@ export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, sa
   marks(g, "servers", rows, ({ name }) => name, (server, { name, entries }) => {
     setAttributes(server, { transform: `translate(${nodes.get(name).x} 0)`, class: "fl-log-row" });
     mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: bottom - RACK.server, rx: 12, class: "fl-card", opacity: nodes.get(name).down ? 0.4 : 1 });
-    marks(server, "slots", [...Array(slots).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+    marks(server, "slots", [...Array(legend ? slots : 1).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
     mark(server, "text", "empty", { y: RACK.stack + pitch / 2 + 1, "text-anchor": "middle", class: "fl-soft" }, entries.length || widthOf(empty) > cell ? "" : empty);
     const shown = entries.slice(first, first + slots);
     // In a long log, the top entry also stands for those before it.
     if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: `1–${Math.min(first + 1, entries.length)}` };
-    marks(server, "entries", shown, (_entry, k) => first + k, (box, entry, k) =>
-      drawEntry(box, entry, [entry.long ?? entry.text, pitch > 40 && !entry.gone && entry.note].filter(Boolean), `entry-${name}-${first + k + 1}`, slot(k), cell > 100 ? 14 : 12));
+    marks(server, "entries", shown, (_entry, k) => first + k, (one, entry, k) => {
+      // An entry shares its slot with the one that it `replaced`, if there's room.
+      const shared = entry.replaced && pitch > 40 ? 20 : 0;
+      const box = { ...slot(k), height: pitch - 6 - shared };
+      drawEntry(mark(one, "g", "entry"), entry, [entry.long ?? entry.text, box.height > 34 && !entry.gone && entry.note].filter(Boolean), `entry-${name}-${first + k + 1}`, box, cell > 100 ? 14 : 12);
+      marks(one, "replaced", shared ? [entry.replaced] : [], String, (tag, text) => drawEntry(tag, { gone: true }, [text], `entry-${name}-${first + k + 1}`, { ...box, y: box.y + box.height + 2, height: 18 }));
+    });
   });
   const [verdict, tone] = ctx.arrived && ctx.step?.final ? rack.verdict : [""];
   const style = `font-size: ${Math.min(26, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
-  mark(g, "text", "verdict", { x: ctx.width / 2, y: bottom + (slots === 2 ? 42 : 31), "text-anchor": "middle", class: `fl-huge ${tone === "failed" ? "fl-wrong" : ""}`, style }, verdict);
+  mark(g, "text", "verdict", { x: ctx.width / 2, y: bottom + 31, "text-anchor": "middle", class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style }, verdict);
   callout(ctx, g, "says", !verdict && says?.text, { x: nodes.get(says?.node)?.x, y: bottom, side: "below", tone: says?.tone });
   const key = mark(g, "g", "key", { transform: `translate(${ctx.narrow ? 0 : Math.max(300, ctx.width / 2 - 90)} 0)` });
   drawLegend(key, rack.reigns ? "" : legend, RACK.height + (ctx.narrow ? 10 : 16), ctx.width);
@@ -45,11 +50,12 @@ export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, sa
 }
 
 function drawReigns(g, { reigns, title }, { width, player: { trace, index, mode, pos } }) {
-  const x = (at) => width * clamp((Math.min(at, mode === "rows" ? trace.at[index] ?? 0 : pos) - reigns[0].from) / (trace.end - reigns[0].from), 0, 1);
+  const now = mode === "rows" ? trace.at[index] ?? 0 : pos;
+  const x = (at) => width * clamp((Math.min(at, now) - reigns[0].from) / (trace.end - reigns[0].from), 0, 1);
   const track = { y: RACK.height - 48, width, height: 38, rx: 7 };
   mark(g, "text", "title", { y: track.y - 8, class: "fl-node-title" }, title);
   mark(g, "rect", "track", { ...track, class: "fl-card" });
-  marks(g, "reigns", reigns.filter(({ from, to }) => x(to) > x(from)), ({ from }) => from, (bar, { from, to, text, short, hue }) => {
+  marks(g, "reigns", reigns.filter(({ from, to }) => from < Math.min(to, now + 1e-5)), ({ from }) => from, (bar, { from, to, text, short, hue }) => {
     const length = Math.max(2, x(to) - x(from) - 4);
     setAttributes(bar, { class: `${hue === "failed" ? "fl-gap" : "fl-entry"} ${hueClass(hue)}` });
     mark(bar, "rect", "bar", { ...track, x: x(from) + 2, width: length });

@@ -101,16 +101,16 @@ function route(message, all, nodes, links, radius) {
 function bend(message, path, walls) {
   const [start, end] = [path(0), path(1)];
   const stops = walls.map(([{ x }]) => (x - start.x) / (end.x - start.x)).filter((share) => share > 0);
-  const reach = message.lost ? Math.min(0.8, ...stops) - 11 / distance(start, end) : 1;
+  const reach = message.lost ? Math.acos(1 - 2 * Math.max(0.05, Math.min(0.8, ...stops) - 11 / distance(start, end))) / Math.PI : 1;
   const share = reach * clamp(message.share, 0, 1);
-  return { ...message, start, end, head: path(share), angle: angleOf(path(share - 0.03), path(share)), trail: curve(path, share), points: [0.5, 0.3, 0.7].map((at) => path(at * reach)) };
+  return { ...message, start, end, head: path(share), angle: angleOf(path(share - 0.06), path(share)), trail: curve(path, share), points: [0.5, 0.35, 0.65].map((at) => path(at * reach)) };
 }
 
 export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trail }) {
   setAttributes(g, { opacity: dim ? 0.4 : null, class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
   mark(g, "path", "trail", { d: trail ?? line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
   let d = "M9 0L-1 -6.2A7 7 0 1 0 -1 6.2z";
-  if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : "M-10 -5.5L2 0L-10 5.5z";
+  if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : trail ? "M-7 -4L4 0L-7 4z" : "M-10 -5.5L2 0L-10 5.5z";
   mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${lost && share >= 1 ? 0 : round(angle)})`, class: "fl-flight-head" });
 }
 
@@ -180,7 +180,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press, path }) => {
         const d = path ? curve(path) : line([[a.x, a.y], [b.x, b.y]]);
         mark(g, "path", "target", { d, class: "fl-wire-target" });
-        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut), "data-among": columns });
+        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && (a.down || b.down))), "data-arc": Boolean(path) });
         if (press) pressable(g, press);
       });
       mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });

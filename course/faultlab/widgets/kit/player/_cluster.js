@@ -22,7 +22,7 @@ function historiesOf({ trace, cluster }) {
   for (const [event, who, look] of cluster.looks) record(all[who].look, event, look);
   for (const [event, who, kept, added] of cluster.logs ?? []) {
     const { entries } = all[who].log.values.at(-1);
-    record(all[who].log, event, { entries: [...entries.slice(0, kept), ...added], dropped: entries[kept] });
+    record(all[who].log, event, { entries: [...entries.slice(0, kept), ...added] });
   }
   trace.timer_event.forEach((event, i) => {
     const owner = trace.kind[event] === K.lose ? trace.other[event] : trace.node[event];
@@ -92,23 +92,14 @@ function messagesAt(player) {
   return own && guide.arrived && delivered.length && player.view.cluster.tidy ? delivered : [...shown.values()];
 }
 
-// The latest rows of a table that lists its `changes` as [event, row number, row].
-function rowsAt(changes, index, narrow) {
-  const rows = [];
-  for (const [, place, row] of changes.filter(([event]) => event <= index)) rows[place] = row;
-  const size = narrow ? 3 : clamp(rows.length, 2, 6);
-  return Array.from({ length: size }, (_row, i) => rows.slice(-size)[i] ?? { name: "" });
-}
-
-function sceneOf(view, { player, step, narrow, arrived }) {
+function sceneOf(view, { player, step, arrived }) {
   const { trace, index, words } = player;
   const { table, timer_label: timer } = view.cluster;
   const histories = (view.histories ??= historiesOf(view));
   const nodes = trace.nodes.map((name, who) => nodeAt(player, name, who, histories[who]));
   const rows = nodes.map(({ name, row }, who) => {
-    const { entries, dropped } = valueAt(histories[who].log, index);
+    const { entries } = valueAt(histories[who].log, index);
     const shown = entries.map((entry) => ({ ...entry, open: index < (entry.committed ?? Infinity) }));
-    if (dropped && table?.dropped) return { name, text: fill(table.dropped, { name: dropped.text }), tone: "failed", entries: shown };
     return { name, text: row, entries: shown };
   }).filter(({ name }) => table?.names?.includes(name) ?? true);
   const messages = messagesAt(player);
@@ -128,7 +119,9 @@ function sceneOf(view, { player, step, narrow, arrived }) {
     if (!call.silent) messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
   }
   const clock = !trace.untimed && (view.cluster.clock || player.panel.guide.skipping) ? player.clock() : "";
-  return { nodes, messages, says, clock, timer, links: linksAt(player), table: table && { ...table, rows: table.changes ? rowsAt(table.changes, index, narrow) : rows }, hint: canEdit(player) ? words.click_hint : "" };
+  const links = linksAt(player);
+  const barrier = table?.rack && links.filter(({ cut }) => cut).length === 1 ? words.why_cut : null;
+  return { nodes, messages, says, clock, timer, links, barrier, table: table && { ...table, rows }, hint: canEdit(player) ? words.click_hint : "" };
 }
 
 // A story that has a history opens with it, and shows the cluster under Explore.
