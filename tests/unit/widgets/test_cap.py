@@ -434,7 +434,7 @@ def test_the_steps_end_with_the_write_that_is_lost():
         "The network splits, isolating D and E.",
         "Ann writes 2 to B. B acknowledges the write.",
         "Bob writes 3 to E. E acknowledges the write.",
-        "The link is back. Each side wrote once, so node names break the tie.",
+        "The link is back. The version numbers tie, so the node later in the alphabet wins.",
     ]
     assert view["guide"][-1]["rivals"] == [["2", "from B", False], ["3", "from E", True]]
     assert [one["asked"] for one in view["requests"] if one["lost"]] == ["writes 2 to B"]

@@ -44,4 +44,4 @@ def test_the_captions_follow_the_run():
     view = strategies_panel(usd_hour=100_000).view
     assert view["ways"][2]["sum"] == "21 min × $100,000/h ÷ 60 mo ≈ $589"
     assert view["guides"]["cheapest"][0]["says"] == "6.1 h × $100,000/h ÷ 60 mo ≈ $10,200"
-    assert view["guides"]["cheapest"][2]["says"] == "$6,000 more saves $377"
+    assert view["guides"]["cheapest"][2]["says"] == "$6,000 more saves about $377"

@@ -245,8 +245,8 @@ class BackupPanel(Panel):
             "unfinished": _("still being written"),
             "later": _("not written yet"),
             "lost": _("{n} h lost"),
-            "saved": _("Saved in {n} h"),
-            "needs": _("Cut off: needs {n} h"),
+            "saved": _("{day}: saved in {n} h"),
+            "needs": _("{day}: needed {n} h"),
             "gb": _("{n} GB"),
             "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
@@ -298,7 +298,7 @@ class BackupPanel(Panel):
 def _steps(case: Case, ways: Ways) -> list[Step]:
     """The last night's backups, then a restore per strategy, ending with the one that loses the most."""
     rules = {
-        FULL: _("A restore from full backups uses only the last complete one (green)."),
+        FULL: _("The last complete full backup (green) holds only the data from before it started."),
         INCREMENTAL: _("A restore from incrementals loads Monday's backup, then each day's changes (green)."),
         DIFFERENTIAL: _("A restore from differentials loads Monday's backup and the latest changes (green)."),
     }

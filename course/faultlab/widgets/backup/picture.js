@@ -46,7 +46,7 @@ function drawResult(g, row, known, ctx) {
   const { words, say, width, view } = ctx;
   const stacked = isStacked(ctx);
   const { done, gb } = row.copies[Math.floor(view.at_h / DAY_H)];
-  const race = say(done < 1 ? words.needs : words.saved, { n: ctx.number(gb / ctx.params.speed, 1) });
+  const race = say(done < 1 ? words.needs : words.saved, { day: words.days[Math.floor(view.at_h / DAY_H)], n: ctx.number(gb / ctx.params.speed, 1) });
   const aboutLoss = ctx.simple && ctx.asked() === "loses" && row.chain.length;
   const worst = row.lost_h && view.rows.every((other) => other.lost_h <= row.lost_h);
   const loss = known && row.planned && !(ctx.simple && ctx.asked() === "fastest") ? say(words.lost, { n: ctx.number(row.lost_h) }) : "";

@@ -177,7 +177,7 @@ function drawDowntime(phases, manual, ctx) {
     const part = mark(g, "g", "part", { class: `fl-entry fl-hue-${manual && ["decide", "promote"].includes(name) ? 2 : 0}`, "data-open": second < to });
     mark(part, "rect", "box", box);
     mark(part, "path", "elapsed", { d: `M${box.x + 4} 30h${clamp((time - from) / (to - from), 0, 1) * (box.width - 8)}v4H${box.x + 4}z`, fill: "var(--fl-hue)" });
-    mark(part, "text", "length", { x: middle, y: 23, class: narrow ? "fl-strong" : "fl-big" }, second >= to || name === "promote" ? span(to - from) : "?");
+    mark(part, "text", "length", { x: middle, y: 23, class: narrow ? "fl-strong" : "fl-big" }, second >= to ? span(to - from) : "?");
     mark(g, "text", "name", { x: clamp(middle, half, width - half), y: (width < 700 || !manual) && i % 2 === 0 ? -8 : 55, class: "fl-node-title" }, capitalized(words.steps[name]));
   });
   mark(bar, "text", "total", { x: width - 72, y: narrow ? 100 : 27, class: "fl-huge fl-wrong" }, ctx.revealed ? span(clamp(second, start, end) - start) : `? ${words.minutes}`);
@@ -205,7 +205,7 @@ function drawFailover({ phases }, ctx) {
   const down = crashed && second < phases.at(-1)[3];
   const [radius, hue] = [narrow ? 23 : 36, down ? "failed" : 1];
   const nodes = {
-    clients: { x: 0.1 * width, y: 136, shape: "client", title: down ? words.errors : words.clients, hue },
+    clients: { x: 0.1 * width, y: 136, shape: "client", title: words.clients, hue },
     bank: { x: 0.33 * width, y: 136, icon: BANK_ICON, title: words.bank, hue: 1, lead: true },
     here: { x: 0.58 * width, y: 62, shape: "database", title: words.servers[crashed ? "dead" : "leads"], hue: 1, lead: true, down: crashed },
     zone: { x: 0.58 * width, y: 210, shape: "database", title: words.servers[promoted ? "leads" : "follows"], hue: 1, lead: promoted },
@@ -213,7 +213,7 @@ function drawFailover({ phases }, ctx) {
     operator: { x: 0.86 * width, y: 210, ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2 },
   };
   const arrows = [
-    { from: "clients", to: "bank", share: 1, hue: 1 },
+    { ...(down ? { from: "bank", to: "clients", text: words.errors.toLowerCase() } : { from: "clients", to: "bank" }), share: 1, hue },
     { from: "bank", to: crashed && !down ? "zone" : "here", share: 1, hue, lost: down },
     { from: "here", to: "zone", share: Number(!crashed), hue: 0 },
     { from: "monitor", to: "here", share: Number(!crashed || second <= phases[0][3]), hue: 0, lost: crashed },

@@ -41,7 +41,7 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
     if preset and len(steps) > 1:
         steps[-2]["key"] = True
         if preset == "begun" and "blocked" in steps[-2]:
-            steps[1]["text"] = _("A's messages travel to the other nodes, and each replies as soon as it gets one.")
+            steps[1]["text"] = _("The other nodes store the write. A needs OKs from a majority, counting its own.")
             steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
             steps.append(steps[-1] | {"messages": steps[-2]["messages"], "blocked": ["A", _("No response")]})
             steps[-2]["messages"] = steps[-2]["messages"] + steps[-1]["messages"]
@@ -59,7 +59,7 @@ def _conflict(account: Account, event: int) -> dict[str, Any]:
     text = _("The link is back, and only one value can stay. Each write raised its side's version by one.")
     rule, label = _("Higher version wins"), _("version {tag}")
     if sides[0][1] == sides[1][1]:
-        text = _("The link is back. Each side wrote once, so node names break the tie.")
+        text = _("The link is back. The version numbers tie, so the node later in the alphabet wins.")
         rule, label = _("Tiebreak: {a} < {b}", a=sides[0][2], b=sides[1][2]), _("from {node}")
     rivals = [[x, label.format(tag=tag, node=node), x == account.final] for x, tag, node in sides]
     return {"text": text, "rule": rule, "rivals": rivals}

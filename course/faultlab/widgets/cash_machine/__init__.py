@@ -215,7 +215,7 @@ def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
     text, steps = _("Only the online ATM can still ask the bank."), []
     alone = [one.told_s for one in found.withdrawals if one.paid and one.alone and one.told_s]
     if paid := [at_s for at_s in alone if start_s < at_s < end_s - 2]:
-        first = _("Offline ATMs can't check the balance, so they pay up to the limit and decline the rest.")
+        first = _("Offline ATMs pay up to the limit. Dashed notes are cash the bank has yet to subtract.")
         steps.append(step(first, max(paid) + 1.9, says=_("Unaware of {n}", n=grouped(AMOUNT * len(paid)))))
         text = _("The bank hasn't heard of that cash, so it lets the online ATM spend the same money.")
     steps.append(step(text, end_s - 0.01, key=True, says=_("Actually {n}", n=grouped(left))))

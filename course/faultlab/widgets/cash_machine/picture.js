@@ -4,8 +4,7 @@ import { callout } from "../kit/_callout.js";
 import { zigzag } from "../kit/_cluster/view.js";
 import { clamp, draggableStretch, hatch, inLines, line, mark, marks, round, scale, setAttributes, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
-const ROWS = { top: 12, home: 32, far: 56, bottom: 152, most: 30 };
-const SIGNS_Y = 170;
+const ROWS = { top: 12, home: 32, far: 56, bottom: 152, most: 30, signs: 170 };
 // In a narrow panel, the legends are above the account instead of beside it.
 const accountTop = (ctx) => (ctx.narrow ? 316 : 196);
 const LOOKS = {
@@ -58,7 +57,7 @@ function drawMachines(view, ctx) {
 }
 
 function drawSigns(ctx) {
-  let [x, y] = [0, SIGNS_Y];
+  let [x, y] = [0, ROWS.signs];
   marks(ctx.svg, "signs", Object.entries(ctx.words.became), ([kind]) => kind, (g, [kind, text]) => {
     drawSign(g, kind, x + 8, y);
     mark(g, "text", "word", { x: x + 20, y: y + 4, class: "fl-soft" }, text);
@@ -116,6 +115,7 @@ function drawNote(g, kind, x, y, width) {
 }
 
 // The balance that the bank knows of, with a banknote for each withdrawal that it covers or lacks. Unreported ones are dashed.
+// Returns the x coordinate of the actual balance.
 function drawBank({ svg, width, narrow, ...ctx }, known, left, opening, amount) {
   const [zero, y] = narrow ? [width / 2, 80] : [width / 2 + 104, 28];
   const pitch = Math.min(48, (width - zero - 20) * amount / Math.max(opening, Math.abs(known), -left));
@@ -131,6 +131,7 @@ function drawBank({ svg, width, narrow, ...ctx }, known, left, opening, amount) 
     const kind = sum < 0 ? "owed" : "paid";
     drawNote(g, left < sum && sum < known ? "unreported" : kind, zero + 4 * Math.sign(sum) + pitch * sum / amount, y, pitch * 0.9);
   });
+  return zero + pitch * left / amount;
 }
 
 function drawAtm(g, name, served, offline, ctx) {
@@ -156,7 +157,7 @@ function drawScene(view, ctx) {
   const cut = now >= view.dead[0] && now < view.dead[1];
   const served = view.customers.map(([name, , told, kind]) => ({ name, kind, age: now - (told ?? Infinity) })).filter(({ age }) => age >= 0 && age < now - start);
   const [pitch, top] = [width / view.machines.length, narrow ? 200 : 164];
-  drawBank(ctx, at(view.books, now), cut ? at(view.balance, now) : at(view.books, now), at(view.books, start), view.amount);
+  const actualX = drawBank(ctx, at(view.books, now), cut ? at(view.balance, now) : at(view.books, now), at(view.books, start), view.amount);
   marks(svg, "atms", view.machines, String, (g, name, i) => {
     setAttributes(g, { transform: `translate(${round((i + 0.5) * pitch)} ${top})` });
     drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, served.filter((one) => one.name === name), cut && i > 0, ctx);
@@ -167,7 +168,7 @@ function drawScene(view, ctx) {
     drawNote(mark(g, "g", "note"), kind, x, y, 32);
     mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${ctx.number(view.amount * served.filter((one) => one.kind === kind).length)}`);
   });
-  callout(ctx, svg, "says", ctx.arrived && step?.says, { x: width / 2 + (narrow || step?.key || step?.final ? 0 : 104), y: narrow ? 126 : 78, side: "below" });
+  callout(ctx, svg, "says", ctx.arrived && step?.says, { x: actualX, y: narrow ? 126 : 78, side: "below" });
 }
 
 export const picture = {

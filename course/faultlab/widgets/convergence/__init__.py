@@ -325,7 +325,7 @@ def _guide(seen: Seen) -> list[Step]:
             text = _("On its turn, each replica passes on its value. The receiver keeps the newer one.")
         steps.append(step(text, hops[0]["at_s"] + 0.7, travel_ms=4500))
     if hops and not seen.pair:
-        text = _("Each replica passes the latest write on when its next turn comes.")
+        text = _("A replica sends only what it holds when its turn comes, so others can skip a value.")
         steps.append(step(text, hops[-1]["at_s"] - 0.03, key=True))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))

@@ -45,14 +45,12 @@ function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines, spareUntil }
   const spare = spareUntil(n) - row.end;
   const slack = x(spareUntil(n)) - to;
   mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
-  const removed = isCut ? x(ctx.view.rows[n].end) - to : 0;
-  mark(g, "rect", "cut", { x: to, y: y - bar / 2, width: Math.max(0, removed), height: bar, rx: 6, class: "fl-failover-cut", fill: row.critical ? "var(--fl-card)" : "none" });
-  mark(g, "text", "less", { x: to + removed / 2, y: y + 4, "text-anchor": "middle", class: "fl-strong" }, removed > 20 ? `−${ctx.number(ctx.view.rows[n].end - row.end, 1)}` : "");
-  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare)].find((one) => widthOf(one) + 4 < slack - removed);
-  mark(g, "text", "spare", { x: to + (removed + slack) / 2, y: y + 4, "text-anchor": "middle" }, label ?? "");
+  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare)].find((one) => widthOf(one) + 4 < slack);
+  mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle" }, label ?? "");
   const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-slack": ctx.revealed && !row.critical, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
-  const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
+  const was = isCut ? `${ctx.number(ctx.view.rows[n].end - row.begin, 1)} → ` : "";
+  const text = [was, ""].flatMap((prefix) => [prefix + inMinutes(ctx, row.end - row.begin), prefix + ctx.number(row.end - row.begin, 1)]).find((one) => widthOf(one, 600) + 2 < to - from);
   mark(body, "text", "minutes", { x: round((to - from) / 2), y: 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
 }
 

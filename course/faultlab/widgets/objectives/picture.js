@@ -27,7 +27,7 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   const { view, words } = ctx;
   const unfinished = failed && ready >= view.at_h;
   // A backup that fails at its last moment still leaves a visible gap.
-  const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.95 : 1) : 0;
+  const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.8 : 1) : 0;
   const bar = { x: x(begin), y: WRITES.bottom + 8, width: x(ready) - x(begin), height: 12, rx: 3 };
   const roomy = x(ctx.params.every) - x(0) > 84;
   mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.top - 4}V${y - radius}`, class: "fl-objectives-bracket" });

@@ -207,7 +207,7 @@ class PacelcPanel(Panel):
     def _words() -> Json:
         return {
             "stale_share": _("Stale reads:"),
-            "reads_old": _("reads old"),
+            "reads_old": _("saw old"),
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
@@ -279,15 +279,17 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
         steps.reverse()
     elif conditions.clients == REGIONS and not conditions.cut:
         if (design.route, design.w, design.r) == (OWN, 1, 1):
-            return _comparison(steps[0], _request(replace(design, w=3), conditions, WRITE))
+            return _comparison(steps[0], _request(replace(design, w=3), conditions, WRITE), conditions.batch_ms)
         elif design.route == ALL and (best := best_leader(design, conditions)[0]) != design.leader:
             steps[1] = _request(replace(design, leader=best), conditions, WRITE)
     return [steps[0], steps[1] | {"key": True}, steps[1] | {"text": ""}]
 
 
-def _comparison(one: Step, three: Step) -> list[Step]:
+def _comparison(one: Step, three: Step, batch_ms: float) -> list[Step]:
     """W = 1 and W = 3, each followed by what local readers see."""
     reads = _("Until the write reaches the other regions, their clients still read the old value.")
+    if batch_ms:
+        reads = _("Writes go to replicas outside W only every {ms} ms, so reads there lag.", ms=text_number(batch_ms))
     far = three["lanes"][2]["ms"]
     text = _("A typical write takes {far} ms to Asia + {far} ms back + {rest} ms of other delays = {three} ms.",
              far=far, rest=text_number(three["ms"] - 2 * far), three=text_number(three["ms"]))  # fmt: skip

@@ -42,15 +42,16 @@ function drawWait(g, request, xs, ctx) {
   const { narrow, step, view: { guide } } = ctx;
   const played = ctx.revealed && (!step || request === guide[0] || step.label === request.label);
   const awaited = played || guide.at(-1).readers ? xs.slice(0, request.awaited) : [];
-  const reads = played && guide.at(-1).readers && (step?.readers || step?.label !== request.label);
+  const past = step?.label !== request.label;
+  const reads = played && guide.at(-1).readers && (step?.readers || past);
   setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(request.lanes[request.awaited - 1]?.ms)}ms` });
   mark(g, "text", "label", { y: narrow ? -34 : -13, class: "fl-big fl-soft" }, request.label);
   mark(g, "text", "latency", { x: narrow ? ctx.width : 0, y: narrow ? -32 : 18, "text-anchor": narrow && "end", class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${ctx.words.ms}`);
   mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 10} 0H${awaited.at(-1) + 10}` : "", class: "fl-pacelc-band" });
   marks(g, "replies", awaited, String, (one, x, i) => mark(one, "path", "reply", { d: SHAPES.dot(x, 0, 13) + (played ? "m8 0l4 4l7 -8" : ""), style: `--trip: ${tripMs(request.lanes[i].ms)}ms`, class: "fl-pacelc-slot fl-pacelc-timed" }));
   marks(g, "stale", xs.filter((_x, i) => reads && !request.lanes[i].fresh), String, (one, x) => {
-    drawShape(mark(one, "g", "reader", { transform: `translate(${x} -9)` }), { shape: "client", hue: "failed" }, 18);
-    mark(one, "text", "sees", { x, y: 19, "text-anchor": "middle", class: "fl-node-title fl-wrong" }, narrow ? request.lanes.at(-1).text : ctx.words.reads_old);
+    drawShape(mark(one, "g", "reader", { transform: `translate(${x} -9)` }), { shape: "client", hue: past ? 0 : "failed" }, 18);
+    mark(one, "text", "sees", { x, y: 19, "text-anchor": "middle", class: `fl-node-title ${past ? "fl-soft" : "fl-wrong"}` }, narrow ? request.lanes.at(-1).text : ctx.words.reads_old);
   });
 }
 

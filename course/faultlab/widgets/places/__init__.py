@@ -418,7 +418,7 @@ def _words() -> dict[str, Any]:
         "promoted": _("Promoted to primary"),
         "off": _("Turned off"),
         "clock": _("Downtime"),
-        "unsent": _("{t} unsent"),
+        "unsent": _("{t} missing"),
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),
         "downtime": _("Downtime: {t} (RTO {most})"),

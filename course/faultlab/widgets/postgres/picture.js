@@ -63,7 +63,6 @@ function drawWires(g, view, ctx, { passed, centers: [primary, standby] }) {
     mark(one, "path", "wire", { d, class: "fl-postgres-wire" });
     mark(one, "path", "payments", { d: flowing ? d : "", class: "fl-postgres-flow", "stroke-dashoffset": -600 * ctx.time });
   });
-  mark(g, "text", "reply", { x: primary + (middle - primary - 44) * (ctx.time * 4 % 1), y: 12, class: "fl-strong fl-good" }, paying ? "OK →" : "");
   mark(g, "path", "stall", { d: passed(STUCK) ? `M${middle - 5} ${wireY - 18}${"l10 6l-10 6".repeat(3)}` : "", class: "fl-barrier" });
   mark(g, "text", "link", { x: middle, y: wireY + 38, class: `${ctx.narrow ? "" : "fl-big"} ${passed(STUCK) ? "fl-wrong" : ""}` }, passed(STUCK) ? words.stalled : words.replication);
   drawShape(mark(g, "g", "clients", { transform: `translate(${middle} 24)` }), { shape: "client", hue: 0 }, 30);

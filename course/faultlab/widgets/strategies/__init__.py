@@ -141,7 +141,7 @@ class StrategiesPanel(Panel):
 def _upgrade(text: str, before: Json, after: Json) -> Step:
     extra = after["usd"][0] - before["usd"][0]
     saved = sum(before["usd"][1:]) - sum(after["usd"][1:])
-    says = _("{extra} more saves {saved}", extra=money(extra), saved=money(saved))
+    says = _("{extra} more saves about {saved}", extra=money(extra), saved=money(saved))
     return step(text, way=after["way"], says=says, tone="ok" if saved > extra else "failed")
 
 

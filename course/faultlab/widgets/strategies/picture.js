@@ -31,7 +31,7 @@ function drawBar(g, way, ctx, { x, isCost, shown, best }) {
     mark(one, "text", "name", { x: x(from) + 4, y: y + thick / 2 + 4 }, !isCost && widthOf(text) + 8 < width ? text : "");
     mark(one, "title", "title", {}, isCost && width ? `${text}: ${n ? way.lost : way.bill}` : text);
   });
-  const cost = ctx.step?.key ? `${way.bill} + ${way.lost}` : way.total;
+  const cost = ctx.step?.way || (!best && way.total === way.bill) ? `${way.bill} + ${way.lost}` : way.total;  // a rounded total can hide small losses
   const pending = isCost ? [parts[0][1], `${way.bill} + ?`] : [0, "?"];
   const [end, total] = shown ? [parts.at(-1)[1], isCost ? cost : way.back_text] : pending;
   mark(g, "text", "total", { x: x(end) + 8, y: y + thick / 2 + (best ? 9 : 5), class: best ? "fl-huge fl-good" : "fl-big" }, total);
@@ -41,7 +41,7 @@ function drawBar(g, way, ctx, { x, isCost, shown, best }) {
 function drawRows(view, ctx, isCost) {
   const { svg, width, words, step, revealed } = ctx;
   const [left, lossX] = isStacked(ctx) ? [8, width - 8] : [410, 380];
-  const x = scale(0, Math.max(...view.ways.map((way) => (isCost ? way.costs : way.phases).at(-1)[1])), left, width - 112);
+  const x = scale(0, Math.max(...view.ways.map((way) => (isCost ? way.costs : way.phases).at(-1)[1])), left, width - (isCost ? 140 : 112));
   const measure = isCost ? words.month : words.downtime;
   const headings = [[8, words.region], [lossX, isCost ? words.missed : words.loss], [left, isStacked(ctx) ? "" : measure]];
   headings.forEach(([at, text], i) => mark(svg, "text", `heading${i}`, { x: at, y: 16, "text-anchor": i === 1 && "end", class: "fl-node-title fl-soft" }, text));

@@ -160,7 +160,7 @@ function drawLogs(view, ctx, { x, y, width }) {
   const rowY = (i) => (ctx.narrow ? y + 62 + 34 * i : PLACES[names[i]][1] * STAGE_PX);
   const [wide, tall] = [0.86 * cell - 2, ctx.narrow ? 26 : 40];
   mark(svg, "text", "title", { x: x + left, y: y + 14, class: "fl-big" }, words.logs);
-  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${y + 35}l${wide / 6} 5l${wide / 3} -11`, class: `fl-timer fl-hue-${lost.includes(write) ? "failed" : "ok"}` }));
+  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39}l${wide / 6} 5l${wide / 3} -11`, class: "fl-timer fl-hue-ok" }));
   marks(svg, "logs", names, String, (row, name, i) => {
     mark(row, "text", "name", { x, y: rowY(i) + 5, class: "fl-big" }, ctx.narrow ? name : "");
     marks(row, "writes", writes, String, (g, write, k) => {
