@@ -66,7 +66,7 @@ def predict_suspects() -> dict[str, Json]:
     )
     steps = [
         ("C deliver 20", _("Hears from A and B"), _("Like every node, C gets a heartbeat from each peer every 0.1 s.")),
-        ("C timer 12", _("Nothing arrives"), _("The partition blocks heartbeats in both directions.")),
+        ("C timer 12", _("Nothing arrives"), _("C is cut off from A and B. Only heartbeats sent to C are drawn.")),
         ("C suspects 2", _("Over 0.35 s of silence"), _("To C, this looks just like two crashes."), "key"),
         ("C end 1", _("False alarm: no one crashed"), "", "failed"),
     ]

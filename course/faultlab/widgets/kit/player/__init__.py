@@ -59,7 +59,7 @@ FAULTS_MAX = 200
 NAMES_MAX = 127
 SIMPLE = frozenset({int, str, bool, type(None)})
 NUMBER_OF = {kind: i for i, kind in enumerate(KINDS)}
-_READING = N_("Each arrow is a message. Play the run to follow them.")
+_READING = N_("Each message is drawn as it travels from one node to another.")
 
 Answers = Callable[[Trace], Mapping[str, Mapping[str, str]]]
 

@@ -24,7 +24,7 @@ function levelOf(rows, { player, step }, goal) {
 function drawColumn(g, ctx, node, past, hues) {
   const { player: { trace, words }, narrow } = ctx;
   const { name, room, outward } = node;
-  const { states, event, leaders } = past.at(-1);
+  const { states, event, leaders } = node.opening ? past[0] : past.at(-1);
   const status = name in states ? statusAt(trace, trace.nodes.indexOf(name), event) : "up";
   const state = status === "up" ? (states[name] ?? []).filter((one) => one !== node.title).join(", ") : words[`sign_${status}`];
   const [, text = state, count = ""] = (node.paired && state.match(/^([^:]+): (\d{1,3})$/)) || [];
@@ -44,10 +44,10 @@ function drawColumn(g, ctx, node, past, hues) {
 function labelOf(ctx, route, taken) {
   const { start, end, head, text, preset, fate, arrived, slow } = route;
   const size = { width: widthOf(text, 600, ctx.narrow ? 12 : 14) + (preset ? 18 : 8), height: preset ? 23 : 18 };
-  const points = (slow ? [0.8, 0.7, 0.2] : [0.55, 0.45, 0.7, 0.35]).map((share) => between(start, end, share));
+  const points = (slow ? [preset ? 0.2 : 0.8, 0.7, 0.2] : [0.55, 0.45, 0.7, 0.35]).map((share) => between(start, end, share));
   const aside = Math.sign(end.x - start.x) * (size.width / 2 + 14) * (Math.abs(head.x - start.x) > size.width ? -1 : 1);
-  const nearby = arrived === null ? [{ x: head.x, y: head.y + 20 }] : [ctx.narrow && head.y > start.y + 40 ? between(start, head, 0.4) : { x: head.x + aside, y: head.y + 3 }];
-  const places = fate === "flying" ? nearby : [...points, { x: points[1].x, y: points[1].y + 20 }];
+  const nearby = (ctx.narrow || arrived === null) && head.y > start.y + 40 ? between(start, head, 0.4) : { x: head.x + aside, y: head.y + 3 };
+  const places = { flying: [nearby], lost: [{ x: points.at(-1).x, y: end.y + 21 }], arrived: [...points, { x: points[1].x, y: points[1].y + 20 }] }[fate];
   return { ...route, kind: preset ? "button" : "message", box: { ...(placeLabel(taken, places, size.width, ctx) ?? places[0]), ...size } };
 }
 
@@ -85,7 +85,7 @@ export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
   const xOf = (name) => left + names.indexOf(name) * lane;
   const columns = names.map((name, i) => {
     const node = nodes.find((one) => one.name === name) ?? { name, shape: "client" };
-    return { ...node, paired, outward: i ? 1 : -1, title: history.titles[name], room: Math.min(lane, 2 * right) * (narrow ? 1 : 0.84), x: xOf(name), press: !goal && node.press };
+    return { ...node, paired, opening: goal && !step, outward: i ? 1 : -1, title: history.titles[name], room: Math.min(lane, 2 * right) * (narrow ? 1 : 0.84), x: xOf(name), press: !goal && node.press };
   });
   const barriersAt = ({ event }) => cutsAt(trace, event).map((pair) => pair.map(xOf)).filter(([a, b]) => Math.min(a, b) >= left && Math.abs(a - b) < lane + 1);
   const edge = (name, other, y) => ({ x: xOf(name) + Math.sign(xOf(other) - xOf(name)) * 15, y });
@@ -93,11 +93,11 @@ export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
     const { from, to, sent, arrived, lost } = arrow;
     const start = edge(from, to, yOf(sent));
     const blocked = lost && barriersAt(history.rows[sent]).length > 0;
-    // A lost message stops short of its receiver, and a stuck one is still on its way in the last row.
-    let end = edge(to, from, arrived === null ? start.y + (lost ? 10 : 40) : yOf(arrived));
-    if (arrived === null) end = between(start, end, blocked ? 0.5 - 14 / lane : 0.78);
-    const due = arrived === null ? bottom : end.y;
-    const share = lost || now >= due ? 1 : Math.max(arrived === null ? 0.6 : 0.08, (now - start.y) / (due - start.y));
+    // A lost message stops halfway. A stuck one keeps up with the present, and never gets across.
+    const reach = lost ? 0.5 - 14 / lane : 0.9 * clamp((bottom - start.y) / (bottom - top), 0.2, 1) ** 1.5;
+    const target = edge(to, from, yOf(arrived ?? Infinity));
+    const end = arrived === null ? { x: between(start, target, reach).x, y: lost ? start.y + (blocked ? 5 : 26) : Math.max(start.y + 1, bottom - 28) } : target;
+    const share = lost || now >= target.y ? 1 : Math.max(0.08, 1 - (target.y - now) / (end.y - start.y));
     const fate = level >= (arrived ?? Infinity) ? "arrived" : "flying";
     const old = !goal && !panel.guide.finished && history.rows[arrived]?.event < step?.events[0];
     return { ...arrow, start, end, old, blocked, head: between(start, end, share), fate: lost ? "lost" : fate, preset: goal && presetFor(ctx, arrow) };
@@ -110,12 +110,11 @@ export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
   const labels = begun.filter(({ blocked }) => !blocked).map((route) => labelOf(ctx, route, taken));
 
   mark(svg, "path", "clash", { d: clashes.map(({ y, until, leaders }) => `M${xOf(leaders[0])} ${y - 10}H${xOf(leaders[1])}V${until + 6}H${xOf(leaders[0])}z`).join(""), class: "fl-pl-clash" });
-  mark(svg, "path", "ahead", { d: routes.filter(() => ctx.revealed && !step).map(({ start, end }) => line([[start.x, start.y], [end.x, end.y]])).join(""), class: "fl-pl-ahead" });
   marks(svg, "columns", columns, ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawColumn(g, ctx, node, past, hues));
   marks(svg, "rows", past, ({ at }) => at, (g, { tick, gap = "", skips, y, until, ...row }, i) => {
     const above = past[i - 1]?.y ?? 0;
     mark(g, "path", "barriers", { d: barriersAt(row).map(([a, b]) => zigzag([y, Math.max(until, y + 10)].map((end) => ({ x: (a + b) / 2, y: end })))).join(""), class: "fl-barrier" });
-    mark(g, "text", "tick", { y: y + 4, class: "fl-soft" }, trace.untimed || y - above < 13 ? "" : tick);
+    mark(g, "text", "tick", { y: y + 4, class: "fl-soft" }, trace.untimed || y - above < 13 || (goal && !paired && i && !skips) ? "" : tick);
     mark(g, "path", "break", { d: skips && i ? `M8 ${(y + above) / 2}l16 -5m0 5l-16 5` : "", class: "fl-pl-out" });
     centered(g, "gap", gap, (left + width - right) / 2, (y + above) / 2 + 18, narrow ? "fl-strong fl-halo" : "fl-big fl-halo");
   });

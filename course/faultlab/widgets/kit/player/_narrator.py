@@ -23,7 +23,7 @@ from faultlab.wording import said
 
 TURNS_PER_FAULT, OPENING_TURNS, LEAD_UP_TURNS, SENTENCES_MAX = 8, 6, 3, 4
 EFFECTS = ("send", "reply", "refuse", "note", "error")
-SLOW_HUE = 3
+SLOW_HUE, LISTENER_HUE = 3, 4
 DROPPED = "dropped by hand"
 CALLS = {"request": 0, "reply": "ok", "refuse": "failed"}
 GOAL_OPEN, GOAL_MET = N_("Goal: {goal}"), N_("✓ Goal met: {goal}")
@@ -31,7 +31,7 @@ FLAGS = {"key", "failed"}
 # An example of each part of an author's story. A `listener` limits the diagram to that node's inbox and its wait.
 SCRIPT: dict[str, Any] = dict.fromkeys(("setup", "takeaway", "goal", "listener"), "text") | {
     "steps": [("<node> deliver 1", "callout", "caption", "key")],
-    "labels": {"name": "label"},
+    "labels": {"name": "label", "name on timer": "label"},
     "notes": {"<node> timer 1": "note"},
     "table": ("field", "title", "entry {}", 2),
 }
@@ -129,8 +129,9 @@ class Narrator:
             notes = [(trace[i], text) for cue, text in cues.items() for i in self.cued(cue)]
             for row in diagram["rows"]:
                 row["badges"] |= {one.node: text for one, text in notes if one.at_s == row["at"]}
-                if listener and steps[0]["at"] <= row["at"] < steps[-2]["at"]:
-                    row["owners"][listener] = listener
+                if listener:  # Its wait is drawn to scale.
+                    row["depth"], diagram["hues"][listener] = min(row["at"], until + (until - since) / 3), LISTENER_HUE
+                    row["owners"] |= {listener: listener} if steps[0]["at"] <= row["at"] < until else {}
         view = {"cluster": scene, "history": diagram, "guide": steps, "reading": script.get("setup")}
         if "goal" in script:
             view["goal"] = _(GOAL_MET if trace.violated else GOAL_OPEN, goal=script["goal"])
@@ -220,7 +221,8 @@ class Narrator:
         else:
             detail = self.rows[self.sent[message]][5] if kind != "timer" and message in self.sent else detail
             name = in_words(detail if label(detail).startswith(("(", "[", "{")) else label(detail))
-        text = self.labels.get(f"{name} to {other}", self.labels.get(name, name))
+        cause = self.rows[self.sent.get(message, event) - 1][1]
+        text = next(filter(None, map(self.labels.get, (f"{name} to {other}", f"{name} on {cause}", name))), name)
         if "{n}" not in text or message not in self.sent:
             return text
         rows = [(*row[1:4], label(row[5])) for row in self.rows[: self.sent[message] + 1]]
