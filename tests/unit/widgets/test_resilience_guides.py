@@ -13,7 +13,7 @@ from faultlab import widgets
         ("breaker", {"other": "numbers", "recovery_s": 3, "recovery_b_s": 60}, ["B is still waiting"]),
         ("breaker", {"outage_s": 0}, ["Breaker A never opened."]),
         ("backoff", {}, ["come back in a wave", "leave gaps"]),
-        ("stack", {}, ["only 4 req/s", "adds 43 req/s", "already gave up"]),
+        ("stack", {}, ["only 4 req/s", "adds 29 req/s", "already gave up"]),
         ("stack", {"order_a": "retry", "jitter_b": True}, ["After 1 s, a client gives up", "Jitter changes when"]),
         ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
         ("bulkhead", {}, ["“Reports” pool runs out", "In the shared pool, API requests now have to queue"]),

@@ -331,7 +331,8 @@ def _words() -> dict[str, Any]:
         "idled": _("Database idle for {time} s"),
         "groups": [_("Group A"), _("Group B")],
         "database": _("Database"),
-        "won": _("done"),
+        "won": _("of {n}"),
+        "now": _("now"),
         "seconds": _("{n} s"),
         "made": _("calls: {n}"),
         "rules": {"plus-minus": _("A 1 s delay becomes 0.75–1.25 s"), "full": _("A 1 s delay becomes 0–1 s")},
@@ -378,19 +379,19 @@ def _side(name: str, result: backoff.Contention, end_s: float) -> dict[str, Any]
 
 def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[Step]:
     slower = int(b.finish_s > a.finish_s)
-    text = _("All the clients write at once. One wins (■), and the rest (✕) have to retry.")
+    text = _("All write at once, but only one can win. The rest (✕) each pick a delay, then retry.")
     steps = [step(text, min(0.045, end_s), travel_ms=900)]
     # Look for a pause while most of the slower group is still waiting.
     wins = _events((a, b)[slower], end_s)[: a.clients // 2]
     times = [at_s for _client, at_s, _won in (a, b)[slower].writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
-        text = _("Each dot sits at its next retry. Similar delays bunch them up and leave gaps.")
+        text = _("Each blue client waits at the time of its next retry. Similar delays leave gaps.")
         steps.append(step(text, (from_s + to_s) / 2, key=True, side=slower, says=_("The database is idle")))
         lost = [at_s for _client, at_s, won in (a, b)[slower].writes if not won and to_s <= at_s < end_s]
         if lost:
             peak_s = max(lost, key=lambda t: sum(t - 0.3 < other <= t for other in lost))
-            text = _("Then they come back in a wave, and every loser (✕) has to wait again.")
+            text = _("They come back in a wave and collide. Each loser (red arc) waits longer, up to a cap.")
             steps.append(step(text, peak_s + 0.001, side=slower, says=_("More conflicts")))
     return [{"travel_ms": 4000} | one for one in [*steps, step("", end_s)]]
 

@@ -6,7 +6,7 @@ import { drawShape } from "../kit/_cluster/view.js";
 import { axisX, axisY, clamp, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
 
 const FIRST_S = 0.045;  // every client has made its first write by now
-const HOP_S = 0.2;  // how long a client takes to move to its next retry
+const HOP_S = 0.2;  // how long an arc leads from a conflict to the client's next retry
 const IDLE_S = 0.1;  // the shortest gap between writes that counts as idle time
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
 const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
@@ -27,21 +27,21 @@ function pilesOf(side, time, x, floor, pitch) {
     const [last, next] = [lasts[client], times.find((t) => t > time)];
     const pile = order.filter((other) => columns[other] === columns[client]);
     const y = floor - pitch / 2 - 1 - pile.indexOf(client) * Math.min(pitch, (floor - 92) / pile.length);
-    const ahead = last && next ? Math.max(0, 1 - (time - last) / Math.min(HOP_S, next - last)) : 0;
-    const target = x(0) + (columns[client] + 0.5) * pitch;
-    return { x: target + (x(time) - target) * ahead, y: y + (93 - y) * ahead ** 0.5, hue: ahead ? "failed" : next ? 1 : "ok" };
+    return { x: x(0) + (columns[client] + 0.5) * pitch, y, hue: next ? 1 : "ok", lost: last && next && time - last < HOP_S };
   });
 }
 
 // The axis, and the gaps in which the database gets no writes. Explore also shows the load.
-function drawTimeline(g, view, ctx, side, time, floor) {
+function drawTimeline(g, view, ctx, side, time, floor, pitch) {
   const { x, words } = ctx;
   const times = side.writes.flat().sort((a, b) => a - b);
   const gaps = times.map((from, n) => [from, Math.min(time, times[n + 1])]).filter(([from, to]) => to - from > IDLE_S);
   const y = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), floor, 84);
   const bars = side.load.map((n, bin) => `V${round(y(n + 1))}H${round(x(x.domain[1] * (bin + 1) / side.load.length))}`);
+  const columnAt = (t) => x(t) - (x(t) - x(0)) % pitch;
   marks(g, "gaps", gaps, ([from]) => from, (one, [from, to]) => {
-    mark(one, "rect", "gap", { x: x(from), y: floor + 1, width: x(to) - x(from), height: 6, fill: "var(--fl-fill-orange)" });
+    const [start, end] = [columnAt(from) + pitch, to < time ? columnAt(to) : x(to)];
+    mark(one, "rect", "gap", { x: start, y: floor + 1, width: Math.max(0, end - start), height: 6, fill: "var(--fl-fill-orange)" });
     label(one, "word", x(to) - x(from) > widthOf(words.idle, 600, 13) + (ctx.narrow ? 0 : 20) ? words.idle : "", x((from + to) / 2), floor - 10, "fl-node-title fl-backoff-idle");
   });
   mark(g, "path", "load", { d: ctx.simple ? "" : `M${x(0)} ${floor}${bars.join("")}V${floor}`, class: "fl-backoff-band" });
@@ -60,13 +60,15 @@ function showGroup(g, view, ctx, side, i) {
   const [seat, gate] = [130 / Math.max(rows, 5), width * (narrow ? 0.5 : 0.67)];
   const across = Math.min(seat, (gate - 20) / Math.ceil(view.clients / rows));
   const clients = pilesOf(side, time, x, floor, pitch).map((one, n) =>
-    ({ hue: one.hue, at: [blend(gate - (Math.floor(n / rows) + 0.5) * across, one.x), blend(128 + (n % rows - (rows - 1) / 2) * seat, one.y)] }));
+    ({ lost: one.lost, hue: one.lost && !spread ? "failed" : one.hue, at: [blend(gate - (Math.floor(n / rows) + 0.5) * across, one.x), blend(128 + (n % rows - (rows - 1) / 2) * seat, one.y)] }));
   const placesOf = (hue) => clients.filter((one) => one.hue === hue).map((one) => one.at);
   const [size, done] = [blend(across * 0.36, pitch * 0.44), placesOf("ok").length];
   const database = { x: blend(width * 0.81, x(Math.min(time, side.finish_s))), y: blend(128, 71), r: blend(narrow ? 30 : 44, 13) };
   mark(g, "rect", "card", { width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
-  const idle = drawTimeline(mark(g, "g", "timeline", { display: spread ? null : "none" }), view, ctx, side, time, floor);
+  const idle = drawTimeline(mark(g, "g", "timeline", { display: spread ? null : "none" }), view, ctx, side, time, floor, pitch);
   mark(g, "path", "arrow", { d: spread ? "" : `M${gate + 12} 120H${database.x - database.r - 28}v-10l18 18l-18 18v-10H${gate + 12}z`, class: "fl-backoff-band" });
+  const arcs = clients.filter((one) => one.lost && spread === 1 && !(step?.key && ctx.arrived)).map(({ at }) => `M${database.x} 87Q${at[0]} 87 ${at}`);
+  mark(g, "path", "arcs", { d: arcs.join(""), fill: "none", stroke: "var(--fl-failed-text)", opacity: 0.6 });
   mark(g, "path", "waiting", { d: shapes("dot", placesOf(1), size), fill: "var(--fl-accent-text)" });
   mark(g, "path", "done", { d: shapes("box", placesOf("ok"), size * 0.92), fill: "var(--fl-ok)" });
   mark(g, "path", "losers", { d: shapes("cross", placesOf("failed"), size * 0.7), stroke: "var(--fl-failed-text)", "stroke-width": 2, "stroke-linecap": "round" });
@@ -81,8 +83,9 @@ function showGroup(g, view, ctx, side, i) {
   label(g, "rule", timed ? rule : calls, 16, 45, summed ? "fl-big fl-backoff-idle" : "fl-node-title fl-soft", "start");
   const finished = done === view.clients;
   label(g, "count", finished ? ctx.say(words.seconds, { n: ctx.number(side.finish_s, 1) }) : `${done}`, width - 16, 30, finished && side.finish_s > view.sides[1 - i].finish_s ? "fl-huge" : "fl-huge fl-good", "end");
-  label(g, "unit", finished ? words.done : `■ ${words.won}`, width - 16, 48, `fl-node-title ${finished ? "fl-soft" : "fl-good"}`, "end");
+  label(g, "unit", finished ? words.done : `■ ${ctx.say(words.won, { n: view.clients })}`, width - 16, 48, `fl-node-title ${finished ? "fl-soft" : "fl-good"}`, "end");
   const left = database.x > width / 2;
+  label(g, "now", spread === 1 && !finished && database.x > 72 && database.x < width - 72 ? words.now : "", database.x + (left ? 18 : -18), 76, "fl-node-title fl-soft", left ? "start" : "end");
   callout(ctx, g, "callout", ctx.arrived && step?.side === i && step.says, { x: database.x + (left ? -16 : 16), y: database.y, side: left ? "left" : "right" });
 }
 
@@ -133,8 +136,7 @@ function drawCost(view, ctx, { key, of, domain, left, right, down }) {
     mark(one, "path", "line", { d: line(values.map((v, i) => [x(contenders[i]), y(v)])), class: `fl-backoff-curve ${look}`, "stroke-dasharray": DASHES[Object.keys(costs).indexOf(name)] });
     mark(one, "text", "name", { x: right + 6, y: round(last), class: look }, word);
   });
-  const now = round(x(Math.min(view.clients, contenders.at(-1))));
-  mark(g, "path", "now", { d: `M${now} ${top}V${bottom}`, class: "fl-backoff-most" });
+  mark(g, "path", "now", { d: `M${round(x(Math.min(view.clients, contenders.at(-1))))} ${top}V${bottom}`, class: "fl-backoff-most" });
 }
 
 const curves = {

@@ -56,11 +56,10 @@ function drawKey(svg, ctx) {
 function drawTrouble(view, ctx) {
   const { svg, words, width, params, x } = ctx;
   const y = queuesTop(ctx) - 15;
-  const [kind] = view.trouble;
   const calm = params.trouble === "none";
   const [from, to] = [x(params.from_s), x(Math.min(x.domain[1], params.from_s + params.lasts_s))];
   mark(svg, "text", "open", { x: 6, y: y - 17, class: "fl-soft" }, ctx.narrow ? ctx.say(words.open, { n: "" }).replace(":", "").trim() : "");
-  mark(svg, "text", "trouble", { x: 6, y: y + (ctx.narrow ? -34 : 4), class: calm ? "fl-soft" : "fl-strong" }, words.troubles[kind]);
+  mark(svg, "text", "trouble", { x: 6, y: y + (ctx.narrow ? -34 : 4), class: calm ? "fl-soft" : "fl-strong" }, words.troubles[view.trouble[0]]);
   const band = mark(svg, "g", "trouble-band", { display: calm ? "none" : null });
   mark(band, "rect", "lane", { x: round(from), y: y - 8, width: round(to - from), height: 16, fill: hatch(ctx, "trouble"), class: "fl-balancing-trouble" });
   draggableStretch(ctx, "trouble-ends", {
@@ -76,8 +75,7 @@ function drawQueues(view, ctx) {
   const top = queuesTop(ctx);
   const [start, end] = x.range;
   const wide = (end - start) / view.workers[0].open.length;
-  const answer = mark(svg, "g", "queues", { class: "fl-answer" });
-  marks(answer, "rows", view.workers, ({ name }) => name, (g, { open, failed, got }, i) => {
+  marks(mark(svg, "g", "queues", { class: "fl-answer" }), "rows", view.workers, ({ name }) => name, (g, { open, failed, got }, i) => {
     const y = top + i * QUEUE_STEP;
     const cells = ["", ...LEVELS.map(() => "")];
     let from = 0;
@@ -145,7 +143,7 @@ function showWorker(g, view, ctx, { name, open, arrivals }, i, { time, y, counti
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
   const dots = Array.from({ length: count > 3 ? 0 : count }, (_dot, n) => [x + (n - (count - 1) / 2) * radius * 0.46, y + radius * 0.36]);
   mark(g, "path", "wire", { d: `M${along(0)}Q${x} ${(2 * BALANCER_Y + y) / 3} ${along(1)}`, "stroke-width": Math.max(2, height / 14), class: `fl-balancing-flow fl-hue-${hue}` });
-  mark(g, "path", "requests", { d: shapes("dot", shares.map(along), radius * 0.2), class: "fl-balancing-solid fl-hue-1" });
+  mark(g, "path", "requests", { d: shapes("dot", shares.slice(0, failing && ctx.step && ctx.arrived ? 1 : undefined).map(along), radius * 0.2), class: "fl-balancing-solid fl-hue-1" });
   const [tail, head] = [0.3, 0.45].map((share) => along(share + 0.3 * (time % 1))).map(([px, py]) => ({ x: px + 9, y: py + 9 }));
   const angle = Math.atan2(head.y - tail.y, head.x - tail.x) * 180 / Math.PI;
   drawMessage(mark(g, "g", "error", { display: !failing && "none" }), { start: tail, head, angle, share: 1, hue });

@@ -356,7 +356,7 @@ class BreakerPanel(Panel):
             "totals": {"s": _("{n} succeeded"), "f": _("{n} failed"), "c": "{n} × 404", "r": _("{n} rejected")},
             "results": {
                 "opens": _("Breaker trips"),
-                "serves": _("succeeded ({failed} failed)"),
+                "serves": _("succeeded ({failed} failed, {rejected} rejected)"),
                 "reach": _("reached the service"),
             },
             "reached": _("{n} of {all}"),
@@ -364,7 +364,7 @@ class BreakerPanel(Panel):
             "during": _("Calls during the outage"),
             "up": _("Healthy"),
             "error_rate": _("{share}% error rate"),
-            "lost": _("Rejected though healthy"),
+            "lost": _("Healthy, but still cut off"),
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),
@@ -499,7 +499,7 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s
     closes = _("As soon as a probe (◆) succeeds, {name} closes.")
     stories = {
         model.THRESHOLD_REACHED: (opens, _("Too many failures")),
-        model.RECOVERY_ELAPSED: (probes, _("One call is the probe")),
+        model.RECOVERY_ELAPSED: (probes, _("Lets one probe through")),
         model.PROBE_FAILED: (_("The service returns an error, so {name} opens again."), _("The probe failed")),
         model.PROBE_SUCCEEDED: (closes, _("Calls flow again")),
     }
@@ -513,7 +513,7 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s
             caption, says = stories.pop(EVENT_OF.get((before[2], state), ""), ("", ""))
             name = _("the breaker") if other == "none" else lane["name"]
             if caption == opens and any(at_s == start_s for at_s, _to, _state in lanes[1 - index]["ribbon"]):
-                name = _("each breaker")
+                name, says = _("each breaker"), ""
             text = caption.format(name=name, t=text_number(start_s, 1), state=_(STATE_WORDS[state]))
             later_s = min(start_s + 12.3, (start_s + end_s) / 2)
             key = caption == (closes if other == "numbers" else opens)

@@ -5,7 +5,7 @@ import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, clamp, draggableStretch, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 const GAP_PX = 10;
-const SIGNS = { s: "✓", f: "✕", c: "✕", r: "" };
+const SIGNS = { s: "✓:", f: "✕:", c: "✕:", r: "" };
 const GLYPHS = { call: "m-1 -3l3 3l-3 3", s: "m-3.5 0l2.5 3l4.5 -6", f: "m-3 -3l6 6m0 -6l-6 6", r: "m-3.5 0h7" };
 const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -28 }, HALF_OPEN: { column: 1, hue: 3, angle: -12 } };
 
@@ -75,7 +75,8 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   // Calls go out on the upper wire. Replies return on the lower one, through the breaker's counter.
   const dots = places.flatMap((n) => [["call", (moved - n - 1) * pitch - 63, -4], [lane.outcomes[last - n], -64 - (n + moved) * pitch, 24]]);
   const away = 64 + (reach - 100) * (1 - Math.abs(2 * moved - 1));
-  if (state === "CLOSED") dots.push(moved < 0.5 || !ctx.revealed ? ["call", away, -4] : [lane.outcomes[last + 1], away, 24]);
+  if (state === "CLOSED" && !ctx.params.failing && !isDown(view, time)) dots.push(...places.flatMap((n) => [["call", 64 + (n + moved) * pitch, -4], ["s", 64 + (n + 1 - moved) * pitch, 24]]));
+  else if (state === "CLOSED") dots.push(moved < 0.5 || !ctx.revealed ? ["call", away, -4] : [lane.outcomes[last + 1], away, 24]);
   for (const look of ["call", ..."sfcr"]) {
     const points = dots.filter(([kind]) => kind === look).map(([, x, y]) => [x, y]);
     mark(g, "path", look, { d: shapes("dot", points, Math.min(8.5, pitch * 0.45)), class: `fl-breaker-${look}` });
@@ -113,9 +114,7 @@ function showScene(g, view, ctx, lane, time) {
   const lines = result ? [result, ctx.say(words.results[ctx.asked()], lane.counts)] : [ctx.say(words.breaker, { state }), status];
   centered(g, "state", lines[0], middle, height - (compact ? 29 : 40), result ? "fl-huge" : "fl-big");
   centered(g, "status", lines[1], middle, height - (compact ? 10 : 18), "fl-soft fl-breaker-note");
-  const probing = width > 700 && segmentAt(lane, time)[2] === "HALF_OPEN";
-  const tip = probing ? { x: middle + reach / 2 + 11 * zoom, y: y - 18 * zoom } : { x: middle, y: y - 44 * zoom - 2 };
-  callout(ctx, g, "callout", ctx.arrived && view.lanes[step?.lane] === lane && step.says, { ...tip, width });
+  callout(ctx, g, "callout", ctx.arrived && view.lanes[step?.lane] === lane && step.says, { x: middle, y: y - 44 * zoom - 2, width });
 }
 
 function showMachine(card, view, ctx, lane, time) {
@@ -194,7 +193,7 @@ function showHistory(view, ctx, time) {
   // A frame marks the needless rejections, and at the end, the calls that the question is about.
   const asked = ctx.step?.final && ctx.arrived && from < to && ctx.asked() === "reach";
   const span = asked ? { from, to } : ctx.simple && blocksOf(view, ctx, lanes.at(-1), time).find((block) => block.needless);
-  marks(svg, "result", span ? [asked ? words.during : `${lanes.length > 1 ? "B: " : ""}${words.lost}`] : [], () => "span", (g, text) => {
+  marks(svg, "result", span ? [asked ? words.during : `${words.lost}${lanes.length > 1 ? " (B)" : ""}`] : [], () => "span", (g, text) => {
     const half = widthOf(text, 600, 13) / 2;
     mark(g, "rect", "frame", { x: x(span.from), y: top + lanes.length * row, width: x(span.to) - x(span.from), height, rx: 5, class: "fl-breaker-edge", "data-taken": true });
     mark(g, "path", "bracket", { d: `M${x(span.from)} ${top - 3}v-6H${x(span.to)}v6`, class: "fl-breaker-edge", "data-taken": true });

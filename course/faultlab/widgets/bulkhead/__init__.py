@@ -429,8 +429,7 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
     """From the start of the fault to its worst moment."""
     end_s = rest_s(params)
     shown, start_s = lanes[-1], params["hang_start_s"]
-    text = _("Each request holds a thread (a square) until it finishes.")
-    steps = [step(text, min(5, end_s / 2))]
+    steps = [step(_("Each request holds a thread (a square) until it finishes."), min(5, end_s / 2))]
     if params["hang_s"]:
         text = _("The reporting database hangs, so reports stop releasing their threads.")
         at_s = min(start_s + 1, end_s)
@@ -452,7 +451,8 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
     after_s = (shown["first_lost_s"] or 0) - start_s
     says = _("First API error at {n} s", n=number(after_s, 1)) if params["hang_s"] and after_s > 0 else ""
     if says and steps[-1]["at"] < (failed_s := start_s + after_s + STEP_S) < end_s:
-        steps.append(step(_("Stuck reports crowd out API requests."), failed_s, lane=shown["key"], says=says))
+        text = _("Stuck reports crowd out the API. Even a request that gets into the queue can time out.")
+        steps.append(step(text, failed_s, lane=shown["key"], says=_("Held by reports")))
     threads, rate = shown["pools"][0]["threads"], params["reports_rate"]
     if says and abs(threads / rate - after_s) < 1:
         says = _("{n} threads ÷ {rate}/s ≈ {time} s", n=threads, rate=number(rate, 1), time=number(threads / rate))

@@ -106,7 +106,7 @@ def _steps(bars: Sequence[Bar], dies_s: float) -> list[Json]:
     text = _("Reduce can't start until {worker} finishes the last map task, at {n} s.", worker=name, n=in_s(reduce_s))
     says = _("Everyone waits for {name}", name=name) if previous.end_s < last.end_s else ""
     # Just before the phase ends, so that its last task is still unfinished.
-    steps.append(step(text, reduce_s - 0.01, key=True, says=says, worker=last.worker))
+    steps.append(step(text, reduce_s - 0.6, key=True, says=says, worker=last.worker))
     final = max(bars, key=lambda bar: bar.end_s)
     if says and final.worker == last.worker and final.end_s - final.begin_s > 2 * TASK_S:
         text = _("{name} also takes a reduce task, and the job can't end without it.", name=name)

@@ -51,7 +51,8 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], 
   const texts = status ? [`${names[0]} ${status}`, status, seen === "done" ? "↻" : "✗"] : names;
   // Ordinary tasks are pale, so that the long and the repeated ones stand out.
   const routine = ctx.simple && !status && end - begin < 4;
-  const name = texts.find((text) => !(routine && begin) && (status || end < time + 0.02) && widthOf(text, 600, 13) + 8 <= to - from) ?? "";
+  const name = texts.find((text) => !(routine && begin) && (status || end < time + 1) && widthOf(text, 600, 13) + 8 <= to - from) ?? "";
+  mark(g, "rect", "rest", { x: from + 2, y: y + 1, width: ctx.revealed && time < end && !routine ? Math.max(0, x(end) - from - 4) : 0, height: bar - 2, rx: 6, fill: "none", stroke: "var(--fl-text-2)", "stroke-dasharray": "4 3" });
   mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: bar, rx: 6, opacity: routine ? 0.35 : 1, class: `fl-map_reduce-task fl-hue-${{ done: HUES[kind], beaten: 0 }[seen] ?? "failed"}` });
   centered(g, "name", name, (from + to) / 2, y + bar / 2 + 4, `fl-node-title ${routine ? "" : "fl-map_reduce-on"}`);
 }
@@ -93,10 +94,10 @@ export const picture = {
       mark(g, "rect", "bar", { x: x(0), y, width: x(end) - x(0), height: 10, rx: 5, class: `fl-map_reduce-task fl-hue-${i ? (late ? "failed" : 0) : "ok"}` });
       mark(g, "text", "name", { x: x(0), y: y - 8, class: `${key === "actual" ? "fl-huge" : "fl-big"} ${late ? "fl-wrong" : ""}` }, ctx.say(words[key], { n: ctx.number(end, 1) }));
     });
-    mark(svg, "path", "barrier", { d: time < view.reduce_s - 0.02 ? "" : `M${round(x(view.reduce_s))} ${ROWS.top - 3}V${BOTTOM + 4}`, class: "fl-map_reduce-barrier" });
+    mark(svg, "path", "barrier", { d: time < view.reduce_s - 1 ? "" : `M${round(x(view.reduce_s))} ${ROWS.top - 3}V${BOTTOM + 4}`, class: "fl-map_reduce-barrier" });
     drawDeath(view, ctx, places);
     const { says, worker } = ctx.step ?? {};
-    const tip = { x: x(time) + 4, y: places.topOf(worker) + places.bar / 2, side: "right", width: ctx.width - x(time) - 16 };
+    const tip = { x: x(ctx.step?.key ? view.reduce_s : time) + 4, y: places.topOf(worker) + places.bar / 2, side: "right", width: ctx.width - x(time) - 20 };
     callout(ctx, svg, "callout", ctx.arrived && tip.width > 70 && says, tip);
   },
 };

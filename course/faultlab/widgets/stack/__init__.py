@@ -525,7 +525,7 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
             text = _("After {s} s, a client gives up (✕), but its request stays in the queue.", s=timeout)
             steps.append(step(text, start + 3))
     shown = min(end, start + 20)
-    if retries := b["retry_rate"][shown]:
+    if retries := b["retry_rate"][shown] and b["retries"][shown - 1]:
         text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
         if params["jitter_b"]:
             text = _("Jitter changes when B retries, but each request still gets as many attempts.")
@@ -533,7 +533,9 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
     if (later := end + 12) < DURATION_S:
         says = [_("Replies too late") if lane["queued"][later - 1].startswith("x") else "" for lane in lanes]
         text = _("After the fault, B's queue is short enough to beat the timeout.")
-        if says[1]:
+        if all(says):
+            text = _("Both services are back at full speed, but they're answering clients that already gave up.")
+        elif says[1]:
             text = _("B's service is back at full speed, but it's answering clients that already gave up.")
         steps.append(step(text, later, key=True, says=says))
     verdicts = [_("Still failing") if lane["facts"]["back_s"] is None else _("Recovered") for lane in lanes]

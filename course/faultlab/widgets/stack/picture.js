@@ -72,7 +72,7 @@ function drawBreakers(g, view, ctx, lane, top) {
 
 // New requests take the upper lane. Failed ones loop back to the clients, and return in the lower lane as retries.
 function drawTraffic(g, ctx, lane, seconds, { left, gate, half, size }) {
-  const [first, retries] = [Math.round(mean(lane.first, Math.max(0, seconds - 5), seconds)), lane.retry_rate[seconds]];
+  const [first, retries] = [lane.first[seconds - 1], lane.retry_rate[seconds]];
   const shares = (count) => Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1) / count).filter((share) => share <= 1);
   const row = (rate, y) => shares(Math.min(6, rate / DOT_RATE)).map((share) => [left + size + share * (gate - left - 4 * size), y]);
   const pipe = (y, r) => `M${left} ${y - r}H${gate - 12}l9 ${r}l-9 ${r}H${left}z`;
@@ -85,9 +85,9 @@ function drawTraffic(g, ctx, lane, seconds, { left, gate, half, size }) {
   const rows = retries > 15 ? [-0.15, 0.3, 0.75] : [0.3];
   const total = ctx.step?.final && ctx.arrived && ctx.say(ctx.words.total, { n: ctx.number(lane.retries.reduce((sum, n) => sum + n)) });
   mark(again, "path", "pipe", { d: pipe(0.3 * half, rows.length * half * 0.235), class: "fl-stack-pipe" });
-  mark(again, "path", "retries", { d: shapes("diamond", rows.flatMap((y) => row(retries / rows.length, y * half)), size * 1.15), class: "fl-stack-request" });
+  mark(again, "path", "retries", { d: shapes("diamond", rows.flatMap((y) => row(lane.retries[seconds - 1] / rows.length, y * half)), size * 1.15), class: "fl-stack-request" });
   mark(again, "path", "loop", { d: `M${gate + 20} ${half + 6}q0 11 -11 11H${clients + 12}q-12 0 -12 -12V${left * 0.34}m-6 7l6 -7l6 7`, class: "fl-stack-loop" });
-  label(again, "rate", total || ctx.say(ctx.words.retries, { n: retries }), ctx.narrow ? 14 : left, half + 35, "fl-stack-label fl-stack-tinted", "start");
+  label(again, "rate", total || ctx.say(ctx.words.retries, { n: lane.retries[seconds - 1] }), ctx.narrow ? 14 : left, half + 35, "fl-stack-label fl-stack-tinted", "start");
 }
 
 // One request's attempts, as far apart as the pauses between them.

@@ -220,8 +220,8 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     taken = _("Worker {name} takes task {n} and acks it immediately.", name=WORKERS[own.worker], n=own.task + 1)
     deleted = _("The queue deletes task {n}, though its email hasn't been sent yet.", n=own.task + 1)
     steps = [
-        step(taken, own.begin_s + _ACK_IN_FLIGHT_S, worker=own.worker, travel_ms=5000),
-        step(deleted, own.begin_s + 0.7, worker=own.worker, says=_("Deleted"), column=own.task),
+        step(taken, own.begin_s + _ACK_IN_FLIGHT_S, travel_ms=5000),
+        step(deleted, own.begin_s + 0.7, says=_("Deleted"), column=own.task),
     ]
     if work.late:
         text = _("The queue keeps each task until a worker finishes it and sends an ack.")
@@ -238,7 +238,7 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     for i, (one, at_s, text, says, row) in enumerate(notable):
         caption = text.format(name=WORKERS[one.worker], n=one.task + 1)
         column = one.worker if row == "workers" else one.task
-        steps.append(step(caption, at_s, key=i == 0, says=says, row=row, column=column, worker=one.worker))
+        steps.append(step(caption, at_s, key=i == 0, says=says, row=row, column=column))
     task = next(iter(found.lost), notable[0][0].task if notable else 0)
     count = found.effects[task]
     says = _("Emails received: {n}", n=count) if count else _("Never sent")

@@ -48,27 +48,24 @@ function drawWorker(g, ctx, name, i, time) {
   const { params, view, narrow } = ctx;
   const [place, radius] = [placeOf(ctx, "workers", i), narrow ? 29 : 39];
   const own = view.attempts.filter((one) => one[1] === i && one[2] < time).sort((a, b) => a[2] - b[2]);
-  // The result recalls the crash that lost an email.
-  const culprit = ctx.step?.final && ctx.arrived ? own.find((one) => !view.mails[one[0]].length) : null;
   const down = i === MORTAL && time > 0 && time >= params.dies_s && time < params.dies_s + params.away_s;
-  const [task = i, , begin = 0, end = 0, kind] = culprit ?? own.at(-1) ?? [];
+  const [task = i, , begin = 0, end = 0, kind] = own.at(-1) ?? [];
   const [slot, inbox] = [placeOf(ctx, "queue", task), placeOf(ctx, "inboxes", task)];
-  const [busy, lost] = [time < end, (down || culprit) && kind === "died"];
+  const [busy, lost] = [time < end, down && kind === "died"];
   const [edge, y] = [3 * cellOf(ctx) + 12, place[1]];
   const [queue, port] = [[edge, y - 32], [place[0] - radius - 10, y - 32]];
-  const aside = ctx.arrived && ![undefined, i].includes(ctx.step?.worker);
   const node = mark(g, "g", "node", { transform: `translate(${place})` });
   const arrow = (from, to) => ({ start: { x: from, y }, head: { x: to, y }, angle: 0, share: 1, hue: 0, dim: true });
   drawMessage(mark(g, "g", "in"), arrow(edge, port[0]));
   drawMessage(mark(g, "g", "out"), { ...arrow(ctx.width - port[0], ctx.width - edge - 4), ...(lost && { lost, head: { x: ctx.width - (edge + port[0]) / 2, y }, hue: "failed", dim: false }) });
-  drawShape(node, { hue: 1, down: down || culprit }, radius);
-  mark(node, "circle", "progress", { r: radius + 4, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: (!busy || aside) && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
+  drawShape(node, { hue: 1, down }, radius);
+  mark(node, "circle", "progress", { r: radius + 4, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
   label(node, "name", name, [0, busy || lost ? -0.6 * radius : 4], busy || lost ? "fl-big" : "fl-huge");
   const [taken, sent] = [(time - begin) / TRAVEL_S, kind === "died" ? 0 : 1 - (end - time) / TRAVEL_S];
   const held = between(between(slot, [place[0], y + 7], taken), inbox, sent);
   drawEnvelope(mark(g, "g", "held", { display: !busy && !lost && "none" }), ctx, "task", held, lost ? "lost" : 1, task + 1);
   const acked = params.acknowledged === "early" ? taken - 1 : sent / (kind === "unheard" ? 2 : 1);
-  const ack = mark(g, "g", "ack", { transform: `translate(${between(port, queue, acked)})`, display: (acked <= 0 || acked >= 1 || down || aside || !busy) && "none", class: `fl-task_queue-envelope fl-hue-${kind === "unheard" ? "failed" : 2}` });
+  const ack = mark(g, "g", "ack", { transform: `translate(${between(port, queue, acked)})`, display: (acked <= 0 || acked >= 1 || down || !busy) && "none", class: `fl-task_queue-envelope fl-hue-${kind === "unheard" ? "failed" : 2}` });
   mark(ack, "rect", "pill", { x: -27, y: -12, width: 54, height: 24, rx: 12 });
   label(ack, "text", kind === "unheard" ? "✕ ack" : "← ack", [0, 0], "fl-big");
 }

@@ -546,8 +546,8 @@ def _usual_presets() -> list[dict[str, Any]]:
     mended: dict[str, Any] = {"socket_s": 15, "database_s": 10}
     everywhere = mended | {"retrier": ALL, "attempts": 3}
     three = _(
-        "Every database query hangs, and the application makes up to three attempts. How long does the database "
-        "keep working after the request has been abandoned?"
+        "Every database query hangs, and the application makes up to three attempts, with 1 s pauses. How long does "
+        "the database keep working after the request has been abandoned?"
     )
     thrice = _(
         "Every database query hangs. The load balancer, application, and driver each make up to three "

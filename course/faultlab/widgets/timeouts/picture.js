@@ -107,8 +107,7 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     if (heard < to) bars.push(box(heard, "orphan"));
     const text = [label, label === ctx.words.waiting ? "" : `${tries}`].find((one) => widthOf(one, 600, 13) + 12 < to - from);
     if (tall > 14 && text) labels.push([text, from + 7, y + tall / 2 + 4]);
-    if (ctx.simple || height < TREE.marked) return;
-    if (x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
+    if (!ctx.simple && height >= TREE.marked && x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
   });
   marks(parent, "bars", bars, (_bar, i) => i, (g, box) => mark(g, "rect", "box", { ...box, rx: 4 }));
   marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y, class: "fl-node-title fl-timeouts-on" }, text));
@@ -179,7 +178,8 @@ function drawLayer(g, ctx, { x, right, bar, barOf }, level, depth, until) {
   const name = fitting(level.name, 120, 600);
   mark(g, "text", "name", { x: narrow ? x(0) : 54, y: narrow ? barOf(depth) - 7 : y - 3, class: narrow ? "fl-node-title" : "fl-big" }, name);
   mark(g, "text", "limit", { x: narrow ? x(0) + widthOf(name, 600, 13) + 8 : 54, y: narrow ? barOf(depth) - 7 : y + 15, class: "fl-node-title fl-soft fl-halo" }, given);
-  mark(g, "rect", "allowed", { x: x(start) + 1, y: barOf(depth) + 1, width: until < end ? Math.max(0, limit - x(start) - 1) : 0, height: bar - 2, rx: 4, class: "fl-timeouts-allowed" });
+  const edge = x(start + level.timeout_s) > right ? "m" : "l";  // left open if the limit is beyond the axis
+  mark(g, "path", "allowed", { d: until < end ? `M${x(start) + 3} ${barOf(depth) + 1}H${limit}${edge}0 ${bar - 2}H${x(start) + 3}` : "", class: "fl-timeouts-allowed" });
   const fired = spans.filter((span) => span[3] <= until && span[4] === "t").map((span) => [Math.min(right, x(span[3])), y]);
   mark(g, "path", "badges", { d: shapes("dot", fired, narrow ? 8 : 11), class: "fl-card" });
   mark(g, "path", "fired", { d: shapes("cross", fired, narrow ? 3 : 4), class: "fl-node-cross" });
