@@ -50,7 +50,7 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
     panel = paxos('preset="adopted", reveal=True')
     seq = panel.get_attribute("data-seq")
     seek(panel, 0.015)
-    assert panel.locator(".fl-px-promise").all_text_contents() == ["#1"] * 3 and not filled_slots(panel)
+    assert panel.locator(".fl-px-promise").all_text_contents() == ["≥ #1"] * 3 and not filled_slots(panel)
     seek(panel, 0.035)
     assert filled_slots(panel) == ["x", "x"], "the accept message to a3 is lost"
     assert panel.get_attribute("data-seq") == seq

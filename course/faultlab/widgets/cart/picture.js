@@ -71,13 +71,13 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
   mark(g, "rect", "case", { width, height, rx, ry, class: "fl-cart-case" });
   mark(g, "path", "trim", { d: trim, class: "fl-cart-case" });
   centered("name", cart.title, 32 + 1.3 * inset, "fl-big fl-cart-name");
-  centered("stamp", cart.stamp && !cart.says ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", height - 14 - inset, inset ? "fl-big fl-cart-name" : "fl-cart-name");
+  centered("stamp", cart.stamp ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", height - 14 - inset, inset ? "fl-big fl-cart-name" : "fl-cart-name");
   const unsent = cart.unsent.join(", ");
   const status = unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : (!cart.stamp && unsent) || "";
   clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: 50 + 1.5 * inset, width: width - 30, count: 1, className: "fl-cart-label fl-cart-name" });
   const rows = cart.rows.filter(({ item }) => !ctx.simple || view.steps.some((step) => step.item === item));
   const top = (isDevice && !status && !inset ? 42 : 56) + 1.5 * inset;
-  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 50 : 30)) / rows.length;
+  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 50 : 30) - (cart.stamp && !isDevice ? 18 : 0)) / rows.length;
   let tip;
   marks(g, "rows", rows, ({ item }) => `${item} ${ctx.simple}`, (one, row, i) => {
     const editable = isDevice && !ctx.simple;
@@ -86,7 +86,7 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
     const choose = () => { ctx.chosen = { at: cart.name, item: row.item }; ctx.redraw(); };
     if (editable) makePressable(one, "fl-press fl-cart-row", `${cart.title}: ${row.title} ${row.quantity}`, choose, { pressed: chosen(view, ctx).row === row });
   });
-  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - (inset && rows.length === 1 ? 66 : 52), side: "below", tone: "failed" });
+  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - (cart.stamp || (inset && rows.length === 1) ? 70 : 52), side: "below", tone: "failed" });
   drawQuestion(g, cart, { view, ctx, y: height - 38 - inset, width });
 }
 

@@ -296,7 +296,7 @@ class CartMergePanel(StepsPanel):
             "controls": [slider("skew", _("EU-West clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s"))],
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _("When the partition heals, we merge three ways: last writer wins, union, and OR-Set."),
+            "reading": _("When the partition heals, we compare three ways to merge the two carts."),
         }
 
     @staticmethod

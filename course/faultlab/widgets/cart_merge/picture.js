@@ -58,6 +58,7 @@ function drawVersions(view, ctx, y) {
 // ---- the carts
 
 const askedMerge = (ctx) => ({ union: "union", twice: "union", or_set: "or_set" })[ctx.asked()] ?? "lww";
+const askedFirst = (ctx) => (a, b) => (b.merge === askedMerge(ctx)) - (a.merge === askedMerge(ctx));
 const sceneHeight = (ctx) => (ctx.narrow ? 430 : 310 + 24 * ctx.simple);
 
 function notesOf(width, view, ctx) {
@@ -116,7 +117,7 @@ function drawRegion(g, { name, title, clock }, box, merge, ctx) {
 function drawStrategy(g, { merge, title, slots, lines: [verdict] }, box, ctx) {
   const footer = ctx.revealed && verdict.kind !== "why" ? `${SIGNS[verdict.kind]} ${verdict.text.replace(/\.$/, "")}` : "";
   const look = { good: "fl-good", lost: "fl-wrong", back: "fl-wrong" }[verdict.kind];
-  mark(g, "rect", "card", { width: box.width, height: box.height, rx: 12, class: "fl-card fl-cm-card", "data-focused": ctx.step?.final && merge === askedMerge(ctx) });
+  mark(g, "rect", "card", { width: box.width, height: box.height, rx: 12, class: "fl-card fl-cm-card" });
   drawLabeledCart(g, { title, note: ctx.words[merge], slots: ctx.revealed ? slots : [], footer, look, removals: merge === "or_set" && ctx.simple ? ctx.view.picture.apart : [] }, box, ctx);
 }
 
@@ -136,8 +137,7 @@ function layoutOf(count, ctx) {
 export const picture = {
   actions,
   height: (width, view, ctx) => sceneHeight(ctx) + (ctx.simple ? 0 : (ctx.narrow ? 68 : 42) + 16 * notesOf(width, view, ctx).length),
-  // The strategy in question goes first.
-  prepare: (view, ctx) => view.guide.sort((a, b) => (b.merge === askedMerge(ctx)) - (a.merge === askedMerge(ctx))),
+  prepare: (view, ctx) => view.guide.sort(askedFirst(ctx)),
 
   draw(view, ctx) {
     const { svg, width, step, narrow } = ctx;
@@ -148,7 +148,7 @@ export const picture = {
     marks(svg, "regions", regions, (_box, i) => i, (g, box, i) => drawRegion(g, view.regions[i], box, merge, ctx));
     mark(svg, "path", "barrier", { d: cut ? zigzag(regions[1].y ? [130, width].map((x) => ({ x, y: ctx.height / 2 })) : [0.2, 0.9].map((share) => ({ x: width / 2, y: share * regions[0].height }))) : "", class: "fl-barrier" });
     mark(svg, "text", "link", { x: narrow ? 62 : width / 2, y: narrow ? ctx.height / 2 + 4 : 44, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && ctx.simple ? ctx.words.no_link : "");
-    marks(svg, "cards", cards, (one) => one.merge, (g, card, i) => drawStrategy(g, card, merges[i], ctx));
+    marks(svg, "cards", ctx.simple ? cards.toSorted(askedFirst(ctx)) : cards, (one) => one.merge, (g, card, i) => drawStrategy(g, card, merges[i], ctx));
     marks(svg, "inputs", merge ? view.regions : [], ({ name }) => name, (g, { name }, i) => {
       const place = narrow ? `translate(${regions[i].x + regions[i].width / 2} 168) rotate(90) scale(0.5)` : `translate(${merges[0].x + i * merges[0].width + (2 * i - 1) * 24} 160) rotate(${180 * i})`;
       const discarded = merge === "lww" && (view.picture.after[0]?.winner ?? name) !== name;

@@ -62,8 +62,8 @@ PROMISES = {
 }
 # The chapter doesn't define all of these models, so the picture does.
 _DEFINITIONS = {
-    "linearizable": N_("The order must follow real time"),
-    "sequential": N_("Any order that keeps each client's sequence"),
+    "linearizable": N_("One order for all, following real time"),
+    "sequential": N_("One order for all, keeping each client's own"),
     "causal memory": N_("One causal order for each client"),
     "causal convergence": N_("All clients resolve conflicts alike"),
     "causal": N_("Each read respects its causal past"),
@@ -159,7 +159,7 @@ def _verdict_text(editor: Editor, model: str) -> str:
 
 def _check_text(editor: Editor, model: str) -> str:
     if model == "sequential" and editor.verdicts[model].ok:
-        return _("Sequential consistency may reorder different clients' operations so every read fits.")
+        return _("Replicas can lag, so this model ignores real time. In this order, every read fits.")
     if model == "linearizable":
         return _("Under linearizability, an operation that has finished comes before any that starts later.")
     return _verdict_text(editor, model)
@@ -208,7 +208,7 @@ class HistoryPanel(Panel):
             "parts": {"sessions": self._sessions()},
             "words": self._words(),
             "views": {"run": _("History")},
-            "reading": _("The requests happen from left to right."),
+            "reading": _("A model needs an order that explains every read."),
         }
 
     def _sessions(self) -> dict[str, Any]:
@@ -227,6 +227,7 @@ class HistoryPanel(Panel):
                 "broken": _("{name} is violated"),
                 "signs": self._words()["signs"][3:],
             },
+            reading=_("The requests happen from left to right."),
             plain=True,
         )  # fmt: skip
 

@@ -2,7 +2,7 @@
 // people, and below stand the four promises to one of them.
 
 import { drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
 const REASON_Y = 204;
@@ -158,7 +158,7 @@ function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
     mark(row, "text", "name", { y: 65, class: "fl-big" }, ctx.say(words.replica, { name: i + 1 }));
   });
   const broken = step.final && Object.keys(models).find((name) => models[name].status === "violated");
-  mark(g, "text", "verdict", { x: width / 2, y: y + 96, class: "fl-huge fl-wrong" }, broken ? (ctx.narrow ? `${SIGN.violated} ${words.names[broken]}` : ctx.say(words.broken, { name: words.names[broken] })) : "");
+  mark(g, "text", "verdict", { x: width / 2, y: y + 96, class: `${ctx.narrow ? "fl-big" : "fl-huge"} fl-wrong` }, broken ? ctx.say(words.broken, { name: words.names[broken] }) : "");
 }
 
 // The last step shows the first write together with the read that missed it.
@@ -255,8 +255,7 @@ function drawRequest(g, { client, kind, key, value, text }, ctx, { width, height
   const looks = width > 125 && height > 60 ? ["fl-big", "fl-huge"] : ["fl-strong", width > 80 ? "fl-big" : "fl-strong"];
   setAttributes(g, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed || kind === "write" });
   mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: 10, class: "fl-node-shape" });
-  mark(g, "path", "cross", { d: blamed ? SHAPES.cross(-width / 2 - 11, 0, 5) : "", class: "fl-node-cross" });
-  lines.forEach((one, i) => mark(g, "text", i, { y: 5 + (i - 0.48) * height * 0.42, class: looks[i] }, widthOf(one, 600) < width ? one : ""));
+  lines.forEach((one, i) => mark(g, "text", i, { y: 5 + (i - 0.48) * height * 0.42, class: looks[i], "text-decoration": blamed && i === 1 && "underline wavy" }, widthOf(one, 600) < width ? one : ""));
 }
 
 // The history as the model `name` sees it: the operations slide into the order that it found, or show where it fails.

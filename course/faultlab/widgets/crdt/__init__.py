@@ -630,7 +630,7 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
     values = run.values
     shown = _("The final values are {values}.", values=_values_text(run))
     if any(merge["again"] for merge in run.merges):
-        duplicates = _("B stores only the total, not where each like came from, so it can't spot the duplicate.")
+        duplicates = _("We can see the duplicate, but a summing counter stores only the total and adds it again.")
     else:
         duplicates = _("The merge is idempotent, so a duplicate message has no effect.")
     inside = {_shows(run.states[run.at[name]].value, "x") for name in NAMES}

@@ -297,8 +297,8 @@ class ElectionsPanel(Panel):
         if all(r in times for r in LEVELS_S):
             medians = [median(times[r]) for r in LEVELS_S]
             best = medians.index(min(medians))
-            told = _("{range} is fastest: {ms} ms.", range=range_text(LEVELS_S[best]), ms=number(1000 * medians[best]))
-            found["level"] = outcome(str(best), told)
+            facts = {"range": range_text(LEVELS_S[best]), "ms": number(1000 * medians[best])}
+            found["level"] = outcome(str(best), _("{range} is fastest, with a median of {ms} ms.", **facts))
         if short:
             found["slow"] = outcome(_by_when(short), line(LEVELS_S[1], short))
         return found
@@ -312,7 +312,7 @@ def _guide(params: Mapping[str, Json], rows: _Ranges, times: Mapping[Range, Sequ
         asked = rows[1] if params["shown"] == "levels" else rows[0]
         last = own_range(params) if own_range(params) in rows else asked
     why = _("With {range}, several nodes time out together and compete for the same votes.", range=risky)
-    again = _("An election without a majority fails (✗), and the nodes have to try again.")
+    again = _("The cluster waits for a node that can win. An election fails (✗) if a newer one cuts in.")
     split = [step(why, rivals=run["rivals"], key=True), step(again, rows=[risky], row=risky)]
     usual = step(line(rows[-1], times[rows[-1]]), rows=[safe, risky], row=safe)
     contested = run["rivals"] and len(run["starts"]) > 1

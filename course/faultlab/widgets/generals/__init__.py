@@ -230,7 +230,7 @@ class GeneralsPanel(Panel):
             preset(
                 "lieutenant",
                 _("4 generals, lying lieutenant"),
-                _("With four generals, two true reports outvote one lie. Three would not be enough."),
+                _("Two true reports outvote one lie, so it takes four generals to survive one traitor."),
             ),
             preset(
                 "commander",
@@ -383,7 +383,7 @@ def _guide(s: Scenario) -> list[Step]:
         three = Scenario({"n": 3, "m": 1, "kind": ORAL, "order": ATTACK} | _case(["L2"], _all_say(4, ["L2"], RETREAT)))
         # The traitor keeps his name, so that it's the loyal L2 who leaves the picture.
         camp = json.loads(json.dumps(_camp(three)).replace("L2", "L3"))
-        tie = step(_("Suppose L2 weren't there. L1 would have a tie, and no way to tell who is lying."), three=camp)
+        tie = step(_("What if there were only three generals? L1 would see a tie and wrongly retreat."), three=camp)
         return [*steps[1:], tie, step("")]
     # The opening picture already shows round 1.
     return [*(steps[1:] or steps), step("")]

@@ -213,11 +213,10 @@ def controls() -> list[dict[str, Json]]:
         ("comparison", _("Keeping promises")),
         ("disk", _("Persistent state")),
     ]
-    both = [("1", "1"), ("2", "2"), ("3", "3")]
     return [
         *group(
             _("Nodes"),
-            choice("proposers", _("Proposers"), "2", both),
+            choice("proposers", _("Proposers"), "2", [("1", "1"), ("2", "2"), ("3", "3")]),
             choice("acceptors", _("Acceptors"), "3", [("3", "3"), ("5", "5")]),
             choice("rule", _("Disabled rule"), "none", rules, menu=True),
         ),
@@ -359,7 +358,7 @@ def _broken() -> Iterator[dict[str, Json]]:
         "hasty",
         _("Bug: broken promise"),
         _("Had the acceptors kept their promise, only y would have been chosen."),
-        main_question(_("A value is chosen if 2 of 3 accept it. These acceptors break promises. What is chosen?")),
+        main_question(_("A value needs 2 of 3 votes in one ballot. These acceptors break promises. What is chosen?")),
         apart_ms=DUEL_APART_MS,
         until_ms=SHORT_MS,
         rule="comparison",

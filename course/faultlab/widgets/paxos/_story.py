@@ -9,7 +9,7 @@ from typing import Any
 from faultlab.i18n import _
 from faultlab.models.paxos import NO_BALLOT, Ballot, BallotView, ballot_spoken_of
 from faultlab.sim.trace import Trace
-from faultlab.widgets.kit.player._story import Moment, faults, guide, listed
+from faultlab.widgets.kit.player._story import Moment, faults, guide
 from faultlab.widgets.paxos import VALUES, _numbered, acceptors_of, shown
 
 Names = dict[Ballot, str]
@@ -68,20 +68,20 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names
     if kind == "prepare":
         if NO_BALLOT < promised < ballot.ballot and ballot.at.get("promise"):
             return _("{node} starts ballot {ballot}, and acceptors promise to reject lower ones.", **facts), False
-        return _("{node} starts ballot {ballot} and asks for promises to reject lower ballots.", **facts), False
+        return _("{node} starts a vote, ballot {ballot}, and asks acceptors to reject lower numbers.", **facts), False
     if kind == "accepted":
         return _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts), False
     if kind == "promise":
         text = _("{node} gets promises from {count} of {total} acceptors.", **facts)
         if ballot.taken_from == NO_BALLOT and any(before[name].get("accepted_value") for name in senders):
-            text = _("These promises left before any value was accepted, so {node} is free to send {value}.", **facts)
-            return text, False
+            return _("These replies left before any value was accepted, so {node} sends {value}.", **facts), False
         return f"{text} {_proposal(ballot)}".strip(), False
-    facts |= {"count": len(ballot.accepted_by), "higher": names[promised]}
-    if not ballot.is_chosen and (refused := sorted(ballot.at.get("refused in 2", ()))):
-        return _("{node} sends {value}, but {names} already promised {higher}.", names=listed(refused), **facts), True
+    refused = len(ballot.at.get("refused in 2", ()))
+    facts |= {"count": len(ballot.accepted_by), "higher": names[promised], "refused": refused}
+    if refused and not ballot.is_chosen:
+        return _("{refused} of {total} acceptors reject {value}: its ballot is below {higher}.", **facts), True
     if any(_promise(before[name]) > ballot.ballot for name in ballot.accepted_by):
-        return _("Acceptors take {value} from ballot {ballot}, breaking their promise to {higher}.", **facts), True
+        return _("Acceptors promised nothing below {higher}, yet take {value} from ballot {ballot}.", **facts), True
     return _("{count} of {total} acceptors accept {value}.", **facts), False
 
 
@@ -108,7 +108,7 @@ def _label(body: Any, names: Names) -> tuple[str, int | str]:
     if kind == "promise" and body[-1] is not None:
         return _("promise: I accepted {value}", value=value), HUES.get(value, 0)
     if kind == "promise":
-        return _("promise: no value yet"), HUES.get(ballot[1], 0)
+        return _("promise: empty when sent"), HUES.get(ballot[1], 0)
     return f"{kind} {names[ballot]}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
 
 

@@ -70,10 +70,11 @@ function drawBallots(view, ctx) {
   label(svg, "acceptors", words.acceptors, top - (narrow ? 37 : 45), "fl-soft");
   label(svg, "promises", words.promises, top + 5, "fl-soft");
   const slot = (name) => ({ x: column(acceptors.indexOf(name), acceptors), y: 0, width: Math.min(96, room / acceptors.length - 6) });
+  const breaches = view.cluster.looks.filter(([event, , look]) => event <= index && look.promise?.[2]);
   marks(svg, "badges", acceptors.filter((name) => statusAt(view.trace, view.trace.nodes.indexOf(name), index) === "up"), String, (g, name) => {
-    const [promise, hue, broken] = view.cluster.looks.findLast(([event, who]) => event <= index && view.trace.nodes[who] === name)?.[2].promise ?? ["–", 0];
-    const text = broken && slot(name).width > 66 ? `${broken} < ${promise}` : promise;
-    drawChip(g, text, { ...slot(name), y: top, height: 28, hue: broken ? "failed" : hue, look: broken && "fl-entry", font: narrow ? "fl-node-title" : "fl-big" });
+    const [promise, hue] = view.cluster.looks.findLast(([event, who]) => event <= index && view.trace.nodes[who] === name)?.[2].promise ?? ["–", 0];
+    const broken = breaches.some(([, who, look]) => view.trace.nodes[who] === name && look.promise[0] === promise);
+    drawChip(g, hue ? `≥ ${promise}` : promise, { ...slot(name), y: top, height: 28, hue: broken ? "failed" : hue, look: broken && "fl-entry fl-px-broken", font: narrow ? "fl-node-title" : "fl-big" });
   });
   const all = view.cluster.ballots.map((row, place) => ({ ...row, ballot: view.flow.ballots[place], over: row.ended !== null && row.ended <= index }));
   const opened = all.filter(({ ballot }) => ballot.order[0] === 1 || doneBy(ballot, "promise", index).length);
@@ -82,7 +83,7 @@ function drawBallots(view, ctx) {
   const values = new Set(ended.filter(({ ballot }) => ballot.chosen >= 0).map(({ ballot }) => ballot.value));
   const pitch = (narrow ? 120 : 90) / Math.max(2, rows.length);
   marks(svg, "ballots", rows, ({ name }) => name, (g, row, i) => {
-    const won = values.size > 1 ? "fl-wrong" : "fl-good";
+    const won = values.size > 1 || breaches.length ? "fl-wrong" : "fl-good";
     const look = `${narrow ? "" : "fl-big"} ${row.over && row.ballot.chosen >= 0 ? won : "fl-soft"}`;
     setAttributes(g, { transform: `translate(0 ${top + 20 + (i + 0.5) * pitch})` });
     label(g, "name", ctx.simple ? fill(width < 720 ? words.ballot : words.accepts, row) : `${row.name} (${row.ballot.name})`, narrow ? -3 : 5, `fl-px-name fl-hue-${row.hue}`);
@@ -105,7 +106,7 @@ function drawDuel(view, ctx) {
   mark(mark(svg, "g", "band", { class: "fl-px-empty" }), "rect", "box", { y: middle - edge, width, height: 2 * edge, rx: 9 });
   mark(svg, "text", "acceptors", { x: 10, y: middle + 5, class: narrow ? "fl-node-title" : "fl-big" }, words.acceptors);
   [-1, 1].forEach((side, i) => drawShape(mark(svg, "g", side, { transform: `translate(${narrow ? 19 : 46} ${middle + side * reach})` }), { text: `p${i + 1}`, hue: i + 1, lead: true }, narrow ? 17 : 24));
-  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "promise") < end), ({ name }) => name, (g, { name, hue, by }, place) => {
+  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "prepare") < end + 1e-9), ({ name }) => name, (g, { name, hue, by }, place) => {
     const side = hue === 1 ? -1 : 1;
     const times = ["prepare", "promise", "accept", "refused in 2"].map((what) => when(place, what));
     const points = [reach - 14, edge + 2, reach, edge + 18].map((dy, i) => ({ x: x(times[i]), y: middle + side * dy }));
@@ -115,17 +116,17 @@ function drawDuel(view, ctx) {
       const angle = Math.atan2(points[i + 1].y - points[i].y, points[i + 1].x - points[i].x) * 180 / Math.PI;
       drawMessage(leg, { start: points[i], head: headOf(i), angle, share: shareOf(i), hue, dim: i === 1 || (i === 0 && now > times[2]) });
     });
-    drawChip(mark(g, "g", "start"), narrow ? name : fill(words.ballot, { name }), { x: points[0].x + (narrow ? 0 : 20), y: middle + side * reach, width: narrow ? 38 : 96, height: 28, hue, look: now < times[0] && "fl-px-pending" });
+    const short = narrow || times[1] > end;
+    drawChip(mark(g, "g", "start"), short ? name : fill(words.ballot, { name }), { x: points[0].x + (short ? 0 : 20), y: middle + side * reach, width: short ? 38 : 96, height: 28, hue, look: now < times[0] && "fl-px-pending" });
     marks(g, "promise", now < times[1] ? [] : [name], String, (one) => {
       const next = when(place + 1, "promise");
       const room = (next < end ? x(next) - 3 : width) - points[1].x;
-      drawChip(one, room > 120 ? `${words.promises} ${name}` : name, { x: points[1].x + room / 2, y: middle, width: room, height: 2 * edge, hue });
+      drawChip(one, room > 140 ? `${words.promises} ≥ ${name}` : `≥ ${name}`, { x: points[1].x + room / 2, y: middle, width: room, height: 2 * edge, hue, font: narrow ? "fl-strong" : "fl-big" });
     });
     marks(g, "value", shareOf(2) > 0.01 ? [view.flow.ballots[place].value] : [], String, (one, value) => drawChip(one, value, { ...headOf(2), width: 32, height: 32, hue, look: now < times[3] ? "fl-entry" : "fl-px-refused", font: "fl-huge" }));
     mark(g, "text", "phase", { x: points[1].x + 4, y: middle - reach + 32, "text-anchor": "middle", class: "fl-node-title" }, place || width < 760 ? "" : fill(words.phases, { name }));
     mark(g, "text", "wants", { x: narrow ? 0 : 18, y: middle + side * (reach - 42) + 5, class: `fl-px-name fl-hue-${hue} ${narrow ? "fl-strong" : "fl-big"}` }, place < 2 ? view.cluster.nodes[`p${hue}`].title : "");
-    const reason = narrow ? words.rejected : `${words.rejected}: ${name} < ${by}`;
-    mark(g, "text", "rejected", { x: Math.min(width, points[3].x - 22), y: middle + side * (edge + 14) + 5, "text-anchor": "end", class: `fl-wrong fl-halo ${narrow ? "fl-node-title" : "fl-big"}` }, now < times[3] ? "" : reason);
+    mark(g, "text", "rejected", { x: Math.min(width, points[3].x - 22), y: middle + side * (edge + 14) + 5, "text-anchor": "end", class: `fl-wrong fl-halo ${narrow ? "fl-node-title" : "fl-big"}` }, now < times[3] ? "" : `${narrow ? "" : `${words.rejected}: `}${name} < ${by}`);
   });
   drawVerdict({ ...ctx, height: ctx.height + 14 }, now > end ? words.nothing : "");
 }

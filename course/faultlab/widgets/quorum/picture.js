@@ -35,9 +35,8 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   }));
   const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})` });
   const has = node.value !== null;
-  const age = has ? words.new : words.old;
-  const held = ctx.view.sample && simple ? age : String(node.value ?? "∅");
-  drawShape(press, { shape: "database", text: held, down: node.down, lead: has || node.stale, hue: node.stale ? "failed" : Number(has) }, radius);
+  const held = ctx.view.sample && simple ? words[has ? "new" : "old"] : String(node.value ?? "∅");
+  drawShape(press, { shape: "database", text: held, down: node.down, lead: has, hue: Number(has) }, radius);
   const role = node.place ? say(words.replica, { n: node.place }) : words.other;
   let note = node.place || ctx.narrow ? "" : role;
   if (node.in_write && node.in_read) note = words.both;
@@ -48,8 +47,9 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 28, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
   const port = middle + (x - middle) / 8;
   const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - 20 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
-  const read = { start: { x: port, y: ROWS.read - 4 }, end: { x, y: below + (note ? 35 : 20) }, shown: node.in_read || (node.sent && asked), share: node.in_read ? 1 : 0.5, hue: 2 };
-  marks(g, "ways", [write, read], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
+  const read = { start: { x: port, y: ROWS.read - 4 }, end: { x, y: below + (note ? 35 : 20) }, shown: node.sent && asked, share: 0.5, hue: 2 };
+  const reply = { start: read.end, end: read.start, shown: true, share: 1, hue: node.stale ? "failed" : 2 };
+  marks(g, "ways", [write, node.in_read ? reply : read], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
     mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
     const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
     if (shown) drawMessage(mark(way, "g", "message"), { start, head: between(start, end, share), angle, share, hue });

@@ -41,7 +41,7 @@ function drawWrite(g, name, { view, ctx, run, now, ended, middle, step }) {
   mark(g, "path", "wire", { d: `M${middle + sign * reach} ${route}`, class: `fl-resolution-wire fl-hue-${hue}` });
   const letter = mark(g, "g", "letter", { transform: `translate(${round(x)} ${y})`, class: `fl-node fl-hue-${hue}`, "data-lead": sent && !lost });
   mark(letter, "rect", "box", { x: -72, y: -30, width: 144, height: 60, rx: 12, class: "fl-node-shape", "stroke-dasharray": !sent && "6 5" });
-  mark(letter, "text", "value", { y: -4, class: "fl-big fl-resolution-sum", "text-decoration": lost && "line-through" }, sent ? `${before} + ${view.by[name]} = ${before + view.by[name]}` : `+${view.by[name]}`);
+  mark(letter, "text", "value", { y: -4, class: "fl-big fl-resolution-sum", "text-decoration": lost && "line-through" }, sent ? `${before} + ${view.by[name]} = ${before + view.by[name]}` : `${run.rows.findLast(({ at_s }) => at_s <= now).values[name]} + ${view.by[name]} = ?`);
   mark(letter, "text", "note", { y: 18, class: "fl-node-title" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name]);
   callout(ctx, g, "says", step.sender === name && ctx.arrived && step.says, { x, y: y + sign * 31, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
 }

@@ -139,9 +139,9 @@ function drawLanes(view, ctx, frame) {
   });
 }
 
-// A band along every path that leads to `event`. For two concurrent events, it leaves out what both know.
-function shadePast(g, event, { view, ctx }, { x, y, radius }) {
-  const known = view.events.filter((one) => knows(event, one) && subjectsOf(view, ctx).every((other) => knows(event, other) || !knows(other, one)));
+// A band along every path that leads to `event`.
+function shadePast(g, event, view, { x, y, radius }) {
+  const known = view.events.filter((one) => knows(event, one));
   const paths = known.map((one) => line([known.find(({ p }) => p === one.p), one, eventAt(known, one.from) ?? one].map(({ p, at }) => [x(at), y(p)])));
   mark(g, "path", "band", { d: paths.join(""), "stroke-width": 3 * radius, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
 }
@@ -339,7 +339,7 @@ export const picture = {
   draw(view, ctx) {
     const frame = frameOf(view, ctx);
     drawHint(view, ctx);
-    marks(ctx.svg, "pasts", showsClocks(view, ctx) ? subjectsOf(view, ctx) : [], nameOf, (g, event) => shadePast(g, event, { view, ctx }, frame));
+    marks(ctx.svg, "pasts", showsClocks(view, ctx) ? subjectsOf(view, ctx) : [], nameOf, (g, event) => shadePast(g, event, view, frame));
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
