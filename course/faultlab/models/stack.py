@@ -39,12 +39,16 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import islice
 from typing import Any, Protocol
 
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.models.breaker import OPEN, BreakerConfig, CircuitBreaker
 from faultlab.models.retry import Exponential, Fixed, FullJitter, Retry, RetryBudget, RetryPolicy
 from faultlab.sim import Loop, stream
+
+# The longest queue that the panel draws. Recording all of a huge queue in every bin would take quadratic time.
+_QUEUED_MAX = 100
 
 # Around a function of yours
 
@@ -247,6 +251,11 @@ class _Call:
         self.done = done
         self.attempt = attempt
         self.abandoned = False
+
+    def letter(self) -> str:
+        if self.abandoned:
+            return "x"
+        return "r" if self.attempt > 1 else "n"
 
     def abandon(self) -> None:
         self.abandoned = True
@@ -542,8 +551,7 @@ class _World:
 
     def _look(self, number: int) -> None:
         self.timeline.queue[number] = len(self.service.queue)
-        letters = ("x" if call.abandoned else "r" if call.attempt > 1 else "n" for call in self.service.queue)
-        self.timeline._queued.append("".join(letters))
+        self.timeline._queued.append("".join(call.letter() for call in islice(self.service.queue, _QUEUED_MAX)))
         if self.breakers:
             is_open = sum(breaker.state == OPEN for breaker in self.breakers)
             self.timeline.open_share[number] = is_open / len(self.breakers)
