@@ -498,8 +498,8 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
         counts = ", ".join(_("{n} on {p}", n=n, p=p) for p, n in zip(picture.names, picture.row(place), strict=True))
         text = _("{name} knows only the events on the paths that lead to it: {counts}.", name=names[0], counts=counts)
         steps.append(_guide.step(text, key=i == 1, event=place.plain(), says=_(says, a=names[0], b=names[1]), known=i))
-    says = {BEFORE: _("Y knows about X"), AFTER: _("X knows about Y"), CONCURRENT: _("X and Y are concurrent")}
-    return [*steps, _guide.step("", says=says[picture.relation(*pair)])]
+    verdicts = {BEFORE: _("Y knows about X"), AFTER: _("X knows about Y"), CONCURRENT: _("X and Y are concurrent")}
+    return [*steps, _guide.step("", says=verdicts[picture.relation(*pair)])]
 
 
 def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:

@@ -109,7 +109,7 @@ function bend(message, path, walls) {
 export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trail }) {
   setAttributes(g, { opacity: dim ? 0.4 : null, class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
   mark(g, "path", "trail", { d: trail ?? line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
-  let d = "M9 0L-1 -6.2A7 7 0 1 0 -1 6.2z";
+  let d = "M9 0L3 -5.5H-6q-2 0 -2 2v7q0 2 2 2H3z";
   if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : trail ? "M-7 -4L4 0L-7 4z" : "M-10 -5.5L2 0L-10 5.5z";
   mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${lost && share >= 1 ? 0 : round(angle)})`, class: "fl-flight-head" });
 }

@@ -302,7 +302,7 @@ export function playerPicture({ first = {}, receive = (view) => view, prepare = 
     },
     // They are there before the bet, too, so that nothing jumps; but they would tell of the run.
     actions: (view, ctx) => [...faultActions(ctx), ...after(view, ctx)].map((row) => (ctx.revealed ? row : switchedOff(row))),
-    revealed: (ctx) => { if (rests) ctx.player.seekPos(ctx.player.lastPos()); },
+    revealed: (ctx) => { if (rests || !ctx.simple) ctx.player.seekPos(ctx.player.lastPos()); },
     signs: fillSigns,
     restart(ctx) { ctx.player.home = true; },
     close(panel) { clearTimeout(panel.ctx.player.speaking); },
