@@ -46,11 +46,16 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     assert picture["y"] < 720 - 250 and picture["y"] + picture["height"] <= caption["y"]
     assert not page.evaluate(f"{PANEL}.guide.playing")
     assert [url for url in requests if "/python/" in url or "/pagefind/" in url or "worker" in url] == []
+    search_x = page.locator(".bar .last").bounding_box()["x"]
     page.get_by_role("button", name="A — ").filter(has=page.locator(".fl-node")).tap()
     page.locator('.python:not([data-state="off"])').wait_for(state="attached")
+    assert page.locator(".bar .last").bounding_box()["x"] == search_x
     if THOROUGH:
         until(page, f"{PANEL}.view.seq > 0", timeout=3 * PATIENCE_MS)
         assert not page.evaluate(f"{PANEL}.view.error")
+    page.locator('.hero [data-action="reset"]').tap()
+    until(page, f"{PANEL}.preset && {PANEL}.guide.finished")
+    assert page.evaluate(f"{PANEL}.guide.step.text === {PANEL}.view.conclusion")
 
 
 def test_progress_survives_a_reload_and_a_change_of_language(page, site):

@@ -2,7 +2,17 @@
 
 const REPLAY_AFTER_MS = 2500;
 
-export function playDemo({ guide, ctx, root }) {
+export function playDemo(panel) {
+  const { guide, ctx, root } = panel;
+  // The demo shows no question, so it ends on the cluster's state. Without Explore, Reset goes next to Play.
+  function forgetQuestion() {
+    panel.asked = null;
+    panel.redraw();
+  }
+  const reset = root.querySelector('[data-action="reset"]');
+  forgetQuestion();
+  reset.addEventListener("click", forgetQuestion);
+  guide.numbers.after(reset);
   if (ctx.reduced) return guide.show(1);
   let paused = false;
   const loop = setInterval(() => {
