@@ -32,16 +32,14 @@ function pilesOf(side, time, x, floor, pitch) {
 }
 
 // The axis, and the gaps in which the database gets no writes. Explore also shows the load.
-function drawTimeline(g, view, ctx, side, time, floor, pitch) {
+function drawTimeline(g, view, ctx, side, time, floor) {
   const { x, words } = ctx;
   const times = side.writes.flat().sort((a, b) => a - b);
   const gaps = times.map((from, n) => [from, Math.min(time, times[n + 1])]).filter(([from, to]) => to - from > IDLE_S);
   const y = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), floor, 84);
   const bars = side.load.map((n, bin) => `V${round(y(n + 1))}H${round(x(x.domain[1] * (bin + 1) / side.load.length))}`);
-  const columnAt = (t) => x(t) - (x(t) - x(0)) % pitch;
   marks(g, "gaps", gaps, ([from]) => from, (one, [from, to]) => {
-    const [start, end] = [columnAt(from) + pitch, to < time ? columnAt(to) : x(to)];
-    mark(one, "rect", "gap", { x: start, y: floor + 1, width: Math.max(0, end - start), height: 6, fill: "var(--fl-fill-orange)" });
+    mark(one, "rect", "gap", { x: x(from), y: floor + 1, width: x(to) - x(from), height: 6, fill: "var(--fl-fill-orange)" });
     label(one, "word", x(to) - x(from) > widthOf(words.idle, 600, 13) + (ctx.narrow ? 0 : 20) ? words.idle : "", x((from + to) / 2), floor - 10, "fl-node-title fl-backoff-idle");
   });
   mark(g, "path", "load", { d: ctx.simple ? "" : `M${x(0)} ${floor}${bars.join("")}V${floor}`, class: "fl-backoff-band" });
@@ -65,7 +63,7 @@ function showGroup(g, view, ctx, side, i) {
   const [size, done] = [blend(across * 0.36, pitch * 0.44), placesOf("ok").length];
   const database = { x: blend(width * 0.81, x(Math.min(time, side.finish_s))), y: blend(128, 71), r: blend(narrow ? 30 : 44, 13) };
   mark(g, "rect", "card", { width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
-  const idle = drawTimeline(mark(g, "g", "timeline", { display: spread ? null : "none" }), view, ctx, side, time, floor, pitch);
+  const idle = drawTimeline(mark(g, "g", "timeline", { display: spread ? null : "none" }), view, ctx, side, time, floor);
   mark(g, "path", "arrow", { d: spread ? "" : `M${gate + 12} 120H${database.x - database.r - 28}v-10l18 18l-18 18v-10H${gate + 12}z`, class: "fl-backoff-band" });
   const arcs = clients.filter((one) => one.lost && spread === 1 && !(step?.key && ctx.arrived)).map(({ at }) => `M${database.x} 87Q${at[0]} 87 ${at}`);
   mark(g, "path", "arcs", { d: arcs.join(""), fill: "none", stroke: "var(--fl-failed-text)", opacity: 0.6 });

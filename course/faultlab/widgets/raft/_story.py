@@ -91,13 +91,13 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     text = _("{node} is the leader in term {term}.", node=leader, term=leaders[leader])
     run.verdict = text.rstrip("."), "plain"
     kept = {*enumerate(run.terms_in_log(leader, last), 1), *run.commits}
-    stored = {entry for node in run.trace.nodes for entry in enumerate(run.terms_in_log(node, last), 1)}
+    stored = {entry for node in run.trace.nodes for entry in enumerate(run.terms_in_log(node, len(run.trace) - 1), 1)}
     for node in run.trace.nodes:
         stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last), 1) if entry not in kept]
         if stranded and not ending.spot:
             text = _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
-            run.verdict = _("Committed writes that survived: {n}", n=len(stored & run.commits.keys())), "ok"
+            run.verdict = _("Committed writes lost: {n}", n=len(run.commits.keys() - stored)), "plain"
     unanswered = {one.node for one in moments if one.kind == "overwrite"} - {one.other for one in run.trace.of("reply")}
     if request := next((one for one in run.trace.of("request") if one.other in unanswered), None):
         client = client_name(request.other)

@@ -361,7 +361,7 @@ class StackPanel(Panel):
             preset(
                 "jitter",
                 _("Retries with jitter"),
-                _("Jitter moves the retries around, but there are just as many of them."),
+                _("Jitter moves the retries around, but it doesn't reduce their number."),
                 question=self._which_back(
                     _("Both systems retry, but only B uses jitter, which shortens each pause by a random amount.")
                 ),

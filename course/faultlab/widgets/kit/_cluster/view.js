@@ -190,7 +190,9 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       for (const ends of barriers) for (let share = 0; share <= 1; share += 0.125) taken.push({ ...between(...ends, share), width: 14, height: 14 });
       const bubble = !saysBelow && nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
       if (bubble) taken.push(calloutBox(ctx, says.text, bubble));
-      const beyond = columns ? barriers.map(([top, foot]) => [{ ...top, y: top.y - 18 }, { ...foot, y: foot.y + 18 }]) : barriers;
+      // Below a single cut link, its label would sit on the healthy ones.
+      const labelPoints = ([top, foot]) => (foot.y < RACK.server ? [top] : [{ ...top, y: top.y - 18 }, { ...foot, y: foot.y + 18 }]);
+      const beyond = columns ? barriers.map(labelPoints) : barriers;
       drawLabels(ctx, routes, beyond, scene.barrier ?? ctx.spec.labels.partition, taken, columns ? { ...area, height: RACK.height } : area);
       callout(ctx, svg, "says", bubble && says.text, bubble);
       marks(svg, "table", table && !columns ? [table] : [], () => "table", (g) => {
