@@ -292,6 +292,7 @@ class FaultlabPanel {
     this.params = { ...params };
     this.preset = this.spec.presets.find((p) => this.isAt(p)) ?? null;
     this.restart = true;
+    this.forked = false;
     this.controls.show(this.params);
     this.link.ask(this.params);
   }

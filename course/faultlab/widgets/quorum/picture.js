@@ -35,7 +35,8 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   }));
   const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})` });
   const has = node.value !== null;
-  const held = ctx.view.sample && simple ? words[has ? "new" : "old"] : String(node.value ?? "∅");
+  const age = has ? words.new : words.old;
+  const held = ctx.view.sample && simple ? age : String(node.value ?? "∅");
   drawShape(press, { shape: "database", text: held, down: node.down, lead: has, hue: Number(has) }, radius);
   const role = node.place ? say(words.replica, { n: node.place }) : words.other;
   let note = node.place || ctx.narrow ? "" : role;
