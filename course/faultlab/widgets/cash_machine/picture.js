@@ -114,7 +114,7 @@ function drawNote(g, kind, x, y, width) {
   mark(g, "path", "print", { d: isDeclined(kind) ? SHAPES.cross(0, 0, 7) : `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10`, "stroke-dasharray": "none" });
 }
 
-// The balance that the bank knows of, with a banknote for each withdrawal that it covers or lacks. Unreported ones are dashed.
+// The balance that the bank knows of, with a banknote for each withdrawal it covers or lacks. Unreported ones are dashed.
 // Returns the x coordinate of the actual balance.
 function drawBank({ svg, width, narrow, ...ctx }, known, left, opening, amount) {
   const [zero, y] = narrow ? [width / 2, 80] : [width / 2 + 104, 28];

@@ -258,7 +258,7 @@ function drawRequest(g, { client, kind, key, value, text }, ctx, { width, height
   lines.forEach((one, i) => mark(g, "text", i, { y: 5 + (i - 0.48) * height * 0.42, class: looks[i], "text-decoration": blamed && i === 1 && "underline wavy" }, widthOf(one, 600) < width ? one : ""));
 }
 
-// The history as the model `name` sees it: the operations slide into the order that it found, or show where it fails.
+// The history as the model `name` sees it: the operations slide into the order it found, or show where it fails.
 function drawAttempt(g, name, { view, ctx, width, top, bottom }) {
   const { order, operations } = view.models[name] ?? { order: [], operations: [] };
   const clients = clientsOf(view, ctx);

@@ -37,7 +37,7 @@ function drawLane(g, { name, ms, cut, text, fresh, leads }, { from, to, rise, aw
   });
 }
 
-// A request's latency, and a band under the replicas that it waits for. `xs` is empty if they're drawn in another order.
+// A request's latency, and a band under the replicas it waits for. `xs` is empty if they're drawn in another order.
 function drawWait(g, request, xs, ctx) {
   const { narrow, step, view: { guide } } = ctx;
   const played = ctx.revealed && (!step || request === guide[0] || step.label === request.label);

@@ -50,7 +50,7 @@ function drawChip(g, text, { x, y, width, height, hue, look = "", font = "fl-big
   mark(g, "text", "text", { y: font === "fl-huge" ? 6 : 5, "text-anchor": "middle", class: font }, text);
 }
 
-// An acceptor's slot is dashed once it has promised, and then holds the value that it accepted, or a dash if it refused.
+// An acceptor's slot is dashed once it has promised, and then holds the value it accepted, or a dash if it refused.
 function drawSlot(g, { ballot, hue }, name, index, box) {
   const states = [["accepted", "fl-entry", ballot.value], ["refused in 2", "fl-px-refused", "–"], ["promise", "fl-px-pending"]];
   const [, look = "fl-px-empty", text = ""] = states.find(([what]) => doneBy(ballot, what, index).includes(name)) ?? [];

@@ -1,4 +1,4 @@
-// Clients pay into the primary, which copies each payment to the standby. Each cylinder holds the payments that it has.
+// Clients pay into the primary, which copies each payment to the standby. Each cylinder holds the payments it has.
 
 import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, mark, marks, paragraph, SHAPES, widthOf } from "../kit/drawing.js";

@@ -8,7 +8,7 @@ import { drawEntry, drawLegend, firstShown } from "./table.js";
 export const RACK = { client: 40, server: 136, stack: 199, height: 372 };
 export const rackBottom = ({ slots }) => RACK.stack + (slots > 1 ? 126 : 56) + 3;
 
-// A client stands above its server.
+// A client is drawn above its server.
 export function placeRow(nodes, pitch) {
   return new Map(nodes.map((node) => {
     const column = nodes.findIndex(({ name }) => name === (node.near ?? node.name));
