@@ -28,7 +28,7 @@ MANUAL_FRAMES = """{
 
 def frames_of(page):
     panel = page.locator(".fl-panel")
-    page.add_style_tag(content=".fl-ask, .fl-finding { display: none }")
+    page.add_style_tag(content=".fl-question > * { display: none }")
     panel.locator('[data-action="guide"]').click()
     box = panel.bounding_box()
     playing = True

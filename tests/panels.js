@@ -166,10 +166,10 @@ function snapshot(panel) {
   return copy.outerHTML.replaceAll(panel.faultlab.id(""), `copy-${++copies}-`);
 }
 
-// From the top of the question to the bottom of the picture.
+// From the top of the picture to the bottom of the question and its options.
 function span(panel) {
-  const top = panel.querySelector(".fl-top").getBoundingClientRect().bottom;
-  return Math.round(panel.querySelector(".fl-views").getBoundingClientRect().bottom - top);
+  const [picture, ...below] = [...panel.querySelectorAll(".fl-views, .fl-question > *")].map((node) => node.getBoundingClientRect());
+  return Math.round(Math.max(picture.bottom, ...below.map(({ bottom }) => bottom)) - picture.top);
 }
 
 // One scenario at all widths: the panel's height and flaws before the prediction, at its guided steps, and in every view under Explore.
@@ -249,7 +249,7 @@ export function drawn(panel) {
   now?.click();
   const { view, params } = panel.faultlab;
   const told = JSON.stringify(Object.entries(view).filter(([name, value]) => !["seq", "trace"].includes(name) && value !== params[name]));
-  return [told, [...parts, panel.querySelector(".fl-ask").textContent, panel.querySelector(".fl-status").textContent]];
+  return [told, [...parts, panel.querySelector(".fl-question").textContent, panel.querySelector(".fl-status").textContent]];
 }
 
 // ------------------------------------------------------------------------------------------------ where the keyboard comes

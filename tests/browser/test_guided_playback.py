@@ -1,5 +1,7 @@
 """A panel's opening view: guided steps, the cluster, and Explore. The page's clock is simulated."""
 
+from itertools import pairwise
+
 import pytest
 
 from faultlab.sim import Node, simulate
@@ -75,7 +77,8 @@ def test_before_the_prediction_playback_stops_at_the_question(raft):
     election = [frame for frame in frames if frame["step"] == "4"]
     timer = [frame["timer"] for frame in election[1:6]]
     assert timer == sorted(set(timer), reverse=True), "B's timer runs down"
-    assert len({frame["message"] for frame in frames if frame["step"] == "1"}) > 8, "messages travel"
+    places = [frame["message"] for frame in frames if frame["step"] == "1"]
+    assert sum(before != after for before, after in pairwise(places)) >= 8, "messages travel"
 
 
 def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
@@ -83,11 +86,8 @@ def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     panel.get_by_role("button", name="It's overwritten").click()
     assert watch(panel)[0]["step"] == "6"
     assert "B overwrites Bob's entry on A" in caption(panel)
-    spot, erased = (
-        panel.locator(".fl-spot").last.bounding_box(),
-        panel.locator(".fl-entry[data-gone]").first.bounding_box(),
-    )
-    assert spot["x"] < erased["x"] < spot["x"] + spot["width"]
+    assert panel.locator("[data-focus] .fl-strong").all_text_contents() == ["✓ Cid's write", "Bob's write"]
+    assert panel.locator("[data-gone] .fl-strong").all_text_contents() == ["Bob's write"]
     assert panel.locator(".fl-finding").inner_text() == "You predicted: It's overwritten"
     panel.get_by_role("button", name="Continue").click()
     watch(panel)

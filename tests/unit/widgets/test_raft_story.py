@@ -19,7 +19,7 @@ def key_moments(panel):
 
 def test_figure_8_pauses_at_the_surprising_election_and_at_the_overwrite():
     election, overwrite = key_moments(raft_panel(preset="figure_8"))
-    assert election.endswith("E's is from term 3 and Bob's from term 2, so E wins.")
+    assert election.endswith("E's has the higher term, so even B and C vote for E.")
     assert "Cid's entry replaces Bob's" in overwrite
 
 
@@ -77,10 +77,10 @@ def test_the_last_picture_says_that_bob_got_no_reply_only_if_he_did_not():
     assert healthy["cluster"]["table"]["rack"]["verdict"][0] == "A is the leader in term 1"
 
 
-def test_an_overwritten_entry_is_shown_in_the_slot_that_it_lost():
+def test_an_overwritten_entry_stays_with_the_one_that_replaced_it():
     logs = raft_panel(preset="stale_leader").view["cluster"]["logs"]
     kept, added = [(kept, added) for _event, who, kept, added in logs if who == 0][-1]
-    assert (kept, [(one["text"], one["replaced"]) for one in added]) == (1, [("Cid", "Bob")])
+    assert (kept, [(one["text"], one["replaced"]["text"]) for one in added]) == (1, [("Cid", "Bob")])
 
 
 def test_the_leader_strip_has_a_gap_each_time_a_steps_down():
@@ -112,3 +112,20 @@ def test_under_random_faults_the_captions_agree_with_the_nodes(seed):
             elections += 1
         assert all(int(votes) < 3 for votes in re.findall(r"gets (\d) of 5", step["text"]))
     assert elections
+
+
+@pytest.mark.parametrize(
+    ("crashed", "verdict"),
+    [("", "Bob's entry is erased"), ("B", "A is the leader in term 3"), ("BCD", "The cluster has no leader")],
+)
+def test_the_verdict_describes_the_outcome_of_the_latest_fault(crashed, verdict):
+    panel = raft_panel(preset="stale_leader")
+    crashes = [{"kind": "crash", "node": node, "at_s": 2.9} for node in crashed]
+    panel.params = panel.params | {"faults": panel.params["faults"] + crashes}
+    assert panel.view["cluster"]["table"]["rack"]["verdict"][0] == verdict
+
+
+def test_the_result_says_why_pre_vote_keeps_the_leader():
+    panel = raft_panel(part="elections")
+    panel.params = panel.params | {"pre_vote": True}
+    assert "loses its pre-vote doesn't raise the term" in panel.view["answers"]["one_cable"]["because"]

@@ -134,9 +134,8 @@ export class Guide {
     const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = captioned ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
     if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(...unbroken(text), html("strong", {}, ...unbroken(lesson)));
-    setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment });
+    setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment, "data-lesson": Boolean(lesson) });
     setAttributes(this.numbers, { "data-position": this.step && this.steps.length > 1 && `${this.index + 1}/${this.steps.length}` });
-    setAttributes(this.node, { "data-final": Boolean(final) });
     if (ctx.simple) this.panel.head.update();
     let action = this.index < 0 ? "play" : "resume";
     if (this.finished) action = ctx.revealed ? "replay" : "play_setup";
@@ -144,6 +143,7 @@ export class Guide {
     setText(this.button, labels[action]);
     this.button.dataset.state = action;
     this.button.hidden = this.steps.length < (timeline ? 1 : 2);
+    setAttributes(this.node, { "data-final": Boolean(final), "data-asking": !ctx.revealed && (this.button.hidden || action === "play_setup") });
     this.updateNumbers();
     this.panel.announceResult();
   }

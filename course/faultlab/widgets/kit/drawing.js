@@ -29,9 +29,11 @@ export function setAttributes(node, attributes) {
   }
 }
 
-// The same for its text.
+// The same for its text. Replacing the text node would make the browser reevaluate every `:has()` rule on the page.
 export function setText(node, text) {
-  if (node.flText !== text) node.textContent = node.flText = text;
+  if (node.flText === text) return;
+  const reusable = text && node.childNodes.length === 1 && node.firstChild.nodeType === Node.TEXT_NODE;
+  (reusable ? node.firstChild : node).textContent = node.flText = text;
 }
 
 // The parts of a sentence, with each equation and each number with a short unit kept on one line.

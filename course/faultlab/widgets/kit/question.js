@@ -33,7 +33,7 @@ function makeQuestion(panel) {
   options.addEventListener("keydown", moveFocus);
   const show = button(labels.show, () => commit(null), { class: "fl-link", "data-action": "show" });
   const finding = html("p", { class: "fl-finding", role: "status", "aria-live": "polite", tabindex: -1 });
-  const field = html("div", { class: "fl-question" }, text);
+  const field = html("div", { class: "fl-question" }, text, options, finding);
   const asked = [...new Set([spec.question, ...spec.presets.map((p) => p.question)])].filter(Boolean);
   const node = html("div", { class: "fl-ask" }, field, ...asked.flatMap((question) => copies(question, labels)));
   node.hidden = !asked.length;
@@ -57,9 +57,9 @@ function makeQuestion(panel) {
   function update() {
     const question = panel.question();
     field.hidden = !question;
-    // In the opening view, the options follow the picture, so that it stays in place when they disappear.
-    const host = panel.simple && question ? panel.guide.answer : field;
-    if (options.parentNode !== host) host.append(options, finding);
+    // In the opening view, all the text follows the picture, which therefore stays in place when the text changes.
+    const host = panel.simple ? panel.guide.answer : node;
+    if (field.parentNode !== host) host.prepend(field);
     if (!question) return;
     if (question !== current) rebuild(question);
     options.hidden = panel.revealed;

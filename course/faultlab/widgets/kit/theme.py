@@ -29,7 +29,7 @@ OKABE_ITO = {
 }
 
 # Tints of the original vermillion look brown, and a shade of its purple looks gray, so both are more saturated here.
-_HUES = OKABE_ITO | {"vermillion": "#F0522A", "purple": "#D45BAE"}
+_HUES = OKABE_ITO | {"vermillion": "#F2452F", "purple": "#D450B0"}
 
 # What a meaning is drawn in. Refused calls never left the caller: they are neutral, in the colour of secondary text.
 ROLES = {

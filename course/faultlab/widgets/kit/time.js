@@ -130,6 +130,7 @@ export function makeTimeBar(panel, timeline) {
     if (!timeline || panel.view.error || panel.incomplete) return;
     const { start, end, time } = timeline;
     panel.guide.follow();
+    if (panel.guide.playing) return;  // the bar's controls are hidden
     range.value = time;
     const text = timeline.clock();
     setText(clock, text);

@@ -242,7 +242,10 @@ def _who_leads_beside_the_cable(trace: Trace) -> dict[str, str]:
         return outcome("stays", _("No link fails in this run."))
     after = _leaders(trace, cut_s)
     if not after:
-        return outcome("stays", _("No new leader was elected after the link failed."))
+        because = _("No new leader was elected after the link failed.")
+        if any(row[1] == "send" and row[0] > cut_s and row[5][0] == "pre_vote" and not row[5][2] for row in trace.rows):
+            because += " " + _("A node that loses its pre-vote doesn't raise the term, so it can't unseat a leader.")
+        return outcome("stays", because)
     names = ", ".join(name for _at_s, _term, name in after)
     winners = {name for _at_s, _term, name in after}
     if winners == {"A"}:
@@ -323,7 +326,7 @@ STORIES: dict[str, Story] = {
         {
             "committed": N_("It's committed late"),
             "overwritten": N_("It's overwritten"),
-            "refused": N_("A rejects it at once"),
+            "refused": N_("A rejects it right away"),
         },
     ),
     "figure_8": Story(

@@ -13,6 +13,7 @@ from faultlab.widgets.raft import role_word
 from faultlab.widgets.raft._moments import Run, client_name
 
 LABELED_ENTRIES_MAX = 4
+LOG_SLOTS_MIN = 3
 
 
 def _label(message: Any) -> str:
@@ -32,31 +33,36 @@ def cluster_of(run: Run, slots_max: int) -> dict[str, Any]:
     firsts = {node: (-1, node, role, term) for _event, node, role, term in reversed(run.roles)}
     for event, node, role, term in [*firsts.values(), *run.roles]:
         look = {"inner": _("term {n}", n=term), "hue": term, "lead": role == LEADER, "crown": role == LEADER}
-        look["title"] = role_word(role) if role != FOLLOWER else ""
+        look["note" if role == FOLLOWER else "title"] = role_word(role)
         looks.append([event, run.trace.nodes.index(node), look])
     messages = {str(one.number): [_label(one.body), int(one.body[1])] for one in run.messages}
     logs = list(_logs(run) if run.log_changes else _votes(run))
     table: dict[str, Any] = {"title": _("Each server's vote"), "empty": _("no vote yet")}
     if run.log_changes:
         table = {"title": _("Each server's log"), "empty": _("no writes"), "legend": [_("committed"), _("uncommitted")]}
-    table["slots"] = min(slots_max, max([1, *(kept + len(added) for _event, _who, kept, added in logs)]))
+    slots_min = LOG_SLOTS_MIN if run.log_changes else 1
+    table["slots"] = min(slots_max, max([slots_min, *(kept + len(added) for _event, _who, kept, added in logs)]))
     timers = {"timers": [ELECTION], "timer_label": _("election timer")}
     return {"looks": looks, "messages": messages, "logs": logs, "table": table, "tidy": True, **timers}
 
 
+def _long_name(client: str, index: int, compact: bool) -> str:
+    return f"{index}. {client}" if compact else _("{client}'s write", client=client)
+
+
 def _logs(run: Run) -> Iterator[list[Any]]:
-    """An overwritten entry stays in view, struck out, in the slot that it lost."""
+    """An overwritten entry stays in view, struck out."""
     compact = max(kept + len(added) for _event, _who, kept, added in run.log_changes) > LABELED_ENTRIES_MAX
     logs: dict[int, list[Any]] = defaultdict(list)
     for event, who, kept, added in run.log_changes:
-        gone = [entry | {"gone": True} for entry in logs[who][kept : kept + 1]]
+        gone = [entry | {"gone": True, "replaced": None} for entry in logs[who][kept : kept + 1]]
         logs[who][kept:] = [
             {
                 "text": str(index) if compact else client_name(client),
-                "long": f"{index}. {client_name(client)}" if compact and client else None,
+                "long": _long_name(client_name(client), index, compact) if client else None,
                 "note": "" if compact else _("term {n}", n=term),
                 "hue": term,
-                "replaced": gone[0]["text"] if gone and index == kept + 1 else None,
+                "replaced": gone[0] if gone and index == kept + 1 else None,
                 "committed": run.commits.get((index, term)),
             }
             for index, (term, client, _command) in enumerate(added, kept + 1)

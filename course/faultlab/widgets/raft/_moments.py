@@ -135,7 +135,7 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     last = won or max([asked, *(one.delivered for one in replies if one.delivered < ended)])
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
-    text = _("{node}'s timer runs out with no word from a leader, so it asks for votes in term {term}.", **values)
+    text = _("{node} times out waiting for a leader's heartbeat, so it asks for votes in term {term}.", **values)
     says = callout(node, _("Calls an election") if run.trace.untimed else _("Calls an election, restarts its timer"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
     reason, remark = _log_comparison(
@@ -147,7 +147,9 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
         yield _moment("lost", reason or text, requests + replies, last, node, says=says)
         return
     text = _("{node} is elected leader for term {term} with {votes} of {size} votes.", **values)
-    compared = [node, *voters] if remark else []
+    ours = run.terms_in_log(node, won)
+    diverged = [name for name in voters if (theirs := run.terms_in_log(name, won)) != ours[: len(theirs)]]
+    compared = [node, *diverged] if remark else []
     spot = " ".join(f"entry-{name}-{len(run.terms_in_log(name, won))}" for name in compared)
     stale = [name for name in run.leaders(won) if name != node]
     if stale and not reason:

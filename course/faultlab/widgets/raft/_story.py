@@ -29,9 +29,9 @@ FIGURE_8 = {
     13: N_("A crashes. E wins term 3 with votes from C and D, which never saw Bob's write."),
     15: N_("E puts Cid's write in the same slot, but is cut off before it can copy it."),
     22: N_("E crashes too, and the partition shifts. A comes back and wins term 4 with B and C."),
-    23: N_("A, now in term 4, copies Bob's entry from term 2 to C. That makes a majority."),
+    23: N_("A copies Bob's old entry to C, making a majority. Crashed E has a newer entry in that slot."),
     26: N_("To commit Bob's entry, A needs one from its own term on top. It crashes first; E rejoins."),
-    30: N_("Voters back a newer last entry. E's is from term 3 and Bob's from term 2, so E wins."),
+    30: N_("Voters compare only the last entries. E's has the higher term, so even B and C vote for E."),
     31: N_("Followers must match the leader's log, so Cid's entry replaces Bob's."),
     34: N_("A restarts and loses Bob's entry too. Cid's stays uncommitted until E writes in term 5."),
 }
@@ -86,7 +86,9 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
         run.verdict = _("{t} s without a leader", t=text_number(gap_s, 1)), "failed"
         return run.verdict[0], replace(ending, linger_s=run.trace.end_s - run.trace.rows[last][0])
     if not (leaders := run.leaders(last)):
-        return _("The cluster has no leader."), ending
+        text = _("The cluster has no leader.")
+        run.verdict = text.rstrip("."), "failed"
+        return text, ending
     leader = max(leaders, key=leaders.__getitem__)
     text = _("{node} is the leader in term {term}.", node=leader, term=leaders[leader])
     run.verdict = text.rstrip("."), "plain"
@@ -98,7 +100,9 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
             text = _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
             run.verdict = _("Committed writes lost: {n}", n=len(run.commits.keys() - stored)), "plain"
-    unanswered = {one.node for one in moments if one.kind == "overwrite"} - {one.other for one in run.trace.of("reply")}
+    # After another election, an overwritten entry is no longer the news.
+    latest = [one for one in moments if one.last >= run.wins[leader, leaders[leader]]]
+    unanswered = {one.node for one in latest if one.kind == "overwrite"} - {one.other for one in run.trace.of("reply")}
     if request := next((one for one in run.trace.of("request") if one.other in unanswered), None):
         client = client_name(request.other)
         ending.calls = [{"event": last, "client": client, "node": request.node, "silent": True}]
@@ -156,9 +160,8 @@ def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
             result[-1] = replace(one, text=text.format(node=one.calls[0]["node"]), spot=f"{previous.spot} {one.spot}")
             result[-1].messages = []
         elif previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
-            result[-1] = replace(
-                one, text=f"{previous.text} {one.text}", first=min(previous.first, one.first), key=True
-            )
+            text = previous.text if one.text in previous.text else f"{previous.text} {one.text}"
+            result[-1] = replace(one, text=text, first=min(previous.first, one.first), key=True)
             result[-1].messages = sorted(previous.messages + one.messages)
             result[-1].spot = f"{previous.spot} {one.spot}"
         else:

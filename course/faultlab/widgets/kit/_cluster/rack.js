@@ -5,14 +5,14 @@ import { callout } from "../_callout.js";
 import { clamp, fitting, hueClass, mark, marks, setAttributes, widthOf } from "../drawing.js";
 import { drawEntry, drawLegend, firstShown } from "./table.js";
 
-export const RACK = { client: 40, server: 136, stack: 199, height: 372 };
-export const rackBottom = ({ slots }) => RACK.stack + (slots > 1 ? 126 : 56) + 3;
+export const RACK = { client: 40, server: 136, stack: 202, height: 388 };
+export const rackBottom = ({ slots }) => RACK.stack + Math.min(132, 56 * slots) + 3;
 
 // A client is drawn above its server.
 export function placeRow(nodes, pitch) {
   return new Map(nodes.map((node) => {
     const column = nodes.findIndex(({ name }) => name === (node.near ?? node.name));
-    const smaller = !node.near && widthOf(node.title ?? "", 600, 13) > pitch - 2 && { title: "", note: fitting(node.title, pitch - 2) };
+    const smaller = !node.near && widthOf(node.title ?? node.note ?? "", 600, 13) > pitch - 2 && { title: "", note: fitting(node.title ?? "", pitch - 2) };
     return [node.name, { ...node, ...smaller, column, x: (column + 0.5) * pitch, y: node.near ? RACK.client : RACK.server, above: Boolean(node.near) }];
   }));
 }
@@ -24,28 +24,31 @@ export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, sa
   const cell = width - (ctx.narrow ? 9 : 20);
   const first = firstShown(rows, slots, ctx);
   const slot = (k) => ({ x: -cell / 2, y: RACK.stack + k * pitch, width: cell, height: pitch - 6, rx: 7 });
+  const spots = ctx.step?.spot?.split(" ") ?? [];
+  function draw(parent, entry, k, spot) {
+    const name = entry.long && cell > 100 && widthOf(`✓ ${entry.long}`, 600, 13) < cell - 4 ? entry.long : entry.text;
+    const check = legend && !entry.open && !entry.gone ? "✓ " : "";
+    drawEntry(parent, entry, [check + name, pitch > 40 && entry.note].filter(Boolean), null, slot(k), cell > 100 ? 13 : 12);
+    setAttributes(parent, { "data-focus": !legend || spots.includes(spot) });
+  }
   marks(g, "servers", rows, ({ name }) => name, (server, { name, entries }) => {
-    setAttributes(server, { transform: `translate(${nodes.get(name).x} 0)`, class: "fl-log-row" });
-    mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: bottom - RACK.server, rx: 12, class: "fl-card", opacity: nodes.get(name).down ? 0.4 : 1 });
-    marks(server, "slots", [...Array(legend ? slots : 1).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+    setAttributes(server, { transform: `translate(${nodes.get(name).x} 0)`, class: "fl-log-row fl-rack", "data-down": Boolean(nodes.get(name).down) });
+    mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: bottom - RACK.server, rx: 14, class: "fl-card" });
+    marks(server, "slots", [...Array(slots).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
     mark(server, "text", "empty", { y: RACK.stack + pitch / 2 + 1, "text-anchor": "middle", class: "fl-soft" }, entries.length || widthOf(empty) > cell ? "" : empty);
     const shown = entries.slice(first, first + slots);
     // In a long log, the top entry also stands for those before it.
-    if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: `1–${Math.min(first + 1, entries.length)}` };
-    marks(server, "entries", shown, (_entry, k) => first + k, (one, entry, k) => {
-      // An entry shares its slot with the one that it `replaced`, if there's room.
-      const shared = entry.replaced && pitch > 40 ? 20 : 0;
-      const box = { ...slot(k), height: pitch - 6 - shared };
-      drawEntry(mark(one, "g", "entry"), entry, [entry.long ?? entry.text, box.height > 34 && !entry.gone && entry.note].filter(Boolean), `entry-${name}-${first + k + 1}`, box, cell > 100 ? 14 : 12);
-      marks(one, "replaced", shared ? [entry.replaced] : [], String, (tag, text) => drawEntry(tag, { gone: true }, [text], `entry-${name}-${first + k + 1}`, { ...box, y: box.y + box.height + 2, height: 18 }));
-    });
+    if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: "", text: `1–${Math.min(first + 1, entries.length)}` };
+    const erased = shown.length < slots && shown.find(({ replaced }) => replaced);
+    marks(server, "entries", shown, (_entry, k) => first + k, (one, entry, k) => draw(one, entry, k, `entry-${name}-${first + k + 1}`));
+    // An overwritten entry drops out below the log.
+    marks(server, "erased", erased ? [erased.replaced] : [], () => "entry", (one, entry) => draw(one, entry, shown.length, `entry-${name}-${first + shown.indexOf(erased) + 1}`));
   });
   const [verdict, tone] = ctx.arrived && ctx.step?.final ? rack.verdict : [""];
-  const style = `font-size: ${Math.min(26, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
-  mark(g, "text", "verdict", { x: ctx.width / 2, y: bottom + 31, "text-anchor": "middle", class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style }, verdict);
+  const style = `font-size: ${Math.min(22, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
+  mark(g, "text", "verdict", { x: ctx.width / 2, y: bottom + 35, "text-anchor": "middle", class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style }, verdict);
   callout(ctx, g, "says", !verdict && says?.text, { x: nodes.get(says?.node)?.x, y: bottom, side: "below", tone: says?.tone });
-  const key = mark(g, "g", "key", { transform: `translate(${ctx.narrow ? 0 : Math.max(300, ctx.width / 2 - 90)} 0)` });
-  drawLegend(key, rack.reigns ? "" : legend, RACK.height + (ctx.narrow ? 10 : 16), ctx.width);
+  drawLegend(g, rack.reigns ? "" : legend, RACK.height + (ctx.narrow ? 14 : 16), ctx.width, "✓");
   if (rack.reigns) drawReigns(g, rack, ctx);
 }
 
@@ -57,8 +60,8 @@ function drawReigns(g, { reigns, title }, { width, player: { trace, index, mode,
   mark(g, "rect", "track", { ...track, class: "fl-card" });
   marks(g, "reigns", reigns.filter(({ from, to }) => from < Math.min(to, now + 1e-5)), ({ from }) => from, (bar, { from, to, text, short, hue }) => {
     const length = Math.max(2, x(to) - x(from) - 4);
-    setAttributes(bar, { class: `${hue === "failed" ? "fl-gap" : "fl-entry"} ${hueClass(hue)}` });
+    setAttributes(bar, { class: `${hue === "failed" ? "fl-entry" : "fl-reign"} ${hueClass(hue)}` });
     mark(bar, "rect", "bar", { ...track, x: x(from) + 2, width: length });
-    mark(bar, "text", "name", { x: x(from) + 2 + length / 2, y: track.y + 24, "text-anchor": "middle", class: "fl-big" }, [text, short].find((one) => widthOf(one, 600, 15) < length - 2) ?? "");
+    mark(bar, "text", "name", { x: x(from) + 2 + length / 2, y: track.y + 24, "text-anchor": "middle", class: "fl-node-title" }, [text, short].find((one) => widthOf(one, 600, 13) < length - 2) ?? "");
   });
 }

@@ -5,12 +5,13 @@ import { clipped, fitting, hueClass, mark, marks, round, setAttributes, widthOf 
 export const tableHeight = (table, pitch) => (table ? table.rows.length * pitch + (table.legend ? 64 : 44) : 0);
 
 // A pair of texts explains solid and dashed entries.
-export function drawLegend(g, legend, y, width) {
+export function drawLegend(g, legend, y, width, check = "") {
   const pair = Array.isArray(legend) ? legend : [];
   clipped(g, "legend", pair.length ? "" : legend, { x: 0, y, width, count: 1, className: "fl-soft" });
   marks(g, "samples", pair, String, (one, text, i) => {
     const x = i * (widthOf(pair[0]) + 28);
-    mark(mark(one, "g", "sample", { class: "fl-entry fl-hue-0", "data-open": i > 0 }), "rect", "box", { x, y: y - 10, width: 11, height: 11, rx: 3 });
+    if (check && !i) mark(one, "text", "check", { y, class: "fl-strong" }, check);
+    else mark(mark(one, "g", "sample", { class: "fl-entry fl-hue-0", "data-open": i > 0 }), "rect", "box", { x, y: y - 10, width: 11, height: 11, rx: 3 });
     mark(one, "text", "name", { x: x + 17, y, class: "fl-soft" }, text);
   });
 }

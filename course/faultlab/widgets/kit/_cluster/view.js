@@ -31,11 +31,21 @@ const curve = (path, until = 1) => line(Array.from({ length: 33 }, (_, i) => pat
 const angleOf = (a, b) => Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI;
 
 const CROWN = "M-9 0l-2 -12l6 5l5 -8l5 8l6 -5l-2 12z";
+const SERVER = "M-11 -10h22v8h-22zM-11 2h22v8h-22zM-7 -6h1M-7 6h1M2 -6h5M2 6h5";
+const ENVELOPE = "M-9 -8h18q2 0 2 2v12q0 2 -2 2h-18q-2 0 -2 -2v-12q0 -2 2 -2zM7 -4L0 1.5L-7 -4";
 const OUTLINES = {
   server: (r) => SHAPES.dot(0, 0, r),
   database: (r) => `M${-r} ${-0.7 * r}a${r} ${0.3 * r} 0 0 1 ${2 * r} 0v${1.4 * r}a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0`,
   client: (r) => `${SHAPES.dot(0, -0.42 * r, 0.3 * r)}M${-0.58 * r} ${0.62 * r}a${0.58 * r} ${0.62 * r} 0 0 1 ${1.16 * r} 0z`,
 };
+
+// The mark for a crashed node or a lost message.
+export function drawLoss(parent, key, x, y, radius = 9) {
+  const g = mark(parent, "g", key, { class: "fl-loss", transform: moveTo({ x, y }) });
+  mark(g, "circle", "disc", { r: radius });
+  mark(g, "path", "cross", { d: SHAPES.cross(0, 0, radius * 0.36) });
+  return g;
+}
 
 // Draws a node's shape around the origin of `g`. Any picture can use it.
 export function drawShape(g, { shape = "server", text = "", inner = "", hue, lead, down }, radius) {
@@ -45,7 +55,8 @@ export function drawShape(g, { shape = "server", text = "", inner = "", hue, lea
   const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0) - (inner ? 8 : 0), "fl-strong");
   marks(body, "inner", inner ? [inner] : [], String, (one) => centered(one, "text", inner, 0, radius * 0.47));
   setAttributes(label, { style: `font-size: ${Math.floor(size)}px` });
-  mark(body, "path", "cross", { d: down ? SHAPES.cross(radius * 0.72, -radius * 0.72, radius * 0.24) : "", class: "fl-node-cross" });
+  mark(body, "path", "glyph", { d: shape === "server" && text === "" ? SERVER : "", transform: `scale(${radius / 24})`, class: "fl-node-glyph" });
+  marks(body, "down", down ? [radius * 0.76] : [], String, (one, corner) => drawLoss(one, "loss", corner, -corner, clamp(radius * 0.36, 6, 12)));
 }
 
 function drawNode(g, node, area, taken) {
@@ -101,7 +112,7 @@ function route(message, all, nodes, links, radius) {
 function bend(message, path, walls) {
   const [start, end] = [path(0), path(1)];
   const stops = walls.map(([{ x }]) => (x - start.x) / (end.x - start.x)).filter((share) => share > 0);
-  const reach = message.lost ? Math.acos(1 - 2 * Math.max(0.05, Math.min(0.8, ...stops) - 11 / distance(start, end))) / Math.PI : 1;
+  const reach = message.lost ? Math.acos(1 - 2 * Math.max(0.05, Math.min(0.8, ...stops) - 16 / distance(start, end))) / Math.PI : 1;
   const share = reach * clamp(message.share, 0, 1);
   return { ...message, start, end, head: path(share), angle: angleOf(path(share - 0.06), path(share)), trail: curve(path, share), points: [0.5, 0.35, 0.65].map((at) => path(at * reach)) };
 }
@@ -109,9 +120,10 @@ function bend(message, path, walls) {
 export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trail }) {
   setAttributes(g, { opacity: dim ? 0.4 : null, class: `fl-flight ${hueClass(hue)}`, "data-lost": Boolean(lost && share >= 1) });
   mark(g, "path", "trail", { d: trail ?? line([[start.x, start.y], [head.x, head.y]]), pathLength: 1, class: "fl-flight-trail" });
-  let d = "M9 0L3 -5.5H-6q-2 0 -2 2v7q0 2 2 2H3z";
-  if (share >= 1) d = lost ? SHAPES.cross(0, 0, 4.5) : trail ? "M-7 -4L4 0L-7 4z" : "M-10 -5.5L2 0L-10 5.5z";
-  mark(g, "path", "head", { d, transform: `${moveTo(head)} rotate(${lost && share >= 1 ? 0 : round(angle)})`, class: "fl-flight-head" });
+  const flying = share < 1;
+  const arrow = lost ? "" : "M-8 -4.5L2 0L-8 4.5z";
+  mark(g, "path", "head", { d: flying ? ENVELOPE : arrow, transform: `${moveTo(head)} rotate(${flying ? 0 : round(angle)})`, class: "fl-flight-head", "data-flying": flying });
+  marks(g, "lost", lost && !flying ? [head] : [], () => "loss", (one) => drawLoss(one, "loss", head.x, head.y));
 }
 
 // Messages that say the same thing share a label.
@@ -180,7 +192,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press, path }) => {
         const d = path ? curve(path) : line([[a.x, a.y], [b.x, b.y]]);
         mark(g, "path", "target", { d, class: "fl-wire-target" });
-        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && (a.down || b.down))), "data-arc": Boolean(path) });
+        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && (a.down || b.down))), "data-idle": columns > 3 && Boolean(cut || a.down || b.down || !(a.lead || b.lead)) });
         if (press) pressable(g, press);
       });
       mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });
@@ -191,7 +203,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       const bubble = !saysBelow && nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
       if (bubble) taken.push(calloutBox(ctx, says.text, bubble));
       // Below a single cut link, its label would sit on the healthy ones.
-      const labelPoints = ([top, foot]) => (foot.y < RACK.server ? [top] : [{ ...top, y: top.y - 18 }, { ...foot, y: foot.y + 18 }]);
+      const labelPoints = ([top, foot]) => (foot.y < RACK.server ? [{ x: top.x - 14, y: top.y + 17 }] : [{ ...top, y: top.y - 18 }, { ...foot, y: foot.y + 18 }]);
       const beyond = columns ? barriers.map(labelPoints) : barriers;
       drawLabels(ctx, routes, beyond, scene.barrier ?? ctx.spec.labels.partition, taken, columns ? { ...area, height: RACK.height } : area);
       callout(ctx, svg, "says", bubble && says.text, bubble);
@@ -201,12 +213,12 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
         drawTable(g, table, ctx, tableWidth || ctx.width, pitch);
       });
       mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
-      marks(svg, "key", timer && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
-        setAttributes(g, { transform: narrow && !columns ? null : moveTo({ x: ctx.width - area.width, y: ctx.height - (narrow ? 40 : 16) }) });
+      marks(svg, "key", timer && !(columns && hint) && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
+        setAttributes(g, { transform: narrow && !columns ? null : moveTo({ x: ctx.width - area.width, y: ctx.height - 16 }) });
         mark(g, "path", "ring", { d: SHAPES.dot(area.width - widthOf(timer) - 13, 10, 6), class: "fl-timer fl-hue-1" });
         mark(g, "text", "name", { x: area.width, y: 14, "text-anchor": "end", class: "fl-soft" }, timer);
       });
-      mark(svg, "text", "hint", { y: ctx.height - 2, class: "fl-soft" }, hint);
+      mark(svg, "text", "hint", { y: ctx.height - 2, class: "fl-soft", x: columns && !narrow && ctx.width, "text-anchor": columns && !narrow ? "end" : null }, hint);
     },
   };
 }

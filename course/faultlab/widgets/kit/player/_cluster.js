@@ -121,7 +121,7 @@ function sceneOf(view, { player, step, arrived }) {
   const clock = !trace.untimed && (view.cluster.clock || player.panel.guide.skipping) ? player.clock() : "";
   const links = linksAt(player);
   const barrier = table?.rack && links.filter(({ cut }) => cut).length === 1 ? words.why_cut : null;
-  return { nodes, messages, says, clock, timer, links, barrier, table: table && { ...table, rows }, hint: canEdit(player) ? words.click_hint : "" };
+  return { nodes, messages, says, clock, timer, links, barrier, table: table && { ...table, rows }, hint: canEdit(player) && (!step || step.final) ? words.click_hint : "" };
 }
 
 // A story that has a history opens with it, and shows the cluster under Explore.
@@ -135,7 +135,7 @@ export function makeCluster() {
       if (history) drawHistory(g, view, ctx, sceneOf(view, ctx));
       else cluster.tick(view, Object.create(ctx, { svg: { value: g } }));
       const { text = "", tone } = (ctx.simple && (view.goal ? { text: view.goal, tone: view.history?.violated && "ok" } : ctx.revealed && ctx.player.panel.guide.finished && view.finale)) || {};
-      const style = `font-size: ${Math.min(26, Math.floor(11 * ctx.width / widthOf(text, 700)))}px`;
+      const style = `font-size: ${Math.min(22, Math.floor(11 * ctx.width / widthOf(text, 700)))}px`;
       mark(g, "text", "verdict", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", style, class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}` }, text);
     }),
   };
