@@ -434,9 +434,9 @@ def test_the_steps_end_with_the_write_that_is_lost():
         "The network splits, isolating D and E.",
         "Ann writes 2 to B. B acknowledges the write.",
         "Bob writes 3 to E. E acknowledges the write.",
-        "The link is back. The version numbers tie, so the node later in the alphabet wins.",
+        "Both writes have the same version number, so the node later in the alphabet wins.",
     ]
-    assert view["guide"][-1]["rivals"] == [["2", "from B", False], ["3", "from E", True]]
+    assert view["guide"][-1]["says"] == {"node": "E", "text": "Tiebreak: E beats B"}
     assert [one["asked"] for one in view["requests"] if one["lost"]] == ["writes 2 to B"]
 
 
@@ -458,3 +458,12 @@ def test_an_isolated_writer_can_confirm_only_its_own_copy():
 def test_the_last_step_answers_the_question(preset, result):
     view = cap_panel(preset=preset).view
     assert [one["result"] for one in view["requests"] if one["end"] == view["guide"][-1]["events"][1]] == [result]
+
+
+def test_the_coasts_report_no_overwrite_without_a_partition():
+    answers = cap_panel(part="coasts", faults=[]).view["answers"]
+    assert not any("silently overwrites" in one["because"] for one in answers.values())
+
+
+def test_the_coasts_run_without_any_writes():
+    assert not cap_panel(part="coasts", ops=[]).view.get("error")

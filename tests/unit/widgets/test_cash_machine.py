@@ -47,3 +47,9 @@ def test_the_key_caption_compares_the_two_balances():
     assert [step["says"] for step in view["guide"][:2]] == ["Unaware of 6,000", "Actually −5,000"]
     assert "6,000 − 5,000 approved − 6,000 paid offline = −5,000" in view["answers"]["deep"]["because"]
     assert "10,000 − 9,000 approved − 6,000 paid offline = −5,000" in view["summary"]
+
+
+def test_the_key_caption_explains_a_lost_approval():
+    lost = cash_machine_panel(limit=0, opening=14_000, dead_from_s=13.2, dead_s=30).view["guide"][0]
+    assert "never reached the ATM" in lost["text"] and lost["says"] == "Actually 6,000"
+    assert not cash_machine_panel(limit=0).view["guide"][0]["says"], "the bank's balance is correct"

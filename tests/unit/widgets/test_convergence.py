@@ -168,3 +168,9 @@ def test_every_message_leaves_on_a_marked_turn():
     phases = dict(zip(view["names"], view["phases"], strict=True))
     assert [one["sent_s"] % 1 for one in view["tells"]] == pytest.approx([phases[one["from"]] for one in view["tells"]])
     assert [step["at"] for step in view["guide"] if step["key"]] == [view["converged_s"] - 0.03]
+
+
+def test_the_key_caption_names_the_last_hop():
+    (key,) = (step for step in convergence_panel().view["guide"] if step["key"])
+    assert key["text"] == "C hears the news only when it's B's turn to send."
+    assert "A write" not in convergence_panel(writes=[]).view["guide"][0]["text"]

@@ -54,3 +54,9 @@ def test_the_captions_follow_the_run():
     saved, written, failed, slowest, _result = objectives_panel().view["steps"]
     assert (saved["now_h"], written["now_h"], failed["hour"]) == (26, 48, 50)
     assert "“Data load”: 1 h" in slowest["text"]
+
+
+def test_the_result_says_when_the_picture_is_not_the_worst_case():
+    assert "luckier" in objectives_panel(every=44).view["answers"]["most"]["because"]
+    assert "luckier" not in objectives_panel().view["answers"]["most"]["because"]
+    assert "all but the last 1 h" in objectives_panel(log="hour").view["steps"][2]["text"]

@@ -62,3 +62,7 @@ def test_the_captions_follow_the_run():
     assert [view["steps"][one["phases"] - 1]["total"] for one in (struck, backup, wal)] == ["1 min", "34 min", "36 min"]
     load = view["steps"][1]
     assert backup["says"] == "500 GB at 15 GB/min" and 60 * (load["to"] - load["from"]) == pytest.approx(500 / 15)
+
+
+def test_the_incident_is_not_blamed_for_untested_backups():
+    assert "you can't use 6 of" in places_panel(disaster="mistake", practised=False, off=[]).view["guide"][0]["text"]

@@ -1,14 +1,8 @@
-"""A week of full, incremental and differential backups, and what each of the three is worth when a disk dies.
+"""A week of nightly full, incremental, and differential backups, and what each restores after a disk failure.
 
-1. A copy is begun every midnight, Monday first (`models/backup.py`). It is of use when it is complete, so a slow line
-   makes a large copy late.
-2. The disk dies at a moment that the learner chooses. From the copies that are complete and readable by then, and from
-   the log if there is one, the model restores the latest state that it can. What was done after that is lost.
-3. Any copy and any half day of the log can be damaged. A copy that builds on a damaged one is of no use either.
-4. The learner's `plan_restore` of exercise 3.3 may plan in the place of the model. It gets what the exercise says, and
-   a plan that cannot be carried out is told in one line. The questions are still answered by the model.
-
-Copies are read as fast as they are written. The log is replayed at the pace of `models/objectives.py`.
+`models/backup.py` restores the latest state it can from the backups that are complete and intact, plus any WAL.
+Backups load as fast as they're written, and WAL replays at the rate in `models/objectives.py`.
+The learner's `plan_restore` (exercise 3.3) can plan the restores, but the model still answers the questions.
 """
 
 from __future__ import annotations
@@ -178,7 +172,7 @@ class BackupPanel(Panel):
                 hidden_list("damage", []),
             ],
             "presets": self._presets(),
-            "reading": _("Each stack of blocks is one night's backup, with its size in GB."),
+            "reading": _("Each cylinder is one night's backup, labeled with its size in GB."),
             "featured": "speed",
             "words": self._words(),
         }  # fmt: skip
@@ -239,14 +233,15 @@ class BackupPanel(Panel):
             "log": _("WAL archive"),
             "copy": _("{title}, {day}, {gb} GB"),
             "piece": _("WAL segment, {day} {hour}:00"),
-            "room": _("{title}: {gb} GB total"),
+            "room": _("{gb} GB total"),
             "ok": _("intact"),
             "damaged": _("corrupt"),
             "unfinished": _("still being written"),
             "later": _("not written yet"),
             "lost": _("{n} h lost"),
-            "saved": _("{day}: saved in {n} h"),
-            "needs": _("{day}: needed {n} h"),
+            "hours": _("{n} h"),
+            "restore": _("to restore"),
+            "spans": {"track": _("Data written"), "restored": _("Restored"), "replayed": "WAL", "lost": _("Lost")},
             "gb": _("{n} GB"),
             "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
@@ -297,19 +292,33 @@ class BackupPanel(Panel):
 
 def _steps(case: Case, ways: Ways) -> list[Step]:
     """The last night's backups, then a restore per strategy, ending with the one that loses the most."""
-    rules = {
-        FULL: _("The last complete full backup (green) holds only the data from before it started."),
-        INCREMENTAL: _("A restore from incrementals loads Monday's backup, then each day's changes (green)."),
-        DIFFERENTIAL: _("A restore from differentials loads Monday's backup and the latest changes (green)."),
-    }
-    order = sorted(ways, key=lambda kind: case.lost_h(ways[kind]))
+    order = sorted(ways, key=lambda kind: (case.lost_h(way := ways[kind]), way.replayed_h if way else 0))
     race = _("All three start a backup at midnight, and the disk fails {n} h later.", n=written(case.at_h % DAY_H))
     steps = [step(race, waiting=order)]
     for n, kind in enumerate(order, 1):
-        reached = moment(case.at_h - case.lost_h(ways[kind]))
-        says = _("Back to {moment}", moment=reached) if ways[kind] else _("No usable backup")
-        steps.append(step(rules[kind], key=n == len(order), kind=kind, waiting=order[n:], says=says))
+        steps.append(step(_cause(case, kind, ways[kind])[1], key=n == len(order), kind=kind, waiting=order[n:]))
     return [*steps, step("")]
+
+
+def _cause(case: Case, kind: str, way: Recovery | None) -> tuple[str, str]:
+    """Why a restore ends where it does, as a label and as a caption."""
+    if way is None:
+        return "", _("Without a usable backup, nothing can be restored.")
+    last_h = way.links[-1].state_h
+    skipped = next((copy for copy in case.copies(kind) if last_h < copy.state_h <= case.at_h), None)
+    if skipped and not skipped.ok:
+        text = _("A newer backup is corrupt, so the restore falls back to the one from {at}.", at=moment(last_h))
+        return _("Corrupt backup"), text
+    if skipped and skipped.ready_h > case.at_h:
+        done = int(100 * (case.at_h - skipped.state_h) * case.speed_gb_h / skipped.size_gb)
+        text = _("A newer backup isn't finished, so the restore falls back to the one from {at}.", at=moment(last_h))
+        return _("Only {done}% finished", done=done), text
+    rules = {
+        FULL: _("A full backup holds everything, so the restore loads just one."),
+        INCREMENTAL: _("A restore from incrementals loads Monday's backup, then each day's changes."),
+        DIFFERENTIAL: _("A restore from differentials loads Monday's backup and the latest changes."),
+    }
+    return _("Finished in time"), rules[kind if len(way.links) > 1 else FULL]
 
 
 def row(case: Case, strategy: str, copies: Sequence[Backup], ways: Ways) -> dict[str, Any]:
@@ -329,6 +338,8 @@ def row(case: Case, strategy: str, copies: Sequence[Backup], ways: Ways) -> dict
         "reached_h": way.moment_h if way else 0.0,
         "found": found(case, way) if strategy in ways else [_("No valid restore plan")],
         "lost_h": case.lost_h(way),
+        "takes_h": case.takes_h(way) if way else None,
+        "cause": _cause(case, strategy, way)[0],
     }  # fmt: skip
 
 

@@ -1,19 +1,20 @@
-// A row per strategy, with a stack of blocks for each night's backup. The track under them shows what's recovered and what's lost.
+// A card per strategy, with a cylinder for each night's backup. The track under them shows what's restored and what's lost.
 
-import { callout } from "../kit/_callout.js";
-import { draggableMoment, makePressable, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { drawLoss } from "../kit/_cluster/view.js";
+import { draggableMoment, makePressable, mark, marks, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const DAY_H = 24;
 const WEEK_H = 7 * DAY_H;
-const [TOP, ROW, FLOOR] = [48, 112, 70];
+const [TOP, ROW, TRACK] = [52, 112, 78];
 
-// Without room at the side, a row has its result below the backups.
+// Without room at the sides, a card has its name and its result above the backups.
 const isStacked = (ctx) => ctx.width < 760 || !ctx.simple;
+const cylinder = (r, height) => `M${-r} ${-height}a${r} ${r / 5} 0 0 1 ${2 * r} 0V0a${r} ${r / 5} 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} ${r / 5} 0 0 1 ${-2 * r} 0`;
 
 // A click damages a backup or a WAL segment, or repairs it. Tab reaches the first in a row, and arrow keys the others.
 function pressable(g, i, name, where, { at, state }, ctx) {
-  const label = `${name}: ${ctx.words[state]}`;
   const pressed = state === "damaged";
+  const label = ctx.revealed || pressed ? `${name}: ${ctx.words[state]}` : name;
   const rest = ctx.params.damage.filter((one) => one.in !== where || one.at !== at);
   const flip = () => ctx.set("damage", pressed ? rest : [...rest, { in: where, at }]);
   const go = (way) => () => g.parentNode.children[i + way]?.focus();
@@ -21,90 +22,103 @@ function pressable(g, i, name, where, { at, state }, ctx) {
   makePressable(g, "fl-press", label, flip, { pressed, tabindex: i ? -1 : 0, keys: { ArrowLeft: go(-1), ArrowRight: go(1) } });
 }
 
-// The largest backup is 10 by 10 blocks, which are written column by column.
-function drawCopy(g, copy, i, { row, x, known, largest, side, ctx }) {
+// A backup's height is its size, and it fills up as it's written.
+function drawCopy(g, copy, i, { row, x, known, focused, largest, ctx }) {
   const { words, say } = ctx;
-  const count = Math.max(1, Math.round(100 * copy.gb / largest));
-  const [wide, tall] = [side / 10, isStacked(ctx) ? 4.2 : 4.8];
-  const blocks = Array.from({ length: count }, (_block, n) => `M${round(Math.floor(n / 10) * wide)} ${round(-(n % 10) * tall)}h${round(0.85 * wide)}v${0.8 - tall}h${round(-0.85 * wide)}z`).join("");
+  const stacked = isStacked(ctx);
+  const radius = Math.min(stacked ? 20 : 32, (x(DAY_H) - x(0)) * 0.4);
+  const height = 2 + (stacked ? 24 : 46) * copy.gb / largest;
   const gb = ctx.number(copy.gb, copy.gb < 10 ? 1 : 0);
-  const damaged = copy.state === "damaged";
   const done = ctx.revealed || copy.at + DAY_H / 2 < ctx.view.at_h ? copy.done : 0;
   const used = known && row.chain.includes(copy.at);
-  const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} ${FLOOR})`, class: (ctx.revealed || damaged) && `fl-backup-${used ? "used" : copy.state}`, "data-unused": known && !used });
-  mark(icon, "rect", "target", { x: -16, y: -46, width: 36, height: 46, class: "fl-target" });
-  mark(icon, "path", "pending", { d: blocks, class: ctx.simple ? "fl-backup-pending fl-answer" : "fl-backup-pending" });
-  mark(icon, "path", "written", { d: blocks, class: "fl-backup-written", style: `clip-path: inset(0 ${100 * (1 - done)}% 0 0); --takes: ${count * done / 20}s` });
-  const size = (copy.base === null ? "" : "+") + (ctx.narrow || i ? gb : say(words.gb, { n: gb }));
-  mark(icon, "text", "gb", { x: -4, y: -2, "text-anchor": "end", class: `fl-halo ${used ? "fl-strong fl-good" : "fl-soft"}`, style: !isStacked(ctx) && "font-size: 14px" }, ctx.simple && !ctx.revealed && !done ? "?" : size);
-  mark(icon, "path", "cross", { d: damaged ? SHAPES.cross(wide * Math.ceil(count / 10) / 2, -24, 8) : "", class: "fl-node-cross" });
+  let hue = known || copy.state === "damaged" ? 0 : 1;
+  if (used) hue = "ok";
+  if (ctx.revealed && copy.state === "unfinished") hue = "failed";
+  const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} ${TRACK - (stacked ? 8 : 13)})`, class: `fl-backup-copy fl-hue-${hue}`, "data-solid": used && focused });
+  mark(icon, "rect", "target", { x: -radius, y: -32, width: 2 * radius, height: 38, class: "fl-target" });
+  mark(icon, "path", "written", { d: cylinder(radius, height), class: "fl-backup-written", style: `clip-path: inset(${100 * (1 - done)}% 0 0)` });
+  mark(icon, "path", "outline", { d: cylinder(radius, height), class: "fl-backup-outline", "stroke-dasharray": done < 1 && "4 3" });
+  const inside = height > (stacked ? 16 : 28);
+  const size = (copy.base === null ? "" : "+") + (radius < 28 ? gb : say(words.gb, { n: gb }));
+  mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title", "data-inside": inside }, size);
+  marks(icon, "corrupt", copy.state === "damaged" ? [copy] : [], () => "loss", (one) => drawLoss(one, "loss", 0, 2, stacked ? 6 : 8));
   pressable(g, i, say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb }), row.kind, copy, ctx);
 }
 
-// Until a row is restored, its result is whether the last backup finished in time.
-function drawResult(g, row, known, ctx) {
-  const { words, say, width, view } = ctx;
+// A card's name and its result, each with a note below.
+function drawLabels(g, row, { known, focused, ctx }) {
+  const { words, say, simple } = ctx;
   const stacked = isStacked(ctx);
-  const { done, gb } = row.copies[Math.floor(view.at_h / DAY_H)];
-  const race = say(done < 1 ? words.needs : words.saved, { day: words.days[Math.floor(view.at_h / DAY_H)], n: ctx.number(gb / ctx.params.speed, 1) });
-  const aboutLoss = ctx.simple && ctx.asked() === "loses" && row.chain.length;
-  const worst = row.lost_h && view.rows.every((other) => other.lost_h <= row.lost_h);
-  const loss = known && row.planned && !(ctx.simple && ctx.asked() === "fastest") ? say(words.lost, { n: ctx.number(row.lost_h) }) : "";
-  const look = `fl-backup-loss ${aboutLoss ? "fl-huge" : "fl-node-title"} ${worst ? "fl-wrong" : ""}`;
-  mark(g, "text", "loss", { x: width, y: FLOOR + (stacked ? 32 : 12), style: stacked && aboutLoss && "font-size: 18px", "text-anchor": "end", class: look }, loss);
-  const at = stacked ? { x: 0, y: FLOOR + 30, "text-anchor": "start" } : { x: width, y: FLOOR - 20, "text-anchor": "end" };
-  mark(g, "text", "note", { ...at, class: done < 1 && "fl-wrong", style: !stacked && aboutLoss && "font-size: 14px" }, known && !aboutLoss ? row.found.at(-1) : race);
+  const [margin, top, below] = stacked ? [10, 18, 34] : [18, 49, 71];
+  const timed = simple && ["fastest", "costs"].includes(ctx.asked());
+  const hours = timed ? row.takes_h : row.lost_h;
+  const result = say(timed ? words.hours : words.lost, { n: known && row.planned && hours !== null ? ctx.number(hours, 1) : "?" });
+  let note = ctx.revealed ? row.cause : "";
+  if (timed) note = words.restore;
+  if (known && !(simple && row.chain.length)) note = row.found.at(-1);
+  const about = simple ? words.about[row.kind] : say(words.room, { gb: ctx.number(row.room_gb) });
+  const right = { x: ctx.width - margin, "text-anchor": "end" };
+  const tone = focused && !timed && ctx.view.rows.some((other) => other.lost_h < hours) ? "fl-wrong" : "";
+  mark(g, "text", "title", { x: margin, y: top, class: stacked ? "fl-node-title" : "fl-big" }, words.titles[row.kind]);
+  mark(g, "text", "about", { x: margin, y: below, class: "fl-soft", style: !stacked && "font-size: 14px" }, widthOf(about + note) + 32 < ctx.width ? about : "");
+  mark(g, "text", "loss", { ...right, y: top, class: `fl-backup-loss ${stacked ? "fl-node-title" : "fl-huge"} ${focused ? tone : "fl-soft"}` }, result);
+  mark(g, "text", "note", { ...right, y: below, class: tone || "fl-soft", style: !stacked && "font-size: 14px" }, note);
 }
 
-function drawRow(g, row, frame) {
+function drawRow(g, row, i, frame) {
   const { x, ctx } = frame;
-  const { words, step, view: { at_h } } = ctx;
+  const { words, step, view: { at_h, answers } } = ctx;
   const known = ctx.revealed && !step?.waiting?.includes(row.kind);
-  const says = step?.kind === row.kind && step.says;
-  const title = words.titles[row.kind];
-  mark(g, "text", "title", { y: isStacked(ctx) ? 20 : 15, class: ctx.simple ? "fl-big" : "fl-strong" }, ctx.simple ? title : ctx.say(words.room, { title, gb: ctx.number(row.room_gb) }));
-  mark(g, "text", "about", { x: isStacked(ctx) ? 0 : widthOf(title, 600, 15) + 12, y: isStacked(ctx) ? FLOOR + 30 : 15, class: "fl-soft", style: "font-size: 14px" }, isStacked(ctx) && ctx.revealed ? "" : words.about[row.kind]);
-  marks(g, "copies", row.copies.filter((copy) => !ctx.simple || copy.at <= at_h), (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, { ...frame, row, known }));
+  const subject = ["loses", "fastest"].includes(ctx.asked()) ? answers[ctx.asked()].answer : "incremental";
+  const scene = { ...frame, row, known, focused: known && row.kind === (step?.kind ?? subject) };
+  setAttributes(g, { transform: `translate(0 ${TOP + i * ROW})` });
+  mark(g, "rect", "card", { width: ctx.width, height: ROW - 6, rx: 12, class: "fl-card" });
+  drawLabels(g, row, scene);
+  marks(g, "copies", row.copies.filter((copy) => !ctx.simple || copy.at <= at_h), (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, scene));
   const restored = row.chain.at(-1) ?? 0;
   const spans = { track: [0, at_h], restored: [0, restored], replayed: [restored, row.reached_h], lost: [row.reached_h, at_h] };
-  marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]], n) =>
-    mark(one, "rect", "span", { x: x(from), y: FLOOR + 4, width: !n || (known && row.planned) ? x(to) - x(from) : 0, height: 8, class: `fl-backup-span fl-backup-${name}` }));
-  mark(g, "path", "failure", { d: `M${x(at_h)} ${isStacked(ctx) ? 26 : (row === ctx.view.rows[0] ? -20 : 4)}V${isStacked(ctx) ? FLOOR + 14 : ROW + 4}`, class: "fl-backup-failure" });
-  marks(g, "result", ctx.revealed && !(says && isStacked(ctx)) ? [row] : [], () => "result", (one) => drawResult(one, row, known, ctx));
-  callout(ctx, g, "says", says, { x: x(row.reached_h), y: FLOOR + 12, side: "below" });
+  marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]], n) => {
+    const width = !n || (known && row.planned) ? x(to) - x(from) : 0;
+    const text = !n && known ? "" : words.spans[name];
+    mark(one, "rect", "span", { x: x(from), y: TRACK, width, height: 20, rx: 4, class: `fl-backup-span fl-backup-${name}` });
+    mark(one, "text", "name", { x: x((from + to) / 2), y: TRACK + 14.5, "text-anchor": "middle", class: "fl-node-title" }, widthOf(text, 600, 14) + 6 < width ? text : "");
+  });
+  drawLoss(g, "failure", x(at_h) + 11, TRACK + 10, 10);
 }
 
 function drawLog(view, { x, ctx }) {
   const { words, say } = ctx;
   const group = mark(ctx.svg, "g", "log");
-  const y = TOP + 3 * ROW + 15;
-  mark(group, "text", "name", { x: x(0), y: y - 5, class: "fl-strong" }, view.pieces.length ? words.log : "");
+  const y = TOP + 3 * ROW + 11;
+  mark(group, "text", "name", { x: x(0), y: y - 4, class: "fl-strong" }, view.pieces.length ? words.log : "");
   marks(group, "pieces", view.pieces.filter((piece) => piece.at < x.domain[1]), (piece) => piece.at, (g, piece, i) => {
     const [left, width] = [round(x(piece.at)) + 1, round(x(12) - x(0)) - 2];
     mark(g, "rect", "piece", { x: left, y, width, height: 15, rx: 3, class: `fl-backup-piece fl-backup-${piece.state}` });
-    mark(g, "path", "cross", { d: piece.state === "damaged" ? SHAPES.cross(left + width / 2, y + 8, 5) : "", class: "fl-node-cross" });
+    marks(g, "corrupt", piece.state === "damaged" ? [piece] : [], () => "loss", (one) => drawLoss(one, "loss", left + width / 2, y + 7, 8));
     const name = say(words.piece, { day: words.days[Math.floor(piece.at / DAY_H)], hour: piece.at % DAY_H });
     pressable(g, i, name, "log", piece, ctx);
   });
 }
 
 export const picture = {
-  height: (_width, view) => TOP + 3 * ROW + (view.pieces.length ? 30 : 6),
+  height: (_width, view) => TOP + 3 * ROW + (view.pieces.length ? 26 : 0),
 
   draw(view, ctx) {
     const { svg, words, width } = ctx;
-    const endH = ctx.simple ? [4.5 * DAY_H, 5 * DAY_H, WEEK_H].find((hours) => hours > view.at_h) : WEEK_H;
-    const x = scale(0, endH, ctx.narrow ? 30 : 60, width - (isStacked(ctx) ? 8 : 170));
+    const names = Math.max(...Object.values(words.titles).map((title) => widthOf(title, 600, 15)));
+    const [left, right] = isStacked(ctx) ? [30, 28] : [names + 70, 204];
+    const x = scale(0, ctx.simple ? Math.max(view.at_h, 4 * DAY_H) : WEEK_H, left, width - right);
     const largest = Math.max(...view.rows.flatMap((row) => row.copies.map((copy) => copy.gb)));
-    // A stack crosses the line of the failure only if it's still being written then.
-    const [needsH, hasH] = [largest / ctx.params.speed, view.at_h % DAY_H];
-    const side = x(needsH > hasH ? Math.min(needsH, hasH + 8, 22) : Math.min(10, hasH)) - x(0);
-    marks(svg, "days", words.days.slice(0, Math.ceil(endH / DAY_H)), String, (g, day, i) =>
-      mark(g, "text", "day", { x: x(i * DAY_H) - 4, y: TOP - (isStacked(ctx) ? 5 : 16), "text-anchor": "middle", class: "fl-node-title fl-soft" }, day));
-    marks(svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(mark(g, "g", "row", { transform: `translate(0 ${TOP + i * ROW})` }), row, { x, largest, side, ctx }));
+    marks(svg, "days", words.days.slice(0, x.domain[1] / DAY_H + 1), String, (g, day, i) =>
+      mark(g, "text", "day", { x: x(i * DAY_H), y: TOP - 7, "text-anchor": "middle", class: "fl-node-title fl-soft" }, day));
+    marks(svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, largest, ctx }));
     drawLog(view, { x, ctx });
+    const text = ctx.say(words.moment, { day: words.days[Math.floor(ctx.params.at / DAY_H)], hour: ctx.params.at % DAY_H });
     // The opening view zooms to the failure, so its axis would run away from a pointer that drags it.
-    const moment = mark(svg, "g", "moment", { class: "fl-backup-moment", "pointer-events": ctx.simple && "none" });
-    draggableMoment(ctx, moment, "at", { x, y: 24, label: words.dies, text: ctx.say(words.moment, { day: words.days[Math.floor(ctx.params.at / DAY_H)], hour: ctx.params.at % DAY_H }) });
+    marks(svg, "moment", [ctx.simple], String, (g) => {
+      if (!ctx.simple) return draggableMoment(ctx, g, "at", { x, y: 24, label: words.dies, text });
+      drawLoss(g, "failure", width - right + 11, 14, 10);
+      mark(g, "text", "label", { x: width - right - 6, y: 19, "text-anchor": "end", class: "fl-big" }, `${words.dies}: ${text}`);
+    });
   },
 };

@@ -5,15 +5,9 @@
     cap_panel(part="coasts")              two coasts without a link, for those who begin
     cap_panel(MyRegister)                 the same runs with a class of yours
 
-1. The nodes run `models/cap_register.py` in the laboratory. They stand in a line, and a cut runs between two
-   neighbours: A B | C D E. It is a fault like any other of the player, so its moments and its place can be changed, and
-   the player may add crashes and pauses to it.
-2. Every write and every read is made by hand, by a client that sits beside the node which it asks and waits for as long
-   as it takes. A scenario is nothing but such a list.
-3. The history goes to the checker of linearizability; what is stale and what is lost, `account.py` says.
-4. Available in the sense of the theorem (Gilbert and Lynch, 2002): every call to a node that has not failed is
-   answered. A refusal is no answer, and neither is silence. So a side that has a majority and goes on, linearizable,
-   contradicts nothing: the theorem speaks of all nodes.
+The nodes run `models/cap_register.py`. A scenario is a list of faults and requests, whose clients never time out.
+`account.py` checks the history for linearizability, stale reads, and lost writes. Availability follows Gilbert and
+Lynch (2002): every request to a running node must succeed, so serving only the majority side doesn't count.
 
 A class of yours keeps the contract of exercise 3.1, task 1: `("write", key, value)` and `("read", key)` are replied to
 or refused. What a node holds is looked up in its fields, in the first mapping that has the key: value, or value with
@@ -31,7 +25,7 @@ from typing import Any
 
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.cap_register import APRegister, CPRegister, NaiveRegister
-from faultlab.sim.faults import HEAL, PARTITION, Fault, Schedule, crash, flat, partition
+from faultlab.sim.faults import HEAL, PARTITION, Fault, Schedule, crash, partition
 from faultlab.sim.history import UNKNOWN, VIOLATED
 from faultlab.sim.latency import Uniform
 from faultlab.sim.node import Factory
@@ -165,8 +159,8 @@ def _what_became_of_both(account: Account) -> dict[str, str]:
 
 
 def _whose_remains(account: Account) -> dict[str, str]:
-    last = max((one.operation for one in account.seen if one.operation.call[0] == WRITE), key=lambda one: one.called_s)
-    answer = "apart" if account.final is None else "last" if str(last.call[2]) == account.final else "earlier"
+    values = [str(one.operation.call[2]) for one in account.seen if one.operation.call[0] == WRITE]
+    answer = "apart" if account.final is None else "last" if account.final in values[-1:] else "earlier"
     return outcome(answer, told_plainly(account))
 
 
@@ -179,11 +173,8 @@ def _what_the_other_coast_sees(account: Account) -> dict[str, str]:
 
 def told_plainly(account: Account) -> str:
     """How a run ends, for those who have not heard of nodes and registers."""
-    if account.final is None:
-        return _("At the end of the run, the replicas hold different values.")
-    return _(
-        "Every replica applies the same rule, so {value} silently overwrites the other value.", value=account.final
-    )
+    overwrites = _("Every replica applies the same rule, so {value} silently overwrites the other value.")
+    return overwrites.format(value=account.final) if account.lost else _what_remains(account)["because"]
 
 
 def told_lost(account: Account) -> str:
@@ -276,7 +267,7 @@ STORIES: dict[str, Story] = {
         _before_the_heal,
         N_("CP: interrupted write"),
         N_("It can't say that the write failed, either: it may have taken effect, as Bob's read shows."),
-        N_("Node A sends out Ann's write and is cut off before any OK returns. What does it tell her meanwhile?"),
+        N_("Node A sends out Ann's write and is cut off before any OK returns. What does A tell Ann meanwhile?"),
         {ANSWERED: N_("It reports success"), REFUSED: N_("It says the write failed"), OPEN: N_("It doesn't respond")},
         {"latency_ms": SLOW_MS},
     ),
@@ -289,7 +280,7 @@ STORIES: dict[str, Story] = {
         partial(_what_comes, node="E", do=READ, at_s=0.34, values={1: "new", None: "old"}),
         N_("Naive: healthy network"),
         N_("Network delay alone can cause a stale read."),
-        N_("Messages take about 150 ms, and A acknowledges a write at once. How does E handle a read 40 ms later?"),
+        N_("Messages take about 150 ms, and A acknowledges a write instantly. How does E handle a read 40 ms later?"),
         {"new": N_("It returns 1"), "old": N_("It returns ∅ (empty)"), REFUSED: N_("It returns an error")},
         {"latency_ms": SLOW_MS, "until_s": 3.0},
     ),
@@ -389,8 +380,7 @@ class CapPanel(PlayerPanel):
     def _params_of(self, story: Story) -> dict[str, Json]:
         # A class of the learner's stays in its place in every scenario; the models are there to compare.
         register = {} if self.node else {"register": story.register}
-        faults = [fault.to_json() for fault in flat(story.faults)]
-        return {"ops": [dict(op) for op in story.ops], "faults": faults, **story.more, **register}
+        return {"ops": [dict(op) for op in story.ops], "faults": fault_list(story.faults), **story.more, **register}
 
     # -------- what it consists of
 
@@ -668,7 +658,6 @@ def words() -> dict[str, Json]:
     """What the panel's own parts say."""
     return {
         "hide_after_s": {name: story.hide_after_s for name, story in (STORIES | COASTS).items()},
-        "idle": _("no request yet"),
         "clients": [_("Ann"), _("Bob")],
         "card": {"waiting": _("waiting"), "lost": _("Write lost")},
         "acks": _("{node} has {n} of {all} OKs"),

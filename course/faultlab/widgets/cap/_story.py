@@ -37,14 +37,13 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
             told |= {"blocked": [moment.node, _("OKs lost")], "travel_ms": 500}
         elif lost_s and moment.last == account.heal_event and register == "ap" and preset:
             told |= _conflict(account, moment.last)
-            steps[-1] |= {"rule": told["rule"], "rivals": told["rivals"]}
+            steps[-1]["says"] = told["says"]
     if preset and len(steps) > 1:
         steps[-2]["key"] = True
         if preset == "begun" and "blocked" in steps[-2]:
             steps[1]["text"] = _("The other nodes store the write. A needs OKs from a majority, counting its own.")
             steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
             steps.append(steps[-1] | {"messages": steps[-2]["messages"], "blocked": ["A", _("No response")]})
-            steps[-2]["messages"] = steps[-2]["messages"] + steps[-1]["messages"]
         steps[-1]["text"] = ""
     looks = {one.number: ["", 1 + (one.node > "C")] for one in trace.of("send")}
     looks |= {one.number: ["OK", "ok"] for one in trace.of("send") if register == "cp" and one.detail[0] == "stored"}
@@ -54,15 +53,14 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
 
 def _conflict(account: Account, event: int) -> dict[str, Any]:
     """What the AP register compares when the two sides meet: the version, and then the writer's name."""
-    held = {name: (x, *tag.split()) for at, name, (x, tag) in account.held if at <= event}
-    sides = held[min(held)], held[max(held)]
-    text = _("The link is back, and only one value can stay. Each write raised its side's version by one.")
-    rule, label = _("Higher version wins"), _("version {tag}")
-    if sides[0][1] == sides[1][1]:
-        text = _("The link is back. The version numbers tie, so the node later in the alphabet wins.")
-        rule, label = _("Tiebreak: {a} < {b}", a=sides[0][2], b=sides[1][2]), _("from {node}")
-    rivals = [[x, label.format(tag=tag, node=node), x == account.final] for x, tag, node in sides]
-    return {"text": text, "rule": rule, "rivals": rivals}
+    tags = {name: tag.split() for at, name, (_x, tag) in account.held if at <= event}
+    (low, loser), (high, winner) = sorted((int(n), node) for n, node in (tags[min(tags)], tags[max(tags)]))
+    text = _("Each write raised its side's version by one, and only the highest version stays.")
+    rule = _("Version {high} beats {low}", high=high, low=low)
+    if low == high:
+        text = _("Both writes have the same version number, so the node later in the alphabet wins.")
+        rule = _("Tiebreak: {b} beats {a}", a=loser, b=winner)
+    return {"text": text, "says": {"node": winner, "text": rule}}
 
 
 def _overwrite(account: Account, event: int) -> Moment:
@@ -137,6 +135,6 @@ def _cluster(account: Account) -> dict[str, Any]:
     empty = NOTHING if account.shows_values else "?"
     nodes = {name: {"shape": "database", "title": name, "text": empty, "place": places[name]} for name in names}
     writes = [one for one in account.seen[1:] if one.operation.call[0] == WRITE]
-    hues = {str(one.operation.call[2]): {"hue": 1 + (one.node > "C"), "lead": True} for one in writes}
+    hues = {str(one.operation.call[2]): {"hue": 1 + (one.node > "C"), "lead": len(writes) > 1} for one in writes}
     looks = [[at, names.index(name), {"text": x[:6], **hues.get(x, {})}] for at, name, (x, _tag) in account.held]
     return {"nodes": nodes, "looks": looks}

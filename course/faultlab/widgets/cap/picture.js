@@ -71,32 +71,24 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
 function drawClient(g, side, request, width, { words, narrow, player: { index, trace }, ...ctx }) {
   const text = (key, y, content, look) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look }, content || "");
   const done = request?.end >= 0 && request.end <= index;
-  const acks = request?.acks?.filter(([event]) => event <= index);
+  // While one client is blocked, only its own confirmations matter.
+  const acks = done && ctx.step?.blocked ? null : request?.acks?.filter(([event]) => event <= index);
   const slots = Array.from({ length: acks ? Math.floor(trace.nodes.length / 2) + 1 : 0 }, (_slot, i) => acks[i]?.[1]);
   const [top, pitch] = narrow ? [25, 18] : [98, 24];
   const lost = index >= (request?.lost ?? Infinity);
   const verdict = lost ? words.card.lost : ctx.revealed && ctx.arrived && ctx.step?.blocked?.[0] === request?.node && ctx.step?.blocked?.[1];
   drawShape(mark(g, "g", "person", { transform: narrow ? `translate(${width / 2 + (side ? 44 : -44)} 18)` : `translate(${width / 2} 50)` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 17 : 42);
   text("name", top, words.clients[side], "fl-big");
-  text("asked", top + pitch, request?.asked ?? words.idle, narrow || !request ? "fl-node-title fl-soft" : "fl-big");
+  text("asked", top + pitch, request?.asked, narrow ? "fl-node-title fl-soft" : "fl-big");
   const result = done ? request.result : ctx.revealed && request && words.card.waiting;
   const tone = request?.good ? "fl-good" : "fl-wrong";
-  text("result", top + 2 * pitch, !(narrow && acks && verdict) && result, `fl-node-title ${done ? tone : "fl-soft"}`);
+  text("result", top + 2 * pitch, !(narrow && acks && verdict) && result, `fl-node-title ${done && !lost ? tone : "fl-soft"}`);
   text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.filter(Boolean).length, all: slots.length }), narrow ? null : "fl-node-title");
   const corner = narrow ? { x: width / 2, y: top + (acks ? 2 : 3.2) * pitch, "text-anchor": "middle" } : { x: side ? width - 16 : 16, y: -12, "text-anchor": side ? "end" : "start" };
   mark(g, "text", "verdict", { ...corner, class: `fl-wrong ${narrow || ctx.width < 760 ? "fl-node-title" : "fl-huge"}` }, verdict || "");
   marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
     setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205})`, "stroke-dasharray": !name && "4 3" });
-    drawShape(slot, { text: name, lead: name, hue: name && "ok" }, narrow ? 11 : 16);
-  });
-}
-
-function drawConflict(g, { rule, rivals, final }) {
-  mark(g, "text", "rule", { y: 22, "text-anchor": "middle", class: "fl-node-title" }, rule);
-  marks(g, "rivals", rivals, (_rival, i) => i, (one, [text, label, wins], side) => {
-    setAttributes(one, { transform: `translate(0 ${32 + 30 * side})`, class: `fl-entry fl-hue-${side + 1}`, "data-open": !wins });
-    mark(one, "rect", "chip", { x: -72, width: 144, height: 24, rx: 12 });
-    mark(one, "text", "label", { y: 17, "text-anchor": "middle", class: "fl-node-title", "text-decoration": final && !wins && "line-through" }, `${wins ? "✓ " : ""}${text}, ${label}`);
+    drawShape(slot, { text: name ?? "?", hue: name && "ok" }, narrow ? 11 : 16);
   });
 }
 
@@ -111,7 +103,7 @@ function withClients(cluster) {
     marks(svg, "clients", [0, 1], String, (g, side) => {
       const request = view.requests.findLast((one) => one.side === side && one.event <= ctx.player.index);
       drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 52})` }), side, request, card, ctx);
-      const place = !ctx.step?.rule && view.cluster.nodes[request?.node]?.place;
+      const place = !ctx.step?.says && view.cluster.nodes[request?.node]?.place;
       marks(g, "arrow", place && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
         const start = narrow ? { x: x * width, y: high + 8 } : { x: side ? width - card + 36 : card - 36, y: high / 2 };
         const head = narrow ? { x: x * width, y: y * high + 52 } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
@@ -119,9 +111,6 @@ function withClients(cluster) {
       });
     });
     cluster.tick(view, Object.create(ctx, { svg: { value: mark(svg, "g", "cluster", { transform: `translate(${margin} 0)` }) }, width: { value: width - 2 * margin }, simple: { value: false } }));
-    marks(svg, "conflict", ctx.step?.rule && (ctx.arrived || ctx.step.final) ? [ctx.step] : [], () => "conflict", (g, step) => {
-      drawConflict(mark(g, "g", "card", { transform: `translate(${width / 2 + (narrow ? width / 4 + 5 : width / 5)} ${high - (width < 760 ? 94 : 114)})` }), step);
-    });
   }
   return { ...cluster, tick, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 134 : 0) };
 }

@@ -1,14 +1,7 @@
-"""The panel of cash machines: how much may a machine pay out that cannot ask the bank?
+"""ATMs that share one account: how much should one dispense while it can't reach the bank?
 
-1. Each machine is a row. A customer comes, wants 1,000, and is paid or refused a little later. One machine stands at
-   the bank and always reaches it; the line to the others is dead as long as the picture says.
-2. Below is the one account that they all draw from: what is left in truth, and what the bank knows. The gap is what
-   the machines have paid and not reported yet.
-3. Metrics shows the same customers at every limit. A low one refuses people who have the money, a high one pays out
-   what is not there.
-
-The rules are those of `faultlab.models.cash_machine`. A machine of yours takes the place of the model if it keeps them:
-`cash_machine_panel(MyMachine)`, where `MyMachine(limit)` makes a `Node`.
+The rules are in `faultlab.models.cash_machine`. The Metrics tab runs the same customers at every offline limit.
+To use your own ATM, call `cash_machine_panel(MyMachine)`, where `MyMachine(limit)` makes a `Node`.
 """
 
 from __future__ import annotations
@@ -211,14 +204,16 @@ def answers(found: Day, shorter: Day, params: Mapping[str, Any]) -> dict[str, Js
 def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
     if start_s == end_s:
         return [step("", UNTIL_S)]
-    left = [n for since, n in found.balance if since < end_s][-1]
+    left, known = ([n for since, n in sums if since < end_s][-1] for sums in (found.balance, found.books))
     text, steps = _("Only the online ATM can still ask the bank."), []
+    if known < left:
+        text = _("The bank debited a withdrawal, but its approval never reached the ATM.")
     alone = [one.told_s for one in found.withdrawals if one.paid and one.alone and one.told_s]
     if paid := [at_s for at_s in alone if start_s < at_s < end_s - 2]:
-        first = _("Offline ATMs pay up to the limit. Dashed notes are cash the bank has yet to subtract.")
+        first = _("Offline ATMs pay without asking, so the bank has yet to subtract that cash (dashed).")
         steps.append(step(first, max(paid) + 1.9, says=_("Unaware of {n}", n=grouped(AMOUNT * len(paid)))))
-        text = _("The bank hasn't heard of that cash, so it lets the online ATM spend the same money.")
-    steps.append(step(text, end_s - 0.01, key=True, says=_("Actually {n}", n=grouped(left))))
+        text = _("The bank hasn't heard of that cash, so the online ATM relies on an inflated balance.")
+    steps.append(step(text, end_s - 0.01, key=True, says=_("Actually {n}", n=grouped(left)) if left != known else ""))
     result = step("", UNTIL_S, says=_("The ATMs report back"))
     return [*(one | {"since": start_s, "skip_ms": 0, "travel_ms": 4000} for one in steps), result]
 
@@ -286,7 +281,7 @@ def notice(found: Day) -> str | None:
 def words() -> Json:
     return {
         "online": _("online"),
-        "scene": {"limit": _("can pay"), "debt": _("Overdraft"), "funds": _("Funds")},
+        "scene": {"limit": _("can pay"), "debt": _("Overdraft"), "funds": _("Funds"), "cut": _("partition")},
         "totals": {"paid": _("Approved by bank"), "alone": _("Paid offline"), "denied": _("Wrongly declined")},
         "home": _("Online ATM"),
         "machine": _("ATM {n}"),

@@ -13,7 +13,6 @@ const LOOKS = {
 };
 
 const signed = (ctx, n) => ctx.number(n).replace("-", "−");
-const isDeclined = (kind) => kind === "refused" || kind === "denied";
 const rowStep = (view) => Math.min(ROWS.most, (ROWS.bottom - ROWS.far) / (view.machines.length - 1));
 const rowY = (view, i) => (i ? ROWS.far + (i - 0.5) * rowStep(view) : ROWS.top + 8);
 
@@ -111,7 +110,7 @@ function drawNow(view, ctx) {
 function drawNote(g, kind, x, y, width) {
   setAttributes(g, { transform: `translate(${round(x)} ${round(y)}) scale(${width / 50})`, class: "fl-cash_machine-note", "data-kind": kind });
   mark(g, "rect", "paper", { x: -25, y: -14, width: 50, height: 28, rx: 4 });
-  mark(g, "path", "print", { d: isDeclined(kind) ? SHAPES.cross(0, 0, 7) : `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10`, "stroke-dasharray": "none" });
+  mark(g, "path", "print", { d: kind === "denied" ? SHAPES.cross(0, 0, 7) : `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10`, "stroke-dasharray": "none" });
 }
 
 // The balance that the bank knows of, with a banknote for each withdrawal it covers or lacks. Unreported ones are dashed.
@@ -144,8 +143,8 @@ function drawAtm(g, name, served, offline, ctx) {
   screen.forEach((text, i) => mark(g, "text", `line${i}`, { y: 27 + 19 * i, "text-anchor": "middle", class: i ? "fl-big" : null }, text));
   mark(g, "text", "name", { y: 138, "text-anchor": "middle", class: "fl-node-title" }, narrow ? "" : name);
   marks(g, "cash", served, (_one, i) => i, (note, { kind, age }, i) => {
-    const [dx, dy] = narrow ? [30 * (i % 2) - 15, 28 + 19 * Math.floor(i / 2)] : [62, 18 - 22 * i];
-    const moved = (ctx.step && ctx.arrived) || isDeclined(kind) ? 1 : clamp(age / 0.9, 0, 1);
+    const [dx, dy] = narrow ? [30 * (i % 2) - 15, 28 + 19 * Math.floor(i / 2)] : [66, 18 - 23 * i];
+    const moved = (ctx.step && ctx.arrived) || kind === "denied" ? 1 : clamp(age / 0.9, 0, 1);
     drawNote(note, kind, dx * moved, 87 + dy * moved, narrow ? 29 : 37);
   });
 }
@@ -155,16 +154,18 @@ function drawScene(view, ctx) {
   const start = ctx.simple ? view.dead[0] : 0;
   const now = Math.max(start, ctx.revealed ? ctx.time : 0);
   const cut = now >= view.dead[0] && now < view.dead[1];
+  const kinds = ["paid", ctx.params.limit === "0" ? "denied" : "alone"];
   const served = view.customers.map(([name, , told, kind]) => ({ name, kind, age: now - (told ?? Infinity) })).filter(({ age }) => age >= 0 && age < now - start);
   const [pitch, top] = [width / view.machines.length, narrow ? 200 : 164];
   const actualX = drawBank(ctx, at(view.books, now), cut ? at(view.balance, now) : at(view.books, now), at(view.books, start), view.amount);
   marks(svg, "atms", view.machines, String, (g, name, i) => {
     setAttributes(g, { transform: `translate(${round((i + 0.5) * pitch)} ${top})` });
-    drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, served.filter((one) => one.name === name), cut && i > 0, ctx);
+    drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, served.filter((one) => one.name === name && kinds.includes(one.kind)), cut && i > 0, ctx);
   });
   mark(svg, "path", "wall", { d: cut ? zigzag([{ x: 1.2 * pitch, y: top - 24 }, { x: width - 0.2 * pitch, y: top - 24 }]) : "", class: "fl-barrier" });
-  marks(svg, "totals", ["paid", ctx.params.limit === "0" ? "denied" : "alone"], String, (g, kind, i) => {
-    const [x, y] = narrow ? [50, 392 + 25 * i] : [width / 2 - 260 + 290 * i, 332];
+  mark(svg, "text", "cut", { x: width - (view.machines.length > 2 ? pitch : pitch / 3), y: top - 36, "text-anchor": "middle", class: "fl-node-title fl-wrong fl-halo" }, cut && !(ctx.arrived && step?.says) ? words.scene.cut : "");
+  marks(svg, "totals", kinds, String, (g, kind, i) => {
+    const [x, y] = narrow ? [50, 392 + 25 * i] : [i ? (width + pitch) / 2 - 74 : 20, 332];
     drawNote(mark(g, "g", "note"), kind, x, y, 32);
     mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${ctx.number(view.amount * served.filter((one) => one.kind === kind).length)}`);
   });

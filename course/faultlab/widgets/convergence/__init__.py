@@ -1,9 +1,4 @@
-"""Replicas that come to agree: what each of them shows, moment by moment, and since when all show the same.
-
-The runs are those of `models/convergence.py`: gossip in a ring, to all or at random, messages that get lost, a cut, and
-five rules for what a replica does with what it hears. Arrows are the messages that brought something new. The curve
-counts the different states. Below it, for how long two replicas had received the same updates and showed different
-things: under a rule with strong eventual consistency that is never.
+"""Each replica's value over time, as gossip spreads writes under one of five merge rules (`models/convergence.py`).
 
 One run shows what can happen; the table sets twenty others beside it, and twenty with the gossip four times as often.
 """
@@ -318,14 +313,14 @@ def _guide(seen: Seen) -> list[Step]:
     wrote_s, hops = run.last_write_s() + 0.22, sorted(tells(run), key=lambda one: one["at_s"])
     says = {"node": max(run.updates, key=lambda one: one.at_s).at, "text": _("Last write")} if run.updates else None
     text = _("A write changes only one replica at first, so {values}.", values=values(wrote_s))
-    steps = [step(text, wrote_s, says=says, travel_ms=3500)]
+    steps = [step(text if says else values(wrote_s), wrote_s, says=says, travel_ms=3500)]
     if hops:
         text = _("On its turn, each replica passes on what it holds. This is called gossip.")
         if run.setup.rule == LWW:
             text = _("On its turn, each replica passes on its value. The receiver keeps the newer one.")
         steps.append(step(text, hops[0]["at_s"] + 0.7, travel_ms=4500))
     if hops and not seen.pair:
-        text = _("A replica sends only what it holds when its turn comes, so others can skip a value.")
+        text = _("{b} hears the news only when it's {a}'s turn to send.", a=hops[-1]["from"], b=hops[-1]["to"])
         steps.append(step(text, hops[-1]["at_s"] - 0.03, key=True))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))

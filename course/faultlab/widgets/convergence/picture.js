@@ -5,7 +5,7 @@ import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, mark
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
-const ROWS = { top: 58, bottom: 238, height: 34 };
+const ROWS = { top: 58, bottom: 229, height: 34 };
 
 const rowY = (view, i) => ROWS.top + i * ((view.bottom ?? ROWS.bottom) - ROWS.top) / (view.names.length - 1);
 const rowOf = (view, name) => rowY(view, view.names.indexOf(name));
@@ -100,14 +100,14 @@ function drawRows(svg, view, ctx, until = view.end_s) {
     mark(g, "text", "name", { x: x(0) - 22, y: rowY(view, i) + 22, class: "fl-big" }, name);
     mark(g, "rect", "lane", { x: x(0), y: rowY(view, i), width: x.range[1] - x(0), height: ROWS.height, rx: 8, class: "fl-convergence-cut" });
     const turns = Array.from({ length: Math.ceil(x.domain[1] / ctx.params.gossip - view.phases[i]) }, (_turn, k) => (k + view.phases[i]) * ctx.params.gossip);
-    mark(g, "path", "turns", { d: turns.map((s) => SHAPES.dot(x(s), rowY(view, i) + ROWS.height + 4, 3)).join(""), fill: "var(--fl-text-2)" });
+    mark(g, "path", "turns", { d: turns.map((s) => SHAPES.dot(x(s), rowY(view, i) + ROWS.height + 5, 2.5)).join(""), fill: "var(--fl-text-2)" });
   });
   const answer = mark(group, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
   marks(answer, "verdict", until > view.last_write_s ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx, until));
   const parts = view.names.flatMap((name) => view.bands[name].map((part) => ({ ...part, y: rowOf(view, name) })));
   marks(answer, "shown", parts.filter((part) => part.shown && part.from_s < until), (_part, i) => i, (g, { from_s, to_s, shown, y }) => {
     const width = Math.max(1, x(Math.min(to_s, until)) - x(from_s) - 4);
-    setAttributes(g, { class: `fl-entry ${hueClass(hueOf(view, shown))}` });
+    setAttributes(g, { class: `fl-entry ${hueClass(hueOf(view, shown))}`, "data-open": shown !== view.states.at(-1) });
     mark(g, "rect", "box", { x: x(from_s), y, width, height: ROWS.height, rx: 8 });
     mark(g, "text", "word", { x: x(from_s) + width / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, widthOf(shown, 600, 15) < width ? shown : "");
   });
@@ -139,14 +139,15 @@ function drawVerdict(g, view, ctx, until) {
   const { converged_s: at, end_s: end, last_write_s: wrote, cut } = view;
   const to = Math.min(until, at ?? end);
   const from = Math.min(to, Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0));
-  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 14;
+  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 18;
   const over = ctx.revealed && until >= (at ?? end);
   const text = over && at === null ? ctx.words.not_converged : ctx.words.converged;
   const look = { x: clamp(ctx.x((from + to) / 2), ctx.x(0) + 145, ctx.width - widthOf(text, 600, 14) / 2), "text-anchor": "middle" };
   const result = at === null ? "✗" : `${ctx.number(to - from, 1)} ${ctx.spec.labels.seconds}`;
-  mark(g, "path", "bracket", { d: `M${ctx.x(from) - 2} ${ROWS.top}V${y}H${ctx.x(to) - 2}${over ? "v-14" : "h14m-5 -4l5 4l-5 4"}`, class: "fl-convergence-bracket" });
-  mark(g, "text", "took", { ...look, y: y + 28, class: "fl-huge" }, over ? result : "?");
-  mark(g, "text", "name", { ...look, y: y + 47, class: "fl-node-title" }, text);
+  mark(g, "rect", "wait", { x: ctx.x(from) - 2, y: ROWS.top, width: ctx.x(to) - ctx.x(from), height: y - ROWS.top, fill: "var(--fl-line)", opacity: 0.3 });
+  mark(g, "path", "bracket", { d: `M${ctx.x(from) - 2} ${y - 8}V${y}H${ctx.x(to) - 2}${over ? "v-8" : "h14m-5 -4l5 4l-5 4"}`, class: "fl-convergence-bracket" });
+  mark(g, "text", "took", { ...look, y: y + 33, class: "fl-huge" }, over ? result : "?");
+  mark(g, "text", "name", { ...look, y: y + 52, class: "fl-node-title" }, text);
 }
 
 // The replicas at one moment, with the gossip that carries news.
@@ -156,7 +157,7 @@ const ring = clusterView((view, { time, params }) => {
     const shown = shownAt(view, name, time);
     const angle = 2 * Math.PI * i / names.length;
     const place = [0.5 + 0.38 * Math.sin(angle), 0.56 - 0.3 * Math.cos(angle)];
-    return { name, place, shape: "database", title: name, text: shown.length > 7 ? "" : shown, note: shown.length > 7 && shown.length < 16 && shown, lead: shown, hue: hueOf(view, shown) };
+    return { name, place, shape: "database", title: name, text: shown.length > 7 ? "" : shown, note: shown.length > 7 && shown.length < 16 && shown, lead: shown === view.states.at(-1), hue: hueOf(view, shown) };
   });
   const news = view.tells.filter((one) => one.sent_s < time && time < one.at_s).map((one) => ({ ...one, share: (time - one.sent_s) / (one.at_s - one.sent_s), hue: hueOf(view, shownAt(view, one.from, one.sent_s)) }));
   const split = time >= params.cut_from && time < params.cut_to;
@@ -174,9 +175,9 @@ function drawCloseUp(g, view, ctx) {
   const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 164] : [ctx.width * 0.38, 0];
   const x = scale(0, end, left + 38, ctx.width - 20);
   marks(g, "ring", left || top ? [view] : [], () => "ring", (svg) => ring.tick(view, { ...ctx, svg, time, width: left ? left - 12 : ctx.width }));
-  mark(g, "text", "turn", { x: left + 38, y: ctx.height - 70, class: "fl-node-title fl-soft" }, ctx.words.turn);
+  mark(g, "text", "turn", { x: left + 38, y: ctx.height - 68, class: "fl-node-title fl-soft" }, ctx.words.turn);
   axisX(mark(g, "g", "axis", { class: "fl-answer" }), "x", x, { y: ctx.height - 22, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
-  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 134 }, { ...ctx, x }, time);
+  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 140 }, { ...ctx, x }, time);
 }
 
 // Under Explore: each replica's value at the cursor, which a short band has no room for.

@@ -1,14 +1,8 @@
-"""RPO and RTO on one time line: what is promised, and what an incident at this moment achieves.
+"""The data loss and downtime of one incident (`models/objectives.py`), compared with the RPO and the RTO.
 
-1. A copy is begun every so many hours. It holds the state of that moment, and is of use when it is complete. Pieces of
-   log may follow it (`models/objectives.py`).
-2. The incident strikes just before the moment that is chosen. What would arrive at that very moment does not arrive any
-   more, so that the worst moments can be chosen exactly.
-3. To the left of the incident lies the work that is lost. To its right the service is away: people notice, decide, load
-   the copy, replay the log, and check.
-4. A promise is kept if the worst incident keeps it, not if this one does.
-5. The learner's `worst_case` of exercise 3.3 may say what the worst is. An incident that costs more refutes it. The
-   questions are still answered by the model.
+The incident strikes just before the chosen time, so the learner can pick the worst case exactly. An objective is met
+only if the worst case meets it. The learner's `worst_case` (exercise 3.3) can supply that estimate, which a costlier
+incident refutes. The model still answers the questions.
 """
 
 from __future__ import annotations
@@ -70,7 +64,7 @@ def policy(params: Mapping[str, Any]) -> Policy:
 
 
 def incident(how: Policy, at_h: float) -> Incident:
-    """Rule 2: it finds what was there just before, and costs all work up to `at_h`."""
+    """It sees the backups as of just before `at_h`, but loses all writes up to `at_h`."""
     return replace(happen(how, at_h - JUST_BEFORE_H), at_h=at_h)
 
 
@@ -195,6 +189,7 @@ class ObjectivesPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "incident": _("Incident"),
+            "failure": _("Failure"),
             "hour": _("just before hour {n}"),
             "hours": _("{n} h"),
             "writes": _("1 block = 1 h of writes"),
@@ -218,6 +213,9 @@ class ObjectivesPanel(Panel):
         (loss_h, downtime_h), notice = self._worst(how, here)
         rpo_h, rto_h = params["rpo"], params["rto"]
         begins = [n * how.every_h for n in range(math.ceil(END_H / how.every_h))]
+        results = answers(how, rpo_h, rto_h)
+        if here.loss_h < worst_case(how)[0] - 1e-6:
+            results["most"]["because"] += " " + _("This failure comes at a luckier moment.")
         return {
             "steps": _steps(how, here),
             "at_h": here.at_h, "end_h": END_H, "copies": [[begin, begin + how.takes_h] for begin in begins],
@@ -226,7 +224,7 @@ class ObjectivesPanel(Panel):
             "downtime": {"h": here.downtime_h, "text": span(here.downtime_h),
                          **promised("RTO", rto_h, here.downtime_h, downtime_h)},
             "phases": [[name, hours, span(hours)] for name, hours in here.phases],
-            "answers": answers(how, rpo_h, rto_h),
+            "answers": results,
             "columns": [_("This incident"), _("Worst case"), _("Objective")],
             "numbers": [
                 number(_("Data loss"), span(here.loss_h), span(loss_h), span(rpo_h)),
@@ -269,6 +267,8 @@ def _steps(how: Policy, here: Incident) -> list[Step]:
     written = _("New writes pile up until the next snapshot.")
     exposed = _("Not in any snapshot")
     failed = _("The next backup isn't complete yet, so it can't be restored.")
+    if how.log_every_h is not None:
+        failed = _("Replaying the archived WAL recovers all but the last {span} of writes.", span=span(here.loss_h))
     phase, phase_h = max(here.phases, key=lambda one: one[1])
     slowest = _("The longest part of the downtime is “{phase}”: {span}.", phase=_(PHASES[phase]), span=span(phase_h))
     return [

@@ -1,7 +1,7 @@
 // A database's writes, hour by hour, and the backups that save them. Below them, the phases of the downtime.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import { clamp, draggableMoment, mark, marks, scale, widthOf } from "../kit/drawing.js";
 
 const WRITES = { top: 70, bottom: 110 };
@@ -16,7 +16,7 @@ function drawWrites(view, ctx, x, { now, full, failed, judged }) {
   marks(ctx.svg, "writes", starts, String, (g, hour) => {
     let state = judged ? "lost" : "written";
     if (ctx.revealed && hour + 0.5 < view.state_h) state = hour < view.copy_h ? "saved" : "replayed";
-    if (hour >= now) state = "later";
+    if (hour >= now) state = failed && !full ? "never" : "later";
     mark(g, "rect", "hour", { x: x(hour) + 1, y: WRITES.top, width: (x(1) - x(0)) * 0.84, height: WRITES.bottom - WRITES.top, rx: (x(1) - x(0)) / 5, class: "fl-objectives-hour", "data-state": state, style: `--delay: ${30 * (hour - from)}ms` });
     const ticked = full && hour % 12 === 0 && !(failed && Math.abs(x(hour) - x(view.at_h)) < 22);
     mark(g, "text", "tick", { x: x(hour), y: WRITES.top - 8, "text-anchor": "middle", class: "fl-soft" }, ticked ? hours(ctx, hour) : "");
@@ -29,29 +29,29 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   // A backup that fails at its last moment still leaves a visible gap.
   const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.8 : 1) : 0;
   const bar = { x: x(begin), y: WRITES.bottom + 8, width: x(ready) - x(begin), height: 12, rx: 3 };
-  const roomy = x(ctx.params.every) - x(0) > 84;
+  const roomy = x(ctx.params.every) - x(0) > (full ? 84 : 110);
   mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.top - 4}V${y - radius}`, class: "fl-objectives-bracket" });
   mark(g, "rect", "track", { ...bar, fill: "var(--fl-card)", stroke: "var(--fl-line)" });
-  mark(g, "rect", "saved", { ...bar, class: "fl-objectives-progress", fill: unfinished ? "var(--fl-fill-orange)" : "var(--fl-ok-text)", width: bar.width * done });
-  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 31, class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, roomy && !full ? ctx.say(ctx.narrow ? words.hours : words.takes, { n: ctx.number(ready - begin, 1) }) : "");
+  mark(g, "rect", "saved", { ...bar, class: "fl-objectives-progress", fill: unfinished ? "var(--fl-failed)" : "var(--fl-ok-text)", width: bar.width * done });
+  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 36, class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, roomy && !full ? ctx.say(ctx.narrow ? words.hours : words.takes, { n: ctx.number(ready - begin, 1) }) : "");
   const icon = mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})`, "stroke-dasharray": done < 1 && "6 4" });
-  drawShape(icon, { shape: "database", hue: unfinished ? 3 : done && "ok", lead: done === 1 }, radius);
+  drawShape(icon, { shape: "database", text: done === 1 && !full ? "✓" : "", hue: unfinished ? "failed" : done && "ok" }, radius);
   let name = done === 1 ? words.complete : words.backup;
   if (unfinished) name = words.unfinished;
-  mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + 19, "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-saved": done === 1 }, roomy ? name : "");
+  mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + (full ? 19 : 24), "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-saved": done === 1 }, roomy ? name : "");
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
-function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged }) {
+function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged, radius, y }) {
   const { every } = ctx.params;
   const late = at_h - copy_h - every;
-  const [left, right] = [x(copy_h), x(copy_h + every)];
+  const [left, right] = [x(copy_h) + radius + 12, x(copy_h + every) - radius - 12];
   const between = late > 0 && [ctx.say(ctx.words.between, { n: every }), hours(ctx, every)].find((text) => widthOf(text, 600, 15) < right - left);
-  mark(g, "path", "interval", { d: between ? `M${left + 7} 174l-7 6l7 6m-7 -6H${right}m-7 -6l7 6l-7 6` : "", class: "fl-objectives-bracket" });
-  mark(g, "text", "between", { x: (left + right) / 2, y: 171, "text-anchor": "middle", class: "fl-big" }, between || "");
+  mark(g, "path", "interval", { d: between ? `M${left + 7} ${y - 6}l-7 6l7 6m-7 -6H${right}m-7 -6l7 6l-7 6` : "", class: "fl-objectives-bracket" });
+  mark(g, "text", "between", { x: (left + right) / 2, y: y - 12, "text-anchor": "middle", class: "fl-big" }, between || "");
   const sum = ctx.say(ctx.words.lost, { span: late > 0 && state_h === copy_h ? `${every} + ${ctx.number(late, 1)} = ${loss.text}` : loss.text });
   mark(g, "path", "lost", { d: judged ? `M${x(state_h)} 62v-8H${x(at_h)}v8` : "", class: "fl-objectives-incident" });
-  mark(g, "text", "sum", { x: ctx.width / 2, y: 40, "text-anchor": "middle", class: "fl-wrong fl-huge", style: ctx.narrow && "font-size: 21px" }, judged ? sum : "");
+  mark(g, "text", "sum", { x: ctx.width / 2, y: 34, "text-anchor": "middle", class: "fl-wrong fl-huge", style: ctx.narrow && "font-size: 21px" }, judged ? sum : "");
 }
 
 function drawDowntime(g, view, ctx) {
@@ -77,7 +77,7 @@ function drawDowntime(g, view, ctx) {
 
 export const picture = {
   height(_width, _view, ctx) {
-    if (!showsDowntime(ctx)) return 310;
+    if (!showsDowntime(ctx)) return 300;
     return DOWNTIME.top + (ctx.narrow ? 206 : 136);
   },
   prepare(view, ctx) { view.guide = view.steps.filter((step) => showsDowntime(ctx) || !step.spot); },
@@ -89,16 +89,20 @@ export const picture = {
     const x = scale(from, to, from ? 2 : 42, width - (from ? 2 : 22));
     const radius = Math.min(full ? 20 : 42, width / 12, x(view.copy_h) - 2, (x(params.every) - x(0)) * 0.4);
     const now = ctx.revealed || full ? step?.now_h ?? view.at_h : view.copy_h;
-    const scene = { now, full, radius, y: full ? 166 : 238, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
-    mark(svg, "text", "title", { x: full ? 22 : width / 2, y: full ? 43 : WRITES.bottom + 19, "text-anchor": !full && "middle", class: ctx.narrow ? "fl-soft" : "fl-node-title fl-soft" }, (full ? x(params.at) - 34 : x(params.every) - x(0)) > widthOf(words.writes, 600, 13) ? words.writes : "");
-    drawWrites(view, ctx, x, scene);
+    const scene = { now, full, radius, y: full ? 166 : 222, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
     const copies = view.copies.filter(([begin]) => from <= begin && begin < view.at_h);
+    const titleRoom = full ? x(params.at) - 34 : 2 * Math.min(...copies.flat().map((hour) => Math.abs(x(hour) - width / 2)));
+    mark(svg, "text", "title", { x: full ? 22 : width / 2, y: full ? 43 : WRITES.bottom + 19, "text-anchor": !full && "middle", class: ctx.narrow ? "fl-soft" : "fl-node-title fl-soft" }, titleRoom > widthOf(words.writes, 600, 13) ? words.writes : "");
+    drawWrites(view, ctx, x, scene);
     marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(g, copy, ctx, x, scene));
     const replayed = scene.failed && x(Math.min(view.state_h, view.copy_h + params.every)) - x(view.copy_h) > 84;
     mark(svg, "text", "replay", { x: x((view.copy_h + view.state_h) / 2), y: WRITES.bottom + 18, "text-anchor": "middle" }, replayed ? words.replay : "");
     const incident = mark(svg, "g", "incident", { display: !full && !scene.failed && "none", class: "fl-objectives-failure" });
     mark(incident, "path", "line", { d: `M${x(params.at)} ${full ? 38 : 62}V${WRITES.bottom + 24}`, class: "fl-objectives-incident" });
+    drawLoss(incident, "loss", x(params.at) + 13, (WRITES.top + WRITES.bottom) / 2, 12);
     draggableMoment({ ...ctx, width: width - 10 }, mark(incident, "g", "handle", { display: !full && "none" }), "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
+    const roomy = !full && width - x(params.at) > widthOf(words.failure, 600, 14) + 30;
+    mark(incident, "text", "name", { x: x(params.at) + 29, y: WRITES.top + 25, class: "fl-node-title fl-wrong" }, roomy ? words.failure : "");
     marks(svg, "result", [full], String, (g) => (full ? drawDowntime(g, view, ctx) : drawSum(g, view, ctx, x, scene)));
     marks(svg, "says", !full && step?.says ? [step] : [], ({ says }) => says, (g, { says, hour, tone }) =>
       callout({ ...ctx, width: width - 8 }, g, "says", says, { x: clamp(x(hour), 20, width - 20), y: WRITES.top - 10, tone }));

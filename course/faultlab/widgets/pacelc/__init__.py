@@ -131,7 +131,7 @@ class PacelcPanel(Panel):
                 slider("batch", _("Replication interval"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
             ],
             "views": {"cluster": _("Regions"), "run": _("Trade-off"), "boxes": _("PACELC classes")},
-            "reading": _("Each arc is a round trip to a replica."),
+            "reading": _("Each arc is a round trip, and each circle is a reply to wait for."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
@@ -207,7 +207,7 @@ class PacelcPanel(Panel):
     def _words() -> Json:
         return {
             "stale_share": _("Stale reads:"),
-            "reads_old": _("saw old"),
+            "reads_old": _("reads old data"),
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
@@ -279,17 +279,15 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
         steps.reverse()
     elif conditions.clients == REGIONS and not conditions.cut:
         if (design.route, design.w, design.r) == (OWN, 1, 1):
-            return _comparison(steps[0], _request(replace(design, w=3), conditions, WRITE), conditions.batch_ms)
-        elif design.route == ALL and (best := best_leader(design, conditions)[0]) != design.leader:
+            return _comparison(steps[0], _request(replace(design, w=3), conditions, WRITE))
+        if design.route == ALL and (best := best_leader(design, conditions)[0]) != design.leader:
             steps[1] = _request(replace(design, leader=best), conditions, WRITE)
     return [steps[0], steps[1] | {"key": True}, steps[1] | {"text": ""}]
 
 
-def _comparison(one: Step, three: Step, batch_ms: float) -> list[Step]:
+def _comparison(one: Step, three: Step) -> list[Step]:
     """W = 1 and W = 3, each followed by what local readers see."""
     reads = _("Until the write reaches the other regions, their clients still read the old value.")
-    if batch_ms:
-        reads = _("Writes go to replicas outside W only every {ms} ms, so reads there lag.", ms=text_number(batch_ms))
     far = three["lanes"][2]["ms"]
     text = _("A typical write takes {far} ms to Asia + {far} ms back + {rest} ms of other delays = {three} ms.",
              far=far, rest=text_number(three["ms"] - 2 * far), three=text_number(three["ms"]))  # fmt: skip
@@ -318,11 +316,13 @@ def _request(design: Design, conditions: Conditions, kind: str) -> Step:
     client = _("Client: {region}", region=places[region])
     if place != region:
         client += _(", via the primary {ms} ms away", ms=int(one_way_ms(region, place)))
-    text = _("The request can't reach the replicas it needs.")
+    what = _("The write") if kind == WRITE else _("The read")
+    text = _("{what} can't reach the replicas it needs.")
     if awaited == 1:
-        text = _("One reply is enough, so the client doesn't wait for the other replicas.")
+        text = _("{what} needs only one reply, so it doesn't wait for the other replicas.")
     elif awaited:
-        text = _("The request waits for the {n} nearest replicas, so the farthest of them sets the pace.", n=awaited)
+        text = _("{what} waits for {n} replicas, so the farthest one ({region}) sets the pace.")
+    text = text.format(what=what, n=awaited, region=places[names[awaited - 1]])
     card: Json = {"label": label.format(n=needed), "latency": _("{ms} ms", ms=in_ms(ms)) if ms else _("rejected")}
     return step(text, client=client, lanes=lanes, awaited=awaited, ms=ms, stale=percent(told["stale"])) | card
 

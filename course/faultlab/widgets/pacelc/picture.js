@@ -1,6 +1,6 @@
 // PACELC in three views: a request's round trips to the regions, every design tried as a point, and the four classes.
 
-import { drawShape, zigzag } from "../kit/_cluster/view.js";
+import { drawMessage, drawShape, zigzag } from "../kit/_cluster/view.js";
 import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const TRADE = { right: 20, top: 28, bottom: 300, least: 0.8, most: 1000 };
@@ -17,21 +17,22 @@ function triedOf(view, ctx) {
 }
 
 // The round trip from the client to one replica. The farther the replica, the higher the arc.
-function drawLane(g, { name, ms, cut, text, fresh, leads }, { from, to, rise, awaited }, ctx) {
+function drawLane(g, { name, ms, cut, text, fresh, leads }, { from, to, rise, awaited, slowest }, ctx) {
   const { narrow, words } = ctx;
   const radius = narrow ? 28 : 36;
   const [half, y] = [(to - from) / 2, -radius - 6];
   const d = `M${from} ${y}A${half} ${rise} 0 0 1 ${to} ${y}`;
   const lit = ctx.revealed && (fresh ?? awaited);
-  setAttributes(g, { "data-awaited": awaited, style: `--trip: ${tripMs(ms)}ms`, "text-anchor": "middle" });
+  setAttributes(g, { "data-awaited": awaited, "data-slowest": slowest, style: `--trip: ${tripMs(ms)}ms`, "text-anchor": "middle" });
   mark(g, "path", "track", { d, class: "fl-pacelc-track" });
-  mark(g, "circle", "dot", { r: 8, style: `offset-path: path("${d}")`, class: "fl-pacelc-dot" });
+  const carrier = mark(g, "g", "dot", { style: `offset-path: path("${d}")`, class: "fl-pacelc-dot" });
+  drawMessage(mark(carrier, "g", "message"), { head: { x: 0, y: 0 }, trail: "", share: 0, hue: 1 });
   mark(g, "path", "wall", { d: cut ? zigzag([{ x: to - 24, y: y - 10 }, { x: to + 24, y: y - 10 }]) : "", class: "fl-barrier" });
-  drawShape(mark(g, "g", "node", { transform: `translate(${to} 0)` }), { shape: "database", text: ctx.revealed ? text : "", hue: Number(lit || !ctx.revealed), lead: lit }, radius);
+  drawShape(mark(g, "g", "node", { transform: `translate(${to} 0)` }), { shape: "database", text: ctx.revealed ? text : "", hue: Number(lit || !ctx.revealed), lead: slowest }, radius);
   paragraph(g, "name", words.regions[name], { x: to, y: radius + 22, width: narrow ? 64 : 88, className: narrow ? "fl-strong" : "fl-big" });
   marks(g, "far", ms || leads ? [ms ? `2 × ${ms} ${words.ms}` : words.leads] : [], String, (tag, trip) => {
     const width = widthOf(trip, 600, narrow ? 12 : 15) + 16;
-    setAttributes(tag, { transform: `translate(${round(from + 1.35 * half)} ${round(y - 0.94 * rise)})`, class: `fl-tag fl-hue-${Number(awaited)}` });
+    setAttributes(tag, { transform: `translate(${round(from + 1.35 * half)} ${round(y - 0.94 * rise)})`, class: `fl-tag fl-hue-${Number(slowest)}` });
     mark(tag, "rect", "box", { x: -width / 2, y: -12, width, height: 24, rx: 12 });
     mark(tag, "text", "trip", { y: 5, class: narrow ? "fl-strong" : "fl-big" }, trip);
   });
@@ -45,8 +46,9 @@ function drawWait(g, request, xs, ctx) {
   const past = step?.label !== request.label;
   const reads = played && guide.at(-1).readers && (step?.readers || past);
   setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(request.lanes[request.awaited - 1]?.ms)}ms` });
-  mark(g, "text", "label", { y: narrow ? -34 : -13, class: "fl-big fl-soft" }, request.label);
-  mark(g, "text", "latency", { x: narrow ? ctx.width : 0, y: narrow ? -32 : 18, "text-anchor": narrow && "end", class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${ctx.words.ms}`);
+  mark(g, "rect", "card", { y: -31, width: ctx.width, height: 62, rx: 12, class: "fl-card", display: narrow && "none" });
+  mark(g, "text", "label", { x: narrow ? 0 : 14, y: narrow ? -34 : -9, class: "fl-node-title fl-soft" }, request.label);
+  mark(g, "text", "latency", { x: narrow ? ctx.width : 14, y: narrow ? -32 : 20, "text-anchor": narrow && "end", class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${ctx.words.ms}`);
   mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 10} 0H${awaited.at(-1) + 10}` : "", class: "fl-pacelc-band" });
   marks(g, "replies", awaited, String, (one, x, i) => mark(one, "path", "reply", { d: SHAPES.dot(x, 0, 13) + (played ? "m8 0l4 4l7 -8" : ""), style: `--trip: ${tripMs(request.lanes[i].ms)}ms`, class: "fl-pacelc-slot fl-pacelc-timed" }));
   marks(g, "stale", xs.filter((_x, i) => reads && !request.lanes[i].fresh), String, (one, x) => {
@@ -62,11 +64,12 @@ function drawRace({ guide, leader }, ctx) {
   const xs = lanes.map(({ ms }, i) => round(first + i * pitch + (width - margin - first - 3 * pitch) * ms / RACE.farthestMs));
   const ground = RACE.ground + 20 * narrow;
   const scene = mark(svg, "g", "scene", { transform: `translate(0 ${ground})` });
-  drawShape(mark(scene, "g", "client", { transform: `translate(${from} 4)` }), { shape: "client", hue: 1 }, narrow ? 32 : 50);
-  paragraph(svg, "who", client, { x: 0, ...(narrow ? { y: 14, width: width - 70 } : { y: ground + 58, width: 104 }), className: "fl-node-title" });
-  marks(scene, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) => drawLane(g, lane, { from, to: xs[i], rise: 28 + 33 * i, awaited: ctx.revealed && i < awaited }, ctx));
+  drawShape(mark(scene, "g", "client", { transform: `translate(${from} 4)` }), { shape: "client" }, narrow ? 32 : 50);
+  paragraph(svg, "who", client, { x: 0, ...(narrow ? { y: 14, width: width - 70 } : { y: widthOf(client) > 150 ? 12 : ground + 58, width: 104 }), className: "fl-node-title" });
+  marks(scene, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) =>
+    drawLane(g, lane, { from, to: xs[i], rise: 28 + 33 * i, awaited: ctx.revealed && i < awaited, slowest: ctx.revealed && i === awaited - 1 }, ctx));
   marks(svg, "waits", [guide[0], guide.at(-1)].slice(0, ctx.revealed || !leader ? 2 : 1), (_one, i) => i, (g, request, i) => {
-    setAttributes(g, { transform: `translate(0 ${narrow ? 328 + 85 * i : 306 + 60 * i})` });
+    setAttributes(g, { transform: `translate(0 ${narrow ? 328 + 85 * i : 290 + 68 * i})` });
     drawWait(g, request, request.lanes[0].name === lanes[0].name ? xs : [], ctx);
   });
   const told = ctx.revealed && (!step || (step.final && !step.readers));

@@ -1,13 +1,7 @@
-"""The map of copies: what lies where, what a disaster takes or makes useless, and what brings the data back.
+"""Hot, warm, and cold backups in two regions: which ones survive a disaster, and how long recovery takes.
 
-1. Three places: the zone in which the work is done, another zone of that region, another region. Each copy of one kind
-   of data is drawn in its place: *hot* is a server that can take over, *warm* a backup that is loaded when it is
-   needed, *cold* an archive that has to be woken first. The log leads a backup forward in time.
-2. The learner chooses the disaster and switches copies on and off. `models/backup_plan.py` says what is used. What is
-   not used is struck out with its reason, which comes from the same model: each copy is tried alone.
-3. Below, the data loss and the downtime are compared with the RPO and the RTO.
-
-Left out: copies that cannot be read, and copying that has stopped (the exercise `3.3-backup` has both).
+`models/backup_plan.py` picks the backup to use. To explain why another one is unusable, the panel tries it alone.
+Unreadable backups and stalled backup jobs are left to exercise 3.3.
 """
 
 from __future__ import annotations
@@ -131,7 +125,6 @@ class PlacesPanel(Panel):
             "chance": False,
             "question": asked["region"],
             "reading": _("A hot backup is already running, a warm one must be loaded, and a cold one is archived."),
-            "featured": "disaster",
             "controls": [
                 choice("disaster", _("Disaster type"), REGION_LOST.name, [(n, _(text)) for n, text in HAPPENS.items()]),
                 toggle("practised", _("Regular restore tests"), True),
@@ -203,7 +196,7 @@ def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaste
     used = [card for card in cards if card["fate"] == USED]
     waiting = [card["i"] for card in used]
     remote = bool(used) and used[0]["place"] == REGION
-    struck = _("The database fails, and the incident also takes out {n} of its backups.")
+    struck = _("The database needs recovery, and you can't use {n} of its backups.")
     struck = struck.format(n=sum(card["fate"] == STRUCK for card in cards))
     noticed = sum(name == "notice" for name, _hours in found.steps)
     steps = [step(struck, key=not used, waiting=waiting, phases=noticed, says=_(HAPPENS[disaster.name]), tone="failed")]
@@ -418,7 +411,6 @@ def _words() -> dict[str, Any]:
         "promoted": _("Promoted to primary"),
         "off": _("Turned off"),
         "clock": _("Downtime"),
-        "unsent": _("{t} missing"),
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),
         "downtime": _("Downtime: {t} (RTO {most})"),

@@ -1,8 +1,8 @@
 // Two regions with their backups. Data flows from the ones that are used into a database, while the downtime adds up below.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
-import { clamp, makePressable, mark, marks, paragraph, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { clamp, makePressable, mark, marks, paragraph, scale, widthOf } from "../kit/drawing.js";
 
 const LOCK = "M22 12h11v9H22zM24 12V9a3.5 3.5 0 0 1 7 0v3";
 // The outline and the detail of a running database, a file, a log, and an archive box.
@@ -30,17 +30,17 @@ function drawBackup(g, card, [x, y], { column, filled, database: [toX, toY] }, c
   const fate = known || off ? card.fate : "spare";
   const d = narrow ? `M${x} ${y}C${x + 50} ${y} ${x + 10} ${toY} ${toX} ${toY}` : `M${x} ${y}C${x} ${y + 80} ${toX} ${y + 10} ${toX} ${toY}`;
   const flowing = filled && ctx.step?.source === card.i;
-  mark(g, "path", "flow", { d: simple ? d : "", class: flowing ? "fl-places-data" : "fl-places-link" });
+  mark(g, "path", "flow", { d: simple ? d : "", class: flowing ? "fl-places-data" : "fl-places-link", "data-used": fate === "used" });
   const press = mark(g, "g", "press", { transform: `translate(${x} ${y})`, "text-anchor": narrow ? "start" : "middle" });
   mark(press, "path", "target", { d: narrow ? `M${8 - x} -19H20v38H${8 - x}z` : "M-44 -76h88v104h-88z", class: "fl-target" });
   const icon = mark(press, "g", "icon", { transform: narrow && "scale(0.58)", class: `fl-places-icon fl-places-${fate}` });
   marks(icon, "parts", ICONS[card.kind], String, (one, part, i) => mark(one, "path", "part", { d: part, fill: i > 0 && "none" }));
-  mark(icon, "path", "cross", { d: fate === "struck" ? SHAPES.cross(22, -18, 6) : "", class: "fl-node-cross" });
+  marks(icon, "struck", fate === "struck" ? [fate] : [], String, (one) => drawLoss(one, "loss", 21, -18, 11));
   mark(icon, "path", "lock", { d: card.locked && (!simple || params.disaster === "ransom") ? LOCK : "", class: "fl-places-lock" });
   const [title, place] = [words.titles[card.kind], words.places[card.place]];
   const about = simple && params.disaster === "region" ? words.about[card.kind] : card.how;
   const note = { used: card.kind === "hot" ? words.promoted : words.about[card.kind], struck: words.why[card.why], spare: about, off: words.off }[fate];
-  const [left, top, width] = narrow ? [14 - x, -3, ctx.width] : [0, -64, column - 12];
+  const [left, top, width] = narrow ? [14 - x, -3, ctx.width] : [0, simple && column > 140 ? -56 : -64, column - 12];
   const below = paragraph(press, "title", title, { x: left, y: top, width, className: simple ? "fl-node-title" : "fl-strong" });
   paragraph(press, "note", params.disaster === "zone" && card.place !== "region" ? place : note, { x: left, y: below, width, className: fate === "struck" ? "fl-wrong" : "fl-soft" });
   if (simple) return;
@@ -58,7 +58,7 @@ function drawRegion(parent, cards, second, view, ctx) {
   const g = mark(parent, "g", "region", { transform: `translate(${room.x} ${room.y})` });
   const down = revealed && !second && view.lost.includes("zone");
   mark(g, "rect", "card", { width: room.width, height: room.height, rx: 12, class: down ? "fl-card fl-places-lost" : "fl-card" });
-  mark(g, "text", "name", { x: 14, y: 23, class: down ? "fl-big fl-wrong" : "fl-big" }, second ? words.places.region : words.region);
+  mark(g, "text", "name", { x: 14, y: narrow ? 23 : 27, class: down ? "fl-big fl-wrong" : "fl-big" }, second ? words.places.region : words.region);
   const filled = revealed && cards.some((card) => card.fate === "used" && ["warm", "cold"].includes(card.kind) && !step?.waiting.includes(card.i));
   marks(g, "backups", cards, (card) => `${card.i} ${ctx.simple}`, (one, card, i) => drawBackup(one, card, room.at(i), { ...room, filled }, ctx));
   const database = mark(g, "g", "database", { transform: `translate(${x} ${y})`, class: second && !filled && "fl-places-off" });
@@ -69,17 +69,6 @@ function drawRegion(parent, cards, second, view, ctx) {
   return { ...at, x: room.x + at.x, y: room.y + at.y };
 }
 
-// WAL on its way to the archive, which is the first backup of the second region. An outage loses what's still in flight.
-function drawShipping(g, count, ctx) {
-  const [{ database: [x, y], width }, second] = [layout(ctx, 0, count), layout(ctx, 1, count)];
-  const [toX, toY] = [second.x + second.at(0)[0], second.y + second.at(0)[1]];
-  const [cutX, cutY] = ctx.narrow ? [x, 120] : [width + 6, y];
-  const d = ctx.narrow ? `M${x} 106V${cutY}Q${x - 70} ${cutY} ${toX + 12} ${toY - 14}` : `M${x + 42} ${y}H${cutX}Q${toX - 16} ${y} ${toX - 16} ${toY + 20}`;
-  mark(g, "path", "wal", { d, class: "fl-places-data", style: `stroke: var(--fl-${ctx.revealed ? "line" : "accent-text"})` });
-  mark(g, "path", "cut", { d: SHAPES.cross(cutX, cutY, 8), class: "fl-node-cross fl-answer" });
-  mark(g, "text", "lost", { x: ctx.narrow ? width - 8 : cutX + 16, y: cutY + 28, "text-anchor": ctx.narrow && "end", class: "fl-node-title fl-wrong fl-answer" }, ctx.say(ctx.words.unsent, { t: ctx.view.loss.text }));
-}
-
 function drawClock(g, view, ctx) {
   const { width, words, narrow, step } = ctx;
   const done = view.steps.slice(0, ctx.revealed ? step?.phases : 0);
@@ -87,10 +76,10 @@ function drawClock(g, view, ctx) {
   const x = scale(0, view.downtime.hours, left, width - 14);
   mark(g, "text", "name", { x: 14, y: 27, class: "fl-big" }, words.clock);
   const total = ctx.revealed && view.downtime.hours === null ? "∞" : done.at(-1)?.total ?? "–";
-  mark(g, "text", "total", { x: narrow ? width - 14 : 14, y: narrow ? 30 : 62, "text-anchor": narrow && "end", class: done.length ? "fl-huge fl-wrong" : "fl-huge fl-soft" }, total);
+  mark(g, "text", "total", { x: narrow ? width - 14 : 14, y: narrow ? 30 : 58, "text-anchor": narrow && "end", class: done.length ? "fl-huge fl-wrong" : "fl-huge fl-soft" }, total);
   const free = [0, 0];  // labels alternate above and below the bar
   marks(g, "phases", done, (_phase, i) => i, (one, { from, to, text }, i) => {
-    mark(one, "rect", "bar", { x: x(from), y, width: Math.max(1, x(to) - x(from) - 2), height: 16, rx: 4, class: "fl-places-phase", opacity: to - from > view.downtime.hours / 2 ? 1 : 0.55 });
+    mark(one, "rect", "bar", { x: x(from), y, width: Math.max(1, x(to) - x(from) - 2), height: 16, rx: 4, class: "fl-places-phase", opacity: to - from > view.downtime.hours / 2 ? 1 : 0.3 });
     const room = widthOf(text, narrow ? 400 : 600, narrow ? 12 : 13);
     const middle = x((from + to) / 2) - 1;
     const start = clamp(Math.min(middle - room / 2, narrow ? x(from) : width), left, width - 12 - room);
@@ -108,9 +97,7 @@ export const picture = {
   draw(view, ctx) {
     const { svg, step } = ctx;
     const [here, zone, remote] = view.places.map((cards) => cards.filter((card) => !ctx.simple || card.fate !== "off"));
-    if (ctx.simple && view.lost.includes("zone")) remote.sort((a, b) => (b.kind === "log") - (a.kind === "log"));
     const spots = [[...zone, ...here], remote].map((cards, i) => drawRegion(mark(svg, "g", `region${i}`), cards, i, view, ctx));
-    marks(svg, "shipping", ctx.simple && view.lost.includes("zone") && remote[0]?.kind === "log" && remote[0].fate === "used" ? ["wal"] : [], String, (g) => drawShipping(g, remote.length, ctx));
     drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})`, display: ctx.simple && !ctx.revealed && "none" }), view, ctx);
     callout(ctx, svg, "says", (step?.remote || !ctx.narrow) && step?.says, { ...spots[step?.remote ? 1 : 0], tone: step?.tone });
   },

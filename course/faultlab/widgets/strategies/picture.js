@@ -17,13 +17,13 @@ function drawStandby(g, { name, has, running }, hasReplica, ctx) {
   mark(g, "text", "name", { x: stacked ? 88 : 152, y: stacked ? 19 : 32, class: "fl-big" }, name);
   mark(g, "text", "has", { x: stacked ? 88 : 152, y: stacked ? 35 : 51, class: "fl-soft", style: !stacked && "font-size: 14px" }, has);
   const icons = mark(g, "g", "icons", { transform: stacked ? "translate(20 22) scale(0.56)" : "translate(32 36)" });
-  drawShape(icons, { shape: "database", hue: 1, lead: hasReplica }, 21);
+  drawShape(icons, { shape: "database", hue: Number(hasReplica) }, 19);
   marks(icons, "servers", Array.from({ length: hasReplica ? SERVERS : 0 }), (_server, n) => n, (one, _server, n) =>
-    mark(one, "circle", "server", { cx: 16 * (n % 5) + 36, cy: n < 5 ? -8 : 8, r: 6.5, class: "fl-strategies-server", "data-on": n < running * SERVERS - 0.5 }));
+    mark(one, "circle", "server", { cx: 15 * (n % 5) + 36, cy: n < 5 ? -8 : 8, r: 5.5, class: "fl-strategies-server", "data-on": n < running * SERVERS - 0.5 }));
 }
 
 function drawBar(g, way, ctx, { x, isCost, shown, best }) {
-  const [y, thick] = isStacked(ctx) ? [46, 18] : [19, 32];
+  const [y, thick] = isStacked(ctx) ? [46, 18] : [22, 26];
   const parts = isCost ? way.costs : way.phases;
   marks(g, "parts", parts, (_part, n) => n, (one, [from, to, text], n) => {
     const width = shown || (isCost && !n) ? x(to) - x(from) : 0;
@@ -31,11 +31,11 @@ function drawBar(g, way, ctx, { x, isCost, shown, best }) {
     mark(one, "text", "name", { x: x(from) + 4, y: y + thick / 2 + 4 }, !isCost && widthOf(text) + 8 < width ? text : "");
     mark(one, "title", "title", {}, isCost && width ? `${text}: ${n ? way.lost : way.bill}` : text);
   });
-  const cost = ctx.step?.way || (!best && way.total === way.bill) ? `${way.bill} + ${way.lost}` : way.total;  // a rounded total can hide small losses
+  const cost = ctx.step?.way ? `${way.bill} + ${way.lost}` : way.total;
   const pending = isCost ? [parts[0][1], `${way.bill} + ?`] : [0, "?"];
   const [end, total] = shown ? [parts.at(-1)[1], isCost ? cost : way.back_text] : pending;
   mark(g, "text", "total", { x: x(end) + 8, y: y + thick / 2 + (best ? 9 : 5), class: best ? "fl-huge fl-good" : "fl-big" }, total);
-  callout(ctx, g, "says", ctx.step?.way === way.way && ctx.step.says, { x: x(end / 2) + 8, y: y + thick, side: "below", tone: ctx.step?.tone });
+  callout(ctx, g, "says", ctx.step?.way === way.way && ctx.step.says, { x: x(end / 2) + 8, y: y + thick + 2, side: "below", tone: ctx.step?.tone });
 }
 
 function drawRows(view, ctx, isCost) {
@@ -47,11 +47,12 @@ function drawRows(view, ctx, isCost) {
   headings.forEach(([at, text], i) => mark(svg, "text", `heading${i}`, { x: at, y: 16, "text-anchor": i === 1 && "end", class: "fl-node-title fl-soft" }, text));
   const current = view.ways.findIndex(({ way }) => way === step?.way);
   marks(svg, "ways", view.ways, (way) => way.way, (parent, way, i) => {
-    const g = mark(parent, "g", "row", { transform: `translate(0 ${TOP + i * rowHeight(ctx)})` });
     const best = isCost && revealed && current < 0 && way.best;
-    mark(g, "rect", "card", { width, height: i === current ? rowHeight(ctx) + 4 : 74, rx: 12, class: "fl-card", "data-best": best, opacity: best || i === current || step?.spot.includes(way.way) ? 1 : 0 });
+    const focused = best || i === current || step?.spot.includes(way.way);
+    const g = mark(parent, "g", "row", { transform: `translate(0 ${TOP + i * rowHeight(ctx)})`, "data-muted": isCost && revealed && !focused });
+    mark(g, "rect", "card", { width, height: i === current ? rowHeight(ctx) + 4 : 74, rx: 12, class: "fl-card", "data-best": best, opacity: focused ? 1 : 0 });
     drawStandby(g, way, i > 0, ctx);
-    mark(g, "text", "loss", { x: lossX, y: isStacked(ctx) ? 28 : 40, "text-anchor": "end", class: `fl-big fl-wrong ${ctx.asked() === "cheapest" ? "" : "fl-answer"}` }, isCost ? way.missed : way.loss_text);
+    mark(g, "text", "loss", { x: lossX, y: isStacked(ctx) ? 28 : 40, "text-anchor": "end", class: `fl-big ${i === current ? "fl-wrong" : "fl-soft"} ${ctx.asked() === "cheapest" ? "" : "fl-answer"}` }, isCost ? way.missed : way.loss_text);
     drawBar(g, way, ctx, { x, isCost, best, shown: revealed && (current < 0 || i <= current) });
   });
   const keys = isCost ? view.ways[0].costs.map(([, , text], n) => [`fl-strategies-cost-${n}`, text]) : [["fl-band", measure]];
