@@ -12,12 +12,17 @@ from faultlab import widgets
     [
         ("breaker", {"other": "numbers", "recovery_s": 3, "recovery_b_s": 60}, ["B is still waiting"]),
         ("breaker", {"outage_s": 0}, ["Breaker A never opened."]),
-        ("backoff", {}, ["come back in a wave", "leave gaps"]),
-        ("stack", {}, ["only 4 req/s", "adds 29 req/s", "already gave up"]),
+        ("backoff", {}, ["come back in a wave", "group A pick similar delays"]),
+        ("backoff", {"a": "full", "b": "exponential"}, ["group B pick similar delays"]),
+        ("backoff", {"a": "none"}, ["the rest must retry", "arrive together collide"]),
+        ("stack", {"jitter_b": True, "budget_b": True}, ["only within their budget"]),
+        ("stack", {"order_b": "retry-breaker"}, ["An open breaker rejects"]),
+        ("stack", {"trouble": "down"}, ["The service goes down"]),
+        ("stack", {}, ["only 4 req/s", "adds 43 req/s", "already gave up"]),
         ("stack", {"order_a": "retry", "jitter_b": True}, ["After 1 s, a client gives up", "Jitter changes when"]),
         ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
         ("bulkhead", {}, ["“Reports” pool runs out", "In the shared pool, API requests now have to queue"]),
-        ("timeouts", {}, ["nobody tells the layers that are still working"]),
+        ("timeouts", {}, ["nothing cancels the work"]),
         ("timeouts", {"propagate": True}, ["every layer stops"]),
         ("balancing", {}, ["no health checks", "C is almost never busy"]),
     ],
@@ -26,6 +31,21 @@ def test_captions_have_the_values_of_the_run(name, params, expected):
     panel = getattr(widgets, f"{name}_panel")(**params)
     text = " ".join(step["text"] for step in panel.view["guide"])
     assert [part for part in expected if part not in text] == []
+
+
+@pytest.mark.parametrize("params", [{"queue": 0}, {"length_s": 0}])
+def test_the_queue_gets_no_credit_if_nothing_timed_out_in_it(params):
+    assert not any("queue" in step["text"] for step in widgets.stack_panel(**params).view["guide"])
+
+
+def test_a_backoff_strategy_that_crashes_does_not_finish_first():
+    view = widgets.backoff_panel(lambda *args: 1 / 0).view
+    assert not view["answers"] and "ZeroDivisionError" in view["summary"]
+
+
+def test_errors_after_the_hang_are_not_blamed_on_it():
+    steps = widgets.bulkhead_panel(hang_start_s=2, hang_s=1, api_rate=150, api_surge=5).view["guide"]
+    assert steps[-1]["says"] == ""
 
 
 def test_the_failing_worker_is_reported_with_its_share_of_requests():

@@ -1,7 +1,7 @@
 """The backoff panel: many clients want to write the same row, and wait in different ways after each lost race.
 
-Two strategies run on the same clients and the same network, one above the other on one time axis. Every client is a dot
-at the time of its next retry, or of its successful write. A second view says how long each strategy
+Two strategies run on the same clients and the same network, one above the other on one time axis. Bars count the writes
+that succeed and those that conflict. A second view says how long each strategy
 waits, and what it costs as the number of clients grows. The rules of the contention are those of
 `faultlab.models.backoff`.
 
@@ -19,7 +19,7 @@ from functools import cache, lru_cache
 from itertools import pairwise
 from typing import Any
 
-from faultlab.i18n import _, ngettext, number
+from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import backoff
 from faultlab.models.retry import STRATEGIES, Delays, Fixed
 from faultlab.widgets.kit._guide import Step, step
@@ -185,7 +185,7 @@ class BackoffPanel(Panel):
         return {
             "title": _("Backoff and jitter"),
             "question": _who_is_sooner(),
-            "reading": _("Each dot is a client with one write to make. Jitter randomizes its delay."),
+            "reading": _("With jitter, each client picks its retry delay at random from the blue range."),
             "featured": "a",
             "views": {"curves": _("Strategy comparison")},
             "controls": [
@@ -241,14 +241,14 @@ class BackoffPanel(Panel):
             "clients": params["clients"],
             "time_end_s": end_s,
             "events": _events(sides[0][1], end_s),
-            "answers": _answers(*(result for _name, result in sides)),
+            "answers": {} if notice else _answers(*(result for _name, result in sides)),
             "columns": [name for name, _result in sides],
             "numbers": [
                 row(_("Total calls"), *(r.calls for _name, r in sides)),
                 row(_("Calls per client"), *(round(r.calls / params["clients"], 1) for _name, r in sides)),
                 row(_("Time to finish (s)"), *(round(r.finish_s, 2) for _name, r in sides)),
             ],
-            "summary": " ".join(
+            "summary": notice or " ".join(
                 ngettext("With the “{name}” strategy, the clients made {n} call and finished in {time} s.",
                          "With the “{name}” strategy, the clients made {n} calls and finished in {time} s.",
                          r.calls, name=name, time=number(r.finish_s, 2))
@@ -313,7 +313,7 @@ def _presets() -> list[dict[str, Any]]:
     )  # fmt: skip
     return [
         preset("source", _("Partial jitter"),
-               _("Full jitter makes the waits shorter and more varied, so the database idles less."), _who_is_sooner()),
+               _("Full jitter spreads the retries into the gaps, so the database idles less."), _who_is_sooner()),
         preset("in-step", _("No jitter"),
                _("Without jitter, clients that fail together retry together and collide again."),
                through, a="exponential", span="5"),
@@ -327,16 +327,16 @@ def _presets() -> list[dict[str, Any]]:
 
 def _words() -> dict[str, Any]:
     return {
-        "load": _("gray: writes (log scale)"),
-        "idled": _("Database idle for {time} s"),
         "groups": [_("Group A"), _("Group B")],
-        "database": _("Database"),
-        "won": _("of {n}"),
-        "now": _("now"),
+        "crowd": plural_forms("{n} client", "{n} clients"),
+        "delay": _("First retry after {range} ms"),
+        "writes": _("Database writes:"),
+        "success": _("success"),
+        "conflict": _("conflict"),
         "seconds": _("{n} s"),
-        "made": _("calls: {n}"),
-        "rules": {"plus-minus": _("A 1 s delay becomes 0.75–1.25 s"), "full": _("A 1 s delay becomes 0–1 s")},
-        "done": _("to finish"),
+        "won": _("Clients done"),
+        "made": _("Calls made"),
+        "done": _("All done in"),
         "idle": _("idle"),
         "waits": _("Delay (s)"),
         "attempt": _("Retry number"),
@@ -378,21 +378,21 @@ def _side(name: str, result: backoff.Contention, end_s: float) -> dict[str, Any]
 
 
 def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[Step]:
-    slower = int(b.finish_s > a.finish_s)
-    text = _("All write at once, but only one can win. The rest (✕) each pick a delay, then retry.")
+    name, slower = ("B", b) if b.finish_s > a.finish_s else ("A", a)
+    text = _("All the clients write at the same time, so one succeeds (green) and the rest must retry.")
     steps = [step(text, min(0.045, end_s), travel_ms=900)]
     # Look for a pause while most of the slower group is still waiting.
-    wins = _events((a, b)[slower], end_s)[: a.clients // 2]
-    times = [at_s for _client, at_s, _won in (a, b)[slower].writes if wins and at_s <= wins[-1]]
+    wins = _events(slower, end_s)[: a.clients // 2]
+    times = [at_s for _client, at_s, _won in slower.writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
-        text = _("Each blue client waits at the time of its next retry. Similar delays leave gaps.")
-        steps.append(step(text, (from_s + to_s) / 2, key=True, side=slower, says=_("The database is idle")))
-        lost = [at_s for _client, at_s, won in (a, b)[slower].writes if not won and to_s <= at_s < end_s]
-        if lost:
-            peak_s = max(lost, key=lambda t: sum(t - 0.3 < other <= t for other in lost))
-            text = _("They come back in a wave and collide. Each loser (red arc) waits longer, up to a cap.")
-            steps.append(step(text, peak_s + 0.001, side=slower, says=_("More conflicts")))
+        text = _("Clients in group {name} pick similar delays, so the database idles while they all wait.", name=name)
+        steps.append(step(text, to_s - 0.002, key=True))
+        if (later_s := 1.4 * to_s) < end_s:
+            steps.append(step(_("Then they come back in a wave, so many of them collide again."), later_s))
+    else:
+        text = _("Retries that arrive together collide again, but one that arrives alone succeeds.")
+        steps.append(step(text, max(0.05, min(a.finish_s, b.finish_s, end_s) / 2), key=True))
     return [{"travel_ms": 4000} | one for one in [*steps, step("", end_s)]]
 
 

@@ -1,13 +1,10 @@
-// Two groups of clients write to a database. Each client then sits on a timeline, at its next retry or at the write that succeeded.
+// Two groups of clients write to a database. Each group shows who is done, beside its retry delay or a chart of its writes.
 // The second view has the waits, and what they cost when more clients contend.
 
-import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { axisX, axisY, clamp, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
 
 const FIRST_S = 0.045;  // every client has made its first write by now
-const HOP_S = 0.2;  // how long an arc leads from a conflict to the client's next retry
-const IDLE_S = 0.1;  // the shortest gap between writes that counts as idle time
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
 const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
 const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
@@ -17,81 +14,98 @@ const cardHeight = (ctx) => (ctx.narrow ? 224 : ctx.simple ? 212 : 198);
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 
 const label = (g, key, text, x, y, look = "fl-node-title", anchor = "middle") => mark(g, "text", key, { x: round(x), y, "text-anchor": anchor, class: look }, text);
+const moved = (g, key, x, y) => mark(g, "g", key, { transform: `translate(${round(x)} ${round(y)})` });
 
-// Where each client is on the timeline, and in what state. Clients that are due at about the same time pile up.
-function pilesOf(side, time, x, floor, pitch) {
-  const columns = side.writes.map((times) => Math.floor((Math.min(x(times.find((t) => t > time) ?? times.at(-1)), x.range[1] + pitch) - x(0)) / pitch));
-  const lasts = side.writes.map((times) => times.findLast((t) => t <= time) ?? 0);
-  const order = [...lasts.keys()].sort((a, b) => lasts[a] - lasts[b]);
-  return side.writes.map((times, client) => {
-    const [last, next] = [lasts[client], times.find((t) => t > time)];
-    const pile = order.filter((other) => columns[other] === columns[client]);
-    const y = floor - pitch / 2 - 1 - pile.indexOf(client) * Math.min(pitch, (floor - 92) / pile.length);
-    return { x: x(0) + (columns[client] + 0.5) * pitch, y, hue: next ? 1 : "ok", lost: last && next && time - last < HOP_S };
+// A figure for each client. The first `done` of them are green, and the rest have the hue `others`.
+function drawCrowd(g, ctx, count, done, others) {
+  const [width, height] = ctx.narrow ? [ctx.width - 32, 44] : [cardHeight(ctx) - 78, cardHeight(ctx) - 78];
+  const rows = Math.round(Math.sqrt(count * height / width)) || 1;
+  const columns = Math.ceil(count / rows);
+  const pitch = Math.min(width / columns, height / rows);
+  const hues = Array.from({ length: count }, (_, n) => (n < done ? "ok" : others));
+  marks(g, "clients", hues, (hue, n) => `${n} ${hue} ${columns} ${pitch}`, (one, hue, n) => {
+    if (one.firstChild) return;  // its key covers everything that can change
+    const seat = moved(one, "seat", (n % columns + 0.5) * pitch, (Math.floor(n / columns) + 0.5) * pitch);
+    drawShape(mark(seat, "g", "figure", { opacity: hue === "ok" ? 1 : 0.35, transform: `scale(${pitch / 34})` }), { shape: "client", hue }, 20);
   });
 }
 
-// The axis, and the gaps in which the database gets no writes. Explore also shows the load.
-function drawTimeline(g, view, ctx, side, time, floor) {
-  const { x, words } = ctx;
-  const times = side.writes.flat().sort((a, b) => a - b);
-  const gaps = times.map((from, n) => [from, Math.min(time, times[n + 1])]).filter(([from, to]) => to - from > IDLE_S);
-  const y = logScale(1, 2 + Math.max(...view.sides.flatMap((one) => one.load)), floor, 84);
-  const bars = side.load.map((n, bin) => `V${round(y(n + 1))}H${round(x(x.domain[1] * (bin + 1) / side.load.length))}`);
-  marks(g, "gaps", gaps, ([from]) => from, (one, [from, to]) => {
-    mark(one, "rect", "gap", { x: x(from), y: floor + 1, width: x(to) - x(from), height: 6, fill: "var(--fl-fill-orange)" });
-    label(one, "word", x(to) - x(from) > widthOf(words.idle, 600, 13) + (ctx.narrow ? 0 : 20) ? words.idle : "", x((from + to) / 2), floor - 10, "fl-node-title fl-backoff-idle");
+// The range from which clients pick their first delay, on the same scale for both groups.
+function drawDelay(g, view, ctx, i) {
+  const [low, high] = view.waits[i].bounds[0];
+  const longest = Math.max(...view.waits.map((waits) => waits?.bounds[0][1] ?? 0));
+  const [start, end, y] = ctx.narrow ? [44, ctx.width - 14, 162] : [ctx.x(0) + 36, ctx.width - 24, 118];
+  const x = scale(0, longest, start + 36, end - 34);
+  const range = [...new Set([low, high])].map((s) => ctx.number(1000 * s, 1)).join("–");
+  const text = ctx.say(ctx.words.delay, { range });
+  const half = widthOf(text, 600, 15) / 2;
+  const count = ctx.narrow ? 5 : 10;
+  mark(g, "path", "time", { d: `M${start} ${y}H${end}m-7 -5l7 5l-7 5`, class: "fl-backoff-curve" });
+  mark(g, "rect", "range", { x: x(low) - 18, y: y - 22, width: x(high) - x(low) + 36, height: 44, rx: 10, class: "fl-backoff-range" });
+  marks(g, "retries", [...Array(count).keys()], String, (one, n) => {
+    const head = { x: x(low + (high - low) * n / (count - 1)), y };
+    drawMessage(one, { start: head, head, share: 0, hue: 1 });
   });
-  mark(g, "path", "load", { d: ctx.simple ? "" : `M${x(0)} ${floor}${bars.join("")}V${floor}`, class: "fl-backoff-band" });
-  mark(g, "path", "now", { d: `M${x(Math.min(time, side.finish_s))} 70V${floor}`, class: "fl-backoff-curve" });
-  axisX(g, "axis", x, { y: floor + 7, values: ticks(...x.domain, ctx.narrow ? 5 : 8), format: (n) => ctx.say(words.seconds, { n: ctx.number(n, 2) }) });
-  return gaps.reduce((sum, [from, to]) => sum + to - from, 0);
+  drawLoss(g, "conflict", start, y, 13);
+  label(g, "cause", ctx.words.conflict, start, y + 42, "fl-backoff-label fl-wrong");
+  label(g, "delay", text, clamp(x((low + high) / 2), start + half - 30, end - half), y - 34, "fl-big");
+}
+
+// The writes up to `time`, and the gaps between them. The opening rush would dwarf the rest, so its bars end in a point.
+function drawWrites(g, view, ctx, side, time) {
+  const { x, words } = ctx;
+  const [top, floor] = [ctx.narrow ? 122 : 66, cardHeight(ctx) - 32];
+  const bin = x.domain[1] / side.load.length;
+  const most = Math.max(4, ...view.sides.flatMap((one) => one.load.slice(one.load.length / 5)));
+  const [y, half] = [scale(0, most, floor, top + 6), 0.4 * (x(bin) - x(0))];
+  const bars = (times) => {
+    const counts = side.load.map(() => 0);
+    for (const t of times.filter((at) => at <= time + 1e-3)) counts[Math.min(counts.length - 1, Math.floor(t / bin))] += 1;
+    return counts.map((n, k) => `M${round(x(k * bin))} ${floor}V${round(y(Math.min(n, most)))}${n > most ? `l${half} -6l${half} 6` : `h${2 * half}`}V${floor}z`).join("");
+  };
+  const busy = [...side.load.keys()].filter((k) => side.load[k]);
+  const gaps = busy.map((k, n) => [(k + 1) * bin, Math.min(time, busy[n + 1] * bin)]).filter(([from, to]) => to - from > 2.5 * bin);
+  marks(g, "gaps", gaps, ([from]) => from, (one, [from, to]) => {
+    const width = x(to) - x(from) - 2;
+    const [middle, level] = [x(from) + width / 2, (top + floor) / 2];
+    const turn = widthOf(words.idle, 600, 14) + 8 > width ? `rotate(-90 ${middle} ${level})` : null;
+    mark(one, "rect", "gap", { x: x(from), y: top, width, height: floor - top, rx: 4, fill: "var(--fl-fill-orange)", opacity: 0.16 });
+    label(mark(one, "g", "name", { transform: turn }), "word", words.idle, middle, level + 5, "fl-backoff-label fl-backoff-idle");
+  });
+  mark(g, "path", "writes", { d: bars(side.writes.flat()), class: "fl-backoff-conflicts" });
+  mark(g, "path", "successes", { d: bars(side.writes.map((times) => times.at(-1))), fill: "var(--fl-ok)" });
+  axisX(g, "axis", x, { y: floor, values: ticks(...x.domain, ctx.narrow ? 5 : 8), format: (n) => ctx.say(words.seconds, { n: ctx.number(n, 2) }) });
+  const legend = label(g, "legend", words.writes, x(0), top - 12, ctx.narrow ? "fl-soft" : "fl-backoff-label fl-soft", "start");
+  mark(legend, "tspan", "won", { dx: 10, fill: "var(--fl-ok-text)" }, `■ ${words.success}`);
+  mark(legend, "tspan", "swatch", { dx: 10, class: "fl-backoff-conflicts" }, "■ ");
+  mark(legend, "tspan", "lost", { fill: "var(--fl-failed-text)" }, words.conflict);
+  mark(g, "path", "now", { d: `M${x(Math.min(time, side.finish_s))} ${top}V${floor}`, class: "fl-backoff-most" });
 }
 
 function showGroup(g, view, ctx, side, i) {
-  const { words, width, narrow, step, x } = ctx;
-  const [time, floor, pitch] = [ctx.revealed ? ctx.time : 0, cardHeight(ctx) - 33, narrow ? 7.5 : 12];
-  // The clients start as a crowd in front of the database, and then spread out on the timeline.
-  const spread = clamp((time - FIRST_S) / (0.05 * x.domain[1]), 0, 1);
-  const blend = (from, to) => from + (to - from) * spread;
-  const rows = Math.ceil(Math.sqrt(view.clients / (narrow ? 1 : 4)));
-  const [seat, gate] = [130 / Math.max(rows, 5), width * (narrow ? 0.5 : 0.67)];
-  const across = Math.min(seat, (gate - 20) / Math.ceil(view.clients / rows));
-  const clients = pilesOf(side, time, x, floor, pitch).map((one, n) =>
-    ({ lost: one.lost, hue: one.lost && !spread ? "failed" : one.hue, at: [blend(gate - (Math.floor(n / rows) + 0.5) * across, one.x), blend(128 + (n % rows - (rows - 1) / 2) * seat, one.y)] }));
-  const placesOf = (hue) => clients.filter((one) => one.hue === hue).map((one) => one.at);
-  const [size, done] = [blend(across * 0.36, pitch * 0.44), placesOf("ok").length];
-  const database = { x: blend(width * 0.81, x(Math.min(time, side.finish_s))), y: blend(128, 71), r: blend(narrow ? 30 : 44, 13) };
+  const { words, width, narrow } = ctx;
+  const time = ctx.revealed ? ctx.time : 0;
+  const done = side.writes.filter((times) => times.at(-1) <= time + 1e-3).length;
+  const opening = time <= FIRST_S && view.waits[i];
   mark(g, "rect", "card", { width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
-  const idle = drawTimeline(mark(g, "g", "timeline", { display: spread ? null : "none" }), view, ctx, side, time, floor);
-  mark(g, "path", "arrow", { d: spread ? "" : `M${gate + 12} 120H${database.x - database.r - 28}v-10l18 18l-18 18v-10H${gate + 12}z`, class: "fl-backoff-band" });
-  const arcs = clients.filter((one) => one.lost && spread === 1 && !(step?.key && ctx.arrived)).map(({ at }) => `M${database.x} 87Q${at[0]} 87 ${at}`);
-  mark(g, "path", "arcs", { d: arcs.join(""), fill: "none", stroke: "var(--fl-failed-text)", opacity: 0.6 });
-  mark(g, "path", "waiting", { d: shapes("dot", placesOf(1), size), fill: "var(--fl-accent-text)" });
-  mark(g, "path", "done", { d: shapes("box", placesOf("ok"), size * 0.92), fill: "var(--fl-ok)" });
-  mark(g, "path", "losers", { d: shapes("cross", placesOf("failed"), size * 0.7), stroke: "var(--fl-failed-text)", "stroke-width": 2, "stroke-linecap": "round" });
-  drawShape(mark(g, "g", "database", { transform: `translate(${database.x} ${database.y})` }), { shape: "database", hue: 1 }, database.r);
-  label(g, "store", spread ? "" : words.database, database.x, database.y + database.r + 20);
-  const calls = ctx.say(ctx.simple || narrow ? words.made : `${words.made} · ${words.load}`, { n: side.writes.flat().filter((t) => t <= time).length });
-  const timed = ctx.simple && ctx.asked() === "sooner";
-  const summed = timed && idle > 0;
-  const rule = summed ? `▬ ${ctx.say(words.idled, { time: ctx.number(idle, 1) })}` : words.rules[ctx.params["ab"[i]]] ?? "";
-  const name = widthOf(side.name, 600, 13) < width - 140 ? side.name : ctx.spec.costs[ctx.params["ab"[i]]]?.[0] ?? side.name;
-  label(g, "name", `${"AB"[i]}: ${name}`, 16, 25, narrow ? "fl-node-title" : "fl-big", "start");
-  label(g, "rule", timed ? rule : calls, 16, 45, summed ? "fl-big fl-backoff-idle" : "fl-node-title fl-soft", "start");
-  const finished = done === view.clients;
-  label(g, "count", finished ? ctx.say(words.seconds, { n: ctx.number(side.finish_s, 1) }) : `${done}`, width - 16, 30, finished && side.finish_s > view.sides[1 - i].finish_s ? "fl-huge" : "fl-huge fl-good", "end");
-  label(g, "unit", finished ? words.done : `■ ${ctx.say(words.won, { n: view.clients })}`, width - 16, 48, `fl-node-title ${finished ? "fl-soft" : "fl-good"}`, "end");
-  const left = database.x > width / 2;
-  label(g, "now", spread === 1 && !finished && database.x > 72 && database.x < width - 72 ? words.now : "", database.x + (left ? 18 : -18), 76, "fl-node-title fl-soft", left ? "start" : "end");
-  callout(ctx, g, "callout", ctx.arrived && step?.side === i && step.says, { x: database.x + (left ? -16 : 16), y: database.y, side: left ? "left" : "right" });
+  const name = widthOf(side.name, 600, 13) < width - 170 ? side.name : ctx.spec.costs[ctx.params["ab"[i]]]?.[0] ?? side.name;
+  label(g, "name", `${"AB"[i]}: ${name}`, 16, 28, narrow ? "fl-node-title" : "fl-big", "start");
+  drawCrowd(moved(g, "crowd", 16, 44), ctx, view.clients, done, opening && done ? "failed" : 0);
+  label(g, "clients", narrow ? "" : ctx.say(words.crowd, { n: view.clients }), 16, cardHeight(ctx) - 15, "fl-backoff-label fl-soft", "start");
+  marks(g, "stage", [Boolean(opening)], String, (one) => (opening ? drawDelay(one, view, ctx, i) : drawWrites(one, view, ctx, side, time)));
+  // The headline is the quantity that the question asks about.
+  let [unit, value] = [words.won, `${done}`];
+  if (["twenty", "each"].includes(ctx.asked())) [unit, value] = [words.made, ctx.number(side.writes.flat().filter((t) => t <= time).length)];
+  else if (done === view.clients) [unit, value] = [words.done, ctx.say(words.seconds, { n: ctx.number(side.finish_s, 1) })];
+  label(g, "count", time ? value : "", width - 16, 32, "fl-huge", "end");
+  label(g, "unit", time ? unit : "", width - 24 - widthOf(value.replace(/\d/g, "0"), 700, 26), 30, narrow ? "fl-soft" : "fl-backoff-label fl-soft", "end");
 }
 
 const run = {
   height: (_width, _view, ctx) => 2 * cardHeight(ctx) + 11,
   cursor: () => [0, 0],
   tick: (view, ctx) => view.sides.forEach((side, i) =>
-    showGroup(mark(ctx.svg, "g", `group-${i}`, { transform: `translate(0 ${i * (cardHeight(ctx) + 10)})` }), view, ctx, side, i)),
+    showGroup(moved(ctx.svg, `group-${i}`, 0, i * (cardHeight(ctx) + 10)), view, ctx, side, i)),
 };
 
 // ---- how long each strategy waits: the interval from which it chooses, and what some clients drew
@@ -152,4 +166,4 @@ const curves = {
   },
 };
 
-export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow || ctx.simple ? 22 : 100), right: 26 };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 22 : 200), right: 26 };

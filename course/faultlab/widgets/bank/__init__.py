@@ -470,7 +470,7 @@ def _failover_steps(run: Run) -> list[Json]:
     told = {
         NOTICE: (_("The primary crashes, and it takes time for monitoring to notice."), HERE, ""),
         DECIDE: (_("Requests keep failing while the engineer investigates."), ZONE, _("Healthy but unused")),
-        PROMOTE: (_("The standby is promoted, but the bank hasn't reconnected."), "bank", _("Uses the old address")),
+        PROMOTE: (_("The standby is promoted, but the bank hasn't reconnected."), "bank", _("Calls the old primary")),
     }
     start: Json = {"since": found[0][2] / 60, "skip_ms": 0}
     ends = {name: to_s / 60 for _fault, name, _from_s, to_s in found}

@@ -190,10 +190,8 @@ function drawOpening(view, ctx) {
   drawAnswered(ctx);
   const { kept, limit, value } = view.requirements.find(({ name }) => name === "money");
   const money = kept ? `✓ ${ctx.spec.views.money}: ${limit.toLowerCase()}` : `✗ ${limit}: ${value}`;
-  const n = Math.round(100 * (1 - at(view.served, view.rest_s)));
-  let text = ["channels", "cut"].includes(ctx.asked()) ? `${n ? "✗" : "✓"} ${ctx.say(ctx.words.failing, { n })}` : money;
-  if (ctx.asked() === "surge") text = view.answers.surge.answer === "never" ? `✗ ${ctx.words.stuck}` : "";
-  const look = `${text.startsWith("✓") ? "fl-good" : "fl-wrong"} ${widthOf(text, 600, 15) < ctx.width ? "fl-big" : ""}`;
+  const text = ["channels", "cut", "surge"].includes(ctx.asked()) ? "" : money;
+  const look = `${kept ? "fl-good" : "fl-wrong"} ${widthOf(text, 600, 15) < ctx.width ? "fl-big" : ""}`;
   mark(ctx.svg, "text", "verdict", { x: ctx.width / 2, y: SCENE_PX + 29, "text-anchor": "middle", class: look }, ctx.step?.final ? text : "");
 }
 
@@ -205,18 +203,18 @@ function drawFailover({ phases }, ctx) {
   const down = crashed && second < phases.at(-1)[3];
   const [radius, hue] = [narrow ? 23 : 36, down ? "failed" : 1];
   const nodes = {
-    clients: { x: 0.1 * width, y: 136, shape: "client", title: words.clients, hue },
+    clients: { x: 0.1 * width, y: 136, shape: "client", title: words.clients, hue: 1 },
     bank: { x: 0.33 * width, y: 136, icon: BANK_ICON, title: words.bank, hue: 1, lead: true },
     here: { x: 0.58 * width, y: 62, shape: "database", title: words.servers[crashed ? "dead" : "leads"], hue: 1, lead: true, down: crashed },
     zone: { x: 0.58 * width, y: 210, shape: "database", title: words.servers[promoted ? "leads" : "follows"], hue: 1, lead: promoted },
-    monitor: { x: 0.86 * width, y: 62, icon: MONITOR_ICON, title: words.monitoring, hue: down && done.notice === 1 ? "failed" : 0 },
+    monitor: { x: 0.86 * width, y: 62, icon: MONITOR_ICON, title: words.monitoring, hue: done.notice === 1 && done.promote < 0.01 ? "failed" : 0 },
     operator: { x: 0.86 * width, y: 210, ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2 },
   };
   const arrows = [
     { ...(down ? { from: "bank", to: "clients", text: words.errors.toLowerCase() } : { from: "clients", to: "bank" }), share: 1, hue },
     { from: "bank", to: crashed && !down ? "zone" : "here", share: 1, hue, lost: down },
-    { from: "here", to: "zone", share: Number(!crashed), hue: 0 },
-    { from: "monitor", to: "here", share: Number(!crashed || second <= phases[0][3]), hue: 0, lost: crashed },
+    { from: "here", to: "zone", share: Number(!crashed), hue: 0, text: narrow ? "" : words.replication },
+    { from: "monitor", to: "here", share: Number(done.notice < 1), hue: 0, lost: crashed, text: narrow ? "" : words.checks },
     { from: "monitor", to: "operator", share: Number(done.notice === 1 && done.promote < 0.01), hue: 0, text: words.actions.notice },
     { from: "operator", to: "zone", share: down && done.promote, hue: 2, text: words.actions.promote },
   ];
@@ -234,7 +232,7 @@ function drawFailover({ phases }, ctx) {
     mark(g, "text", "title", { y: node.y < 100 ? -radius - 10 : radius + 20, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, capitalized(node.title));
   });
   const { x, y } = nodes[step?.says?.node ?? "bank"];
-  const tip = step?.says?.node === "bank" ? { x, ...(down ? { y: y + radius + 26, side: "below" } : { y: y - radius - 4 }) } : { x: x - radius - 4, y: y + 10, side: "left" };
+  const tip = step?.says?.node === "bank" ? { x, ...(down ? { y: y + radius + 26, side: "below" } : { y: y - radius - 4 }) } : { x: x - radius - 4, y: y + (narrow ? 0 : 20), side: "left" };
   callout(ctx, svg, "says", ctx.arrived && step?.says?.text, { ...tip, width: narrow ? 104 : 200, tone: step?.says?.tone });
   drawDowntime(phases, manual, ctx);
 }

@@ -263,11 +263,7 @@ class BreakerPanel(Panel):
             preset(
                 "rare",
                 _("Rare errors"),
-                _(
-                    "Failures drop out of the window after {seconds} s, so occasional errors don't add up to the "
-                    "threshold.",
-                    seconds=10,
-                ),
+                _("Old failures drop out of the window, so occasional errors don't reach the threshold."),
                 question=self._which_opens(
                     _("A service gets one call per second, and 4% of the calls fail at random.")
                 ),
@@ -334,7 +330,7 @@ class BreakerPanel(Panel):
         options = [("A", _("Breaker A")), ("B", _("Breaker B")), ("same", _("It's a tie"))]
         return question(
             _(
-                "A service goes down. Each breaker opens, waits for the time shown below, and then tries one call. "
+                "A service goes down. Each breaker opens, waits for the time shown, and then tries one call. "
                 "Which breaker lets more calls succeed overall?"
             ),
             options,
@@ -351,20 +347,15 @@ class BreakerPanel(Panel):
             "calls": _("Calls"),
             "direct": _("Direct"),
             "via": _("Via {name}"),
-            "flows": {"s": _("← replies"), "f": _("← errors"), "c": "← 404", "r": _("← rejected")},
+            "legend": {"s": _("success"), "f": _("error"), "c": "404", "r": _("rejected"), "probe": _("probe")},
             "breaker": _("Breaker is {state}"),
             "totals": {"s": _("{n} succeeded"), "f": _("{n} failed"), "c": "{n} × 404", "r": _("{n} rejected")},
-            "results": {
-                "opens": _("Breaker trips"),
-                "serves": _("succeeded ({failed} failed, {rejected} rejected)"),
-                "reach": _("reached the service"),
-            },
+            "results": {"opens": _("Breaker trips"), "serves": _("calls succeeded"), "reach": _("reached the service")},
             "reached": _("{n} of {all}"),
             "waits": _("waits {recovery_s} s"),
-            "during": _("Calls during the outage"),
             "up": _("Healthy"),
             "error_rate": _("{share}% error rate"),
-            "lost": _("Healthy, but still cut off"),
+            "lost": _("{n} rejected needlessly"),
             "outage": _("Outage"),
             "outage_start": _("Outage start"),
             "outage_end": _("Outage end"),

@@ -1,17 +1,17 @@
 // The circuit-breaker picture: calls moving through a switch, the state machine that operates it, and each breaker's history.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, clamp, draggableStretch, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 const GAP_PX = 10;
-const SIGNS = { s: "✓:", f: "✕:", c: "✕:", r: "" };
-const GLYPHS = { call: "m-1 -3l3 3l-3 3", s: "m-3.5 0l2.5 3l4.5 -6", f: "m-3 -3l6 6m0 -6l-6 6", r: "m-3.5 0h7" };
+const GLYPHS = { s: "m-3.5 0l2.5 3l4.5 -6", f: "m-3 -3l6 6m0 -6l-6 6", r: "m-3.5 0h7" };
 const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -28 }, HALF_OPEN: { column: 1, hue: 3, angle: -12 } };
 
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 const lanesOf = (view, ctx) => (ctx.simple ? view.lanes.filter(hasBreaker) : view.lanes);
 const lastAnswered = (view, time) => view.calls.findLastIndex((at) => at + view.latency_s <= time + 1e-6);
+const probesOf = (lane, time) => lane.ribbon.filter(([start, , state]) => state === "HALF_OPEN" && start <= time);
 const isDown = ({ outage: [start, length] }, time) => time >= start && time < start + length;
 
 // One or two cards, side by side or stacked, above the history. `zoom` scales the scene on a card.
@@ -66,7 +66,7 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   const state = segmentAt(lane, time)[2];
   const [, slots, filled] = standing(view, ctx, lane, time);
   // Calls are evenly spaced, and far slower than real ones, so that the eye can follow them.
-  const places = reach > 220 ? [0, 1, 2, 3, 4] : [0, 1];
+  const places = reach > 220 ? [0, 1, 2] : [0];
   const pitch = (reach - 104) / places.length;
   const last = lastAnswered(view, time);
   const [previous, next] = [view.calls[last] ?? -1, view.calls[last + 1]];
@@ -77,9 +77,10 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   const away = 64 + (reach - 100) * (1 - Math.abs(2 * moved - 1));
   if (state === "CLOSED" && !ctx.params.failing && !isDown(view, time)) dots.push(...places.flatMap((n) => [["call", 64 + (n + moved) * pitch, -4], ["s", 64 + (n + 1 - moved) * pitch, 24]]));
   else if (state === "CLOSED") dots.push(moved < 0.5 || !ctx.revealed ? ["call", away, -4] : [lane.outcomes[last + 1], away, 24]);
-  for (const look of ["call", ..."sfcr"]) {
+  marks(g, "calls", dots.filter(([kind]) => kind === "call"), (_call, i) => i, (one, [, x, y]) => drawMessage(one, { start: { x, y }, head: { x, y }, share: 0, hue: 1 }));
+  for (const look of "sfcr") {
     const points = dots.filter(([kind]) => kind === look).map(([, x, y]) => [x, y]);
-    mark(g, "path", look, { d: shapes("dot", points, Math.min(8.5, pitch * 0.45)), class: `fl-breaker-${look}` });
+    mark(g, "path", look, { d: shapes("dot", points, 8.5), class: `fl-breaker-${look}` });
     mark(g, "path", `${look}-sign`, { d: points.map(([x, y]) => `M${x} ${y}${GLYPHS[look] ?? ""}`).join(""), class: "fl-breaker-sign" });
   }
   mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[(reach + 22) / 2, -4]], 13) : "", class: "fl-breaker-probe" });
@@ -99,20 +100,20 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
 function showScene(g, view, ctx, lane, time) {
   const { compact, width, height, zoom } = layoutOf(view, ctx);
   const { words, step } = ctx;
-  const [middle, y, reach] = [width / 2, (compact ? 65 : 80) + 44 * zoom, width / 2 - Math.max(36, 42 * zoom)];
+  const [middle, y, reach] = [width / 2, (compact ? 65 : 76) + 44 * zoom, width / 2 - Math.max(36, 42 * zoom)];
   const [state, [status]] = [words.states[segmentAt(lane, time)[2]], standing(view, ctx, lane, time)];
   const rule = ctx.params.other === "numbers" && ctx.params.threshold === ctx.params.threshold_b ? ctx.say(words.waits, lane.rule) : lane.rule.label;
   const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${rule}` : rule;
   centered(g, "title", title, middle, compact ? 21 : 26, widthOf(title, 600, 15) < width - 24 ? "fl-big" : "fl-strong");
-  drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
-  centered(g, "flow", words.flows[lane.outcomes[lastAnswered(view, time)]] ?? "", middle - reach / 2 - 24, y + 41 * zoom + 10, width > 700 ? "fl-soft fl-breaker-note" : "fl-soft");
   centered(g, "client", words.client, middle - reach, y - 22 * zoom - 6, "fl-node-title");
   centered(g, "service", words.service, middle + reach, y - 22 * zoom - 6, "fl-node-title");
   const during = [...lane.outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
   const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
   const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}`, reach: reached }[ctx.asked()];
-  const lines = result ? [result, ctx.say(words.results[ctx.asked()], lane.counts)] : [ctx.say(words.breaker, { state }), status];
-  centered(g, "state", lines[0], middle, height - (compact ? 29 : 40), result ? "fl-huge" : "fl-big");
+  const circuit = mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})`, opacity: result ? 0.45 : 1 });
+  drawCircuit(circuit, view, ctx, lane, time, reach / zoom);
+  const lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), status];
+  centered(g, "state", lines[0], middle, height - (compact ? 29 : 38), result ? "fl-huge" : "fl-big");
   centered(g, "status", lines[1], middle, height - (compact ? 10 : 18), "fl-soft fl-breaker-note");
   callout(ctx, g, "callout", ctx.arrived && view.lanes[step?.lane] === lane && step.says, { x: middle, y: y - 44 * zoom - 2, width });
 }
@@ -148,10 +149,10 @@ function showMachine(card, view, ctx, lane, time) {
 function drawRow(g, ctx, name, blocks, y, height) {
   const { x } = ctx;
   mark(g, "text", "name", { x: x(0) - 8, "text-anchor": "end", y: y + height / 2 + 4.5, class: "fl-node-title" }, name);
-  mark(g, "rect", "track", { x: x.range[0], y, width: x.range[1] - x.range[0], height, rx: 5, fill: "var(--fl-ground-2)" });
-  marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts }) => {
+  mark(g, "rect", "track", { x: x.range[0], y, width: x.range[1] - x.range[0], height, rx: 5, class: "fl-card" });
+  marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts, focus = true }) => {
     const width = Math.max(1, x(to) - x(from) - 1);
-    mark(one, "rect", "block", { x: round(x(from)), y, width: round(width), height, rx: Math.min(5, width / 3), class: `fl-breaker-${look}` });
+    mark(one, "rect", "block", { x: round(x(from)), y, width: round(width), height, rx: Math.min(5, width / 3), opacity: focus ? 1 : 0.3, class: `fl-breaker-${look}` });
     centered(one, "text", texts.find((text) => widthOf(text, 600, 13) + Math.min(10, 2 * text.length) < width) ?? "", x(from) + width / 2, y + height / 2 + 4.5, "fl-node-title");
   });
 }
@@ -162,8 +163,24 @@ function blocksOf(view, ctx, lane, time) {
   const starts = [...calls.keys()].filter((i) => lane.outcomes[i] !== lane.outcomes[i - 1] || isDown(view, calls[i]) !== isDown(view, calls[i - 1]));
   return starts.map((first, i) => {
     const [n, look] = [(starts[i + 1] ?? calls.length) - first, lane.outcomes[first]];
-    const texts = n > (ctx.params.failing ? 8 : 3) * ctx.params.rate ? [ctx.say(ctx.words.totals[look], { n }), `${SIGNS[look]} ${n}`.trim(), `${n}`] : [];
-    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, needless: look === "r" && !ctx.params.failing && !isDown(view, calls[first]), texts };
+    const down = isDown(view, calls[first]);
+    const needless = look === "r" && !ctx.params.failing && !down;
+    // The opening view highlights and counts only the calls that the question is about.
+    const focus = !ctx.simple || { reach: down, serves: needless, opens: look === "r" }[ctx.asked()];
+    const texts = [...needless ? [ctx.words.lost] : [], ctx.words.totals[look], "{n}"].map((text) => ctx.say(text, { n }));
+    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, focus, texts: focus && n > 3 * ctx.params.rate ? texts : [] };
+  });
+}
+
+// The key to the history. An entry appears with the first call of its kind.
+function drawLegend(ctx, lanes, time, y) {
+  const seen = lanes.flatMap((lane) => [...lane.outcomes].slice(0, lastAnswered(ctx.view, time) + 1));
+  if (lanes.some((lane) => probesOf(lane, time).length)) seen.push("probe");
+  let x = ctx.narrow ? 6 : ctx.x(0) + 6;
+  marks(ctx.svg, "legend", [...new Set(seen)], String, (g, look) => {
+    mark(g, "path", "sign", { d: shapes(look === "probe" ? "diamond" : "dot", [[x, y - 5]], 6), class: `fl-breaker-${look}` });
+    mark(g, "text", "name", { x: x + 10, y, class: ctx.narrow ? "fl-soft" : "fl-soft fl-breaker-note" }, ctx.words.legend[look]);
+    x += ctx.narrow ? widthOf(ctx.words.legend[look]) + 24 : widthOf(ctx.words.legend[look], 400, 14) + 36;
   });
 }
 
@@ -172,16 +189,16 @@ function showHistory(view, ctx, time) {
   const { history, row } = layoutOf(view, ctx);
   const [top, height, lanes] = [history + 32, row - 5, lanesOf(view, ctx)];
   const [from, to] = [view.outage[0], Math.min(view.outage[0] + view.outage[1], x.domain[1])];
+  const until = ctx.simple || !ctx.revealed ? time : x.domain[1];
   const up = { from: 0, to: x.domain[1], look: "up", texts: [ctx.params.failing ? ctx.say(words.error_rate, { share: ctx.params.failing }) : words.up] };
   drawRow(mark(svg, "g", "service"), ctx, words.service, from < to ? [{ ...up, to: from }, { from, to, look: "down", texts: [words.outage] }, { ...up, from: to }] : [up], top, height);
   marks(svg, "lanes", lanes, (lane) => lane.name, (g, lane, i) => {
-    const [y, until] = [top + (i + 1) * row, ctx.simple || !ctx.revealed ? time : x.domain[1]];
+    const y = top + (i + 1) * row;
     const blocks = blocksOf(view, ctx, lane, until);
-    const probes = lane.ribbon.filter(([start, , state]) => state === "HALF_OPEN" && start <= until);
     if (lane.broken && ctx.revealed) blocks.push({ from: lane.end_s, to: x.domain[1], look: "down", texts: [words.stopped] });
     const route = hasBreaker(lane) ? ctx.say(words.via, lane) : words.direct;
     drawRow(g, ctx, lanes.length > 1 ? route : words.calls, blocks, y, height);
-    mark(g, "path", "probes", { d: shapes("diamond", probes.map(([start]) => [x(start), y + 2]), ctx.narrow ? 4.5 : 6), class: "fl-breaker-probe" });
+    mark(g, "path", "probes", { d: shapes("diamond", probesOf(lane, until).map(([start]) => [x(start), y + height / 2]), ctx.narrow ? 4.5 : 6), class: "fl-breaker-probe" });
     // Explore underlines the time spent open, and outlines the window in which failures count.
     const detailed = ctx.revealed && !ctx.simple;
     const open = lane.ribbon.filter(([, , state]) => detailed && state === "OPEN");
@@ -190,15 +207,7 @@ function showHistory(view, ctx, time) {
     mark(g, "rect", "window", { x: oldest, y: y - 2, width: detailed ? x(time) - oldest : 0, height: height + 4, rx: 5, class: "fl-breaker-edge" });
   });
   mark(svg, "path", "now", { d: ctx.simple && time < x.domain[1] ? shapes("triangle", [[x(time), ctx.height]], 4.5) : "", fill: "var(--fl-text)" });
-  // A frame marks the needless rejections, and at the end, the calls that the question is about.
-  const asked = ctx.step?.final && ctx.arrived && from < to && ctx.asked() === "reach";
-  const span = asked ? { from, to } : ctx.simple && blocksOf(view, ctx, lanes.at(-1), time).find((block) => block.needless);
-  marks(svg, "result", span ? [asked ? words.during : `${words.lost}${lanes.length > 1 ? " (B)" : ""}`] : [], () => "span", (g, text) => {
-    const half = widthOf(text, 600, 13) / 2;
-    mark(g, "rect", "frame", { x: x(span.from), y: top + lanes.length * row, width: x(span.to) - x(span.from), height, rx: 5, class: "fl-breaker-edge", "data-taken": true });
-    mark(g, "path", "bracket", { d: `M${x(span.from)} ${top - 3}v-6H${x(span.to)}v6`, class: "fl-breaker-edge", "data-taken": true });
-    centered(g, "text", text, clamp(x((span.from + span.to) / 2), half, ctx.width - half), top - 16, "fl-node-title");
-  });
+  drawLegend(ctx, lanes, until, top - 10);
   draggableStretch(ctx, "handles", {
     from: "outage_start_s", length: "outage_s", y: top + height / 2, height, labels: [words.outage_start, words.outage_end], text: (n) => ctx.say(words.seconds, { n }),
   });

@@ -339,7 +339,7 @@ class BulkheadPanel(Panel):
                 "erlang": _("Erlang B formula"),
             },
             "reading": _("Each square is a thread, and it takes on a color while it handles a request."),
-            "featured": "api_rate",
+            "featured": "reports_rate",
             "time": {"end_s": DURATION_S, "speeds": [0.5, 2, 5, 20]},
         }
 
@@ -449,9 +449,9 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
     steps.sort(key=lambda one: one["at"])
     steps[-1]["key"] = True
     after_s = (shown["first_lost_s"] or 0) - start_s
-    says = _("First API error at {n} s", n=number(after_s, 1)) if params["hang_s"] and after_s > 0 else ""
+    says = _("First API error at {n} s", n=number(after_s, 1)) if 0 < after_s <= params["hang_s"] else ""
     if says and steps[-1]["at"] < (failed_s := start_s + after_s + STEP_S) < end_s:
-        text = _("Stuck reports crowd out the API. Even a request that gets into the queue can time out.")
+        text = _("Stuck reports hold the threads, so API requests start to fail.")
         steps.append(step(text, failed_s, lane=shown["key"], says=_("Held by reports")))
     threads, rate = shown["pools"][0]["threads"], params["reports_rate"]
     if says and abs(threads / rate - after_s) < 1:

@@ -1,7 +1,7 @@
 // The bulkhead picture: every thread of two designs, their idle time, and the Erlang B formula.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import {
   axisX, axisY, draggable, draggableStretch, fitting, hatch, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
@@ -9,6 +9,7 @@ import {
 const CHART_PX = 414;
 const BAND_PX = 44;
 const POOL_X = 132;
+const HOURGLASS = "M-6 -8h12l-12 16h12z";
 const KINDS = ["api", "reports", "admin", "hung"];
 const TEXTURE = { reports: { gap: 5, angle: 45 }, admin: { gap: 4, angle: 0 }, hung: { gap: 5, angle: -45 } };
 
@@ -70,18 +71,18 @@ function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height },
   mark(g, "rect", "wall", { x, y, width: columns * cell + 6, height, rx: 7, class: "fl-bulkhead-wall" });
   marks(g, "threads", [...api, ...admin, ...free, ...reports], (_look, n) => n, (one, look, n) => {
     const square = { x: round(x + 3 + (n % columns + 0.08) * cell), y: round(top + (Math.floor(n / columns) + 0.08) * cell), width: 0.84 * cell, height: 0.84 * cell, rx: cell / 5 };
-    mark(one, "rect", "thread", { ...square, class: look });
-    mark(one, "rect", "stuck", { ...square, fill: down && look === hues[1] ? hatch(ctx, "bulkhead-reports", TEXTURE.reports) : "none" });
+    mark(one, "rect", "thread", { ...square, class: look, opacity: hues.includes(look) && look !== hues[1] && down ? 0.4 : 1 });
+    const center = `translate(${square.x + 0.42 * cell} ${square.y + 0.42 * cell}) scale(${cell / 44})`;
+    mark(one, "path", "stuck", { d: down && look === hues[1] ? HOURGLASS : "", transform: center, fill: "var(--fl-card)", opacity: 0.7 });
   });
   mark(g, "rect", "queue", { x: x - 16, y, width: 10, height, rx: 5, class: "fl-bulkhead-free" });
   mark(g, "rect", "queued", { x: x - 16, y: y + height - queued, width: 10, height: queued, rx: 5, class: hues[busiest] });
   marks(g, "inlets", [0, 2, 1].filter((kind) => pool.classes.includes(kind)), String, (inlet, kind, i) => {
     const level = y + (i + 0.5) * height / pool.classes.length;
     const count = ctx.simple ? ctx.say(ctx.words.rate, { n: ctx.number(rate(kind), 1) }) : pool.busy[pool.classes.indexOf(kind)][at];
-    const rejected = lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean) ? [[x - 11, level]] : [];
-    mark(inlet, "text", "name", { x: x - 25, y: level + 5, "text-anchor": "end", class: `fl-node-title ${hues[kind]}` }, `${ctx.words.classes[kind]} ${count}`);
-    mark(inlet, "path", "badge", { d: shapes("dot", rejected, 10), class: "fl-card" });
-    mark(inlet, "path", "rejected", { d: shapes("cross", rejected, 4), class: "fl-node-cross" });
+    const rejected = lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean);
+    mark(inlet, "text", "name", { x: x - 27, y: level + 5, "text-anchor": "end", class: `fl-node-title ${hues[kind]}` }, `${ctx.words.classes[kind]} ${count}`);
+    marks(inlet, "rejected", rejected ? [kind] : [], String, (one) => drawLoss(one, "loss", x - 11, level, 10));
   });
 }
 
@@ -105,24 +106,22 @@ const snapshot = {
       const heading = width < 360 ? "fl-strong" : "fl-big";
       mark(g, "rect", "card", { x: left, y: top, width, height: narrow ? bottom - top + 32 : height - top - 1, rx: 12, class: "fl-card" });
       mark(g, "text", "name", { x: left + 16, y: top + 28, class: heading }, lane.name);
-      const errors = mark(g, "text", "errors", { x: left + width - 14, y: top + 28, "text-anchor": "end", class: `${heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: "" }));
-      mark(errors, "tspan", "count", { "font-size": ctx.simple && width > 320 && 26 }, ctx.number(lost));
+      mark(g, "text", "errors", { x: left + width - 14, y: top + 28, "text-anchor": "end", class: `${heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
       const full = boxes.every(({ pool }) => pool.queue && pool.waiting[at] >= pool.queue);
       const queue = ctx.simple ? words[full ? "full" : "waiting"] : `${words.waiting}: ${sum(lane.pools.map((pool) => pool.waiting[at]))}`;
       const sizes = boxes.map(({ pool }) => pool.threads);
+      const terms = width < 300 && sizes.length > 1 ? sizes : sizes.with(-1, ctx.say(words.size, { n: sizes.at(-1) }));
       mark(g, "text", "queue", { x: left + POOL_X - 6, y: boxes[0].y - 8, "text-anchor": "end", class: `fl-node-title ${full ? "fl-wrong" : "fl-soft"}` }, queue);
-      mark(g, "text", "size", { x: x + 6, y: boxes[0].y - 8, "text-anchor": "middle", class: "fl-node-title fl-soft" }, (width < 300 && sizes.length > 1 ? sizes : sizes.with(-1, ctx.say(words.size, { n: sizes.at(-1) }))).join(width < 380 ? "+" : " + "));
+      mark(g, "text", "size", { x: x + 6, y: boxes[0].y - 8, "text-anchor": "middle", class: "fl-node-title fl-soft" }, terms.join(width < 380 ? "+" : " + "));
       marks(g, "pools", boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, card, box, { at, down }));
       callout(ctx, g, "callout", ctx.arrived && ctx.step?.lane === lane.key && ctx.step.says, { x: narrow ? width / 2 + 10 : x, y: bottom - 8, side: "below" });
     });
-    const state = down ? `${words.hang}: ` : words.database;
-    const left = Math.max(0, (ctx.width - widthOf(state, 600, 15) - (down ? 104 : 46)) / 2);
+    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
+    const left = Math.max(0, (ctx.width - widthOf(state.replace(/\d+/, "00"), 600, 15) - 46) / 2);
     const database = mark(svg, "g", "database", { transform: `translate(${left + 19} 21)` });
     drawShape(database, { shape: "database", hue: 2 }, 18);
-    mark(database, "path", "hourglass", { d: down ? "M-6 -3h12l-12 16h12z" : "", class: "fl-bulkhead-solid fl-hue-2" });
-    const clock = mark(database, "text", "state", { x: 27, y: 8, class: narrow ? "fl-node-title" : "fl-big" });
-    mark(clock, "tspan", "name", {}, state);
-    mark(clock, "tspan", "time", { "font-size": 26 }, down ? ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) }) : "");
+    mark(database, "path", "hourglass", { d: down ? HOURGLASS : "", transform: "translate(0 5)", class: "fl-bulkhead-solid fl-hue-2" });
+    mark(database, "text", "state", { x: 29, y: 6, class: narrow ? "fl-node-title" : "fl-big" }, state);
   },
 };
 

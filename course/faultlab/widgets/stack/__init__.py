@@ -16,8 +16,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
-from itertools import accumulate
-from random import Random
 from statistics import fmean
 from typing import Any
 
@@ -187,8 +185,6 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
     order = in_plain_words(case, params)[1].lower() if len(case.order) < 3 else order_words(params[f"order_{lane}"])
     extras = [word for key, word in (("jitter", _("jitter")), ("budget", _("budget"))) if params[f"{key}_{lane}"]]
     window_s = 1 if params["trouble"] == "herd" else 5
-    rng, attempts = Random(params["seed"]), int(params["attempts"]) if "retry" in case.order else 1
-    pauses = [case.patterns.retry.delays.delay(attempt, None, rng) for attempt in range(1, attempts)]
     return {
         "name": lane.upper(),
         "frames": nested(case, params, lane),
@@ -203,7 +199,6 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
         "failed": run.failed,
         "queue": run.queue,
         "queued": run._queued,
-        "paused": [0, *accumulate(pauses)],
         "open": open_count(run, clients),
         "ribbon": ribbons(run, clients),
         "failures": [round(at_s, 2) for at_s, _client in run.failures],
@@ -456,14 +451,12 @@ class StackPanel(Panel):
             "capacity": _("Capacity"),
             "load": _("Attempts/s (dotted: successes)"),
             "can": _("capacity: {n} req/s"),
-            "attempts": _("One request's attempts"),
             "rate": _("{n}/s"),
             "first": _("{n} req/s"),
             "retries": plural_forms("+ {n} retry/s", "+ {n} retries/s"),
             "good": _("succeed"),
-            "expired": _("✕ {n} timed out"),
+            "expired": _("{n} timed out"),
             "queue": _("Queue"),
-            "total": _("Total retries: {n}"),
             "open": _("Open breakers: {n} of {all}"),
             "breakers": _("{name} open"),
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
@@ -520,21 +513,25 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
     if params["trouble"] in ("slow", "down") and end > start + 3 and to_s > from_s:
         most = round(capacity_steps(params)[1][1])
         text = _("In both systems, the service can now handle only {n} req/s.", n=most)
-        steps.append(step(text, start + 1, travel_ms=1200))
+        steps.append(step(text if most else _("The service goes down in both systems."), start + 1, travel_ms=1200))
         if "x" in b["queued"][start + 2]:
-            text = _("After {s} s, a client gives up (✕), but its request stays in the queue.", s=timeout)
+            text = _("After {s} s, a client gives up, but its request stays in the queue.", s=timeout)
             steps.append(step(text, start + 3))
     shown = min(end, start + 20)
-    if retries := b["retry_rate"][shown] and b["retries"][shown - 1]:
+    if b["open"][shown - 1]:
+        steps.append(step(_("An open breaker rejects B's calls before they reach the service."), shown))
+    elif retries := b["retry_rate"][shown]:
         text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
-        if params["jitter_b"]:
+        if params["budget_b"]:
+            text = _("B's clients retry only within their budget, which adds {n} req/s.", n=retries)
+        elif params["jitter_b"]:
             text = _("Jitter changes when B retries, but each request still gets as many attempts.")
-        steps.append(step(text, shown, spot="attempts"))
-    if (later := end + 12) < DURATION_S:
+        steps.append(step(text, shown))
+    if (later := end + 12) < DURATION_S and any("x" in queued for queued in b["queued"]):
         says = [_("Replies too late") if lane["queued"][later - 1].startswith("x") else "" for lane in lanes]
         text = _("After the fault, B's queue is short enough to beat the timeout.")
         if all(says):
-            text = _("Both services are back at full speed, but they're answering clients that already gave up.")
+            text = _("Both services are fast again, but they're serving clients that already gave up.")
         elif says[1]:
             text = _("B's service is back at full speed, but it's answering clients that already gave up.")
         steps.append(step(text, later, key=True, says=says))

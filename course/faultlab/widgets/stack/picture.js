@@ -1,13 +1,13 @@
 // A card for each system, with its clients, the requests in its queue, and its service. Other views show the load and how the patterns nest.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import { axisY, clamp, draggableStretch, line, mark, marks, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
 const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };
 const TROUBLE_PX = 29;
 const BREAKERS_PX = 14;
-const DOT_RATE = 3;  // requests per second that one moving dot stands for
+const DOT_RATE = 5;  // requests per second that one moving dot stands for
 
 const cardHeight = (ctx) => (ctx.narrow ? 212 : ctx.simple ? 170 : 156);
 const troubleTop = (ctx) => 2 * (cardHeight(ctx) + 10);
@@ -70,41 +70,28 @@ function drawBreakers(g, view, ctx, lane, top) {
 
 // ---- one system
 
-// New requests take the upper lane. Failed ones loop back to the clients, and return in the lower lane as retries.
+// New requests take the upper arrow and retries the lower one. The higher the rate, the thicker the arrow.
 function drawTraffic(g, ctx, lane, seconds, { left, gate, half, size }) {
-  const [first, retries] = [lane.first[seconds - 1], lane.retry_rate[seconds]];
-  const shares = (count) => Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1) / count).filter((share) => share <= 1);
-  const row = (rate, y) => shares(Math.min(6, rate / DOT_RATE)).map((share) => [left + size + share * (gate - left - 4 * size), y]);
-  const pipe = (y, r) => `M${left} ${y - r}H${gate - 12}l9 ${r}l-9 ${r}H${left}z`;
-  const [top, clients] = [retries ? -0.75 * half : 0, left * 0.54];
-  mark(g, "path", "pipe", { d: pipe(top, half / 4), class: "fl-hue-1 fl-stack-pipe" });
-  mark(g, "path", "first", { d: shapes("dot", row(first, top), size), class: "fl-hue-1 fl-stack-request" });
-  label(g, "rate", ctx.say(ctx.words.first, { n: first }), (left + gate) / 2 - 6, top - half / 4 - 9);
-  drawShape(mark(g, "g", "clients", { transform: `translate(${clients} 0)` }), { shape: "client", hue: 1 }, left * 0.38);
-  const again = mark(g, "g", "again", { class: "fl-hue-3", display: retries ? null : "none" });
-  const rows = retries > 15 ? [-0.15, 0.3, 0.75] : [0.3];
-  const total = ctx.step?.final && ctx.arrived && ctx.say(ctx.words.total, { n: ctx.number(lane.retries.reduce((sum, n) => sum + n)) });
-  mark(again, "path", "pipe", { d: pipe(0.3 * half, rows.length * half * 0.235), class: "fl-stack-pipe" });
-  mark(again, "path", "retries", { d: shapes("diamond", rows.flatMap((y) => row(lane.retries[seconds - 1] / rows.length, y * half)), size * 1.15), class: "fl-stack-request" });
-  mark(again, "path", "loop", { d: `M${gate + 20} ${half + 6}q0 11 -11 11H${clients + 12}q-12 0 -12 -12V${left * 0.34}m-6 7l6 -7l6 7`, class: "fl-stack-loop" });
-  label(again, "rate", total || ctx.say(ctx.words.retries, { n: lane.retries[seconds - 1] }), ctx.narrow ? 14 : left, half + 35, "fl-stack-label fl-stack-tinted", "start");
-}
-
-// One request's attempts, as far apart as the pauses between them.
-function drawAttempts(g, view, ctx, lane) {
-  const [left, y, room] = ctx.narrow ? [24, 194, 160] : [ctx.width - 236, 17, 210];
-  const x = scale(0, Math.max(...view.lanes.map((one) => one.paused.at(-1))), left, left + room - 20 * (lane.paused.length - 1));
-  const places = lane.paused.map((seconds, n) => x(seconds) + 20 * n);
-  label(g, "name", ctx.narrow || ctx.width > 760 ? ctx.words.attempts : "", left - (ctx.narrow ? 10 : 20), y + (ctx.narrow ? -16 : 5), "fl-node-title fl-soft", ctx.narrow ? "start" : "end");
-  mark(g, "path", "pauses", { d: `M${left} ${y}H${places.at(-1)}`, "stroke-dasharray": "1 6", class: "fl-hue-0 fl-stack-loop" });
-  marks(g, "attempts", places, (_at, n) => n, (one, at, n) =>
-    drawShape(mark(one, "g", "attempt", { transform: `translate(${at} ${y})` }), { text: `${n + 1}`, hue: n ? 3 : 1, lead: true }, 9.5));
+  const retries = lane.retry_rate[seconds];
+  const shown = [{ name: "first", rate: lane.load[seconds] - retries, hue: 1, shape: "dot", side: -1 }];
+  if (retries) shown.push({ name: "retries", rate: retries, hue: 3, shape: "diamond", side: 1 });
+  marks(g, "flows", shown, ({ name }) => name, (one, { name, rate, hue, shape, side }) => {
+    const r = half * clamp(rate / 56, 0.22, side < 0 ? 0.26 : 0.7);
+    const y = shown.length > 1 ? side * (r + 2) - 0.4 * half : 0;
+    const count = Math.min(ctx.narrow ? 5 : 9, rate / DOT_RATE);
+    const shares = Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1) / count).filter((share) => share <= 1);
+    const flow = mark(one, "g", "flow", { class: `fl-hue-${hue}` });
+    mark(flow, "path", "pipe", { d: `M${left} ${y - r}H${gate - 18}l12 ${r}l-12 ${r}H${left}z`, class: "fl-stack-pipe" });
+    mark(flow, "path", "requests", { d: shapes(shape, shares.map((share) => [left + 8 + share * (gate - left - 30), y]), size), class: "fl-stack-request" });
+    label(flow, "rate", ctx.say(ctx.words[name], { n: rate }), ctx.narrow ? 14 : left, 6.5 + (ctx.narrow ? side * (half + 17.5) : y + side * (r + 15)), "fl-stack-label fl-stack-tinted", "start");
+  });
+  drawShape(mark(g, "g", "clients", { transform: `translate(${left * 0.54} 0)` }), { shape: "client", hue: 1 }, left * 0.38);
 }
 
 function showScene(g, view, ctx, lane, time) {
   const { words, width, narrow, step } = ctx;
   const [left, gate, front, service] = narrow ? [46, 122, width - 66, width - 34] : [92, width * 0.33, width - 222, width - 168];
-  const [half, radius] = narrow || !ctx.simple ? [27, 24] : [34, 31];
+  const [half, radius] = narrow || !ctx.simple ? [27, 24] : [32, 28];
   const seconds = Math.max(1, Math.floor(time));
   const [, capacity] = view.capacity.findLast(([from]) => from < time) ?? view.capacity[0];
   const queued = [...lane.queued[seconds - 1]];
@@ -114,28 +101,32 @@ function showScene(g, view, ctx, lane, time) {
   const slot = (n) => [front - 4 - (Math.floor(n / rows) + 0.5) * pitch, ((n % rows + 0.5) * 2 / rows - 1) * half];
   const slotsOf = (letter) => [...Array(view.queue_max).keys()].filter((n) => queued[n] === letter).map(slot);
   drawTraffic(mark(g, "g", "traffic"), ctx, lane, seconds, { left, gate, half, size });
-  mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V0H${service}H${front}V${half - 4}q0 8 -8 8H${gate}`, class: "fl-hue-0 fl-stack-loop" });
-  mark(g, "path", "free", { d: shapes("dot", slotsOf(undefined), size / 2.5), fill: "var(--fl-line-soft)" });
-  mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request" });
-  mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size * 1.15), class: "fl-hue-3 fl-stack-request" });
-  mark(g, "path", "expired", { d: shapes("cross", slotsOf("x"), size * 0.62), class: "fl-hue-failed fl-stack-loop" });
-  const node = { text: ctx.say(words.rate, { n: capacity }), hue: capacity < view.capacity[0][1] ? "failed" : 1, down: !capacity };
-  drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), node, radius);
-  label(g, "queue-name", words.queue, (gate + front) / 2, -half - 11);
-  label(g, "service-name", words.service, service, -half - 11);
+  mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V0H${service}H${front}V${half - 4}q0 8 -8 8H${gate}`, class: "fl-stack-queue" });
+  mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request", opacity: 0.55 });
+  mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size), class: "fl-hue-3 fl-stack-request", opacity: 0.55 });
+  // Requests that have timed out merge into one block, with a single mark if they fill the front of the queue.
+  const expired = slotsOf("x");
+  const cells = expired.map(([x, y]) => `M${x - pitch / 2} ${y - half / rows}h${pitch}v${2 * half / rows}h${-pitch}z`);
+  const block = Math.floor(lane.queued[seconds - 1].match(/^x*/)[0].length / rows) * pitch;
+  mark(g, "path", "expired", { d: cells.join(""), class: "fl-hue-failed fl-stack-pipe" });
+  marks(g, "loss", block > 20 ? [block] : [], () => "loss", (one) => drawLoss(one, "loss", front - 4 - block / 2, 0, 11));
+  label(g, "late", expired.length ? ctx.say(words.expired, { n: expired.length }) : "", front - (narrow ? 0 : 28), half + 24, "fl-stack-label fl-wrong", "end");
+  const slow = capacity < view.capacity[0][1];
+  drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), { hue: slow ? "failed" : 1, down: !capacity }, radius);
+  label(g, "queue-name", words.queue, narrow ? gate + 32 : (gate + front) / 2, -half - 11, "fl-stack-label fl-soft");
+  const title = `${words.service}: ${ctx.say(words.rate, { n: capacity })}`;
+  label(g, "service-name", title, Math.min(service, width - 12 - widthOf(title, 600, 14) / 2), -half - 11, `fl-stack-label ${slow ? "fl-wrong" : ""}`);
   const says = ctx.arrived && step?.says?.[view.lanes.indexOf(lane)];
-  const expired = slotsOf("x").length;
-  label(g, "late", expired && !says ? ctx.say(words.expired, { n: expired }) : "", narrow ? width - 14 : front, half + 24, "fl-stack-label fl-wrong", "end");
   const tone = step?.final && lane.facts.back_s !== null ? "ok" : "failed";
-  callout({ narrow, width: width - 8 }, g, "callout", says, { x: service, y: radius + 4, side: "below", tone });
+  callout({ narrow, width: width - 8 }, g, "callout", says, { x: service, y: radius + (narrow ? 34 : 3), side: "below", tone });
   // A spike or random errors are judged by all their requests, and other faults by the latest ones.
   const judged = ["herd", "errors"].includes(view.trouble[0]) && seconds > view.trouble[1] ? view.trouble[1] : Math.max(0, seconds - 2);
   const [good, failed] = [lane.good, lane.failed].map((values) => mean(values, judged, seconds));
-  const [x, y] = narrow ? [lane.breaker || ctx.params.jitter_b ? width - 52 : width / 2, 96] : [width - 66, 4];
+  const [x, y] = narrow ? [52, 92] : [width - 66, 4];
   label(g, "share", `${Math.round(100 * good / (good + failed || 1))}%`, x, y, `fl-huge fl-stack-share ${good > 4 * failed ? "fl-good" : "fl-wrong"}`);
   label(g, "unit", words.good, x, y + 20, "fl-stack-label fl-soft");
-  const open = lane.breaker && !(ctx.simple && ctx.params.jitter_b) ? ctx.say(words.open, { n: lane.open[seconds - 1], all: view.clients }) : "";
-  label(g, "open", open, narrow ? 14 : width - 14, narrow ? 110 : -half - 35, "fl-stack-label", narrow ? "start" : "end");
+  const open = lane.breaker ? ctx.say(words.open, { n: lane.open[seconds - 1], all: view.clients }) : "";
+  label(g, "open", open, width - 14, narrow ? 112 : -half - 35, "fl-stack-label", "end");
 }
 
 // The time bar: how far the run has got, and when the service has its fault.
@@ -168,8 +159,7 @@ const run = {
       const g = mark(one, "g", "card", { transform: `translate(0 ${i * (height + 10)})` });
       mark(g, "rect", "ground", { width: ctx.width, height, rx: 12, class: "fl-card" });
       label(g, "name", `${lane.name}: ${lane.patterns}`, 14, 25, ctx.narrow ? "fl-node-title" : "fl-big", "start");
-      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow || !ctx.simple ? 86 : 91})` }), view, ctx, lane, time);
-      drawAttempts(mark(g, "g", "attempts", { "data-spot": "attempts", display: ctx.simple && ctx.params.jitter_b ? null : "none" }), view, ctx, lane);
+      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow || !ctx.simple ? 86 : 93})` }), view, ctx, lane, time);
     });
     showTrouble(view, ctx, time);
   },

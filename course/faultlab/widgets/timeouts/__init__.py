@@ -1,7 +1,7 @@
 """The timeouts panel: who gives up when along a chain of calls, and how long is long enough for one of them.
 
 1. Above, one call goes down a chain of levels in which each waits for the next. A row is a level, a bar an attempt, the
-   mark with the number its timeout. Purple is work that goes on when its caller has gone. The rules are those of
+   mark with the number its timeout. Red is work that goes on when its caller has gone. The rules are those of
    `faultlab.models.timeouts`.
 2. Below, many answer times of one service and a timeout that is dragged along them: the share of answers that it gives
    up on, against the time that a dead server costs. The browser gets the counts once and computes these by itself.
@@ -227,9 +227,10 @@ class TimeoutsPanel(Panel):
         names = usual_names()
         self.level_keys = [f"level_{i}" for i in range(1, len(self.chain_given) + 1)] if self.is_own else list(names)
         self.level_names = [level.name[:24] if self.is_own else names[level.name] for level in self.chain_given]
+        asked = _("A query hangs. How long does the database keep working after the request has been abandoned?")
         return {
             "title": _("Timeouts and deadlines"),
-            "question": self._whose_question() if self.is_own else _how_long(_listed_question(), "main"),
+            "question": self._whose_question() if self.is_own else _how_long(asked, "main"),
             "controls": self._controls(),
             "presets": self._own_presets() if self.is_own else _usual_presets(),
             "words": _words(),
@@ -253,7 +254,7 @@ class TimeoutsPanel(Panel):
                 slider("work_s", _("Slow call duration"), some_s, step_s, maximum_s, step_s, _("s")),
                 choice("retrier", _("Retrying layer"), retriers[0][0], retriers, menu=True),
                 slider("attempts", _("Max attempts"), 1, 1, 4, 1),
-                toggle("propagate", _("Pass the deadline down"), False),
+                toggle("propagate", _("Propagate the deadline"), False),
                 slider("pause_s", _("Retry delay"), step_s, 0, 10 * step_s, step_s, _("s"), more=True),
             ),
             *(
@@ -331,10 +332,11 @@ class TimeoutsPanel(Panel):
         status = statuses(chain, tree, findings, params["propagate"])
         latency = answers(params["tail"] / 100, params["tail_s"], params["seed"])
         told = self._told(chain, tree, findings, params["propagate"])
+        late, dead = _told_of_answers(params, latency), _told_of_the_dead(params, latency)
         about_tail = (params["tail"], params["tail_s"]) != (100 * TAIL_SHARE, TAIL_S)
         return {
             "subject": "latency" if about_tail else "chain",
-            "guide": _latency_guide(params, latency) if about_tail else _chain_guide(chain, tree),
+            "guide": [step(late, spot="late", key=True), step(dead)] if about_tail else _chain_guide(chain, tree),
             "featured": None if about_tail else "propagate",
             "levels": [
                 {
@@ -342,7 +344,6 @@ class TimeoutsPanel(Panel):
                     "control": f"{key}_s",
                     "timeout_s": level.timeout_s,
                     "attempts": level.attempts,
-                    "pause_s": level.backoff_s,
                     "status": s,
                 }
                 for key, name, level, s in zip(self.level_keys, self.level_names, chain, status, strict=True)
@@ -357,7 +358,7 @@ class TimeoutsPanel(Panel):
             "answers": self._verdicts(tree, latency),
             "columns": [_("Timeouts only"), _("Deadline propagation")],
             "numbers": self._numbers(apart, handed_on),
-            "summary": f"{told} {_told_of_answers(params, latency)}",
+            "summary": f"{told} {late}",
             "log": self._log(chain, tree, params, latency),
         }
 
@@ -483,15 +484,10 @@ def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
     end_s = max(span.end_s for span in tree.spans)
     text = _("The client gets a response.") if tree.answered else _("The client gets an error, and every layer stops.")
     if end_s > tree.took_s and not tree.answered:
-        text = _("The client gets an error, but nobody tells the layers that are still working.")
+        text = _("The client gets an error, but nothing cancels the work in the layers below.")
     says = _("Gives up at {n} s", n=seconds(tree.took_s)) if quitters else ""
     steps.append(step(text, until=tree.took_s, key=True, depth=min(quitters, default=0), says=says))
-    stops_s = max(span.end_s for span in tree.spans if span.depth == tree.bottom)
-    return [*steps, step("", until=end_s, depth=tree.bottom, says=_("Works until {n} s", n=seconds(stops_s)))]
-
-
-def _latency_guide(params: Mapping[str, Any], latency: Answers) -> list[Step]:
-    return [step(_told_of_answers(params, latency), spot="late", key=True), step(_told_of_the_dead(params, latency))]
+    return [*steps, step("", until=end_s, depth=min(quitters, default=0), says=says)]
 
 
 def _words() -> dict[str, Any]:
@@ -528,10 +524,6 @@ def _words() -> dict[str, Any]:
         "dead_costs": _("{n} s per hung call"),
         "timeout_label": _("Call timeout"),
     }
-
-
-def _listed_question() -> str:
-    return _("A query hangs. How long does the database keep working after the request has been abandoned?")
 
 
 def _how_long(text: str, name: str) -> dict[str, Any]:

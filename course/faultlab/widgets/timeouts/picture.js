@@ -2,7 +2,7 @@
 // The tree of calls is a view of its own, too, where many attempts have room.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import {
   arrowHead, axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
@@ -104,13 +104,13 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     const label = innermost || view.levels.slice(0, depth + 1).some((level) => level.attempts > 1) ? ctx.say(ctx.words.attempt, { n: tries }) : ctx.words.waiting;
     const box = (left, look) => ({ x: round(left), y, width: round(Math.max(1, to - left - 1)), height: tall, class: `fl-timeouts-${look}` });
     bars.push(box(from, "bar"));
-    if (heard < to) bars.push(box(heard, "orphan"));
-    const text = [label, label === ctx.words.waiting ? "" : `${tries}`].find((one) => widthOf(one, 600, 13) + 12 < to - from);
+    if (heard < to) bars.push(box(heard, innermost || !ctx.simple ? "orphan" : "abandoned"));
+    const text = [label, label === ctx.words.waiting ? "" : `${tries}`].find((one) => widthOf(one, 600, 13) + 12 < heard - from);
     if (tall > 14 && text) labels.push([text, from + 7, y + tall / 2 + 4]);
     if (!ctx.simple && height >= TREE.marked && x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
   });
   marks(parent, "bars", bars, (_bar, i) => i, (g, box) => mark(g, "rect", "box", { ...box, rx: 4 }));
-  marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y, class: "fl-node-title fl-timeouts-on" }, text));
+  marks(parent, "outcomes", labels, (_label, i) => i, (g, [text, at, y]) => mark(g, "text", "text", { x: round(at), y, class: "fl-node-title" }, text));
   return ends;
 }
 
@@ -147,7 +147,7 @@ function drawWasted(parent, view, ctx, { x, left, right, bottom }) {
   const start = joined.length ? place(joined[0][0]) : left;
   mark(parent, "path", "brackets", { d: joined.map(([from, to]) => `M${place(from)} ${bottom}v4H${place(to)}v-4`).join(""), class: "fl-timeouts-bracket" });
   const [size, look] = ctx.simple && widthOf(text, 700, 26) < right ? [26, "fl-huge"] : [15, "fl-big"];
-  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 700, size)), y: bottom + 5 + size, class: `${look} fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
+  mark(parent, "text", "wasted", { x: clamp(start, left + 3, right - widthOf(text, 700, size)), y: bottom + (ctx.simple ? 8 : 5) + size, class: `${look} fl-halo ${joined.length ? "fl-wrong" : "fl-good"}` }, text);
 }
 
 function drawLegend(parent, ctx, y) {
@@ -179,10 +179,9 @@ function drawLayer(g, ctx, { x, right, bar, barOf }, level, depth, until) {
   mark(g, "text", "name", { x: narrow ? x(0) : 54, y: narrow ? barOf(depth) - 7 : y - 3, class: narrow ? "fl-node-title" : "fl-big" }, name);
   mark(g, "text", "limit", { x: narrow ? x(0) + widthOf(name, 600, 13) + 8 : 54, y: narrow ? barOf(depth) - 7 : y + 15, class: "fl-node-title fl-soft fl-halo" }, given);
   const edge = x(start + level.timeout_s) > right ? "m" : "l";  // left open if the limit is beyond the axis
-  mark(g, "path", "allowed", { d: until < end ? `M${x(start) + 3} ${barOf(depth) + 1}H${limit}${edge}0 ${bar - 2}H${x(start) + 3}` : "", class: "fl-timeouts-allowed" });
-  const fired = spans.filter((span) => span[3] <= until && span[4] === "t").map((span) => [Math.min(right, x(span[3])), y]);
-  mark(g, "path", "badges", { d: shapes("dot", fired, narrow ? 8 : 11), class: "fl-card" });
-  mark(g, "path", "fired", { d: shapes("cross", fired, narrow ? 3 : 4), class: "fl-node-cross" });
+  mark(g, "path", "allowed", { d: until < end ? `M${x(until)} ${barOf(depth) + 1}H${limit}${edge}0 ${bar - 2}H${x(until)}` : "", class: "fl-timeouts-allowed" });
+  const fired = spans.filter(([, , , to, outcome]) => to <= until && outcome === "t");
+  marks(g, "fired", fired, (_span, i) => i, (one, [, , , to]) => drawLoss(one, "loss", Math.min(right, x(to)), y, narrow ? 7 : 10));
   const tip = { x: limit + 12, y, side: "right", width: ctx.width - limit - 20 };
   const error = !depth && until >= view.took_s && !view.answered && ctx.step?.depth !== 0 && tip.width > 60;
   mark(g, "text", "error", { x: tip.x + 4, y: y + 5, class: "fl-big fl-wrong" }, error ? words.error : "");
@@ -205,7 +204,7 @@ function drawChain(g, view, ctx) {
   const until = playTo(ctx, ctx.step?.until ?? 0.65 * view.guide[0].until);
   const [left, right, pitch] = [ctx.narrow ? 34 : 204, ctx.width - 18, 300 / view.levels.length];
   const [x, bar] = [scale(0, view.end_s, left, right), Math.min(40, pitch * (ctx.narrow ? 0.46 : 0.6))];
-  const frame = { x, left, right, bar, bottom: 309, barOf: (depth) => 4 + (depth + 1) * pitch - bar };
+  const frame = { x, left, right, bar, bottom: 303, barOf: (depth) => (depth + 1) * pitch - bar - 2 };
   axisX(g, "axis", x, { y: 354, values: ticks(0, view.end_s, ctx.narrow ? 4 : 8), format: (n) => seconds(ctx, n) });
   const spans = view.spans.filter(([, , start]) => start < until).map((span) => span.with(3, Math.min(span[3], until)));
   drawSpans(mark(g, "g", "spans"), { ...view, spans }, ctx, frame);
