@@ -40,7 +40,7 @@ def test_the_queue_gets_no_credit_if_nothing_timed_out_in_it(params):
 
 def test_a_backoff_strategy_that_crashes_does_not_finish_first():
     view = widgets.backoff_panel(lambda *args: 1 / 0).view
-    assert not view["answers"] and "ZeroDivisionError" in view["summary"]
+    assert view["answers"]["sooner"] == {"because": view["notice"]} and "ZeroDivisionError" in view["summary"]
 
 
 def test_errors_after_the_hang_are_not_blamed_on_it():

@@ -177,7 +177,6 @@ class BackoffPanel(Panel):
         super().__init__(**params)
 
     def describe(self) -> dict[str, Any]:
-        # The rail has room for a word or two.
         menu = {"exponential": _("No jitter"), "decorrelated": _("Decorrelated")}
         names = strategy_names() | menu | ({OWN: _("Your strategy")} if self.strategy is not None else {})
         options = list(names.items())
@@ -234,6 +233,7 @@ class BackoffPanel(Panel):
             sides.append((names[key], result))
             waits.append(waited)
         end_s = float(params["span"]) or max(0.1, *(result.finish_s for _name, result in sides))
+        answers = _answers(*(result for _name, result in sides))
         return {
             "sides": [_side(name, result, end_s) for name, result in sides],
             "guide": _guide(sides[0][1], sides[1][1], end_s),
@@ -241,7 +241,7 @@ class BackoffPanel(Panel):
             "clients": params["clients"],
             "time_end_s": end_s,
             "events": _events(sides[0][1], end_s),
-            "answers": {} if notice else _answers(*(result for _name, result in sides)),
+            "answers": {name: {"because": notice} for name in answers} if notice else answers,
             "columns": [name for name, _result in sides],
             "numbers": [
                 row(_("Total calls"), *(r.calls for _name, r in sides)),
