@@ -82,3 +82,8 @@ def test_a_class_that_fails_or_names_nobody_gets_one_line(own, told):
 def test_the_result_compares_the_failing_worker_with_the_others():
     assert balancing_panel().view["guide"][-1]["says"] == "3.2× the others' average"
     assert balancing_panel(from_s=25, lasts_s=1).view["guide"][-1]["at"] == 26
+
+
+def test_the_captions_account_for_the_penalty_and_for_healthy_workers():
+    assert "errors count as requests" in balancing_panel(failure_s=5).view["guide"][1]["text"]
+    assert "Every worker is healthy" in balancing_panel(trouble="none").view["guide"][0]["text"]

@@ -94,3 +94,8 @@ def test_the_captions_follow_the_run():
     cuts = failover_panel().view["guides"]["shorter"][1:-1]
     ends = {one["cut"]: one["times"]["check"]["end"] for one in cuts}
     assert ends == {"start applications": 14, "tell customers": 14, "fence": 13}
+
+
+def test_exact_estimates_are_not_captioned_as_a_range():
+    view = failover_panel([{"step": "redirect"}]).view
+    assert view["guides"]["kept"][1]["text"].startswith("Every run takes")

@@ -53,4 +53,18 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 
 def test_the_captions_follow_the_run():
     says = [step.get("says") for step in map_reduce_panel().view["guide"]]
-    assert says == ["B takes a task", "Everyone waits for B", "B again", None]
+    assert says == ["B takes a task", "Everyone waits for B", "", None]
+
+
+@pytest.mark.parametrize(
+    ("params", "cause"),
+    [
+        ({"copies": True}, "a duplicate of B's task"),
+        ({"speed_percent": 100, "dies_s": 13}, "D crashes"),
+        ({"speed_percent": 100, "key_percent": 50}, "reduce task runs long"),
+    ],
+)
+def test_the_key_step_names_the_cause_and_no_healthy_worker_is_called_slow(params, cause):
+    guide = map_reduce_panel(**params).view["guide"]
+    assert [cause in step["text"] for step in guide if step["key"]] == [True]
+    assert not any("however slow" in step["text"] for step in guide)

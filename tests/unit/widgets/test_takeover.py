@@ -73,3 +73,7 @@ def test_the_steps_show_a_lagging_replica_overwriting_a_longer_log():
     assert behind["says"] == {"node": "B", "text": "Has 4 of 8 writes"}
     assert promoted["key"] and promoted["says"] == {"node": "B", "text": "Promoted with a short log"}
     assert [len(log) for at_s, log in view["logs"]["C"] if at_s <= copied["at"]][-2:] == [8, 4]
+
+
+def test_a_crashed_controller_is_not_said_to_run_health_checks():
+    assert not any("health check" in step["text"] for step in shown("away")["guide"])

@@ -211,9 +211,8 @@ class BalancingPanel(Panel):
                 slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
-            "reading": _("Each circle is a worker, and each dot is a request."),
+            "reading": _("Each letter is a worker, and each dot is a request."),
             "views": {"workers": _("Workers"), "run": _("Over time")},
-            "featured": "load",
             "time": {"end_s": UNTIL_S},
             "words": words(),
         }  # fmt: skip
@@ -228,15 +227,13 @@ class BalancingPanel(Panel):
         names = self.rules()
         rules = {rule: {"rule": rule, "name": names[rule], **measured(tally)} for rule, tally in tallies.items()}
         workers = rows(tallies[params["rule"]], setting)
-        for worker in workers:
-            served = tallies[params["rule"]].served
-            worker["arrivals"] = [round(one.at_s, 4) for one in served if one.worker == worker["name"]]
         return {
             "guide": _guide(workers, setting, params["failure_s"] if params["rule"] in COUNTING else 0),
             "featured": "failure_s" if setting.trouble == "fails" else "load",
             "period": _period(setting),
             "rules": list(rules.values()),
             "workers": workers,
+            "arrivals": [[round(one.at_s, 4), one.worker] for one in tallies[params["rule"]].served],
             "step_s": STEP_S,
             "trouble": [setting.trouble, setting.troubled],
             "events": [at for at in (setting.from_s, setting.from_s + setting.lasts_s) if at <= UNTIL_S],
@@ -324,7 +321,7 @@ def words() -> Json:
         "percents": [f"p{percent}" for percent in PERCENTS],
         "errors": _("Error rate"),
         "balancer": _("Load balancer"),
-        "in_flight": _("Being processed"),
+        "in_flight": _("Processing"),
         "open": _("In flight: {n}"),
         "got": [_("Requests"), _("during fault")],
         "start": _("Fault start"),
@@ -354,8 +351,7 @@ def _period(setting: Setting) -> tuple[float, float]:
 def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[Step]:
     from_s, to_s = _period(setting)
     middle = range(int((7 * from_s + to_s) / 8 / STEP_S) + 1, int((from_s + 7 * to_s) / 8 / STEP_S))
-    others = Counter(at // STEP_S for one in workers if one["name"] != setting.troubled for at in one["arrivals"])
-    busiest = max(middle, key=lambda i: (sum(one["open"][i] for one in workers), -others[i]))
+    busiest = max(middle, key=lambda i: sum(one["open"][i] for one in workers))
     queues = {one["name"]: one["open"][busiest] for one in workers}
     name = max(queues, key=queues.__getitem__) if setting.trouble == "none" else setting.troubled
     own = queues.pop(name)
@@ -367,10 +363,13 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     share = _("{n}× the others' average", n=text_number(received / average, 1)) if average else ""
     says = _("Busier than the rest") if own > max(queues.values()) else ""
     if setting.trouble == "fails" and not own:
-        text = _("An error takes almost no time, so C is almost never busy.")
-        says = _("Its errors count as load") if penalty_s else _("Looks idle")
+        text, says = _("An error takes almost no time, so C is almost never busy."), _("Looks idle")
+        if penalty_s:
+            text, says = _("C is idle, but its recent errors count as requests in flight."), _("Looks busy")
     start = _("The balancer runs no health checks, so every worker stays in rotation.")
     fault = words()["troubles"][setting.trouble]
+    if setting.trouble == "none":
+        start, fault = _("Every worker is healthy, but some requests take longer than others."), ""
     # These scenarios ask about latency, so they end by comparing the algorithms.
     compare = setting.trouble in ("none", "slow")
     return [
@@ -442,13 +441,9 @@ def what_counting_brings(counted: Tally, plain: Tally) -> dict[str, str]:
 
 
 def best_rule(p99_s: Mapping[str, float]) -> dict[str, str]:
-    seconds = {rule: text_number(p99_s[rule], 1) for rule in COMPARED}
-    told = _(
-        "The p99 latency is {connections} s for least connections, {two} s for power of two choices, {turns} s "
-        "for round robin, and {one} s for random choice.",
-        **seconds,
-    )
-    return outcome(min(COMPARED, key=p99_s.__getitem__), told)
+    best = min(COMPARED, key=p99_s.__getitem__)
+    told = _("{rule} wins among the options, with p99 at {n} s.", rule=_(RULES[best]), n=text_number(p99_s[best], 1))
+    return outcome(best, told)
 
 
 def what_comes_next(tally: Tally, setting: Setting) -> dict[str, str]:

@@ -1,8 +1,8 @@
 // A load balancer and its workers' queues. The second view has every algorithm's latency, and the queues as a heat map over time.
 
 import { callout } from "../kit/_callout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { axisX, clamp, draggableStretch, fitting, hatch, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
+import { drawShape } from "../kit/_cluster/view.js";
+import { axisX, clamp, draggableStretch, fitting, hatch, inLines, legend, line, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 // `gap` holds the rules' axis and the fault. On a phone, names go above the marks, which move down by `drop`.
 const WIDE = { top: 24, step: 19, drop: 0, gap: 60, left: 170, right: 80 };
@@ -124,56 +124,63 @@ const run = {
   },
 };
 
-const [BALANCER_Y, FLOOR_Y, BAR_PX, TRAVEL_S] = [46, 350, 106, 0.25];
-const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
+const STAGE = { top: 32, height: 340 };
+const TRAVEL_S = 0.25;
+const label = (g, key, text, x, y, look, anchor = "start") => mark(g, "text", key, { x: round(x), y: round(y + 5), "text-anchor": anchor, class: look }, text);
 
-function showWorker(g, view, ctx, { name, open, arrivals }, i, { time, y, counting }) {
+function showWorker(g, view, ctx, { name, open }, i, { time, source, x, barsX, counting }) {
+  const { step, narrow } = ctx;
   const [from, to] = view.period;
-  const pitch = ctx.width / view.workers.length;
-  const [x, middle, radius] = [(i + 0.5) * pitch, ctx.width / 2, Math.min(32, pitch / 2 - 2)];
+  const y = STAGE.top + (i + 0.5) * STAGE.height / view.workers.length;
   const troubled = view.trouble[0] !== "none" && name === view.trouble[1] && time > from && time <= to;
-  const hue = troubled ? "failed" : 1;
-  // A point on the wire from the worker (0) to the balancer (1).
-  const along = (share) => [x + (middle - x) * share ** 2, BALANCER_Y + (y - BALANCER_Y) * (1 - share) * (1 - share / 3)];
-  const aside = ctx.step?.key && ctx.arrived && ctx.step.worker !== name;  // the key moment shows one wire's requests
-  const shares = arrivals.filter((at) => !aside && at > time && (at < to || !ctx.simple)).map((at) => (at - time) / TRAVEL_S).filter((share) => share < 1);
-  const failing = troubled && view.trouble[0] === "fails" && arrivals.some((at) => at >= from && at <= time && at > time - 1);
+  const hue = troubled ? "failed" : 0;
+  const arrivals = view.arrivals.filter(([, worker]) => worker === name).map(([at]) => at);
   const received = arrivals.filter((at) => at >= from && at < Math.min(time, to)).length;
-  const height = BAR_PX * received / Math.max(1, ...view.workers.map((one) => one.got));
+  const share = received / Math.max(1, ...view.workers.map((one) => one.got));
+  // A point on the wire from the worker (0) to the balancer (1).
+  const along = (t) => [x - 18 + (source.x - x + 18) * t, y + (source.y - y) * t * t * (3 - 2 * t)];
+  const coming = arrivals.filter((at) => at > time && at < time + TRAVEL_S && (at < to || !ctx.simple));
+  mark(g, "path", "wire", { d: line(Array.from({ length: 31 }, (_point, n) => along(n / 30))), "stroke-width": Math.max(2, 7 * share), class: `fl-balancing-flow fl-hue-${hue}` });
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
-  const dots = Array.from({ length: count > 3 ? 0 : count }, (_dot, n) => [x + (n - (count - 1) / 2) * radius * 0.46, y + radius * 0.36]);
-  mark(g, "path", "wire", { d: `M${along(0)}Q${x} ${(2 * BALANCER_Y + y) / 3} ${along(1)}`, "stroke-width": Math.max(2, height / 14), class: `fl-balancing-flow fl-hue-${hue}` });
-  mark(g, "path", "requests", { d: shapes("dot", shares.slice(0, failing && ctx.step && ctx.arrived ? 1 : undefined).map(along), radius * 0.2), class: "fl-balancing-solid fl-hue-1" });
-  const [tail, head] = [0.3, 0.45].map((share) => along(share + 0.3 * (time % 1))).map(([px, py]) => ({ x: px + 9, y: py + 9 }));
-  const angle = Math.atan2(head.y - tail.y, head.x - tail.x) * 180 / Math.PI;
-  drawMessage(mark(g, "g", "error", { display: !failing && "none" }), { start: tail, head, angle, share: 1, hue });
-  drawShape(mark(g, "g", "node", { transform: `translate(${x} ${y})` }), { hue }, radius);
-  mark(g, "path", "active", { d: shapes("dot", dots, radius * 0.2), class: "fl-balancing-solid fl-hue-1" });
-  centered(g, "name", name, x, y - radius * 0.3 + 3, ctx.narrow ? "fl-strong" : "fl-big");
-  centered(g, "open", count > 3 ? count : "", x, y + radius * 0.4 + 5, "fl-strong");
-  mark(g, "rect", "bar", { x: x - radius, y: FLOOR_Y - height, width: 2 * radius, height: counting ? height : 0, rx: 5, class: `fl-balancing-solid fl-hue-${hue}` });
-  centered(g, "received", counting ? received : "", x, FLOOR_Y - height - 7, `${troubled && widthOf(`${received}`, 700, 26) < pitch ? "fl-huge" : "fl-big"} ${troubled ? "fl-wrong" : ""}`);
-  const tip = ctx.step?.final && height === BAR_PX ? { y: FLOOR_Y - BAR_PX - 32 } : { y: y + radius + 2, side: "below" };
-  callout(ctx, g, "callout", ctx.arrived && ctx.step?.worker === name && ctx.step.says, { x, ...tip });
+  const dots = Array.from({ length: count > (narrow ? 4 : 7) ? 1 : count }, (_dot, n) => [x + 36 + 17 * n, y]);
+  mark(g, "path", "requests", { d: shapes("dot", [...dots, ...coming.map((at) => along((at - time) / TRAVEL_S))], 6.5), class: "fl-balancing-solid fl-hue-1" });
+  drawShape(mark(g, "g", "node", { transform: `translate(${x} ${y})` }), { text: name, hue, lead: troubled }, 17);
+  const more = count > dots.length ? `×${count}` : "";
+  label(g, "open", troubled && !count ? "0" : more, x + 31 + 17 * dots.length, y, troubled ? "fl-big fl-wrong" : "fl-big");
+  const says = ctx.arrived && step?.worker === name ? step.says : "";
+  const tip = x + 36 + 17 * Math.max(1, dots.length) + widthOf(more, 600, 15);
+  callout(ctx, g, "callout", !counting && says, { x: tip, y, side: "right", width: ctx.width - tip - 8 });
+  marks(g, "total", counting ? [share * (ctx.width - barsX - 60)] : [], () => "bar", (total, width) => {
+    mark(total, "rect", "bar", { x: barsX, y: y - 14, width, height: 28, rx: 6, opacity: troubled ? 1 : 0.2, class: `fl-balancing-solid fl-hue-${hue}` });
+    label(total, "count", received, barsX + width + 9, y + (troubled ? 3 : 0), troubled ? "fl-huge fl-wrong" : "fl-big fl-soft");
+    label(total, "share", widthOf(says, 600, 15) + 20 < width ? says : "", barsX + 10, y, "fl-big fl-balancing-on");
+  });
 }
 
 function showCluster(g, view, ctx) {
   const { width, words, narrow } = ctx;
   const opening = Math.max(0, view.period[0] - 1);
   const time = ctx.revealed ? Math.max(ctx.time, ctx.simple ? opening : 0) : opening;
+  // After the key moment, the workers slide left to make room for their totals.
+  const slid = ctx.simple ? clamp(4 * (time - view.guide[1].at), 0, 1) : 1;
+  const x = width * (narrow ? 0.4 - 0.1 * slid : 0.62 - 0.22 * slid);
+  const [center, radius] = narrow ? [22, 20] : [width * (0.22 - 0.09 * slid), 32];
+  const source = { x: center + radius, y: STAGE.top + STAGE.height / 2 };
+  const frame = { time, source, x, barsX: x + (narrow ? 120 : 170), counting: slid === 1 };
+  const heading = narrow ? "fl-strong" : "fl-big";
+  label(g, "open", words.in_flight, x + 29, 12, heading);
+  const total = narrow || view.trouble[0] === "none" ? words.got[0] : words.got.join(" ");
+  label(g, "total", frame.counting ? total : "", frame.barsX, 12, heading);
+  marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, frame));
+  drawShape(mark(g, "g", "balancer", { transform: `translate(${center} ${source.y})` }), { hue: 1 }, radius);
+  if (narrow) label(g, "name", words.balancer, 0, 12, heading);
+  else label(g, "name", words.balancer, center, source.y - 50, heading, "middle");
   const { name } = view.rules.find(({ rule }) => rule === ctx.params.rule);
-  const total = view.trouble[0] === "none" ? words.got[0] : words.got.join(" ");
-  // The workers move up as the bars grow under them.
-  const [from, to] = view.period;
-  const moment = { time, y: 246 - BAR_PX * clamp((time - from) / (to - from), 0, 1) ** 0.7, counting: time > from + 0.2 };
-  centered(g, "legend", moment.counting ? total : "", width / 2, FLOOR_Y + 21, "fl-big fl-soft");
-  marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, moment));
-  drawShape(mark(g, "g", "balancer", { transform: `translate(${width / 2} ${BALANCER_Y + 2})` }), { text: "⇄", hue: 1, lead: true }, 24);
-  centered(g, "name", narrow ? words.balancer : `${words.balancer}: ${name}`, width / 2, 14, "fl-big");
+  marks(g, "rule", narrow ? [] : inLines(name, 110), String, (row, text, i) => label(row, "text", text, center, source.y + 50 + 17 * i, "fl-node-title fl-soft", "middle"));
 }
 
 const workers = {
-  height: FLOOR_Y + 26,
+  height: STAGE.top + STAGE.height + 4,
   cursor: false,
   tick(view, ctx) {
     const scene = ctx.step?.compare ? "rules" : "cluster";

@@ -321,9 +321,12 @@ class FailoverPanel(Panel):
         if until:
             told = _("The failover takes {whole} min, including penalties and the DNS TTL. Its critical path is "
                      "{path}.", **values)  # fmt: skip
-        chain = _guide.step(_("The blue steps form the longest chain, with no time to spare."), says=_("Critical path"))
-        spread = _("The runs take {low} to {high} min.", low=minutes_text(runs[0]), high=minutes_text(runs[-1]))
+        chain = _guide.step(_("The blue steps form the longest chain, with no time to spare."))
+        low, high = minutes_text(runs[0]), minutes_text(runs[-1])
+        spread = _("Step durations vary, so a run takes {low} to {high} min.", low=low, high=high)
         moving = _("Clients start moving at {n} min, as their DNS caches expire.", n=minutes_text(redirect))
+        if low == high:
+            spread = _("Every run takes {n} min.", n=low)
         details = {"sum": spread, "kept": spread, "clients": moving}
         guides = {name: [chain, _guide.step(text, spot=name, key=True)] for name, text in details.items()}
         return {
@@ -367,7 +370,7 @@ class FailoverPanel(Panel):
             text = _("Cutting a minute from “{step}” only adds to its spare time.", step=self._named(name))
             if saved:
                 text = _("Cutting a minute from “{step}” moves up the rest of the chain.", step=self._named(name))
-            cuts.append(_guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved, says=_("No gain")))
+            cuts.append(_guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved))
         return [*cuts, *(last | {"text": "", "key": False} for last in cuts[-1:])]
 
     def _named(self, name: str) -> str:
@@ -479,6 +482,8 @@ def _words() -> dict[str, Any]:
         "plan": _("Estimate: {n} min"),
         "clients": _("Client migration"),
         "finish": _("Done in {n} min"),
+        "still": _("Still {n} min"),
+        "critical": _("Critical path"),
         "spare": _("{n} min spare"),
     }
 

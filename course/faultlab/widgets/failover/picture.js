@@ -1,6 +1,5 @@
 // The failover picture: the steps of a runbook in time; under them, on the same axis, many runs of it, and the clients that follow.
 
-import { callout } from "../kit/_callout.js";
 import { arrowHead, axisX, clamp, clipped, draggable, fitting, grip, line, mark, marks, round, scale, ticks, widthOf } from "../kit/drawing.js";
 
 const OWNERS = 112;
@@ -12,6 +11,7 @@ const BARS = 40;
 const STEP_MIN = 0.5;
 
 const inMinutes = (ctx, n) => ctx.say(ctx.words.minutes, { n: ctx.number(n, 1) });
+const isOffered = (ctx, row) => ctx.question()?.options.some(({ value }) => value === row.step);
 
 // The opening view has only the chart that the question is about.
 function layout(view, { narrow, simple, asked }) {
@@ -32,22 +32,22 @@ function layout(view, { narrow, simple, asked }) {
   };
 }
 
-function drawStep(g, ctx, { x, yOf, bar, high, owners, left, lines, spareUntil }, row, n) {
+function drawStep(g, ctx, { x, yOf, bar, owners, left, lines, spareUntil }, row, n) {
   const { step, narrow } = ctx;
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
   const isCut = step?.cut === row.step;
-  const offered = !ctx.revealed && ctx.question().options.some(({ value }) => value === row.step);
-  mark(g, "rect", "lane", { x: 6, y: y - high / 2, width: isCut || offered ? ctx.width - 12 : 0, height: high, rx: 8, class: "fl-failover-lane" });
+  const blue = ctx.revealed ? row.critical : isOffered(ctx, row);
+  const focus = step?.cut ? isCut : blue && !step?.spot;
   mark(g, "text", "owner", { x: 12, y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
   const width = left - owners - (narrow || owners ? 18 : 36);
-  clipped(g, "name", row.name, { x: owners + 14, y: y + (lines > 1 && widthOf(row.name) > width ? -4 : 4), width, count: lines, className: ctx.simple && !narrow ? "fl-node-title" : null });
+  clipped(g, "name", row.name, { x: owners + 14, y: y + (lines > 1 && widthOf(row.name) > width ? -4 : 4), width, count: lines, className: `fl-failover-name ${focus ? "" : "fl-soft"}` });
   const spare = spareUntil(n) - row.end;
   const slack = x(spareUntil(n)) - to;
   mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
   const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare)].find((one) => widthOf(one) + 4 < slack);
   mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle" }, label ?? "");
-  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-slack": ctx.revealed && !row.critical, style: `translate: ${round(from)}px ${y}px` });
+  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-blue": blue, "data-focus": focus, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
   const was = isCut ? `${ctx.number(ctx.view.rows[n].end - row.begin, 1)} → ` : "";
   const text = [was, ""].flatMap((prefix) => [prefix + inMinutes(ctx, row.end - row.begin), prefix + ctx.number(row.end - row.begin, 1)]).find((one) => widthOf(one, 600) + 2 < to - from);
@@ -65,13 +65,12 @@ function drawWaits(g, ctx, { x, yOf, bar, rows, spareUntil }, row, n) {
   });
 }
 
-// What the guide says about the step that it shortens, and the time that this saves.
+// Labels the critical path, and shades the time that a shorter step saves.
 function drawGain(g, view, ctx, { x, yOf, rows, bottom, limit, charts }) {
-  const { says, cut, saved_min } = ctx.step;
-  const first = rows.findIndex((row) => row.critical);
-  const at = cut ? { x: x(limit.minutes) - 3, y: 50, side: "left" } : { x: x(rows[first].end) + 6, y: yOf(first) - 3, side: "right" };
-  callout(ctx, g, "says", !saved_min && !(ctx.narrow && charts.length) && says, at);
-  mark(g, "rect", "saved", { x: x(limit.minutes), y: 10, width: cut ? x(view.whole_min) - x(limit.minutes) : 0, height: bottom - 10, fill: "var(--fl-ok)", opacity: 0.22 });
+  const first = rows.findIndex((row) => row.critical && row.before === null);
+  const label = ctx.narrow && charts.length ? "" : ctx.words.critical;
+  mark(g, "text", "path", { x: Math.min(x(rows[first].end) + 10, ctx.width - widthOf(label, 600, 15)), y: yOf(first) + 5, class: `${ctx.narrow ? "fl-strong" : "fl-big"} fl-halo fl-failover-path` }, label);
+  mark(g, "rect", "saved", { x: x(limit.minutes), y: 10, width: ctx.step.cut ? x(view.whole_min) - x(limit.minutes) : 0, height: bottom - 10, fill: "var(--fl-ok)", opacity: 0.14 });
 }
 
 // The end of a bar: how long the step takes.
@@ -126,14 +125,14 @@ function drawClients(parent, view, ctx, { x, top, bottom }, rto) {
   besideRto(parent, "moved", rto, share > 0.5 ? at + 16 : at, `${ctx.number(100 * share)}%`, ctx);
 }
 
-function besideRto(parent, key, rto, y, text, ctx) {
-  const before = rto + 10 + widthOf(text, 600, 13) > ctx.width - RIGHT && rto > ctx.width / 2;
-  mark(parent, "text", key, { x: round(rto + (before ? -9 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: ctx.simple && ctx.asked() === "shorter" ? (ctx.step?.saved_min ? "fl-huge fl-good" : "fl-big") : "fl-node-title fl-halo", "data-spot": key !== "word" && ctx.asked() }, text);
+function besideRto(parent, key, rto, y, text, ctx, look = "fl-node-title fl-halo") {
+  const before = rto > ctx.width / 2 && (key === "kept" || rto + 10 + widthOf(text, 600, 15) > ctx.width - RIGHT);
+  mark(parent, "text", key, { x: round(rto + (before ? -14 : 9)), y: round(y), "text-anchor": before ? "end" : "start", class: look, "data-spot": key !== "word" && ctx.asked() }, text);
 }
 
 // The line that runs are measured against: the RTO, unless the question is about the runbook's own length.
 function limitOf(view, { simple, asked, words, params, say, number, step }) {
-  const own = simple && { shorter: words.finish, sum: words.plan }[asked()];
+  const own = simple && { shorter: step?.cut ? words.still : words.finish, sum: words.plan }[asked()];
   const minutes = own ? view.whole_min - (step?.saved_min ?? 0) : params.rto_min;
   return { minutes, text: say(own || words.rto, { n: number(minutes, 1) }), met: own ? words.on_time : words.kept };
 }
@@ -142,7 +141,8 @@ function drawRto(group, ctx, { x, bottom, limit: { text, minutes } }, rto) {
   const { words, params, spec } = ctx;
   const { min, max, step } = spec.controls.find((control) => control.name === "rto_min");
   mark(group, "path", "line", { d: `M${round(rto)} 10V${bottom}`, class: "fl-failover-rto" });
-  besideRto(group, "word", rto, 26, ctx.step?.saved_min ? `${ctx.number(ctx.view.whole_min, 1)} → ${inMinutes(ctx, minutes)}` : text, ctx);
+  if (ctx.step?.saved_min) besideRto(group, "word", rto, 24, `${ctx.number(ctx.view.whole_min, 1)} → ${inMinutes(ctx, minutes)}`, ctx, "fl-huge fl-good");
+  else besideRto(group, "word", rto, 24, text, ctx, ctx.step?.cut ? "fl-huge" : "fl-big");
   if (ctx.simple) return;
   draggable(grip(group, "handle", rto, 18, 16), {
     label: words.rto_label, value: params.rto_min, min, max, step, text, at: (px) => x.invert(px), set: (v) => ctx.set("rto_min", v),
@@ -171,7 +171,8 @@ export const picture = {
     const rows = view.rows.map((row) => ({ ...row, ...ctx.step?.times?.[row.step] }));
     const limit = limitOf(view, ctx);
     const neededAt = (n) => Math.min(limit.minutes, ...rows.filter(({ waits }) => waits.some(([from]) => from === n)).map((row) => row.begin));
-    const spareUntil = (n) => Math.max(rows[n].end, ctx.revealed && !charts.length ? neededAt(n) : 0);
+    const showsSpare = (row) => (ctx.step?.final ? isOffered(ctx, row) : ctx.step?.cut === row.step);
+    const spareUntil = (n) => Math.max(rows[n].end, showsSpare(rows[n]) ? neededAt(n) : 0);
     const frame = { ...places, x, rows, limit, spareUntil };
     const rto = x(limit.minutes);
     axisX(svg, "axis", at, { y: bottom, values: ctx.narrow && !charts.length ? ticks(0, ctx.end, 3) : null, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });

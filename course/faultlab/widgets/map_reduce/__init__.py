@@ -52,7 +52,7 @@ class MapReducePanel(Panel):
         best_s = end_s(run(job_of({**params, "speed_percent": 100, "key_percent": 10, "dies_s": NEVER_S})))
         twice = run(job_of({**params, "copies": False, "workers": 2 * params["workers"]}))
         whole_s = end_s(bars)
-        told = _("The job takes {end} s instead of {best} s.", end=in_s(whole_s), best=in_s(best_s))
+        told = _("The job takes {end} s, and a healthy one takes {best} s.", end=in_s(whole_s), best=in_s(best_s))
         return {
             "workers": [chr(ord("A") + n) for n in range(params["workers"])],
             "bars": [list(vars(bar).values()) for bar in bars],
@@ -97,23 +97,30 @@ def job_of(params: Mapping[str, Any]) -> Job:
 
 
 def _steps(bars: Sequence[Bar], dies_s: float) -> list[Json]:
+    def add(bar: Bar, at_s: float, text: str, says: str = "", *, key: bool = False) -> None:
+        text, says = (one.format(name=chr(ord("A") + bar.worker)) for one in (text, says))
+        steps.append(step(text, at_s, key=key, says=says, worker=bar.worker, until=bar.end_s, travel_ms=3000))
+
+    steps: list[Json] = []
     reduce_s = reduce_begins_s(bars)
-    maps = [bar for bar in bars if bar.kind == MAP and bar.end_s <= reduce_s and bar.end not in (BEATEN, DIED)]
-    *_earlier, previous, last = sorted(maps, key=lambda bar: bar.end_s)
-    name = chr(ord("A") + last.worker)
-    text = _("A free worker takes the next task, however slow that worker is.")
-    steps = [step(text, last.begin_s + 2, says=_("{name} takes a task", name=name), worker=last.worker, travel_ms=4000)]
-    text = _("Reduce can't start until {worker} finishes the last map task, at {n} s.", worker=name, n=in_s(reduce_s))
-    says = _("Everyone waits for {name}", name=name) if previous.end_s < last.end_s else ""
-    # Just before the phase ends, so that its last task is still unfinished.
-    steps.append(step(text, reduce_s - 0.6, key=True, says=says, worker=last.worker))
-    final = max(bars, key=lambda bar: bar.end_s)
-    if says and final.worker == last.worker and final.end_s - final.begin_s > 2 * TASK_S:
-        text = _("{name} also takes a reduce task, and the job can't end without it.", name=name)
-        steps.append(step(text, final.begin_s + TASK_S, says=_("{name} again", name=name), worker=last.worker))
+    finished = sorted((bar for bar in bars if bar.end not in (BEATEN, DIED)), key=lambda bar: bar.end_s)
+    *_earlier, previous, last = (bar for bar in finished if bar.kind == MAP and bar.end_s <= reduce_s)
+    straggles = last.end_s - last.begin_s > TASK_S + 0.1 and previous.end_s < reduce_s - 0.6
+    if straggles:
+        text = _("A free worker takes the next task, however slow that worker is.")
+        add(last, last.begin_s + 2, text, _("{name} takes a task"))
+    says = _("Everyone waits for {name}") if straggles else ""
+    add(last, reduce_s - 0.6, _("Reduce can't start until the last map task is done."), says, key=straggles)
+    final = finished[-1]
+    if final.end_s - final.begin_s > 2 * TASK_S:
+        text = _("{name}'s reduce task runs long, and the job can't end without it.")
+        add(final, final.begin_s + TASK_S, text, key=not straggles)
+    beaten = {(bar.kind, bar.task): bar.begin_s for bar in bars if bar.end == BEATEN and bar.worker == SLOW}
+    for copy in [bar for bar in finished if bar.begin_s >= beaten.get((bar.kind, bar.task), bar.end_s)][:1]:
+        add(copy, copy.end_s, _("{name} finishes a duplicate of B's task first, so B's attempt is canceled."), key=True)
     if dies_s < min(NEVER_S, end_s(bars)):
         text = _("D crashes at {n} s, and its local disk goes with it.", n=in_s(dies_s))
-        steps.append(step(text, dies_s, says=_("Crashed"), worker=MORTAL))
+        steps.append(step(text, dies_s, key=True, says=_("Crashed"), worker=MORTAL))
     return [*steps, step("", end_s(bars), travel_ms=4000)]
 
 
@@ -202,18 +209,9 @@ def what_copies_save(alone_s: float, copied_s: float, best_s: float) -> dict[str
 
 def what_runs_again(bars: Sequence[Bar]) -> dict[str, str]:
     lost = count(bars, WASTED)
-    because = (
-        ngettext(
-            "The crash destroyed the output of {n} map task on D. The reduce phase needs that output, so the "
-            "task runs again.",
-            "The crash destroyed the output of {n} map tasks on D. The reduce phase needs that output, so "
-            "those tasks run again.",
-            lost,
-        )
-        if lost
-        else _("No map output was lost.")
-    )
-    return outcome("maps" if lost else "task" if count(bars, DIED) else "", because)
+    if not lost:
+        return outcome("task" if count(bars, DIED) else "", _("No map output was lost."))
+    return outcome("maps", ngettext("{n} finished map task runs again.", "{n} finished map tasks run again.", lost))
 
 
 def what_shortens_reduce(now_s: float, workers_s: float, copies_s: float) -> dict[str, str]:
@@ -227,15 +225,12 @@ def what_shortens_reduce(now_s: float, workers_s: float, copies_s: float) -> dic
 
 def words() -> Json:
     return {
-        "workers": _("Workers"),
         "dies": _("Worker D crash time"),
         "never": _("No crash"),
         "seconds": _("{n} s"),
         "progress": _("{phase}: {n}/{all} done"),
         "best": _("Healthy job: {n} s"),
-        "elapsed": _("So far: {n} s"),
         "actual": _("This job: {n} s"),
-        "barrier": _("Reduce starts at {n} s"),
         "copy": _("copy"),
         "rerun": _("rerun"),
         "idle": _("waiting"),

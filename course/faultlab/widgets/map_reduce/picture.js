@@ -2,11 +2,12 @@
 
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { axisX, draggable, grip, hatch, mark, marks, round, ticks, widthOf } from "../kit/drawing.js";
+import { axisX, draggable, grip, mark, marks, round, ticks, widthOf } from "../kit/drawing.js";
 
-const ROWS = { top: 32, height: 220 };
+const ROWS = { top: 34, height: 256 };
 const BOTTOM = ROWS.top + ROWS.height;
 const [SLOW, MORTAL] = [1, 3];
+const NEVER_S = 40;
 
 function lanes(view) {
   const step = ROWS.height / view.workers.length;
@@ -29,13 +30,12 @@ function drawPhase(g, ctx, kind, time) {
 function drawWorker(g, ctx, { bar, topOf }, name, i, time) {
   const { words, x, params, view } = ctx;
   const y = topOf(i);
-  const down = i === MORTAL && view.bars.some((one) => ["died", "wasted"].includes(one[5])) && params.dies_s <= time;
+  const down = i === MORTAL && ctx.revealed && params.dies_s < NEVER_S && params.dies_s <= time;
   drawShape(mark(g, "g", "node", { transform: `translate(${Math.max(x(0) / 2 - 2, x(0) - 28)} ${y + bar / 2})` }), { text: name, lead: i === SLOW && params.speed_percent < 100, down }, Math.min(bar / 2, x(0) / 2 - 4));
   mark(g, "rect", "lane", { x: x(0), y, width: x.range[1] - x(0), height: bar, rx: 6, class: "fl-glow" });
   marks(g, "waits", down ? [] : [view.reduce_s, view.rest_s], String, (wait, until) => {
     const since = Math.min(time, Math.max(0, ...view.bars.filter(([, , worker, begin]) => worker === i && begin < until).map((one) => one[4])));
     const width = Math.max(0, x(Math.min(time, until)) - x(since) - 2);
-    mark(wait, "rect", "wait", { x: x(since) + 1, y, width, height: bar, rx: 6, fill: hatch(ctx, "idle"), opacity: 0.4 });
     centered(wait, "idle", width > widthOf(words.idle, 600, 13) + 8 ? words.idle : "", x(since) + width / 2, y + bar / 2 + 4, "fl-node-title fl-soft");
   });
 }
@@ -44,8 +44,9 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], 
   const { x, words } = ctx;
   const [from, to, y] = [x(begin), x(Math.min(end, time)), topOf(worker)];
   const seen = ctx.revealed && time >= (how === "wasted" ? ctx.params.dies_s : end) ? how : "done";
-  const earlier = ctx.view.bars.find((one) => one[0] === kind && one[1] === task && one[3] < begin);
-  const status = words.ends[seen] ?? (earlier && words[earlier[4] > begin ? "copy" : "rerun"]);
+  const [first] = ctx.view.bars.filter((one) => one[0] === kind && one[1] === task).sort((a, b) => a[3] - b[3] || a[2] - b[2]);
+  const repeated = first[2] !== worker;
+  const status = words.ends[seen] ?? (repeated && words[first[4] > begin ? "copy" : "rerun"]);
   const length = ctx.say(words.seconds, { n: ctx.number(end - begin, 1) });
   const names = ctx.simple ? [`${kind} · ${length}`, length] : [`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`];
   const texts = status ? [`${names[0]} ${status}`, status, seen === "done" ? "↻" : "✗"] : names;
@@ -53,8 +54,18 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], 
   const routine = ctx.simple && !status && end - begin < 4;
   const name = texts.find((text) => !(routine && begin) && (status || end < time + 1) && widthOf(text, 600, 13) + 8 <= to - from) ?? "";
   mark(g, "rect", "rest", { x: from + 2, y: y + 1, width: ctx.revealed && time < end && !routine ? Math.max(0, x(end) - from - 4) : 0, height: bar - 2, rx: 6, fill: "none", stroke: "var(--fl-text-2)", "stroke-dasharray": "4 3" });
-  mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: bar, rx: 6, opacity: routine ? 0.35 : 1, class: `fl-map_reduce-task fl-hue-${{ done: HUES[kind], beaten: 0 }[seen] ?? "failed"}` });
+  mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: bar, rx: 6, opacity: routine ? 0.22 : 1, class: `fl-map_reduce-task fl-hue-${{ done: HUES[kind], beaten: 0 }[seen] ?? "failed"}` });
   centered(g, "name", name, (from + to) / 2, y + bar / 2 + 4, `fl-node-title ${routine ? "" : "fl-map_reduce-on"}`);
+}
+
+// One bar under the axis: how long a healthy job takes, and how far this one overruns it.
+function drawTotal({ best_s, rest_s }, { svg, x, words, say, number, narrow }, time) {
+  const parts = [[0, best_s, "ok"], [best_s, Math.min(time, rest_s), "failed"]];
+  marks(svg, "total", parts, ([from]) => from, (g, [from, to, hue]) =>
+    mark(g, "rect", "bar", { x: x(from), y: BOTTOM + 34, width: Math.max(0, x(to) - x(from) - 2), height: 5, rx: 2.5, class: `fl-map_reduce-task fl-hue-${hue}` }));
+  mark(svg, "text", "best", { x: narrow ? 0 : x(0), y: BOTTOM + 73, class: "fl-big fl-good" }, say(words.best, { n: number(best_s, 1) }));
+  const verdict = { x: narrow ? x.range[1] : Math.max(x(rest_s), x(0) + 410), y: BOTTOM + 73, "text-anchor": "end", class: `${narrow ? "fl-big" : "fl-huge"} ${rest_s > best_s ? "fl-wrong" : ""}` };
+  mark(svg, "text", "actual", verdict, time < rest_s ? "" : say(words.actual, { n: number(rest_s, 1) }));
 }
 
 function drawDeath(view, ctx, { bar, topOf }) {
@@ -72,7 +83,7 @@ function drawDeath(view, ctx, { bar, topOf }) {
 }
 
 export const picture = {
-  height: BOTTOM + 122,
+  height: BOTTOM + 84,
   left: (_width, { narrow, simple }) => (narrow ? 34 : simple ? 50 : 110),
   right: () => 16,
   // In the simple view, the bars grow with time, so there's nothing to veil.
@@ -89,15 +100,12 @@ export const picture = {
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, places, name, i, time));
     marks(svg, "bars", view.bars.filter((bar) => bar[3] < until), ([, , worker, begin]) => `${worker} ${begin}`, (g, bar) => drawBar(g, ctx, places, bar, until));
     axisX(svg, "axis", x, { y: BOTTOM + 4, values: ticks(...x.domain, ctx.narrow ? 4 : 8), format: (n) => ctx.say(words.seconds, { n }) });
-    marks(svg, "totals", [["best", view.best_s], [time < view.rest_s ? "elapsed" : "actual", Math.min(time, view.rest_s)]], ([key]) => key, (g, [key, end], i) => {
-      const [y, late] = [BOTTOM + 56 + 54 * i, end > view.best_s];
-      mark(g, "rect", "bar", { x: x(0), y, width: x(end) - x(0), height: 10, rx: 5, class: `fl-map_reduce-task fl-hue-${i ? (late ? "failed" : 0) : "ok"}` });
-      mark(g, "text", "name", { x: x(0), y: y - 8, class: `${key === "actual" ? "fl-huge" : "fl-big"} ${late ? "fl-wrong" : ""}` }, ctx.say(words[key], { n: ctx.number(end, 1) }));
-    });
+    drawTotal(view, ctx, time);
     mark(svg, "path", "barrier", { d: time < view.reduce_s - 1 ? "" : `M${round(x(view.reduce_s))} ${ROWS.top - 3}V${BOTTOM + 4}`, class: "fl-map_reduce-barrier" });
     drawDeath(view, ctx, places);
     const { says, worker } = ctx.step ?? {};
-    const tip = { x: x(ctx.step?.key ? view.reduce_s : time) + 4, y: places.topOf(worker) + places.bar / 2, side: "right", width: ctx.width - x(time) - 20 };
-    callout(ctx, svg, "callout", ctx.arrived && tip.width > 70 && says, tip);
+    const edge = x(Math.max(time, ctx.step?.until ?? 0)) + 6;
+    const tip = { x: edge, y: places.topOf(worker) + places.bar / 2, side: "right", width: ctx.width - edge - 8 };
+    callout(ctx, svg, "callout", ctx.arrived && tip.width > 80 && says, tip);
   },
 };

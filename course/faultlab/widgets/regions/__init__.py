@@ -161,7 +161,8 @@ def words() -> Json:
         "region": _("Region {n}"),
         "rate": _("{n}/s"),
         "limit": _("Limit: {n}/s"),
-        "served": _("{n} of {all} per second"),
+        "served": _("Success rate: {n}%"),
+        "late": _("Timeouts"),
         "rejected": _("rejected"),
         "queued": _("queued"),
         "down": _("Outage"),
@@ -201,19 +202,19 @@ def _cured(params: Mapping[str, Any], cure: str) -> Outage:
 def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     """The steps for each question."""
     down = step(_("One of the two active regions goes down, so half of all requests fail."), active.back_min)
-    text = _("Users switch to Region 2 as their cached copies of the old address expire.")
+    text = _("Users switch to Region 2 as their cached DNS records expire.")
     moving = step(text, min(LATER_MIN / 2, active.back_min + active.preparation.ttl_min * 0.357))
     minutes = (n / 500 for n in range(500 * LATER_MIN))
     full_min = next((at for at in minutes if active.reached(at) > active.capacity(at)), None)
-    text = _("Region 2 is full. Any more traffic hurts its own users as much as the newcomers.")
+    text = _("Region 2 is at its limit, so any more traffic hurts its own users too.")
     full = [step(text, full_min, key=True, says=_("Full"))] if full_min else []
     waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
     queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))
     return {
         "later": [down, moving | {"key": not full}, *full, step("", LATER_MIN, travel_ms=3500)],
         "short": [down, moving | {"key": True}, step("", active.until(ENOUGH))],
-        "times": [down, step(waits, passive.back_min, spot="lost-0", key=True)],
-        "help": [down, step(queues, faster.scaled_min, spot="lost-1", key=True)],
+        "times": [down, step(waits, passive.back_min, key=True)],
+        "help": [down, step(queues, faster.scaled_min, key=True)],
     }
 
 
@@ -221,8 +222,8 @@ def later(active: Outage) -> dict[str, str]:
     share = active.served(LATER_MIN)
     kind = "all" if share > 0.99 else "most" if share >= 0.7 else "some" if share >= 0.01 else "none"
     load = round(100 * active.reached(LATER_MIN) / active.capacity(0))
-    because = _("Region 2 gets {load} requests/s. The success rate is {share}%.", load=load, share=round(100 * share))
-    return outcome(kind, because)
+    served = round(100 * share / active.capacity(0))
+    return outcome(kind, _("Region 2 gets {load} requests/s and serves {n} of them in time.", load=load, n=served))
 
 
 def how_long_short(active: Outage) -> dict[str, str]:

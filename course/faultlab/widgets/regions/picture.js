@@ -1,12 +1,12 @@
 // A region outage: two tanks fed by users, or the success rates of two designs over time.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
-import { axisY, clamp, cover, draggable, line, mark, marks, round, scale, SHAPES, widthOf } from "../kit/drawing.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { axisY, clamp, cover, draggable, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const LANE_PX = 180;
-const [USERS, READOUT_PX] = [12, 210];
+const USERS = 6;  // per region
 const FLOW_PX = 160;  // per minute
 const MOST = 120;  // %
 const GRIP = 30;
@@ -27,63 +27,63 @@ function timeline(panel) {
 }
 
 // A region is a tank that holds `limit` requests per second. `layers` are the loads in it, each as [from, to, hue].
-function drawTank(g, { words, say }, { half, y }, { x, limit, layers }, i) {
-  mark(g, "path", "wall", { d: `M${x - half - 2} ${y(limit)}V${y(0) - 8}q0 10 10 10h${2 * half - 16}q10 0 10 -10V${y(limit)}`, class: "fl-regions-tank" });
+function drawTank(g, { words, say, narrow }, { half, y }, { x, limit, layers }, i) {
+  const down = layers.length === 0;
+  mark(g, "path", "wall", { d: `M${x - half - 2} ${y(limit)}V${y(0) - 8}q0 10 10 10h${2 * half - 16}q10 0 10 -10V${y(limit)}`, class: "fl-regions-tank", opacity: down ? 0.3 : 1 });
   marks(g, "layers", layers.filter(([from, to]) => to > from), (_layer, n) => n, (layer, [from, to, hue]) => {
     const height = y(from) - y(to);
+    const text = hue === "failed" ? words.late : say(words.rate, { n: to - from });
     mark(layer, "rect", "load", { x: x - half + 2, y: y(to), width: 2 * half - 4, height: Math.max(1, height - 2), rx: 7, class: `fl-regions-load fl-hue-${hue}` });
-    centered(layer, "share", height > 17 ? say(words.rate, { n: to - from }) : "", x, y(to) + height / 2 + 4, "fl-big fl-regions-on");
+    centered(layer, "share", height > 17 ? text : "", x, y(to) + height / 2 + 4, "fl-big");
   });
-  mark(g, "path", "down", { d: layers.length ? "" : SHAPES.cross(x, y(20), 13), class: "fl-node-cross" });
-  centered(g, "name", say(words.region, { n: i + 1 }), x, y(0) + 25, "fl-big");
-  centered(g, "state", layers.length ? say(words.limit, { n: limit }) : words.down, x, y(0) + 43, "fl-node-title fl-soft");
-}
-
-function drawSuccess(g, { narrow, width, words, say, number }, share, total) {
-  const [cx, cy, r] = narrow ? [54, 368, 25] : [width - READOUT_PX / 2, 170, 66];
-  const [x, lines] = narrow ? [width / 2 + 40, [349, 377, 397]] : [cx, [68, 179, 284]];
-  const ring = { cx, cy, r, pathLength: 99.9, "stroke-width": r / 3.5, transform: `rotate(-90 ${cx} ${cy})` };
-  mark(g, "circle", "failed", { ...ring, "stroke-dasharray": `0 ${share} 100`, class: "fl-regions-ring fl-hue-failed" });
-  mark(g, "circle", "served", { ...ring, "stroke-dasharray": `${share} 100`, class: "fl-regions-ring fl-hue-ok" });
-  centered(g, "name", words.answered, x, lines[0], "fl-big");
-  centered(g, "share", `${number(share)}%`, x, lines[1], "fl-huge");
-  centered(g, "count", say(words.served, { n: number(total * share / 100), all: number(total) }), x, lines[2], "fl-node-title fl-soft");
+  marks(g, "down", down ? [words.down] : [], String, (one, text) => {
+    drawLoss(one, "loss", x, y(50) - 12, 16);
+    centered(one, "text", text, x, y(50) + 28, "fl-big fl-soft");
+  });
+  centered(g, "name", say(words.region, { n: i + 1 }), x, y(0) + 27, "fl-big");
+  const atRim = i ? { x: x + half + 14, "text-anchor": "start" } : { x: x - half - 14, "text-anchor": "end" };
+  const place = narrow ? { x, y: y(0) + 47, "text-anchor": "middle" } : { ...atRim, y: y(limit) + 6 };
+  mark(g, "text", "limit", { ...place, class: "fl-big fl-soft" }, down ? "" : say(words.limit, { n: limit }));
 }
 
 function drawScene(g, { designs: [, active], step }, ctx) {
+  const { words, say, narrow } = ctx;
   const time = ctx.revealed ? ctx.time : 0;
-  const [now, unit] = [Math.floor(time / step), 100 / active.capacity[0]];
+  const now = Math.floor(time / step);
+  const unit = 100 / active.capacity[0];  // requests per second in 1% of all traffic
   const reached = scale(now, now + 1, active.reached[now], active.reached[now + 1] ?? 100)(time / step);
   const served = active.served[now] && Math.min(reached, active.capacity[now]);
-  const room = ctx.narrow ? ctx.width : ctx.width - READOUT_PX - 14;
-  const [centers, half] = [[0.24 * room, 0.76 * room], room / 7.4];
-  const y = scale(0, Math.max(110, unit * active.capacity.at(-1)), ctx.narrow ? 260 : 292, 108);
+  const [middle, room] = [ctx.width / 2, narrow ? ctx.width : ctx.width - 200];
+  const [centers, half] = [[middle - 0.27 * room, middle + 0.27 * room], room / 7.4];
+  const y = scale(0, Math.max(110, unit * active.capacity.at(-1)), 320, 126);
   const [load, limit] = [reached, active.capacity[now]].map((share) => Math.round(unit * share));
   const own = Math.round(50 * unit * Math.min(1, limit / load));
   const [moved, inlet] = [reached / 50 - 1, centers[1] - half / 2];
   const streams = [
-    [`M${centers[0]} 82V${y(100) - 8}`, 1 - moved, time ? "failed" : 2],
-    [`M${centers[0] + 26} 82q0 14 14 14H${inlet - 14}q14 0 14 14V${y(limit) - 8}`, moved, 2],
-    [`M${centers[1]} 82V${y(limit) - 8}`, 1, 1],
-    [`M${centers[1] - half - 4} ${y(limit)}Q${room / 2} ${y(limit) - 14} ${room / 2} ${y(55)}V${y(0) - 54}`, Math.min(1, 2 * (load / limit - 1)), "failed"],
+    [`M${centers[0]} 104V${y(100) - 8}`, 1 - moved, time ? "failed" : 2],
+    [`M${centers[0] + 26} 104q0 14 14 14H${inlet - 14}q14 0 14 14V${y(limit) - 8}`, moved, 2],
+    [`M${centers[1]} 104V${y(limit) - 8}`, 1, 1],
+    [`M${centers[1] - half - 8} ${y(limit)}Q${middle} ${y(limit) - 14} ${middle} ${y(60)}V${y(0) - 76}`, Math.min(1, 2 * (load / limit - 1)), "failed"],
   ];
   marks(g, "streams", streams.filter(([, share]) => share > 0.02), ([d]) => d, (stream, [d, share, hue]) => {
     mark(stream, "path", "pipe", { d, "stroke-width": 8 + 12 * share, class: `fl-regions-pipe fl-hue-${hue}` });
     mark(stream, "path", "flow", { d, "stroke-dashoffset": -FLOW_PX * time, class: `fl-regions-flow fl-hue-${hue}` });
   });
   const success = time ? [moved * served / reached, served / reached] : [1, 1];
-  marks(g, "users", [...Array(USERS).keys()], String, (user, n) => {
+  marks(g, "users", [...Array(2 * USERS).keys()], String, (user, n) => {
     const [home, seat] = [n % 2, Math.floor(n / 2)];
-    const x = centers[home] + (seat - USERS / 4 + 0.5) * room / 15;
-    drawShape(mark(user, "g", "person", { transform: `translate(${x} 52)` }), { shape: "client", hue: 2 - home, down: seat < Math.round(USERS / 2 * (1 - success[home])) }, Math.min(20, room / 22));
+    const person = mark(user, "g", "person", { transform: `translate(${centers[home] + (seat - (USERS - 1) / 2) * room / 15} 74)` });
+    drawShape(person, { shape: "client", hue: 2 - home, down: seat < Math.round(USERS * (1 - success[home])) }, Math.min(20, room / 22));
   });
-  centered(g, "clock", time ? ctx.say(ctx.words.after, { n: `${Math.floor(time)}:${String(Math.floor(time * 60) % 60).padStart(2, "0")}` }) : ctx.words.before, room / 2, 18, "fl-big fl-soft");
-  const excess = load > limit ? [ctx.say(ctx.words.rate, { n: load - limit }), ctx.words[ctx.params.sheds ? "rejected" : "queued"]] : ["", ""];
-  excess.forEach((text, i) => centered(g, `excess${i}`, text, room / 2, y(0) - 24 + 18 * i, `fl-wrong ${i ? "fl-strong" : "fl-big"}`));
+  const clock = `${Math.floor(time)}:${String(Math.floor(time * 60) % 60).padStart(2, "0")}`;
+  centered(g, "clock", time ? say(words.after, { n: clock }) : words.before, middle, y(0) + (narrow ? 80 : 27), "fl-node-title fl-soft");
+  centered(g, "success", say(words.served, { n: ctx.number(time ? served : 100) }), middle, 26, ctx.step?.final && ctx.arrived ? "fl-huge" : "fl-big");
+  const excess = load > limit ? [say(words.rate, { n: load - limit }), words[ctx.params.sheds ? "rejected" : "queued"]] : [];
+  const sizes = narrow ? ["fl-big", "fl-strong"] : ["fl-huge", "fl-big"];
+  marks(g, "excess", excess, (_text, i) => i, (row, text, i) => centered(row, "text", text, middle, y(0) - 38 + 22 * i, `fl-wrong ${sizes[i]}`));
   const layers = served ? [[0, own, 1], [own, Math.min(load, limit), 2]] : [[0, limit, "failed"]];
   const tanks = [{ x: centers[0], limit: 100, layers: time ? [] : [[0, own, 2]] }, { x: centers[1], limit, layers }];
   marks(g, "tanks", tanks, (_tank, i) => i, (one, tank, i) => drawTank(one, ctx, { half, y }, tank, i));
-  drawSuccess(mark(g, "g", "success"), ctx, time ? served : 100, 100 * unit);
   callout(ctx, g, "callout", ctx.arrived && ctx.step?.says, { x: centers[1] - half - 6, y: y(92), side: "left" });
 }
 
@@ -97,7 +97,7 @@ function drawDesign(g, design, i, ctx) {
   mark(g, "text", "name", { y: top - 6, class: "fl-big" }, design.name);
   axisY(g, "y", y, { x: start, values: [0, 50, 100], format: (n) => say(words.percent, { n }) });
   const answer = mark(g, "g", "answer", { class: "fl-answer" });
-  const label = (key, text, at, level, look) => mark(answer, "text", key, { x: clamp(at, start, end - widthOf(text, 600, 15) - 8), y: level, class: look, "data-spot": `${key}-${i}` }, text);
+  const label = (key, text, at, level, look) => mark(answer, "text", key, { x: clamp(at, start, end - widthOf(text, 600, 15) - 8), y: level, class: look }, text);
   mark(answer, "rect", "missed", { ...area, class: "fl-regions-missed" });
   mark(answer, "path", "served", { d: `${line([[start, bottom], ...curve(design.served), [end, bottom]])}z`, class: "fl-regions-answered" });
   mark(answer, "path", "capacity", { d: ctx.simple ? "" : line(curve(design.capacity)), class: "fl-regions-capacity" });

@@ -181,25 +181,17 @@ class ReplicationPanel(Panel):
         )  # fmt: skip
         first = preset("same", _("Reload after saving"), _("A lagging replica can hide your own write from you."))
         if self.reader is not None:
-            first = preset(
-                "mine",
-                _("Your implementation"),
-                _(
-                    "Your class should fall back to the primary when no replica "
-                    "is caught up. Stall both replicas to test that."
-                ),
-            )
+            advice = _("Stall both replicas to check that your class falls back to the primary.")
+            first = preset("mine", _("Your implementation"), advice)
         return [
             first,
             preset("turn", _("Alternating replicas"),
-                   _("Replicas lag by different amounts, so switching between them can show older data. That violates "
-                     "monotonic reads."), likes, reads="turn"),
+                   _("Switching to a replica with more lag violates monotonic reads."), likes, reads="turn"),
             preset("stuck", _("Synchronous replication"),
                    _("One stalled replica blocks every write."),
                    waits, copies="3", way_s=0.5, stuck_from_s=4.0, stuck_s=5.0),
             preset("alone", _("Synchronous with a timeout"),
-                   _("After the timeout, replication is effectively asynchronous, but clients get no warning that "
-                     "their writes are at risk."), lost,
+                   _("After the timeout, replication silently becomes asynchronous."), lost,
                    copies="2", patience="1", gone=True, stuck="both", stuck_from_s=6.0, stuck_s=6.0),
             preset("idle", _("Idle primary"), _("Measure lag by comparing LSNs, not by the age of the last write."),
                    _how_many("alarm"), quiet=True),
@@ -310,10 +302,10 @@ def _page(page: Read) -> Json:
 
 
 def _reloads(pages: Sequence[Read]) -> list[Json]:
-    """The pages that Rob loads after saving, up to the first one with his new name."""
+    """The pages that Rob loads after saving, up to the first one with his new name, but at least three."""
     saved_s = CHANGES_S[SAVED - 1]
     later = [page for page in pages if page.at_s > saved_s]
-    shown = later[: 1 + sum(page.length < SAVED for page in later)]
+    shown = later[: max(3, 1 + sum(page.length < SAVED for page in later))]
     return [_page(page) | {"after": text_number(page.at_s - saved_s, 1)} for page in shown]
 
 
@@ -332,9 +324,12 @@ def _in_words(page: Read) -> str:
 
 def _reload_steps(run: Replay, reloads: Sequence[Json]) -> list[Step]:
     early = _("Rob reloads {after} s after saving, while “Robert” is still on its way to the replica.")
-    steps = [step(early.format(**one), one["at_s"], key=one is reloads[0]) for one in reloads[:-1]]
+    steps = [step(early.format(**one), one["at_s"], key=one is reloads[0]) for one in reloads if one["broken"]]
     arrival_s = next(at_s for at_s, length in run.lengths[FAR] if length >= SAVED)
-    steps += [step(_("The new name finally reaches the replica."), arrival_s), step("", reloads[-1]["at_s"])]
+    steps += [
+        step(_("The write reaches the replica, so any later reload shows the new name."), arrival_s),
+        step("", reloads[-1]["at_s"]),
+    ]
     return [one | {"since": CHANGES_S[SAVED - 1], "skip_ms": 0} for one in steps]
 
 
@@ -396,7 +391,6 @@ def _words() -> Json:
         "reload": _("Reload after {after} s"),
         "reads": _("Reads"),
         "arrives": _("The write arrives after {n} s"),
-        "old": _("Replica still has “Rob”"),
     }
 
 
@@ -432,9 +426,7 @@ def _answers(run: Replay, pages: Sequence[Read], lost: Sequence[int], params: Ma
     primary = sum(page.server == "primary" for page in pages)
     return {
         "old": outcome(_few(len(old)), ngettext(
-            "Rob sees his old name on {n} reload after saving. Writes take {lag} s to reach the replica.",
-            "Rob sees his old name on {n} reloads after saving. Writes take {lag} s to reach the replica.",
-            len(old), lag=text_number(params["way_s"], 1 if params["way_s"] % 1 else 0))),
+            "Rob sees his old name on {n} reload.", "Rob sees his old name on {n} reloads.", len(old))),
         "broken": outcome(_few(broken), ngettext(
             "{n} read violated a session guarantee.", "{n} reads violated a session guarantee.", broken)
             if broken else _("No reads violated a session guarantee.")),

@@ -2,7 +2,7 @@
 
 import { callout } from "../kit/_callout.js";
 import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, clamp, mark, marks, round, setAttributes, shapes } from "../kit/drawing.js";
+import { arrowHead, band, clamp, mark, marks, round, setAttributes, shapes } from "../kit/drawing.js";
 
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
 const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.24, 0.27] };
@@ -65,51 +65,39 @@ function sceneOf(view, ctx) {
 
 // Only what the question about Rob's name needs: one write, one replica, and his reloads.
 function drawRename(view, ctx) {
-  const { svg, words, narrow, step } = ctx;
+  const { svg, words, narrow } = ctx;
   const [saved] = view.writes[view.saved - 1];
   const time = ctx.revealed ? Math.max(saved, ctx.time) : saved;
-  const [client, from, to] = [0.05, narrow ? 0.3 : 0.36, 5 / 6].map((share) => share * ctx.width);
-  const [radius, tag, y] = narrow ? [32, 56, 78] : [50, 86, 82];
-  const [written, copied] = ["A", "C"].map((name) => lengthAt(view.logs[name], time) >= view.saved);
+  const [client, from, to] = (narrow ? [0.05, 0.3, 5 / 6] : [1 / 6, 1 / 2, 5 / 6]).map((share) => share * ctx.width);
+  const [radius, tag, y] = narrow ? [34, 56, 80] : [46, 78, 80];
+  const copied = lengthAt(view.logs.C, time) >= view.saved;
   const lag = { n: ctx.number(ctx.params.way_s, 1) };
-  const heading = (g, text, x, level) => mark(g, "text", "heading", { x, y: level, "text-anchor": "middle", class: "fl-big" }, text);
-  drawShape(mark(svg, "g", "client", { transform: `translate(${client} ${y})` }), { shape: "client" }, 0.8 * radius);
-  const hops = [[client + 0.6 * radius, from, narrow ? "" : words.save], [from + radius + 4, to, ctx.say(words.copy, lag), linkTo("C", time, ctx).cut]];
-  marks(svg, "hops", hops, (_hop, i) => i, (g, [start, end, text, lost]) => {
-    drawMessage(g, { start: { x: start, y }, head: { x: end - radius - 6, y }, angle: 0, share: 1, hue: 1, lost });
-    heading(g, text, (start + end - radius) / 2, y - 22);
+  const label = (g, key, text, x, level, look = "") => mark(g, "text", key, { x, y: level, "text-anchor": "middle", class: `fl-big ${look}` }, text);
+  drawShape(mark(svg, "g", "client", { transform: `translate(${client} ${y})` }), { shape: "client" }, 0.75 * radius);
+  const hops = [[client + 0.7 * radius, from, narrow ? "" : words.save], [from + radius + 6, to, ctx.say(words.copy, lag)]];
+  marks(svg, "hops", hops, (_hop, i) => i, (g, [start, end, text]) => {
+    drawMessage(mark(g, "g", "arrow"), { start: { x: start, y }, head: { x: end - radius - 8, y }, angle: 0, share: 1, dim: true });
+    label(g, "text", text, (start + end - radius) / 2, y - 24, "fl-soft");
   });
-  marks(svg, "servers", [[from, written, words.primary], [to, copied, words.replica]], (_server, i) => i, (g, [x, fresh, title]) => {
+  marks(svg, "servers", [[from, true, words.primary], [to, copied, words.replica]], (_server, i) => i, (g, [x, fresh, title]) => {
     setAttributes(g, { transform: `translate(${x} ${y})` });
-    drawShape(g, { shape: "database", text: `\u00a0${fresh ? words.new_name : words.old_name}\u00a0`, hue: Number(fresh), lead: fresh }, radius);
-    heading(g, title, 0, -radius - 12);
+    drawShape(g, { shape: "database", hue: Number(fresh) }, radius);
+    label(g, "title", title, 0, -radius - 12);
+    label(g, "name", fresh ? words.new_name : words.old_name, 0, radius * 0.42, narrow ? "" : "fl-replication-value");
   });
   const moving = from + radius + tag / 2 + clamp((time - saved) / ctx.params.way_s, 0, 1) * (to - from - 2 * radius - tag - 12);
   const copy = mark(svg, "g", "copy", { transform: `translate(${round(moving)} ${y})`, class: "fl-entry fl-hue-1", display: (time <= saved || copied) && "none" });
   mark(copy, "rect", "tag", { x: -tag / 2, y: -13, width: tag, height: 26, rx: 13 });
   mark(copy, "text", "name", { y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, words.new_name);
-  const pitch = drawPages(view, ctx, view.reloads, 184, 96);
-  const read = Math.max(0, view.reloads.findLastIndex(({ at_s }) => at_s <= time + 1e-9));
-  const fresh = ctx.revealed && !view.reloads[read].broken;
-  mark(svg, "path", "read", { d: `M${to} ${y + radius + 4}V156H${(read + 0.5) * pitch}v24m-5 -6l5 6l5 -6`, display: copied && !fresh && "none", class: `fl-timer fl-hue-${Number(fresh)}` });
-  // The bar is a time axis under the reloads, colored by the name that the replica has.
-  const x = (at) => Math.min(ctx.width - 6, (0.5 + (at - view.reloads[0].at_s) / (view.pages[1].at_s - view.pages[0].at_s)) * pitch);
-  const arrival = Math.min(time, saved + ctx.params.way_s);
-  mark(svg, "path", "axis", { d: view.reloads.map(({ at_s }) => `M${x(at_s)} 281v29`).join("") + `M${x(saved)} 302v16m0 -8H${ctx.width - 8}`, class: "fl-replication-read", "marker-end": arrowHead(ctx, "plain") });
-  mark(svg, "text", "zero", { x: x(saved) - (narrow ? 3 : 7), y: 315, "text-anchor": "end", class: "fl-strong" }, ctx.say(words.seconds, { n: 0 }));
-  drawNames(svg, [saved, arrival, time].map(x), 310, words, words.replica);
-  const note = copied ? ctx.say(words.arrives, lag) : ctx.arrived && step && words.old;
-  callout(ctx, svg, "verdict", note, { x: x(arrival), y: 325, side: "below" });
-}
-
-// A server's old name lasts from the first of the three `edges` to the second, and its new name to the third.
-function drawNames(parent, edges, y, words, holder = "") {
-  marks(parent, "names", [words.old_name, words.new_name], String, (g, name, i) => {
-    const width = edges[i + 1] - edges[i];
-    setAttributes(g, { class: `fl-entry fl-hue-${i}` });
-    mark(g, "rect", "bar", { x: edges[i], y: y - 11, width, height: 22, rx: 3 });
-    mark(g, "text", "name", { x: edges[i] + width / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong" }, holder && width > 130 ? `${holder}: ${name}` : width > 48 ? name : "");
-  });
+  const pitch = drawPages(view, ctx, view.reloads, 196, 116);
+  const reads = view.reloads.map((_page, i) => `M${to} ${y + radius + 6}V162H${(i + 0.5) * pitch}v28m-5 -6l5 6l5 -6`);
+  mark(svg, "path", "reads", { d: reads.join(""), class: "fl-replication-read" });
+  mark(svg, "path", "read", { d: reads.find((_d, i) => Math.abs(view.reloads[i].at_s - time) < 0.15), class: `fl-timer fl-hue-${Number(copied)}` });
+  label(svg, "reading", words.reads, ctx.width / 3, 153, "fl-soft");
+  // The write's arrival separates the stale reloads from the fresh ones.
+  const arrival = Math.max(16, pitch * view.reloads.filter((page) => page.broken).length);
+  mark(svg, "path", "arrival", { d: copied && view.reloads[0].broken ? `M${arrival} 188V316` : "", "stroke-dasharray": "2 7", class: "fl-timer fl-hue-1" });
+  callout(ctx, svg, "verdict", copied && ctx.say(words.arrives, lag), { x: arrival, y: 321, side: "below" });
 }
 
 // Each reload is a small browser window. Returns the distance between two windows.
@@ -117,23 +105,22 @@ function drawPages(view, ctx, pages, top, height) {
   const { words, say, narrow } = ctx;
   const brief = aboutName(view, ctx);
   const pitch = ctx.width / pages.length;
-  const width = pitch - (narrow ? 4 : 12);
+  const width = pitch - (narrow ? 4 : 12) * (pages.length > 3 ? 1 : 2);
   marks(ctx.svg, "pages", pages, (page) => page.at_s, (g, page, i) => {
     const seen = ctx.revealed && ((ctx.step?.final && ctx.arrived) || page.at_s <= ctx.time + 1e-9);
     const centered = (key, text, y, look) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look }, text);
     const [sign, look] = page.broken ? ["✗", "fl-wrong"] : ["✓", "fl-good"];
     const address = say(width > 180 ? words.reload : words.seconds, { ...page, n: page.after });
     const server = seen ? page.server : "";
-    const middle = height / 2 + (brief ? 13 : 8);
+    const middle = height / 2 + (brief ? 10 : 8);
     setAttributes(g, { transform: `translate(${(i + 0.5) * pitch - width / 2} ${top})`, "data-spot": `page-${i}` });
     mark(g, "rect", "window", { width, height, rx: 10, class: "fl-card" });
     mark(g, "path", "bar", { d: `M0 26v-16q0 -10 10 -10h${width - 20}q10 0 10 10v16z`, class: `fl-replication-bar ${seen ? look : ""}` });
     mark(g, "path", "buttons", { d: width > 230 ? shapes("dot", [[14, 13], [25, 13], [36, 13]], 3.5) : "", class: "fl-replication-buttons" });
     centered("address", `↻ ${brief ? address : server}`, 18, narrow ? null : "fl-node-title");
-    mark(g, "path", "loading", { d: seen ? "" : `M${width * 0.3} ${middle - 10}h${width * 0.4}m0 20m${-width * 0.4} 0h${width * 0.25}`, class: "fl-replication-loading" });
-    centered("name", seen ? page.name : "", middle, brief && width > 100 ? `fl-huge fl-replication-name fl-hue-${Number(!page.broken)}` : look);
+    centered("name", seen ? page.name : "?", middle, `${brief && width > 95 ? "fl-huge" : ""} ${seen ? look : "fl-soft"}`);
     const detail = brief ? words[page.broken ? "stale" : "fresh"] : `♥${page.likes}`;
-    centered("detail", seen ? `${sign} ${detail}` : "", middle + 21, `${narrow ? "" : "fl-big"} ${look}`);
+    centered("detail", seen ? `${sign} ${detail}` : "", middle + (brief ? 25 : 21), `${narrow ? "" : "fl-big"} ${look}`);
   });
   return pitch;
 }
@@ -163,7 +150,8 @@ const timeline = {
       const end = (name === "A" && view.gone_s) || x.domain[1];
       const arrival = (n) => view.logs[name].find(([, length]) => length >= n)?.[0];
       const edge = 13 * Math.sign(LANES[name] - LANES.A);
-      drawNames(g, [0, arrival(view.saved) ?? end, end].map(x), LANES[name], words);
+      const renamed = x(arrival(view.saved) ?? end);
+      band(g, "names", [[x(0), renamed, words.old_name], [renamed, x(end), words.new_name]], { y: LANES[name] - 12, known: [words.new_name] });
       marks(g, "copies", view.writes.filter((_write, i) => name !== "A" && arrival(i + 1)), String, (one, [at], i) =>
         mark(one, "path", "copy", { d: `M${x(at)} ${LANES.A + edge}L${x(arrival(i + 1))} ${LANES[name] - edge}`, class: "fl-replication-read", "data-now": i + 1 === view.saved, "marker-end": arrowHead(ctx, "plain") }));
     });

@@ -245,7 +245,6 @@ class TakeoverPanel(Panel):
             "presets": _presets("mine" in self.controllers),
             "reading": _("The controller checks the primary's health and replaces it if it stops responding."),
             "views": {"cluster": _("Cluster"), "run": _("Timeline")},
-            "featured": "decides",
             "time": {"end_s": END_S, "speeds": [0.5, 1, 3]},
             "words": _words(),
         }  # fmt: skip
@@ -269,6 +268,7 @@ class TakeoverPanel(Panel):
         changes = [lead.at_s for lead in leads if lead.epoch > 1]
         return {
             "guide": _steps(trace, params, writes),
+            "featured": "silent_s" if params["away"] else "behind" if params["what"] == DIES else "majority",
             "messages": _messages(trace),
             "logs": {name: _log_history(trace, name) for name in SERVERS},
             "cuts": [[event.at_s, [" ".join(pair) for pair in event.detail]] for event in trace.of("cut")],
@@ -321,11 +321,11 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
     steps[0] |= {"since": BEHIND_S - 0.05, "skip_ms": 0, "travel_ms": 4000}
     lead = next((one for one in led(trace) if one.server != FIRST), None)
     outage = {
-        DIES: _("A crashes, and the controller's health checks go unanswered."),
+        DIES: _("A crashes and stops responding."),
         CUT_OFF: _("A partition cuts off A, but clients can still reach it."),
         STILL: _("The primary, A, freezes."),
     }
-    add(outage[params["what"]], from_s + 0.1, "" if params["what"] == CUT_OFF else FIRST, _("Not responding"))
+    add(outage[params["what"]], from_s + 0.1)
     if params["away"]:
         add(_("The controller is down, so nothing can replace A."), back_s - 0.05, key=True)
     elif lead is None:
@@ -335,6 +335,8 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
         says = _("New primary") if holds(lead.server) == holds(FIRST) else _("Promoted with a short log")
         if params["decides"] == "hasty":
             promoted = _("The controller promotes the next server in its list without comparing logs.")
+        elif params["decides"] == "seals":
+            promoted = _("The controller promotes {server} because no replica has a longer log.", server=lead.server)
         add(promoted, lead.at_s + 0.001, lead.server, says, key=True)
         if params["what"] == CUT_OFF and lead.at_s < back_s - 0.1:
             add(_("A hasn't heard about the failover and still takes writes."), back_s - 0.05)
@@ -377,7 +379,7 @@ def _words() -> Json:
         "primary": _("Primary"),
         "replica": _("Replica"),
         "clients": _("Clients"),
-        "logs": _("Writes (✓ acknowledged)"),
+        "logs": _("Logs (✓ = acknowledged write)"),
         "lost": plural_forms("{n} write lost", "{n} writes lost"),
         "list": _("List: B, C"),
         "stalled": _("link stalled"),
@@ -413,11 +415,8 @@ def _gone(text: str) -> Json:
 def _presets(mine: bool) -> list[Json]:
     first = preset("next", _("Next server in list"), _("Majority writes don't help if you promote a lagging replica."))
     if mine:
-        first = preset(
-            "mine",
-            _("Your implementation"),
-            _("A safe controller also handles a partitioned primary. Test yours with “Failure type” under Explore."),
-        )
+        advice = _("Next, test your controller against a network partition, under Explore.")
+        first = preset("mine", _("Your implementation"), advice)
     leads = question(
         _("Replica B stops replicating at 2 s, and the primary, A, crashes at 4 s. The controller compares the "
           "replicas' logs before promoting one. Which server ends up as the primary?"),
@@ -446,18 +445,15 @@ def _presets(mine: bool) -> list[Json]:
     return [
         first,
         preset("far", _("Comparing logs first"),
-               _("Every majority includes a server with all the acknowledged writes, so promoting the most "
-                 "up-to-date server loses nothing."), leads, **sealing),
-        preset("two", _("Partitioned primary"), _("Two servers believe they're the primary, but only the one that can "
-                                            "reach a majority can acknowledge writes."), old,
+               _("Every majority includes a server with all the acknowledged writes."), leads, **sealing),
+        preset("two", _("Partitioned primary"), _("Only the primary with a majority can acknowledge writes."), old,
                what=CUT_OFF, behind=False, **sealing),
         preset("longer", _("Diverging logs"), _("Diverging logs are never merged."), remains,
                what=CUT_OFF, behind=False, majority=False, **sealing),
         preset("away", _("Controller failure"), _("A lone controller is a single point of failure. Chapter 3.5 shows "
                                               "how several nodes can share the job by using consensus."), again,
                behind=False, away=True, **sealing),
-        preset("still", _("Paused primary"), _("When A resumes, it doesn't know that it's been replaced, so it "
-                                               "acknowledges writes that queued up during the pause."),
+        preset("still", _("Paused primary"), _("A resumes unaware of the failover and acknowledges queued writes."),
                _gone(_("Replication is asynchronous. The primary, A, freezes for 8 s while clients keep sending it "
                        "writes, then resumes after a failover. How many acknowledged writes are lost?")),
                what=STILL, behind=False, majority=False, **sealing),

@@ -5,7 +5,7 @@ import { arrowHead, hatch, mark, marks, round, setAttributes, SHAPES, widthOf } 
 
 const ROW = { top: 10, step: 48, band: 22 };
 // In a wide panel, each server is level with its log. On a phone, the logs go underneath.
-const PLACES = { A: [0.89, 0.5], B: [0.52, 0.2], C: [0.52, 0.8], controller: [0.1, 0.2], clients: [0.1, 0.5] };
+const PLACES = { A: [0.87, 0.53], B: [0.52, 0.24], C: [0.52, 0.82], controller: [0.1, 0.24], clients: [0.1, 0.53] };
 const NARROW_PLACES = { A: [0.56, 0.25], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.25], clients: [0.9, 0.25] };
 const STAGE_PX = 368;
 const HOP_S = 0.05;
@@ -96,7 +96,7 @@ const timeline = {
   },
 };
 
-const momentOf = (ctx) => (ctx.revealed ? ctx.time : ctx.view.guide[0].since);
+const momentOf = (ctx) => (ctx.revealed ? ctx.time : ctx.view.guide[0].at);
 // A second color is needed only when the old primary survives to compete with the new one.
 const hueOf = (name, { params }) => (["B", "C"].includes(name) && params.what !== "dies" ? 2 : 1);
 
@@ -119,11 +119,11 @@ function sceneOf(view, ctx) {
     const [, status, lead, n] = at(parts, time);
     const epoch = ctx.simple && ctx.asked() === "gone" ? "" : say(words.epoch, { n });
     const labels = status === "up" ? { title: lead ? words.primary : words.replica, note: epoch } : { title: words[status] };
-    return { name, text: name, shape: "database", place: places[name], hue: lead ? hueOf(name, ctx) : 1, lead, down: status !== "up", ...labels };
+    return { name, text: name, shape: "database", place: places[name], hue: lead ? hueOf(name, ctx) : 0, lead, down: status !== "up", ...labels };
   });
   const other = params.what === "dies" ? "still" : "dies";
   servers[0].press = press(words.silent[other], "what", other);
-  const controller = { name: "controller", title: words.controller, note: ctx.simple && !params.away && params.decides === "hasty" && words.list, text: "⚙", place: places.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
+  const controller = { name: "controller", title: words.controller, note: ctx.simple && !params.away && params.decides === "hasty" && words.list, place: places.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
   const cuts = view.cuts.findLast(([from]) => from <= time && !servers[0].down)?.[1] ?? [];
   const links = [
     { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
@@ -154,27 +154,30 @@ function drawLogs(view, ctx, { x, y, width }) {
   const acked = writes.filter((write) => ["acknowledged", "lost"].includes(view.writes[write][2]) && view.writes[write][3] <= time);
   // An acknowledged write isn't lost while a running server still has it.
   const lost = acked.filter((write) => view.writes[write][2] === "lost" && !running.some((name) => has(name, write)));
-  const left = ctx.narrow ? 22 : 0;
+  const left = ctx.narrow ? 26 : 36;
   const cell = (width - left - 8) / Math.max(8, writes.length);
   const column = (write) => x + left + (writes.indexOf(write) + 0.5) * cell;
   const rowY = (i) => (ctx.narrow ? y + 62 + 34 * i : PLACES[names[i]][1] * STAGE_PX);
   const [wide, tall] = [0.86 * cell - 2, ctx.narrow ? 26 : 40];
-  mark(svg, "text", "title", { x: x + left, y: y + 14, class: "fl-big" }, words.logs);
+  mark(svg, "text", "title", { x: x + 4, y: y + 14, class: "fl-big" }, words.logs);
   marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39}l${wide / 6} 5l${wide / 3} -11`, class: "fl-timer fl-hue-ok" }));
   marks(svg, "logs", names, String, (row, name, i) => {
-    mark(row, "text", "name", { x, y: rowY(i) + 5, class: "fl-big" }, ctx.narrow ? name : "");
+    mark(row, "rect", "card", { x, y: rowY(i) - 27, width, height: 54, rx: 12, class: "fl-card", display: ctx.narrow && "none" });
+    mark(row, "text", "name", { x: x + left / 2, y: rowY(i) + 5, "text-anchor": "middle", class: "fl-big" }, name);
     marks(row, "writes", writes, String, (g, write, k) => {
       const stored = had(name, write, time);
       const erased = stored && !has(name, write);
-      const hue = hueOf(view.writes[write][1], ctx);
-      const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${running.includes(name) ? hue : "0 fl-takeover-offline"}`;
-      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": !erased && !acked.includes(write) });
+      const hue = running.includes(name) ? hueOf(view.writes[write][1], ctx) : 0;
+      const pale = !hue || names.every((other) => has(other, write));
+      const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${hue} ${pale ? "fl-takeover-pale" : ""}`;
+      const empty = acked.includes(write) && cell > 20 ? "fl-log-slot fl-takeover-missing" : "fl-log-slot";
+      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : empty, "data-open": !erased && !acked.includes(write) });
       mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
       const number = stored && cell > 20 ? String(k + 1) : "";
       mark(g, "text", "number", { y: 5, "text-anchor": "middle", "text-decoration": erased && "line-through", class: cell > 30 ? "fl-big" : "fl-strong" }, number);
     });
   });
-  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 52 : 66), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length ? ctx.say(words.lost, { n: lost.length }) : "");
+  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 56 : 68), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length ? ctx.say(words.lost, { n: lost.length }) : "");
 }
 
 const nodes = clusterView(sceneOf, { height: STAGE_PX, narrowHeight: 238 });
@@ -183,10 +186,8 @@ const cluster = {
   height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 192 : 0),
   tick(view, ctx) {
     const width = ctx.narrow ? ctx.width : Math.round(0.54 * ctx.width);
-    marks(ctx.svg, "shelves", ctx.narrow ? [] : view.rows.map(({ name }) => PLACES[name]), String, (g, [x, y]) =>
-      mark(g, "rect", "shelf", { x: x * width, y: y * STAGE_PX - 27, width: ctx.width - x * width - 1, height: 54, rx: 12, class: "fl-card" }));
     nodes.tick(view, Object.create(ctx, { width: { value: width } }));
-    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 244, width } : { x: width + 8, y: 0, width: ctx.width - width - 9 });
+    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 244, width } : { x: width + 8, y: 14, width: ctx.width - width - 9 });
   },
 };
 

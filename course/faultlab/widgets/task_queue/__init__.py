@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from itertools import groupby
 from typing import Any
 
-from faultlab.i18n import _, ngettext
+from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models.task_queue import DIED, DONE, REPEATED, UNHEARD, Outcome, Work, carry_out
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
@@ -54,7 +54,6 @@ class TaskQueuePanel(Panel):
             ],
             "presets": presets(),
             "reading": _("Each task is one email. An ack (acknowledgment) tells the queue to delete the task."),
-            "featured": "acknowledged",
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": words(),
         }
@@ -65,6 +64,7 @@ class TaskQueuePanel(Panel):
         variants = [carry_out(work_of({**params, **one})) for one in VARIANTS]
         return {
             "guide": _steps(found, work),
+            "featured": "patience_s" if work.late else "work_s",
             "workers": list(WORKERS),
             "attempts": attempts(found, work),
             "mails": [arrivals(found, work, task) for task in range(CUSTOMERS)],
@@ -190,27 +190,16 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
     got = found.effects[SILENT]
     told_first = _("The last customer's email arrives at {end} s, compared with {plain} s when nothing fails.",
                    end=in_seconds(first_s), plain=in_seconds(plain_s))  # fmt: skip
-    told_silent = (
-        ngettext(
-            "The queue got no ack for task 2 in time and redelivered it. The customer received {n} email.",
-            "The queue got no ack for task 2 in time and redelivered it. The customer received {n} emails.",
-            got,
-        )
-        if tried > 1
-        else ngettext(
-            "The queue delivered task 2 only once, and the customer received {n} email.",
-            "The queue delivered task 2 only once, and the customer received {n} emails.",
-            got,
-        )
-    )
+    runs = ngettext("Task 2 ran {n} time.", "Task 2 ran {n} times.", tried)
+    emails = ngettext("Its customer received {n} email.", "Its customer received {n} emails.", got)
     return {
         "none": outcome("none" if not found.lost else "one" if len(found.lost) == 1 else "several", told_lost(found)),
         "later": outcome("long" if found.lost or more_s > 6 else "middle" if more_s > 2 else "short",
                          told_lost(found) if found.lost else told_first),
         "count": outcome("nine" if sent <= 9 else "some" if sent < 15 else "twice" if sent <= 20 else "more",
                          told_mails(found)),
-        "two": outcome(str(got), told_silent),
-        "key": outcome(f"{tried} {got}", told_silent),
+        "two": outcome(str(got), f"{runs} {emails}"),
+        "key": outcome(f"{tried} {got}", f"{runs} {emails}"),
     }  # fmt: skip
 
 
@@ -233,13 +222,13 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     }
     notable = [(one, one.end_s, *faults[one.end]) for one in found.attempts if one.end in faults]
     retries = [one for i, one in enumerate(found.attempts) if any(one.task == old.task for old in found.attempts[:i])]
-    text = _("The timeout expires with no ack, so worker {name} runs task {n} again.")
+    text = _("No ack arrived before the timeout, so worker {name} runs task {n} again.")
     notable += [(one, (one.begin_s + one.end_s) / 2, text, _("Second run"), "workers") for one in retries[:1]]
     for i, (one, at_s, text, says, row) in enumerate(notable):
         caption = text.format(name=WORKERS[one.worker], n=one.task + 1)
         column = one.worker if row == "workers" else one.task
         steps.append(step(caption, at_s, key=i == 0, says=says, row=row, column=column))
-    task = next(iter(found.lost), notable[0][0].task if notable else 0)
+    task = next(iter(found.lost), notable[0][0].task if notable else own.task)
     count = found.effects[task]
     says = _("Emails received: {n}", n=count) if count else _("Never sent")
     tone = "ok" if count == 1 else "failed"
@@ -269,12 +258,11 @@ def words() -> Json:
         "dies": _("Worker C crash time"),
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
-        "crashed": _("Crashed at {n} s"),
-        "deleted": _("deleted"),
-        "lost": _("lost"),
+        "crashed": _("Crashed once"),
+        "deleted": _("Deleted"),
         "inboxes": _("Recipients"),
         "workers": _("Workers"),
-        "missed": _("{n} of {all} lost"),
+        "sent": plural_forms("{n} email for 9 customers", "{n} emails for 9 customers"),
         "queue": _("Queue"),
     }
 

@@ -1,13 +1,12 @@
 // Emails travel from the queue through the workers to the customers, and acks travel back.
 
 import { callout } from "../kit/_callout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { clamp, draggableStretch, mark, marks, round } from "../kit/drawing.js";
 
 const HEIGHT = 378;
 const TRAVEL_S = 0.3;
 const MORTAL = 2;
-const OUTLINES = { empty: "fl-big fl-soft", deleted: "fl-big fl-soft", lost: "fl-big fl-wrong" };
 
 const label = (g, key, text, [x, y], look) => mark(g, "text", key, { x, y: y + 5, "text-anchor": "middle", class: look }, text);
 const between = (from, to, share) => from.map((value, i) => round(value + (to[i] - value) * clamp(share, 0, 1)));
@@ -16,58 +15,62 @@ const cellOf = (ctx) => Math.min(80, ctx.width * 0.094);
 // The queue and the inboxes are three-by-three grids, with a row for each worker.
 function placeOf(ctx, part, i) {
   const inset = 4 + (2.5 - Math.floor(i / 3)) * cellOf(ctx);
-  return [{ queue: inset, workers: ctx.width / 2, inboxes: ctx.width - inset }[part], 76 + 106 * (i % 3)];
+  return [{ queue: inset, workers: ctx.width / 2, inboxes: ctx.width - inset }[part], 76 + 92 * (i % 3)];
 }
 
-// `look` is a hue, or one of the OUTLINES of a missing envelope.
-function drawEnvelope(parent, ctx, key, place, look, text) {
-  const half = Math.min(key === "task" ? 24 : 31, cellOf(ctx) * 0.43);
+// Only the task that the captions follow is solid. Without a `hue`, the envelope is an empty slot.
+function drawEnvelope(parent, ctx, key, place, { task, hue, text = task + 1 }) {
+  const half = Math.min(key === "held" ? 22 : 30, cellOf(ctx) * 0.43);
   const tall = 10 + half / 3;
-  const g = mark(parent, "g", key, { transform: `translate(${place})`, class: `fl-task_queue-envelope fl-hue-${look === "lost" ? "failed" : look}`, "data-outline": look in OUTLINES && look });
+  const solid = hue && ctx.revealed && task === ctx.view.guide.at(-1).column;
+  const g = mark(parent, "g", key, { transform: `translate(${place})`, class: `fl-task_queue-envelope fl-hue-${hue ?? 0}`, "data-empty": hue === null, "data-solid": Boolean(solid) });
   mark(g, "rect", "paper", { x: -half, y: -tall, width: 2 * half, height: 2 * tall, rx: 5 });
-  mark(g, "path", "flap", { d: ["lost", "deleted"].includes(look) ? `M${2 - half} ${tall - 2}L${half - 2} ${2 - tall}` : `M${4 - half} ${4 - tall}L0 -4L${half - 4} ${4 - tall}` });
-  label(g, "text", text, [0, tall / 3], `${OUTLINES[look] ?? "fl-big"} ${look in OUTLINES ? "fl-halo" : ""}`);
+  mark(g, "path", "flap", { d: hue === null ? "" : `M${4 - half} ${4 - tall}L0 -4L${half - 4} ${4 - tall}` });
+  label(g, "text", text, [0, hue === null ? 0 : tall / 3], hue === null ? "fl-big fl-soft" : "fl-big");
 }
 
 // A task's slot in the queue, and its customer's inbox.
 function drawTask(g, ctx, mails, task, time) {
-  const { params } = ctx;
+  const early = ctx.params.acknowledged === "early";
   const [slot, inbox] = [placeOf(ctx, "queue", task), placeOf(ctx, "inboxes", task)];
   const [, , begin, end, , givenUp] = ctx.view.attempts.findLast((one) => one[0] === task && one[2] < time) ?? [];
-  const deleted = givenUp === null && time >= (params.acknowledged === "early" ? begin + 2 * TRAVEL_S : end);
-  const left = begin === undefined || deleted ? 0 : Math.max(0, 1 - (time - begin) / params.patience_s);
+  const deleted = givenUp === null && time >= (early ? Math.min(end, begin + 2 * TRAVEL_S) : end);
+  const hiddenFor = early || deleted || begin === undefined ? 0 : Math.max(0, 1 - (time - begin) / ctx.params.patience_s);
   const count = mails.filter((at) => at <= time).length;
-  const [queued, received, missing] = [left && params.acknowledged === "late" ? 0 : 1, count > 1 ? "failed" : "ok", !mails.length && time >= ctx.view.rest_s ? "lost" : "empty"];
-  drawEnvelope(g, ctx, "slot", slot, deleted ? "deleted" : queued, task + 1);
-  mark(g, "path", "timeout", { d: left && params.acknowledged === "late" ? `M${slot[0] - 15} ${slot[1] + 27}h${30 * left}` : "", class: "fl-timer" });
-  drawEnvelope(g, ctx, "inbox", inbox, count ? received : missing, count > 1 ? `×${count}` : task + 1);
-  drawShape(mark(g, "g", "customer", { transform: `translate(${inbox[0]} ${inbox[1] + 39})` }), { shape: "client", hue: count ? received : missing === "lost" && "failed" }, 19);
+  const lost = !mails.length && time >= ctx.view.rest_s;
+  drawEnvelope(g, ctx, "slot", slot, deleted ? { task, hue: null, text: mails.length ? "" : task + 1 } : { task, hue: hiddenFor ? 0 : 1 });
+  mark(g, "path", "timeout", { d: hiddenFor ? `M${slot[0] - 13} ${slot[1] + 27}h${26 * hiddenFor}` : "", class: "fl-timer" });
+  label(g, "deleted", !mails.length && time >= end ? ctx.words.deleted : "", [Math.max(38, slot[0]), slot[1] + 38], "fl-big fl-soft");
+  drawEnvelope(g, ctx, "inbox", inbox, count > 1 ? { task, hue: "failed", text: `×${count}` } : { task, hue: count ? "ok" : null });
+  marks(g, "lost", lost ? [inbox] : [], String, (one, [x, y]) => drawLoss(one, "loss", x + cellOf(ctx) * 0.36, y - 19, 11));
 }
 
 function drawWorker(g, ctx, name, i, time) {
   const { params, view, narrow } = ctx;
-  const [place, radius] = [placeOf(ctx, "workers", i), narrow ? 29 : 39];
+  const [[x, y], radius] = [placeOf(ctx, "workers", i), narrow ? 30 : 37];
   const own = view.attempts.filter((one) => one[1] === i && one[2] < time).sort((a, b) => a[2] - b[2]);
   const down = i === MORTAL && time > 0 && time >= params.dies_s && time < params.dies_s + params.away_s;
   const [task = i, , begin = 0, end = 0, kind] = own.at(-1) ?? [];
-  const [slot, inbox] = [placeOf(ctx, "queue", task), placeOf(ctx, "inboxes", task)];
   const [busy, lost] = [time < end, down && kind === "died"];
-  const [edge, y] = [3 * cellOf(ctx) + 12, place[1]];
-  const [queue, port] = [[edge, y - 32], [place[0] - radius - 10, y - 32]];
-  const node = mark(g, "g", "node", { transform: `translate(${place})` });
-  const arrow = (from, to) => ({ start: { x: from, y }, head: { x: to, y }, angle: 0, share: 1, hue: 0, dim: true });
-  drawMessage(mark(g, "g", "in"), arrow(edge, port[0]));
-  drawMessage(mark(g, "g", "out"), { ...arrow(ctx.width - port[0], ctx.width - edge - 4), ...(lost && { lost, head: { x: ctx.width - (edge + port[0]) / 2, y }, hue: "failed", dim: false }) });
-  drawShape(node, { hue: 1, down }, radius);
-  mark(node, "circle", "progress", { r: radius + 4, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
-  label(node, "name", name, [0, busy || lost ? -0.6 * radius : 4], busy || lost ? "fl-big" : "fl-huge");
+  const [edge, port] = [3 * cellOf(ctx) + 14, x - radius - 10];
+  const arrow = (from, to) => ({ start: { x: from, y }, head: { x: to, y }, angle: 0, share: 1, dim: true });
+  marks(g, "arrows", [arrow(edge, port), arrow(ctx.width - port, ctx.width - edge)], (_arrow, n) => n, drawMessage);
+  const node = mark(g, "g", "node", { transform: `translate(${x} ${y})` });
+  drawShape(node, { text: busy || lost ? " " : name, down }, radius);
+  mark(node, "circle", "progress", { r: radius, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
+  label(node, "name", busy || lost ? name : "", [0, -0.6 * radius], "fl-big");
+  label(node, "crashed", ctx.step?.final && own.some((one) => !view.mails[one[0]].length) ? ctx.words.crashed : "", [0, radius + 17], "fl-node-title fl-soft");
   const [taken, sent] = [(time - begin) / TRAVEL_S, kind === "died" ? 0 : 1 - (end - time) / TRAVEL_S];
-  const held = between(between(slot, [place[0], y + 7], taken), inbox, sent);
-  drawEnvelope(mark(g, "g", "held", { display: !busy && !lost && "none" }), ctx, "task", held, lost ? "lost" : 1, task + 1);
-  const acked = params.acknowledged === "early" ? taken - 1 : sent / (kind === "unheard" ? 2 : 1);
-  const ack = mark(g, "g", "ack", { transform: `translate(${between(port, queue, acked)})`, display: (acked <= 0 || acked >= 1 || down || !busy) && "none", class: `fl-task_queue-envelope fl-hue-${kind === "unheard" ? "failed" : 2}` });
-  mark(ack, "rect", "pill", { x: -27, y: -12, width: 54, height: 24, rx: 12 });
-  label(ack, "text", kind === "unheard" ? "✕ ack" : "← ack", [0, 0], "fl-big");
+  const held = between(between(placeOf(ctx, "queue", task), [x, y + 7], taken), placeOf(ctx, "inboxes", task), sent);
+  drawEnvelope(mark(g, "g", "held", { display: !busy && !lost && "none" }), ctx, "held", held, { task, hue: lost ? "failed" : 1 });
+  // A lost ack stops halfway to the queue.
+  const unheard = kind === "unheard";
+  const acked = params.acknowledged === "early" ? taken - 1 : sent;
+  marks(g, "ack", acked > 0 && acked <= 1 && !down && (busy || unheard) ? ["ack"] : [], String, (ack, text) => {
+    const [start, head] = [0, unheard ? acked / 2 : acked].map((share) => ({ x: port + (edge - port) * share, y: y - 20 }));
+    drawMessage(ack, { start, head, angle: 180, share: acked, lost: unheard, hue: 2 });
+    label(ack, "text", text, [head.x, y - 41], "fl-big");
+  });
 }
 
 export const picture = {
@@ -79,16 +82,20 @@ export const picture = {
     const { svg, words, x, width, params } = ctx;
     const time = ctx.revealed ? ctx.time : 0;
     const seconds = (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) });
-    mark(svg, "rect", "queue", { x: 1, y: 32, width: 3 * cellOf(ctx) + 6, height: 298, rx: 12, class: "fl-card" });
+    const card = { y: 32, width: 3 * cellOf(ctx) + 6, height: 294, rx: 12, class: "fl-card" };
+    marks(svg, "cards", [1, width - card.width - 1], (_left, i) => i, (g, left) => mark(g, "rect", "card", { ...card, x: left }));
     marks(svg, "headings", ["queue", "workers", "inboxes"], String, (g, part) => label(g, "name", words[part], [placeOf(ctx, part, 3)[0], 10], ctx.narrow ? "fl-node-title" : "fl-big"));
-    const missed = ctx.step?.final && ctx.arrived ? view.mails.filter((mails) => !mails.length).length : 0;
-    mark(svg, "text", "verdict", { x: width - 12, y: HEIGHT - 7, "text-anchor": "end", class: "fl-huge fl-wrong" }, missed ? ctx.say(words.missed, { n: missed, all: view.mails.length }) : "");
-    mark(svg, "text", "clock", { x: 2, y: HEIGHT - 7, class: "fl-big fl-soft fl-answer" }, params.acknowledged === "late" ? seconds(time) : "");
+    const sent = view.mails.flat().filter((at) => at <= time).length;
+    const tally = ctx.asked() === "later" ? seconds(time) : ctx.say(words.sent, { n: sent });
+    const verdict = `fl-huge ${sent === view.mails.length ? "" : "fl-wrong"}`;
+    label(svg, "tally", tally, [width / 2, HEIGHT - 12], ctx.step?.final && ctx.arrived ? verdict : "fl-big fl-soft");
     marks(svg, "tasks", view.mails, (_mails, i) => i, (g, mails, i) => drawTask(g, ctx, mails, i, time));
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, name, i, time));
     const { says, tone, row = "queue", column = 0 } = ctx.step ?? {};
     const [tipX, tipY] = placeOf(ctx, row, column);
-    callout(ctx, svg, "callout", ctx.arrived && says, { x: tipX, y: tipY + { queue: 28, workers: ctx.narrow ? 33 : 41, inboxes: -21 }[row], side: row === "inboxes" ? "above" : "below", tone, width: row === "workers" ? width - 6 * cellOf(ctx) : width });
+    const beside = row === "workers" && column !== MORTAL;  // there's no room between two workers
+    const tip = beside ? { x: tipX + 42, y: tipY, side: "right", width: width / 2 - card.width - 50 } : { x: tipX, y: tipY + (row === "workers" ? 41 : 26), side: "below" };
+    callout(ctx, svg, "callout", ctx.arrived && !(beside && ctx.narrow) && says, { ...tip, tone });
     const handles = mark(svg, "g", "handles", { display: ctx.simple && "none" });
     mark(handles, "text", "name", { x: x(0), y: HEIGHT + 18, class: "fl-strong" }, words.down);
     mark(handles, "path", "down", { d: `M${x(params.dies_s)} ${HEIGHT + 38}H${Math.min(x(params.dies_s + params.away_s), x.range[1])}`, class: "fl-node-cross" });
