@@ -327,3 +327,9 @@ def test_the_server_keeps_the_cart_with_the_later_timestamp():
     assert [device["stamp"][0] for device in offline_step["devices"]] == [4, 5]
     assert last["merged"]["stamp"][0] == 5 and last["merged"]["wrong"].endswith("×3")
     assert last["merged"]["rows"][0]["missing"] == 1
+
+
+def test_a_slow_clock_loses_the_later_edit():
+    last = cart_panel(skew=-5, steps=module.later_loses()).view["guide"][-1]
+    assert last["text"].endswith("The higher timestamp wins.")
+    assert [row["item"] for row in last["merged"]["rows"] if row["quantity"] not in row["expected"]] == ["bread"]

@@ -292,3 +292,8 @@ def test_every_missing_or_unwanted_item_has_a_look():
 def test_the_key_step_is_the_merge_that_loses_items():
     (key,) = (step for step in cart_merge_panel().view["guide"] if step["key"])
     assert key["merge"] == "lww" and "EU-West cart wins on timestamp (5\xa0s vs. 4\xa0s)" in key["text"]
+
+
+def test_the_cart_that_wins_by_clock_skew_is_not_called_newer():
+    because = cart_merge_panel(skew=-5).view["answers"]["keep"]["because"]
+    assert because == "Last writer wins keeps only one of the carts, so it loses E."

@@ -277,4 +277,10 @@ def test_the_largest_history_has_its_verdicts():
 
 def test_the_key_step_is_the_read_that_violates_the_guarantee():
     steps = history_panel(part="sessions").view["guide"]
-    assert [step["text"] for step in steps if step["key"]] == ["Ann is sent to replica 2 and can't see the comment."]
+    (text,) = (step["text"] for step in steps if step["key"])
+    assert text == "Ann's read goes to replica 2, which doesn't have the comment yet."
+
+
+def test_an_empty_read_is_blamed_only_if_it_starts_after_the_write():
+    for read, late in (("B x>0 5-7", True), ("B x>0 3-7", False), ("B y>0 5-7", False)):
+        assert ("can't still be empty" in view_for("A x=1 0-3", read)["checks"]["linearizable"]) == late

@@ -153,3 +153,9 @@ def test_the_steps_say_which_value_survives():
         assert steps[1]["key"] and (steps[1]["says"] == "Later write, earlier stamp") == (skew < 0)
         assert steps[2]["text"].endswith("B replaces 15 with 13." if skew else "B keeps 15.")
         assert steps[3]["text"].endswith(f" {value}.")
+
+
+def test_equal_stamps_are_explained_as_a_tie():
+    run = resolution_panel(skew=-4).view["runs"][0]
+    assert run["lost"] == ["A"]
+    assert all("tie in B's favor" in step["text"] and not step["says"] for step in run["guide"][2:4])

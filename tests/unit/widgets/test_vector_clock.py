@@ -306,3 +306,7 @@ def test_the_steps_follow_the_clock_and_the_marked_events():
     assert steps[3]["says"] == "Y never heard of X" and steps[3]["text"].endswith("2 on A, 3 on B, 3 on C.")
     steps = vector_clock_panel(clocks="lamport", pair=[at("A", 0), at("C", 6)]).view["guide"]
     assert steps[1]["text"].endswith(": 3.") and steps[3]["says"] == "Y knows about X"
+
+
+def test_no_step_describes_a_clock_that_is_hidden():
+    assert not any(step["spot"] for step in vector_clock_panel(clocks=module.NEITHER).view["guide"])

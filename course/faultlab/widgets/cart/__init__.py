@@ -45,7 +45,7 @@ TITLES = {
 }
 DEVICE_TITLES = {PHONE: N_("Phone"), TABLET: N_("Tablet"), SERVER: N_("Server")}
 _MERGE_RULES = {
-    LWW: N_("The server sends the winning cart to both devices."),
+    LWW: N_("The server keeps only the cart with the higher timestamp."),
     UNION: N_("A union keeps every item from both carts, with the larger quantity."),
     COUNTER: N_("Counters add up the changes made on both devices."),
     EVERY: N_("The change log keeps the edits from both devices."),
@@ -410,11 +410,8 @@ class CartPanel(StepsPanel):
     def _presets(self) -> list[dict[str, Any]]:
         own = {"merge": OWN} if self.learner else {}
         back = [("yes", _("Yes")), ("no", _("No"))]
-        tea = question(
-            _("Offline, the tablet removes tea and the phone adds bread. Is there tea after they sync?"),
-            back,
-            name="tea",
-        )
+        deleted = _("Offline, the tablet removes tea and the phone adds bread. Is there tea after they sync?")
+        tea = question(deleted, back, name="tea")
         lost = [("phone", _("Tea")), ("tablet", _("Bread")), ("none", _("Neither item"))]
         which = question(
             _(
@@ -477,6 +474,7 @@ class CartPanel(StepsPanel):
             "unsent": _("Not synced: {listed}"),
             "stamp": _("Saved at {clock} s"),
             "overwritten": {PHONE: _("Phone's edit lost"), TABLET: _("Tablet's edit lost")},
+            "verdict": _("Expected {item} ×{expected}, got ×{quantity}"),
             "newer": _("{newer} s beats {older} s"),
         }
 
@@ -490,7 +488,7 @@ class CartPanel(StepsPanel):
         return {
             "guide": [one for one in guide if one["at"] > edited] or guide,
             "apart": next((one for one in guide if one["at"] == edited), None),
-            "strategy": _("Keeps the newer cart") if merge == LWW else _(TITLES[merge]),
+            "strategy": _("Highest timestamp wins") if merge == LWW else _(TITLES[merge]),
             "devices": [screen(run, yardstick, name) for name in DEVICES],
             "server": contents(run.last[SERVER]["items"]),
             "merged": screen(run, yardstick, SERVER),
@@ -512,7 +510,7 @@ class CartPanel(StepsPanel):
             run, yardstick = played(merge, done, params["skew"], self.learner), meant(merge, done)
             *one["devices"], one["merged"] = (screen(run, yardstick, name) for name in (*DEVICES, SERVER))
         if merge == LWW and len(guide) > 1 and steps[-1]["do"] == ONLINE:
-            guide[-1]["text"] += " " + _("The cart saved later replaces the other.")
+            guide[-1]["text"] += " " + _("The higher timestamp wins.")
         return guide
 
 
@@ -521,7 +519,8 @@ def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
     frame = run.last[name]
     rows = [{"item": item, "title": _(ITEM_TITLES[item]), "quantity": run.shown(name, item)} for item in ITEMS]
     for item, row in zip(ITEMS, rows, strict=True):
-        row["missing"] = max(0, min(wanted(yardstick, name).get(item, [0])) - run.shown(name, item))
+        allowed, has = wanted(yardstick, name).get(item, [0]), run.shown(name, item)
+        row.update(missing=max(0, min(allowed) - has), expected=sorted(allowed))
     questions = []
     for item, quantities in sorted(frame["conflicts"].items()):
         settings = yardstick.carts[name].settings(item)
@@ -587,9 +586,7 @@ def answers(run: Run, merge: str = OWN) -> dict[str, Any]:
     asked = shown
     if asks:
         listed = ", ".join(map(str, run.last[PHONE]["conflicts"]["milk"]))
-        asked = _(
-            "Both devices keep the conflicting quantities ({listed}) and ask the customer to choose.", listed=listed
-        )
+        asked = _("The cart keeps both quantities ({listed}) and asks the customer to choose.", listed=listed)
     tea, bread = (run.shown(PHONE, item) for item in ("tea", "bread"))
     return {
         "both": outcome(milk if milk in ("2", "3") else "other", shown),

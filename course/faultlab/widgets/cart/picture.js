@@ -1,7 +1,7 @@
 // The cart on the phone and the tablet, and what the server makes of the two. Under Explore, the devices can be edited.
 
 import { callout } from "../kit/_callout.js";
-import { drawMessage, zigzag } from "../kit/_cluster/view.js";
+import { drawLoss, drawMessage, zigzag } from "../kit/_cluster/view.js";
 import { clipped, makePressable, mark, marks, setAttributes, widthOf } from "../kit/drawing.js";
 
 // Each icon is 40 by 56 px, centered on the origin.
@@ -47,7 +47,7 @@ function drawRow(g, row, units, { y, width, height }) {
   const stacked = height > 70;
   const labeled = !(stacked && row.quantity > 0 && row.quantity < 4);
   const room = stacked ? width - 24 : width - 104;
-  const size = Math.min(1.6, (height - (stacked && labeled ? 30 : 8)) / 56, room / 46 / Math.max(1, units.length));
+  const size = Math.min(1.45, (height - (stacked && labeled ? 30 : 8)) / 56, room / 46 / Math.max(1, units.length));
   const middle = y + height / 2 + (stacked && labeled ? 13 : 0);
   const label = stacked ? { x: width / 2, y: middle - 28 * size - 12, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
   mark(g, "text", "item", { ...label, class: stacked ? "fl-big" : null }, labeled ? `${row.title} ×${row.quantity}` : "");
@@ -55,7 +55,8 @@ function drawRow(g, row, units, { y, width, height }) {
   marks(g, "units", units, (look, i) => `${look} ${i}`, (unit, look, i) => {
     setAttributes(unit, { transform: `translate(${place(i)} ${middle}) scale(${size})` });
     mark(unit, "path", "icon", { d: ICONS[row.item], class: `fl-cart-item fl-cart-${look}` });
-    mark(unit, "path", "strike", { d: look.endsWith("lost") ? "M-19 26L19 -24" : "", class: "fl-barrier" });
+    if (look.endsWith("lost")) drawLoss(unit, "loss", 15, -14, 6 + 4 / size);
+    else mark(unit, "text", "added", { y: 42, "text-anchor": "middle", class: `fl-cart-name fl-cart-${look}` }, look !== "shared" && !labeled && height > 120 && !units.at(-1).endsWith("lost") ? "+1" : "");
   });
   return place(units.length - 1);
 }
@@ -77,7 +78,7 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
   clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: 50 + 1.5 * inset, width: width - 30, count: 1, className: "fl-cart-label fl-cart-name" });
   const rows = cart.rows.filter(({ item }) => !ctx.simple || view.steps.some((step) => step.item === item));
   const top = (isDevice && !status && !inset ? 42 : 56) + 1.5 * inset;
-  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 50 : 30) - (cart.stamp && !isDevice ? 18 : 0)) / rows.length;
+  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 50 : 30) - (cart.stamp && !isDevice && (rows.length > 1 || !inset) ? 18 : 0)) / rows.length;
   let tip;
   marks(g, "rows", rows, ({ item }) => `${item} ${ctx.simple}`, (one, row, i) => {
     const editable = isDevice && !ctx.simple;
@@ -86,7 +87,7 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
     const choose = () => { ctx.chosen = { at: cart.name, item: row.item }; ctx.redraw(); };
     if (editable) makePressable(one, "fl-press fl-cart-row", `${cart.title}: ${row.title} ${row.quantity}`, choose, { pressed: chosen(view, ctx).row === row });
   });
-  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - (cart.stamp || (inset && rows.length === 1) ? 70 : 52), side: "below", tone: "failed" });
+  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - (cart.stamp || (inset && rows.length === 1) ? 74 : 52), side: "below", tone: "failed" });
   drawQuestion(g, cart, { view, ctx, y: height - 38 - inset, width });
 }
 
@@ -117,13 +118,13 @@ function layoutOf({ width }) {
   const box = (from, to, y, height) => ({ x: 4 + from * (width - 8), y, width: (to - from) * (width - 8), height });
   if (inOneRow(width)) {
     const link = (from, to) => ({ start: { x: from * width, y: 150 }, head: { x: to * width, y: 150 }, angle: from < to ? 0 : 180 });
-    return { boxes: [box(0, 0.205, 4, 290), box(0.735, 1, 4, 290), box(0.315, 0.625, 4, 290)], links: [link(0.222, 0.305), link(0.719, 0.636)] };
+    return { boxes: [box(0.02, 0.235, 4, 286), box(0.765, 1, 4, 286), box(0.345, 0.655, 4, 286)], links: [link(0.25, 0.333), link(0.75, 0.667)] };
   }
   const links = [0.22, 0.75].map((share) => ({ start: { x: share * width, y: 177 }, head: { x: share * width, y: 212 }, angle: 90 }));
   return { boxes: [box(0, 0.44, 4, 166), box(0.49, 1, 4, 166), box(0.08, 0.92, 216, 212)], links };
 }
 
-// Until the last step, the devices still show the carts that they sent, so that the merge can be compared with its inputs.
+// During playback, the devices keep showing the carts that they sent, so that the merge can be compared with its inputs.
 function drawMerge(view, ctx) {
   const { apart } = view;
   const step = [ctx.revealed ? ctx.step : apart, view].find((one) => one?.devices);
@@ -132,28 +133,29 @@ function drawMerge(view, ctx) {
   const winners = sent.devices.filter((cart, i) => step.devices[i].online && String(cart.stamp) === String(merged.stamp));
   const loser = winners.length === 1 && merged.wrong ? sent.devices.find((cart) => cart.stamp && cart !== winners[0]) : null;
   const judged = ctx.revealed && (step.final || !ctx.simple);
-  const synced = step.final && sent !== step;
   function unitsOf(cart, { item, quantity, missing }) {
     const count = ({ rows }) => rows.find((row) => row.item === item).quantity;
-    const sources = (cart.name === "server" || synced ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
+    const sources = (cart.name === "server" ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
     const added = sources.flatMap((one) => Array(Math.max(0, count(one) - count(sent.merged))).fill(one.name)).slice(0, quantity);
-    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(cart.says || (judged && !synced) ? missing : 0).fill(`${loser?.name ?? "shared"} fl-cart-lost`)].slice(0, 12);
+    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(cart.says || (judged && (!ctx.simple || cart.name === "server")) ? missing : 0).fill(`${loser?.name ?? "shared"} fl-cart-lost`)].slice(0, 12);
   }
   const { boxes, links } = layoutOf(ctx);
   const g = mark(ctx.svg, "g", "carts", { class: !apart && "fl-answer" });
   marks(g, "links", links, (_link, i) => i, (one, link, i) => {
     const { online } = step.devices[i];
-    const way = synced ? { start: link.head, head: link.start, angle: link.angle + 180 } : link;
     const [x, y] = [(link.start.x + link.head.x) / 2, (link.start.y + link.head.y) / 2];
     const [dx, dy] = inOneRow(ctx.width) ? [0, 22] : [18, 0];
-    drawMessage(mark(one, "g", "arrow"), { ...way, share: 1, hue: online && !synced ? i + 1 : 0 });
+    drawMessage(mark(one, "g", "arrow"), { ...link, share: 1, hue: online ? i + 1 : 0 });
     mark(one, "path", "cut", { d: online ? "" : zigzag([{ x: x - dx, y: y - dy }, { x: x + dx, y: y + dy }]), class: "fl-barrier" });
     mark(one, "text", "state", { x: x + (i ? -1.4 : 1.4) * dx, y: dx ? y + 4 : y - 32, "text-anchor": dx ? ["start", "end"][i] : "middle", class: "fl-strong fl-wrong" }, online ? "" : ctx.words.offline);
   });
-  const says = loser ? ctx.words.overwritten[loser.name] : judged && merged.wrong;
+  const says = loser ? ctx.words.overwritten[loser.name] : judged && !ctx.simple && merged.wrong;
   const compared = loser && merged.stamp[0] > loser.stamp[0] ? ctx.say(ctx.words.newer, { newer: merged.stamp[0], older: loser.stamp[0] }) : "";
-  mark(g, "text", "headline", { x: boxes[2].x + boxes[2].width / 2, y: ctx.height - 8, "text-anchor": "middle", class: "fl-huge" }, step.final && !merged.questions.length && widthOf(view.server, 700, 26) < 0.9 * ctx.width ? view.server : compared);
-  marks(g, "carts", [...(synced ? step : sent).devices, { ...merged, says }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
+  const wrong = merged.rows.find(({ quantity, expected }) => !expected.includes(quantity));
+  const verdict = wrong ? ctx.say(ctx.words.verdict, { ...wrong, item: wrong.title, expected: wrong.expected.join(" / ×") }) : view.server;
+  const [headline, tone] = step.final && !merged.questions.length ? [verdict, wrong ? "fl-wrong" : ""] : [compared, ""];
+  mark(g, "text", "headline", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${tone}` }, headline);
+  marks(g, "carts", [...sent.devices, { ...merged, says }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
 }
 
 export const picture = {

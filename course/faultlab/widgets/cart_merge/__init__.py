@@ -304,7 +304,7 @@ class CartMergePanel(StepsPanel):
         options = [("one", _("Only one")), ("two", _("Two of them")), ("all", _("All three"))]
         return question(
             _("During a partition, US-East adds items C and D, and EU-West adds E. How many of the three strategies "
-              "below keep every item?"),
+              "keep every item?"),
             options, name="keep",
         )  # fmt: skip
 
@@ -361,9 +361,9 @@ class CartMergePanel(StepsPanel):
             "no_link": _("partitioned"),
             "before": _("Initial cart"),
             "merge": _("merge"),
-            LWW: _("Picks the newer cart"),
+            LWW: _("Highest timestamp wins"),
             UNION: _("Combines the two carts"),
-            OR_SET: _("Remembers what was removed"),
+            OR_SET: _("Remembers removals"),
             "once_more": _("resend"),
             "version": _("Version {n}: {what}"),
             "choose": _("Reconnect the regions to merge their carts, or click a version to see its metadata."),
@@ -591,7 +591,7 @@ def answers(run: Run) -> dict[str, Any]:
     carts = run.last["carts"][US]
     gone = {merge: [i for i, state in standings(run.last, merge).items() if state == LOST] for merge in MERGES}
     shown = {merge: f"{_(MERGE_TITLES[merge])}: {listed(carts[merge]) or _('empty')}." for merge in MERGES}
-    lossy = _("Last writer wins keeps only the newer cart, so it loses {items}.", items=listed(gone[LWW]))
+    lossy = _("Last writer wins keeps only one of the carts, so it loses {items}.", items=listed(gone[LWW]))
     keep = "one" if gone[UNION] else "two" if gone[LWW] else "all"
     lost = {"": "none", "D": "us", "E": "eu"}.get("".join(gone[LWW]), "other")
     left = {(True, True): "both", (True, False): "B", (False, True): "C", (False, False): "none"}

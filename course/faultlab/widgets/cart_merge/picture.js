@@ -1,6 +1,6 @@
 // The cart in each of two regions, and what three strategies make of the two. Explore adds every version's metadata.
 
-import { zigzag } from "../kit/_cluster/view.js";
+import { drawLoss, zigzag } from "../kit/_cluster/view.js";
 import { inLines, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const SIGNS = { lost: "✕", back: "↩", kept: "?", gone: "?", good: "✓" };
@@ -83,21 +83,23 @@ function drawCart(parent, { slots, removals }, { x, y, size }, view) {
     setAttributes(slot, { transform: `translate(${(i % 3 - 1) * pitch} ${i < 3 ? pitch : 0})`, class: `fl-cm-slot fl-cm-${owner} fl-cm-${one.state}` });
     mark(slot, "rect", "box", { x: -size / 2, width: size, height: size, rx: size / (removal(one) ? 2 : 5) });
     mark(slot, "text", "letter", { y: size / 2 + (size > 38 ? 9 : 5.5), "text-anchor": "middle", class: size > 38 ? "fl-huge" : "fl-big" }, removal(one)?.label ?? one.item);
-    mark(slot, "path", "strike", { d: `M${-0.4 * size} ${0.9 * size}L${0.4 * size} ${0.1 * size}` });
+    marks(slot, "lost", ["lost", "gone"].includes(one.state) ? [one.item] : [], String, (lost) => drawLoss(lost, "loss", size / 2, 1, 4 + size / 7));
   });
 }
 
 // A cart between its title and its footer. In a low, wide box, the text is to the left of the cart.
 function drawLabeledCart(g, cart, { x, y, width, height }, ctx) {
-  const [beside, large] = [width > 2 * height, width > 220 && height > 240];
-  const size = beside ? Math.min(26, height / 4.4) : Math.min(width / 5, (height - (large ? 166 : 100)) / 2.6);
-  const top = beside ? height / 2 - 1.3 * size : height / 2 - 1.3 * size + (large ? 9 : 4);
+  const beside = width > 2 * height;
+  const em = width > 220 && height > 240 ? 17 : ctx.simple && ctx.width > 760 ? 14 : 12;
+  const air = 2.5 * (em - 12);  // larger type gets more space around the cart
+  const size = beside ? Math.min(26, height / 4.4) : Math.min(width / 5, (height - 100 - 6 * air) / 2.6);
+  const top = height / 2 - 1.3 * size + (beside ? 0 : air + 4);
   const write = (key, text, from, px, look) => marks(g, key, inLines(text, (width - 14 - beside * 5 * size) * 12 / px, key === "note" ? 400 : 600), (_line, i) => i, (row, line, i) =>
     mark(row, "text", "line", { x: beside ? 10 : width / 2, y: from + i * px * 1.25, "text-anchor": beside ? "start" : "middle", style: `font-size: ${px}px`, class: look }, line)).childElementCount;
   setAttributes(g, { transform: `translate(${x} ${y})` });
-  const titleLines = write("title", cart.title, beside ? height / 2 - 24 : top - (large ? 60 : 34), large ? 18 : 13, "fl-strong fl-cm-name");
-  write("note", titleLines > 1 ? "" : cart.note, beside ? height / 2 - 7 : top - (large ? 36 : 17), large ? 15 : 12, null);
-  write("footer", cart.footer, beside ? height / 2 + 23 : top + 2.5 * size + (large ? 44 : 28), large ? 18 : 12 + 2 * ctx.simple, `fl-strong ${cart.look ?? ""}`);
+  const titleLines = write("title", cart.title, beside ? height / 2 - 24 : top - 34 - 2 * air, em + 1, "fl-strong fl-cm-name");
+  write("note", titleLines > 1 ? "" : cart.note, beside ? height / 2 - 7 : top - 17 - 1.5 * air, Math.min(em, 15), null);
+  write("footer", cart.footer, beside ? height / 2 + 23 : top + 2.5 * size + 28 + air, em + ctx.simple, `fl-strong ${cart.look ?? ""}`);
   drawCart(g, cart, { x: beside ? width - 2.4 * size : width / 2, y: top, size }, ctx.view);
 }
 
@@ -109,7 +111,7 @@ function drawRegion(g, { name, title, clock }, box, merge, ctx) {
   if (after[1]?.at === name) edits.push(...after.slice(0, 4 - edits.length).map((one) => one.label || titleOf(one, ctx.view, ctx)));
   // After an earlier merge, the strategies may disagree. A region shows the last of them, the OR-Set.
   const { slots } = ((cut ? own : after).at(-1) ?? root).cards.at(-1);
-  const note = ((merge === "lww" || !ctx.simple) && own.at(-1)?.saved) || clock;
+  const note = ((merge === "lww" || ctx.step?.final || !ctx.simple) && own.at(-1)?.saved) || clock;
   setAttributes(g, { class: `fl-cm-${name}` });
   drawLabeledCart(g, { title, note, slots, footer: edits.join(", "), removals: merge === "or_set" ? own : [] }, box, ctx);
 }
@@ -128,10 +130,10 @@ function layoutOf(count, ctx) {
   const thirds = row(3, 1, height - 2, 30);
   if (count === 1 && !ctx.narrow) return { regions: [thirds[0], thirds[2]], merges: [thirds[1]] };
   if (!count && ctx.narrow) return { regions: [0, height - 204].flatMap((y) => row(1, y, 204, 0)), merges: [] };
-  const top = !ctx.simple ? (ctx.narrow ? 160 : 108) : { 0: height, 1: 180, 3: 1 }[count];
+  const top = { 0: height, 1: 180, 3: ctx.narrow ? 160 : 108 }[count];
   const pitch = (height + 4 - top) / count;
   const merges = ctx.narrow ? [0, 1, 2].flatMap((i) => row(1, top + i * pitch, pitch - 5, 0)) : row(3, top, height - top - 1, 14);
-  return { regions: top > 1 ? row(2, 0, top - 12, 24) : [], merges };
+  return { regions: row(2, 0, top - 12, 24).map((box) => (count && !ctx.narrow ? { ...box, x: box.x + box.width / 2 - 130, width: 260 } : box)), merges };
 }
 
 export const picture = {
@@ -142,12 +144,13 @@ export const picture = {
   draw(view, ctx) {
     const { svg, width, step, narrow } = ctx;
     const merge = !step?.final && step?.merge;
-    const cards = (selected(view, ctx)?.cards ?? view.results).filter((one) => !ctx.simple || (step?.final && view.connected) || one.merge === merge);
+    const compares = !ctx.simple || (view.connected && (step ? step.final : ctx.asked() === "keep"));
+    const cards = (selected(view, ctx)?.cards ?? view.results).filter((one) => compares || one.merge === merge);
     const { regions, merges } = layoutOf(cards.length, ctx);
     const cut = view.picture.cut && !(view.connected && (ctx.simple ? step : ctx.revealed));
     marks(svg, "regions", regions, (_box, i) => i, (g, box, i) => drawRegion(g, view.regions[i], box, merge, ctx));
     mark(svg, "path", "barrier", { d: cut ? zigzag(regions[1].y ? [130, width].map((x) => ({ x, y: ctx.height / 2 })) : [0.2, 0.9].map((share) => ({ x: width / 2, y: share * regions[0].height }))) : "", class: "fl-barrier" });
-    mark(svg, "text", "link", { x: narrow ? 62 : width / 2, y: narrow ? ctx.height / 2 + 4 : 44, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && ctx.simple ? ctx.words.no_link : "");
+    mark(svg, "text", "link", { x: narrow ? 62 : width / 2, y: narrow ? ctx.height / 2 + 4 : 44, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && !compares ? ctx.words.no_link : "");
     marks(svg, "cards", ctx.simple ? cards.toSorted(askedFirst(ctx)) : cards, (one) => one.merge, (g, card, i) => drawStrategy(g, card, merges[i], ctx));
     marks(svg, "inputs", merge ? view.regions : [], ({ name }) => name, (g, { name }, i) => {
       const place = narrow ? `translate(${regions[i].x + regions[i].width / 2} 168) rotate(90) scale(0.5)` : `translate(${merges[0].x + i * merges[0].width + (2 * i - 1) * 24} 160) rotate(${180 * i})`;

@@ -16,7 +16,7 @@ Left out: operations that were never answered or were refused, and objects other
 from __future__ import annotations
 
 from collections.abc import Mapping
-from itertools import pairwise
+from itertools import permutations
 from typing import Any
 
 from faultlab.i18n import N_, _
@@ -62,11 +62,11 @@ PROMISES = {
 }
 # The chapter doesn't define all of these models, so the picture does.
 _DEFINITIONS = {
-    "linearizable": N_("One order for all, following real time"),
-    "sequential": N_("One order for all, keeping each client's own"),
-    "causal memory": N_("One causal order for each client"),
-    "causal convergence": N_("All clients resolve conflicts alike"),
-    "causal": N_("Each read respects its causal past"),
+    "linearizable": N_("Once a write finishes, every later read must see it"),
+    "sequential": N_("Writes may show up late, but all clients share one order of events"),
+    "causal memory": N_("Each client sticks to its own order, with causes before effects"),
+    "causal convergence": N_("Causes come first, and all clients resolve conflicts the same way"),
+    "causal": N_("If you see a write, you also see the writes that led to it"),
     "PRAM": N_("Each client's writes are seen in order"),
 }
 PEOPLE = {"A": N_("Ann"), "B": N_("Bob"), "C": N_("Cleo"), "D": N_("Dan")}
@@ -98,7 +98,10 @@ class Editor:
         if not 1 <= len(listed) <= OPERATIONS_MAX:
             raise ValueError(_("The number of operations must be between 1 and {n}.", n=OPERATIONS_MAX))
         self.history = tuple(_operation(item) for item in listed)
-        _require_apart(listed)
+        for one, other in permutations(listed, 2):
+            if one["client"] == other["client"] and one["from"] <= other["from"] < one["to"]:
+                text = N_("Client {client} has overlapping operations. Move them apart.")
+                raise ValueError(_(text, client=one["client"]))
         self.people = people
         self.verdicts = (
             judged(self.history) if people else {name: check(self.history) for name, check in MODELS.items()}
@@ -127,18 +130,6 @@ def _operation(item: Mapping[str, Any]) -> Operation:
     return Operation(client, (READ, key), value or None, start, end)
 
 
-def _require_apart(listed: list[dict[str, Any]]) -> None:
-    for client in CLIENTS:
-        own = sorted((item["from"], item["to"]) for item in listed if item["client"] == client)
-        if any(later[0] < earlier[1] for earlier, later in pairwise(own)):
-            raise ValueError(
-                _(
-                    "Client {client} has overlapping operations. Move them so that each ends before the next begins.",
-                    client=client,
-                )
-            )
-
-
 def label(operation: Operation) -> str:
     """An operation as a bar says it: x=1 wrote 1, x→1 read it, x→∅ found nothing."""
     if operation.call[0] == WRITE:
@@ -152,17 +143,15 @@ def _title(model: str) -> str:
     return name[0].upper() + name[1:]
 
 
-def _verdict_text(editor: Editor, model: str) -> str:
-    verdict = editor.verdicts[model]
-    return f"{_title(model)}: {_(STATUS_WORDS[verdict.status])}. {reason(editor, verdict)}"
-
-
 def _check_text(editor: Editor, model: str) -> str:
     if model == "sequential" and editor.verdicts[model].ok:
-        return _("Replicas can lag, so this model ignores real time. In this order, every read fits.")
-    if model == "linearizable":
-        return _("Under linearizability, an operation that has finished comes before any that starts later.")
-    return _verdict_text(editor, model)
+        return _("Each client keeps its own sequence, and in this order every read sees the latest write.")
+    for write, read in permutations(editor.history if model == "linearizable" else (), 2):
+        missed = write.call[0] == WRITE and read.call == (READ, write.call[1]) and read.result is None
+        if missed and (write.returned_s or 0) < read.called_s:
+            text = N_("{client} starts reading after the write has finished, so {key} can't still be empty.")
+            return _(text, client=read.client, key=read.call[1])
+    return reason(editor, editor.verdicts[model])
 
 
 def reason(editor: Editor, verdict: Verdict) -> str:
@@ -208,7 +197,7 @@ class HistoryPanel(Panel):
             "parts": {"sessions": self._sessions()},
             "words": self._words(),
             "views": {"run": _("History")},
-            "reading": _("A model needs an order that explains every read."),
+            "reading": _("A consistency model is a rule about what a read may return."),
         }
 
     def _sessions(self) -> dict[str, Any]:
@@ -223,7 +212,7 @@ class HistoryPanel(Panel):
                 "own": _("{name}'s operation"),
                 "key": _("Data item"),
                 "replica": _("Replica {name}"),
-                "late": _("Slow copy"),
+                "late": _("Still replicating"),
                 "broken": _("{name} is violated"),
                 "signs": self._words()["signs"][3:],
             },
@@ -299,7 +288,8 @@ class HistoryPanel(Panel):
             "time": _("Real time"),
             "order": _("Possible order"),
             "allows": {OK: _("Allows it"), VIOLATED: _("Forbids it")},
-            "finished": _("Now {key} = {value}").replace(" = ", "\u00a0=\u00a0"),
+            "finished": _("Reads here must see {key} = {value}").replace(" = ", "\u00a0=\u00a0"),
+            "delayed": _("Shows up late"),
             "missed": _("empty"),
             "key": _("Register"),
             "value": _("Value"),
@@ -346,7 +336,9 @@ class HistoryPanel(Panel):
             "answers": {"promise": broken_promise(editor)} if self.sessions else answers(editor),
             "numbers": numbers(editor),
             "summary": broken_promise(editor)["because"] if self.sessions else summary(editor),
-            "log": [_verdict_text(editor, name) for name in editor.verdicts],
+            "log": [
+                f"{_title(k)}: {_(STATUS_WORDS[v.status])}. {reason(editor, v)}" for k, v in editor.verdicts.items()
+            ],
         }
 
 
@@ -366,9 +358,10 @@ def _steps(operations: list[dict[str, Any]]) -> list[_guide.Step]:
     steps = []
     for i, one in enumerate(operations):
         n = 2 if one["kind"] == READ and (one["key"], one["value"]) != ("x", 1) else 1
-        client = one["client"]
-        text = _("{who} is sent to replica {n} and {verb} the {noun}.", who=_(PEOPLE[client]), n=n, **one)
-        steps.append(_guide.step(text, i, key=not one["value"], replica=n))
+        text = N_("{who} {verb} the {noun} on replica {n}.")
+        if not one["value"]:
+            text = N_("{who}'s read goes to replica 2, which doesn't have the {noun} yet.")
+        steps.append(_guide.step(_(text, who=_(PEOPLE[one["client"]]), n=n, **one), i, key=not one["value"], replica=n))
     return steps
 
 
@@ -423,7 +416,7 @@ def broken_promise(editor: Editor) -> dict[str, Any]:
     broken = [name for name, verdict in editor.verdicts.items() if verdict.status == VIOLATED]
     if not broken:
         return outcome("none", _("All four guarantees hold. None says how soon others must see a write."))
-    told = " ".join(_('This breaks the promise "{promise}."', promise=_(PROMISES[name])) for name in broken)
+    told = " ".join(_('The site should guarantee: "{promise}."', promise=_(PROMISES[name])) for name in broken)
     return outcome(broken[0] if len(broken) == 1 else "", told)
 
 
@@ -504,12 +497,7 @@ def from_history(history: History) -> list[dict[str, Any]]:
     """
     operations = checked(history)
     if any(operation.pending or operation.failed for operation in operations):
-        raise ValueError(
-            _(
-                "The history contains pending or failed operations. Remove them, because this panel can "
-                "only show completed ones."
-            )
-        )
+        raise ValueError(_("This panel can't show pending or failed operations. Remove them from the history."))
     moments = sorted({at for o in operations for at in (o.called_s, o.returned_s) if at is not None})
     clients = sorted({operation.client for operation in operations})
     if len(moments) > MOMENTS + 1 or len(clients) > len(CLIENTS):

@@ -15,7 +15,8 @@ const STANDS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const STORY = { screen: 176, replicas: 276, height: 384 };
+const STORY = { screen: 164, replicas: 260, height: 384 };
+const RULE = { width: 232, height: 86, gap: 12 };
 const BUBBLE = "M-16 -15h32q6 0 6 6v15q0 6 -6 6h-20l-9 8v-8h-3q-6 0 -6 -6v-15q0 -6 6 -6z";
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
@@ -28,7 +29,7 @@ const clientsOf = (view, ctx) => view.clients.filter((name) => !ctx.simple || vi
 const modelsOf = (view, ctx) => (ctx.simple && !ctx.spec.plain ? ctx.question().name.split("/") : Object.keys(view.models));
 const hueOf = (client, ctx) => ctx.view.clients.indexOf(client) + 1;
 const isStory = (view, ctx) => ctx.simple && "noun" in view.operations[0];
-const isJudged = (ctx) => ctx.revealed && (!ctx.simple || ctx.step?.final || !ctx.view.guide.length);
+const isJudged = (ctx) => ctx.revealed && !isStory(ctx.view, ctx);
 
 function look(ctx, what) {
   Object.assign(ctx, what);
@@ -129,14 +130,14 @@ function drawPost(parent, key, { x, y, size = 1, missing = false }) {
 
 function drawScreen(g, { client, key, verb, noun, value }, i, { ctx, x, width, active }) {
   const size = width > 130 ? "fl-big" : "fl-strong";
-  setAttributes(g, { transform: `translate(${x(i)} 1)`, class: `fl-hue-${hueOf(client, ctx)}`, "data-idle": Boolean(ctx.step) && !active.includes(i) });
+  setAttributes(g, { transform: `translate(${x(i)} 1)`, class: "fl-hue-0", "data-idle": Boolean(ctx.step) && !active.includes(i) });
   mark(g, "rect", "card", { x: -width / 2, width, height: STORY.screen, rx: 12, class: "fl-card" });
   mark(g, "path", "bar", { d: `M${-width / 2} 36v-24q0 -12 12 -12h${width - 24}q12 0 12 12v24z`, class: "fl-history-tint" });
   drawShape(mark(g, "g", "user", { transform: `translate(${22 - width / 2} 19)`, display: width < 130 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 14);
   mark(g, "text", "name", { y: 23, class: size }, `${i + 1}. ${nameOf(ctx, client)}`);
-  drawPost(g, key, { x: 0, y: 82, size: Math.min(2, width / 60), missing: !value });
+  drawPost(g, key, { x: 0, y: 78, size: Math.min(1.8, width / 60), missing: !value });
   marks(g, "lines", width > 200 ? [`${verb} ${noun}`] : [verb, noun], String, (row, text, k) =>
-    mark(row, "text", "line", { y: (width > 200 ? 152 : 143) + k * 18, class: `${size}${!value && active.includes(i) ? " fl-wrong" : ""}` }, text));
+    mark(row, "text", "line", { y: (width > 200 ? 144 : 134) + k * 18, class: `${size}${!value && active.includes(i) ? " fl-wrong" : ""}` }, text));
 }
 
 function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
@@ -144,8 +145,8 @@ function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
   const [y, places] = [STORY.replicas, [Math.max(50, x(0)), width - Math.max(50, x(0))]];
   const written = operations.slice(0, step.at + 1).filter(({ kind }) => kind === "write").map(({ key }) => key);
   mark(g, "path", "copy", { d: `M${places[0] + 52} ${y}H${places[1] - 52}`, class: "fl-history-dashed fl-hue-0", "marker-end": arrowHead(ctx, "plain") });
-  drawPost(g, "x", { x: width * (0.43 + 0.14 * step.at / guide.length), y });
-  mark(g, "text", "late", { x: width / 2, y: y + 42, class: "fl-big" }, words.late);
+  drawPost(g, "x", { x: width / 2, y });
+  mark(g, "text", "late", { x: width / 2, y: y + 42, class: ctx.narrow ? "fl-strong" : "fl-big" }, words.late);
   marks(g, "requests", active, String, (row, i) => {
     const ends = [[x(i), STORY.screen + 6], [places[guide[i].replica - 1], y - 50]];
     const [[x1, y1], [x2, y2], back] = operations[i].kind === "write" ? [...ends, -7] : [...ends.toReversed(), 7];
@@ -158,14 +159,14 @@ function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
     mark(row, "text", "name", { y: 65, class: "fl-big" }, ctx.say(words.replica, { name: i + 1 }));
   });
   const broken = step.final && Object.keys(models).find((name) => models[name].status === "violated");
-  mark(g, "text", "verdict", { x: width / 2, y: y + 96, class: `${ctx.narrow ? "fl-big" : "fl-huge"} fl-wrong` }, broken ? ctx.say(words.broken, { name: words.names[broken] }) : "");
+  mark(g, "text", "verdict", { x: width / 2, y: y + 110, class: `${ctx.narrow ? "fl-big" : "fl-huge"} fl-wrong` }, broken ? ctx.say(words.broken, { name: words.names[broken] }) : "");
 }
 
-// The last step shows the first write together with the read that missed it.
+// The last step shows the read that missed the write, and the request before it that it contradicts.
 function drawStory(g, view, ctx) {
   const gap = ctx.narrow ? 4 : 16;
   const pitch = (ctx.width - 2 + gap) / view.operations.length;
-  const active = ctx.step?.final ? [0, view.guide.findIndex(({ key }) => key)] : [ctx.step?.at];
+  const active = ctx.step?.final ? [-1, 0].map((by) => view.guide.findIndex(({ key }) => key) + by) : [ctx.step?.at];
   const scene = { ctx, active, width: pitch - gap, x: (i) => round((i + 0.5) * pitch + 1 - gap / 2) };
   setAttributes(g, { "text-anchor": "middle" });
   marks(g, "screens", view.operations, (_one, i) => i, (row, one, i) => drawScreen(row, one, i, scene));
@@ -248,63 +249,79 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-// An operation in its client's color, spelled out if there is room. `place` is its number in the order that a model found.
-function drawRequest(g, { client, kind, key, value, text }, ctx, { width, height, place, blamed }) {
-  const spelled = [`${place ? `${place}. ` : ""}${ctx.words[kind]}`, `${key} ${value ? `= ${value}` : ctx.words.missed}`];
-  const lines = spelled.every((one) => widthOf(one, 600) < width - 4) ? spelled : [client, text];
-  const looks = width > 125 && height > 60 ? ["fl-big", "fl-huge"] : ["fl-strong", width > 80 ? "fl-big" : "fl-strong"];
-  setAttributes(g, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed || kind === "write" });
+// An operation in its client's color, spelled out if there is room.
+function drawRequest(g, { client, kind, key, value, text }, ctx, { width, height, blamed }) {
+  const spelled = [ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
+  const lines = height > 34 && spelled.every((one) => widthOf(one, 600) < width - 5) ? spelled : [fitting(text, width, 600)];
+  setAttributes(g, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed });
   mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: 10, class: "fl-node-shape" });
-  lines.forEach((one, i) => mark(g, "text", i, { y: 5 + (i - 0.48) * height * 0.42, class: looks[i], "text-decoration": blamed && i === 1 && "underline wavy" }, widthOf(one, 600) < width ? one : ""));
+  marks(g, "lines", lines, String, (row, one, i) =>
+    mark(row, "text", "line", { y: 5 + (i - (lines.length - 1) / 2) * Math.min(22, height * 0.38), class: width > 72 && height > 44 ? "fl-big" : "fl-strong" }, one));
 }
 
 // The history as the model `name` sees it: the operations slide into the order it found, or show where it fails.
-function drawAttempt(g, name, { view, ctx, width, top, bottom }) {
+function drawAttempt(g, name, { view, ctx, left, top, bottom }) {
   const { order, operations } = view.models[name] ?? { order: [], operations: [] };
   const clients = clientsOf(view, ctx);
   const end = Math.max(...view.operations.map(({ to }) => to));
-  const x = scale(0, end, width < 600 ? 32 : 84, width - 20);
+  const right = ctx.width - 12;
+  const x = scale(0, end, left + (ctx.narrow ? 32 : 76), right - 10);
   const lane = (bottom - top) / clients.length;
-  const height = Math.min(width < 600 ? 50 : 68, lane - 8);
+  const className = ctx.width < 760 ? "fl-strong" : "fl-strong fl-big";
   const yOf = (client) => top + (clients.indexOf(client) + 0.5) * lane;
-  const spanOf = (one) => (order.length ? [0.07, 0.93].map((side) => (order.indexOf(view.operations.indexOf(one)) + side) * end / order.length) : [one.from, one.to]).map(x);
+  const spanOf = (one) => (order.length ? [0.1, 0.9].map((side) => (order.indexOf(view.operations.indexOf(one)) + side) * end / order.length) : [one.from, one.to]).map(x);
   const culprit = operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from).findLast(({ kind }) => kind === "read");
   // In a single order with only one write, every later read must return its value.
   const writes = view.operations.filter(({ kind }) => kind === "write");
   marks(g, "after", writes.length === 1 && (order.length || name === "linearizable") ? writes : [], () => "write", (zone, write) => {
-    const left = spanOf(write)[1] + 4;
-    mark(zone, "rect", "zone", { x: left, y: top, width: width - 8 - left, height: bottom - top, class: `fl-history-tint fl-hue-${hueOf(write.client, ctx)}` });
-    const fits = write.to === endOf(write.client, view.operations) && left < width - 100;
-    paragraph(zone, "label", fits && ctx.say(ctx.words.finished, write), { x: left + 8, y: yOf(write.client) + 5, width: (width - left - 20) * 0.8, className: "fl-strong fl-big" });
+    const [[from, to], y] = [spanOf(write), yOf(write.client)];
+    const alone = view.operations.every((one) => one === write || one.client !== write.client);
+    const delayed = alone && name === "sequential" && view.operations.some((one) => one.from > write.to && spanOf(one)[0] < from);
+    mark(zone, "rect", "zone", { x: to + 8, y: top, width: right - to - 8, height: bottom - top, rx: 10, class: `fl-history-tint fl-hue-${hueOf(write.client, ctx)}` });
+    paragraph(zone, "label", alone && to < right - 90 && ctx.say(ctx.words.finished, write), { x: to + 18, y: y - 4, width: ctx.narrow ? 90 : 100, className });
+    marks(zone, "delay", delayed && from > x(0) + 90 ? ["arrow"] : [], String, (delay) => {
+      mark(delay, "path", "arrow", { d: `M${x(0)} ${y + 8}H${from - 12}m-7 -6l7 6l-7 6`, class: "fl-history-link fl-hue-ok" });
+      mark(delay, "text", "label", { x: x(0), y: y - 4, class: `${className} fl-good` }, ctx.words.delayed);
+    });
   });
   marks(g, "lanes", clients, String, (row, client) => {
-    drawShape(mark(row, "g", "user", { transform: `translate(30 ${yOf(client)})`, display: width < 600 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 32);
-    mark(row, "text", "name", { x: x(0) - 22, y: yOf(client) + 5, class: "fl-big" }, client);
+    drawShape(mark(row, "g", "user", { transform: `translate(${left + 28} ${yOf(client)})`, display: ctx.narrow && "none" }), { shape: "client", hue: hueOf(client, ctx) }, 22);
+    mark(row, "text", "name", { x: x(0) - (ctx.narrow ? 21 : 28), y: yOf(client) + 5, class: "fl-big" }, client);
   });
-  marks(g, "requests", view.operations, (_one, i) => i, (row, one, i) => {
+  marks(g, "requests", view.operations, (_one, i) => i, (row, one) => {
     const [from, to] = spanOf(one);
     setAttributes(row, { style: `translate: ${round((from + to) / 2)}px ${yOf(one.client)}px` });
-    drawRequest(row, one, ctx, { width: round(to - from + 8), height, place: order.indexOf(i) + 1, blamed: one === culprit });
+    drawRequest(row, one, ctx, { width: round(to - from + 6), height: Math.min(62, lane * 0.7 + 8), blamed: one === culprit });
   });
-  mark(g, "path", "axis", { d: `M${x(0)} ${bottom}H${width - 8}m-7 -6l7 6l-7 6`, class: "fl-history-link fl-hue-0" });
-  mark(g, "text", "time", { x: x(end) - 4, y: bottom + 21, "text-anchor": "end", class: "fl-big fl-soft" }, order.length ? ctx.words.order : ctx.words.time);
+  mark(g, "path", "axis", { d: `M${x(0)} ${bottom + 6}H${right}`, class: "fl-history-implies", "marker-end": arrowHead(ctx, "plain") });
+  mark(g, "text", "time", { x: x(end), y: bottom + 24, "text-anchor": "end", class: `${className} fl-soft` }, order.length ? ctx.words.order : ctx.words.time);
 }
 
-// One model at a time, and at the end, both side by side.
+// Each model has a card with its rule. The two share one history until the last step, where each gets its own.
 function drawAttempts(parent, view, ctx) {
-  const names = ctx.step?.final ? modelsOf(view, ctx) : [ctx.step?.name];
-  const [width, height] = ctx.narrow ? [ctx.width, (ctx.height + 8) / names.length - 8] : [(ctx.width + 14) / names.length - 14, ctx.height];
-  marks(parent, "models", names, (_name, i) => `${i} of ${names.length}`, (g, name, i) => {
-    const status = view.models[name]?.status;
-    setAttributes(g, { transform: ctx.narrow ? `translate(0 ${i * (height + 8)})` : `translate(${i * (width + 14)} 0)` });
-    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card", display: names.length < 2 && "none" });
-    mark(g, "text", "name", { x: 12, y: 24, class: width < 360 ? "fl-node-title" : "fl-big" }, ctx.words.names[name] ?? "");
-    mark(g, "text", "verdict", { x: 12, y: ctx.narrow ? 48 : 58, class: `fl-huge ${status === "ok" ? "fl-good" : "fl-wrong"}` }, status ? `${SIGN[status]} ${ctx.words.allows[status] ?? ctx.words.status[status]}` : "");
-    drawAttempt(g, name, { view, ctx, width, top: name ? 48 + height / 12 : 0, bottom: height - (name ? 30 : 124) });
+  const { step, words, narrow } = ctx;
+  const final = step?.final;
+  const left = final && !narrow ? RULE.width : 0;
+  const width = final || narrow ? ctx.width : (ctx.width - RULE.gap) / 2;
+  const height = final ? (ctx.height - RULE.gap) / 2 : RULE.height + (narrow ? 0 : 34);
+  const column = narrow ? { x: 12, width: width - 24 } : { x: 16, width: ((left || width) - 32) * 0.8 };
+  marks(parent, "models", modelsOf(view, ctx), String, (g, name, i) => {
+    const status = (final || i <= step?.index) && view.models[name].status;
+    const idle = Boolean(step) && !final && i !== step.index;
+    setAttributes(g, { transform: final || narrow ? `translate(0 ${i * (height + RULE.gap)})` : `translate(${i * (width + RULE.gap)} 0)`, "data-idle": idle });
+    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
+    const below = paragraph(g, "name", words.names[name], { ...column, y: narrow ? 22 : 27, className: "fl-strong fl-big" });
+    paragraph(g, "rule", words.promises[name], { ...column, y: below + (narrow ? 1 : 5), className: "fl-history-rule" });
+    const verdict = status ? `${SIGN[status]} ${words.allows[status] ?? words.status[status]}` : `${words.allows.ok}?`;
+    const look = !idle && { ok: "fl-good", violated: "fl-wrong" }[status];
+    mark(g, "text", "verdict", { x: column.x, y: height - (ctx.width < 760 ? 9 : 17), class: `${ctx.width < 760 || !look ? "fl-big" : "fl-huge"} ${look || "fl-soft"}` }, verdict);
+    marks(g, "own", final ? [name] : [], String, (own) => drawAttempt(own, name, { view, ctx, left, top: narrow ? 66 : 10, bottom: height - 34 }));
   });
+  const top = (narrow ? 2 : 1) * (height + RULE.gap) + 8;
+  marks(parent, "shared", final ? [] : ["history"], String, (g) => drawAttempt(g, step?.name, { view, ctx, left, top, bottom: ctx.height - 30 }));
 }
 
-// What each model promises, listed at the bottom of the picture.
+// The session guarantees, listed at the bottom of the picture.
 function drawPromise(g, name, rowsBelow, view, ctx) {
   const { words, width } = ctx;
   const { status } = view.models[name];
@@ -341,17 +358,16 @@ export const picture = {
   },
   actions,
   prepare(view, ctx) {
-    if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ name, text: view.checks[name], key: i === 0 }));
+    if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ name, index: i, text: view.checks[name], key: i === 0 }));
   },
 
   draw(view, ctx) {
     const opening = ctx.simple && !ctx.spec.plain ? drawAttempts : isStory(view, ctx) && drawStory;
     marks(ctx.svg, "scene", [opening || drawHistory], ({ name }) => name, (g, drawScene) => drawScene(g, view, ctx));
-    const listed = ctx.simple || ctx.spec.plain;
-    const names = listed && !(opening && ctx.step) ? modelsOf(view, ctx) : [];
+    const names = ctx.spec.plain && !(opening && ctx.step) ? modelsOf(view, ctx) : [];
     marks(ctx.svg, "promises", names, String, (g, name, i) => drawPromise(g, name, names.length - 1 - i, view, ctx));
     drawReason(view, ctx);
-    marks(ctx.svg, "map", listed ? [] : ["map"], String, (parent) => {
+    marks(ctx.svg, "map", ctx.simple || ctx.spec.plain ? [] : ["map"], String, (parent) => {
       drawMap(parent, view, ctx);
       cover(ctx, { parent, x: 1, y: HISTORY.bottom, width: ctx.width - 2, height: ctx.height - HISTORY.bottom - 2 });
     });

@@ -433,7 +433,6 @@ class CrdtPanel(StepsPanel):
             ],
             "reading": _("Each replica merges the messages that reach it into its own state."),
             "views": {"lattice": _("Lattice"), "cost": _("Metadata size")},
-            "featured": "kind",
             "presets": self._presets(),
             "words": self._words(),
         }
@@ -505,11 +504,11 @@ class CrdtPanel(StepsPanel):
             "drop_message": _("Drop message {n}"),
             "duplicate_message": _("Duplicate message {n}"),
             "sync": _("Sync all"),
-            "copy": _("Extra copy"),
+            "copy": _("Second copy"),
             "origin": _("From {name}"),
             "local": _("Its own"),
             "again": _("Again"),
-            "merges": [_("Add the totals"), _("Take the max per replica")],
+            "merges": [_("If B adds the totals"), _("If B keeps a max per replica")],
             "counted": [_("Counted twice"), _("Counted once")],
             "different": _("Divergence"),
             "states": _("States"),
@@ -568,18 +567,16 @@ def _likes(run: Run) -> list[list[dict[str, int]]]:
 
 
 def _steps(run: Run) -> list[Step]:
-    """Playback pauses at each message. `says` is a callout at `replica`."""
+    """Playback pauses when a message is sent or merged."""
     texts = [in_words(run.kind, step) for step in run.done]
-    callouts: dict[int, Step] = {}
+    pauses = [message.sent for message in run.messages]
     for i, step in enumerate(run.done):
         if step["do"] == DELIVER and step["merges"]:
             merge = step["merges"][0]
             values = {name: value_text(run.kind, run.states[merge[name]]) for name in ("before", "sent", "after")}
             texts[i] = _("{to} has {before}, merges in {sent}, and gets {after}.", to=merge["to"], **values)
-            says = _("Nothing new") if merge["before"] == merge["after"] else _("Merged in")
-            callouts[i + 1] = {"says": says, "replica": merge["to"]}
-    pauses = [*callouts, *(message.sent for message in run.messages)]
-    return [one | callouts.get(one["at"], {}) for one in _captions(texts, pauses)]
+            pauses.append(i + 1)
+    return _captions(texts, pauses)
 
 
 def sizes_of(run: Run, steps: Sequence[Step], skew_s: float) -> dict[str, list[int]]:
@@ -630,7 +627,7 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
     values = run.values
     shown = _("The final values are {values}.", values=_values_text(run))
     if any(merge["again"] for merge in run.merges):
-        duplicates = _("We can see the duplicate, but a summing counter stores only the total and adds it again.")
+        duplicates = _("This merge can't recognize a message it has already seen, so it applies it again.")
     else:
         duplicates = _("The merge is idempotent, so a duplicate message has no effect.")
     inside = {_shows(run.states[run.at[name]].value, "x") for name in NAMES}

@@ -1,7 +1,6 @@
 // The picture of the CRDT laboratory: what each replica shows step by step, with the messages between them. The other views show
 // the lattice of the states that were reached, and how many differ and what that costs.
 
-import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, clamp, clipped, fitting, line, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
@@ -100,30 +99,31 @@ function drawReplica(g, place, { view, ctx, now, width, leftOf, compares }) {
   const likes = view.likes?.[now][i] ?? {};
   const excess = view.likes ? value - Object.values(likes).reduce((sum, count) => sum + count) : 0;
   const [roomy, tone] = [width > 240, safe ? "fl-good" : "fl-wrong"];
+  const title = compares ? words.merges[Number(safe)] : say(words.at, { name });
   const pad = roomy ? 20 : 8;
   const card = mark(g, "g", "card", { transform: `translate(${round(leftOf(place))} 1)`, "data-abridged": true });
   mark(card, "rect", "box", { width, height: compares ? SCENE.bottom - 2 : SCENE.card, rx: 12, class: "fl-card" });
   mark(card, "title", "stored", {}, `${name}: ${value} (${detail})`);
-  drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1, lead: true }, 20);
-  mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 300 ? say(words.at, { name }) : "");
+  drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1 }, 20);
+  mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 340 ? title : "");
   const size = widthOf(value, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
-  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value ${excess ? tone : ""}` }, fitting(safe ? String(value - excess) : value, (width - 56) * 0.8, 600));
+  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} ${excess ? tone : ""}` }, fitting(safe ? String(value - excess) : value, (width - 56) * 0.8, 600));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
-  const rows = [...origins, [words.again, excess, safe ? "0 fl-crdt-ignored" : "failed"]].filter(([, count]) => count);
+  const ignored = isPlain(view, ctx) && now === view.steps.length && name === "B" && !excess;
+  const rows = [...origins, [words.again, ignored ? likes.A : excess, safe || ignored ? "0 fl-crdt-ignored" : "failed"]].filter(([, count]) => count);
+  const [middle, pitch] = compares && width > 340 ? [158, 56] : [roomy ? 134 : 144, Math.min(46, 138 / rows.length)];
   marks(card, "likes", rows, ([label]) => label, (row, [label, count, hue], k) => {
-    setAttributes(row, { transform: `translate(${pad} ${(roomy ? 136 : 144) + (k - (rows.length - 1) / 2) * Math.min(46, 138 / rows.length)})`, class: `fl-hue-${hue}` });
+    setAttributes(row, { transform: `translate(${pad} ${middle + (k - (rows.length - 1) / 2) * pitch})`, class: `fl-hue-${hue}`, "data-earlier": isPlain(view, ctx) && now > view.opening && (k === 0 || k < rows.length - 1) });
     mark(row, "text", "origin", { y: roomy ? 5 : -16, class: roomy ? "fl-big" : "fl-strong" }, label);
-    drawLikes(row, count, roomy ? { x: 84, width: width - 110, pitch: Math.min(48, (width - 112) / 5) } : { x: 0, width: width - 14, pitch: Math.min(28, (width - 16) / 5) });
+    drawLikes(row, count, roomy ? { x: 84, width: width - 110, pitch: Math.min(44, (width - 112) / 5) } : { x: 0, width: width - 14, pitch: Math.min(28, (width - 16) / 5) });
   });
   const parts = view.parts.length > 1 ? detail.replace(/^\+ /, "").split(/, [−†] |; /) : [detail];
   marks(card, "parts", view.likes ? [] : view.parts, String, (row, label, k) => {
     mark(row, "text", "label", { x: pad, y: 88 + k * 60, class: "fl-soft" }, label);
     clipped(row, "text", parts[k], { x: pad, y: 107 + k * 60, width: (width - 2 * pad) * (roomy ? 0.8 : 1), count: 2, className: roomy ? "fl-strong fl-big" : "fl-strong" });
   });
-  paragraph(card, "rule", compares && words.merges[Number(safe)], { x: pad, y: 250, width: (width - 2 * pad) * 0.8, className: "fl-strong fl-big" });
+  paragraph(card, "rule", compares && width <= 340 && title, { x: pad, y: 250, width: (width - 2 * pad) * 0.8, className: "fl-strong fl-big" });
   mark(card, "text", "verdict", { x: pad, y: 292, class: compares && `${width > 340 ? "fl-huge" : "fl-strong"} ${tone}` }, compares ? words.counted[Number(safe)] : "");
-  const says = ctx.arrived && !compares && ctx.step?.replica === name && (view.likes || !ctx.step.final) && (excess ? words.counted[0] : ctx.step.says);
-  callout(ctx, g, "says", says, { x: leftOf(name) + width / (roomy ? 2 : 4), y: SCENE.card + 3, side: "below", tone: excess ? "failed" : "plain" });
 }
 
 // A message leaves its sender, waits in the network, and goes on to its receiver. In a plain run, it leaves an outline behind.

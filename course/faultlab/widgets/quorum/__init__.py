@@ -432,7 +432,7 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         nodes = [{"name": name, "place": 1, "sent": True, "value": name in early or None} for name in replicas]
         calls: list[Step] = [{"do": WRITE, "answered": True, "quorum": wrote, "result": _("✓ acknowledged")}]
         text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
-        steps = steps or [_guide.step(text, nodes=nodes, calls=calls, node=wrote[0], says=_("First to confirm"))]
+        steps = steps or [_guide.step(text, nodes=nodes, calls=calls, node=wrote[0], says=_("First to ack"))]
         shared = [name for name in asked if name in wrote]
         text, says = _("The read hears first from {names} and returns the newest value there."), _("Shared replica")
         if stale:
@@ -444,9 +444,8 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         result = _("✗ stale value") if stale else _("✓ new value")
         calls = [*calls, {"do": READ, "answered": not stale, "quorum": asked, "result": result}]
         told = _guide.step(text.format(names=", ".join(asked)), key=count == len(examples), nodes=nodes, calls=calls)
-        steps.append(told | {"node": (shared or asked)[0], "says": says, "tried": [one[0] for one in examples[:count]]})
-    tried = [pair[0] for pair in examples + [one for one in pairs if all(one is not shown for shown in examples)]]
-    return [*steps, steps[-1] | {"text": "", "key": False, "tried": tried}]
+        steps.append(told | {"node": (shared or asked)[0], "says": says})
+    return [*steps, steps[-1] | {"text": "", "key": False, "tried": [pair[0] for pair in pairs]}]
 
 
 def _result(call: Mapping[str, Any]) -> str:
@@ -476,7 +475,9 @@ def answers(
     nodes: Sequence[Mapping[str, Any]], calls: Sequence[Mapping[str, Any]], chart: Mapping[str, Any]
 ) -> dict[str, Any]:
     share = chart["old"] / chart["reads"]
-    old = _("With no guaranteed overlap, {n} of {all} reads were stale.", n=chart["old"], all=chart["reads"])
+    old = _(
+        "A read can miss every replica that has the write, and {n} of {all} did.", n=chart["old"], all=chart["reads"]
+    )
     if chart["bound"] == 1:
         old = _("Every read reaches a replica that has the write.")
     said = ". ".join(call_text(call) for call in calls) + "."

@@ -2,11 +2,10 @@
 
 import { callout } from "../kit/_callout.js";
 import { between } from "../kit/_cluster/layout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { axisX, axisY, clamp, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROWS = { write: 0, nodes: 176, read: 316, client: 56, foot: 372 };
-const LOOKS = { true: "failed", false: "ok" };
 const CHART = { left: 44, right: 14, top: 30, bottom: 266, keys: 322 };
 
 // ---- what can be done next, at the node that is selected (the browser alone knows which)
@@ -30,14 +29,14 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   const [wrote, asked] = ["write", "read"].map((kind) => calls.findLast((call) => call.do === kind)?.quorum);
   // The two quorums are frames, which overlap on a shared replica.
   [wrote, asked].forEach((quorum, i) => mark(g, "rect", `quorum${i}`, {
-    x: x - radius * (1.2 + 0.12 * i), y: ROWS.nodes - radius - 14 + 7 * i, width: radius * (2.4 + 0.24 * i), height: 2 * radius + 40, rx: 14,
+    x: x - radius * (1.2 + 0.12 * i), y: ROWS.nodes - radius - 10 - 4 * i, width: radius * (2.4 + 0.24 * i), height: 2 * radius + 38 + 8 * i, rx: 14,
     class: `fl-quorum-set fl-hue-${i + 1}`, display: !quorum?.includes(node.name) && "none",
   }));
   const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})` });
   const has = node.value !== null;
   const age = has ? words.new : words.old;
   const held = ctx.view.sample && simple ? age : String(node.value ?? "∅");
-  drawShape(press, { shape: "database", text: held, down: node.down, lead: has, hue: Number(has) }, radius);
+  drawShape(press, { shape: "database", text: held, down: node.down, lead: has && (!ctx.step?.node || ctx.step.node === node.name), hue: Number(has) }, radius);
   const role = node.place ? say(words.replica, { n: node.place }) : words.other;
   let note = node.place || ctx.narrow ? "" : role;
   if (node.in_write && node.in_read) note = words.both;
@@ -48,9 +47,8 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 28, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
   const port = middle + (x - middle) / 8;
   const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - 20 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
-  const read = { start: { x: port, y: ROWS.read - 4 }, end: { x, y: below + (note ? 35 : 20) }, shown: node.sent && asked, share: 0.5, hue: 2 };
-  const reply = { start: read.end, end: read.start, shown: true, share: 1, hue: node.stale ? "failed" : 2 };
-  marks(g, "ways", [write, node.in_read ? reply : read], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
+  const reply = { start: { x, y: below + (note ? 35 : 20) }, end: { x: port, y: ROWS.read - 4 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
+  marks(g, "ways", [write, reply], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
     mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
     const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
     if (shown) drawMessage(mark(way, "g", "message"), { start, head: between(start, end, share), angle, share, hue });
@@ -71,15 +69,16 @@ function drawClient(g, kind, scene, ctx) {
   mark(g, "text", "result", { x: 32, y: 32, class: `${className} ${good ? "fl-good" : "fl-wrong"}` }, call?.result ?? "");
 }
 
-function drawSample(g, sample, known, ctx) {
+function drawSample(g, sample, ctx) {
   const [left, top, columns] = ctx.narrow ? [0, ROWS.foot + 10, 27] : [ctx.width - 208, 34, 8];
   const pitch = (ctx.width - left - 28) / columns;
   ctx.grow(top + 82);
   mark(g, "text", "title", { x: left + 16, y: top + 25, class: ctx.narrow ? "fl-node-title" : "fl-big" }, ctx.words.stale);
-  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: top + (ctx.narrow ? 28 : 60), class: "fl-huge" }, known.length ? ctx.say(ctx.words.tally, { n: known.filter(Boolean).length, all: known.length }) : "?");
-  marks(g, "reads", sample.map((_stale, i) => LOOKS[known[i]] ?? "untried"), (_look, i) => i, (one, look, i) => {
+  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: top + (ctx.narrow ? 28 : 60), class: `fl-huge ${sample.includes(true) ? "fl-wrong" : "fl-good"}` }, ctx.say(ctx.words.tally, { n: sample.filter(Boolean).length, all: sample.length }));
+  marks(g, "reads", sample, (stale, i) => `${i} ${stale}`, (one, stale, i) => {
     const [x, y] = [left + 14 + (i % columns + 0.5) * pitch, top + (ctx.narrow ? 52 : 92) + Math.floor(i / columns) * (ctx.narrow ? 12 : pitch)];
-    mark(one, "path", "read", { d: SHAPES[look === "failed" ? "cross" : "dot"](x, y, pitch * 0.29), class: `fl-quorum-read fl-shape-${look}` });
+    if (stale) drawLoss(one, "stale", x, y, pitch * 0.46);
+    else mark(one, "circle", "fresh", { cx: x, cy: y, r: pitch * 0.29, class: "fl-quorum-fresh" });
   });
 }
 
@@ -87,7 +86,7 @@ function drawQuorums(view, ctx) {
   const { svg, step, revealed } = ctx;
   const blank = { ...view, calls: [], nodes: view.nodes.map(({ name, place }) => ({ name, place, value: null })) };
   const scene = revealed ? { ...view, ...step } : blank;
-  const sample = ctx.simple && revealed && view.sample;
+  const sample = step?.final && view.sample;
   const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((one) => one.nodes[i]?.hints?.length)));
   const middle = (ctx.width - (sample && !ctx.narrow ? 208 : 0)) / 2;
   const pitch = Math.min(216, 2 * middle / nodes.length * (ctx.narrow || !sample ? 1 : 1.06));
@@ -97,7 +96,7 @@ function drawQuorums(view, ctx) {
     setAttributes(g, { transform: `translate(${middle} ${ROWS[kind]})` });
     drawClient(g, kind, scene, ctx);
   });
-  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, sample, step?.tried ?? [], ctx));
+  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, step.tried, ctx));
   mark(svg, "text", "verdict", { x: middle, y: ROWS.foot + 17, "text-anchor": "middle", class: "fl-node-title fl-answer" }, ctx.simple ? "" : ctx.words[view.linearizable]);
   const { x, radius } = placeOf(nodes.findIndex(({ name }) => name === step?.node));
   const side = x > middle + 1 ? -1 : 1;

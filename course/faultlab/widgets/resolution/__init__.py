@@ -272,7 +272,7 @@ LOST_TEXT = {
 }
 _LWW_TEXT = {
     (): N_("B's write wins, but it already includes A's increment, so the counter ends at {value}."),
-    (A,): N_("B's stamp wins, so both replicas end at {value}. Both increments would make {all}."),
+    (A,): N_("B's stamp wins, but B hadn't seen A's write, so both replicas end at {value}."),
     (B,): N_("B wrote last, but A's stamp is higher, so both replicas end at {value}."),
 }
 
@@ -291,7 +291,7 @@ def verdict(method: str, rows: Sequence[Mapping[str, Any]], case: Case) -> dict[
 
 def answers(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> dict[str, Any]:
     gone = {method: lost(rows[-1]) for method, rows in runs.items()}
-    lww = _(_LWW_TEXT[tuple(gone[LWW])], value=runs[LWW][-1]["values"][A], all=case.all)
+    lww = _(_LWW_TEXT[tuple(gone[LWW])], value=runs[LWW][-1]["values"][A])
     return {
         "lww": outcome(gone[LWW][0].lower() if gone[LWW] else "none", lww),
         "siblings": outcome("one" if gone[SIBLINGS] else "none", verdict(SIBLINGS, runs[SIBLINGS], case)["text"]),
@@ -336,7 +336,10 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
         elif method == LWW and name == sender:
             text = N_("Replica {name} adds {n} and stamps the new total with the time on its own clock.")
             if case.clock_s(name, at_s) < A_WRITES_S:
+                text = N_("B writes later, but its slow clock gives the write an earlier stamp than A's.")
                 says = N_("Later write, earlier stamp")
+        elif method == LWW and case.clock_s(B, B_WRITES_S) == A_WRITES_S and at_s > B_WRITES_S:
+            text = N_("The stamps are equal, so the replica name breaks the tie in B's favor.")
         elif method == LWW and row["idle"]:
             text, says = N_("The incoming stamp loses, so {name} keeps {value}."), N_("Looks older: ignored")
         elif method == LWW:
@@ -348,7 +351,6 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
         steps.append(_guide.step(_(text, **values), at_s, key=key, sender=sender, says=says and _(says, **values)))
     gone = lost(rows[-1])
     says = _("{name}'s +{n} is lost", name=gone[0], n=case.by[gone[0]]) if gone else _("Both increments survive")
-    steps[0]["travel_ms"] = 800
     return [*steps, _guide.step("", END_S, travel_ms=300, sender=gone[0] if gone else B, says=says)]
 
 

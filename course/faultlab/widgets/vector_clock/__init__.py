@@ -17,7 +17,6 @@ Left out: clocks that start at other values, events that nobody has seen, and lo
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
@@ -101,7 +100,9 @@ class Picture:
             )
         for item in kept:
             self._take(item)
-        self._refuse_double_events()
+        if both := sorted(set(self.source) & set(self.source.values())):
+            text = N_("The event at position {n} on {process} both receives and sends a message. Split it in two.")
+            raise ValueError(_(text, process=both[0].p, n=both[0].at + 1))
         self.events = [self._event(place) for place in self.places]
         self.stamps = dict(zip(self.places, model.stamps(self.events), strict=True))
         self.columns = {name: [place for place in self.places if place.p == name] for name in self.names}
@@ -133,18 +134,6 @@ class Picture:
         if sender in self.places:
             self.source[place] = sender
 
-    def _refuse_double_events(self) -> None:
-        both = sorted(set(self.source) & set(self.source.values()))
-        if both:
-            raise ValueError(
-                _(
-                    "The event at position {n} on {process} both receives and sends a message. Split it into two "
-                    "events.",
-                    process=both[0].p,
-                    n=both[0].at + 1,
-                )
-            )
-
     def _event(self, place: Place) -> Event:
         if place in self.source:
             return Event(place.p, RECEIVE, _message(self.source[place]))
@@ -169,9 +158,8 @@ class Picture:
     def chain(self, first: Place, last: Place) -> list[Place]:
         """The events of a shortest chain of steps and messages from `first` to `last`; [] if there is none."""
         paths = {first: [first]}
-        queue = deque([first])
-        while queue:
-            here = queue.popleft()
+        queue = [first]
+        for here in queue:
             for following in self._follow(here):
                 if following not in paths:
                     paths[following] = [*paths[here], following]
@@ -380,6 +368,9 @@ class VectorClockPanel(Panel):
             "after": _("After event Y"),
             "concurrent": _("Concurrent with event Y"),
             "process": _("Process {name}"),
+            "knows": _("What {name} knows"),
+            "only": _("Only {name} knows"),
+            "lamport": _("Lamport"),
             "stopped": _("no result"),
         }
 
@@ -491,7 +482,7 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
         return [_clock_step(picture, place, VECTOR) | {"key": place == wrong[0]} for place in wrong[:3]]
     arrival = next(iter(picture.source), None)
     examples = [picture.source[arrival], arrival] if arrival else picture.places[:1]
-    steps = [_clock_step(picture, place, clocks) for place in examples]
+    steps = [_clock_step(picture, place, clocks) for place in examples if clocks != NEITHER]
     for i, (place, other, names) in enumerate(((*pair, "XY"), (*pair[::-1], "YX")), 1):
         knows = picture.relation(other, place) == BEFORE
         says = N_("{a} knows about {b}") if knows else N_("{a} never heard of {b}")
@@ -506,7 +497,7 @@ def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
     text = N_("At each of its events, {p} adds 1 to its own counter, so its clock now reads {stamp}.")
     sender = picture.source.get(place)
     if sender:
-        text = N_("The message carries {sent}. {p} keeps the higher of each counter and adds 1 to its own: {stamp}.")
+        text = N_("The message carries {sent}, so {p} catches up to it and adds 1 for this event: {stamp}.")
     sent, stamp = (
         picture.stamps[one].lamport if clocks == LAMPORT else written(picture.row(one))
         for one in (sender or place, place)
@@ -592,21 +583,14 @@ def summary(picture: Picture, pair: tuple[Place, Place]) -> str:
 
 
 def log_line(picture: Picture, place: Place) -> str:
-    values = {
-        "name": picture.name(place),
-        "row": written(picture.row(place)),
-        "lamport": picture.stamps[place].lamport,
-    }
+    name = picture.name(place)
+    what = _("{name} is a local event.", name=name)
     if place in picture.source:
-        sender = picture.source[place]
-        return _(
-            "{name} receives the message from {sender}. Its vector is {row}, and its Lamport timestamp is {lamport}.",
-            sender=picture.name(sender),
-            **values,
-        )
-    if place in picture.source.values():
-        return _("{name} sends a message. Its vector is {row}, and its Lamport timestamp is {lamport}.", **values)
-    return _("{name} is a local event. Its vector is {row}, and its Lamport timestamp is {lamport}.", **values)
+        what = _("{name} receives the message from {sender}.", name=name, sender=picture.name(picture.source[place]))
+    elif place in picture.source.values():
+        what = _("{name} sends a message.", name=name)
+    row, lamport = written(picture.row(place)), picture.stamps[place].lamport
+    return f"{what} " + _("Its vector is {row}, and its Lamport timestamp is {lamport}.", row=row, lamport=lamport)
 
 
 def notice(labels: Labels | None, broke: str | None, picture: Picture) -> str | None:

@@ -116,7 +116,7 @@ const showsClocks = (view, ctx) => ctx.simple && !view.labelled && !view.mine;
 
 function frameOf(view, ctx) {
   const { top, margin, mark: radius } = ctx.narrow ? NARROW : FRAME;
-  const [first, last] = showsClocks(view, ctx) ? [radius + 86, radius + 58] : ctx.simple ? [margin, margin] : [top + 44, 56];
+  const [first, last] = showsClocks(view, ctx) ? [radius + 92, radius + 66] : ctx.simple ? [margin, margin] : [top + 44, 56];
   const left = ctx.width < 520 || !ctx.simple ? 26 : 104;
   const step = (ctx.width - left - 8) / view.places;
   const pitch = (ctx.height - first - last - footOf(view)) / (view.names.length - 1);
@@ -139,9 +139,10 @@ function drawLanes(view, ctx, frame) {
   });
 }
 
-// A band along every path that leads to `event`.
-function shadePast(g, event, view, { x, y, radius }) {
-  const known = view.events.filter((one) => knows(event, one));
+// A band along every path that leads to `event`. With two subjects, it covers only what the other one doesn't know.
+function shadePast(g, event, { view, ctx, frame: { x, y, radius } }) {
+  const other = subjectsOf(view, ctx).find((one) => one !== event);
+  const known = view.events.filter((one) => knows(event, one) && !(other && knows(other, one)));
   const paths = known.map((one) => line([known.find(({ p }) => p === one.p), one, eventAt(known, one.from) ?? one].map(({ p, at }) => [x(at), y(p)])));
   mark(g, "path", "band", { d: paths.join(""), "stroke-width": 3 * radius, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
 }
@@ -296,26 +297,26 @@ function listen(ctx, group) {
 
 // ---- above and below the lanes
 
-function drawHint(view, ctx) {
-  const group = mark(ctx.svg, "g", "hint", { "aria-live": "polite" });
-  paragraph(group, "lines", ctx.simple ? "" : hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
-}
-
 // A clock above (`side` is -1) or below its event. A counter is filled if it just changed, or if it's ahead of the `other` clock.
 function drawClock(g, event, other, side, { view, ctx, frame }) {
   const { step, params: { clocks } } = ctx;
-  const cells = clocks === "lamport" && step?.spot ? [] : view.names.map((name, k) => ({ name, hue: k + 1, count: event.row[k], ahead: event.row[k] > other.row[k] }));
-  if (clocks === "lamport" || clocks === "both") cells.push({ name: "L", hue: 0, count: event.lamport });
-  const pitch = ctx.narrow ? 30 : 38;
+  const cells = !step || !["vector", "both"].includes(clocks) ? [] : view.names.map((name, k) => ({ name, hue: k + 1, count: event.row[k], ahead: event.row[k] > other.row[k] }));
+  if (clocks === "lamport" || clocks === "both") cells.push({ name: cells.length ? "L" : ctx.words.lamport, hue: 0, count: event.lamport });
+  const pitch = cells.length === 1 ? 64 : ctx.narrow ? 30 : 38;
   const left = clamp(frame.x(event.at) - cells.length * pitch / 2, 0, ctx.width - cells.length * pitch);
   marks(g, "cells", cells, ({ name }) => name, (cell, { name, hue, count, ahead }, k) => {
-    const change = step?.final ? ahead && `${count}>${other.row[k]}` : step?.spot === event.name && { [event.from?.p]: "max", [event.p]: "+1" }[name];
-    setAttributes(cell, { transform: `translate(${left + (k + 0.5) * pitch} ${frame.y(event.p) + side * (frame.radius + 25)})`, "text-anchor": "middle" });
+    const change = step?.final ? ahead && name : step?.spot === event.name && { [event.from?.p]: "max", [event.p]: "+1" }[name];
+    setAttributes(cell, { transform: `translate(${left + (k + 0.5) * pitch} ${frame.y(event.p) + side * (frame.radius + 29)})`, "text-anchor": "middle" });
     const box = mark(cell, "g", "box", { class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": Boolean(change) });
     mark(box, "rect", "box", { x: 1 - pitch / 2, y: -15, width: pitch - 2, height: 30, rx: 7, class: "fl-node-shape" });
-    mark(box, "text", "count", { y: 6, class: "fl-big" }, step || !hue ? String(count) : "?");
-    mark(cell, "text", "name", { y: 5 + side * 25, class: `fl-node-title${change ? "" : " fl-soft"}` }, change || name);
+    mark(box, "text", "count", { y: 6, class: "fl-big" }, String(count));
+    mark(cell, "text", "name", { y: 5 + side * 25, class: `fl-halo fl-node-title${change ? "" : " fl-soft"}` }, change || name);
   });
+  const name = "XY"[view.pair.findIndex((place) => stands(place, event))];
+  const band = step?.final ? !knows(other, event) && ctx.words.only : subjectsOf(view, ctx).includes(event) && ctx.words.knows;
+  const beside = left > (ctx.narrow ? 130 : 160) ? { x: left - 14, "text-anchor": "end" } : { x: left + cells.length * pitch + 14, "text-anchor": "start" };
+  const look = `fl-clocks-label fl-halo ${ctx.narrow ? "fl-strong" : "fl-big"} fl-hue-${hueOf(event.p, view)}`;
+  mark(g, "text", "band", { ...beside, y: frame.y(event.p) + 5 + side * (frame.radius + 24), class: look }, band ? ctx.say(band, { name: name ?? event.name }) : "");
 }
 
 // The clocks of the marked two, or of the step's event and the message that it receives. They face away from each other.
@@ -324,7 +325,7 @@ function drawClocks(g, view, ctx, frame) {
   const places = step?.spot ? [eventAt(view.events, step.event).from, step.event].filter(Boolean) : view.pair;
   const events = places.map((place) => eventAt(view.events, place));
   const upper = events.toSorted((a, b) => frame.y(a.p) - frame.y(b.p))[0];
-  mark(g, "text", "title", { x: 8, y: ctx.narrow ? 18 : 24, class: "fl-huge" }, (!step?.spot && step?.says) || "");
+  mark(g, "text", "title", { x: ctx.width / 2, y: ctx.narrow ? 18 : 24, "text-anchor": "middle", class: "fl-huge" }, step?.says ?? "");
   marks(g, "events", events.slice(0, step?.known), nameOf, (one, event, i) => drawClock(one, event, events.at(i - 1), event === upper ? -1 : 1, { view, ctx, frame }));
 }
 
@@ -338,8 +339,9 @@ export const picture = {
 
   draw(view, ctx) {
     const frame = frameOf(view, ctx);
-    drawHint(view, ctx);
-    marks(ctx.svg, "pasts", showsClocks(view, ctx) ? subjectsOf(view, ctx) : [], nameOf, (g, event) => shadePast(g, event, view, frame));
+    const hint = mark(ctx.svg, "g", "hint", { "aria-live": "polite" });
+    paragraph(hint, "lines", ctx.simple ? "" : hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
+    marks(ctx.svg, "pasts", showsClocks(view, ctx) ? subjectsOf(view, ctx) : [], nameOf, (g, event) => shadePast(g, event, { view, ctx, frame }));
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
