@@ -17,6 +17,7 @@ from faultlab.sim import Client, Network, crash, delay, drop, explore, judge, pa
 from faultlab.sim.history import linearizable
 from faultlab.sim.trace import Trace
 from faultlab.widgets.laboratory import predict_pongs, predict_suspects
+from tests.notebooks.cells import _cells
 
 NAMES = ("A", "B")
 
@@ -240,3 +241,13 @@ def test_only_the_delayed_release_meets_the_lock_challenge(cells: dict[str, Any]
     for attempt in cells["attempts"]:
         view = panel.view_of({"seed": 1, **attempt["params"]})
         assert view["goal"].startswith("✓") == (attempt["name"] == "release")
+
+
+def test_a_wrong_move_in_the_ping_puzzle_ends_with_equal_counts(cells: dict[str, Any]) -> None:
+    source = next(cell.source for cell in _cells("laboratory", "en") if "Puzzle: drop" in cell.source)
+    names = dict(cells)
+    exec(source.replace("world_panel(", "panel = world_panel("), names)
+    for attempt in names["attempts"][1:]:
+        view = names["panel"].view_of({"seed": 1, **attempt["params"]})
+        equal = view["history"]["rows"][-1]["states"] == {"A": ["pongs received: 2"], "B": ["pings received: 2"]}
+        assert equal == view["goal"].startswith("✗") == attempt["name"].startswith("ping")

@@ -5,14 +5,11 @@
 1. Each has a `question`, the `answers` that a finished run gives, and `hide_after_s`: how far the run may be played
    before the learner has predicted.
 2. The answer is looked up in the trace, so it stays true for classes that the learner has changed.
-
-Left out: predictions about runs that are only printed. The notebook asks for those in prose.
 """
 
 from __future__ import annotations
 
 from faultlab.i18n import _, ngettext
-from faultlab.sim.plain import Plain
 from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.panel import Json, outcome, question
 from faultlab.widgets.kit.player._story import listed
@@ -43,13 +40,11 @@ def predict_pongs() -> dict[str, Json]:
 
 
 def _pongs(trace: Trace) -> Json:
-    pongs = _kept(trace, AT_THE_END_S, "A", "pongs") or 0
+    pongs = trace.at(AT_THE_END_S)["A"].get("pongs") or 0
     answer = "stuck" if pongs <= STUCK_MAX else "half" if pongs <= HALF_MAX else "all but one"
     because = ngettext(
         "A received {n} pong by the end of the run.", "A received {n} pongs by the end of the run.", pongs
     )
-    if answer == "stuck":
-        because += " " + _("It has no timeout, so it never resends the lost ping.")
     return {"main": outcome(answer, because)}
 
 
@@ -66,7 +61,7 @@ def predict_suspects() -> dict[str, Json]:
     )
     steps = [
         ("C deliver 20", _("Hears from A and B"), _("Like every node, C gets a heartbeat from each peer every 0.1 s.")),
-        ("C timer 12", _("Nothing arrives"), _("C is cut off from A and B. Only heartbeats sent to C are drawn.")),
+        ("C timer 12", _("Nothing arrives"), _("The partition blocks heartbeats, so C's timer runs down.")),
         ("C suspects 2", _("Over 0.35 s of silence"), _("To C, this looks just like two crashes."), "key"),
         ("C end 1", _("False alarm: no one crashed"), "", "failed"),
     ]
@@ -76,16 +71,11 @@ def predict_suspects() -> dict[str, Json]:
 
 
 def _suspicion(trace: Trace) -> Json:
-    suspects = sorted(map(str, _kept(trace, IN_THE_CUT_S, "C", "suspects") or []))
+    suspects = sorted(map(str, trace.at(IN_THE_CUT_S)["C"].get("suspects") or []))
     if not suspects:
         return {"main": outcome("nobody", _("At 2 s, C doesn't suspect anyone."))}
     because = _("At 2 s, C suspects {names}, because their heartbeats stopped arriving.", names=listed(suspects))
     return {"main": outcome("both" if len(suspects) > 1 else "one", because)}
-
-
-def _kept(trace: Trace, at_s: float, node: str, field: str) -> Plain:
-    """What a node keeps in a field at a moment; None if it is down or keeps no such field."""
-    return trace.state(trace.index_at(at_s))[node].get(field)
 
 
 # Notebooks from earlier releases import these names.

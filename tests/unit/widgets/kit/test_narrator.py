@@ -12,6 +12,7 @@ import pytest
 from faultlab.models.fencing import CONTROLLER, HastyController, around, safety
 from faultlab.sim import Node, always, drop, explore, simulate
 from faultlab.widgets import trace_panel
+from faultlab.widgets.kit.player._history import GAP_MAX
 from faultlab.widgets.kit.player._narrator import SLOW_HUE, narrate
 
 
@@ -91,7 +92,7 @@ def test_rows_are_spaced_by_time_and_mark_each_new_count():
     start, ping, pong, end = narrate(simulate(NODES, 1, faults=[drop("A", "B", 2)]))["history"]["rows"]
     assert (ping["depth"] - start["depth"]) / (pong["depth"] - start["depth"]) == pytest.approx(ping["at"] / pong["at"])
     assert [row["badges"] for row in (start, ping, pong, end)] == [{}, {"B": "1"}, {"A": "1"}, {}]
-    assert end["skips"]
+    assert end["depth"] - pong["depth"] == pytest.approx(GAP_MAX)
 
 
 def test_a_long_run_has_a_short_story():
@@ -123,3 +124,30 @@ def test_any_value_is_shown_in_words(value, shown):
     view = trace_panel(simulate({"A": Holder, "B": Holder}, 1), fields=["x"]).view
     look = view["cluster"]["looks"][0][2]
     assert (look["title"], look["note"]) == (shown, f"x: {shown}")
+
+
+def test_a_noted_timeout_runs_down_from_the_nodes_last_message():
+    trace = explore({**around(), CONTROLLER: HastyController}, safety(), timers=4).trace("one primary")
+    notes = {f"controller timer {n}": "timeout" for n in (1, 2, 3)}
+    story = narrate(trace, script={"notes": notes, "steps": [("west deliver 1", "", "")]})
+    assert [(one["since"], one["due"]) for one in story["history"]["timers"]] == [(0, 1), (1, 2), (2, 3)]
+    rings = {round(look["timer"], 2) for _event, _who, look in story["cluster"]["looks"] if "timer" in look}
+    assert rings == {1, 0.67, 0.33}
+
+
+def test_a_goal_is_missed_only_after_an_attempt():
+    before, after = (narrate(simulate(NODES, 1, faults=f), script={"goal": "win"}) for f in ([], [drop("A", "B", 2)]))
+    assert (before["goal"], after["goal"]) == ("Goal: win", "✗ Goal not met")
+    assert "undo" in after["conclusion"] and "undo" not in before["conclusion"]
+
+
+def test_a_message_that_only_resets_a_timer_is_not_called_ignored():
+    class Watchdog(Echo):
+        def on_message(self, ctx, sender, message):
+            ctx.set_timer("election", 5)
+
+        def on_timer(self, ctx, timer):
+            pass
+
+    steps = narrate(simulate({"A": Echo, "B": Watchdog}, 1))["guide"]
+    assert "B receives “ball” from A." in [step["text"] for step in steps]

@@ -12,12 +12,12 @@ from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.player._looks import ROLE_FIELDS, leads, phrases
 
 COLUMNS_MAX = 5
-# Time is to scale between these multiples of the median gap between rows.
+# For a pair of nodes, time is to scale between these multiples of the median gap between rows.
 GAP_MIN, GAP_MAX = 0.5, 2.5
 
 
 def history(
-    trace: Trace, fields: Mapping[str, Sequence[str]], times: Sequence[float], arrows: Sequence[dict[str, Any]]
+    trace: Trace, fields: Mapping[str, Sequence[str]], times: list[float], arrows: list[Any], notes: Mapping[int, str]
 ) -> dict[str, Any] | None:
     """What `_history.js` draws, or None if the cluster view suits the trace better."""
     pairs = [(arrow["from"], arrow["to"]) for arrow in arrows]
@@ -39,18 +39,24 @@ def history(
         nodes = trace.state(event).items()
         states = {node: phrases(state, [*ROLE_FIELDS, *fields[node]]) for node, state in nodes}
         row = {"at": at_s, "event": event, "states": states, "leaders": [n for n, one in nodes if leads(one)]}
-        gap = 1 if trace.untimed else (at_s - previous_s) / usual_s
+        gap = 1 if trace.untimed or len(columns) > 2 else (at_s - previous_s) / usual_s
         depth += min(max(gap, GAP_MIN), GAP_MAX)
         badges = {node: _badge(state, fields[node]) for node, state in nodes}
         row["owners"] = {n: n if leads(one) else badges[n] for n, one in nodes if leads(one) or badges[n] in columns}
         row["badges"], before = dict(sorted(badges.items() - before.items())), badges
-        rows.append(row | {"depth": depth, "skips": gap > GAP_MAX, "tick": _("{t} ms", t=number(at_s * 1000, 0))})
-    if rows[-1]["skips"] and not trace.violated:
-        busy = any(one.at_s > times[-2] for one in trace.of("send"))
-        rows[-1]["gap"] = _("and so on") if busy else _("{t} ms of silence", t=number((at_s - previous_s) * 1000, 0))
+        rows.append(row | {"depth": depth, "tick": _("{t} ms", t=number(at_s * 1000, 0))})
+    if gap > GAP_MAX and not trace.violated and all(one.at_s <= previous_s for one in trace.of("send")):
+        rows[-1]["gap"] = _("{t} ms of silence", t=number((at_s - previous_s) * 1000, 0))
     row_at = {at_s: i for i, at_s in enumerate(times)}
-    arrows = [{"hue": hues[a["from"]]} | a | {end: row_at.get(a[end]) for end in ("sent", "arrived")} for a in arrows]
-    return {"columns": columns, "hues": hues, "rows": rows, "arrows": arrows, "violated": bool(trace.violated)}
+    arrows = [{"hue": 0} | a | {end: row_at.get(a[end]) for end in ("sent", "arrived")} for a in arrows]
+    ends = [end for a in arrows for end in ((a["from"], a["sent"]), (a["to"], a["arrived"] or 0))]
+    timers = []
+    for event, text in notes.items():
+        if (node := trace[event].node) in columns and (due := row_at.get(trace[event].at_s)):
+            since = max((i for name, i in ends if name == node and i < due), default=0)
+            timers.append({"node": node, "text": text, "waiting": _("timer"), "since": since, "due": due})
+    violated = bool(trace.violated)
+    return {"columns": columns, "hues": hues, "rows": rows, "arrows": arrows, "timers": timers, "violated": violated}
 
 
 def _badge(state: Mapping[str, Any], fields: Sequence[str]) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from itertools import islice
 from textwrap import shorten
 from typing import Any
 
@@ -23,8 +22,6 @@ PHRASES = {
     "holder": (N_("given to {value}"), N_("lock is free")),
     "suspects": (N_("suspects {value}"), N_("trusts all")),
     "voted_for": (N_("voted for {value}"), N_("hasn't voted")),
-    "log": (N_("stores {value}"), N_("no data")),
-    "epoch": (N_("epoch {value}"),) * 2,
     "pings": (N_("pings received: {value}"),) * 2,
     "pongs": (N_("pongs received: {value}"),) * 2,
 }
@@ -40,7 +37,7 @@ def in_words(value: Plain) -> str:
     if isinstance(value, set | frozenset):
         value = sorted(value, key=in_words)
     if isinstance(value, dict):
-        value = list(islice(value.items(), ITEMS_MAX + 1))
+        value = list(value.items())
     if isinstance(value, list | tuple):
         separator = ", " if isinstance(value, list) else " "
         value = separator.join(map(in_words, value[:ITEMS_MAX])) + "…" * (len(value) > ITEMS_MAX)
@@ -76,49 +73,48 @@ def leads(state: Mapping[str, Plain]) -> bool:
     return "leader" in roles or "primary" in roles or state.get("holds") is True
 
 
-def hue_of(trace: Trace, candidate: Plain) -> int:
-    """A vote has the color of the candidate that it's for, and each epoch has its own."""
-    if type(candidate) is int:
-        return candidate
-    return trace.nodes.index(candidate) + 1 if candidate in trace.nodes else 0
-
-
-def _look(node: str, state: Mapping[str, Plain], fields: Sequence[str]) -> dict[str, Any]:
-    role = next((word_among(state[field], ROLES) for field in ROLE_FIELDS if field in state), None)
+def _look(trace: Trace, node: str, state: Mapping[str, Plain], fields: Sequence[str]) -> dict[str, Any]:
     title = [in_words(node)] if len(node) > NAME_CHARS_MAX else []
-    title += [] if role is None else [in_words(role)]
+    title += [in_words(state[field]) for field in ROLE_FIELDS if state.get(field) is not None][:1]
     note = shorten("; ".join(phrases(state, fields)), NOTE_CHARS_MAX, placeholder="…")
-    if not title:
-        return {"title": note}
-    return {"title": ": ".join(title), "note": note, "lead": leads(state), "crown": leads(state)}
+    # A vote has the color of the candidate that it's for, and each epoch has its own.
+    side = None if node == "controller" else state.get("voted_for", state.get("epoch", 1))
+    hue = trace.nodes.index(side) + 1 if side in trace.nodes else side if type(side) is int else 0
+    texts = {"title": ": ".join(title), "note": note} if title else {"title": note}
+    return texts | {"hue": hue, "lead": leads(state), "crown": leads(state)}
 
 
-def cluster(trace: Trace, fields: Mapping[str, Sequence[str]]) -> dict[str, Any]:
-    nodes = {name: {"text": name, "hue": 1} for name in trace.nodes}
-    nodes |= {name: {"text": "⚙" if name == "controller" else ""} for name in nodes if len(name) > NAME_CHARS_MAX}
+def cluster(trace: Trace, fields: Mapping[str, Sequence[str]], notes: Mapping[int, str]) -> dict[str, Any]:
+    """`notes` names timeouts, by event. In a counterexample, a node's ring runs down until its last one."""
+    nodes = {name: {"text": name if len(name) <= NAME_CHARS_MAX else ""} for name in trace.nodes}
     states: dict[str, dict[str, Plain]] = {name: {} for name in trace.nodes}
+    due = {trace[event].node: trace[event].at_s for event in sorted(notes) if trace.untimed}
     looks: list[Any] = []
-    for event, (_at_s, kind, node, _other, _number, detail) in enumerate(trace.rows):
+    for event, (at_s, kind, actor, _other, _number, detail) in enumerate(trace.rows):
         trace._advance(states, event)
-        changed = trace.changes.get(event, ())
-        if kind in ("start", "crash") or any(field in fields[node] or field in ROLE_FIELDS for field in changed):
-            # The opening frame comes before the first event, and should already show the initial state.
-            since = -1 if kind == "start" and detail == "first" else event
-            looks.append([since, trace.nodes.index(node), _look(node, states[node], fields[node])])
-            if {"voted_for", "epoch"} & {*fields[node]}:
-                looks[-1][2]["hue"] = hue_of(trace, states[node].get("voted_for", states[node].get("epoch")))
-            if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
-                nodes[node]["shape"] = "database"
-    return {"nodes": nodes, "looks": looks}
+        changed = {*fields.get(actor, ()), *ROLE_FIELDS, "epoch", "voted_for"} & {*trace.changes.get(event, ())}
+        for who, node in enumerate(trace.nodes):
+            if 0 < at_s <= due.get(node, 0) or (node == actor and (changed or kind in ("start", "crash"))):
+                look = _look(trace, node, states[node], fields[node])
+                if fired := [i for i in notes if node in due and i <= event and trace[i].node == node]:
+                    look["note"] = notes[max(fired)]
+                if at_s < due.get(node, 0):
+                    look["timer"] = 1 - at_s / due[node]
+                # The opening frame comes before the first event, and should already show the initial state.
+                looks.append([-1 if (kind, detail) == ("start", "first") else event, who, look])
+                if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
+                    nodes[node]["shape"] = "database"
+    return {"nodes": nodes, "looks": looks, "timer_label": _("time until timeout")}
 
 
 def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[str, Any]:
     """Each node's items in a field, padded with empty slots."""
+    hues = {name: i for i, name in enumerate(trace.nodes, 1)}
     logs: list[list[Any]] = []
     for event, changed in trace.changes.items():
         if isinstance(items := changed.get(field), list | set):
             names = sorted(map(in_words, items))
-            entries = [{"text": entry.replace("{}", n), "hue": hue_of(trace, n) or 1, "committed": -1} for n in names]
+            entries = [{"text": entry.replace("{}", n), "hue": hues.get(n, 1), "committed": -1} for n in names]
             if erased := not items and trace[event].at_s and trace.state(event - 1)[trace[event].node].get(field):
                 entries = [{"text": entry.replace("{}", in_words(erased)), "hue": "failed", "gone": True}]
             logs.append([event if trace[event].at_s else -1, trace.nodes.index(trace[event].node), 0, entries])

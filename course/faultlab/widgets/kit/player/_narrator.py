@@ -23,10 +23,9 @@ from faultlab.wording import said
 
 TURNS_PER_FAULT, OPENING_TURNS, LEAD_UP_TURNS, SENTENCES_MAX = 8, 6, 3, 4
 EFFECTS = ("send", "reply", "refuse", "note", "error")
-SLOW_HUE, LISTENER_HUE = 3, 4
+SLOW_HUE = 3
 DROPPED = "dropped by hand"
 CALLS = {"request": 0, "reply": "ok", "refuse": "failed"}
-GOAL_OPEN, GOAL_MET = N_("Goal: {goal}"), N_("✓ Goal met: {goal}")
 FLAGS = {"key", "failed"}
 # An example of each part of an author's story. A `listener` limits the diagram to that node's inbox and its wait.
 SCRIPT: dict[str, Any] = dict.fromkeys(("setup", "takeaway", "goal", "listener"), "text") | {
@@ -89,11 +88,16 @@ class Narrator:
         self.watched = {*ROLE_FIELDS, *asked}
         self.fields = dict.fromkeys(trace.nodes, asked) if fields else changing_fields(trace)
         self.faults = {one.last: one.text for one in faults(trace)}
+        self.has_faults = bool((trace.scenario or {}).get("faults"))
         # By message number, the event that sent it.
         self.sent = {row[4]: event for event, row in enumerate(self.rows) if row[1] == "send"}
         for copy in trace.of("duplicate"):
             self.sent[copy.number] = self.sent.get(copy.detail, 0)
         self.ends = {row[4]: event for event, row in enumerate(self.rows) if row[1] in ("deliver", "lose")}
+        starts = [event for event in range(len(self.rows)) if event == 0 or self.starts_turn(event)]
+        self.turns = [range(*ends) for ends in pairwise([*starts, len(self.rows)])]
+        self.ignored = {turn[-1] for turn in self.turns if self.rows[turn[-1]][1] == "deliver"}
+        self.ignored -= {*trace.changes, *trace.timers}
         self.overtaken: set[int] = set()
         newest: dict[tuple[str, str], int] = {}
         for one in trace.of("deliver"):
@@ -102,12 +106,10 @@ class Narrator:
                 self.overtaken.add(one.number)
 
     def story(self) -> dict[str, Any]:
-        trace, script = self.trace, self.script
-        starts = [event for event in range(len(self.rows)) if event == 0 or self.starts_turn(event)]
-        turns = [range(*ends) for ends in pairwise([*starts, len(self.rows)])]
+        trace, script, turns = self.trace, self.script, self.turns
         scripted = self.scripted()
         every_turn = (self.moment(turn, turn is turns[-1]) for turn in turns if self.rows[turn[0]][0])
-        moments = every_turn if trace.untimed else self.highlights(turns)
+        moments = every_turn if trace.untimed else self.highlights()
         steps = scripted or [one | {"messages": None} for one in guide(trace, moments)]
         times = {0.0, *(one["at"] for one in steps)}
         arrows = list(self.arrows(times, complete=bool(scripted) or "goal" in script))
@@ -115,27 +117,26 @@ class Narrator:
             since, until = steps[0]["since"] or 0.0, steps[-2]["at"]
             arrows = [one for one in arrows if one["to"] == listener and since <= one["sent"] < until]
             times.discard(0.0)
-        scene = cluster(trace, self.fields) | (table(trace, *script["table"]) if "table" in script else {})
+        cues = script.get("notes", {}) if scripted or "goal" in script else {}
+        notes = {event: text for cue, text in cues.items() for event in self.cued(cue)}
+        scene = cluster(trace, self.fields, notes) | (table(trace, *script["table"]) if "table" in script else {})
         sends = {n: self.sent.get(n, 0) for one in scripted for n in one["messages"] + one["pending"]}
         for n, i in sends.items():
             looks = [look for event, who, look in scene["looks"] if event <= i and trace.nodes[who] == trace[i].node]
-            scene.setdefault("messages", {})[n] = [self.subject(i), looks[-1].get("hue", 1) if looks else 1]
-        if scripted:
-            scene |= {"clock": True, "links": sorted({tuple(sorted(self.rows[i][2:4])) for i in self.sent.values()})}
-        if diagram := history(trace, self.fields, sorted(times), arrows):
-            unnamed = [name for name in diagram["columns"] if scene["nodes"].get(name, {}).get("text") != name]
+            scene.setdefault("messages", {})[n] = [self.subject(i), looks[-1]["hue"] if looks else 1]
+        if diagram := history(trace, self.fields, sorted(times), arrows, notes):
+            unnamed = [name for name in diagram["columns"] if not scene["nodes"].get(name, {}).get("text")]
             diagram["titles"] = {name: in_words(name) for name in unnamed} | self.labels
-            cues = script.get("notes", {}) if scripted or "goal" in script else {}
-            notes = [(trace[i], text) for cue, text in cues.items() for i in self.cued(cue)]
-            for row in diagram["rows"]:
-                row["badges"] |= {one.node: text for one, text in notes if one.at_s == row["at"]}
-                if listener:  # Its wait is drawn to scale.
-                    row["depth"], diagram["hues"][listener] = min(row["at"], until + (until - since) / 3), LISTENER_HUE
-                    row["owners"] |= {listener: listener} if steps[0]["at"] <= row["at"] < until else {}
+            if listener:  # Its wait is drawn to scale.
+                diagram["hues"] = dict.fromkeys(diagram["columns"], 0) | {listener: 1}
+                for row in diagram["rows"]:
+                    row["depth"] = min(row["at"], until + (until - since) / 4)
         view = {"cluster": scene, "history": diagram, "guide": steps, "reading": script.get("setup")}
         if "goal" in script:
-            view["goal"] = _(GOAL_MET if trace.violated else GOAL_OPEN, goal=script["goal"])
+            unmet = _("✗ Goal not met") if self.has_faults else _("Goal: {goal}", goal=script["goal"])
+            view["goal"] = _("✓ Goal met: {goal}", goal=script["goal"]) if trace.violated else unmet
         if scripted:
+            scene |= {"clock": True, "links": sorted({tuple(sorted(self.rows[i][2:4])) for i in self.sent.values()})}
             return view | {"conclusion": "", "takeaway": script.get("takeaway"), "finale": steps[-1]["says"]}
         return view | {"conclusion": self.conclusion()}
 
@@ -177,21 +178,19 @@ class Narrator:
         return who | {"event": event, "text": self.subject(event), "hue": CALLS[kind], "silent": silent}
 
     def arrows(self, times: set[float], complete: bool) -> Iterator[dict[str, Any]]:
-        """The messages that are sent or end at these times. If `complete`, also the rest, except ignored repeats."""
-        ends = self.ends
+        """The messages that are sent or end at these times. If `complete`, also the rest."""
         # The link with the longest backlog is the likely cause of a violation.
-        backlog = Counter(self.rows[event][2:4] for message, event in self.sent.items() if message not in ends)
+        backlog = Counter(self.rows[event][2:4] for message, event in self.sent.items() if message not in self.ends)
         slow = [link for link, count in backlog.most_common(1) if count > 1 and self.trace.untimed]
         last_s = max(times)
-        seen: list[tuple[str, str, str]] = []
         for event, (at_s, kind, node, other, message, _detail) in enumerate(self.rows):
-            end_s, fate = self.rows[ends[message]][:2] if message in ends and kind not in CALLS else (at_s, "")
+            end = None if kind in CALLS else self.ends.get(message)
+            end_s, fate = self.rows[end][:2] if end else (at_s, "")
             if kind not in ("send", "duplicate", *CALLS) or node == other or end_s > last_s:
                 continue
             what = self.subject(event)
-            repeat = fate == "deliver" and (node, other, what) in seen and self.is_ignored(ends[message])
-            seen.append((node, other, what))
-            if not times & {at_s, end_s} and (not complete or (repeat and message not in self.overtaken)):
+            clutter = "goal" in self.script and end in self.ignored and message not in self.overtaken
+            if end_s not in times and (clutter if complete else at_s not in times):
                 continue
             arrow = {"from": node, "to": other, "sent": at_s, "arrived": end_s, "text": what, "number": message}
             if kind == "request":
@@ -204,9 +203,6 @@ class Narrator:
                 yield arrow | {"hue": SLOW_HUE, "slow": True, "arrived": end_s if fate else None}
             elif fate:
                 yield arrow
-
-    def is_ignored(self, event: int) -> bool:
-        return event not in self.trace.changes and (event + 1 == len(self.rows) or self.starts_turn(event + 1))
 
     def starts_turn(self, event: int) -> bool:
         at_s, kind, _node, _other, message, detail = self.rows[event]
@@ -221,11 +217,12 @@ class Narrator:
         else:
             detail = self.rows[self.sent[message]][5] if kind != "timer" and message in self.sent else detail
             name = in_words(detail if label(detail).startswith(("(", "[", "{")) else label(detail))
-        cause = self.rows[self.sent.get(message, event) - 1][1]
-        text = next(filter(None, map(self.labels.get, (f"{name} to {other}", f"{name} on {cause}", name))), name)
+        sent = self.sent.get(message, event)
+        keys = (f"{name} to {other}", f"{name} from {self.rows[sent][2]}", f"{name} on {self.rows[sent - 1][1]}", name)
+        text = next(filter(None, map(self.labels.get, keys)), name)
         if "{n}" not in text or message not in self.sent:
             return text
-        rows = [(*row[1:4], label(row[5])) for row in self.rows[: self.sent[message] + 1]]
+        rows = [(*row[1:4], label(row[5])) for row in self.rows[: sent + 1]]
         return text.replace("{n}", str(rows.count(rows[-1])))
 
     def sentences(self, turn: range, late: bool) -> Iterator[str]:
@@ -246,7 +243,7 @@ class Narrator:
             changes = phrases(self.trace.changes.get(event, {}), [*ROLE_FIELDS, *self.fields.get(node, ())])
             if changes and kind != "start":
                 yield _("Its state is now “{changes}.”", changes=", ".join(changes))
-            elif kind == "deliver" and self.is_ignored(event):
+            elif event in self.ignored:
                 yield _("It ignores the message.")
 
     def moment(self, turn: range, key: bool) -> Moment:
@@ -267,17 +264,16 @@ class Narrator:
                 yield turn
             elif room and (kind != "start" or len(turn) > 1):
                 changes = kind != "start" and self.watched.intersection(self.trace.changes.get(event, ()))
-                if changes or (turn in turns[:OPENING_TURNS] and at_s > told_s):
+                if changes or (turn in turns[:OPENING_TURNS] and at_s > told_s and event not in self.ignored):
                     room, told_s = room - 1, at_s
                     yield turn
 
-    def highlights(self, turns: list[range]) -> Iterator[Moment]:
+    def highlights(self) -> Iterator[Moment]:
         """The story of a timed run, up to its first violation."""
         violation = violations(self.trace)
-        if violation:
-            turns = [turn for turn in turns if turn[0] <= violation[0].last]
+        last = violation[0].last if violation else len(self.rows) - 1
+        turns = [turn for turn in self.turns if turn[0] <= last]
         lead_up = turns[-LEAD_UP_TURNS:] if violation else []
-        last = len(self.rows) - 1
         for turn in sorted({*self.notable(turns), *lead_up}, key=min):
             cause = self.trace[turn[0]]
             moment = self.moment(turn, turn in lead_up[-1:] or cause.kind == "lose")
@@ -297,7 +293,7 @@ class Narrator:
             return f"{text}: {said(finding.because).rstrip('.')}." if finding.because else f"{text}."
         if self.trace.errors:
             return said(str(self.trace.errors[0]))
-        if "goal" in self.script:
-            return _("That didn't work. Click the message again to undo it.")
+        if "goal" in self.script and self.has_faults:
+            return _("Click the message again to undo, then try another.")
         kinds = Counter(row[1] for row in self.rows)
         return _("Messages delivered: {n}. Lost: {lost}.", n=kinds["deliver"], lost=kinds["lose"])

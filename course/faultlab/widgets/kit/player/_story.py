@@ -6,8 +6,7 @@
     logs       [event, node index, entries kept, entries added]. An entry turns solid at its `committed` event.
     messages   by number, [label, hue]
     links      the pairs of nodes to connect; all of them by default
-    table      `title`, `legend`, and optionally the `names` of the nodes to list, a note about a `dropped` entry,
-               or `changes`, [event, row number, row], where the rows aren't nodes
+    table      `title`, `legend`, and optionally the `names` of the nodes to list
     tidy       true to keep only the delivered messages once a step is over
     timers     the names of the timers to draw as rings, which `timer_label` explains
 
@@ -100,11 +99,6 @@ def violations(trace: Trace) -> list[Moment]:
     return [Moment("violation", text, finding.event, finding.event, spot=spot, key=True)]
 
 
-def _begins_with_timer(trace: Trace, moment: Moment) -> bool:
-    """If so, the wait before it is worth watching, because a timer runs down."""
-    return any(row[1] == "timer" for row in trace.rows[max(0, moment.first - 2) : moment.first + 1])
-
-
 def guide(trace: Trace, moments: Iterable[Moment]) -> list[Step]:
     return [
         step(
@@ -113,7 +107,8 @@ def guide(trace: Trace, moments: Iterable[Moment]) -> list[Step]:
             spot=one.spot,
             key=one.key,
             since=trace.rows[one.first][0],
-            skip_ms=1500 if _begins_with_timer(trace, one) else 350,
+            # The wait before a timer fires is worth watching.
+            skip_ms=1500 if "timer" in (row[1] for row in trace.rows[max(0, one.first - 2) : one.first + 1]) else 350,
             events=[one.first, one.last],
             messages=one.messages,
             calls=one.calls,
