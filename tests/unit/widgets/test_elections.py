@@ -204,3 +204,18 @@ def test_short_timeouts_need_more_elections(whole):
     starts, longest = [one["starts"] for one in whole.view["replays"]], whole.view["graphs"]["levels"][4]
     assert len(starts[0]) > len(starts[4])
     assert 10 <= longest["ms"][(longest["runs"] - 1) // 2] - starts[4][-1] <= 20, "the vote takes one round trip"
+
+
+def test_a_close_up_ends_with_the_only_election_that_succeeds(whole):
+    for run in whole.view["replays"]:
+        won = [election for lane in run["lanes"] for election in lane if election[2] == "ok"]
+        assert won == [run["lanes"][0][-1]]
+
+
+def test_the_fastest_range_is_still_marked_at_the_latency_of_another_scenario():
+    view = elections_panel(broadcast_ms=elections.SLOW_BROADCAST_MS, **FEW).complete().view
+    assert view["answers"]["level"]["because"].startswith(view["guide"][-1]["row"])
+
+
+def test_the_progress_label_has_plural_forms():
+    assert elections.elections_words()["progress"] == i18n.plural_forms("{done} of {n} run", "{done} of {n} runs")

@@ -125,3 +125,9 @@ def test_the_steps_follow_the_recorded_outage():
     assert [one["says"]["node"] for one in view["guide"][:2]] == ["etcd-1", "etcd-3"]
     assert view["guide"][-1]["vote"][1] == "Elected in 4 ms"
     assert view["answers"]["gap"]["because"] == "etcd-3 took over after 1.12 s, and a write succeeded 0.11 s later."
+
+
+def test_the_rings_are_explained_once_there_are_some_to_see():
+    view = etcd_panel(RUN, part="whole").view
+    (key,) = (one for one in view["guide"] if one["key"])
+    assert any(applied and not ok and end <= key["at"] for _at, end, ok, applied in view["writes"])

@@ -253,7 +253,5 @@ def test_the_key_step_points_at_the_liar():
     assert [one["says"]["node"] for one in generals_panel(traitors=["L2"]).view["guide"] if one["key"]] == ["L2"]
 
 
-def test_a_step_shows_the_same_lie_defeating_three_generals():
-    three = generals_panel().view["guide"][-2]["three"]
-    assert three["traitors"] == ["L3"]
-    assert (three["decisions"]["L1"], three["ic2"]) == ("retreat", False)
+def test_withholding_a_signed_order_is_not_captioned_as_a_false_report():
+    assert not any(one.get("lying") for one in generals_panel(signed=True).view["guide"])

@@ -329,8 +329,8 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
         ("lost", 1, "p1 gets promises from 2 of 3 acceptors."),
         ("adopted", 4, "so it must propose x"),
         ("stubborn", 4, "x was already accepted, but proposes y anyway"),
-        ("duel", 2, "3 of 3 acceptors reject x: its ballot is below #2"),
-        ("hasty", 2, "nothing below #2, yet take x from ballot #1"),
+        ("duel", 2, "3 of 3 acceptors reject x: they promised a higher ballot"),
+        ("hasty", 2, "promised to reject ballot #1, but accept its x anyway"),
         ("forgetful", 4, "a2 restarts. It has forgotten"),
         ("mended", -2, "3 of 3 acceptors accept y."),
     ],
@@ -343,7 +343,7 @@ def test_every_acceptor_that_breaks_its_promise_is_marked():
     promises = [
         look["promise"] for *_, look in paxos_panel(preset="hasty").view["cluster"]["looks"] if "promise" in look
     ]
-    assert [(promised, accepted) for promised, _, accepted in promises if accepted] == [("#2", "#1")] * 3
+    assert [(promised, accepted) for promised, accepted in promises if accepted] == [("#2", "#1")] * 3
     assert paxos_panel(preset="hasty", rule="none").view["answers"]["main"]["because"].startswith("Only y")
 
 

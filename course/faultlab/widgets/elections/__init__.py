@@ -27,7 +27,7 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from faultlab import sim
-from faultlab.i18n import _, ngettext, number
+from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, LastHeartbeat, Survivor, _election_steps
 from faultlab.sim.latency import Uniform
 from faultlab.widgets.kit import panel as shell
@@ -101,13 +101,17 @@ def _replay(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> dict[str
     network = sim.Network(Uniform(broadcast_ms / 3000, broadcast_ms / 1500))
     trace = sim.simulate({"A": LastHeartbeat} | nodes, crash_s + length_s + 1e-6, seed=run, network=network)
     won, winner = max((one.detail[1], one.node) for one in trace.of("send") if one.detail[0] == "append_entries")
-    terms: dict[int, dict[str, float]] = {}
-    for one in trace.of("send"):
-        if one.detail[0] == "request_vote" and (one.detail[1] <= won or length_s not in known):
-            terms.setdefault(one.detail[1], {}).setdefault(one.node, round(1000 * (one.at_s - crash_s), 1))
+    sent = [(one.node, *one.detail[:2], round(1000 * (one.at_s - crash_s), 1)) for one in trace.of("send")]
+    began = {(node, term): ms for node, kind, term, ms in sent if kind == "request_vote"}
     # Only D and E have logs long enough to win, so a term without either counts as waiting.
-    starts = sorted(min(one.values()) for one in terms.values() if one.keys() & {"D", "E"})
-    return {"starts": starts, "winner": winner, "rivals": list(next((t for t in terms.values() if len(t) > 1), ()))}
+    terms = {term for node, term in began if node in "DE" and (term <= won or length_s not in known)}
+    starts = sorted(min(ms for (_node, term), ms in began.items() if term == one) for one in terms)
+    lanes: dict[str, list[Json]] = {node: [] for node in sorted(nodes, key=lambda node: node != winner)}
+    for (node, term), ms in began.items():
+        if term in terms and ms < 1000 * length_s:
+            until = min([1000 * length_s, *(at for who, _kind, later, at in sent if who == node and later > term)])
+            lanes[node].append([ms, until, "ok" if (term, node) == (won, winner) else "failed"])
+    return {"starts": starts, "lanes": list(lanes.values()), "end": 1000 * min(length_s, 5.5 * range_s[1])}
 
 
 def wanted(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> int:
@@ -157,7 +161,7 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Leader A has crashed. The next leader needs three votes, including its own."),
+            "reading": _("Ideally, one node times out first and collects its votes before a rival starts."),
             "featured": "broadcast_ms",
             "controls": [
                 choice("shown", _("Comparison"), "levels", shown, menu=True),
@@ -250,10 +254,9 @@ class ElectionsPanel(Panel):
             "percent": percent,
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
-            "conclusion": _("The simulation is still running."),
-            "standard": len(rows),
+            "conclusion": _("Simulating: {percent}%", percent=percent),
             "takeaway": "" if replays else _("The comparison will appear when its runs are done."),
-            "guide": _guide(params, rows, times, replays[0]) if replays else [],
+            "guide": _guide(rows, times, replays) if replays else [],
             "answers": self._answers({r: t for r, t in times.items() if len(t) == needed[r]}),
             "columns": [_("Median (ms)"), _("Worst case (ms)")],
             "numbers": [shell.number(range_text(r), *_ms(times[r])) for r in every],
@@ -304,19 +307,17 @@ class ElectionsPanel(Panel):
         return found
 
 
-def _guide(params: Mapping[str, Json], rows: _Ranges, times: Mapping[Range, Sequence[float]], run: Json) -> list[Step]:
-    """Show the rivals of the riskiest timeouts and what they cost, then the usual timeouts, and then the rest."""
-    safe, risky = map(range_text, (rows[-1], rows[0]))
-    last = best = min(rows, key=lambda one: median(times[one]))
-    if params["shown"] == "spreads" or params["broadcast_ms"] == SLOW_BROADCAST_MS:
-        asked = rows[1] if params["shown"] == "levels" else rows[0]
-        last = own_range(params) if own_range(params) in rows else asked
-    why = _("With {range}, several nodes time out together and compete for the same votes.", range=risky)
-    again = _("The cluster waits for a node that can win. An election fails (✗) if a newer one cuts in.")
-    split = [step(why, rivals=run["rivals"], key=True), step(again, rows=[risky], row=risky)]
-    usual = step(line(rows[-1], times[rows[-1]]), rows=[safe, risky], row=safe)
-    contested = run["rivals"] and len(run["starts"]) > 1
-    return [*(split if contested else []), usual, step("", row=range_text(last), fastest=last == best)]
+def _guide(rows: _Ranges, times: Mapping[Range, Sequence[float]], replays: Sequence[Json]) -> list[Step]:
+    """Close-ups of the safest and the riskiest timeouts, then the comparison."""
+    steps = []
+    for i in (len(rows) - 1, 0):
+        name, contested = range_text(rows[i]), len(replays[i]["starts"]) > 1
+        text = _("With {range}, the nodes sit idle until a timer fires, and one election is enough.", range=name)
+        if contested:
+            text = _("With {range}, rivals time out before the votes are in, so elections fail.", range=name)
+        steps.append(step(text, run=i, key=contested and i == 0))
+    asked = {"same": range_text(SPREADS_S[0]), "five": range_text(SPREADS_S[2]), "slow": range_text(LEVELS_S[1])}
+    return [*steps, step("", row=range_text(min(rows, key=lambda one: median(times[one]))), asked=asked)]
 
 
 def _by_when(times_s: Sequence[float]) -> str:
@@ -379,10 +380,9 @@ def in_words(times: Mapping[Range, Sequence[float]], own: Range, done: int, tota
 def elections_words() -> dict[str, Json]:
     return {
         "x": _("Time without a leader (ms, log scale)"),
-        "roles": {"down": _("crashed"), "waiting": _("waits"), "rival": _("candidate"), "winner": _("new leader")},
-        "asks": _("Vote for me"),
-        "timeout": _("Timeout"),
-        "waiting": _("wait"),
+        "crash": _("Leader crashes"),
+        "parts": {"wait": _("waiting"), "failed": _("failed election"), "ok": _("gets votes")},
+        "elected": _("New leader"),
         "over": _("> {limit} s", limit=round(UNTIL_S)),
         "y": _("Election timeout"),
         "own": _("your range"),
@@ -391,7 +391,7 @@ def elections_words() -> dict[str, Json]:
         "within": _("Runs with a leader within {ms} ms"),
         "paper": _("Result from the Raft paper"),
         "published": _("Raft paper, timeouts of {range}: {n}% of runs had a leader within {ms} ms"),
-        "progress": _("Simulating: {percent}%"),
+        "progress": plural_forms("{done} of {n} run", "{done} of {n} runs"),
         "stroke": _("Time without a leader"),
         "ms": _("{ms} ms"),
     }

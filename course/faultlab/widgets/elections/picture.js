@@ -1,13 +1,15 @@
 // A row for each range of election timeouts, with a bar for its median run. Explore has a dot for each run, and a line that reads
 // how many had a leader by then. While Python has not run everything yet, the picture asks for more.
 
-import { clusterView } from "../kit/_cluster/view.js";
+import { callout } from "../kit/_callout.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { axisX, clamp, draggable, logScale, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
 const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };
 const X_MS = [20, 10000];
 const LONGEST_MS = 1000;
 const CURSOR_STEP = 1.05;
+const SKETCH = { end: 100, timeouts: [56, 92, 83, 98], lanes: [[[56, 100, "ok"]], [], [], []] };
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
 
@@ -28,45 +30,64 @@ function drawRuns(g, curve, view, ctx) {
   });
 }
 
+// A stretch of waiting, or an election. They appear from left to right.
+function drawPart(g, { left, right, kind, solid }, { words }) {
+  const width = Math.max(1, right - left - 3);
+  const text = [words.parts[kind], kind === "ok" && "✓"].find((one) => one && widthOf(one, 600, 15) + 8 < width);
+  setAttributes(g, { class: `fl-el-part fl-hue-${kind === "wait" ? 1 : kind} ${solid ? "fl-entry" : ""}`, style: `animation-delay: ${2 * left}ms; animation-duration: ${2 * width}ms` });
+  mark(g, "rect", "box", { x: left, y: -16, width, height: 32, rx: 7 });
+  mark(g, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, text ?? "");
+  if (kind === "failed" && !text && width > 14) drawLoss(g, "loss", left + width / 2, 0, 8);
+}
+
+// One run, with a lane for each survivor, the winner first. Until there's a run to show, it's a sketch of an ideal election.
+function drawCloseUp(view, ctx, svg) {
+  const { lanes, end, timeouts } = view.replays[ctx.step?.run] ?? SKETCH;
+  const x = scale(0, end, 60, ctx.width - 24);
+  const y = (lane) => 100 + lane * (ctx.height - (timeouts ? 138 : 176)) / 3;
+  const won = lanes[0].find(([, to, kind]) => kind === "ok" && to <= end);
+  drawShape(mark(svg, "g", "leader", { transform: "translate(24 30)" }), { down: true }, 21);
+  mark(svg, "text", "title", { x: x(0), y: 35, class: "fl-big" }, ctx.words.crash);
+  marks(svg, "nodes", lanes, (_lane, i) => i, (g, elections, i) => {
+    const parts = [[0, elections[0]?.[0] ?? timeouts?.[i] ?? end, "wait"], ...elections].filter(([from]) => from < end);
+    setAttributes(g, { transform: `translate(0 ${y(i)})`, "data-playing": !timeouts });
+    drawShape(mark(g, "g", "node", { transform: "translate(24 0)" }), { hue: won && !i ? "ok" : 0 }, 21);
+    marks(g, "parts", parts, String, (one, [from, to, kind]) => drawPart(one, { left: x(from), right: x(Math.min(to, end)), kind, solid: kind === "ok" }, ctx));
+  });
+  marks(svg, "requests", timeouts ? [1, 2, 3] : [], String, (g, lane) =>
+    drawMessage(g, { start: { x: x(won[0]) + 6, y: y(0) + 16 }, head: { x: x(won[0] + 16), y: y(lane) }, share: 0.5, hue: "ok" }));
+  callout(ctx, svg, "elected", won && ctx.words.elected, { x: x(end) - 14, y: y(0) - 20, tone: "ok" });
+  if (!timeouts) drawAxis(svg, x, ctx);
+}
+
+const drawAxis = (svg, x, ctx) => axisX(svg, "axis", x, { y: ctx.height - 38, label: ctx.words.stroke, format: (ms) => (ms ? ctx.say(ctx.words.ms, { ms }) : "0") });
+
 // The wait for the first timeout, then each election. Only the last one can succeed.
 function drawLane(g, { name, median }, starts, x, ctx) {
   const end = x(median ?? Infinity);
-  const edges = [x(0), ...starts.map(x).filter((px) => px < end), end];
-  marks(g, "parts", edges.slice(0, -1), (_px, i) => i, (one, left, i) => {
-    const election = median !== null && i === starts.length ? ["ok", "✓"] : ["failed", "✗"];
-    const [hue, text] = i ? election : [1, ctx.words.waiting];
-    const width = Math.max(1, edges[i + 1] - left - 4);
-    setAttributes(one, { class: `fl-entry fl-hue-${hue} fl-el-part`, style: `animation-delay: ${3 * (left - edges[0])}ms; animation-duration: ${3 * width}ms` });
-    mark(one, "rect", "box", { x: left, y: -15, width, height: 30, rx: 6 });
-    mark(one, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, widthOf(text, 600, 15) < width ? text : "");
-  });
-  mark(g, "text", "winner", { x: (edges.at(-2) + end) / 2, y: -21, "text-anchor": "middle", class: "fl-node-title fl-good" }, (median ?? Infinity) <= LONGEST_MS && !ctx.narrow && ctx.step?.row === name ? ctx.words.roles.winner : "");
+  const focus = name === (ctx.step.asked[ctx.asked()] ?? ctx.step.row);
+  const kinds = ["wait", ...starts.slice(1).fill("failed"), median === null ? "failed" : "ok"];
+  const edges = [0, ...starts].map(x).filter((px) => px < end);
+  const parts = edges.map((left, i) => ({ left, right: edges[i + 1] ?? end, kind: kinds[i], solid: focus && i > 0 }));
+  marks(g, "parts", parts, ({ left, right }) => `${left} ${right}`, (one, part) => drawPart(one, part, ctx));
   const total = median === null ? ctx.words.over : ctx.say(ctx.words.ms, { ms: ctx.number(median) });
-  const large = ctx.step?.row === name && end + widthOf(total, 700, 26) + 6 < ctx.width;
-  mark(g, "text", "total", { x: end + 6, y: large ? 9 : 5, class: large ? `fl-huge ${ctx.step.fastest ? "fl-good" : ""}` : "fl-big" }, total);
+  const good = focus && name === ctx.step.row;
+  const large = focus && [good && `${ctx.words.elected}: ${total}`, total].find((text) => text && end + widthOf(text, 700, 26) + 12 < ctx.width);
+  mark(g, "text", "name", { y: ctx.narrow ? -23 : 5, class: focus ? "fl-big" : "fl-big fl-soft" }, name);
+  mark(g, "text", "total", { x: end + 10, y: large ? 8 : 5, class: large ? `fl-huge ${good ? "fl-good" : ""}` : "fl-big fl-soft" }, large || total);
 }
 
-// The survivors wait with their timers set, until a step names the ones that ask for votes together.
-function sceneOf(_view, { step, words }) {
-  const rivals = step?.rivals ?? [];
-  const nodes = [..."BCDE"].map((name, i) => ({ name, text: name, hue: 1, above: i % 3 === 0, ...(rivals.includes(name) ? { hue: i + 2, lead: true, title: words.roles.rival } : { timer: 1, title: words.roles.waiting }) }));
-  const messages = nodes.filter(({ lead }) => lead).flatMap(({ name, hue }) => nodes.filter(({ lead }) => !lead).map((to) => ({ from: name, to: to.name, share: 1, hue, text: words.asks })));
-  return { nodes: [{ name: "A", text: "A", down: true, title: words.roles.down }, ...nodes], messages, timer: words.y };
-}
-
-const cluster = clusterView(sceneOf, { height: 350, narrowHeight: 410 });
-
-// The bars appear only once their medians are final.
 function drawRace(view, ctx, svg) {
-  const curves = view.graphs[ctx.params.shown].slice(0, view.standard);
+  const curves = view.graphs[ctx.params.shown].slice(0, view.replays.length);
   const longest = Math.min(LONGEST_MS, Math.max(...curves.map(({ median }) => median ?? Infinity)));
-  const [axis, pitch] = [scale(0, longest, ctx.narrow ? 6 : 120, ctx.width - (ctx.narrow ? 90 : 116)), (ctx.height - 66) / curves.length];
-  mark(svg, "text", "title", { y: 16, class: "fl-big fl-soft" }, ctx.words.timeout);
-  axisX(svg, "axis", axis, { y: ctx.height - 38, label: ctx.words.stroke, format: (ms) => (ms ? ctx.say(ctx.words.ms, { ms }) : "0") });
+  const [axis, pitch] = [scale(0, longest, ctx.narrow ? 6 : 120, ctx.width - 96), (ctx.height - 84) / curves.length];
+  mark(svg, "text", "title", { y: 20, class: "fl-big" }, ctx.words.y);
+  drawLoss(svg, "loss", 180, 15, 8);
+  mark(svg, "text", "key", { x: 194, y: 20, class: "fl-big fl-wrong" }, ctx.words.parts.failed);
+  drawAxis(svg, axis, ctx);
   marks(svg, "lanes", curves, ({ name }) => name, (g, curve, i) => {
-    setAttributes(g, { transform: `translate(0 ${round((ctx.narrow ? 36 : 24) + (i + 0.5) * pitch)})` });
-    mark(g, "text", "name", { y: ctx.narrow ? -22 : 5, class: "fl-big" }, curve.name);
-    marks(g, "run", ctx.step?.rows?.includes(curve.name) === false ? [] : [i], String, (one) => drawLane(one, curve, view.replays[i].starts, (ms) => round(axis(Math.min(ms, longest))), ctx));
+    setAttributes(g, { transform: `translate(0 ${round((ctx.narrow ? 46 : 32) + (i + 0.5) * pitch)})`, "data-playing": true });
+    drawLane(g, curve, view.replays[i].starts, (ms) => round(axis(Math.min(ms, longest))), ctx);
   });
 }
 
@@ -75,6 +96,8 @@ function drawRows(view, ctx, svg) {
   const curves = view.graphs[ctx.params.shown];
   const pitch = (PLOT.bottom - PLOT.top) / curves.length;
   mark(svg, "text", "title", { x: 8, y: 14, class: "fl-strong fl-soft" }, words.y);
+  const [done, n] = view.runs;
+  mark(svg, "text", "progress", { x: ctx.width, y: 14, "text-anchor": "end" }, done < n ? ctx.say(words.progress, { done, n }) : "");
   axisX(svg, "x", xOf(ctx), { y: PLOT.bottom, label: words.x, values: [20, 100, 1000, 10000], format: (v) => ctx.number(v), grid: PLOT.bottom - PLOT.top });
   marks(svg, "rows", curves, (curve) => curve.name, (g, curve, i) => {
     setAttributes(g, { transform: `translate(0 ${round(PLOT.top + (i + 0.5) * pitch)})` });
@@ -115,12 +138,7 @@ export const picture = {
 
   draw(view, ctx) {
     ctx.strokeMs ??= 400;
-    const racing = ctx.revealed && view.replays.length > 0 && !ctx.step?.rivals;
-    marks(ctx.svg, "stage", [`${ctx.simple} ${racing}`], String, (svg) => {
-      if (ctx.simple && !racing) cluster.tick(view, { ...ctx, svg });
-      else (ctx.simple ? drawRace : drawRows)(view, ctx, svg);
-    });
-    const place = ctx.simple ? { x: ctx.width / 2, y: ctx.narrow ? 160 : 180, "text-anchor": "middle" } : { x: ctx.width, y: 14, "text-anchor": "end" };
-    mark(ctx.svg, "text", "progress", { ...place, class: "fl-big" }, ctx.revealed && !view.replays.length ? ctx.say(ctx.words.progress, view) : "");
+    const guided = ctx.step?.asked ? drawRace : drawCloseUp;
+    marks(ctx.svg, "stage", [`${ctx.simple} ${ctx.step?.run} ${ctx.step?.row}`], String, (svg) => (ctx.simple ? guided : drawRows)(view, ctx, svg));
   },
 };

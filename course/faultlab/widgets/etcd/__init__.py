@@ -253,8 +253,6 @@ def _words() -> dict[str, Any]:
             "down": _("killed"),
         },
         "heartbeats": _("heartbeats"),
-        "unaware": _("timer running"),
-        "vote": _("my vote"),
         "leader": _("Leader"),
         "nobody": _("Waiting: {n} s"),
         "writes": _("Client writes"),
@@ -266,23 +264,23 @@ def _words() -> dict[str, Any]:
 
 def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
     killed_s = max(event.at_s for event in run.of(KILL) if event.at_s <= outage.to_s)
-    says = {"node": outage.killed[0], "text": _("Goes silent"), "tone": "failed"}
+    says = {"node": outage.killed[0], "text": _("Stops responding"), "tone": "failed"}
     stopped = _("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed))
     steps = [step(stopped, killed_s, says=says, travel_ms=500)]
     _old, new = led_before_and_after(run, outage)
     end_s = min(run.end_s, outage.to_s + AFTER_S)
     if new and not brief:
-        why, text = _("Nobody acts until the first follower's timer runs out."), _("No heartbeat yet")
+        why, text = _("The followers can't see the crash, so they wait until a timer fires."), _("No heartbeat yet")
         if len(outage.killed) > 1:
-            why, text = _("One node of three is no majority, so it waits for a restart."), _("No quorum")
+            why, text = _("One node of three isn't a quorum, so it waits for a restart."), _("No quorum")
         steps.append(step(why, killed_s + 0.7 * (new.at_s - killed_s), key=True, says={"node": new.who, "text": text}))
         won = _("{node} times out, starts an election, and wins it.", node=new.who)
         began_s = max((at for at, _term in lane(run, new.who)["candidacies"] if at <= new.at_s), default=new.at_s)
         vote = [new.at_s, _("Elected in {ms} ms", ms=round(1000 * (new.at_s - began_s)))]
         return [*steps, step(won, new.at_s, vote=vote), step("", end_s, vote=vote)]
-    explained = brief and outage == run.outages()[0]
+    is_last = not brief or outage != run.outages()[0]
     ringed = _("A cross is a write that timed out. A ring means that it was applied anyway.")
-    return [*steps, step(ringed if explained else "", end_s, key=explained)]
+    return [*steps, step(ringed if brief else "", end_s, key=brief)] if is_last else steps
 
 
 def _gap_sentence(run: Any, outage: Any) -> str:

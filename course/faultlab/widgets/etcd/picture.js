@@ -1,34 +1,29 @@
 // A run of etcd: the cluster at the cursor, above a timeline of its leaders and the client's requests.
 
 import { callout } from "../kit/_callout.js";
-import { clusterView } from "../kit/_cluster/view.js";
+import { clusterView, drawLoss } from "../kit/_cluster/view.js";
 import { clamp, inLines, mark, marks, paragraph, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const CLUSTER_PX = 228;
-const PLACES = [[0.5, 0.33], [0.27, 0.63], [0.73, 0.63]];
+const PLACES = [[0.5, 0.32], [0.25, 0.64], [0.75, 0.64]];
 const NARROW_PLACES = [[0.5, 0.29], [0.13, 0.68], [0.87, 0.68]];
 
 // Only the question about losing the quorum involves reads.
 const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
-const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 114 + 52 * index : 88 + 26 * index);
-const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 64;
+const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 106 + 52 * index : 80 + 28 * index);
+const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 68;
 const nowOf = (view, ctx) => Math.max(ctx.revealed ? ctx.time + 1e-9 : 0, ctx.revealed && !ctx.simple ? 0 : view.covered_s - 1e-3);
 
 function sceneOf(view, ctx) {
   const now = nowOf(view, ctx);
-  const [[killed]] = view.outages;
   const nodes = view.members.map(({ name, stretches }, i) => {
-    const [from, , role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
+    const [, , role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
     const note = ctx.say(ctx.words.roles[role], { n: term });
-    const node = { name, text: String(i + 1), title: name, note: ctx.simple ? note.split(",")[0] : note, place: (ctx.narrow ? NARROW_PLACES : PLACES)[i], hue: 1, lead: role === "leader", crown: role === "leader", down: role === "down" };
-    if (ctx.simple && ctx.params.part === "one" && role === "follower" && from <= killed && killed <= now) node.note = ctx.words.unaware;
-    return node;
+    return { name, title: name, note: ctx.simple ? note.split(",")[0] : note, place: (ctx.narrow ? NARROW_PLACES : PLACES)[i], hue: role === "leader" ? 1 : 0, lead: role === "leader", crown: role === "leader", down: role === "down" };
   });
   const [leader, up] = [nodes.find(({ lead }) => lead)?.name, nodes.filter(({ down }) => !down)];
-  // With two nodes up, the winner must have had the other one's vote.
-  const voting = ctx.step?.vote && !ctx.step.final && up.length === 2;
-  const messages = up.map(({ name }) => (voting ? { from: name, to: leader, share: 1, hue: "ok", text: ctx.words.vote } : { from: leader, to: name, share: 1, hue: 1, text: ctx.words.heartbeats }));
+  const messages = up.map(({ name }) => ({ from: leader, to: name, share: 1, hue: 1, text: ctx.words.heartbeats }));
   return { nodes, messages, links: nodes.map(({ name }, i) => ({ from: name, to: nodes.at(i - 1).name })) };
 }
 
@@ -43,14 +38,14 @@ function drawTrack(g, name, y, ctx) {
 function drawSpan(g, [from, to], texts, hue, view, ctx) {
   const left = ctx.x(clamp(from, view.from_s, view.to_s));
   const width = Math.max(0, ctx.x(Math.min(to, nowOf(view, ctx), view.to_s)) - left - 3);
-  setAttributes(g, { class: `fl-entry fl-hue-${hue}`, "data-open": hue === "failed" });
-  mark(g, "rect", "bar", { x: round(left), y: -15, width: round(width), height: 30, rx: 6 });
+  setAttributes(g, { class: `fl-etcd-span fl-hue-${hue}` });
+  mark(g, "rect", "bar", { x: round(left), y: -12, width: round(width), height: 24, rx: 6 });
   mark(g, "text", "word", { x: round(left + width / 2), y: 5, "text-anchor": "middle", class: "fl-big" }, texts.find((text) => widthOf(text, 600, 15) + 6 < width) ?? "");
 }
 
 function drawLeaders(g, view, ctx) {
   const terms = view.members.flatMap(({ name, stretches }) => stretches.filter(([, , role]) => role === "leader").map(([from, to]) => ({ name, from, to })));
-  drawTrack(g, ctx.words.leader, CLUSTER_PX + 56, ctx);
+  drawTrack(g, ctx.words.leader, CLUSTER_PX + 48, ctx);
   marks(g, "terms", terms.sort((a, b) => a.from - b.from), ({ from }) => from, (one, { name, from, to }, i) => {
     const next = Math.min(terms[i + 1]?.from ?? to, nowOf(view, ctx));
     const n = ctx.number(next - to, 2, true);
@@ -58,8 +53,7 @@ function drawLeaders(g, view, ctx) {
     drawSpan(mark(one, "g", "none"), [to, next], [ctx.say(ctx.words.nobody, { n }), `${n} ${ctx.spec.labels.seconds}`], "failed", view, ctx);
   });
   const [at, text] = ctx.step?.vote?.[0] <= nowOf(view, ctx) ? ctx.step.vote : [];
-  mark(g, "path", "vote", { d: text ? `M${round(ctx.x(at)) - 1} -16v32` : "", class: "fl-etcd-vote" });
-  callout(ctx, g, "says", text, { x: ctx.x(at) - 1, y: -16, tone: "ok" });
+  callout(ctx, g, "says", text, { x: ctx.x(at) - 1, y: -14, tone: "ok" });
 }
 
 // A response is a dot, and a timeout is a cross, in a ring if the write was applied anyway.
@@ -68,9 +62,9 @@ function drawAttempts(g, attempts, view, ctx) {
   const points = (wanted) => shown.filter(wanted).map(([at, end, ok]) => [ctx.x(ok ? end : (at + end) / 2), 0]);
   const size = ctx.narrow || ctx.params.part !== "one" ? 3.5 : 7;
   const ringed = !ctx.simple || ctx.params.part === "whole";  // elsewhere, it would give away that scenario's answer
-  mark(g, "path", "ring", { d: shapes("dot", points(([, , ok, applied]) => ringed && !ok && applied), size + 4), class: "fl-etcd-ring" });
-  mark(g, "path", "lost", { d: shapes("cross", points(([, , ok]) => !ok), size * 0.8), class: "fl-shape-failed" });
-  mark(g, "path", "ok", { d: shapes("dot", points(([, , ok]) => ok), size), class: "fl-shape-ok" });
+  mark(g, "path", "ring", { d: shapes("dot", points(([, , ok, applied]) => ringed && !ok && applied), size + 6), class: "fl-etcd-ring" });
+  marks(g, "lost", points(([, , ok]) => !ok), String, (one, [x]) => drawLoss(one, "loss", x, 0, size + 2.5));
+  mark(g, "path", "ok", { d: shapes("dot", points(([, , ok]) => ok), size * 0.8), class: "fl-shape-ok" });
 }
 
 const cluster = clusterView(sceneOf, { height: CLUSTER_PX, narrowHeight: CLUSTER_PX });
@@ -92,12 +86,11 @@ export const picture = {
       drawTrack(g, words[row], rowY(i, ctx), ctx);
       drawAttempts(g, [view.writes, ...view.reads][i], view, ctx);
     });
-    marks(svg, "gaps", view.outages.filter(([from]) => from >= view.from_s && from + 0.1 < nowOf(view, ctx)), String, (g, [from, end]) => {
-      const to = Math.min(end, nowOf(view, ctx));
+    marks(svg, "gaps", view.outages.filter(([from, end]) => from >= view.from_s && end <= nowOf(view, ctx)), String, (g, [from, to]) => {
       const n = ctx.number(to - from, 2, true);
       const text = ctx.params.part === "whole" ? `${n} ${ctx.spec.labels.seconds}` : ctx.say(words.gap, { n });
-      mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 45}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });
-      mark(g, "text", "length", { x: round(ctx.narrow && ctx.params.part !== "whole" ? ctx.width / 2 : x((from + end) / 2)), y: bottomOf(ctx) - 10, "text-anchor": "middle", class: `fl-wrong ${to < end ? "fl-big" : "fl-huge"}` }, text);
+      mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 49}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });
+      mark(g, "text", "length", { x: round(ctx.narrow && ctx.params.part !== "whole" ? ctx.width / 2 : x((from + to) / 2)), y: bottomOf(ctx) - 8, "text-anchor": "middle", class: ctx.params.part === "whole" ? "fl-wrong fl-big" : "fl-wrong fl-huge" }, text);
     });
     paragraph(svg, "source", ctx.simple ? "" : view.source, { x: 0, y: bottomOf(ctx) + 18, width: ctx.width, className: "fl-soft" });
   },

@@ -14,7 +14,6 @@ At most seven generals and m = 2: that is 156 messages, and the first case of tw
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import Any
@@ -230,7 +229,7 @@ class GeneralsPanel(Panel):
             preset(
                 "lieutenant",
                 _("4 generals, lying lieutenant"),
-                _("Two true reports outvote one lie, so it takes four generals to survive one traitor."),
+                _("Two true reports outvote one lie, so they don't need to know who the traitor is."),
             ),
             preset(
                 "commander",
@@ -339,7 +338,15 @@ class GeneralsPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         s = Scenario(params)
         run, said = s.outcome, s.said()
-        return _camp(s) | {
+        return {
+            "n": s.count,
+            "names": s.names,
+            "traitors": sorted(s.traitors),
+            "said": said,
+            "decisions": dict(run.decisions),
+            "ic1": run.ic1,
+            "ic2": run.ic2,
+            "trees": {name: run.tree(name) for name in s.names[1:]} if s.kind == ORAL else None,
             "m": s.m,
             "kind": s.kind,
             "known": {name: list(orders) for name, orders in run.known.items()},
@@ -355,38 +362,24 @@ class GeneralsPanel(Panel):
         }
 
 
-def _camp(s: Scenario) -> dict[str, Any]:
-    verdict = {"decisions": dict(s.outcome.decisions), "ic1": s.outcome.ic1, "ic2": s.outcome.ic2}
-    verdict["trees"] = {name: s.outcome.tree(name) for name in s.names[1:]} if s.kind == ORAL else None
-    return verdict | {"n": s.count, "names": s.names, "traitors": sorted(s.traitors), "said": s.said()}
-
-
 def _guide(s: Scenario) -> list[Step]:
+    # The opening picture already shows round 1.
     rounds = [
-        _("The commander sends his order to each lieutenant."),
         _("Each loyal lieutenant tells the others which order he got."),
         _("Each lieutenant tells the others what he heard in round 2, and from whom."),
     ]
     rule = _("The majority wins, and a tie means retreat.")
     if s.kind == SIGNED:
-        rounds[1:] = [_("A lieutenant who receives a new order signs it and forwards it to the others.")] * M_MAX
+        rounds = [_("A lieutenant who receives a new order signs it and forwards it to the others.")] * M_MAX
         rule = _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats.")
-    steps = [step(text, round=n, honest=n == 2) for n, text in enumerate(rounds[: s.m + 1], 1)]
-    if liars := [one["path"][-1] for one in s.said() if one["lie"] and len(one["path"]) == 2]:
+    steps = [step(text, round=n, honest=n == 2) for n, text in enumerate(rounds[: s.m], 2)]
+    if liars := [one["path"][-1] for one in s.said() if one["lie"] and one["says"] and len(one["path"]) == 2]:
         says = {"node": liars[0], "text": _("Tells a lie"), "tone": "failed"}
         text = _("{name} lies. For all the others know, the commander may have lied to {name}.", name=liars[0])
-        steps.insert(2, step(text, round=2, lying=True, says=says))
-    steps[-1]["key"] = True
+        steps.insert(1, step(text, round=2, key=True, lying=True, says=says))
     if s.kind == SIGNED or not liars:
-        steps[-1]["text"] += f" {rule}"
-    if (s.count, s.m, s.kind, s.order, liars) == (4, 1, ORAL, ATTACK, ["L3", "L3"]) and len(s.traitors) == 1:
-        three = Scenario({"n": 3, "m": 1, "kind": ORAL, "order": ATTACK} | _case(["L2"], _all_say(4, ["L2"], RETREAT)))
-        # The traitor keeps his name, so that it's the loyal L2 who leaves the picture.
-        camp = json.loads(json.dumps(_camp(three)).replace("L2", "L3"))
-        tie = step(_("What if there were only three generals? L1 would see a tie and wrongly retreat."), three=camp)
-        return [*steps[1:], tie, step("")]
-    # The opening picture already shows round 1.
-    return [*(steps[1:] or steps), step("")]
+        steps.append(step(rule, round=s.m + 1, key=not liars))
+    return [*steps, step("")]
 
 
 def _case(traitors: list[str], lies: Mapping[Entry, Any]) -> dict[str, Any]:
@@ -420,8 +413,7 @@ def _decisions(s: Scenario) -> str:
 
 
 def answers(s: Scenario) -> dict[str, Any]:
-    decided = {name: s.outcome.decisions[name] for name in s.loyal}
-    values = set(decided.values())
+    values = {s.outcome.decisions[name] for name in s.loyal}
     good = cell(s.kind, s.count, s.m) if s.m else withstands(s.count, 0, plots=PLOTS[s.kind])
     values_of = {"n": s.count, "m": s.m}
     because = _("With n = {n} and m = {m}, traitors can break consensus. It takes n > 3m, or signatures.", **values_of)

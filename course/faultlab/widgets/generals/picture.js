@@ -2,14 +2,14 @@
 // reach him), and the results for all other lies.
 
 import { clusterView } from "../kit/_cluster/view.js";
-import { clamp, html, inLines, line, makePressable, mark, marks, paragraph, round, same, setAttributes, widthOf } from "../kit/drawing.js";
+import { clamp, html, line, makePressable, mark, marks, paragraph, round, same, setAttributes, widthOf } from "../kit/drawing.js";
 
 const TREE = { left: 1, top: 24, height: 398, leaf: 24, inner: 46, between: 4 };
 const HUES = { attack: 1, retreat: 2 };
 // With the fourth general inside a triangle, no arrows cross.
 const TRIANGLE = { C: [0.5, 0.21], L1: [0.13, 0.8], L2: [0.87, 0.8], L3: [0.5, 0.55] };
 const ROW = 26;
-const TABLE = { left: 70, top: 128, cell: 80, row: 40 };
+const TABLE = { left: 44, cell: 80, row: 40 };
 const GLYPH = { attack: "▲", retreat: "▽" };
 
 // ---- what the browser alone decides: whose words are looked at, and up to which round; the last step is the decision
@@ -94,10 +94,10 @@ function generalOf(name, view, ctx, decided) {
   const { words } = ctx;
   const traitor = view.traitors.includes(name);
   const label = ctx.say(words[traitor ? "make_loyal" : "make_traitor"], { name });
-  const press = (ctx.revealed || !ctx.simple) && !ctx.step?.three && { label, act: () => toggleTraitor(name, view, ctx) };
-  const node = { name, text: name, press, place: view.n <= 4 && TRIANGLE[view.n === 3 && name === "L3" ? "L2" : name] };
-  if (traitor) return { ...node, title: words.traitor, hue: "failed", lead: true };
-  if (name === "C") return { ...node, title: words.commander, hue: 1, lead: true };
+  const press = (ctx.revealed || !ctx.simple) && { label, act: () => toggleTraitor(name, view, ctx) };
+  const node = { name, text: name, press, place: view.n <= 4 && TRIANGLE[name] };
+  if (traitor) return { ...node, title: words.traitor, hue: "failed", lead: !decided };
+  if (name === "C") return { ...node, title: words.commander, hue: 1 };
   if (!decided) return { ...node, title: words.lieutenant, hue: 0 };
   return { ...node, title: words.decisions[view.decisions[name]], hue: HUES[view.decisions[name]] };
 }
@@ -113,7 +113,7 @@ function campOf(view, ctx) {
   const current = ({ path, lie }) => !ctx.step?.round || (path.length === step && (lie || !ctx.step.lying));
   const said = view.said.filter((m) => (m.says.length || m.lie) && followed(m) && hasArrived(m, step, ctx) && current(m));
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
-  const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, text: inWords(says, ctx), hue: HUES[says[0]] }));
+  const messages = [...byLink.values()].map(({ path, to, says, lie }) => ({ from: path.at(-1), to, share: 1, dim: step === last && !lie, text: inWords(says, ctx), hue: HUES[says[0]] }));
   const decided = ctx.revealed && step === last;
   const verdict = ["ic2", "ic1"].find((name) => decided && !view[name]);
   const nodes = view.names.map((name) => generalOf(name, view, ctx, decided));
@@ -134,14 +134,15 @@ function drawCard(g, name, view, ctx, { width, height }) {
   mark(g, "text", "title", { x: width / 2, y: 25, class: "fl-big" }, ctx.say(ctx.words.votes, { name }));
   marks(g, "votes", votes, (_vote, i) => i, (slot, [message, order], i) => {
     const [arrived, from] = [hasArrived(message, step, ctx), message.path.at(-1)];
-    setAttributes(slot, { transform: `translate(0 ${36 + i * pitch})`, class: arrived ? `fl-generals-vote fl-hue-${HUES[order]}` : "fl-generals-empty" });
+    setAttributes(slot, { transform: `translate(0 ${36 + i * pitch})`, class: arrived ? `fl-generals-vote fl-hue-${HUES[order]} ${message.lie && ctx.step?.lying ? "fl-entry" : ""}` : "fl-generals-empty" });
     mark(slot, "rect", "box", { x: 14, width: width - 28, height: pitch * 0.82, rx: 8 });
     mark(slot, "text", "vote", { x: width / 2, y: pitch * 0.41 + 5, class: width > 170 && pitch > 24 ? "fl-big" : "fl-strong" }, arrived ? `${from}: ${GLYPH[order]} ${ctx.words.orders[order]}` : ctx.say(ctx.words.from, { name: from }));
   });
+  const decided = ctx.revealed && step === last;
   const won = votes.filter(([, order]) => order === view.decisions[name]).length;
   const decision = `${ctx.words.orders[view.decisions[name]]} ${tree ? `${won}:${votes.length - won}` : ""}`;
   const look = `${widthOf(decision, 700, 26) < width - 16 ? "fl-huge" : "fl-big"} fl-generals-${view.decisions[name]}`;
-  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: look }, ctx.revealed && step === last ? decision : "");
+  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: decided ? look : "fl-big fl-soft" }, decided ? decision : `${ctx.words.decision}: ?`);
 }
 
 const camp = clusterView(campOf, { height: 368, narrowHeight: 264 });
@@ -149,7 +150,7 @@ const camp = clusterView(campOf, { height: 368, narrowHeight: 264 });
 function drawCamp(view, ctx) {
   const { names, lieutenant } = looking(view, ctx);
   const shown = [...new Set([lieutenant, ...names])].filter((name) => !view.traitors.includes(name)).slice(0, 2).sort();
-  const card = ctx.narrow ? { top: 268, width: ctx.width / 2 - 6, height: 180 } : { top: 62, width: ctx.width * 0.22, height: 252 };
+  const card = ctx.narrow ? { top: 268, width: ctx.width / 2 - 6, height: 180 } : { top: 72, width: ctx.width * 0.22, height: 252 };
   const inset = ctx.narrow ? 0 : card.width + 8;
   camp.tick(view, { ...ctx, svg: mark(ctx.svg, "g", "camp", { transform: `translate(${inset} 0)` }), width: ctx.width - 2 * inset });
   marks(ctx.svg, "cards", shown, String, (g, name, i) => {
@@ -250,19 +251,13 @@ function drawSigned(group, view, ctx, look) {
 
 // ---- all other lies: a table of n and m
 
-function tableLayout(width, view, { narrow, words }) {
-  if (!narrow) return { ...TABLE, about: 76 };
-  const about = 32 + 17 * inLines(view.all.text, width, 600).length;
-  return { about, top: about + 20 + 17 * inLines(words.table, width).length, left: 44, cell: Math.min(TABLE.cell, (width - 44) / view.table.counts.length) };
-}
-
 function drawTable(view, ctx) {
   const { counts, ms, cells } = view.table;
   const { words, width } = ctx;
-  const { about, top, left, cell } = tableLayout(width, view, ctx);
-  paragraph(ctx.svg, "text", view.all.text, { x: 0, y: 24, width, className: "fl-strong" });
-  paragraph(ctx.svg, "about", words.table, { x: 0, y: about, width, className: "fl-soft" });
-  const x = (i) => left + i * cell;
+  const about = paragraph(ctx.svg, "text", view.all.text, { x: 0, y: 24, width, className: "fl-strong" }) + 12;
+  const top = paragraph(ctx.svg, "about", words.table, { x: 0, y: about, width, className: "fl-soft" }) + 24;
+  const cell = Math.min(TABLE.cell, (width - TABLE.left) / counts.length);
+  const x = (i) => TABLE.left + i * cell;
   const y = (row) => top + row * TABLE.row;
   marks(ctx.svg, "counts", counts, (n) => n, (g, n, i) => mark(g, "text", "n", { x: x(i + 0.5), y: y(0) - 8, "text-anchor": "middle", class: "fl-soft" }, i ? String(n) : `n = ${n}`));
   marks(ctx.svg, "ms", ms, (m) => m, (g, m, row) => mark(g, "text", "m", { x: 0, y: y(row) + 23, class: "fl-soft" }, `m = ${m}`));
@@ -281,16 +276,13 @@ function drawTable(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: (_width, _view, ctx) => (ctx.narrow ? 450 : 368), draw: (view, ctx) => drawCamp({ ...view, ...ctx.step?.three }, ctx) },
+    run: { height: (_width, _view, ctx) => (ctx.narrow ? 450 : 368), draw: drawCamp },
     heard: {
       height: TREE.top + TREE.height + 20,
       // One group for each kind of messages, so that the other leaves nothing behind.
       draw: (view, ctx) => marks(ctx.svg, "heard", [view.kind], (kind) => kind, (g) => (view.kind === "oral" ? drawTree : drawSigned)(g, view, ctx, looking(view, ctx))),
     },
-    lies: {
-      height: (width, view, ctx) => (ctx.narrow ? tableLayout(width, view, ctx).top + view.table.ms.length * TABLE.row + 68 : TREE.top + TREE.height),
-      draw: drawTable,
-    },
+    lies: { height: TREE.top + TREE.height, draw: drawTable },
   },
 
   signs(host, { words }) {

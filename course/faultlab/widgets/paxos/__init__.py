@@ -608,12 +608,13 @@ def words() -> dict[str, Json]:
     """What the picture says."""
     return {
         "ballot": _("Ballot {name}"),
-        "promises": _("Promised"),
+        "locked": _("will reject"),
         "acceptors": _("acceptors").capitalize(),
         "conflict": _("Conflict: {values}"),
-        "accepts": _("Accepted in {name}"),
-        "phases": _("{name} collects promises"),
-        "nothing": _("Nothing is chosen"),
+        "pledges": _("I promise to reject ballot {name}"),
+        "breaks": _("I broke my promise to reject ballot {name}"),
+        "floor": _("Nothing below {name}"),
+        "promises": _("Acceptors promise:"),
         "rejected": _("too late"),
         "ms": _("{ms} ms"),
         "needs": _("needs {q} of {total}"),

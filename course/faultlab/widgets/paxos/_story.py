@@ -40,61 +40,55 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
         if len(ballots) == 1 or any(one.accepted_by for one in ballots if one.ballot < ballot.ballot):
             kinds.add("promise")
         for kind, ends in batches[ballot.ballot].items():
-            if kind in kinds or (kind == "accepted" and len(winners) == 1 and _senders(trace, ends)):
-                text, failed = _caption(trace, ballot, kind, ends, names)
+            heard = len({trace.rows[event][3] for event in ends if trace.rows[event][1] == "deliver"})
+            if kind in kinds or (kind == "accepted" and len(winners) == 1 and heard):
+                text, failed = _caption(trace, ballot, kind, ends[0], heard, names)
                 numbers = [trace.rows[event][4] for event in ends]
                 key = failed and not any(one.key for one in moments)
                 key |= kind == "promise" and (len(ballots) == 1 or ballot.taken_from != NO_BALLOT)
                 moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], key=key, messages=numbers))
     labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
-    cards = [_card(trace, one, names) for one in ballots]
+    cards = [_card(trace, one, names) | {"rank": list(names).index(one.ballot)} for one in ballots]
     steps = guide(trace, moments)
     if steps and steps[-1]["messages"]:
         steps[-1]["text"] = ""
     return {"cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": cards}, "guide": steps}
 
 
-def _senders(trace: Trace, ends: list[int]) -> set[str]:
-    return {trace.rows[event][3] for event in ends if trace.rows[event][1] == "deliver"}
-
-
-def _caption(trace: Trace, ballot: BallotView, kind: str, ends: list[int], names: Names) -> tuple[str, bool]:
+def _caption(trace: Trace, ballot: BallotView, kind: str, first: int, count: int, names: Names) -> tuple[str, bool]:
     """A caption for a batch of messages, and whether something went wrong."""
     node, value, total = ballot.proposer, shown(ballot.value), len(acceptors_of(trace))
-    senders = _senders(trace, ends)
-    facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": len(senders), "total": total}
-    before = trace.state(ends[0] - 1)
+    facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": count, "total": total}
+    before = trace.state(first - 1)
     promised = max(_promise(before[name]) for name in acceptors_of(trace))
     if kind == "prepare":
         if NO_BALLOT < promised < ballot.ballot and ballot.at.get("promise"):
-            return _("{node} starts ballot {ballot}, and acceptors promise to reject lower ones.", **facts), False
-        return _("{node} starts a vote, ballot {ballot}, and asks acceptors to reject lower numbers.", **facts), False
+            return _("{node} opens ballot {ballot}, so acceptors promise to reject every lower ballot.", **facts), False
+        return _(
+            "{node} opens a vote, ballot {ballot}. It must collect promises before it sends a value.", **facts
+        ), False
     if kind == "accepted":
         return _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts), False
     if kind == "promise":
-        text = _("{node} gets promises from {count} of {total} acceptors.", **facts)
-        if ballot.taken_from == NO_BALLOT and any(before[name].get("accepted_value") for name in senders):
-            return _("These replies left before any value was accepted, so {node} sends {value}.", **facts), False
-        return f"{text} {_proposal(ballot)}".strip(), False
+        return _proposal(ballot, facts), False
     refused = len(ballot.at.get("refused in 2", ()))
-    facts |= {"count": len(ballot.accepted_by), "higher": names[promised], "refused": refused}
+    facts |= {"count": len(ballot.accepted_by), "refused": refused}
     if refused and not ballot.is_chosen:
-        return _("{refused} of {total} acceptors reject {value}: its ballot is below {higher}.", **facts), True
+        return _("{refused} of {total} acceptors reject {value}: they promised a higher ballot.", **facts), True
     if any(_promise(before[name]) > ballot.ballot for name in ballot.accepted_by):
-        return _("Acceptors promised nothing below {higher}, yet take {value} from ballot {ballot}.", **facts), True
+        return _("The acceptors promised to reject ballot {ballot}, but accept its {value} anyway.", **facts), True
     return _("{count} of {total} acceptors accept {value}.", **facts), False
 
 
-def _proposal(ballot: BallotView) -> str:
-    value = shown(ballot.value)
-    if "accept" not in ballot.at:
-        return ""
+def _proposal(ballot: BallotView, facts: dict[str, Any]) -> str:
+    if "accept" not in ballot.at or ballot.ballot == (1, "p1"):  # the lowest ballot has nothing to adopt
+        return _("{node} gets promises from {count} of {total} acceptors.", **facts)
     if ballot.taken_from == NO_BALLOT:
-        return _("Its quorum knew of no value when it promised, so it proposes {value}.", value=value)
-    reported = shown(dict(ballot.reports.values())[ballot.taken_from])
-    if reported == value:
-        return _("It learns that {value} was already accepted, so it must propose {value}.", value=value)
-    return _("It learns that {other} was already accepted, but proposes {value} anyway.", other=reported, value=value)
+        return _("A quorum knew of no value when it promised, so {node} proposes {value}.", **facts)
+    other = shown(dict(ballot.reports.values())[ballot.taken_from])
+    if other == facts["value"]:
+        return _("{node} learns that {value} was already accepted, so it must propose {value}.", **facts)
+    return _("{node} learns that {other} was already accepted, but proposes {value} anyway.", other=other, **facts)
 
 
 def _promise(state: Any) -> tuple[int, str]:
@@ -108,7 +102,7 @@ def _label(body: Any, names: Names) -> tuple[str, int | str]:
     if kind == "promise" and body[-1] is not None:
         return _("promise: I accepted {value}", value=value), HUES.get(value, 0)
     if kind == "promise":
-        return _("promise: empty when sent"), HUES.get(ballot[1], 0)
+        return _("promise: no value yet"), HUES.get(ballot[1], 0)
     return f"{kind} {names[ballot]}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
 
 
@@ -121,7 +115,7 @@ def _looks(trace: Trace, ballots: Sequence[BallotView], name: str) -> Iterator[t
         if changed.keys() & {"promised", "accepted_ballot"}:
             ballot, accepted = _promise(state), ballot_spoken_of(("prepare", changed.get("accepted_ballot")))
             broken = names[accepted] if accepted and NO_BALLOT < accepted < ballot else ""
-            yield event, {"promise": [names[ballot], HUES.get(ballot[1]), broken]} if ballot != NO_BALLOT else {}
+            yield event, {"promise": [names[ballot], broken]} if ballot != NO_BALLOT else {}
         elif "chosen" in changed:
             learned = {"title": _("learned {value}", value=shown(changed["chosen"]))}
             yield event, learned if changed["chosen"] is not None else {}
@@ -143,7 +137,7 @@ def _cluster(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
     proposers = [name for name in trace.nodes if name not in acceptors]
     nodes: dict[str, Any] = {name: {"above": False} for name in acceptors}
     for i, name in enumerate(proposers):
-        nodes[name] = {"title": _("wants {value}", value=VALUES[i]), "hue": i + 1, "lead": True}
+        nodes[name] = {"title": _("wants {value}", value=VALUES[i]), "hue": i + 1}
     # A duel is drawn with one lane for all the acceptors, so they must act alike.
     refusals = [len(one.at.get("refused in 2", ())) for one in ballots[:3]]
     duel = len(proposers) == 2 and refusals == [len(acceptors)] * 3 and not any(one.accepted_by for one in ballots)

@@ -1,18 +1,18 @@
 // Clients pay into the primary, which copies each payment to the standby. Each cylinder holds the payments it has.
 
-import { drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/_callout.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import { clamp, mark, marks, paragraph, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const LID_Y = 92;
 const PHASE_PX = 33;
-const SPAN_COLORS = ["ok-text", "fill-orange", "failed", "accent"];
 const [KEPT, LOST, FAILED, UNKNOWN] = [0, 1, 2, 3];
 const [STUCK, KILLED, PROMOTED, FIRST] = [0, 1, 4, 5];  // in `view.events`
 
 const isWhole = (view) => view.part === "whole";
-const floorOf = (view) => LID_Y + (isWhole(view) ? 196 : 50);
-const stripTop = (view) => floorOf(view) + (isWhole(view) ? 70 : 46);
+const floorOf = (view) => LID_Y + (isWhole(view) ? 178 : 50);
+const stripTop = (view) => floorOf(view) + (isWhole(view) ? 88 : 46);
 const bottomOf = (view) => stripTop(view) + (isWhole(view) ? 28 : view.spans.length * PHASE_PX);
 
 // The look of each payment on a server. A lost payment leaves a hole on the standby.
@@ -30,32 +30,34 @@ function drawServer(g, view, ctx, i, { payments, paid, passed, r, centers }) {
   const down = !i && changed;
   const arc = (way) => `a${r} 18 0 0 1 ${2 * r * way} 0`;
   mark(g, "path", "body", { d: `M${x - r} ${LID_Y}${arc(1)}V${floor}${arc(-1)}zm${2 * r} 0${arc(-1)}`, class: "fl-postgres-server", "data-primary": i ? changed : !down });
-  mark(g, "path", "killed", { d: down ? SHAPES.cross(x - r + 16, LID_Y - 10, 12) : "", class: "fl-node-cross" });
+  marks(g, "killed", down ? [x] : [], String, (one) => drawLoss(one, "loss", x + r - 6, LID_Y - 6, 14));
   mark(g, "text", "name", { x, y: LID_Y + 5, class: "fl-big" }, view.servers[i]);
-  mark(g, "text", "role", { x, y: floor + 37, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${down ? "fl-wrong" : ""}` }, ctx.words.roles[i][Number(changed)]);
-  const columns = (ctx.narrow ? 6 : 10) * Math.ceil(Math.sqrt(payments.length / 130));
-  const cell = Math.min((2 * r - 24) / columns, 170 / Math.ceil(payments.length / columns));
+  mark(g, "text", "role", { x, y: floor + 40, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${down ? "fl-wrong" : ""}` }, ctx.words.roles[i][Number(changed)]);
+  const columns = (ctx.narrow ? 7 : 10) * Math.ceil(Math.sqrt(payments.length / 130));
+  const cell = Math.min((2 * r - 24) / columns, 152 / Math.ceil(payments.length / columns));
   marks(g, "payments", paid, (_payment, n) => n, (one, payment, n) => {
     const look = lookOf(payment, i, passed(PROMOTED) && (!ctx.step || ctx.step.final));
-    const d = SHAPES[look === "lost" ? "cross" : "dot"](x + (n % columns + 0.5 - columns / 2) * (2 * r - 24) / columns, floor - (Math.floor(n / columns) + 0.5) * cell, cell * (look === "lost" ? 0.26 : 0.4));
-    mark(one, "path", "payment", { d: look === "none" ? "" : d, class: `fl-postgres-${look}`, opacity: down ? 0.4 : 1 });
+    const d = SHAPES.dot(x + (n % columns + 0.5 - columns / 2) * (2 * r - 24) / columns, floor - (Math.floor(n / columns) + 0.5) * cell, cell * 0.38);
+    mark(one, "path", "payment", { d: look === "none" ? "" : d, class: `fl-postgres-${look}` });
   });
 }
 
 // Acknowledged minus copied is what's at risk, and what's lost in the end.
-function drawSum(g, view, ctx, { paid, passed, centers: [primary, standby] }) {
+function drawSum(g, view, ctx, { paid, passed, r, centers: [primary, standby] }) {
   const [kept, lost] = [KEPT, LOST].map((wanted) => paid.filter(([, , server, kind]) => !server && kind === wanted).length);
   const judged = passed(PROMOTED) && (!ctx.step || ctx.step.final);
   const terms = [[primary, ctx.say(ctx.words.told, { n: kept + lost })], [standby, ctx.say(ctx.words.holds, { n: kept })]];
-  terms.forEach(([x, text], i) => mark(g, "text", `term${i}`, { x, y: floorOf(view) + 57, style: `font-size: ${ctx.narrow ? 13 : 15}px` }, text));
-  const verdict = judged ? ctx.say(ctx.words.lost, { n: `${kept + lost} − ${kept} = ${lost}` }) : ctx.arrived && ctx.step?.says;
+  terms.forEach(([x, text], i) => mark(g, "text", `term${i}`, { x, y: floorOf(view) + 60, class: "fl-soft", style: `font-size: ${ctx.narrow ? 13 : 15}px` }, text));
+  const { says, at: since } = view.guide.find(({ key }) => key);
+  const place = ctx.narrow ? { x: primary, y: LID_Y - 14, width: 2 * r } : { x: primary + r - 8, y: LID_Y + 40, side: "right" };
+  callout(ctx, g, "says", ctx.step && ctx.time >= since - 1e-6 && (lost || ctx.step.key) && says, place);
   const at = ctx.simple ? { y: bottomOf(view) - 7, style: ctx.narrow && "font-size: 20px" } : { y: 66, style: "font-size: 14px" };
-  mark(g, "text", "verdict", { ...at, x: ctx.width / 2, class: judged ? `fl-huge ${lost ? "fl-wrong" : "fl-good"}` : "fl-huge" }, verdict || "");
+  mark(g, "text", "verdict", { ...at, x: ctx.width / 2, class: `fl-huge ${lost ? "fl-wrong" : "fl-good"}` }, judged ? ctx.say(ctx.words.lost, { n: `${kept + lost} − ${kept} = ${lost}` }) : "");
 }
 
 function drawWires(g, view, ctx, { passed, centers: [primary, standby] }) {
   const { words } = ctx;
-  const [middle, wireY] = [ctx.width / 2, (LID_Y + floorOf(view)) / 2];
+  const [middle, wireY] = [ctx.width / 2, LID_Y + 0.6 * (floorOf(view) - LID_Y)];
   const paying = !passed(KILLED) && !(view.synchronous && passed(STUCK));
   const [target, turn] = passed(PROMOTED) ? [standby, 24] : [primary, -24];
   const wires = [[`M${middle + 1.4 * turn} 26H${target - turn}q${turn} 0 ${turn} 24V${LID_Y}`, paying || passed(FIRST)], [`M${primary} ${wireY}H${standby}`, !passed(STUCK)]];
@@ -76,7 +78,7 @@ function drawSpan(g, view, ctx, [from, to, name], i, now) {
   const y = stripTop(view) + (whole ? 0 : i * PHASE_PX);
   const [start, end] = whole ? [left, right - 2] : ctx.x.range;
   mark(g, "rect", "track", { x: start, y: y + 18, width: Math.max(0, end - start), height: 10, rx: 5, fill: "var(--fl-ground-2)" });
-  mark(g, "rect", "bar", { x: left, y: y + 18, width: now > from + 1e-3 ? Math.max(2, reached - left - 2) : 0, height: 10, rx: 5, fill: `var(--fl-${whole ? SPAN_COLORS[i] : "accent"})` });
+  mark(g, "rect", "bar", { x: left, y: y + 18, width: now > from + 1e-3 ? Math.max(2, reached - left - 2) : 0, height: 10, rx: 5, fill: "var(--fl-accent)" });
   const text = whole || now < Math.min(to, view.time_end_s) - 1e-3 ? name : `${name}: ${ctx.say(ctx.words.ms, { n: ctx.number(1000 * (to - from)) })}`;
   mark(g, "text", "name", { x: start, y: y + 12, class: !ctx.narrow && "fl-node-title" }, widthOf(text) * (ctx.narrow ? 1 : 1.2) < end - start ? text : "");
 }

@@ -161,7 +161,6 @@ class TwoGeneralsPanel(Panel):
             "deliver": _("Deliver lost message {n}"),
             "how": _("An attack rule sets when a general attacks, based on the last message he got."),
             "attacks": _("attacks"),
-            "waits": _("still waits"),
             "cases": [_("If it's lost"), _("If it arrives")],
             "lengths": [_("One reply"), _("A reply to the reply")],
             "stays": _("doesn't attack"),

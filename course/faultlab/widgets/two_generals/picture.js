@@ -1,13 +1,10 @@
 // The two generals: the messages between them, and a second view with every way that the protocol can end.
 
 import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
-import { clamp, html, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES } from "../kit/drawing.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { clamp, html, makePressable, mark, marks, paragraph, round, setAttributes } from "../kit/drawing.js";
 
 const CASTLE = "M-34 0v-52h7v6h6v-6h7v20h7v-6h14v6h7v-20h7v6h6v-6h7v52h-26v-12a8 8 0 0 0 -16 0v12z";
-const ENVELOPE = "M-17 -11h34v22h-34zm34 0l-17 13l-17 -13";
-const MOON = "M4 -14a14 14 0 1 0 10 20a13 13 0 0 1 -10 -20z";
-const SUN = `${SHAPES.dot(0, 0, 9)}M0 -15v-5M0 15v5M15 0h5M-15 0h-5M11 11l3 3M-11 11l-3 3M11 -11l3 -3M-11 -11l-3 -3`;
 const ENDS = { top: 22, height: 322, row: 25, pitch: 58, columns: [0.1, 0.33, 0.56, 0.75, 0.86] };
 const NAMES = ["A", "B"];
 
@@ -57,7 +54,7 @@ function drawValley(view, ctx) {
 function drawCase(parent, view, ctx) {
   const { words, step, width, height } = ctx;
   const size = clamp(width / 500, 0.7, 1.3);
-  const top = Math.max(64, Math.min(height * 0.45, height - 110 - 100 * size));
+  const top = Math.max(64, Math.min(height * (size > 1 || ctx.narrow ? 0.26 : 0.45), height - 110 - 100 * size));
   const [middle, reach, summit, floor] = [width / 2, width * 0.35, top + 66 * size, height - 26];
   const decided = ctx.revealed && (step ? !step.sent : !ctx.simple);
   const [className, attack] = view.attackers.length === 1 ? ["fl-wrong", words.alone] : ["fl-good", words.attacks];
@@ -70,38 +67,34 @@ function drawCase(parent, view, ctx) {
     const [name, x] = [NAMES[i], middle + side * reach];
     const attacks = decided && view.attackers.includes(name);
     const look = { shape: "client", lead: true, hue: i + 1 };
-    const idle = view.natural ? words.waits : words.stays;
-    const decision = attacks ? attack : idle;
-    const [armyX, armyY] = attacks ? [middle + side * 76 * size, floor - 11 * size] : [x, summit + 58 + 16 * size];
+    const [armyX, armyY] = attacks ? [middle + side * 76 * size, floor - 11 * size] : [x, summit + 58 + 20 * size];
     const army = mark(g, "g", "army", { style: `transform: translate(${armyX}px, ${armyY}px) scale(${size})`, class: "fl-two-army" });
     for (const dx of [-24, 0, 24]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0)` }), look, 17);
     drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
     mark(g, "text", "name", { x, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
-    mark(g, "text", "decision", { x, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, decided ? decision : "");
+    mark(g, "text", "decision", { x, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, attacks ? attack : decided ? words.stays : "");
     callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name && step.thought, { x, y: top, width: ctx.narrow ? 140 : Math.max(96, width / 4) });
   });
   const pitch = Math.min(64, 66 * size, (floor - 52 * size - 48) / view.last);
   const first = Math.max(50, summit + 20 - pitch * view.last);
-  const light = decided ? SUN : MOON;
-  mark(parent, "path", "light", { d: first > 70 && !step?.blind ? light : "", transform: `translate(${middle} ${first * 0.4})`, class: "fl-two-light" });
   const numbers = Array.from({ length: view.last }, (_unused, i) => i + 1);
   marks(parent, "messages", numbers, (n) => `${n} ${n === step?.sent}`, (g, n) => {
     setAttributes(g, { transform: `translate(${middle} ${round(first + (n - 0.5) * pitch)})` });
-    drawMessage(g, n, { view, ctx, reach: reach - 38 - 18 * size, size: Math.min(size, pitch / 58) });
+    drawMessenger(g, n, { view, ctx, reach: reach - 38 - 18 * size, size: Math.min(size, pitch / 58) });
   });
 }
 
-function drawMessage(g, n, { view, ctx, reach, size }) {
+function drawMessenger(g, n, { view, ctx, reach, size }) {
   const way = n % 2 ? 1 : -1;
   const lost = n === view.lost;
   const unsent = view.lost > 0 && n > view.lost;
-  g.flClass = `fl-two-message fl-hue-${lost ? "failed" : 2 - n % 2}`;
+  g.flClass = "fl-two-message";
   mark(g, "rect", "target", { x: -reach, y: -40 * size, width: 2 * reach, height: 58 * size, rx: 6, class: "fl-target" });
-  mark(g, "path", "line", { d: unsent ? "" : `M${-way * reach} 0H${lost ? 0 : way * reach}`, class: "fl-two-road" });
-  mark(g, "path", "letter", { d: unsent ? "" : ENVELOPE, style: `--fl-from: ${-way * reach}px; translate: ${lost ? 0 : way * (reach - 14 * size)}px; scale: ${size}`, class: "fl-two-letter", "data-moving": n === ctx.step?.sent });
-  mark(g, "path", "cross", { d: lost ? SHAPES.cross(way * 36 * size, 0, 8 * size) : "", class: "fl-node-cross" });
+  const [start, head] = [-way * reach, lost ? 0 : way * reach].map((x) => ({ x: x / (1.25 * size), y: 0 }));
+  const flight = marks(g, "flight", unsent ? [] : [n], String, (one) => drawMessage(one, { start, head, angle: n % 2 ? 0 : 180, share: 1, lost, hue: 2 - n % 2 }));
+  setAttributes(flight, { transform: `scale(${1.25 * size})`, "data-untimed": n === ctx.step?.sent });
   const text = n === 1 ? ctx.words.order : ctx.words.understood;
-  mark(g, "text", "word", { y: round(-20 * size), class: reach > 140 ? "fl-big" : "fl-node-title" }, ctx.say(unsent ? ctx.words.not_sent : text, { n }) + (lost || unsent || ctx.narrow ? "" : " ✓"));
+  mark(g, "text", "word", { y: round(-20 * size), class: reach > 140 ? "fl-big" : "fl-node-title" }, ctx.say(unsent ? ctx.words.not_sent : text, { n }));
   // After the loss a message is not sent: losing it first makes it the one that is lost.
   makePressable(g, "fl-press", ctx.say(lost ? ctx.words.deliver : ctx.words.lose, { n }), () => lose(n, view, ctx), { pressed: lost });
 }
