@@ -166,10 +166,10 @@ function snapshot(panel) {
   return copy.outerHTML.replaceAll(panel.faultlab.id(""), `copy-${++copies}-`);
 }
 
-// From the top of the picture to the bottom of the question and its options.
+// From the top of the picture to the bottom of the question, if there is one.
 function span(panel) {
-  const [picture, ...below] = [...panel.querySelectorAll(".fl-views, .fl-question > *")].map((node) => node.getBoundingClientRect());
-  return Math.round(Math.max(picture.bottom, ...below.map(({ bottom }) => bottom)) - picture.top);
+  const [picture, question] = [".fl-views", ".fl-question .fl-question-text"].map((part) => panel.querySelector(part).getBoundingClientRect());
+  return Math.round(Math.max(picture.bottom, question.bottom) - picture.top);
 }
 
 // One scenario at all widths: the panel's height and flaws before the prediction, at its guided steps, and in every view under Explore.

@@ -134,7 +134,7 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
     if (!wanted.has(key)) wanted.set(key, { text, hue, points: [] });
     wanted.get(key).points.push(...points ?? [between(start, end, 0.5), between(start, end, 0.3)]);
     taken.push({ ...end, width: 24, height: 24 });
-    if (share < 1) taken.push({ ...points ? head : between(start, end, 0.45), width: 14, height: 14 });
+    if (share < 1) taken.push({ ...points ? head : between(start, end, 0.45), width: 26, height: 20 });
   }
   const labels = [...wanted.values()];
   if (barriers.length) labels.unshift({ text: barrier, hue: "failed", points: barriers.flat() });
@@ -215,7 +215,7 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
       marks(svg, "key", timer && !(columns && hint) && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
         setAttributes(g, { transform: narrow && !columns ? null : moveTo({ x: ctx.width - area.width, y: ctx.height - 16 }) });
-        mark(g, "path", "ring", { d: SHAPES.dot(area.width - widthOf(timer) - 13, 10, 6), class: "fl-timer fl-hue-1" });
+        mark(g, "path", "ring", { d: SHAPES.dot(area.width - widthOf(timer) - 13, 10, 6), class: "fl-timer fl-hue-0", "stroke-dasharray": "27 20" });
         mark(g, "text", "name", { x: area.width, y: 14, "text-anchor": "end", class: "fl-soft" }, timer);
       });
       mark(svg, "text", "hint", { y: ctx.height - 2, class: "fl-soft", x: columns && !narrow && ctx.width, "text-anchor": columns && !narrow ? "end" : null }, hint);

@@ -83,7 +83,7 @@ function messagesAt(player) {
     const over = own && guide.arrived && message.end >= 0 && message.end <= index;
     const share = over ? 1 : shareOf(player, message);
     let [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
-    if (message.lost && trace.nodes.length > 3) text = "";
+    if (message.lost && trace.nodes.length > 3 && player.view.cluster.tidy) text = "";
     if (trace.untimed && message.end < 0 && guide.arrived) [text, hue] = [player.panel.labels.in_transit, 0];
     if (share > 0) shown.set(own && !ctx.step.both_ways ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
   }
@@ -134,7 +134,7 @@ export function makeCluster() {
     tick: (view, ctx) => marks(ctx.svg, "stage", [showsHistory(view, ctx)], String, (g, history) => {
       if (history) drawHistory(g, view, ctx, sceneOf(view, ctx));
       else cluster.tick(view, Object.create(ctx, { svg: { value: g } }));
-      const { text = "", tone } = (ctx.simple && (view.goal ? { text: view.goal, tone: view.history?.violated && "ok" } : ctx.revealed && ctx.player.panel.guide.finished && view.finale)) || {};
+      const { text = "", tone } = (ctx.simple && (view.goal ? { text: view.goal, tone: { "✓": "ok", "✗": "failed" }[view.goal[0]] } : ctx.revealed && ctx.player.panel.guide.finished && view.finale)) || {};
       const style = `font-size: ${Math.min(22, Math.floor(11 * ctx.width / widthOf(text, 700)))}px`;
       mark(g, "text", "verdict", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", style, class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}` }, text);
     }),

@@ -89,12 +89,13 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]], notes: Mapping[in
     nodes = {name: {"text": name if len(name) <= NAME_CHARS_MAX else ""} for name in trace.nodes}
     states: dict[str, dict[str, Plain]] = {name: {} for name in trace.nodes}
     due = {trace[event].node: trace[event].at_s for event in sorted(notes) if trace.untimed}
+    shown = {node: {*fields[node], *ROLE_FIELDS, "epoch", "voted_for"} for node in trace.nodes}
     looks: list[Any] = []
     for event, (at_s, kind, actor, _other, _number, detail) in enumerate(trace.rows):
         trace._advance(states, event)
-        changed = {*fields.get(actor, ()), *ROLE_FIELDS, "epoch", "voted_for"} & {*trace.changes.get(event, ())}
-        for who, node in enumerate(trace.nodes):
-            if 0 < at_s <= due.get(node, 0) or (node == actor and (changed or kind in ("start", "crash"))):
+        is_new = kind in ("start", "crash") or any(name in shown[actor] for name in trace.changes.get(event, ()))
+        for who, node in enumerate(trace.nodes if due or is_new else ()):
+            if 0 < at_s <= due.get(node, 0) or (node == actor and is_new):
                 look = _look(trace, node, states[node], fields[node])
                 if fired := [i for i in notes if node in due and i <= event and trace[i].node == node]:
                     look["note"] = notes[max(fired)]

@@ -188,10 +188,10 @@ class Narrator:
             end_s, fate = self.rows[end][:2] if end else (at_s, "")
             if kind not in ("send", "duplicate", *CALLS) or node == other or end_s > last_s:
                 continue
-            what = self.subject(event)
             clutter = "goal" in self.script and end in self.ignored and message not in self.overtaken
             if end_s not in times and (clutter if complete else at_s not in times):
                 continue
+            what = self.subject(event)
             arrow = {"from": node, "to": other, "sent": at_s, "arrived": end_s, "text": what, "number": message}
             if kind == "request":
                 arrow |= {"from": other, "to": node}
