@@ -183,7 +183,7 @@ def test_every_event_has_a_sentence_in_both_languages(both):
     page, trace = both
     for language in ("en", "ru"):
         with speaking(language):
-            words = player.player_words()
+            words = player._player_words()
         texts = page.evaluate("(words) => [...trace.at.keys()].map((i) => eventText(trace, i, words))", words)
         assert len(texts) == len(trace)
         for row, text in zip(trace.rows, texts, strict=True):

@@ -5,8 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from faultlab.legacy._widgets.labels import released
 from faultlab.models import raft
 from faultlab.sim.trace import Trace
+from faultlab.widgets.raft import _election_words, _raft_words
+
+raft_words = released("raft.raft_words", _raft_words)
+election_words = released("raft.election_words", _election_words)
 
 
 def turns(trace: Trace, table: Mapping[tuple[str, str], str]) -> list[list[Any]]:

@@ -23,7 +23,7 @@ from math import sqrt
 from statistics import fmean, stdev
 from typing import Any
 
-from faultlab._compat import old_parameter, old_signature
+from faultlab._compat import old_parameter, old_signature, retired_names
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.bulkhead import (
     SERVED,
@@ -44,6 +44,7 @@ from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, explain, group, outcome, preset, question, slider, toggle
 from faultlab.widgets.kit.panel import number as row
 
+__getattr__ = retired_names(__name__)
 API, REPORTS, ADMIN = CLASSES = ("api", "reports", "admin")
 HUNG = len(CLASSES)  # the fourth kind of bar: a report that only waits for its database to come back
 DURATION_S = 40.0
@@ -332,7 +333,7 @@ class BulkheadPanel(Panel):
             ),
             "controls": controls,
             "presets": scenarios,
-            "words": words(),
+            "words": _words(),
             "views": {
                 "pools": _("Threads"),
                 "idle": _("Pool utilization"),
@@ -745,7 +746,7 @@ def _idle(own: Run) -> dict[str, str]:
     return outcome(came, text)
 
 
-def words() -> dict[str, Json]:
+def _words() -> dict[str, Json]:
     """What the picture says."""
     return {
         "classes": list(class_names().values()),

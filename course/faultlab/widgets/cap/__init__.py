@@ -23,6 +23,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.cap_register import APRegister, CPRegister, NaiveRegister
 from faultlab.sim.faults import HEAL, PARTITION, Fault, Schedule, crash, partition
@@ -71,6 +72,7 @@ from faultlab.widgets.kit.panel import (
 )
 from faultlab.widgets.kit.player import PlayerPanel, Setup, fault_list
 
+__getattr__ = retired_names(__name__)
 EVENTS_MAX = 8_000
 UNTIL_S, LATENCY_MS = 8.0, 30
 SLIDER_MAX_S = 20.0
@@ -392,7 +394,7 @@ class CapPanel(PlayerPanel):
             "controls": self._controls(),
             "presets": presets,
             "reading": _("Each database holds a replica of the value x."),
-            "words": words(),
+            "words": _words(),
             "parts": {"coasts": self._coasts()},
         }
 
@@ -402,7 +404,7 @@ class CapPanel(PlayerPanel):
             [],
             ["cluster", "run", "words"],
             title=_("A network partition between two coasts"),
-            words=coast_words(),
+            words=_coast_words(),
             chance=False,
             plain=True,
         )
@@ -654,7 +656,7 @@ def summary(account: Account) -> str:
     return " ".join(lines)
 
 
-def words() -> dict[str, Json]:
+def _words() -> dict[str, Json]:
     """What the panel's own parts say."""
     return {
         "hide_after_s": {name: story.hide_after_s for name, story in (STORIES | COASTS).items()},
@@ -690,9 +692,9 @@ def words() -> dict[str, Json]:
     }
 
 
-def coast_words() -> dict[str, Json]:
+def _coast_words() -> dict[str, Json]:
     """The same for those who have not heard of majorities and tags."""
-    return words() | {
+    return _words() | {
         "sides": [_("West Coast")] * 3 + [_("East Coast")] * 2,
         "no_link": _("link down"),
         "ask": _("Target node"),

@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping
 from math import inf
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext
 from faultlab.models.cash_machine import BANK, CashMachine, Day, day
 from faultlab.widgets.kit._guide import Step, step
@@ -26,6 +27,7 @@ from faultlab.widgets.kit.panel import (
     text_number,
 )
 
+__getattr__ = retired_names(__name__)
 UNTIL_S = 60.0
 AMOUNT = 1_000
 LIMITS = {"0": 0, "1000": 1_000, "2000": 2_000, "3000": 3_000, "5000": 5_000, "none": inf}
@@ -64,7 +66,7 @@ class CashMachinePanel(Panel):
             "views": {"cluster": _("ATMs"), "run": _("Timeline")},
             "featured": "limit",
             "time": {"end_s": UNTIL_S, "speeds": [1, 4, 12]},
-            "words": words(),
+            "words": _words(),
         }
 
     def compute(self, params: Mapping[str, Any]) -> Json:
@@ -278,7 +280,7 @@ def notice(found: Day) -> str | None:
     return None
 
 
-def words() -> Json:
+def _words() -> Json:
     return {
         "online": _("online"),
         "scene": {"limit": _("can pay"), "debt": _("Overdraft"), "funds": _("Funds"), "cut": _("partition")},

@@ -101,7 +101,7 @@ def _replay(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> dict[str
     network = sim.Network(Uniform(broadcast_ms / 3000, broadcast_ms / 1500))
     trace = sim.simulate({"A": LastHeartbeat} | nodes, crash_s + length_s + 1e-6, seed=run, network=network)
     won, winner = max((one.detail[1], one.node) for one in trace.of("send") if one.detail[0] == "append_entries")
-    sent = [(one.node, *one.detail[:2], round(1000 * (one.at_s - crash_s), 1)) for one in trace.of("send")]
+    sent: list[Any] = [(one.node, *one.detail[:2], round(1000 * (one.at_s - crash_s), 1)) for one in trace.of("send")]
     began = {(node, term): ms for node, kind, term, ms in sent if kind == "request_vote"}
     # Only D and E have logs long enough to win, so a term without either counts as waiting.
     terms = {term for node, term in began if node in "DE" and (term <= won or length_s not in known)}

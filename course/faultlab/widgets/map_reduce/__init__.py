@@ -10,11 +10,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext
 from faultlab.models.map_reduce import BEATEN, DIED, MAP, REDUCE, WASTED, Bar, Job, run
 from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Json, Panel, number, outcome, preset, question, slider, text_number, toggle
 
+__getattr__ = retired_names(__name__)
 MAPS, REDUCES, TASK_S = 20, 10, 3.0
 SLOW, MORTAL = 1, 3  # workers B and D
 NEVER_S = 40
@@ -43,7 +45,7 @@ class MapReducePanel(Panel):
             "reading": _("The job has two phases, map and reduce. A free worker takes the next task."),
             "featured": "copies",
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
-            "words": words(),
+            "words": _words(),
         }
 
     def compute(self, params: Mapping[str, Any]) -> Json:
@@ -223,7 +225,7 @@ def what_shortens_reduce(now_s: float, workers_s: float, copies_s: float) -> dic
     return outcome("neither" if not helps else helps[0] if len(helps) == 1 else "", because)
 
 
-def words() -> Json:
+def _words() -> Json:
     return {
         "dies": _("Worker D crash time"),
         "never": _("No crash"),

@@ -21,6 +21,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import paxos as model
 from faultlab.models.paxos import LEFT_OUT, PHASES, Ballot, BallotView
@@ -49,6 +50,7 @@ from faultlab.widgets.kit.player import PlayerPanel, Setup, fault_list
 from faultlab.widgets.kit.player.values import contents
 from faultlab.wording import said
 
+__getattr__ = retired_names(__name__)
 LATENCY_MS = 10
 VALUES = "xyz"
 PATIENT_MS = 60  # three round trips
@@ -117,7 +119,7 @@ class PaxosPanel(PlayerPanel):
             "parts": {"rules": part(RULES, ["rule"], ["cluster", "messages", "words"])},
             "views": {"cluster": _("Nodes"), "findings": _("Invariants")},
             "reading": _("A value is chosen once a majority of the acceptors accept it."),
-            "words": words(),
+            "words": _words(),
         }
 
     def scenario(self, params: Mapping[str, Json]) -> Setup:
@@ -604,7 +606,7 @@ def reason(sentence: str) -> str:
     return said(sentence)
 
 
-def words() -> dict[str, Json]:
+def _words() -> dict[str, Json]:
     """What the picture says."""
     return {
         "ballot": _("Ballot {name}"),

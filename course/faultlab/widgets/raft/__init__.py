@@ -584,7 +584,7 @@ class RaftPanel(PlayerPanel):
             "presets": shown,
             "views": {"findings": _("Safety")},
             "tabs": ["cluster", "run", "messages", "findings", "fields", "schedule", "words"],
-            "words": raft_words(),
+            "words": _raft_words(),
             "parts": {"elections": self._elections()},
         }
 
@@ -594,7 +594,7 @@ class RaftPanel(PlayerPanel):
             ["pre_vote"],
             ["cluster", "run", "schedule", "words"],
             title=_("Raft: leader election"),
-            words=election_words(),
+            words=_election_words(),
             chance=False,
             logs=False,
         )
@@ -764,7 +764,7 @@ def flaw_words() -> dict[str, str]:
     }
 
 
-def raft_words() -> dict[str, Json]:
+def _raft_words() -> dict[str, Json]:
     """The words of the panel's own parts."""
     return {
         "roles": {role: _(word) for role, word in ROLE_WORDS.items()},
@@ -791,9 +791,9 @@ def raft_words() -> dict[str, Json]:
     }
 
 
-def election_words() -> dict[str, Json]:
+def _election_words() -> dict[str, Json]:
     """The same for those who have not heard of logs yet."""
-    words = raft_words()
+    words = _raft_words()
     return words | {
         "row": _("{node}: {role}, term {term}"),
         "roles": words["roles"] | {PRE_CANDIDATE: _("polling")},

@@ -16,11 +16,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _
 from faultlab.models.region_loss import ACTIVE, WARM, Outage, Preparation, lose_region
 from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider, text_number, toggle
 
+__getattr__ = retired_names(__name__)
 DURATION_MIN = 40
 STEP_MIN = 0.1
 LATER_MIN = 5
@@ -59,7 +61,7 @@ class RegionsPanel(Panel):
             "presets": presets(),
             "reading": _("Each tank is a region, filled by its users' requests."),
             "time": {"end_s": DURATION_MIN},
-            "words": words(),
+            "words": _words(),
         }  # fmt: skip
 
     def compute(self, params: Mapping[str, Any]) -> Json:
@@ -146,7 +148,7 @@ def presets() -> list[Json]:
     ]  # fmt: skip
 
 
-def words() -> Json:
+def _words() -> Json:
     return {
         "min": _("min"),
         "clock": _("{n} min"),

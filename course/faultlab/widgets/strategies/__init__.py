@@ -15,6 +15,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _
 from faultlab.i18n import number as written
 from faultlab.models.prices import server_usd_month
@@ -22,6 +23,7 @@ from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM, Outage, Pre
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider
 
+__getattr__ = retired_names(__name__)
 BACK = 0.9
 DATA_GB = 500
 DATABASES = 4
@@ -87,7 +89,7 @@ class StrategiesPanel(Panel):
             "presets": presets(),
             "reading": _("Each dot is a server. Time lost counts both failed requests and lost data."),
             "views": {"run": _("Monthly cost"), "time": _("Downtime")},
-            "words": words(),
+            "words": _words(),
         }
 
     def compute(self, params: Mapping[str, Any]) -> Json:
@@ -190,7 +192,7 @@ def presets() -> list[Json]:
     ]  # fmt: skip
 
 
-def words() -> Json:
+def _words() -> Json:
     return {
         "phases": [_(name) for name in PHASES.values()],
         "region": _("Second region"),

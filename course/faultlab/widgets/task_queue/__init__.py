@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from itertools import groupby
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models.task_queue import DIED, DONE, REPEATED, UNHEARD, Outcome, Work, carry_out
 from faultlab.widgets.kit._guide import Step, step
@@ -25,6 +26,7 @@ from faultlab.widgets.kit.panel import (
     toggle,
 )
 
+__getattr__ = retired_names(__name__)
 CUSTOMERS, WORKERS = 9, "ABC"
 MORTAL = 2  # worker C
 SILENT = 1  # the task whose report is lost: the mail to customer 2
@@ -55,7 +57,7 @@ class TaskQueuePanel(Panel):
             "presets": presets(),
             "reading": _("Each task is one email. An ack (acknowledgment) tells the queue to delete the task."),
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
-            "words": words(),
+            "words": _words(),
         }
 
     def compute(self, params: Mapping[str, Any]) -> Json:
@@ -251,7 +253,7 @@ def told_mails(found: Outcome) -> str:
     return f"{tries} {emails}"
 
 
-def words() -> Json:
+def _words() -> Json:
     return {
         "worker": _("Worker {name}"),
         "down": _("Worker C downtime"),

@@ -366,14 +366,14 @@ def source(pattern: str) -> str:
 
 def test_every_word_of_the_player_is_in_its_words():
     used = set(re.findall(r"\bwords\.(\w+)", source("player/*.js")))
-    assert used <= player.player_words().keys(), used - player.player_words().keys()
+    assert used <= player._player_words().keys(), used - player._player_words().keys()
 
 
 def test_no_word_of_the_player_is_left_over():
     text = source("player/*.js")
     built = ("do_", "f_", "sign_", "always_", "sometimes_", "eventually_")
     events = {kind.replace(" ", "_") for kind in KINDS}
-    for word in player.player_words():
+    for word in player._player_words():
         assert re.search(rf"\b{word}\b", text) or word.startswith(built) or word in events, word
 
 

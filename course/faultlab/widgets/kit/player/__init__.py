@@ -34,6 +34,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from faultlab import i18n
+from faultlab._compat import retired_names
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, ngettext
 from faultlab.sim.faults import Fault, Schedule, flat
@@ -52,6 +53,7 @@ from faultlab.widgets.kit.player._narrator import checked, narrate
 from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
 
+__getattr__ = retired_names(__name__)
 SCRIPT = Path(__file__).parent / "player.js"
 PARTS = ("trace", "space", "player")
 TEXT_MAX = 2000
@@ -199,7 +201,7 @@ class Wire:
 # ---------------------------------------------------------------- what the player says
 
 
-def player_words() -> dict[str, str]:
+def _player_words() -> dict[str, str]:
     """The words of the player's parts, in the learner's language."""
     return {
         "space": _("Space-time diagram"),
@@ -573,7 +575,7 @@ def player_spec(
 ) -> dict[str, Json]:
     """What the player's script has to know besides the trace."""
     told = {"editable": editable, "fields": list(fields), "roles": list(roles)}
-    return told | {"hide_after_s": hide_after_s, "start": start, "words": player_words()}
+    return told | {"hide_after_s": hide_after_s, "start": start, "words": _player_words()}
 
 
 def still_spec(
