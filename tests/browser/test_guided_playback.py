@@ -86,7 +86,7 @@ def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     panel.get_by_role("button", name="It's overwritten").click()
     assert watch(panel)[0]["step"] == "6"
     assert "B overwrites Bob's entry on A" in caption(panel)
-    assert panel.locator("[data-focus] .fl-strong").all_text_contents() == ["✓ Cid's write", "Bob's write"]
+    assert panel.locator("[data-focus] .fl-strong").all_text_contents() == ["✓ Cid's write"]
     assert panel.locator("[data-gone] .fl-strong").all_text_contents() == ["Bob's write"]
     assert panel.locator(".fl-finding").inner_text() == "You predicted: It's overwritten"
     panel.get_by_role("button", name="Continue").click()

@@ -17,8 +17,11 @@ def key_moments(panel):
     return [step["text"] for step in panel.view["guide"] if step["key"]]
 
 
-def test_figure_8_pauses_at_the_surprising_election_and_at_the_overwrite():
-    election, overwrite = key_moments(raft_panel(preset="figure_8"))
+def test_figure_8_pauses_at_the_commit_rule_the_election_and_the_overwrite():
+    panel = raft_panel(preset="figure_8")
+    rule, election, overwrite = key_moments(panel)
+    assert "Only a term 4 entry on a majority" in rule
+    assert all(step["at"] > panel.view["hide_after_s"] for step in panel.view["guide"] if step["key"])
     assert election.endswith("E's has the higher term, so even B and C vote for E.")
     assert "Cid's entry replaces Bob's" in overwrite
 
@@ -30,7 +33,7 @@ def test_figure_8_is_told_in_the_stages_of_the_paper(seed):
     for step in panel.view["guide"]:
         states = panel.trace.state(step["events"][1]).values()
         stages.append("".join(str(state["disk.log"][-1][0]) for state in states))
-    assert stages == ["22111"] * 2 + ["22113"] * 2 + ["22213"] * 3 + ["23333", "33333", "33333"], "last entries' terms"
+    assert stages == ["22111"] * 2 + ["22113"] * 2 + ["22213"] * 4 + ["23333", "33333", "33333"], "last entries' terms"
 
 
 @pytest.mark.parametrize("change", [{"no_op": True}, {"flaw": "5.4.2"}, {"faults": []}, {"timeouts": "random"}])

@@ -158,7 +158,6 @@ def script(pictures: Sequence[Path]) -> str:
     listed = ", ".join(f"{name}.picture" for name in names)
     last = f"recorded.mountAll([{listed}]);"
     code = modules.joined_as({"recorded": HERE / "recorded.js", **names}, last)
-    code = "\n".join(line for line in code.split("\n") if not line.startswith("// "))  # to keep the page small
     # Text in a script that would end it.
     return f"(() => {{\n{code}\n}})();".replace("</", "<\\/").replace("<!--", "<\\!--")
 

@@ -343,7 +343,7 @@ STORIES: dict[str, Story] = {
         1.0,
         _where_it_commits,
         N_("Leader in the minority"),
-        N_("Both sides append entries, but only the side with a quorum can commit them (solid boxes)."),
+        N_("Both sides append entries, but only the side with a quorum can commit them."),
         N_(
             "A partition separates A (the leader) and B from C, D, and E. Clients write to both sides. Which side "
             "commits entries?"

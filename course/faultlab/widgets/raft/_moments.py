@@ -156,6 +156,8 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
         if run.leaders(won)[stale[0]] == term:
             reason = _("But {node} already leads the same term.", node=stale[0])
+    if term == 1 and not reason:
+        reason = _("Terms number the elections.")
     text = f"{text} {reason}".strip()
     yield _moment("won", text, requests + replies, won, node, key=bool(remark), says=says, spot=spot)
     # The second round of heartbeats, when the followers' timers have visibly run down.
@@ -174,8 +176,8 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str
         values = {"voter": vote.sender, "node": candidate, "term": max([0, *ours]), "other": max([0, *theirs])}
         if behind and vote.body[2]:
             run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
-            text = _("{voter} should have refused: its own log is newer.", **values)
-            remark = _("Picks the longer log, though term {term} < {other}", **values)
+            text = _("{voter} should have voted no: its own last entry is newer.", **values)
+            remark = _("Votes for a longer but older log")
             return text, callout(vote.sender, remark if len(ours) > len(theirs) else _("Its log is newer"), "failed")
         if behind:
             text = _("{voter} adopts the new term but refuses to vote for {node}, which missed a write.", **values)
@@ -262,7 +264,7 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     elif 2 * copies > len(trace.nodes):
         result = _("It's now on {copies} of {size} nodes, a majority.", **values)
     else:
-        result = _("So far it's on {copies} of {size} nodes, too few to commit.", **values)
+        result = _("It's on {copies} of {size} nodes, but a commit needs a majority.", **values)
     if term != leader_term:
         says = callout(leader, _("On {copies} of {size} nodes", **values))
         if committed and run.terms_in_log(leader, last)[-1] != leader_term:

@@ -30,16 +30,25 @@ FIGURE_8 = {
     15: N_("E puts Cid's write in the same slot, but is cut off before it can copy it."),
     22: N_("E crashes too, and the partition shifts. A comes back and wins term 4 with B and C."),
     23: N_("A copies Bob's old entry to C, making a majority. Crashed E has a newer entry in that slot."),
-    26: N_("To commit Bob's entry, A needs one from its own term on top. It crashes first; E rejoins."),
+    26: N_("But A crashes before any such write. The network heals, and E comes back."),
     30: N_("Voters compare only the last entries. E's has the higher term, so even B and C vote for E."),
     31: N_("Followers must match the leader's log, so Cid's entry replaces Bob's."),
     34: N_("A restarts and loses Bob's entry too. Cid's stays uncommitted until E writes in term 5."),
 }
+BEFORE_CRASH_S = 2.09  # in Figure 8, between the question and A's last crash
 _figure_8_run = cache(raft_stages.FIGURE_8.run)
 
 
 def _is_figure_8(trace: Trace) -> bool:
     return trace.end_s == raft_stages.FIGURE_8.scenario.until_s and trace.rows == _figure_8_run().rows
+
+
+def _commit_rule(event: int) -> Moment:
+    """What would have saved the entry in Figure 8."""
+    text = _("E could still win with its newer entry. Only a term 4 entry on a majority would prevent that.")
+    says = callout("B", _("Needed before A can commit")) | {"missing": _("term {n}", n=4)}
+    spot = "entry-A-3 entry-B-3 entry-C-3 entry-E-2"
+    return Moment("rule", text, event, event, spot=spot, says=says, key=True)
 
 
 def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
@@ -54,6 +63,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         return None
     if _is_figure_8(trace) and len(moments) > max(FIGURE_8):
         moments = [replace(moments[place], text=_(text)) for place, text in FIGURE_8.items()]
+        moments.insert(5, _commit_rule(trace.index_at(BEFORE_CRASH_S)))
     else:
         # The introductory panel gets one more step, to explain heartbeats.
         moments = _shortened(_combined(trace, _without_repeats(moments)), STEPS_MAX if logs else STEPS_MAX + 1)
@@ -67,7 +77,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
     cluster["table"]["rack"] = rack | {"verdict": run.verdict}
     reading = _("Each circle is a server. To lead a term, it needs votes from a majority.")
     if broken and said(LEADER_COMPLETENESS) in broken[0].text:
-        reading = _("A new leader's log must hold every committed write. Can a bug break that rule?")
+        reading = _("To protect committed writes, a server never votes for a log older than its own. What if it does?")
     elif logs and run.log_changes:
         reading = _("Each server's log is below it. Which writes will survive a change of leader?")
     elif broken:
@@ -97,7 +107,7 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     for node in run.trace.nodes:
         stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last), 1) if entry not in kept]
         if stranded and not ending.spot:
-            text = _("The last entries on {node} were never committed, so it's safe to discard them.", node=node)
+            text = _("The dashed entries on {node} were never committed, so it's safe to discard them.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
             run.verdict = _("Committed writes lost: {n}", n=len(run.commits.keys() - stored)), "plain"
     # After another election, an overwritten entry is no longer the news.
@@ -120,7 +130,9 @@ def _in_plain_words(run: Run, violation: Moment) -> Moment:
         run.verdict = _("The leader lacks {client}'s write", client=client), "failed"
         calls = [{"event": violation.last, "client": client, "node": node, "silent": True}]
         says = callout(client, _("Where's my write?"), "failed")
-        return replace(violation, text=text.format(node=node, client=client), spot="", says=says, calls=calls)
+        ours = set(enumerate(run.terms_in_log(node, violation.last), 1))
+        spot = " ".join(f"entry-{name}-{i}" for name in run.trace.nodes for i, _term in sorted({*run.commits} - ours))
+        return replace(violation, text=text.format(node=node, client=client), spot=spot, says=says, calls=calls)
     if list(leaders.values()).count(leaders.get(node, -1)) > 1:
         run.verdict = _("Two leaders in term {term}", term=leaders[node]), "failed"
     text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
@@ -151,7 +163,7 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
 
 
 def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
-    """Join moments with the same picture, a series of uncommitted writes, and the two halves of a split vote."""
+    """Join moments with the same picture, a series of writes, and the two halves of a split vote."""
     result = moments[:1]
     for one in moments[1:]:
         previous = result[-1]
@@ -159,6 +171,9 @@ def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
             text = _("{node} takes more writes, but its messages are delayed or lost, so it can't commit them.")
             result[-1] = replace(one, text=text.format(node=one.calls[0]["node"]), spot=f"{previous.spot} {one.spot}")
             result[-1].messages = []
+        elif [moment.kind for moment in (*result[-2:], one)] == ["write"] * 3:
+            text = _("More writes arrive, and {node} commits each once a majority has it.", node=one.calls[0]["node"])
+            result[-1] = replace(one, text=text, spot=f"{previous.spot} {one.spot}")
         elif previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
             text = previous.text if one.text in previous.text else f"{previous.text} {one.text}"
             result[-1] = replace(one, text=text, first=min(previous.first, one.first), key=True)

@@ -25,24 +25,27 @@ export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, sa
   const first = firstShown(rows, slots, ctx);
   const slot = (k) => ({ x: -cell / 2, y: RACK.stack + k * pitch, width: cell, height: pitch - 6, rx: 7 });
   const spots = ctx.step?.spot?.split(" ") ?? [];
+  const nameOf = ({ text, long }) => (long && cell > 80 && widthOf(`✓ ${long}`, 600, cell > 100 ? 13 : 12) < cell - 4 ? long : text);
   function draw(parent, entry, k, spot) {
-    const name = entry.long && cell > 100 && widthOf(`✓ ${entry.long}`, 600, 13) < cell - 4 ? entry.long : entry.text;
     const check = legend && !entry.open && !entry.gone ? "✓ " : "";
-    drawEntry(parent, entry, [check + name, pitch > 40 && entry.note].filter(Boolean), null, slot(k), cell > 100 ? 13 : 12);
+    drawEntry(parent, entry, [check + nameOf(entry), pitch > 40 && (!check || spots.includes(spot)) && entry.note].filter(Boolean), null, slot(k), cell > 100 ? 13 : 12);
     setAttributes(parent, { "data-focus": !legend || spots.includes(spot) });
   }
   marks(g, "servers", rows, ({ name }) => name, (server, { name, entries }) => {
     setAttributes(server, { transform: `translate(${nodes.get(name).x} 0)`, class: "fl-log-row fl-rack", "data-down": Boolean(nodes.get(name).down) });
-    mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: bottom - RACK.server, rx: 14, class: "fl-card" });
-    marks(server, "slots", [...Array(slots).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
-    mark(server, "text", "empty", { y: RACK.stack + pitch / 2 + 1, "text-anchor": "middle", class: "fl-soft" }, entries.length || widthOf(empty) > cell ? "" : empty);
     const shown = entries.slice(first, first + slots);
     // In a long log, the top entry also stands for those before it.
     if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: "", text: `1–${Math.min(first + 1, entries.length)}` };
+    // An overwritten entry drops out of the card.
     const erased = shown.length < slots && shown.find(({ replaced }) => replaced);
+    const room = erased ? shown.length : slots;
+    mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: slot(room).y + 3 - RACK.server, rx: 14, class: "fl-card" });
+    marks(server, "slots", [...Array(room).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+    mark(server, "text", "empty", { y: RACK.stack + pitch / 2 + 1, "text-anchor": "middle", class: "fl-soft" }, entries.length || widthOf(empty) > cell ? "" : empty);
+    if (says?.missing && spots.includes(`entry-${name}-${entries.length + 1}`)) shown.push({ text: "?", note: says.missing, open: true, hue: nodes.get(name).hue });
     marks(server, "entries", shown, (_entry, k) => first + k, (one, entry, k) => draw(one, entry, k, `entry-${name}-${first + k + 1}`));
-    // An overwritten entry drops out below the log.
-    marks(server, "erased", erased ? [erased.replaced] : [], () => "entry", (one, entry) => draw(one, entry, shown.length, `entry-${name}-${first + shown.indexOf(erased) + 1}`));
+    marks(server, "erased", erased ? [erased.replaced] : [], () => "entry", (one, entry) =>
+      drawEntry(one, entry, [nameOf(entry)], null, { ...slot(room), y: slot(room).y + 10, height: Math.min(pitch - 9, 28), rx: 14 }, 13));
   });
   const [verdict, tone] = ctx.arrived && ctx.step?.final ? rack.verdict : [""];
   const style = `font-size: ${Math.min(22, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;

@@ -113,8 +113,9 @@ function bend(message, path, walls) {
   const [start, end] = [path(0), path(1)];
   const stops = walls.map(([{ x }]) => (x - start.x) / (end.x - start.x)).filter((share) => share > 0);
   const reach = message.lost ? Math.acos(1 - 2 * Math.max(0.05, Math.min(0.8, ...stops) - 16 / distance(start, end))) / Math.PI : 1;
+  const lift = distance(start, end) < 150 ? 16 : 0;  // a label would hide a short arrow
   const share = reach * clamp(message.share, 0, 1);
-  return { ...message, start, end, head: path(share), angle: angleOf(path(share - 0.06), path(share)), trail: curve(path, share), points: [0.5, 0.35, 0.65].map((at) => path(at * reach)) };
+  return { ...message, start, end, head: path(share), angle: angleOf(path(share - 0.06), path(share)), trail: curve(path, share), points: [0.5, 0.35, 0.65].map((at) => path(at * reach)).map(({ x, y }) => ({ x, y: y - lift })) };
 }
 
 export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trail }) {
@@ -129,12 +130,12 @@ export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trai
 // Messages that say the same thing share a label.
 function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   const wanted = new Map();
-  for (const { text, hue, start, end, share, head, points } of routes.filter((one) => one.text).sort((a, b) => distance(b.start, b.end) - distance(a.start, a.end))) {
+  for (const { text, hue, start, end, share, head, points, waiting } of routes.filter((one) => one.text).sort((a, b) => distance(b.start, b.end) - distance(a.start, a.end))) {
     const key = `${hue} ${text}`;
     if (!wanted.has(key)) wanted.set(key, { text, hue, points: [] });
     wanted.get(key).points.push(...points ?? [between(start, end, 0.5), between(start, end, 0.3)]);
     taken.push({ ...end, width: 24, height: 24 });
-    if (share < 1) taken.push({ ...points ? head : between(start, end, 0.45), width: 26, height: 20 });
+    if (share < 1) taken.push({ ...points || waiting ? head : between(start, end, 0.45), width: 26, height: 20 });
   }
   const labels = [...wanted.values()];
   if (barriers.length) labels.unshift({ text: barrier, hue: "failed", points: barriers.flat() });
@@ -152,7 +153,7 @@ function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
   if (node.column !== undefined) return { x: node.x + (node.x > area.width * 0.6 ? -reach : reach), y: node.y - 20, side: node.x > area.width * 0.6 ? "left" : "right", tone };
   const labels = 16 * [node.title, node.note].filter(Boolean).length + 3;
   const tips = [["right", reach, 0], ["left", -reach, 0], ["below", 0, reach + (node.above ? 0 : labels)], ["above", 0, -reach - (node.above ? labels : 0)]];
-  const arrows = routes.flatMap(({ start, end }) => [0, 0.15, 0.3, 0.5, 0.7, 0.85, 1].map((share) => ({ ...between(start, end, share), width: 8, height: 8 })));
+  const arrows = routes.flatMap(({ start, end }) => [0, 0.15, 0.3, 0.45, 0.65, 0.85, 1].map((share) => ({ ...between(start, end, share), width: 14, height: 14 })));
   const stage = { ...area, x: area.width / 2, y: area.height / 2 };
   const choices = [220, 160, 120, 90].flatMap((width) => tips.map(([side, dx, dy]) => {
     const at = { x: node.x + dx, y: node.y + dy, side, width, tone };
@@ -187,12 +188,15 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
         .filter((one, _i, all) => !(columns && one.lost) || one === all.findLast(({ from, lost }) => lost && from === one.from))
         .map((one) => (arcOf(one) ? bend(one, arcOf(one), barriers) : route(one, scene.messages, nodes, links, area.radius)));
       const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer && narrow && !columns ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
+      // Until it's hovered, a long row shows only a leader's working links. They make way for a client, unless the hint is about them.
+      const covered = !hint && scene.nodes.some(({ near }) => near);
+      const isIdle = (a, b, cut) => (columns > 3 ? cut || covered || a.down || b.down || !(a.lead || b.lead) : covered && !cut);
       const saysBelow = columns && table.rows.some(({ name }) => name === says?.node);
       marks(svg, "rack", columns ? [table] : [], ({ rack }) => Boolean(rack.reigns), (g) => drawRack(g, table, nodes, saysBelow ? says : null, ctx));
       marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press, path }) => {
         const d = path ? curve(path) : line([[a.x, a.y], [b.x, b.y]]);
         mark(g, "path", "target", { d, class: "fl-wire-target" });
-        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && (a.down || b.down))), "data-idle": columns > 3 && Boolean(cut || a.down || b.down || !(a.lead || b.lead)) });
+        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && (a.down || b.down))), "data-idle": columns > 0 && isIdle(a, b, cut) });
         if (press) pressable(g, press);
       });
       mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });

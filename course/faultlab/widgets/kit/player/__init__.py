@@ -747,8 +747,9 @@ def page(
         # Pure ASCII without "<": nothing in it can end the element that holds it.
         text = json.dumps(data, allow_nan=False).replace("<", "\\u003c")
         filled = {"language": i18n.language(), "title": escape(spec["title"]), "data": text}
-        unindented = "\n".join(line.lstrip() for line in modules.joined([SCRIPT], "").split("\n"))
-        return PAGE.format(style=style(SCRIPT), script=unindented, **filled)
+        lines = (line.lstrip() for line in modules.joined([SCRIPT], "").split("\n"))
+        script = "\n".join(line for line in lines if not line.startswith("// "))
+        return PAGE.format(style=style(SCRIPT), script=script, **filled)
 
 
 def save_page(trace: Trace, path: str | Path, language: str | None = None, **options: Any) -> Path:
