@@ -52,7 +52,7 @@ def test_the_cursor_tells_of_promises_acceptances_and_quorums_without_python(pax
     seek(panel, 0.015)
     assert panel.locator(".fl-px-pending.fl-hue-1").count() == 3 and not filled_slots(panel)
     seek(panel, 0.035)
-    assert filled_slots(panel) == ["x", "x"], "the accept message to a3 is lost"
+    assert filled_slots(panel) == ["accepts x"] * 2, "the accept message to a3 is lost"
     assert panel.get_attribute("data-seq") == seq
 
 
@@ -61,7 +61,7 @@ def test_a_promise_locks_the_lower_ballot_until_it_is_broken(paxos):
     seek(panel, 0.027)
     assert panel.locator(".fl-px-promise").count() == 3 and panel.locator("[data-broken]").count() == 0
     seek(panel, 0.032)
-    assert panel.locator("[data-broken]").count() == 3 and filled_slots(panel) == ["x"] * 3
+    assert panel.locator("[data-broken]").count() == 3 and filled_slots(panel) == ["accepts x"] * 3
 
 
 def test_the_cluster_shows_the_result_only_after_the_prediction(stage):

@@ -219,3 +219,8 @@ def test_the_fastest_range_is_still_marked_at_the_latency_of_another_scenario():
 
 def test_the_progress_label_has_plural_forms():
     assert elections.elections_words()["progress"] == i18n.plural_forms("{done} of {n} run", "{done} of {n} runs")
+
+
+def test_a_failed_election_shows_fewer_votes_than_a_quorum(whole):
+    parts = [part for run in whole.view["replays"] for lane in run["lanes"] for part in lane]
+    assert {tally for _from, _to, kind, tally in parts if kind == "failed"} == {1, 2}

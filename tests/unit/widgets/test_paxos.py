@@ -327,11 +327,12 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
     ("preset", "index", "words"),
     [
         ("lost", 1, "p1 gets promises from 2 of 3 acceptors."),
-        ("adopted", 4, "so it must propose x"),
-        ("stubborn", 4, "x was already accepted, but proposes y anyway"),
-        ("duel", 2, "3 of 3 acceptors reject x: they promised a higher ballot"),
-        ("hasty", 2, "promised to reject ballot #1, but accept its x anyway"),
-        ("forgetful", 4, "a2 restarts. It has forgotten"),
+        ("adopted", 5, "so it must propose x"),
+        ("stubborn", 5, "x was already accepted, but proposes y anyway"),
+        ("duel", 3, "3 of 3 acceptors reject x: they promised a higher ballot"),
+        ("hasty", 3, "They report none, so it keeps y"),
+        ("hasty", 4, "promised to reject ballot #1, but accept its x anyway"),
+        ("forgetful", 5, "a2 restarts. It has forgotten"),
         ("mended", -2, "3 of 3 acceptors accept y."),
     ],
 )

@@ -103,14 +103,20 @@ def _replay(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> dict[str
     won, winner = max((one.detail[1], one.node) for one in trace.of("send") if one.detail[0] == "append_entries")
     sent: list[Any] = [(one.node, *one.detail[:2], round(1000 * (one.at_s - crash_s), 1)) for one in trace.of("send")]
     began = {(node, term): ms for node, kind, term, ms in sent if kind == "request_vote"}
+    granted = {one.number: one.detail[1] for one in trace.of("send") if one.detail[::2] == ("vote", True)}
+    votes = [(one, granted[one.number]) for one in trace.of("send", "deliver") if one.number in granted]
+    voted = {(one.node, term): 1000 * (one.at_s - crash_s) for one, term in votes if one.kind == "send"}
     # Only D and E have logs long enough to win, so a term without either counts as waiting.
     terms = {term for node, term in began if node in "DE" and (term <= won or length_s not in known)}
     starts = sorted(min(ms for (_node, term), ms in began.items() if term == one) for one in terms)
     lanes: dict[str, list[Json]] = {node: [] for node in sorted(nodes, key=lambda node: node != winner)}
-    for (node, term), ms in began.items():
+    for (node, term), ms in sorted((began | voted).items()):
         if term in terms and ms < 1000 * length_s:
             until = min([1000 * length_s, *(at for who, _kind, later, at in sent if who == node and later > term)])
-            lanes[node].append([ms, until, "ok" if (term, node) == (won, winner) else "failed"])
+            kind = "voted" if (node, term) in voted else "ok" if (term, node) == (won, winner) else "failed"
+            arrivals = [one.at_s for one, its in votes if (one.kind, one.node, its) == ("deliver", node, term)]
+            tally = 3 if kind == "ok" else 1 + sum(round(1000 * (at - crash_s), 1) < until for at in arrivals)
+            lanes[node].append([ms, until, kind, tally])
     return {"starts": starts, "lanes": list(lanes.values()), "end": 1000 * min(length_s, 5.5 * range_s[1])}
 
 
@@ -184,6 +190,12 @@ class ElectionsPanel(Panel):
         }  # fmt: skip
 
     def _presets(self) -> list[dict[str, Json]]:
+        when = [("soon", _("Under 1 s")), ("slow", _("1 to 10 s")), ("never", _("More than 10 s"))]
+        finer = [("short", _("Under 0.5 s")), ("long", _("0.5 to 10 s")), ("none", _("More than 10 s"))]
+        facts = {"ms": SLOW_BROADCAST_MS, "range": range_text(LEVELS_S[1])}
+        slow = _("Votes take {ms} ms, and timeouts are {range}. How long does a new leader typically take?", **facts)
+        same = _("All nodes have the same election timeout. How long does it take to replace a crashed leader?")
+        five = _("Election timeouts are 150–155 ms. How long does it typically take to replace a crashed leader?")
         return [
             preset("short", _("Short timeouts"),
                    _("Long timeouts waste time waiting. Very short ones make candidates interrupt each other."),
@@ -191,37 +203,14 @@ class ElectionsPanel(Panel):
             preset("far", _("High network latency"),
                    _("Timeouts that suit a {ms} ms round trip now expire before the votes arrive.",
                      ms=BROADCAST_MS),
-                   self._slow(), broadcast_ms=SLOW_BROADCAST_MS),
+                   question(slow, when, name="slow"), broadcast_ms=SLOW_BROADCAST_MS),
             preset("figure", _("Identical timeouts"),
                    _("Without randomness, the nodes time out together and split the vote again and again."),
-                   self._without_randomness(), shown="spreads"),
+                   question(same, when, name="same"), shown="spreads"),
             preset("five", _("5 ms of randomness"), _("A little randomness is enough to elect a leader, but repeated "
                                                      "split votes still cause a long tail."),
-                   self._five_ms(), spread_ms=5, shown="spreads"),
+                   question(five, finer, name="five"), spread_ms=5, shown="spreads"),
         ]  # fmt: skip
-
-    @staticmethod
-    def _when() -> list[tuple[str, str]]:
-        return [
-            ("soon", _("Under 1 s")),
-            ("slow", _("1 to 10 s")),
-            ("never", _("More than 10 s")),
-        ]
-
-    @classmethod
-    def _without_randomness(cls) -> dict[str, Json]:
-        text = _("All nodes have the same election timeout. How long does it take to replace a crashed leader?")
-        return question(text, cls._when(), name="same")
-
-    @staticmethod
-    def _five_ms() -> dict[str, Json]:
-        options = [
-            ("short", _("Under 0.5 s")),
-            ("long", _("0.5 to 10 s")),
-            ("none", _("More than 10 s")),
-        ]
-        text = _("Election timeouts are 150–155 ms. How long does it typically take to replace a crashed leader?")
-        return question(text, options, name="five")
 
     @staticmethod
     def _shortest() -> dict[str, Json]:
@@ -229,12 +218,6 @@ class ElectionsPanel(Panel):
         text = _("When the leader crashes, each node waits a random timeout, then asks for votes, which takes about "
                  "{ms} ms. Which timeouts give a new leader soonest?", ms=BROADCAST_MS)  # fmt: skip
         return question(text, options, name="level")
-
-    @classmethod
-    def _slow(cls) -> dict[str, Json]:
-        facts = {"ms": SLOW_BROADCAST_MS, "range": range_text(LEVELS_S[1])}
-        text = _("Votes take {ms} ms, and timeouts are {range}. How long does a new leader typically take?", **facts)
-        return question(text, cls._when(), name="slow")
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
         runs, broadcast_ms, seed = int(params["runs"]), int(params["broadcast_ms"]), int(params["seed"])
@@ -314,7 +297,7 @@ def _guide(rows: _Ranges, times: Mapping[Range, Sequence[float]], replays: Seque
         name, contested = range_text(rows[i]), len(replays[i]["starts"]) > 1
         text = _("With {range}, the nodes sit idle until a timer fires, and one election is enough.", range=name)
         if contested:
-            text = _("With {range}, rivals time out before the votes are in, so elections fail.", range=name)
+            text = _("With {range}, timers fire again before a candidate has the 3 votes it needs.", range=name)
         steps.append(step(text, run=i, key=contested and i == 0))
     asked = {"same": range_text(SPREADS_S[0]), "five": range_text(SPREADS_S[2]), "slow": range_text(LEVELS_S[1])}
     return [*steps, step("", row=range_text(min(rows, key=lambda one: median(times[one]))), asked=asked)]
@@ -381,7 +364,8 @@ def elections_words() -> dict[str, Json]:
     return {
         "x": _("Time without a leader (ms, log scale)"),
         "crash": _("Leader crashes"),
-        "parts": {"wait": _("waiting"), "failed": _("failed election"), "ok": _("gets votes")},
+        "parts": {"wait": _("waiting"), "failed": _("failed elections"), "ok": _("gets votes"), "voted": _("voted")},
+        "tally": _("{n}/3 votes"),
         "elected": _("New leader"),
         "over": _("> {limit} s", limit=round(UNTIL_S)),
         "y": _("Election timeout"),

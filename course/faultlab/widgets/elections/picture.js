@@ -9,7 +9,7 @@ const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };
 const X_MS = [20, 10000];
 const LONGEST_MS = 1000;
 const CURSOR_STEP = 1.05;
-const SKETCH = { end: 100, timeouts: [56, 92, 83, 98], lanes: [[[56, 100, "ok"]], [], [], []] };
+const SKETCH = { end: 100, sketch: true, lanes: [[[50, 100, "ok"]], [[70, 100, "voted"]], [[63, 100, "voted"]], [[56, 100, "voted"]]] };
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
 
@@ -31,10 +31,10 @@ function drawRuns(g, curve, view, ctx) {
 }
 
 // A stretch of waiting, or an election. They appear from left to right.
-function drawPart(g, { left, right, kind, solid }, { words }) {
+function drawPart(g, { left, right, kind, solid, n }, { words, say }) {
   const width = Math.max(1, right - left - 3);
-  const text = [words.parts[kind], kind === "ok" && "✓"].find((one) => one && widthOf(one, 600, 15) + 8 < width);
-  setAttributes(g, { class: `fl-el-part fl-hue-${kind === "wait" ? 1 : kind} ${solid ? "fl-entry" : ""}`, style: `animation-delay: ${2 * left}ms; animation-duration: ${2 * width}ms` });
+  const text = (n && kind !== "voted" ? [say(words.tally, { n }), `${n}/3`] : [words.parts[kind], { ok: "✓", voted: "+1" }[kind]]).find((one) => one && widthOf(one, 600, 15) + 4 < width);
+  setAttributes(g, { class: `fl-el-part fl-hue-${{ wait: 1, voted: 0 }[kind] ?? kind} ${solid ? "fl-entry" : ""}`, style: `animation-delay: ${2 * left}ms; animation-duration: ${2 * width}ms` });
   mark(g, "rect", "box", { x: left, y: -16, width, height: 32, rx: 7 });
   mark(g, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, text ?? "");
   if (kind === "failed" && !text && width > 14) drawLoss(g, "loss", left + width / 2, 0, 8);
@@ -42,33 +42,32 @@ function drawPart(g, { left, right, kind, solid }, { words }) {
 
 // One run, with a lane for each survivor, the winner first. Until there's a run to show, it's a sketch of an ideal election.
 function drawCloseUp(view, ctx, svg) {
-  const { lanes, end, timeouts } = view.replays[ctx.step?.run] ?? SKETCH;
+  const { lanes, end, sketch } = view.replays[ctx.step?.run] ?? SKETCH;
   const x = scale(0, end, 60, ctx.width - 24);
-  const y = (lane) => 100 + lane * (ctx.height - (timeouts ? 138 : 176)) / 3;
+  const y = (lane) => 100 + lane * (ctx.height - (sketch ? 138 : 176)) / 3;
   const won = lanes[0].find(([, to, kind]) => kind === "ok" && to <= end);
-  drawShape(mark(svg, "g", "leader", { transform: "translate(24 30)" }), { down: true }, 21);
-  mark(svg, "text", "title", { x: x(0), y: 35, class: "fl-big" }, ctx.words.crash);
+  drawShape(mark(svg, "g", "leader", { transform: "translate(24 25)" }), { down: true }, 21);
+  mark(svg, "text", "title", { x: x(0), y: 28, class: "fl-big" }, sketch ? ctx.words.crash : `${ctx.words.y}: ${view.graphs[ctx.params.shown][ctx.step.run].name}`);
   marks(svg, "nodes", lanes, (_lane, i) => i, (g, elections, i) => {
-    const parts = [[0, elections[0]?.[0] ?? timeouts?.[i] ?? end, "wait"], ...elections].filter(([from]) => from < end);
-    setAttributes(g, { transform: `translate(0 ${y(i)})`, "data-playing": !timeouts });
+    const parts = [[0, elections[0]?.[0] ?? end, "wait"], ...elections].filter(([from]) => from < end);
+    setAttributes(g, { transform: `translate(0 ${y(i)})`, "data-playing": !sketch });
     drawShape(mark(g, "g", "node", { transform: "translate(24 0)" }), { hue: won && !i ? "ok" : 0 }, 21);
-    marks(g, "parts", parts, String, (one, [from, to, kind]) => drawPart(one, { left: x(from), right: x(Math.min(to, end)), kind, solid: kind === "ok" }, ctx));
+    marks(g, "parts", parts, String, (one, [from, to, kind, n]) => drawPart(one, { n, left: x(from), right: x(Math.min(to, end)), kind, solid: kind === "ok" }, ctx));
   });
-  marks(svg, "requests", timeouts ? [1, 2, 3] : [], String, (g, lane) =>
-    drawMessage(g, { start: { x: x(won[0]) + 6, y: y(0) + 16 }, head: { x: x(won[0] + 16), y: y(lane) }, share: 0.5, hue: "ok" }));
-  callout(ctx, svg, "elected", won && ctx.words.elected, { x: x(end) - 14, y: y(0) - 20, tone: "ok" });
-  if (!timeouts) drawAxis(svg, x, ctx);
+  marks(svg, "requests", sketch ? [1, 2, 3] : [], String, (g, lane) =>
+    drawMessage(g, { start: { x: x(lanes[lane][0][0]), y: y(0) + 16 }, head: { x: x(lanes[lane][0][0]), y: y(lane) - 16 }, share: 0.5, hue: "ok" }));
+  callout(ctx, svg, "elected", won && (sketch ? ctx.words.elected : `${ctx.words.elected}: ${ctx.say(ctx.words.ms, { ms: ctx.number(end) })}`), { x: x(end) - 14, y: y(0) - 20, tone: "ok" });
+  if (!sketch) drawAxis(svg, x, ctx);
 }
 
 const drawAxis = (svg, x, ctx) => axisX(svg, "axis", x, { y: ctx.height - 38, label: ctx.words.stroke, format: (ms) => (ms ? ctx.say(ctx.words.ms, { ms }) : "0") });
 
-// The wait for the first timeout, then each election. Only the last one can succeed.
+// The wait for the first timeout, then all the failed elections, then the one that succeeds.
 function drawLane(g, { name, median }, starts, x, ctx) {
   const end = x(median ?? Infinity);
   const focus = name === (ctx.step.asked[ctx.asked()] ?? ctx.step.row);
-  const kinds = ["wait", ...starts.slice(1).fill("failed"), median === null ? "failed" : "ok"];
-  const edges = [0, ...starts].map(x).filter((px) => px < end);
-  const parts = edges.map((left, i) => ({ left, right: edges[i + 1] ?? end, kind: kinds[i], solid: focus && i > 0 }));
+  const edges = [0, starts[0], median === null ? Infinity : starts.at(-1), Infinity].map((ms) => Math.min(end, x(ms ?? Infinity)));
+  const parts = ["wait", "failed", "ok"].map((kind, i) => ({ left: edges[i], right: edges[i + 1], kind, solid: focus && i > 0 })).filter(({ left, right }) => left < right);
   marks(g, "parts", parts, ({ left, right }) => `${left} ${right}`, (one, part) => drawPart(one, part, ctx));
   const total = median === null ? ctx.words.over : ctx.say(ctx.words.ms, { ms: ctx.number(median) });
   const good = focus && name === ctx.step.row;
@@ -81,9 +80,8 @@ function drawRace(view, ctx, svg) {
   const curves = view.graphs[ctx.params.shown].slice(0, view.replays.length);
   const longest = Math.min(LONGEST_MS, Math.max(...curves.map(({ median }) => median ?? Infinity)));
   const [axis, pitch] = [scale(0, longest, ctx.narrow ? 6 : 120, ctx.width - 96), (ctx.height - 84) / curves.length];
-  mark(svg, "text", "title", { y: 20, class: "fl-big" }, ctx.words.y);
-  drawLoss(svg, "loss", 180, 15, 8);
-  mark(svg, "text", "key", { x: 194, y: 20, class: "fl-big fl-wrong" }, ctx.words.parts.failed);
+  mark(svg, "text", "title", { y: 14, class: "fl-big" }, ctx.words.y);
+  ["failed", "ok"].forEach((kind, i) => mark(svg, "text", kind, { x: ctx.width - 8, y: 14 + 18 * i, "text-anchor": "end", class: `fl-big ${i ? "fl-good" : "fl-wrong"}` }, `${ctx.words.parts[kind]} ■`));
   drawAxis(svg, axis, ctx);
   marks(svg, "lanes", curves, ({ name }) => name, (g, curve, i) => {
     setAttributes(g, { transform: `translate(0 ${round((ctx.narrow ? 46 : 32) + (i + 0.5) * pitch)})`, "data-playing": true });

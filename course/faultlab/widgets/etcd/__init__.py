@@ -91,8 +91,10 @@ class EtcdPanel(Panel):
 
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         run, (first, second) = self.run, self.outages[:2]
-        from_s, to_s = self._window(params["part"])
         shown = {WHOLE: [first, second], ONE: [first], MOST: [second]}[params["part"]]
+        from_s, to_s = 0.0, run.end_s
+        if params["part"] != WHOLE:
+            from_s, to_s = max(from_s, shown[0].from_s - BEFORE_S), min(to_s, shown[0].to_s + AFTER_S)
         return {
             "guide": [one for outage in shown for one in _steps(run, outage, brief=len(shown) > 1)],
             "from_s": from_s,
@@ -118,12 +120,6 @@ class EtcdPanel(Panel):
             "summary": f"{_gap_sentence(run, first)} {_alone_sentence(run, second)} {source(run)}",
             "log": log(run),
         }
-
-    def _window(self, part: str) -> tuple[float, float]:
-        if part == WHOLE:
-            return 0.0, self.run.end_s
-        outage = self.outages[part == MOST]
-        return max(0.0, outage.from_s - BEFORE_S), min(self.run.end_s, outage.to_s + AFTER_S)
 
 
 # ---------------------------------------------------------------- what the recording says
@@ -253,6 +249,7 @@ def _words() -> dict[str, Any]:
             "down": _("killed"),
         },
         "heartbeats": _("heartbeats"),
+        "timer": _("timer running"),
         "leader": _("Leader"),
         "nobody": _("Waiting: {n} s"),
         "writes": _("Client writes"),
@@ -266,7 +263,8 @@ def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
     killed_s = max(event.at_s for event in run.of(KILL) if event.at_s <= outage.to_s)
     says = {"node": outage.killed[0], "text": _("Stops responding"), "tone": "failed"}
     stopped = _("Writes stop when we kill {nodes}.", nodes=", ".join(outage.killed))
-    steps = [step(stopped, killed_s, says=says, travel_ms=500)]
+    failed_s = next((one.end_s for one in run.of(WRITE) if one.end_s > killed_s and one.outcome != OK), killed_s)
+    steps = [step(stopped, min(failed_s, (killed_s + outage.to_s) / 2), says=says, travel_ms=500)]
     _old, new = led_before_and_after(run, outage)
     end_s = min(run.end_s, outage.to_s + AFTER_S)
     if new and not brief:

@@ -2,12 +2,12 @@
 
 import { callout } from "../kit/_callout.js";
 import { clusterView, drawLoss } from "../kit/_cluster/view.js";
-import { clamp, inLines, mark, marks, paragraph, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
+import { axisX, clamp, inLines, mark, marks, paragraph, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 
 const CLUSTER_PX = 228;
-const PLACES = [[0.5, 0.32], [0.25, 0.64], [0.75, 0.64]];
-const NARROW_PLACES = [[0.5, 0.29], [0.13, 0.68], [0.87, 0.68]];
+// The log doesn't show a timer that never fired, so that one is drawn with the longest possible timeout.
+const TIMEOUT_MAX_S = 2;
 
 // Only the question about losing the quorum involves reads.
 const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
@@ -17,14 +17,17 @@ const nowOf = (view, ctx) => Math.max(ctx.revealed ? ctx.time + 1e-9 : 0, ctx.re
 
 function sceneOf(view, ctx) {
   const now = nowOf(view, ctx);
-  const nodes = view.members.map(({ name, stretches }, i) => {
+  const inset = ctx.narrow ? 0.13 : 0.24;
+  const places = [[0.5, 0.19], [inset, 0.66], [1 - inset, 0.66]];
+  const leader = view.members.find(({ stretches }) => stretches.findLast(([start]) => start <= now)?.[2] === "leader")?.name;
+  const nodes = view.members.map(({ name, stretches, candidacies }, i) => {
     const [, , role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
-    const note = ctx.say(ctx.words.roles[role], { n: term });
-    return { name, title: name, note: ctx.simple ? note.split(",")[0] : note, place: (ctx.narrow ? NARROW_PLACES : PLACES)[i], hue: role === "leader" ? 1 : 0, lead: role === "leader", crown: role === "leader", down: role === "down" };
+    const [note, lead] = [ctx.say(ctx.words.roles[role], { n: term }), role === "leader"];
+    const due = Math.min(view.covered_s + TIMEOUT_MAX_S, ...candidacies.map(([at]) => at).filter((at) => at > view.covered_s));
+    const timer = !leader && role === "follower" && now > view.covered_s && ctx.params.part === "one" ? (due - now) / (due - view.covered_s) : undefined;
+    return { name, title: name, note: timer ? ctx.words.timer : ctx.simple ? note.split(",")[0] : note, place: places[i], above: false, hue: 1, lead, crown: lead, down: role === "down", timer };
   });
-  const [leader, up] = [nodes.find(({ lead }) => lead)?.name, nodes.filter(({ down }) => !down)];
-  const messages = up.map(({ name }) => ({ from: leader, to: name, share: 1, hue: 1, text: ctx.words.heartbeats }));
-  return { nodes, messages, links: nodes.map(({ name }, i) => ({ from: name, to: nodes.at(i - 1).name })) };
+  return { nodes, messages: nodes.filter(({ down }) => !down).map(({ name }) => ({ from: leader, to: name, share: 1, hue: 1, text: ctx.words.heartbeats })) };
 }
 
 function drawTrack(g, name, y, ctx) {
@@ -86,7 +89,11 @@ export const picture = {
       drawTrack(g, words[row], rowY(i, ctx), ctx);
       drawAttempts(g, [view.writes, ...view.reads][i], view, ctx);
     });
-    marks(svg, "gaps", view.outages.filter(([from, end]) => from >= view.from_s && end <= nowOf(view, ctx)), String, (g, [from, to]) => {
+    const gaps = view.outages.filter(([from, end]) => from >= view.from_s && end <= nowOf(view, ctx));
+    const values = (ctx.revealed ? [0, 0.5, 1, 1.5] : [0]).map((s) => view.covered_s + s).filter((at) => at < view.to_s);
+    const format = (at) => (at > view.covered_s ? `${ctx.number(at - view.covered_s, 1)} ${ctx.spec.labels.seconds}` : words.roles.down);
+    marks(svg, "axis", ctx.simple && ctx.params.part === "one" && !gaps.length ? [x] : [], () => "axis", (g) => axisX(g, "axis", x, { y: bottomOf(ctx) - 46, values, format }));
+    marks(svg, "gaps", gaps, String, (g, [from, to]) => {
       const n = ctx.number(to - from, 2, true);
       const text = ctx.params.part === "whole" ? `${n} ${ctx.spec.labels.seconds}` : ctx.say(words.gap, { n });
       mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 49}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });

@@ -373,10 +373,11 @@ def _guide(s: Scenario) -> list[Step]:
         rounds = [_("A lieutenant who receives a new order signs it and forwards it to the others.")] * M_MAX
         rule = _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats.")
     steps = [step(text, round=n, honest=n == 2) for n, text in enumerate(rounds[: s.m], 2)]
-    if liars := [one["path"][-1] for one in s.said() if one["lie"] and one["says"] and len(one["path"]) == 2]:
-        says = {"node": liars[0], "text": _("Tells a lie"), "tone": "failed"}
-        text = _("{name} lies. For all the others know, the commander may have lied to {name}.", name=liars[0])
-        steps.insert(1, step(text, round=2, key=True, lying=True, says=says))
+    if liars := [one for one in s.said() if one["lie"] and one["says"] and len(one["path"]) == 2]:
+        name, order = liars[0]["path"][-1], _(ORDER_WORDS[liars[0]["says"][0]])
+        says = {"node": name, "text": _("C said “{order}”", order=order), "tone": "failed"}
+        text = _("{name} lies. For all the others know, the commander may have lied to {name}.", name=name)
+        steps.insert(1, step(text, round=2, key=True, lying=True, says=says, doubt=_("Who is lying?")))
     if s.kind == SIGNED or not liars:
         steps.append(step(rule, round=s.m + 1, key=not liars))
     return [*steps, step("")]

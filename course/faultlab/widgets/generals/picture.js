@@ -113,12 +113,11 @@ function campOf(view, ctx) {
   const current = ({ path, lie }) => !ctx.step?.round || (path.length === step && (lie || !ctx.step.lying));
   const said = view.said.filter((m) => (m.says.length || m.lie) && followed(m) && hasArrived(m, step, ctx) && current(m));
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
-  const messages = [...byLink.values()].map(({ path, to, says, lie }) => ({ from: path.at(-1), to, share: 1, dim: step === last && !lie, text: inWords(says, ctx), hue: HUES[says[0]] }));
   const decided = ctx.revealed && step === last;
+  const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, dim: decided && says[0] !== view.decisions[to], text: (decided && ctx.simple) || ctx.step?.lying ? "" : inWords(says, ctx), hue: HUES[says[0]] }));
   const verdict = ["ic2", "ic1"].find((name) => decided && !view[name]);
   const nodes = view.names.map((name) => generalOf(name, view, ctx, decided));
-  const links = view.n > 4 ? [] : view.names.flatMap((from, i) => view.names.slice(i + 1).map((to) => ({ from, to })));
-  return { nodes, links, messages, says: verdict ? { node: view.ic2 ? lieutenant : "C", text: `✗ ${words[verdict]}`, tone: "failed" } : ctx.step?.says };
+  return { nodes, messages, says: verdict ? { node: view.ic2 ? lieutenant : "C", text: `✗ ${words[verdict]}`, tone: "failed" } : ctx.step?.says };
 }
 
 // A lieutenant's card has a slot for each vote or, with signatures, for each different order.
@@ -126,6 +125,7 @@ function drawCard(g, name, view, ctx, { width, height }) {
   const { step, last } = looking(view, ctx);
   const heard = view.said.filter((m) => m.to === name);
   const tree = view.trees?.[name];
+  const decided = ctx.revealed && step === last;
   const votes = tree
     ? [tree, ...tree.children].map((node, i) => [heard.find((m) => same(m.path, node.path)), i && step > 2 ? node.value : node.heard])
     : view.known[name].map((order) => [heard.find((m) => m.says.includes(order)), order]);
@@ -134,15 +134,14 @@ function drawCard(g, name, view, ctx, { width, height }) {
   mark(g, "text", "title", { x: width / 2, y: 25, class: "fl-big" }, ctx.say(ctx.words.votes, { name }));
   marks(g, "votes", votes, (_vote, i) => i, (slot, [message, order], i) => {
     const [arrived, from] = [hasArrived(message, step, ctx), message.path.at(-1)];
-    setAttributes(slot, { transform: `translate(0 ${36 + i * pitch})`, class: arrived ? `fl-generals-vote fl-hue-${HUES[order]} ${message.lie && ctx.step?.lying ? "fl-entry" : ""}` : "fl-generals-empty" });
+    setAttributes(slot, { transform: `translate(0 ${36 + i * pitch})`, class: arrived ? `fl-generals-vote fl-hue-${HUES[order]} ${(decided ? order === view.decisions[name] : message.lie && ctx.step?.lying) ? "fl-entry" : ""}` : "fl-generals-empty" });
     mark(slot, "rect", "box", { x: 14, width: width - 28, height: pitch * 0.82, rx: 8 });
     mark(slot, "text", "vote", { x: width / 2, y: pitch * 0.41 + 5, class: width > 170 && pitch > 24 ? "fl-big" : "fl-strong" }, arrived ? `${from}: ${GLYPH[order]} ${ctx.words.orders[order]}` : ctx.say(ctx.words.from, { name: from }));
   });
-  const decided = ctx.revealed && step === last;
   const won = votes.filter(([, order]) => order === view.decisions[name]).length;
   const decision = `${ctx.words.orders[view.decisions[name]]} ${tree ? `${won}:${votes.length - won}` : ""}`;
   const look = `${widthOf(decision, 700, 26) < width - 16 ? "fl-huge" : "fl-big"} fl-generals-${view.decisions[name]}`;
-  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: decided ? look : "fl-big fl-soft" }, decided ? decision : `${ctx.words.decision}: ?`);
+  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: decided ? look : "fl-big fl-soft" }, decided ? decision : ctx.step?.lying && won < votes.length ? ctx.step.doubt : `${ctx.words.decision}: ?`);
 }
 
 const camp = clusterView(campOf, { height: 368, narrowHeight: 264 });
@@ -156,6 +155,7 @@ function drawCamp(view, ctx) {
   marks(ctx.svg, "cards", shown, String, (g, name, i) => {
     setAttributes(g, { transform: `translate(${i * (ctx.width - card.width)} ${card.top})`, "text-anchor": "middle" });
     drawCard(g, name, view, ctx, card);
+    mark(g, "path", "tail", { d: !ctx.narrow && view.n <= 4 && name === `L${i + 1}` ? (i ? "M1 210l-18 12l18 12" : `M${card.width - 1} 210l18 12l-18 12`) : "", class: "fl-card" });
   });
 }
 

@@ -37,7 +37,7 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
     for ballot in [one for one in ballots if one in first or one in winners]:
         # The slots show the replies, so they only get steps where they matter.
         kinds = {"prepare", "accept"}
-        if len(ballots) == 1 or any(one.accepted_by for one in ballots if one.ballot < ballot.ballot):
+        if ballot is ballots[0] or any(one.accepted_by for one in ballots if one.ballot < ballot.ballot):
             kinds.add("promise")
         for kind, ends in batches[ballot.ballot].items():
             heard = len({trace.rows[event][3] for event in ends if trace.rows[event][1] == "deliver"})
@@ -47,6 +47,11 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
                 key = failed and not any(one.key for one in moments)
                 key |= kind == "promise" and (len(ballots) == 1 or ballot.taken_from != NO_BALLOT)
                 moments.append(Moment(kind, text, sent[min(numbers)], ends[-1], key=key, messages=numbers))
+                # Promises that a value overtakes are shown in flight, while what they report is still true.
+                left = sent[max(numbers)]
+                votes = [at for one in ballots for at in one.at.get("accepted", {}).values() if left < at < ends[0]]
+                if kind == "promise" and votes:
+                    moments[-1].last, moments[-1].linger_s = left, 0.7 * (trace[min(votes)].at_s - trace[left].at_s)
     labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
     cards = [_card(trace, one, names) | {"rank": list(names).index(one.ballot)} for one in ballots]
     steps = guide(trace, moments)
@@ -64,9 +69,7 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, first: int, count: int
     if kind == "prepare":
         if NO_BALLOT < promised < ballot.ballot and ballot.at.get("promise"):
             return _("{node} opens ballot {ballot}, so acceptors promise to reject every lower ballot.", **facts), False
-        return _(
-            "{node} opens a vote, ballot {ballot}. It must collect promises before it sends a value.", **facts
-        ), False
+        return _("{node} opens a vote, ballot {ballot}, and first asks for promises.", **facts), False
     if kind == "accepted":
         return _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts), False
     if kind == "promise":
@@ -84,7 +87,7 @@ def _proposal(ballot: BallotView, facts: dict[str, Any]) -> str:
     if "accept" not in ballot.at or ballot.ballot == (1, "p1"):  # the lowest ballot has nothing to adopt
         return _("{node} gets promises from {count} of {total} acceptors.", **facts)
     if ballot.taken_from == NO_BALLOT:
-        return _("A quorum knew of no value when it promised, so {node} proposes {value}.", **facts)
+        return _("{node} must adopt any value the promises report. They report none, so it keeps {value}.", **facts)
     other = shown(dict(ballot.reports.values())[ballot.taken_from])
     if other == facts["value"]:
         return _("{node} learns that {value} was already accepted, so it must propose {value}.", **facts)
@@ -128,7 +131,7 @@ def _card(trace: Trace, ballot: BallotView, names: Names) -> dict[str, Any]:
         return card | {"ended": ballot.chosen_at, "fate": _("{value} is chosen", value=shown(ballot.value))}
     for name, event in (ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {})).items():
         by = names[_promise(trace.state(event)[name])]
-        card |= {"ended": event, "by": by, "fate": _("Outbid by {ballot}", ballot=by)}
+        card |= {"ended": event, "fate": _("Outbid by {ballot}", ballot=by)}
     return card
 
 

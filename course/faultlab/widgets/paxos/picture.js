@@ -1,9 +1,8 @@
 // Paxos in the trace player: the cluster with a row for each ballot, then the messages with their phases.
 
-import { callout } from "../kit/_callout.js";
 import { between } from "../kit/_cluster/layout.js";
-import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { axisX, fill, hueClass, mark, marks, scale, setAttributes, widthOf } from "../kit/drawing.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { fill, hueClass, mark, marks, scale, setAttributes, widthOf } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";
 import { nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
@@ -47,10 +46,10 @@ function lookOf(trace, flow, words) {
 const cluster = makeCluster();
 
 // A box with a text, centered on (x, y).
-function drawChip(g, text, { x, y, width, height, hue, look = "", font = "fl-big" }) {
+function drawChip(g, text, { x, y, width, height, hue, look = "", font }) {
   setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-hue-${hue} ${look || "fl-px-promise"}` });
   mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: 9 });
-  mark(g, "text", "text", { y: font === "fl-huge" ? 6 : 5, "text-anchor": "middle", class: font }, text);
+  mark(g, "text", "text", { y: 5, "text-anchor": "middle", class: font }, text);
 }
 
 // A promise locks the acceptor's slots in all lower ballots. If it accepts a value there anyway, the lock is broken.
@@ -58,12 +57,12 @@ function drawSlot(g, { ballot, hue, name, rank }, acceptor, { player: { index },
   const [accepted, promised] = ["accepted", "promise"].map((what) => doneBy(ballot, what, index).includes(acceptor.name));
   const [locked, broken] = [!accepted && acceptor.promise?.rank > rank, acceptor.broken.includes(name)];
   const look = accepted ? "fl-entry" : promised ? "fl-px-pending" : "fl-px-empty";
-  const note = locked && widthOf(words.locked, 600, 15) + 40 < box.width ? words.locked : "";
-  drawChip(g, accepted ? ballot.value : "", { ...box, ...(locked ? { hue: acceptor.promise.hue } : { hue, look }), font: ballot.value.length > 1 || box.height < 30 ? "fl-strong" : "fl-huge" });
-  const lock = mark(g, "g", "lock", { transform: broken ? `translate(${box.width / 2 - 8} ${6 - box.height / 2}) scale(0.85)` : `translate(${note ? 19 - box.width / 2 : 0} 0)`, class: "fl-px-lock", "data-broken": broken });
-  mark(lock, "circle", "disc", { r: broken ? 16 : 0 });
+  const texts = accepted ? [fill(words.accepts, ballot), ballot.value] : [locked ? words.locked : promised ? words.legs[1] : ""];
+  const text = texts.find((one) => widthOf(one, 600) + 6 < box.width) ?? "";
+  drawChip(g, text, { ...box, ...(locked ? { hue: acceptor.promise.hue } : { hue, look }), font: box.width < 110 ? "fl-strong" : "fl-big" });
+  const lock = mark(g, "g", "lock", { transform: `translate(${box.width / 2 - 9} ${2 - box.height / 2}) scale(0.75)`, class: `fl-px-lock ${broken ? "fl-hue-failed" : ""}`, "data-broken": broken });
+  mark(lock, "circle", "disc", { r: broken || locked ? 16 : 0 });
   mark(lock, "path", "lock", { d: broken ? OPEN_LOCK : locked ? LOCK : "" });
-  mark(g, "text", "note", { x: 11, y: 5, "text-anchor": "middle", class: "fl-big" }, note);
 }
 
 // The ballot that an acceptor has promised by event `index`, and the names of those it accepted despite a promise.
@@ -77,71 +76,71 @@ function acceptorAt({ cluster: { looks, ballots }, trace }, name, index) {
 function drawBallots(view, ctx) {
   const { svg, words, width, narrow, player: { index } } = ctx;
   const { acceptors, majority } = view.flow;
-  const [left, room, top] = narrow ? [86, width - 86, 252] : [width * 0.2, width * 0.6, 240];
+  const [left, room, top] = narrow ? [86, width - 86, 248] : [width * 0.2, width * 0.6, 236];
   const column = (i, { length }) => left + (i + 0.5) * room / length;
   view.trace.nodes.filter((name) => !acceptors.includes(name)).forEach((name, i, all) => { view.cluster.nodes[name].place = [column(i, all) / width, narrow ? 0.2 : 0.15]; });
   acceptors.forEach((name, i) => { view.cluster.nodes[name].place = [column(i, acceptors) / width, narrow ? 0.7 : 0.51]; });
   cluster.tick(view, ctx);
   const label = (g, key, text, y, look) => mark(g, "text", key, { x: narrow ? 0 : left - 8, y, "text-anchor": narrow ? null : "end", class: `${narrow ? "fl-node-title" : "fl-big"} ${look}` }, text);
-  label(svg, "acceptors", words.acceptors, top - (narrow ? 37 : 45), "fl-soft");
-  const slot = (i) => ({ x: column(i, acceptors), y: 0, width: Math.min(124, room / acceptors.length - 12) });
+  label(svg, "proposers", words.proposers, narrow ? 65 : 61, "fl-soft");
+  label(svg, "acceptors", words.acceptors, top - (narrow ? 33 : 41), "fl-soft");
+  const slot = (i) => ({ x: column(i, acceptors), y: 0, width: Math.min(124, room / acceptors.length - 6) });
   const states = acceptors.map((name) => acceptorAt(view, name, index));
   const all = view.cluster.ballots.map((row, place) => ({ ...row, ballot: view.flow.ballots[place], over: row.ended !== null && row.ended <= index }));
   const opened = all.filter(({ ballot }) => ballot.order[0] === 1 || doneBy(ballot, "promise", index).length);
   const ended = all.filter(({ over }) => over);
   const rows = (ctx.step?.final && ctx.arrived && ended.length ? ended : opened).slice(-3);
   const values = new Set(ended.filter(({ ballot }) => ballot.chosen >= 0).map(({ ballot }) => ballot.value));
-  const first = narrow ? top + 26 : top - 4;
-  const pitch = (ctx.height - 62 - first) / Math.max(2, rows.length);
+  const cause = states.some(({ broken }) => broken.length) ? words.broken : "";
+  const trouble = values.size > 1 ? `${cause || words.conflict}: ${[...values].join(" ≠ ")}` : cause;
+  const pitch = (ctx.height - (narrow ? 76 : 62) - top) / Math.max(2, rows.length);
   marks(svg, "ballots", rows, ({ name }) => name, (g, row, i) => {
-    const won = values.size > 1 || states.some(({ broken }) => broken.length) ? "fl-wrong" : "fl-good";
-    const look = `${narrow ? "" : "fl-big"} ${row.over && row.ballot.chosen >= 0 ? won : "fl-soft"}`;
-    setAttributes(g, { transform: `translate(0 ${first + (i + 0.5) * pitch})` });
+    const look = `${narrow ? "" : "fl-big"} ${row.over && row.ballot.chosen >= 0 ? (trouble ? "fl-wrong" : "fl-good") : "fl-soft"}`;
+    setAttributes(g, { transform: `translate(0 ${top + (i + 0.5) * pitch})` });
     label(g, "name", ctx.simple ? fill(words.ballot, row) : `${row.name} (${row.ballot.name})`, narrow ? -3 : 5, `fl-px-name fl-hue-${row.hue}`);
     mark(g, "text", "fate", { x: narrow ? 0 : left + room, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : fill(words.needs, { q: majority, total: acceptors.length }));
     marks(g, "slots", states, ({ name }) => name, (one, acceptor, k) => drawSlot(one, row, acceptor, ctx, { ...slot(k), height: pitch - 10 }));
   });
-  const { promise, broken: [broken] } = states.at(-1);
-  const name = broken ?? rows.findLast(({ rank, ballot }) => rank < promise?.rank && !doneBy(ballot, "accepted", index).length)?.name;
-  const { x } = slot(states.length - 1);
-  const place = narrow ? { x, y: top - 18, side: "below" } : { x: x + 34, y: top - 50, side: "right", width: Math.min(176, width - x - 42) };
-  callout(ctx, svg, "says", name && fill(broken ? words.breaks : words.pledges, { name }), { ...place, tone: broken && "failed" });
-  mark(svg, "text", "verdict", { x: width / 2, y: ctx.height - 24, "text-anchor": "middle", class: "fl-huge fl-wrong" }, values.size > 1 ? fill(words.conflict, { values: [...values].join(" ≠ ") }) : "");
+  const verdict = { x: width / 2, y: ctx.height - (narrow ? 36 : 26), "text-anchor": "middle", style: trouble && narrow && "font-size: 20px" };
+  mark(svg, "text", "verdict", { ...verdict, class: trouble ? "fl-huge fl-wrong" : "fl-big fl-soft" }, trouble || words.goal);
 }
 
-// Time runs to the right. Between the two proposers, the acceptors' promise rises just before each value arrives.
+// Time runs down. Between the two proposers, the acceptors' promise rises just before each value arrives.
 function drawDuel(view, ctx) {
-  const { svg, words, width, narrow } = ctx;
-  const [middle, reach, edge, end] = [ctx.height / 2 - 8, ctx.height / 2 - 46, 24, view.guide.at(-1).at];
-  const [x, now] = [scale(0, end, narrow ? 60 : 110, width - 26), Math.min(end, nowOf(ctx.player)) + 1e-9];
+  const { words, width, height, narrow } = ctx;
+  const svg = mark(ctx.svg, "g", "duel", { transform: `translate(${width / 2} 0)`, "text-anchor": "middle" });
+  const [reach, edge, font] = narrow ? [width / 2 - 20, 58, "fl-strong"] : [width / 2 - 100, 84, "fl-big"];
+  const end = view.guide.at(-1).at;
+  const [y, now] = [scale(0, end, 92, height - 30), Math.min(end, nowOf(ctx.player)) + 1e-9];
   const when = (place, what) => view.trace.at[Object.values(view.flow.ballots[place]?.at[what] ?? {})[0]] ?? Infinity;
-  axisX(svg, "axis", x, { y: middle + reach + 24, values: [0, end / 2, end], format: (s) => fill(words.ms, { ms: Math.round(1000 * s) }) });
-  mark(svg, "path", "lanes", { d: `M30 ${middle - reach}H${width}M30 ${middle + reach}H${width}`, class: "fl-wire" });
-  mark(mark(svg, "g", "band", { class: "fl-px-empty" }), "rect", "box", { y: middle - edge, width, height: 2 * edge, rx: 9 });
-  mark(svg, "text", "acceptors", { x: 10, y: middle + 5, class: narrow ? "fl-node-title" : "fl-big" }, width < 760 ? words.acceptors : words.promises);
-  [-1, 1].forEach((side, i) => drawShape(mark(svg, "g", side, { transform: `translate(${narrow ? 19 : 46} ${middle + side * reach})` }), { text: `p${i + 1}`, hue: i + 1 }, narrow ? 17 : 24));
-  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "promise") < end), ({ name }) => name, (g, { name, hue, by }, place) => {
+  mark(svg, "path", "lanes", { d: `M${-reach} 60V${height}M${reach} 60V${height}`, class: "fl-wire" });
+  mark(svg, "rect", "band", { x: -edge, y: 24, width: 2 * edge, height: height - 25, rx: 9, class: "fl-card" });
+  mark(svg, "text", "acceptors", { y: 15, class: font }, words.acceptors);
+  marks(svg, "servers", view.flow.acceptors, String, (g, _name, i) => {
+    const pitch = (2 * edge - 12) / view.flow.acceptors.length;
+    drawShape(mark(g, "g", "server", { transform: `translate(${6 - edge + (i + 0.5) * pitch} 54)` }), {}, 0.4 * pitch);
+  });
+  mark(svg, "text", "job", { y: 98, class: `${font} fl-soft` }, words.job);
+  [-1, 1].forEach((side, i) => {
+    drawShape(mark(svg, "g", side, { transform: `translate(${side * reach} 48)` }), { text: `p${i + 1}`, hue: i + 1 }, narrow ? 18 : 22);
+    mark(svg, "text", `wants${i}`, { x: side * (reach - (narrow ? 14 : 0)), y: 15, class: `fl-px-name fl-hue-${i + 1} ${font}` }, view.cluster.nodes[`p${i + 1}`].title);
+  });
+  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "promise") < end), ({ name }) => name, (g, { name, hue }, place) => {
     const side = hue === 1 ? -1 : 1;
     const times = ["prepare", "promise", "accept", "refused in 2"].map((what) => when(place, what));
-    const points = [reach - 14, edge + 2, reach, edge + 22].map((dy, i) => ({ x: x(times[i]), y: middle + side * dy }));
+    const points = [reach, edge + 2, reach, edge + 11].map((dx, i) => ({ x: side * dx, y: y(times[i]) }));
     const shareOf = (i) => Math.min(1, (now - times[i]) / (times[i + 1] - times[i]));
-    const headOf = (i) => between(points[i], points[i + 1], shareOf(i));
     marks(g, "legs", [0, 1, 2].filter((i) => shareOf(i) > 0.01), String, (leg, i) => {
-      const angle = Math.atan2(points[i + 1].y - points[i].y, points[i + 1].x - points[i].x) * 180 / Math.PI;
-      drawMessage(leg, { start: points[i], head: headOf(i), angle, share: shareOf(i), hue, dim: i < 2 && now > times[1] + 1e-6 });
+      const [start, to, share, text] = [points[i], points[i + 1], shareOf(i), fill(words.legs[i], view.flow.ballots[place]) + (i === 2 && !narrow ? ` (${name})` : "")];
+      const angle = Math.atan2(to.y - start.y, to.x - start.x) * 180 / Math.PI;
+      drawMessage(mark(leg, "g", "flight"), { start, head: between(start, to, share), angle, share, hue, lost: i === 2, dim: i < 2 && now > times[i + 1] + 1e-6 });
+      const box = { ...between(start, to, 0.5), width: widthOf(text, 600, narrow ? 12 : 15) + 12, height: narrow ? 20 : 24 };
+      marks(leg, "label", share > 0.49 && (i === 2 || place < 2) ? [text] : [], String, (one) => drawChip(one, text, { ...box, hue, font, look: i === 2 ? "fl-entry" : "fl-tag" }));
     });
-    drawChip(mark(g, "g", "start"), narrow ? name : fill(words.ballot, { name }), { x: points[0].x + (narrow ? 0 : 20), y: middle + side * reach, width: narrow ? 38 : 96, height: 28, hue, look: now < times[0] && "fl-px-pending" });
-    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => {
-      const next = when(place + 1, "promise");
-      const room = (next < end ? x(next) - 3 : width) - points[1].x;
-      drawChip(one, room > 150 ? fill(words.floor, { name }) : `≥ ${name}`, { x: points[1].x + room / 2, y: middle, width: room, height: 2 * edge, hue, font: narrow ? "fl-strong" : "fl-big" });
-    });
-    marks(g, "value", shareOf(2) > 0.01 ? [view.flow.ballots[place].value] : [], String, (one, value) => {
-      drawChip(one, value, { ...headOf(2), width: 32, height: 32, hue, look: "fl-entry", font: "fl-huge" });
-      setAttributes(drawLoss(one, "loss", 15, 15 * side), { display: now < times[3] && "none" });
-    });
-    mark(g, "text", "wants", { x: narrow ? 0 : 18, y: middle + side * (reach - 42) + 5, class: `fl-px-name fl-hue-${hue} ${narrow ? "fl-strong" : "fl-big"}` }, place < 2 ? view.cluster.nodes[`p${hue}`].title : "");
-    mark(g, "text", "rejected", { x: Math.min(width, points[3].x - (narrow ? 19 : 24)), y: middle + side * (edge + 16) + 5, "text-anchor": "end", class: `fl-wrong fl-halo ${narrow ? "fl-node-title" : "fl-big"}` }, now < times[3] ? "" : `${narrow ? "" : `${words.rejected}: `}${name} < ${by}`);
+    drawChip(mark(g, "g", "start"), narrow ? name : fill(words.ballot, { name }), { ...points[0], width: narrow ? 38 : 92, height: 26, hue, font, look: now < times[0] && "fl-px-pending" });
+    mark(g, "text", "time", { x: side * (reach + 74), y: points[0].y + 4, class: "fl-soft" }, narrow ? "" : fill(words.ms, { ms: Math.round(1000 * times[0]) }));
+    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => drawChip(one, fill(words.floor, { name }), { x: 0, y: points[1].y - 3, width: 2 * edge - 4, height: 28, hue, font }));
+    marks(g, "rejected", now < times[3] ? [] : [name], String, (one) => mark(one, "text", "why", { y: points[3].y + 5, class: `fl-wrong ${font}` }, fill(words.rejected, { name })));
   });
 }
 

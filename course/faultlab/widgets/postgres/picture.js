@@ -38,7 +38,7 @@ function drawServer(g, view, ctx, i, { payments, paid, passed, r, centers }) {
   marks(g, "payments", paid, (_payment, n) => n, (one, payment, n) => {
     const look = lookOf(payment, i, passed(PROMOTED) && (!ctx.step || ctx.step.final));
     const d = SHAPES.dot(x + (n % columns + 0.5 - columns / 2) * (2 * r - 24) / columns, floor - (Math.floor(n / columns) + 0.5) * cell, cell * 0.38);
-    mark(one, "path", "payment", { d: look === "none" ? "" : d, class: `fl-postgres-${look}` });
+    mark(one, "path", "payment", { d: look === "none" ? "" : d, class: `fl-postgres-${look}`, opacity: down && 0.3 });
   });
 }
 
@@ -46,16 +46,17 @@ function drawServer(g, view, ctx, i, { payments, paid, passed, r, centers }) {
 function drawSum(g, view, ctx, { paid, passed, r, centers: [primary, standby] }) {
   const [kept, lost] = [KEPT, LOST].map((wanted) => paid.filter(([, , server, kind]) => !server && kind === wanted).length);
   const judged = passed(PROMOTED) && (!ctx.step || ctx.step.final);
-  const terms = [[primary, ctx.say(ctx.words.told, { n: kept + lost })], [standby, ctx.say(ctx.words.holds, { n: kept })]];
-  terms.forEach(([x, text], i) => mark(g, "text", `term${i}`, { x, y: floorOf(view) + 60, class: "fl-soft", style: `font-size: ${ctx.narrow ? 13 : 15}px` }, text));
-  const { says, at: since } = view.guide.find(({ key }) => key);
-  const place = ctx.narrow ? { x: primary, y: LID_Y - 14, width: 2 * r } : { x: primary + r - 8, y: LID_Y + 40, side: "right" };
-  callout(ctx, g, "says", ctx.step && ctx.time >= since - 1e-6 && (lost || ctx.step.key) && says, place);
+  const way = passed(PROMOTED) ? -1 : 1;  // the side of the clients that has no pipe
+  mark(g, "text", "told", { x: ctx.width / 2 + 26 * way, y: 31, "text-anchor": way > 0 ? "start" : "end", class: `fl-good ${ctx.narrow ? "fl-node-title" : "fl-big"}` }, ctx.say(ctx.words.told, { n: kept + lost }));
+  mark(g, "text", "holds", { x: standby, y: floorOf(view) + 60, class: `fl-soft ${ctx.narrow ? "fl-strong" : "fl-big"}` }, ctx.say(ctx.words.holds, { n: kept }));
+  const place = ctx.narrow ? { x: primary, y: floorOf(view) + 48, side: "below" } : { x: primary + r - 8, y: LID_Y + 50, side: "right" };
+  callout(ctx, g, "says", ctx.arrived && ctx.step?.says, place);
+  callout(ctx, g, "missing", judged && lost && ctx.simple && ctx.words.missing, { x: standby - r + 10, y: LID_Y + 56, side: "left", tone: "failed", width: ctx.narrow ? 80 : 160 });
   const at = ctx.simple ? { y: bottomOf(view) - 7, style: ctx.narrow && "font-size: 20px" } : { y: 66, style: "font-size: 14px" };
   mark(g, "text", "verdict", { ...at, x: ctx.width / 2, class: `fl-huge ${lost ? "fl-wrong" : "fl-good"}` }, judged ? ctx.say(ctx.words.lost, { n: `${kept + lost} − ${kept} = ${lost}` }) : "");
 }
 
-function drawWires(g, view, ctx, { passed, centers: [primary, standby] }) {
+function drawWires(g, view, ctx, { now, passed, centers: [primary, standby] }) {
   const { words } = ctx;
   const [middle, wireY] = [ctx.width / 2, LID_Y + 0.6 * (floorOf(view) - LID_Y)];
   const paying = !passed(KILLED) && !(view.synchronous && passed(STUCK));
@@ -67,6 +68,8 @@ function drawWires(g, view, ctx, { passed, centers: [primary, standby] }) {
   });
   mark(g, "path", "stall", { d: passed(STUCK) ? `M${middle - 5} ${wireY - 18}${"l10 6l-10 6".repeat(3)}` : "", class: "fl-barrier" });
   mark(g, "text", "link", { x: middle, y: wireY + 38, class: `${ctx.narrow ? "" : "fl-big"} ${passed(STUCK) ? "fl-wrong" : ""}` }, passed(STUCK) ? words.stalled : words.replication);
+  const stall = `${ctx.number(Math.max(0, Math.min(now, view.events[KILLED]) - view.events[STUCK]), 1, true)} ${ctx.spec.labels.seconds}`;
+  mark(g, "text", "clock", { x: middle, y: wireY + 58, class: "fl-big fl-wrong" }, passed(STUCK) && isWhole(view) ? stall : "");
   drawShape(mark(g, "g", "clients", { transform: `translate(${middle} 24)` }), { shape: "client", hue: 0 }, 30);
   mark(g, "text", "name", { x: middle, y: 62, class: "fl-big" }, ctx.simple ? words.clients : "");
 }
@@ -112,7 +115,7 @@ export const picture = {
     // An acknowledgment can reach its client just after the kill.
     const paid = payments.filter(([, end, , kind]) => (kind === LOST ? Math.min(end, view.events[KILLED] - 1e-3) : end) < now);
     const [r, inset] = ctx.narrow ? [width / 4 - 24, width / 4 - 18] : [0.15 * width, 0.23 * width];
-    const scene = { payments, paid, r, centers: [inset, width - inset], passed: (event) => now >= view.events[event] - 1e-4 };
+    const scene = { now, payments, paid, r, centers: [inset, width - inset], passed: (event) => now >= view.events[event] - 1e-4 };
     const g = mark(svg, "g", "scene", { "text-anchor": "middle" });
     drawWires(g, view, ctx, scene);
     marks(g, "servers", view.servers, (_name, i) => i, (one, _name, i) => drawServer(one, view, ctx, i, scene));

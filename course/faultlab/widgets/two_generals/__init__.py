@@ -101,7 +101,7 @@ class TwoGeneralsPanel(Panel):
                 _("No acknowledgment"),
                 _("Without an acknowledgment, A has to attack without knowing whether B got the order."),
                 last=1,
-                lost=_lost(1),
+                lost=[{"number": 1}],
             ),
             preset(
                 "two",
@@ -113,7 +113,7 @@ class TwoGeneralsPanel(Panel):
                 _("Two acknowledgments"),
                 _("Adding another acknowledgment only shifts the uncertainty to the other general."),
                 last=3,
-                lost=_lost(3),
+                lost=[{"number": 3}],
             ),
             preset(
                 "seven",
@@ -121,7 +121,7 @@ class TwoGeneralsPanel(Panel):
                 _("Whatever the rules, the sender of the last message can't know that it arrived."),
                 question=self._are_there_rules(),
                 last=7,
-                lost=_lost(7),
+                lost=[{"number": 7}],
             ),
             preset(
                 "many",
@@ -179,6 +179,7 @@ class TwoGeneralsPanel(Panel):
             "alone": _("attacks alone"),
             "victory": _("Victory"),
             "defeat": _("Defeat"),
+            "waits": _("No word, so I wait"),
             "enemy": _("Enemy"),
         }
 
@@ -229,7 +230,8 @@ def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> 
     doubt = step(f"{_loss(lost)} {text}", key=lost != last, sent=final, speaker=sender, thought=_("I've sent it"))
     if lost == last:
         dawn = step(_("Dawn comes, and each general acts on what he has heard.") + " " + _who(attackers))
-        same = step("", blind=sender, speaker=sender, thought=_("Looks the same"))
+        seen = _("I got {got} and sent {sent}", got=last - 1, sent=last) if last > 1 else doubt["thought"]
+        same = step("", blind=sender, speaker=sender, thought=seen)
         if last != 2 or attackers != [B]:
             return [doubt | {"key": True}, dawn, same]
         same["text"] = _("B sees the same thing whether his reply is lost or not, so he attacks in both cases.")
@@ -237,10 +239,6 @@ def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> 
         return [doubt, dawn, same | {"key": True}, step("", blind=sender, longer=longer)]
     text = _("If {loss}% of messengers are captured, the risk of a lone attack is {risk}.", loss=loss, risk=risk)
     return [doubt, step("" if lost else text)]
-
-
-def _lost(number_: int) -> list[dict[str, int]]:
-    return [{"number": number_}]
 
 
 def _who(names: list[str]) -> str:
@@ -316,4 +314,4 @@ def two_generals_panel(
     if not 0 <= number_ <= last:
         raise ValueError(_("There's no message {n}. Use 1 to {last}, or 0 for no loss.", n=number_, last=last))
     own = [] if rules is None else [{"last": last, A: sorted(rules[0]), B: sorted(rules[1])}]
-    return TwoGeneralsPanel(last=last, lost=_lost(number_) if number_ else [], rules=own, **params)
+    return TwoGeneralsPanel(last=last, lost=[{"number": number_}] if number_ else [], rules=own, **params)

@@ -53,34 +53,35 @@ function drawValley(view, ctx) {
 
 function drawCase(parent, view, ctx) {
   const { words, step, width, height } = ctx;
-  const size = clamp(width / 500, 0.7, 1.3);
-  const top = Math.max(64, Math.min(height * (size > 1 || ctx.narrow ? 0.26 : 0.45), height - 110 - 100 * size));
-  const [middle, reach, summit, floor] = [width / 2, width * 0.35, top + 66 * size, height - 26];
+  const size = clamp(width / 510, 0.62, view.last > 3 ? 1.2 : 1.6);
+  const floor = height - (view.last > 3 ? 30 : Math.max(30, (height - 70 * size - 140) / 2));
+  const [middle, reach, summit] = [width / 2, width * 0.3, floor - 52 * size];
   const decided = ctx.revealed && (step ? !step.sent : !ctx.simple);
   const [className, attack] = view.attackers.length === 1 ? ["fl-wrong", words.alone] : ["fl-good", words.attacks];
-  const slope = (drop) => `c${width * 0.12} 0 ${width * 0.06} ${drop} ${width * 0.2} ${drop}`;
+  const slope = (drop) => `c${width * 0.05} 0 ${width * 0.02} ${drop} ${width * 0.08} ${drop}`;
   mark(parent, "rect", "sky", { width, height, rx: 12, class: "fl-card" });
-  mark(parent, "path", "hills", { d: `M0 ${summit + 20}Q${width * 0.06} ${summit} ${width * 0.18} ${summit}${slope(floor - summit)}H${width * 0.62}${slope(summit - floor)}Q${width * 0.94} ${summit} ${width} ${summit + 20}V${height - 12}q0 12 -12 12H12q-12 0 -12 -12z`, class: "fl-two-hills" });
+  mark(parent, "path", "hills", { d: `M0 ${summit}H${width * 0.25}${slope(floor - summit)}H${width * 0.67}${slope(summit - floor)}H${width}V${height - 12}q0 12 -12 12H12q-12 0 -12 -12z`, class: "fl-two-hills" });
   mark(parent, "path", "castle", { d: CASTLE, transform: `translate(${middle} ${floor}) scale(${size})`, class: "fl-two-castle" });
   mark(parent, "text", "enemy", { x: middle, y: floor + 18, class: "fl-node-title" }, words.enemy);
   marks(parent, "camps", [-1, 1], String, (g, side, i) => {
     const [name, x] = [NAMES[i], middle + side * reach];
     const attacks = decided && view.attackers.includes(name);
     const look = { shape: "client", lead: true, hue: i + 1 };
-    const [armyX, armyY] = attacks ? [middle + side * 76 * size, floor - 11 * size] : [x, summit + 58 + 20 * size];
+    const [armyX, armyY] = attacks ? [middle + side * 64 * size, floor - 9 * size] : [x + side * 62 * size, summit - 9 * size];
     const army = mark(g, "g", "army", { style: `transform: translate(${armyX}px, ${armyY}px) scale(${size})`, class: "fl-two-army" });
-    for (const dx of [-24, 0, 24]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0)` }), look, 17);
+    for (const dx of [-19, 0, 19]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0)` }), look, 13);
     drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
-    mark(g, "text", "name", { x, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
-    mark(g, "text", "decision", { x, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, attacks ? attack : decided ? words.stays : "");
-    callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name && step.thought, { x, y: top, width: ctx.narrow ? 140 : Math.max(96, width / 4) });
+    mark(g, "text", "name", { x: x + side * 24 * size, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
+    mark(g, "text", "decision", { x: x + side * 24 * size, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, attacks ? attack : decided ? words.stays : "");
+    const waits = step && !step.blind && view.lost > 0 && view.lost % 2 === i && !view.attackers.includes(name);
+    callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name ? step.thought : waits && words.waits, { x: x + side * (size < 1 ? 16 : 0), y: summit - 64 * size, width: Math.max(94, width / 4) });
   });
-  const pitch = Math.min(64, 66 * size, (floor - 52 * size - 48) / view.last);
-  const first = Math.max(50, summit + 20 - pitch * view.last);
+  const pitch = Math.min(64, 62 * size, (floor - 52 * size - 48) / view.last);
+  const first = Math.max(44, summit + 8 - pitch * view.last);
   const numbers = Array.from({ length: view.last }, (_unused, i) => i + 1);
   marks(parent, "messages", numbers, (n) => `${n} ${n === step?.sent}`, (g, n) => {
     setAttributes(g, { transform: `translate(${middle} ${round(first + (n - 0.5) * pitch)})` });
-    drawMessenger(g, n, { view, ctx, reach: reach - 38 - 18 * size, size: Math.min(size, pitch / 58) });
+    drawMessenger(g, n, { view, ctx, reach: reach - Math.max(36, 34 * size), size: Math.min(Math.max(size, 0.7), pitch / 58) });
   });
 }
 
