@@ -177,3 +177,9 @@ def test_a_class_that_swallows_failures_is_shown_as_the_service_answered():
 
     a, b = view_of("outage", Swallows)["lanes"]
     assert a["outcomes"] == b["outcomes"]
+
+
+@pytest.mark.parametrize(("wait_s", "early"), [(30, True), (60, False)])
+def test_a_caption_blames_an_early_probe_only_if_there_was_one(wait_s, early):
+    panel = breaker_panel(other="numbers", outage_start_s=10, outage_s=38, recovery_s=3, recovery_b_s=wait_s)
+    assert ("probed too early" in str(panel.view["guide"])) == early

@@ -12,13 +12,13 @@ from faultlab import widgets
     [
         ("breaker", {"other": "numbers", "recovery_s": 3, "recovery_b_s": 60}, ["B is still waiting"]),
         ("breaker", {"outage_s": 0}, ["Breaker A never opened."]),
-        ("backoff", {}, ["come back in a wave", "group A pick similar delays"]),
-        ("backoff", {"a": "full", "b": "exponential"}, ["group B pick similar delays"]),
+        ("backoff", {}, ["come back in a wave", "Group A's delays are now long and similar"]),
+        ("backoff", {"a": "full", "b": "exponential"}, ["Group B's delays are now long and similar"]),
         ("backoff", {"a": "none"}, ["the rest must retry", "arrive together collide"]),
         ("stack", {"jitter_b": True, "budget_b": True}, ["only within their budget"]),
         ("stack", {"order_b": "retry-breaker"}, ["An open breaker rejects"]),
         ("stack", {"trouble": "down"}, ["The service goes down"]),
-        ("stack", {}, ["only 4 req/s", "adds 43 req/s", "already gave up"]),
+        ("stack", {}, ["only 4 req/s", "adds about 40 req/s", "already gave up"]),
         ("stack", {"order_a": "retry", "jitter_b": True}, ["After 1 s, a client gives up", "Jitter changes when"]),
         ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
         ("bulkhead", {}, ["“Reports” pool runs out", "In the shared pool, API requests now have to queue"]),
@@ -59,7 +59,7 @@ def test_a_broken_breaker_gets_its_error_as_the_caption():
 
 def test_the_breaker_steps_stop_at_its_changes_of_state():
     steps = widgets.breaker_panel().view["guide"]
-    assert [round(step["at"], 1) for step in steps] == [18.0, 19.3, 31.6, 47.4, 49.4, 61.8, 90]
+    assert [round(step["at"], 1) for step in steps] == [18.0, 19.3, 31.6, 47.4, 49.4, 49.8, 90]
 
 
 def test_the_last_stack_step_points_at_the_overloaded_system():

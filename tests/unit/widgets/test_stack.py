@@ -141,3 +141,17 @@ def test_everything_has_a_russian_word():
         assert latin == []
     finally:
         use_language("en")
+
+
+def test_the_close_up_of_attempts_appears_only_when_every_request_gets_them_all():
+    def close_ups(**params):
+        return sum(bool(step.get("attempts")) for step in stack_panel(part="cures", **params).view["guide"])
+
+    assert close_ups() == 1
+    assert close_ups(order_a="retry", jitter_b=True, budget_b=True) == 0
+
+
+def test_random_arrivals_do_not_look_like_a_recovery():
+    a, b = stack_panel(part="retries").view["lanes"]
+    assert set(a["first_rate"] + b["first_rate"]) == {14}
+    assert {b["retry_rate"][at_s] for at_s in (25, 37, 60)} == {40}

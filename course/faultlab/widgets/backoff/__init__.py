@@ -131,8 +131,7 @@ class WaitsOf:
 
     def bounds(self, attempt: int) -> tuple[float, float]:
         """What was seen in 20 runs: the class says nothing about itself."""
-        seen = [self.delay(attempt, None, random.Random(run)) for run in range(20)]
-        return min(seen), max(seen)
+        return FunctionStrategy(self.delay).bounds(attempt)
 
 
 class FunctionStrategy:
@@ -184,7 +183,7 @@ class BackoffPanel(Panel):
         return {
             "title": _("Backoff and jitter"),
             "question": _who_is_sooner(),
-            "reading": _("With jitter, each client picks its retry delay at random from the blue range."),
+            "reading": _("Each dot is one client's delay. With jitter, it's picked at random from the blue range."),
             "featured": "a",
             "views": {"curves": _("Strategy comparison")},
             "controls": [
@@ -329,8 +328,10 @@ def _words() -> dict[str, Any]:
     return {
         "groups": [_("Group A"), _("Group B")],
         "crowd": plural_forms("{n} client", "{n} clients"),
-        "delay": _("First retry after {range} ms"),
-        "writes": _("Database writes:"),
+        "delay": _("Retry {n}"),
+        "row": _("1 row"),
+        "ms": _("ms"),
+        "writes": _("Writes:"),
         "success": _("success"),
         "conflict": _("conflict"),
         "seconds": _("{n} s"),
@@ -386,10 +387,11 @@ def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[S
     times = [at_s for _client, at_s, _won in slower.writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
-        text = _("Clients in group {name} pick similar delays, so the database idles while they all wait.", name=name)
-        steps.append(step(text, to_s - 0.002, key=True))
+        text = _("Group {name}'s delays are now long and similar, so the database idles while all wait.", name=name)
+        steps.append(step(text, to_s - 0.002, key=True, group=name, says=_("All waiting")))
         if (later_s := 1.4 * to_s) < end_s:
-            steps.append(step(_("Then they come back in a wave, so many of them collide again."), later_s))
+            text = _("Then they come back in a wave, so many of them collide again.")
+            steps.append(step(text, later_s, group=name, says=_("Retry wave")))
     else:
         text = _("Retries that arrive together collide again, but one that arrives alone succeeds.")
         steps.append(step(text, max(0.05, min(a.finish_s, b.finish_s, end_s) / 2), key=True))

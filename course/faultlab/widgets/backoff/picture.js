@@ -1,8 +1,9 @@
 // Two groups of clients write to a database. Each group shows who is done, beside its retry delay or a chart of its writes.
 // The second view has the waits, and what they cost when more clients contend.
 
-import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { axisX, axisY, clamp, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
+import { callout } from "../kit/_callout.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
 
 const FIRST_S = 0.045;  // every client has made its first write by now
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
@@ -18,7 +19,7 @@ const moved = (g, key, x, y) => mark(g, "g", key, { transform: `translate(${roun
 
 // A figure for each client. The first `done` of them are green, and the rest have the hue `others`.
 function drawCrowd(g, ctx, count, done, others) {
-  const [width, height] = ctx.narrow ? [ctx.width - 32, 44] : [cardHeight(ctx) - 78, cardHeight(ctx) - 78];
+  const [width, height] = ctx.narrow ? [ctx.width - 112, 48] : [cardHeight(ctx) - 78, cardHeight(ctx) - 78];
   const rows = Math.round(Math.sqrt(count * height / width)) || 1;
   const columns = Math.ceil(count / rows);
   const pitch = Math.min(width / columns, height / rows);
@@ -30,56 +31,57 @@ function drawCrowd(g, ctx, count, done, others) {
   });
 }
 
-// The range from which clients pick their first delay, on the same scale for both groups.
+// The contested row, and the ranges from which clients pick their first three delays. Both groups share a scale.
 function drawDelay(g, view, ctx, i) {
-  const [low, high] = view.waits[i].bounds[0];
-  const longest = Math.max(...view.waits.map((waits) => waits?.bounds[0][1] ?? 0));
-  const [start, end, y] = ctx.narrow ? [44, ctx.width - 14, 162] : [ctx.x(0) + 36, ctx.width - 24, 118];
-  const x = scale(0, longest, start + 36, end - 34);
-  const range = [...new Set([low, high])].map((s) => ctx.number(1000 * s, 1)).join("–");
-  const text = ctx.say(ctx.words.delay, { range });
-  const half = widthOf(text, 600, 15) / 2;
-  const count = ctx.narrow ? 5 : 10;
-  mark(g, "path", "time", { d: `M${start} ${y}H${end}m-7 -5l7 5l-7 5`, class: "fl-backoff-curve" });
-  mark(g, "rect", "range", { x: x(low) - 18, y: y - 22, width: x(high) - x(low) + 36, height: 44, rx: 10, class: "fl-backoff-range" });
-  marks(g, "retries", [...Array(count).keys()], String, (one, n) => {
-    const head = { x: x(low + (high - low) * n / (count - 1)), y };
-    drawMessage(one, { start: head, head, share: 0, hue: 1 });
+  const { words, narrow, width } = ctx;
+  const [left, top, pitch] = narrow ? [16, 122, 27] : [310, 68, 40];
+  const x = scale(0, Math.max(0.001, ...view.waits.flatMap((waits) => (waits ? [...waits.bounds.slice(0, 3), ...waits.runs].flatMap((delays) => delays.slice(0, 3)) : []))), left + 76, width - 32);
+  const row = moved(g, "row", narrow ? width - 46 : 228, narrow ? 62 : 108);
+  drawShape(row, { shape: "database", hue: 1 }, narrow ? 17 : 28);
+  mark(row, "path", "writes", { d: narrow ? "M-42 0h18m-6 -5l6 5l-6 5" : "M-70 -40L-48 0L-70 40M-70 0h36m-6 -5l6 5l-6 5", class: "fl-backoff-curve" });
+  const clash = ctx.revealed && ctx.time > 0;
+  drawLoss(mark(row, "g", "clash", { display: !clash && "none" }), "loss", narrow ? -34 : -50, 0, narrow ? 8 : 11);
+  label(row, "name", clash ? words.conflict : words.row, 0, narrow ? 35 : 50, `fl-backoff-label ${clash ? "fl-wrong" : ""}`);
+  marks(g, "retries", view.waits[i].bounds.slice(0, 3), (_range, n) => n, (one, [low, high], n) => {
+    const y = top + n * pitch;
+    label(one, "name", ctx.say(words.delay, { n: n + 1 }), left, y + 5, "fl-backoff-label", "start");
+    mark(one, "path", "wait", { d: `M${x(0)} ${y}H${x(low)}`, class: "fl-backoff-most" });
+    mark(one, "rect", "range", { x: x(low) - 6, y: y - 0.4 * pitch, width: x(high) - x(low) + 12, height: 0.8 * pitch, rx: 6, class: "fl-backoff-range" });
+    mark(one, "path", "draws", { d: shapes("dot", view.waits[i].runs.map((waits, k) => [x(waits[n]), y + (k % 3 - 1) * pitch / 5]), pitch / 10), fill: "var(--fl-accent-text)" });
   });
-  drawLoss(g, "conflict", start, y, 13);
-  label(g, "cause", ctx.words.conflict, start, y + 42, "fl-backoff-label fl-wrong");
-  label(g, "delay", text, clamp(x((low + high) / 2), start + half - 30, end - half), y - 34, "fl-big");
+  axisX(g, "axis", x, { y: cardHeight(ctx) - 32, format: (s) => `${ctx.number(1000 * s, 1)} ${words.ms}` });
 }
 
-// The writes up to `time`, and the gaps between them. The opening rush would dwarf the rest, so its bars end in a point.
+// The writes up to `time`, and the gaps between them. The opening rush would dwarf the rest, so the scale ends at "n+".
 function drawWrites(g, view, ctx, side, time) {
   const { x, words } = ctx;
   const [top, floor] = [ctx.narrow ? 122 : 66, cardHeight(ctx) - 32];
   const bin = x.domain[1] / side.load.length;
-  const most = Math.max(4, ...view.sides.flatMap((one) => one.load.slice(one.load.length / 5)));
-  const [y, half] = [scale(0, most, floor, top + 6), 0.4 * (x(bin) - x(0))];
+  const most = 5 * Math.ceil(Math.max(4, ...view.sides.flatMap((one) => one.load.slice(one.load.length / 5))) / 5);
+  const [y, thick] = [scale(0, most, floor, top + 6), 0.86 * (x(bin) - x(0))];
   const bars = (times) => {
     const counts = side.load.map(() => 0);
     for (const t of times.filter((at) => at <= time + 1e-3)) counts[Math.min(counts.length - 1, Math.floor(t / bin))] += 1;
-    return counts.map((n, k) => `M${round(x(k * bin))} ${floor}V${round(y(Math.min(n, most)))}${n > most ? `l${half} -6l${half} 6` : `h${2 * half}`}V${floor}z`).join("");
+    return counts.map((n, k) => `M${round(x(k * bin))} ${floor}V${round(y(Math.min(n, most)))}h${thick}V${floor}z`).join("");
   };
   const busy = [...side.load.keys()].filter((k) => side.load[k]);
-  const gaps = busy.map((k, n) => [(k + 1) * bin, Math.min(time, busy[n + 1] * bin)]).filter(([from, to]) => to - from > 2.5 * bin);
+  const gaps = busy.map((k, n) => [(k + 1) * bin, Math.min(time, busy[n + 1] * bin)]).filter(([from, to]) => to - from > 1.5 * bin);
   marks(g, "gaps", gaps, ([from]) => from, (one, [from, to]) => {
-    const width = x(to) - x(from) - 2;
-    const [middle, level] = [x(from) + width / 2, (top + floor) / 2];
-    const turn = widthOf(words.idle, 600, 14) + 8 > width ? `rotate(-90 ${middle} ${level})` : null;
-    mark(one, "rect", "gap", { x: x(from), y: top, width, height: floor - top, rx: 4, fill: "var(--fl-fill-orange)", opacity: 0.16 });
-    label(mark(one, "g", "name", { transform: turn }), "word", words.idle, middle, level + 5, "fl-backoff-label fl-backoff-idle");
+    mark(one, "rect", "gap", { x: x(from), y: floor - 3, width: Math.max(0, x(to) - x(from) - 2), height: 3, fill: "var(--fl-orange-text)" });
+    label(one, "word", widthOf(words.idle, 600, 14) < x(to) - x(from) ? words.idle : "", x((from + to) / 2), floor - 12, "fl-backoff-label fl-backoff-idle");
   });
   mark(g, "path", "writes", { d: bars(side.writes.flat()), class: "fl-backoff-conflicts" });
   mark(g, "path", "successes", { d: bars(side.writes.map((times) => times.at(-1))), fill: "var(--fl-ok)" });
   axisX(g, "axis", x, { y: floor, values: ticks(...x.domain, ctx.narrow ? 5 : 8), format: (n) => ctx.say(words.seconds, { n: ctx.number(n, 2) }) });
-  const legend = label(g, "legend", words.writes, x(0), top - 12, ctx.narrow ? "fl-soft" : "fl-backoff-label fl-soft", "start");
+  axisY(g, "scale", y, { x: x(0), values: [0, most], format: (n) => (n ? `${n}+` : "0") });
+  const legend = label(g, "legend", words.writes, ctx.narrow ? 16 : x(0), top - 12, ctx.narrow ? "fl-soft" : "fl-backoff-label fl-soft", "start");
   mark(legend, "tspan", "won", { dx: 10, fill: "var(--fl-ok-text)" }, `■ ${words.success}`);
   mark(legend, "tspan", "swatch", { dx: 10, class: "fl-backoff-conflicts" }, "■ ");
   mark(legend, "tspan", "lost", { fill: "var(--fl-failed-text)" }, words.conflict);
+  mark(legend, "tspan", "idle", { dx: 10, fill: "var(--fl-orange-text)" }, `▬ ${words.idle}`);
   mark(g, "path", "now", { d: `M${x(Math.min(time, side.finish_s))} ${top}V${floor}`, class: "fl-backoff-most" });
+  const says = ctx.arrived && view.sides["AB".indexOf(ctx.step?.group)] === side && ctx.width - x(time) > 130 && ctx.step.says;
+  callout(ctx, g, "callout", says, { x: x(time) + 4, y: floor - 20, side: "right" });
 }
 
 function showGroup(g, view, ctx, side, i) {
@@ -166,4 +168,4 @@ const curves = {
   },
 };
 
-export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 22 : 200), right: 26 };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 44 : 200), right: 26 };

@@ -242,13 +242,22 @@ class BreakerPanel(Panel):
         def other(name: str) -> str:
             return "mine" if self.breaker is not None else name
 
-        quiet = {"outage_s": 0}
+        reach = _(
+            "A client makes one call per second through a circuit breaker. The service goes down for 20 s. How "
+            "many of those 20 calls reach it?"
+        )
+        counts = [("none", _("None of them")), ("few", "1–10"), ("most", "11–19"), ("all", _("All of them"))]
+        serves = _(
+            "A service goes down. Each breaker opens, waits for the time shown, and then tries one call. "
+            "Which breaker lets more calls succeed overall?"
+        )
+        winners = [("A", _("Breaker A")), ("B", _("Breaker B")), ("same", _("It's a tie"))]
         return [
             preset(
                 "outage",
                 _("Service outage"),
                 _("An open breaker shields the service until a probe (◆) shows that it's back."),
-                question=self._how_many_reach(),
+                question=question(reach, counts, name="reach"),
             ),
             preset(
                 "flapping",
@@ -258,7 +267,7 @@ class BreakerPanel(Panel):
                 failing=50,
                 pattern="even",
                 other=other("naive"),
-                **quiet,
+                outage_s=0,
             ),
             preset(
                 "rare",
@@ -269,7 +278,7 @@ class BreakerPanel(Panel):
                 ),
                 failing=4,
                 other=other("naive"),
-                **quiet,
+                outage_s=0,
             ),
             preset(
                 "not_found",
@@ -281,7 +290,7 @@ class BreakerPanel(Panel):
                 failing=85,
                 error="404",
                 other=other("naive"),
-                **quiet,
+                outage_s=0,
             ),
             preset(
                 "busy",
@@ -293,13 +302,13 @@ class BreakerPanel(Panel):
                 rate=4.0,
                 failing=18,
                 other=other("rate"),
-                **quiet,
+                outage_s=0,
             ),
             preset(
                 "short",
                 _("Short or long wait"),
                 _("Frequent probes (◆) cost a few errors, but they detect the recovery sooner."),
-                question=self._who_serves_more(),
+                question=question(serves, winners, name="serves"),
                 outage_start_s=10,
                 outage_s=38,
                 recovery_s=3,
@@ -312,30 +321,6 @@ class BreakerPanel(Panel):
     def _which_opens(setup: str) -> dict[str, Any]:
         options = [("neither", _("Neither")), ("A", _("Only A")), ("B", _("Only B")), ("both", _("Both"))]
         return question(_("{setup} Which breaker opens at least once?", setup=setup), options, name="opens")
-
-    @staticmethod
-    def _how_many_reach() -> dict[str, Any]:
-        options = [("none", _("None of them")), ("few", "1–10"), ("most", "11–19"), ("all", _("All of them"))]
-        return question(
-            _(
-                "A client makes one call per second through a circuit breaker. The service goes down for 20 s. How "
-                "many of those 20 calls reach it?"
-            ),
-            options,
-            name="reach",
-        )
-
-    @staticmethod
-    def _who_serves_more() -> dict[str, Any]:
-        options = [("A", _("Breaker A")), ("B", _("Breaker B")), ("same", _("It's a tie"))]
-        return question(
-            _(
-                "A service goes down. Each breaker opens, waits for the time shown, and then tries one call. "
-                "Which breaker lets more calls succeed overall?"
-            ),
-            options,
-            name="serves",
-        )
 
     @staticmethod
     def _words() -> dict[str, Any]:
@@ -510,9 +495,11 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s
             key = caption == (closes if other == "numbers" else opens)
             waiting = any(a <= later_s < b and now == model.OPEN for a, b, now in lanes[1 - index]["ribbon"])
             if caption == closes and waiting:
-                text += " " + _("{name} is still waiting to probe.", name="BA"[index])
+                early = any(a < back_s and now == model.HALF_OPEN for a, _b, now in lanes[1 - index]["ribbon"])
+                why = _("{name} probed too early and waits again.") if early else _("{name} is still waiting to probe.")
+                text += " " + why.format(name="BA"[index])
             if text:
-                at_s = later_s if before[2] == model.HALF_OPEN else start_s
+                at_s = later_s if caption == closes and waiting else start_s + 0.3 * (before[2] == model.HALF_OPEN)
                 steps.append(step(text, at_s, key=key, lane=index, says=says))
             if key and other == "none":
                 if not params["failing"] and start_s - 1.3 > params["outage_start_s"] + 1:

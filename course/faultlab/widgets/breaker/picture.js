@@ -20,7 +20,7 @@ function layoutOf(view, ctx) {
   const compact = ctx.narrow && ctx.simple && count === 2;
   const width = ctx.narrow ? ctx.width : (ctx.width + GAP_PX) / count - GAP_PX;
   const zoom = compact ? 0.72 : clamp(width / 400, 0.85, 1.5);
-  const [height, row] = [compact ? 186 : Math.round(158 + 86 * zoom), ctx.narrow ? 28 : 36];
+  const [height, row] = [compact ? 156 : Math.round(158 + 86 * zoom), ctx.narrow ? 28 : 36];
   const history = (height + GAP_PX) * (ctx.narrow ? count : 1);
   return { compact, width, height, row, history, zoom, bottom: history + (count + 1) * row + 32 };
 }
@@ -71,19 +71,19 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   const last = lastAnswered(view, time);
   const [previous, next] = [view.calls[last] ?? -1, view.calls[last + 1]];
   const moved = next ? clamp((time - view.latency_s - previous) / (next - previous), 0, 1) : 0.3;
-  mark(g, "path", "wire", { d: `M${42 - reach} -4H${reach}M${42 - reach} 24H${reach}`, class: "fl-breaker-wire" });
+  mark(g, "path", "wire", { d: `M${32 - reach} -15H${reach - 38}l10 11l-10 11H${32 - reach}zM${reach - 30} 13H${38 - reach}l-10 11l10 11H${reach - 30}z`, class: "fl-breaker-wire" });
   // Calls go out on the upper wire. Replies return on the lower one, through the breaker's counter.
   const dots = places.flatMap((n) => [["call", (moved - n - 1) * pitch - 63, -4], [lane.outcomes[last - n], -64 - (n + moved) * pitch, 24]]);
-  const away = 64 + (reach - 100) * (1 - Math.abs(2 * moved - 1));
-  if (state === "CLOSED" && !ctx.params.failing && !isDown(view, time)) dots.push(...places.flatMap((n) => [["call", 64 + (n + moved) * pitch, -4], ["s", 64 + (n + 1 - moved) * pitch, 24]]));
-  else if (state === "CLOSED") dots.push(moved < 0.5 || !ctx.revealed ? ["call", away, -4] : [lane.outcomes[last + 1], away, 24]);
+  const reply = ctx.params.failing || isDown(view, time) ? ctx.revealed && lane.outcomes[last + 1] : "s";
+  if (state === "CLOSED") dots.push(...places.flatMap((n) => [["call", 64 + (n + moved) * pitch, -4], [n && (ctx.params.failing || reply !== "s") ? "" : reply, 64 + (n + 1 - moved) * pitch, 24]]));
+  if (state === "HALF_OPEN") dots.push(["call", (reach + 22) / 2, -4]);
   marks(g, "calls", dots.filter(([kind]) => kind === "call"), (_call, i) => i, (one, [, x, y]) => drawMessage(one, { start: { x, y }, head: { x, y }, share: 0, hue: 1 }));
   for (const look of "sfcr") {
     const points = dots.filter(([kind]) => kind === look).map(([, x, y]) => [x, y]);
     mark(g, "path", look, { d: shapes("dot", points, 8.5), class: `fl-breaker-${look}` });
     mark(g, "path", `${look}-sign`, { d: points.map(([x, y]) => `M${x} ${y}${GLYPHS[look] ?? ""}`).join(""), class: "fl-breaker-sign" });
   }
-  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[(reach + 22) / 2, -4]], 13) : "", class: "fl-breaker-probe" });
+  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[(reach + 22) / 2, -22]], 8) : "", class: "fl-breaker-probe" });
   const box = mark(g, "g", "breaker", { class: `fl-hue-${STATES[state].hue}` });
   mark(box, "rect", "housing", { x: -54, y: -44, width: 108, height: 86, rx: 16, class: "fl-breaker-housing" });
   mark(box, "path", "contacts", { d: `M-51 -4H-32M32 -4H51${shapes("dot", [[-32, -4], [32, -4]], 3)}`, class: "fl-breaker-switch" });
@@ -100,7 +100,7 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
 function showScene(g, view, ctx, lane, time) {
   const { compact, width, height, zoom } = layoutOf(view, ctx);
   const { words, step } = ctx;
-  const [middle, y, reach] = [width / 2, (compact ? 65 : 76) + 44 * zoom, width / 2 - Math.max(36, 42 * zoom)];
+  const [middle, y, reach] = [width / 2, (compact ? 33 : 76) + 44 * zoom, width / 2 - Math.max(36, 42 * zoom)];
   const [state, [status]] = [words.states[segmentAt(lane, time)[2]], standing(view, ctx, lane, time)];
   const rule = ctx.params.other === "numbers" && ctx.params.threshold === ctx.params.threshold_b ? ctx.say(words.waits, lane.rule) : lane.rule.label;
   const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${rule}` : rule;
@@ -110,12 +110,17 @@ function showScene(g, view, ctx, lane, time) {
   const during = [...lane.outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
   const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
   const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}`, reach: reached }[ctx.asked()];
-  const circuit = mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})`, opacity: result ? 0.45 : 1 });
-  drawCircuit(circuit, view, ctx, lane, time, reach / zoom);
+  const wins = ctx.asked() === "serves" && view.lanes.some(({ counts }) => counts.succeeded < lane.counts.succeeded);
+  drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
   const lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), status];
-  centered(g, "state", lines[0], middle, height - (compact ? 29 : 38), result ? "fl-huge" : "fl-big");
-  centered(g, "status", lines[1], middle, height - (compact ? 10 : 18), "fl-soft fl-breaker-note");
-  callout(ctx, g, "callout", ctx.arrived && view.lanes[step?.lane] === lane && step.says, { x: middle, y: y - 44 * zoom - 2, width });
+  // A result about the outage stands above it.
+  const [from, to] = [view.outage[0], view.outage[0] + view.outage[1]].map((t) => Math.min(ctx.x(t), ctx.x.range[1]));
+  const above = result === reached && width === ctx.width && !ctx.narrow && to < width - 400;
+  const [at, foot] = above ? [Math.max(90, (from + to) / 2), height + 38] : [middle, height];
+  mark(g, "path", "bracket", { d: above ? `M${from} ${foot}v-8H${to}v8` : "", class: "fl-breaker-edge", "data-taken": true });
+  centered(g, "state", lines[0], at, foot - (compact ? 29 : 38), result ? `fl-huge ${wins ? "fl-good" : ""}` : "fl-big");
+  centered(g, "status", lines[1], at, foot - (compact ? 10 : 18), "fl-soft fl-breaker-note");
+  callout(ctx, g, "callout", !compact && ctx.arrived && view.lanes[step?.lane] === lane && step.says, { x: middle, y: y - 44 * zoom - 2, width });
 }
 
 function showMachine(card, view, ctx, lane, time) {
@@ -150,25 +155,26 @@ function drawRow(g, ctx, name, blocks, y, height) {
   const { x } = ctx;
   mark(g, "text", "name", { x: x(0) - 8, "text-anchor": "end", y: y + height / 2 + 4.5, class: "fl-node-title" }, name);
   mark(g, "rect", "track", { x: x.range[0], y, width: x.range[1] - x.range[0], height, rx: 5, class: "fl-card" });
-  marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts, focus = true }) => {
+  marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts, focus }) => {
     const width = Math.max(1, x(to) - x(from) - 1);
-    mark(one, "rect", "block", { x: round(x(from)), y, width: round(width), height, rx: Math.min(5, width / 3), opacity: focus ? 1 : 0.3, class: `fl-breaker-${look}` });
-    centered(one, "text", texts.find((text) => widthOf(text, 600, 13) + Math.min(10, 2 * text.length) < width) ?? "", x(from) + width / 2, y + height / 2 + 4.5, "fl-node-title");
+    mark(one, "rect", "block", { x: round(x(from)), y, width: round(width), height, rx: Math.min(5, width / 3), "fill-opacity": look.length > 1 ? 1 : 0.3, stroke: focus ? "var(--fl-text)" : null, "stroke-width": 2, class: `fl-breaker-${look}` });
+    centered(one, "text", texts.find((text) => widthOf(text, 600, 13) + 4 < width) ?? "", x(from) + width / 2, y + height / 2 + 4.5, "fl-node-title");
   });
 }
 
 // The calls up to `time`. Neighbors with the same outcome share a block, unless the outage starts or ends between them.
 function blocksOf(view, ctx, lane, time) {
   const calls = view.calls.filter((at, i) => at + view.latency_s <= time + 1e-6 && lane.outcomes[i]);
-  const starts = [...calls.keys()].filter((i) => lane.outcomes[i] !== lane.outcomes[i - 1] || isDown(view, calls[i]) !== isDown(view, calls[i - 1]));
+  const looks = lane.outcomes.replace(/rf(?=r)/g, "rr");  // a failed probe gets a diamond instead of a block
+  const starts = [...calls.keys()].filter((i) => looks[i] !== looks[i - 1] || isDown(view, calls[i]) !== isDown(view, calls[i - 1]));
   return starts.map((first, i) => {
-    const [n, look] = [(starts[i + 1] ?? calls.length) - first, lane.outcomes[first]];
+    const [n, look] = [(starts[i + 1] ?? calls.length) - first, looks[first]];
     const down = isDown(view, calls[first]);
     const needless = look === "r" && !ctx.params.failing && !down;
-    // The opening view highlights and counts only the calls that the question is about.
-    const focus = !ctx.simple || { reach: down, serves: needless, opens: look === "r" }[ctx.asked()];
+    // The opening view outlines the calls that the question is about.
+    const focus = ctx.simple && { reach: down, serves: needless, opens: look === "r" }[ctx.asked()];
     const texts = [...needless ? [ctx.words.lost] : [], ctx.words.totals[look], "{n}"].map((text) => ctx.say(text, { n }));
-    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, focus, texts: focus && n > 3 * ctx.params.rate ? texts : [] };
+    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, focus, texts: (focus || look === "r" || !ctx.simple) && n > 3 * ctx.params.rate && lane.outcomes.startsWith(look.repeat(n), first) ? texts : [] };
   });
 }
 
@@ -176,9 +182,9 @@ function blocksOf(view, ctx, lane, time) {
 function drawLegend(ctx, lanes, time, y) {
   const seen = lanes.flatMap((lane) => [...lane.outcomes].slice(0, lastAnswered(ctx.view, time) + 1));
   if (lanes.some((lane) => probesOf(lane, time).length)) seen.push("probe");
-  let x = ctx.narrow ? 6 : ctx.x(0) + 6;
+  let x = ctx.narrow ? 6 : ctx.width - (ctx.params.error === "404" ? 450 : 390);
   marks(ctx.svg, "legend", [...new Set(seen)], String, (g, look) => {
-    mark(g, "path", "sign", { d: shapes(look === "probe" ? "diamond" : "dot", [[x, y - 5]], 6), class: `fl-breaker-${look}` });
+    mark(g, "path", "sign", { d: shapes(look === "probe" ? "diamond" : "box", [[x, y - 5]], 6), "fill-opacity": look === "probe" ? 1 : 0.3, class: `fl-breaker-${look}` });
     mark(g, "text", "name", { x: x + 10, y, class: ctx.narrow ? "fl-soft" : "fl-soft fl-breaker-note" }, ctx.words.legend[look]);
     x += ctx.narrow ? widthOf(ctx.words.legend[look]) + 24 : widthOf(ctx.words.legend[look], 400, 14) + 36;
   });
@@ -198,7 +204,8 @@ function showHistory(view, ctx, time) {
     if (lane.broken && ctx.revealed) blocks.push({ from: lane.end_s, to: x.domain[1], look: "down", texts: [words.stopped] });
     const route = hasBreaker(lane) ? ctx.say(words.via, lane) : words.direct;
     drawRow(g, ctx, lanes.length > 1 ? route : words.calls, blocks, y, height);
-    mark(g, "path", "probes", { d: shapes("diamond", probesOf(lane, until).map(([start]) => [x(start), y + height / 2]), ctx.narrow ? 4.5 : 6), class: "fl-breaker-probe" });
+    marks(g, "probes", probesOf(lane, until), String, (one, [start, end]) =>
+      mark(one, "path", "probe", { d: shapes("diamond", [[x(start), y + height / 2]], ctx.narrow ? 4 : 7), class: `fl-breaker-probe fl-breaker-${end <= until ? lane.outcomes[lastAnswered(view, end + 0.01)] : "sent"}` }));
     // Explore underlines the time spent open, and outlines the window in which failures count.
     const detailed = ctx.revealed && !ctx.simple;
     const open = lane.ribbon.filter(([, , state]) => detailed && state === "OPEN");
@@ -233,4 +240,4 @@ const viewOf = (index) => ({
   },
 });
 
-export const picture = { left: (_width, ctx) => (ctx.simple ? 68 : 90), right: 12, openAxis: true, views: { run: viewOf(0), second: viewOf(1) } };
+export const picture = { left: (_width, ctx) => (ctx.simple ? 68 : 90), right: (_width, ctx) => (ctx.narrow && ctx.simple ? 2 : 12), openAxis: true, views: { run: viewOf(0), second: viewOf(1) } };

@@ -3,36 +3,28 @@
 import { callout } from "../kit/_callout.js";
 import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import {
-  axisX, axisY, draggable, draggableStretch, fitting, hatch, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
+  axisX, axisY, draggable, draggableStretch, fitting, line, mark, marks, paragraph, round, scale, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
 const CHART_PX = 414;
 const BAND_PX = 44;
 const POOL_X = 132;
 const HOURGLASS = "M-6 -8h12l-12 16h12z";
-const KINDS = ["api", "reports", "admin", "hung"];
-const TEXTURE = { reports: { gap: 5, angle: 45 }, admin: { gap: 4, angle: 0 }, hung: { gap: 5, angle: -45 } };
+const KINDS = ["api", "reports", "admin"];
+const HUES = [1, 2, 0].map((hue) => `fl-bulkhead-solid fl-hue-${hue}`);  // in the order of KINDS
 
-const rectangle = (x, y, width, height) => `M${round(x)} ${round(y)}h${round(width)}v${round(height)}h${round(-width)}z`;
 const sum = (numbers) => numbers.reduce((a, b) => a + b, 0);
-const kindOf = (pool) => (pool.classes.length === 1 ? KINDS[pool.classes[0]] : "mixed");
-
-// A filled path of one kind of work: its colour, and its texture on top.
-function textured(ctx, parent, key, kind, d) {
-  mark(parent, "path", key, { d, class: `fl-bulkhead-${kind}` });
-  if (TEXTURE[kind]) mark(parent, "path", `${key}-texture`, { d, fill: hatch(ctx, `bulkhead-${kind}`, TEXTURE[kind]) });
-}
 
 // Under Explore, the hang and the traffic spike lie along the time axis.
 function drawTrouble(view, ctx) {
   const { words, params, x } = ctx;
   const seconds = (n) => ctx.say(words.seconds, { n: ctx.number(n) });
   const g = mark(ctx.svg, "g", "handles", { display: ctx.simple && "none" });
-  const bands = [["hung", `${words.hang}: ${seconds(params.hang_s)}`, params.hang_start_s, params.hang_start_s + params.hang_s]];
-  if (view.surge.length) bands.push(["surge", words.surge, ...view.surge]);
+  const bands = [[1, `${words.hang}: ${seconds(params.hang_s)}`, params.hang_start_s, params.hang_start_s + params.hang_s]];
+  if (view.surge.length) bands.push([0, words.surge, ...view.surge]);
   marks(g, "bands", bands, ([kind]) => kind, (band, [kind, text, from, to], i) => {
     const y = ctx.height - 22 - i * BAND_PX;
-    textured(ctx, band, "band", kind, rectangle(x(from), y, x(Math.min(to, x.domain[1])) - x(from), 18));
+    mark(band, "rect", "band", { x: x(from), y, width: x(Math.min(to, x.domain[1])) - x(from), height: 18, opacity: 0.35, class: HUES[kind] });
     mark(band, "text", "name", { x: Math.min(x(from), ctx.width - widthOf(text, 600)), y: y - 8, class: "fl-strong" }, text);
   });
   draggableStretch(ctx, "handles", { from: "hang_start_s", length: "hang_s", y: ctx.height - 13, height: 22, labels: [words.hang_start, words.hang_end], text: seconds });
@@ -45,13 +37,13 @@ function cardsOf(room, view, { narrow, simple }) {
   const lanes = view.lanes.filter((lane) => view.shown.includes(lane.key)).reverse();
   const width = narrow ? room - 2 : room / 2 - 8;
   const columns = Math.max(10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
-  const cell = Math.min(narrow ? 15 : simple ? 25 : 21, (width - POOL_X - 18) / columns);
-  let bottom = 8;
+  const cell = Math.min(narrow ? 14 : simple ? 25 : 21, (width - POOL_X - 24) / columns);
+  let bottom = -37;
   return lanes.map((lane, i) => {
-    const top = narrow ? bottom + 38 : 52;
+    const top = narrow ? bottom + 38 : 1;
     bottom = top + (narrow ? 58 : 64);
     const boxes = lane.pools.toSorted((a, b) => a.classes.includes(1) - b.classes.includes(1)).map((pool) => {
-      const box = { pool, y: bottom, height: Math.max(20 * pool.classes.length, Math.ceil(pool.threads / columns) * cell + 6) };
+      const box = { pool, y: bottom, height: Math.max(32 * pool.classes.length - 8, Math.ceil(pool.threads / columns) * cell + 6) };
       bottom += box.height + 8;
       return box;
     });
@@ -61,32 +53,33 @@ function cardsOf(room, view, { narrow, simple }) {
 
 // A pool: its workloads, its queue, and its threads.
 function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height }, { at, down }) {
-  const hues = [1, 2, 0].map((hue) => `fl-bulkhead-solid fl-hue-${hue}`);
-  const [api, reports, admin] = hues.map((hue, kind) => Array(pool.busy[pool.classes.indexOf(kind)]?.[at] ?? 0).fill(hue));
+  const [api, reports, admin] = HUES.map((hue, kind) => Array(pool.busy[pool.classes.indexOf(kind)]?.[at] ?? 0).fill(hue));
   const free = Array(Math.max(0, pool.threads - api.length - reports.length - admin.length)).fill("fl-bulkhead-free");
-  const [x, queued] = [left + POOL_X, height * pool.waiting[at] / (pool.queue || 1)];
+  const x = left + POOL_X;
   const top = y + (height - Math.ceil(pool.threads / columns) * cell) / 2;
   const rate = (kind) => ctx.params[`${KINDS[kind]}_rate`];
-  const [busiest] = pool.classes.toSorted((a, b) => rate(b) - rate(a));  // fills most of the queue
   mark(g, "rect", "wall", { x, y, width: columns * cell + 6, height, rx: 7, class: "fl-bulkhead-wall" });
   marks(g, "threads", [...api, ...admin, ...free, ...reports], (_look, n) => n, (one, look, n) => {
     const square = { x: round(x + 3 + (n % columns + 0.08) * cell), y: round(top + (Math.floor(n / columns) + 0.08) * cell), width: 0.84 * cell, height: 0.84 * cell, rx: cell / 5 };
-    mark(one, "rect", "thread", { ...square, class: look, opacity: hues.includes(look) && look !== hues[1] && down ? 0.4 : 1 });
+    mark(one, "rect", "thread", { ...square, class: look });
     const center = `translate(${square.x + 0.42 * cell} ${square.y + 0.42 * cell}) scale(${cell / 44})`;
-    mark(one, "path", "stuck", { d: down && look === hues[1] ? HOURGLASS : "", transform: center, fill: "var(--fl-card)", opacity: 0.7 });
+    mark(one, "path", "stuck", { d: down && look === HUES[1] && !ctx.narrow ? HOURGLASS : "", transform: center, fill: "var(--fl-card)", opacity: 0.7 });
   });
-  mark(g, "rect", "queue", { x: x - 16, y, width: 10, height, rx: 5, class: "fl-bulkhead-free" });
-  mark(g, "rect", "queued", { x: x - 16, y: y + height - queued, width: 10, height: queued, rx: 5, class: hues[busiest] });
   marks(g, "inlets", [0, 2, 1].filter((kind) => pool.classes.includes(kind)), String, (inlet, kind, i) => {
     const level = y + (i + 0.5) * height / pool.classes.length;
     const count = ctx.simple ? ctx.say(ctx.words.rate, { n: ctx.number(rate(kind), 1) }) : pool.busy[pool.classes.indexOf(kind)][at];
     const rejected = lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean);
-    mark(inlet, "text", "name", { x: x - 27, y: level + 5, "text-anchor": "end", class: `fl-node-title ${hues[kind]}` }, `${ctx.words.classes[kind]} ${count}`);
-    marks(inlet, "rejected", rejected ? [kind] : [], String, (one) => drawLoss(one, "loss", x - 11, level, 10));
+    // Six dots are a full queue, which the workloads share in proportion to their rates.
+    const queued = Math.round(pool.waiting[at] * rate(kind) / sum(pool.classes.map(rate)));
+    const dots = Array.from({ length: Math.ceil(6 * queued / (pool.queue || 1)) }, (_, n) => [x - 20 - 12 * n, level + 8]);
+    mark(inlet, "text", "name", { x: left + 16, y: level - 5, class: `fl-node-title ${HUES[kind]}` }, `${ctx.words.classes[kind]} ${count}`);
+    mark(inlet, "path", "arrow", { d: `M${left + 16} ${level + 8}H${x - 4}m-6 -5l6 5l-6 5`, class: "fl-bulkhead-wall" });
+    mark(inlet, "path", "queue", { d: shapes("dot", dots, 5), class: HUES[kind] });
+    marks(inlet, "rejected", rejected ? [kind] : [], String, (one) => drawLoss(one, "loss", left + 24, level + 8, 8));
   });
 }
 
-const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + 36;
+const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + 80;
 
 const snapshot = {
   height: (width, view, ctx) => sceneHeight(width, view, ctx) + (ctx.simple ? 0 : 2 * BAND_PX),
@@ -100,13 +93,17 @@ const snapshot = {
     const time = ctx.revealed ? Math.max(ctx.time, ctx.simple ? before : 0) : before;
     const at = Math.floor(time / view.step_s + 1e-9);
     const down = time >= params.hang_start_s && time < params.hang_start_s + params.hang_s;
-    marks(svg, "designs", cardsOf(ctx.width, view, ctx), ({ lane }) => lane.key, (g, card) => {
+    const cards = cardsOf(ctx.width, view, ctx);
+    const hub = Math.min(cards[0].width - 6, ctx.width - 40);
+    marks(svg, "designs", cards.toReversed(), ({ lane }) => lane.key, (g, card) => {
       const { lane, left, top, width, bottom, boxes } = card;
       const [lost, x] = [sum(lane.lost[0].slice(0, at)), left + POOL_X + card.columns * card.cell / 2];
+      const roomy = Math.max(...cards.map((one) => widthOf(one.lane.name, 600, 15))) + widthOf(ctx.say(words.so_far, { lost: "000" }), 700, 24) + 56 < width && !narrow;
       const heading = width < 360 ? "fl-strong" : "fl-big";
-      mark(g, "rect", "card", { x: left, y: top, width, height: narrow ? bottom - top + 32 : height - top - 1, rx: 12, class: "fl-card" });
+      mark(g, "rect", "card", { x: left, y: top, width, height: narrow ? bottom - top + 32 : height - 48, rx: 12, class: "fl-card" });
       mark(g, "text", "name", { x: left + 16, y: top + 28, class: heading }, lane.name);
-      mark(g, "text", "errors", { x: left + width - 14, y: top + 28, "text-anchor": "end", class: `${heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
+      mark(g, "path", "link", { d: `M${left + POOL_X + card.columns * card.cell + 6} ${bottom - 22}H${left + width - 7}V${height - 21}H${hub}`, class: "fl-bulkhead-wall fl-hue-2" });
+      mark(g, "text", "errors", { x: left + width - 16, y: top + 28, "text-anchor": "end", class: `${ctx.step?.final && roomy ? "fl-huge" : heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
       const full = boxes.every(({ pool }) => pool.queue && pool.waiting[at] >= pool.queue);
       const queue = ctx.simple ? words[full ? "full" : "waiting"] : `${words.waiting}: ${sum(lane.pools.map((pool) => pool.waiting[at]))}`;
       const sizes = boxes.map(({ pool }) => pool.threads);
@@ -117,11 +114,10 @@ const snapshot = {
       callout(ctx, g, "callout", ctx.arrived && ctx.step?.lane === lane.key && ctx.step.says, { x: narrow ? width / 2 + 10 : x, y: bottom - 8, side: "below" });
     });
     const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
-    const left = Math.max(0, (ctx.width - widthOf(state.replace(/\d+/, "00"), 600, 15) - 46) / 2);
-    const database = mark(svg, "g", "database", { transform: `translate(${left + 19} 21)` });
+    const database = mark(svg, "g", "database", { transform: `translate(${hub} ${height - 21})` });
     drawShape(database, { shape: "database", hue: 2 }, 18);
     mark(database, "path", "hourglass", { d: down ? HOURGLASS : "", transform: "translate(0 5)", class: "fl-bulkhead-solid fl-hue-2" });
-    mark(database, "text", "state", { x: 29, y: 6, class: narrow ? "fl-node-title" : "fl-big" }, state);
+    mark(database, "text", "state", { x: -29, y: 6, "text-anchor": "end", class: narrow ? "fl-node-title" : "fl-big" }, state);
   },
 };
 
@@ -149,10 +145,10 @@ const idle = {
       const seconds = lane ? sum(lane.pools.map((one) => one.idle_thread_s)) : pool.idle_thread_s;
       mark(g, "text", "name", { x: lane ? 0 : left - 8, y: y + 13, "text-anchor": lane ? "start" : "end", class: lane ? "fl-strong" : null }, lane ? lane.name : fitting(pool.name, left - 12));
       mark(g, "text", "idle", { x: width, y: y + 13, "text-anchor": "end", class: lane ? "fl-strong" : null }, ctx.number(seconds));
-      marks(g, "bar", pool ? [pool] : [], kindOf, (bar, { threads, busy_mean: busy, enough }) => {
+      marks(g, "bar", pool ? [pool] : [], () => "bar", (bar, { threads, busy_mean: busy, enough }) => {
         const needed = round(x(Math.min(enough, x.domain[1])));
         mark(bar, "rect", "all", { x: left, y, width: round(x(threads) - left), height: IDLE.bar, class: "fl-bulkhead-threads" });
-        textured(ctx, bar, "busy", kindOf(pool), rectangle(left, y, x(busy) - left, IDLE.bar));
+        mark(bar, "rect", "busy", { x: left, y, width: round(x(busy) - left), height: IDLE.bar, class: HUES[pool.classes.length === 1 ? pool.classes[0] : 2] });
         mark(bar, "path", "enough", { d: `M${needed} ${y - 3}v22`, class: "fl-bulkhead-enough" });
         mark(bar, "text", "count", { x: round(Math.max(x(threads), needed)) + 8, y: y + 13, class: "fl-soft" }, ctx.say(words.idle, { busy: ctx.number(busy, 1), threads }));
       });
@@ -207,7 +203,7 @@ function drawCurves(ctx, curves, loads, { x, y, at }) {
     const end = y(blocked.at(-1));
     last = Math.max(end + 4, last + 17);  // the names stand beside their curves, but never on one another
     const texts = [ctx.number(slots), ctx.say(words.percent, { n: ctx.number(formula, 1, true) }), ctx.say(words.give_or_take, { n: ctx.number(measured, 1, true), d: ctx.number(sure, 1, true) })];
-    mark(g, "path", "curve", { d: line(blocked.map((b, k) => [x(loads[k]), y(b)])), class: `fl-bulkhead-curve fl-bulkhead-curve-${i}` });
+    mark(g, "path", "curve", { d: line(blocked.map((b, k) => [x(loads[k]), y(b)])), class: "fl-bulkhead-curve" });
     mark(g, "path", "leader", { d: `M${right + 2} ${round(end)}L${right + 14} ${round(last - 4)}`, class: "fl-bulkhead-leader" });
     mark(g, "text", "slots", { x: right + 17, y: last }, ctx.narrow ? texts[0] : "");
     texts.forEach((text, k) => mark(g, "text", `text${k}`, { x: columns[k][1], y: ctx.narrow ? table + 18 * (i + 1) : last, "text-anchor": "end", class: k === 2 ? "fl-strong" : null }, text));

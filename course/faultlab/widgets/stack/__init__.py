@@ -185,16 +185,19 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
     order = in_plain_words(case, params)[1].lower() if len(case.order) < 3 else order_words(params[f"order_{lane}"])
     extras = [word for key, word in (("jitter", _("jitter")), ("budget", _("budget"))) if params[f"{key}_{lane}"]]
     window_s = 1 if params["trouble"] == "herd" else 5
+    first = [sent - again for sent, again in zip(run.sent, run.retries, strict=True)]
     return {
         "name": lane.upper(),
         "frames": nested(case, params, lane),
         "patterns": " + ".join([order, *extras]),
         "plain": in_plain_words(case, params),
         "breaker": "breaker" in case.order,
-        "first": [sent - again for sent, again in zip(run.sent, run.retries, strict=True)],
+        "first": first,
         "retries": run.retries,
         "load": _rates(run.sent, window_s),
-        "retry_rate": _rates(run.retries, window_s),
+        # Smooth out the noise of random arrivals, which would look like a trend.
+        "first_rate": [n if window_s < 5 or case.order[2:] else params["rate"] for n in _rates(first, window_s)],
+        "retry_rate": [n if n < 30 else round(n, -1) for n in _rates(run.retries, window_s)],
         "good": run.good,
         "failed": run.failed,
         "queue": run.queue,
@@ -235,37 +238,34 @@ class StackPanel(Panel):
             "title": _("Combining resilience patterns"),
             "question": self._when_back(),
             "controls": self._controls(),
-            "presets": [self._places(), *self._storms(), *self._orders()],
-            "parts": {"retries": self._retries(), "cures": self._cures()},
+            "presets": self._presets(),
+            "parts": self._parts(),
             "words": self._words(),
             "reading": _("Requests wait in a queue, and fail if they outlast the timeout."),
             "views": {"load": _("Load"), "nesting": _("Nesting order")},
             "time": {"end_s": DURATION_S, "speeds": [2, 5, 15]},
         }
 
-    def _retries(self) -> dict[str, Any]:
-        """One attempt against several: for readers who have met no pattern yet."""
+    def _parts(self) -> dict[str, Any]:
+        """`retries` is for readers who have met no pattern yet. In `cures`, B adds one thing to end the storm."""
         asked = _(
             "A service slows down for 10 s and then returns to full speed. In system B, clients retry whenever a "
             "request times out. How soon after the slowdown ends does B recover?"
         )
-        return part(
+        retries = part(
             ["storm"],
             ["attempts", "rate", "queue", "start_s", "length_s"],
             ["run", "load", "words"],
             title=_("Retries during a slowdown"),
             question={**self._when_back(), "text": asked},
         )
-
-    @staticmethod
-    def _cures() -> dict[str, Any]:
-        """What ends a storm of retries: the same clients, with one thing more in B."""
-        return part(
+        cures = part(
             ["jitter", "budget", "breaker"],
             ["order_b", "jitter_b", "budget_b", "attempts", "queue", "start_s", "length_s"],
             ["run", "load", "nesting", "numbers", "words"],
             title=_("What stops a retry storm?"),
         )
+        return {"retries": retries, "cures": cures}
 
     @staticmethod
     def _controls() -> list[dict[str, Any]]:
@@ -317,21 +317,20 @@ class StackPanel(Panel):
             ),
         ]
 
-    def _places(self) -> dict[str, Any]:
-        """What the chapter does not tell: it opens with this one."""
-        return preset(
-            "bulkhead",
-            _("Bulkhead placement"),
-            _("In B, a request keeps its slot between attempts, which limits the total load."),
-            question=self._which_back(_("The bulkhead is inside the retry loop in A and outside it in B.")),
-            order_a="retry-bulkhead",
-            order_b="bulkhead-retry",
-            slots=3,
-        )
-
-    def _storms(self) -> list[dict[str, Any]]:
-        """Many clients against one service that has a moment of trouble."""
+    def _presets(self) -> list[dict[str, Any]]:
+        """The panel opens with the first one, which the chapter doesn't cover."""
+        one = {"clients": 1, "rate": 10}
         return [
+            preset(
+                "bulkhead",
+                _("Bulkhead placement"),
+                _("In B, a request keeps its slot between attempts, which limits the total load."),
+                question=self._which_back(_("The bulkhead is inside the retry loop in A and outside it in B.")),
+                order_a="retry-bulkhead",
+                order_b="bulkhead-retry",
+                slots=3,
+            ),
+            # Many clients against one service that has a moment of trouble.
             preset(
                 "storm",
                 _("Plain retries"),
@@ -356,7 +355,7 @@ class StackPanel(Panel):
             preset(
                 "jitter",
                 _("Retries with jitter"),
-                _("Jitter moves the retries around, but it doesn't reduce their number."),
+                _("Jitter only moves the retries around. A retry budget would limit their number."),
                 question=self._which_back(
                     _("Both systems retry, but only B uses jitter, which shortens each pause by a random amount.")
                 ),
@@ -375,12 +374,7 @@ class StackPanel(Panel):
                 attempts=8,
                 queue=10,
             ),
-        ]
-
-    def _orders(self) -> list[dict[str, Any]]:
-        """The same two patterns, in one order and in the other."""
-        one = {"clients": 1, "rate": 10}
-        return [
+            # The same two patterns, in one order and in the other.
             preset(
                 "down",
                 _("Service outage"),
@@ -455,8 +449,11 @@ class StackPanel(Panel):
             "first": _("{n} req/s"),
             "retries": plural_forms("+ {n} retry/s", "+ {n} retries/s"),
             "good": _("succeed"),
-            "expired": _("{n} timed out"),
+            "expired": _("timed out"),
             "queue": _("Queue"),
+            "overload": _("Queue: about {n}/s in, {capacity}/s out"),
+            "request": _("Request {n}"),
+            "attempts": plural_forms("{n} attempt", "{n} attempts"),
             "open": _("Open breakers: {n} of {all}"),
             "breakers": _("{name} open"),
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
@@ -521,12 +518,13 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
     if b["open"][shown - 1]:
         steps.append(step(_("An open breaker rejects B's calls before they reach the service."), shown))
     elif retries := b["retry_rate"][shown]:
-        text = _("When an attempt fails, B's clients send it again, which adds {n} req/s.", n=retries)
+        text = _("When an attempt fails, B's clients send it again, which adds about {n} req/s.", n=retries)
         if params["budget_b"]:
             text = _("B's clients retry only within their budget, which adds {n} req/s.", n=retries)
         elif params["jitter_b"]:
             text = _("Jitter changes when B retries, but each request still gets as many attempts.")
-        steps.append(step(text, shown))
+        alike = {params["order_a"], params["order_b"]} == {"retry"} and not (params["budget_a"] or params["budget_b"])
+        steps.append(step(text, shown, attempts=alike and params["jitter_b"] and params["attempts"] < 6))
     if (later := end + 12) < DURATION_S and any("x" in queued for queued in b["queued"]):
         says = [_("Replies too late") if lane["queued"][later - 1].startswith("x") else "" for lane in lanes]
         text = _("After the fault, B's queue is short enough to beat the timeout.")
@@ -595,11 +593,9 @@ def _less(a: int, b: int, demand: int) -> str:
 
 def _sooner(lanes: Sequence[Mapping[str, Any]]) -> str:
     a, b = (lane["facts"]["until_open"] for lane in lanes)
-    if a is None and b is None:
-        return "none"
-    if a is None or b is None:
-        return "B" if a is None else "A"
-    return "same" if a == b else "A" if a < b else "B"
+    if a == b:
+        return "none" if a is None else "same"
+    return "A" if b is None or (a is not None and a < b) else "B"
 
 
 def _opening(lane: Mapping[str, Any]) -> str:

@@ -1,18 +1,18 @@
 // A card for each system, with its clients, the requests in its queue, and its service. Other views show the load and how the patterns nest.
 
 import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { drawShape } from "../kit/_cluster/view.js";
 import { axisY, clamp, draggableStretch, line, mark, marks, round, scale, shapes, widthOf } from "../kit/drawing.js";
 
 const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };
-const TROUBLE_PX = 29;
+const TROUBLE_PX = 65;
 const BREAKERS_PX = 14;
 const DOT_RATE = 5;  // requests per second that one moving dot stands for
+const SCATTER = [0.9, 0.3, 0.7, 0.35, 0.95, 0.2, 0.6, 0.55, 0.85, 0.4];  // sample draws that illustrate jitter
 
-const cardHeight = (ctx) => (ctx.narrow ? 212 : ctx.simple ? 170 : 156);
+const cardHeight = (ctx) => (ctx.narrow ? 166 : ctx.simple ? 152 : 147);
 const troubleTop = (ctx) => 2 * (cardHeight(ctx) + 10);
 const label = (g, key, text, x, y, look = "fl-stack-label", anchor = "middle") => mark(g, "text", key, { x: round(x), y: round(y), "text-anchor": anchor, class: look }, text);
-const mean = (values, from, to) => values.slice(from, to).reduce((sum, n) => sum + n, 0) / (to - from);
 
 // ---- the stacks as nested frames
 
@@ -31,7 +31,7 @@ function drawFrames(view, ctx) {
         x, y: level * row, width: width - FRAMES.left - 2 * level * FRAMES.inset, height: (depth - level) * (row + FRAMES.foot) + row - 2, rx: 6, class: `fl-stack-frame fl-stack-frame-${kind}`,
       });
       const text = mark(layer, "text", "text", { x: x + 8, y: level * row + row / 2 + 3 });
-      mark(text, "tspan", "title", { class: "fl-stack-title" }, title);
+      mark(text, "tspan", "title", { "font-weight": 600 }, title);
       mark(text, "tspan", "detail", { dx: 8, class: "fl-stack-detail" }, detail);
     });
   });
@@ -71,27 +71,41 @@ function drawBreakers(g, view, ctx, lane, top) {
 // ---- one system
 
 // New requests take the upper arrow and retries the lower one. The higher the rate, the thicker the arrow.
-function drawTraffic(g, ctx, lane, seconds, { left, gate, half, size }) {
-  const retries = lane.retry_rate[seconds];
-  const shown = [{ name: "first", rate: lane.load[seconds] - retries, hue: 1, shape: "dot", side: -1 }];
+function drawTraffic(g, ctx, { first, retries, jitter }, { left, gate, half, size }) {
+  const scattered = (n) => 2 * SCATTER.at((n - Math.floor(ctx.time + 0.3)) % SCATTER.length) - 1.1;
+  const shown = [{ name: "first", rate: first, hue: 1, shape: "dot", side: -1 }];
   if (retries) shown.push({ name: "retries", rate: retries, hue: 3, shape: "diamond", side: 1 });
   marks(g, "flows", shown, ({ name }) => name, (one, { name, rate, hue, shape, side }) => {
     const r = half * clamp(rate / 56, 0.22, side < 0 ? 0.26 : 0.7);
-    const y = shown.length > 1 ? side * (r + 2) - 0.4 * half : 0;
+    const y = shown.length > 1 ? side * (r + 2) - 0.3 * half : 0;
     const count = Math.min(ctx.narrow ? 5 : 9, rate / DOT_RATE);
     const shares = Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1) / count).filter((share) => share <= 1);
     const flow = mark(one, "g", "flow", { class: `fl-hue-${hue}` });
     mark(flow, "path", "pipe", { d: `M${left} ${y - r}H${gate - 18}l12 ${r}l-12 ${r}H${left}z`, class: "fl-stack-pipe" });
-    mark(flow, "path", "requests", { d: shapes(shape, shares.map((share) => [left + 8 + share * (gate - left - 30), y]), size), class: "fl-stack-request" });
-    label(flow, "rate", ctx.say(ctx.words[name], { n: rate }), ctx.narrow ? 14 : left, 6.5 + (ctx.narrow ? side * (half + 17.5) : y + side * (r + 15)), "fl-stack-label fl-stack-tinted", "start");
+    mark(flow, "path", "requests", { d: shapes(shape, shares.map((share, n) => [left + 8 + share * (gate - left - 30), y + (jitter && side > 0 ? scattered(n) * (r - size) : 0)]), size), class: "fl-stack-request" });
+    label(flow, "rate", ctx.say(ctx.words[name], { n: rate }), ctx.narrow ? 14 : left, side > 0 ? half + 26 : ctx.narrow ? -half - 11 : y - r - 7, "fl-stack-label fl-stack-tinted", "start");
   });
   drawShape(mark(g, "g", "clients", { transform: `translate(${left * 0.54} 0)` }), { shape: "client", hue: 1 }, left * 0.38);
 }
 
-function showScene(g, view, ctx, lane, time) {
+// The attempts of three failing requests. Each pause is twice the last, and jitter shortens it.
+function drawAttempts(g, { params, words, width, narrow, say }, jitter) {
+  const x = scale(0, 2 ** (params.attempts - 1) - 1, narrow ? 92 : 120, width - (narrow ? 106 : 150));
+  marks(g, "requests", [-24, 8, 40], String, (one, y, row) => {
+    let at = 0;
+    const retries = Array.from({ length: params.attempts - 1 }, (_, n) => [x(at += 2 ** n * (jitter ? SCATTER[(3 * row + n) % SCATTER.length] : 1)), y]);
+    label(one, "name", say(words.request, { n: row + 1 }), 14, y + 5, "fl-stack-label fl-soft", "start");
+    mark(one, "path", "pauses", { d: line([[x(0), y], ...retries]), class: "fl-stack-queue" });
+    mark(one, "path", "first", { d: shapes("dot", [[x(0), y]], narrow ? 4 : 8), class: "fl-hue-1 fl-stack-request" });
+    mark(one, "path", "retries", { d: shapes("diamond", retries, narrow ? 6 : 11), class: "fl-hue-3 fl-stack-request" });
+    label(one, "count", say(words.attempts, { n: params.attempts }), width - 14, y + 5, "fl-stack-label", "end");
+  });
+}
+
+function showScene(g, view, ctx, lane, time, jitter) {
   const { words, width, narrow, step } = ctx;
   const [left, gate, front, service] = narrow ? [46, 122, width - 66, width - 34] : [92, width * 0.33, width - 222, width - 168];
-  const [half, radius] = narrow || !ctx.simple ? [27, 24] : [32, 28];
+  const [half, radius] = [28, 24];
   const seconds = Math.max(1, Math.floor(time));
   const [, capacity] = view.capacity.findLast(([from]) => from < time) ?? view.capacity[0];
   const queued = [...lane.queued[seconds - 1]];
@@ -100,44 +114,49 @@ function showScene(g, view, ctx, lane, time) {
   const size = 0.36 * Math.min(pitch, 2 * half / rows);
   const slot = (n) => [front - 4 - (Math.floor(n / rows) + 0.5) * pitch, ((n % rows + 0.5) * 2 / rows - 1) * half];
   const slotsOf = (letter) => [...Array(view.queue_max).keys()].filter((n) => queued[n] === letter).map(slot);
-  drawTraffic(mark(g, "g", "traffic"), ctx, lane, seconds, { left, gate, half, size });
+  const [first, retries] = [lane.first_rate[seconds], lane.retry_rate[seconds]];
+  drawTraffic(mark(g, "g", "traffic"), ctx, { first, retries, jitter }, { left, gate, half, size });
   mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V0H${service}H${front}V${half - 4}q0 8 -8 8H${gate}`, class: "fl-stack-queue" });
-  mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request", opacity: 0.55 });
-  mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size), class: "fl-hue-3 fl-stack-request", opacity: 0.55 });
-  // Requests that have timed out merge into one block, with a single mark if they fill the front of the queue.
-  const expired = slotsOf("x");
-  const cells = expired.map(([x, y]) => `M${x - pitch / 2} ${y - half / rows}h${pitch}v${2 * half / rows}h${-pitch}z`);
-  const block = Math.floor(lane.queued[seconds - 1].match(/^x*/)[0].length / rows) * pitch;
-  mark(g, "path", "expired", { d: cells.join(""), class: "fl-hue-failed fl-stack-pipe" });
-  marks(g, "loss", block > 20 ? [block] : [], () => "loss", (one) => drawLoss(one, "loss", front - 4 - block / 2, 0, 11));
-  label(g, "late", expired.length ? ctx.say(words.expired, { n: expired.length }) : "", front - (narrow ? 0 : 28), half + 24, "fl-stack-label fl-wrong", "end");
+  mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request" });
+  mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size), class: "fl-hue-3 fl-stack-request" });
+  mark(g, "path", "expired", { d: shapes("cross", slotsOf("x"), 0.65 * size), class: "fl-stack-failure" });
+  label(g, "late", queued.includes("x") ? words.expired : "", front - (narrow ? 8 : 36), half + 26, "fl-stack-label fl-wrong", "end");
+  // The feedback loop: timeouts come back as retries.
+  const [tail, tip] = [front - (narrow ? 14 : 46) - widthOf(words.expired, 600, 14), (narrow ? 20 : left + 10) + widthOf(ctx.say(words.retries, { n: retries }), 600, 14)];
+  mark(g, "path", "loop", { d: retries && queued.includes("x") && tail > tip + 8 ? `M${tail} ${half + 21}H${tip}m7 -5l-7 5l7 5` : "", class: "fl-hue-3 fl-stack-queue" });
   const slow = capacity < view.capacity[0][1];
   drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), { hue: slow ? "failed" : 1, down: !capacity }, radius);
-  label(g, "queue-name", words.queue, narrow ? gate + 32 : (gate + front) / 2, -half - 11, "fl-stack-label fl-soft");
+  label(g, "queue-name", width > 720 && first + retries > capacity ? ctx.say(words.overload, { n: first + retries, capacity }) : words.queue, narrow ? gate + 32 : (gate + front) / 2, -half - 11, "fl-stack-label fl-soft");
   const title = `${words.service}: ${ctx.say(words.rate, { n: capacity })}`;
   label(g, "service-name", title, Math.min(service, width - 12 - widthOf(title, 600, 14) / 2), -half - 11, `fl-stack-label ${slow ? "fl-wrong" : ""}`);
-  const says = ctx.arrived && step?.says?.[view.lanes.indexOf(lane)];
-  const tone = step?.final && lane.facts.back_s !== null ? "ok" : "failed";
-  callout({ narrow, width: width - 8 }, g, "callout", says, { x: service, y: radius + (narrow ? 34 : 3), side: "below", tone });
+  const says = ctx.arrived && !narrow && !step?.final && step?.says?.[view.lanes.indexOf(lane)];
+  callout(ctx, g, "callout", says, { x: service, y: radius + 4, side: "below", tone: "failed" });
   // A spike or random errors are judged by all their requests, and other faults by the latest ones.
   const judged = ["herd", "errors"].includes(view.trouble[0]) && seconds > view.trouble[1] ? view.trouble[1] : Math.max(0, seconds - 2);
-  const [good, failed] = [lane.good, lane.failed].map((values) => mean(values, judged, seconds));
-  const [x, y] = narrow ? [52, 92] : [width - 66, 4];
-  label(g, "share", `${Math.round(100 * good / (good + failed || 1))}%`, x, y, `fl-huge fl-stack-share ${good > 4 * failed ? "fl-good" : "fl-wrong"}`);
+  const [good, failed] = [lane.good, lane.failed].map((values) => values.slice(judged, seconds).reduce((sum, n) => sum + n, 0));
+  const [x, y] = narrow ? [service - 4, 48] : [width - 66, 4];
+  label(g, "share", `${Math.round(100 * good / (good + failed || 1))}%`, x, y, `${narrow ? "fl-big" : "fl-huge"} fl-stack-share ${good > 4 * failed ? "fl-good" : "fl-wrong"}`);
   label(g, "unit", words.good, x, y + 20, "fl-stack-label fl-soft");
   const open = lane.breaker ? ctx.say(words.open, { n: lane.open[seconds - 1], all: view.clients }) : "";
-  label(g, "open", open, width - 14, narrow ? 112 : -half - 35, "fl-stack-label", "end");
+  label(g, "open", open, narrow ? 14 : width - 14, narrow ? 73 : -half - 33, "fl-node-title", narrow ? "start" : "end");
 }
 
-// The time bar: how far the run has got, and when the service has its fault.
+// The time bar: when the service has its fault, and when each system's requests succeed.
 function showTrouble(view, ctx, time) {
   const { x, words, svg } = ctx;
   const [kind, from, to] = view.trouble;
-  const bar = { y: troubleTop(ctx) + 16, height: 8, rx: 4 };
+  const bar = { y: troubleTop(ctx) + 17, height: 3 };
   const text = ctx.say(words[`trouble_${kind}`], { n: view.herd, share: ctx.number(view.errors) });
-  mark(svg, "rect", "run", { ...bar, x: x(0), width: x.range[1] - x(0), fill: "var(--fl-line-soft)" });
   mark(svg, "rect", "fault", { ...bar, x: x(from), width: Math.max(8, x(to) - x(from)), fill: "var(--fl-failed)" });
-  mark(svg, "circle", "now", { cx: x(time), cy: bar.y + 4, r: 6, fill: "var(--fl-text)" });
+  marks(svg, "history", view.lanes, (lane) => lane.name, (g, lane, i) => {
+    const y = bar.y + 6 + 22 * i;
+    const seconds = (ok) => lane.good.slice(0, time).map((n, t) => ((n > lane.failed[t] || !(lane.failed[t] + lane.retries[t])) === ok ? `M${x(t)} ${y}H${x(t + 1)}v20H${x(t)}z` : "")).join("");
+    mark(g, "rect", "track", { x: x(0), y, width: x.range[1] - x(0), height: 20, class: "fl-card" });
+    for (const hue of ["ok", "failed"]) mark(g, "path", hue, { d: seconds(hue === "ok"), class: `fl-hue-${hue} fl-stack-pipe` });
+    label(g, "name", lane.name, x(0) - 13, y + 15);
+    label(g, "key", x(Math.min(from, time)) - x(0) > 36 ? "OK" : "", x(0) + 8, y + 15, "fl-node-title", "start");
+    label(g, "verdict", (ctx.arrived && ctx.step?.final && ctx.step.says?.[i]) || "", x(time) - 8, y + 15, "fl-stack-label", "end");
+  });
   label(svg, "word", text, Math.max(x((from + to) / 2), widthOf(text, 600, 14) / 2), bar.y - 7, "fl-stack-label fl-wrong");
   draggableStretch(ctx, "handles", {
     from: "start_s", length: "length_s", y: bar.y + 4, height: 14, labels: [words.start, words.end], text: (n) => ctx.say(words.seconds, { n }),
@@ -159,7 +178,9 @@ const run = {
       const g = mark(one, "g", "card", { transform: `translate(0 ${i * (height + 10)})` });
       mark(g, "rect", "ground", { width: ctx.width, height, rx: 12, class: "fl-card" });
       label(g, "name", `${lane.name}: ${lane.patterns}`, 14, 25, ctx.narrow ? "fl-node-title" : "fl-big", "start");
-      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow || !ctx.simple ? 86 : 93})` }), view, ctx, lane, time);
+      const jitter = ctx.params[`jitter_${"ab"[i]}`];
+      marks(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow ? 86 : 83})` }), "kind", [Boolean(ctx.step?.attempts)], String, (scene, closeUp) =>
+        (closeUp ? drawAttempts(scene, ctx, jitter) : showScene(scene, view, ctx, lane, time, jitter)));
     });
     showTrouble(view, ctx, time);
   },

@@ -387,20 +387,14 @@ class TimeoutsPanel(Panel):
 
     def _told(self, chain: Sequence[Level], tree: CallTree, findings: Sequence[Finding], propagate: bool) -> str:
         """Who gives up first, and whose timeout never matters."""
-        sentences = [self._told_of_the_end(chain, tree)]
+        ending = self._told_of_the_end(chain, tree)
         late = [depth for depth, finding in enumerate(findings, start=1) if finding.never_fires and not propagate]
-        if late:
-            outer, inner = chain[late[0] - 1], chain[late[0]]
-            values = {"timeout": seconds(inner.timeout_s), "inner": inner.name}
-            values |= {"outer": outer.name, "outer_s": seconds(outer.timeout_s)}
-            sentences.append(
-                _(
-                    "The {timeout} s timeout on “{inner}” comes too late, because “{outer}” gives up after "
-                    "{outer_s} s.",
-                    **values,
-                )
-            )
-        return " ".join(sentences)
+        if not late:
+            return ending
+        outer, inner = chain[late[0] - 1], chain[late[0]]
+        limits = {"timeout": seconds(inner.timeout_s), "outer_s": seconds(outer.timeout_s)}
+        text = _("The {timeout} s timeout on “{inner}” comes too late, because “{outer}” gives up after {outer_s} s.")
+        return f"{ending} {text.format(inner=inner.name, outer=outer.name, **limits)}"
 
     def _told_of_work(self, tree: CallTree) -> str:
         values = {"name": self.level_names[-1], "work": seconds(tree.work_s), "wasted": seconds(tree.wasted_s)}
@@ -507,6 +501,8 @@ def _words() -> dict[str, Any]:
         "answered": _("Success"),
         "waiting": _("Waiting"),
         "attempt": _("Try {n}"),
+        "working": _("Working"),
+        "tries": plural_forms("{n} try, {s} s", "{n} tries, {s} s each"),
         "limit": _("limit {n} s"),
         "gave_up": _("Timeout"),
         "error": _("Error"),

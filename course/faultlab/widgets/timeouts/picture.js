@@ -4,7 +4,7 @@
 import { callout } from "../kit/_callout.js";
 import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import {
-  arrowHead, axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
+  axisX, axisY, clamp, cover, draggable, fitting, grip, hatch, inLines, line, logScale, mark, marks, paragraph, round, scale, SHAPES, shapes, ticks, widthOf,
 } from "../kit/drawing.js";
 
 const LEFT = 132;
@@ -101,12 +101,12 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     const heard = Math.min(alone === null ? to : x(alone), right);
     const innermost = depth === view.levels.length - 1;
     const tries = ctx.simple ? view.spans.slice(0, i + 1).filter((span) => span[0] === depth).length : attempt;
-    const label = innermost || view.levels.slice(0, depth + 1).some((level) => level.attempts > 1) ? ctx.say(ctx.words.attempt, { n: tries }) : ctx.words.waiting;
+    const label = view.levels[depth].attempts > 1 ? ctx.say(ctx.words.attempt, { n: tries }) : ctx.words[innermost ? "working" : "waiting"];
     const box = (left, look) => ({ x: round(left), y, width: round(Math.max(1, to - left - 1)), height: tall, class: `fl-timeouts-${look}` });
     bars.push(box(from, "bar"));
     if (heard < to) bars.push(box(heard, innermost || !ctx.simple ? "orphan" : "abandoned"));
-    const text = [label, label === ctx.words.waiting ? "" : `${tries}`].find((one) => widthOf(one, 600, 13) + 12 < heard - from);
-    if (tall > 14 && text) labels.push([text, from + 7, y + tall / 2 + 4]);
+    const text = [label, view.levels[depth].attempts > 1 || ctx.asked() === "calls" ? `${tries}` : ""].find((one) => widthOf(one, 600, 13) + 9 < heard - from);
+    if (tall > 14 && text) labels.push([text, from + 5, y + tall / 2 + 4]);
     if (!ctx.simple && height >= TREE.marked && x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
   });
   marks(parent, "bars", bars, (_bar, i) => i, (g, box) => mark(g, "rect", "box", { ...box, rx: 4 }));
@@ -170,15 +170,20 @@ function drawLayer(g, ctx, { x, right, bar, barOf }, level, depth, until) {
   const spans = view.spans.filter((span) => span[0] === depth && span[2] <= until);
   const [, , start, end] = spans.at(-1);
   const limit = Math.min(right, x(until < end ? start + level.timeout_s : end));
-  const [middle, radius] = narrow ? [13, 12] : [22, Math.min(19, bar * 0.6)];
+  const [middle, radius] = narrow ? [13, 12] : [22, Math.min(17, bar * 0.6)];
   const shape = innermost ? "database" : "server";
   drawShape(mark(g, "g", "node", { transform: `translate(${middle} ${y})` }), { shape: depth ? shape : "client", hue: Number(until < end) }, depth ? radius : 1.3 * radius);
-  mark(g, "path", "call", { d: innermost ? "" : `M${middle} ${y + radius + 4}V${barOf(depth + 1) + bar / 2 - radius - 4}`, class: "fl-tick", "marker-end": arrowHead(ctx, "plain") });
-  const given = ctx.say(narrow ? `≤ ${words.seconds}` : words.limit, { n: ctx.number(level.timeout_s, 2) }) + attemptsOf(level);
+  // Calls come down from the layer above. An error goes back up if that layer is still waiting for it.
+  const [above, linked] = [barOf(depth - 1) + bar + 2, depth ? spans.slice(0, narrow ? 1 : undefined) : []];
+  const errors = linked.filter(([, , , to, outcome]) => !narrow && to <= until && outcome !== "a" && view.spans.some((span) => span[0] === depth - 1 && span[3] === to && span[4] === "f"));
+  mark(g, "path", "calls", { d: linked.filter(([, attempt]) => attempt === 1).map(([, , from]) => `M${narrow ? middle : x(from) + 5} ${above}V${barOf(depth) - 2}m-4 -5l4 5l4 -5`).join(""), class: "fl-timeouts-bracket fl-hue-1" });
+  mark(g, "path", "errors", { d: errors.map(([, , , to]) => `M${x(to) - 7} ${barOf(depth) - 2}V${above}m-4 5l4 -5l4 5`).join(""), class: "fl-timeouts-bracket" });
+  const given = level.attempts > 1 ? ctx.say(words.tries, { n: level.attempts, s: ctx.number(level.timeout_s, 2) }) : ctx.say(words.limit, { n: ctx.number(level.timeout_s, 2) });
   const name = fitting(level.name, 120, 600);
   mark(g, "text", "name", { x: narrow ? x(0) : 54, y: narrow ? barOf(depth) - 7 : y - 3, class: narrow ? "fl-node-title" : "fl-big" }, name);
   mark(g, "text", "limit", { x: narrow ? x(0) + widthOf(name, 600, 13) + 8 : 54, y: narrow ? barOf(depth) - 7 : y + 15, class: "fl-node-title fl-soft fl-halo" }, given);
   const edge = x(start + level.timeout_s) > right ? "m" : "l";  // left open if the limit is beyond the axis
+  mark(g, "text", "timeout", { x: limit - 7, y: y + 4, "text-anchor": "end", class: "fl-node-title fl-soft fl-halo" }, edge === "l" && !depth && limit - x(until) > 90 ? `${words.gave_up} →` : "");
   mark(g, "path", "allowed", { d: until < end ? `M${x(until)} ${barOf(depth) + 1}H${limit}${edge}0 ${bar - 2}H${x(until)}` : "", class: "fl-timeouts-allowed" });
   const fired = spans.filter(([, , , to, outcome]) => to <= until && outcome === "t");
   marks(g, "fired", fired, (_span, i) => i, (one, [, , , to]) => drawLoss(one, "loss", Math.min(right, x(to)), y, narrow ? 7 : 10));
@@ -205,10 +210,10 @@ function drawChain(g, view, ctx) {
   const [left, right, pitch] = [ctx.narrow ? 34 : 204, ctx.width - 18, 300 / view.levels.length];
   const [x, bar] = [scale(0, view.end_s, left, right), Math.min(40, pitch * (ctx.narrow ? 0.46 : 0.6))];
   const frame = { x, left, right, bar, bottom: 303, barOf: (depth) => (depth + 1) * pitch - bar - 2 };
-  axisX(g, "axis", x, { y: 354, values: ticks(0, view.end_s, ctx.narrow ? 4 : 8), format: (n) => seconds(ctx, n) });
+  axisX(g, "axis", x, { y: 354, values: ticks(0, view.end_s, ctx.narrow ? 4 : 8), format: (n) => seconds(ctx, n), grid: ctx.narrow ? 0 : 340 });
   const spans = view.spans.filter(([, , start]) => start < until).map((span) => span.with(3, Math.min(span[3], until)));
   drawSpans(mark(g, "g", "spans"), { ...view, spans }, ctx, frame);
-  mark(g, "path", "abandoned", { d: until >= view.took_s ? `M${x(view.took_s)} ${frame.barOf(0) - 4}V${frame.bottom}` : "", class: "fl-timeouts-stem" });
+  mark(g, "path", "abandoned", { d: until >= view.took_s ? view.levels.map((_level, depth) => `M${x(view.took_s)} ${frame.barOf(depth)}v${bar}`).join("") : "", class: "fl-timeouts-stem" });
   marks(g, "layers", view.levels, (_level, depth) => depth, (layer, level, depth) => drawLayer(layer, ctx, frame, level, depth, until));
   drawWasted(mark(g, "g", "waste", { display: !(ctx.step?.final && until === ctx.step.until) && "none" }), view, ctx, frame);
 }
