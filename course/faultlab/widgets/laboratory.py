@@ -32,10 +32,11 @@ def predict_pongs() -> dict[str, Json]:
     )
     steps = [
         ("B deliver 1", _("Replies with a pong"), _("The first ping gets through.")),
-        ("B lose 1", _("Nothing arrives"), _("The network drops the second ping and tells no one."), "key"),
-        ("A idle 1", _("A waits forever"), "", "failed"),
+        ("B lose 1", "", _("The network drops the second ping and tells no one."), "key"),
+        ("A idle 1", _("Both wait forever"), "", "failed"),
     ]
-    story = {"steps": steps, "takeaway": _("Without a timeout, one lost message stops everything.")}
+    notes = {"A send 2": _("waits for a pong"), "B lose 1": _("waits for a ping")}
+    story = {"steps": steps, "notes": notes, "takeaway": _("Without a timeout, one lost message stops everything.")}
     return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S, "story": story}
 
 
@@ -65,9 +66,10 @@ def predict_suspects() -> dict[str, Json]:
         ("C suspects 2", _("Over 0.35 s of silence"), _("To C, this looks just like two crashes."), "key"),
         ("C end 1", _("False alarm: no one crashed"), "", "failed"),
     ]
+    notes = {"C send 21": _("0.35 s timer"), "C suspects 2": _("suspects {value}", value="A, B")}
     story: Json = {"steps": steps, "takeaway": _("A timeout can't tell a partition from a crash."), "listener": "C"}
-    story |= {"labels": {"alive": _("I'm alive")}, "notes": {"C suspects 2": _("timeout")}}
-    return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 1.1, "story": story}
+    story |= {"labels": {"alive": _("I'm alive")}, "notes": notes}
+    return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 0.95, "story": story}
 
 
 def _suspicion(trace: Trace) -> Json:

@@ -81,11 +81,12 @@ def test_a_malformed_story_is_rejected_in_one_line(story):
         trace_panel(simulate(NODES, 0.1), story=story)
 
 
-def test_labels_can_number_messages_and_a_final_silence_is_measured():
+def test_labels_rename_messages_and_a_final_silence_is_measured():
     trace = simulate(NODES, 1, faults=[drop("A", "B", 2)])
-    history = narrate(trace, script={"labels": {"ball": "ball {n}"}})["history"]
-    assert [arrow["text"] for arrow in history["arrows"]] == ["ball 1", "ball 1", "ball 2: lost"]
+    history = narrate(trace, script={"labels": {"ball to B": "serve"}})["history"]
+    assert [arrow["text"] for arrow in history["arrows"]] == ["serve", "ball", "serve: lost"]
     assert history["rows"][-1]["gap"] == "973 ms of silence"
+    assert [row["skips"] for row in history["rows"]] == [False, False, False, True]
 
 
 def test_rows_are_spaced_by_time_and_mark_each_new_count():
@@ -133,6 +134,15 @@ def test_a_noted_timeout_runs_down_from_the_nodes_last_message():
     assert [(one["since"], one["due"]) for one in story["history"]["timers"]] == [(0, 1), (1, 2), (2, 3)]
     rings = {round(look["timer"], 2) for _event, _who, look in story["cluster"]["looks"] if "timer" in look}
     assert rings == {1, 0.67, 0.33}
+
+
+def test_a_note_on_a_delivery_is_no_timer_and_applies_only_to_the_authors_run():
+    trace = explore(NODES, [always("few", lambda s: s["A"].count < 1)]).trace()
+    script = {"goal": "win", "notes": {"A start 1": "serves", "B deliver 1": "returns"}}
+    story = narrate(trace, script=script | {"steps": [("A deliver 1", "", "")]})
+    assert [(one["text"], one["due"]) for one in story["history"]["notes"]] == [("serves", 0), ("returns", 1)]
+    assert not story["history"]["timers"] and not any("timer" in look for *_, look in story["cluster"]["looks"])
+    assert [one["text"] for one in narrate(trace, script=script)["history"]["notes"]] == ["serves"]
 
 
 def test_a_goal_is_missed_only_after_an_attempt():

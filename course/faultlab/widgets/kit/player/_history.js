@@ -3,7 +3,7 @@
 import { callout } from "../_callout.js";
 import { between, placeLabel } from "../_cluster/layout.js";
 import { drawMessage, drawShape, zigzag } from "../_cluster/view.js";
-import { clamp, fitting, hueClass, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { clamp, fitting, hueClass, line, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { cutsAt, statusAt } from "./trace.js";
 
 const [FOOT_PX, ROWS_MAX, ZIGZAG_PX] = [82, 16, 14];
@@ -20,14 +20,13 @@ function levelOf(rows, { player, step }, goal) {
   return i < 0 ? 0 : i + Math.max(0, player.pos - stops[i]) / ((stops[i + 1] ?? Infinity) - stops[i]);
 }
 
-// A node, its current state, and its lifeline. Each node of a pair has room for a large counter beside it.
+// A node, its current state, and its lifeline.
 function drawColumn(g, ctx, node, past, hues) {
-  const { player: { trace, words }, narrow } = ctx;
-  const { name, room, outward } = node;
+  const { trace, words } = ctx.player;
+  const { name, room } = node;
   const { states, event, leaders } = past.at(-1);
   const status = name in states ? statusAt(trace, trace.nodes.indexOf(name), event) : "up";
-  const state = status === "up" ? (states[name] ?? []).filter((one) => one !== node.title && !(node.title && node.annotated)).join(", ") : words[`sign_${status}`];
-  const [, text = state, count = ""] = (node.paired && state.match(/^([^:]+): (\d{1,3})$/)) || [];
+  const state = status === "up" ? (states[name] ?? []).filter((one) => one !== node.title).join(", ") : words[`sign_${status}`];
   setAttributes(g, { transform: `translate(${node.x} 0)`, class: hueClass(hues[name]), "data-abridged": true });
   mark(g, "path", "life", { d: `M0 ${past[0].y - 8}V${ctx.height - FOOT_PX + 24}`, class: "fl-pl-column" });
   marks(g, "bars", past.filter(({ owners }) => owners[name]), ({ at }) => at, (bar, { y, until, owners }) =>
@@ -35,24 +34,24 @@ function drawColumn(g, ctx, node, past, hues) {
   const head = mark(g, "g", "head", { transform: `translate(0 ${past[0].y - 66})` });
   drawShape(head, { ...node, hue: hues[name], lead: leaders.includes(name) }, 28);
   centered(head, "title", fitting(node.title ?? "", room, 600), 0, state ? -35 : 47, state ? "fl-soft" : "fl-pl-word");
-  centered(head, "state", fitting(text, room, 600), 0, 47, "fl-pl-word");
-  centered(head, "count", count, outward * (narrow ? 54 : 72), narrow ? 10 : 18, "fl-huge fl-pl-count");
+  centered(head, "state", fitting(state, room, 600), 0, 47, "fl-pl-word");
   if (node.press) makePressable(head, "fl-press", node.press.label, node.press.act);
 }
 
-// A label travels under its envelope, and then settles on the arrow. A late arrow crosses others, so its label goes above.
-function labelOf(ctx, { start, end, head, text, hue, preset, lost, share, slow, arrived }, taken) {
-  const size = { width: textWidth(ctx, text) + (ctx.narrow ? 12 : 20), height: preset ? 24 : 20 };
-  const ahead = Math.max(Math.abs(head.x - start.x), size.width / 2) * Math.sign(end.x - start.x);
-  let places = [0.5, 0.72, 0.28].map((part) => between(start, head, part));
-  if (lost || (share < 1 && head.y < start.y + 40)) places = [{ x: start.x + ahead, y: head.y + 24 }];
-  if (slow && arrived !== null) places = [{ x: (start.x + end.x) / 2, y: start.y + 4 }];
-  return { text, hue, preset, kind: preset ? "button" : "message", box: { ...(placeLabel(taken, places, size.width, ctx) ?? places[0]), ...size } };
+// A label travels under its envelope, and then settles on the arrow. A slow arrow crosses others, so its label stays at the top.
+function labelOf(ctx, { start, end, head, text, hue, preset, lost, share, slow, late }, taken) {
+  const size = { width: textWidth(ctx, text) + (ctx.narrow ? 8 : 16) + (preset ? 10 : 0), height: preset ? 26 : 18 };
+  const ahead = Math.max(Math.abs(head.x - start.x), size.width / 2 + 16) * Math.sign(end.x - start.x);
+  let places = [0.55, 0.7, 0.3].map((part) => between(start, head, part));
+  if (lost || (share < 1 && head.y < start.y + 40)) places = [{ x: start.x + ahead, y: head.y + 22 }];
+  if (late || slow) places = [{ x: start.x + Math.sign(ahead) * (size.width / 2 + (late ? 18 : 42) + (ctx.narrow ? 0 : 12)), y: start.y + (late ? 6 : 42) }];
+  return { text, hue, preset, kind: preset ? "button" : late || slow ? "note" : "message", box: { ...(placeLabel(taken, places, size.width, ctx) ?? places[0]), ...size } };
 }
 
 // A stopwatch rides down the lifeline from the node's last message, and stays where it runs out.
-function drawTimer(g, { x, y, remaining, hue }) {
+function drawTimer(g, { x, y, waited, remaining, hue }) {
   setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-pl-watch ${hueClass(hue)}` });
+  mark(g, "line", "wait", { y1: -waited, opacity: 0.25 });
   mark(g, "path", "case", { d: `${SHAPES.dot(0, 0, 14)}M0 -14v-5m-4 0h8` });
   mark(g, "circle", "left", { r: 5, pathLength: 1, "stroke-dasharray": `${remaining} 1`, transform: "rotate(-90)" });
   centered(g, "alarm", remaining ? "" : "!", 0, 5, "fl-pl-word");
@@ -71,71 +70,82 @@ export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
   const level = levelOf(history.rows, ctx, goal);
   const first = Math.max(0, Math.ceil(level) + 1 - ROWS_MAX);
   const shown = history.rows.slice(first, first + ROWS_MAX);
-  const [top, bottom] = [Object.keys(history.titles).length ? 116 : 100, ctx.height - FOOT_PX];
+  const [top, bottom] = [names.some((name) => history.titles[name]) ? 116 : 100, ctx.height - FOOT_PX];
   const pitch = (bottom - top) / (shown.at(-1).depth - shown[0].depth || 1);
   const yOf = (row) => top + (shown[clamp(row - first, 0, shown.length - 1)].depth - shown[0].depth) * pitch;
   const now = yOf(Math.floor(level)) + (level % 1) * (yOf(Math.ceil(level)) - yOf(Math.floor(level)));
   const past = shown.map((row, i) => ({ ...row, y: yOf(first + i), until: Math.min(now, yOf(first + i + 1)) })).filter(({ y }) => y <= now);
-  const clashes = past.filter(({ leaders }) => history.violated && leaders.length > 1);
-  if (clashes.includes(past.at(-1))) past.at(-1).until += 22;
-  const paired = names.length === 2;
-  const ticks = !trace.untimed && !goal;
-  const annotated = !narrow && !ticks && shown.some(({ owners }) => Object.keys(owners).length);
-  const right = width * (paired ? 0.26 : narrow ? 0.13 : 0.18);
+  const clash = history.violated && past[past.findLastIndex(({ leaders }) => leaders.length < 2) + 1];
+  if (now >= bottom) past.at(-1).until += 24;
+  const ticks = !trace.untimed && (!goal || names.length === 2);
+  const right = width * (names.length === 2 ? 0.26 : narrow ? 0.13 : 0.18);
   const left = Math.max(right, ticks ? 66 : 0);
   const lane = (width - left - right) / (names.length - 1);
   const xOf = (name) => left + names.indexOf(name) * lane;
-  const columns = names.map((name, i) => {
+  const columns = names.map((name) => {
     const node = nodes.find((one) => one.name === name) ?? { name, shape: "client" };
-    return { ...node, paired, annotated, outward: i ? 1 : -1, title: history.titles[name], room: Math.min(lane, 2 * right) * (narrow ? 1 : 0.84), x: xOf(name), press: !goal && node.press };
+    return { ...node, title: history.titles[name], room: Math.min(lane, 2 * right) * (narrow ? 1 : 0.84), x: xOf(name), press: !goal && node.press };
   });
   const barriersAt = ({ event }) => cutsAt(trace, event).map((pair) => pair.map(xOf)).filter(([a, b]) => Math.min(a, b) >= left && Math.abs(a - b) < lane + 1);
-  const edge = (name, other, y) => ({ x: xOf(name) + Math.sign(xOf(other) - xOf(name)) * 15, y });
   const routes = history.arrows.filter(({ sent, arrived }) => (arrived ?? sent) >= first && sent < first + ROWS_MAX).map((arrow) => {
-    const { from, to, sent, arrived, lost } = arrow;
-    const start = edge(from, to, yOf(sent));
+    const { from, to, sent, arrived, lost, slow } = arrow;
+    const start = { x: xOf(from), y: yOf(sent) + (history.arrows.some((one) => one.to === from && one.arrived === sent) ? 7 : 0) };
     const blocked = lost && barriersAt(history.rows[sent]).length > 0;
-    const target = edge(to, from, yOf(arrived ?? Infinity));
-    // A lost message stops halfway. A stuck one slows down, and never gets across.
-    const end = arrived === null ? { x: between(start, target, lost ? 0.5 - 18 / lane : 1).x, y: start.y + (blocked ? 3 : 26) } : target;
-    const progress = arrived === null ? 0.7 * Math.sqrt(Math.max(0, now - start.y) / (bottom - top)) : (now - start.y) / (end.y - start.y || 1);
-    const share = lost || level >= (arrived ?? Infinity) ? 1 : clamp(progress, 0.1, 0.99);
-    const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
-    return { ...arrow, start, end, share, blocked, head: between(start, end, share), angle, preset: goal && presetFor(ctx, arrow) };
+    const target = { x: xOf(to) - Math.sign(xOf(to) - start.x) * 15, y: yOf(arrived ?? Infinity) };
+    // A lost message stops halfway. A stuck one keeps up with the present, but never gets across. A late one lingers near its sender.
+    const reach = lost ? 0.5 - 8 / lane : Math.max(0.2, 0.9 * (bottom - start.y) / (bottom - top) || 0);
+    const end = arrived === null ? { x: between(start, target, reach).x, y: lost ? start.y + (blocked ? 0 : 18) : Math.max(start.y + 10, bottom - 40) } : target;
+    const late = arrived !== null && (slow || (trace.untimed && arrived - sent > 4));
+    const path = (part) => ({ x: between(start, end, late ? 0.28 * Math.sqrt(part) + 0.72 * part ** (2.5 * (arrived - sent)) : part ** (slow && narrow ? 0.7 : 1)).x, y: between(start, end, part).y });
+    const share = lost || level >= (arrived ?? Infinity) ? 1 : clamp((now - start.y) / (target.y - start.y || 1), 0.18, 0.99);
+    const angle = Math.atan2(end.y - path(0.99).y, end.x - path(0.99).x) * 180 / Math.PI;
+    const trail = line(Array.from({ length: 61 }, (_, i) => path(share * i / 60)).map(({ x, y }) => [x, y]));
+    const preset = goal && presetFor(ctx, arrow);
+    return { ...arrow, start, end, share, blocked, late, angle, head: path(share), trail, preset, text: preset && !lost && names.length === 2 ? preset.label : arrow.text };
   });
   // A message that has only just been sent belongs to the next step.
-  const begun = routes.filter(({ start, share }) => start.y < now || (start.y === now && (share === 1 || !says)));
-  const timers = history.timers.filter(({ since, due }) => due >= first && (since < level || !since)).map(({ node, since, due, text, waiting }) => {
-    const remaining = Math.max(0, (yOf(due) - now) / (yOf(due) - yOf(since) || 1));
-    return { x: xOf(node), y: Math.min(Math.max(now, yOf(since) + 36), yOf(due)), remaining, text: remaining ? waiting : text, hue: remaining ? 1 : "failed" };
+  const begun = routes.filter(({ sent, share }) => sent < level || (sent === level && (share === 1 || !says)));
+  const timers = history.timers.filter(({ since, due }) => due >= first && since < level).map(({ node, since, due, text }) => {
+    const [y, remaining] = [Math.min(now, yOf(due)), Math.max(0, (yOf(due) - now) / (yOf(due) - yOf(since) || 1))];
+    return { x: xOf(node), y, waited: ticks ? Math.max(1, y - yOf(since) - 8) : 1, remaining, text: remaining ? "" : text, hue: remaining ? 1 : "failed" };
   });
-  const badges = past.flatMap(({ y, badges: all, owners, states }) => names.filter((name) => all[name]).map((name) => (
-    { text: all[name], owner: owners[name], state: states[name].at(-1), hue: hues[owners[name] ?? name], kind: "badge", box: { x: xOf(name), y, width: 26, height: 26 } })));
-  const bars = badges.filter(({ owner, box }) => annotated && owner && box.y > top)
-    .map(({ state = "", hue, box, owner }) => ({ x: box.x, y: box.y + 6, text: state, hue, side: box.x > left && box.x >= xOf(owner) ? 1 : -1 }));
-  const notes = [...bars, ...timers].map(({ x, y, text, hue, side = narrow && ticks ? 0 : x > left ? 1 : -1 }) => (
-    { text, hue, kind: "note", box: { x: x + side * (textWidth(ctx, text) / 2 + 21), y: y - (side ? 6 : 30), width: textWidth(ctx, text), height: 14 } }));
-  // Labels stay clear of every tip, and of the middle of a late arrow.
-  const points = begun.flatMap(({ start, head, slow, arrived }) => (slow && arrived && !narrow ? [0.4, 0.5, 0.6, 1] : [1]).map((part) => between(start, head, part)));
-  const taken = [...[...badges, ...notes].map(({ box }) => box), ...points.map((point) => ({ ...point, width: 12, height: 12 }))];
-  const labels = begun.filter(({ blocked }) => !blocked).map((route) => labelOf(ctx, route, taken));
+  const badges = past.flatMap(({ y, badges: all, owners }) => names.filter((name) => all[name]).map((name) => (
+    { text: all[name], hue: hues[owners[name] ?? name], kind: "badge", box: { x: xOf(name), y, width: 26, height: 26 } })));
+  const remarks = history.notes.filter(({ due }) => due >= first && due <= level).map(({ node, due, text }) => ({ x: xOf(node), y: yOf(due), text, hue: hues[node] }));
+  // A note goes beside its lifeline if there's room. On a phone, one in the middle of a time scale goes on it.
+  const notes = [...remarks, ...timers].map(({ x, y, text, hue, waited }) => {
+    const side = narrow && ticks && (waited || names.length > 2) ? 0 : x > left ? 1 : -1;
+    return { text, hue, kind: side ? "note" : "message", box: { x: x + side * (textWidth(ctx, text) / 2 + 21), y: y - (waited ? (side ? 10 : 30) : 0), width: textWidth(ctx, text) + 8, height: 18 } };
+  }).filter(({ text, box }) => text && box.x - box.width / 2 > (ticks ? 44 : 0) && box.x + box.width / 2 < width);
+  const taken = [...[...badges, ...notes].map(({ box }) => box), ...begun.map(({ head }) => ({ ...head, width: 6, height: 6 }))];
+  const stuck = routes.filter(({ slow, late }) => slow && !late);
+  const labels = begun.filter((route) => !route.blocked && (stuck.indexOf(route) < 1 || route.text !== stuck[0].text)).map((route) => labelOf(ctx, route, taken));
+  const walls = barriersAt(past.at(-1)).map(([a, b]) => (a + b) / 2);
+  const zones = [
+    clash && { xs: [0, width], ys: [clash.y - 16, now < bottom ? now : ctx.height + 8], hue: goal ? "ok" : "failed" },
+    stuck[0] && { xs: [stuck[0].from, stuck[0].to].map(xOf), ys: [top - 8, bottom - 20], hue: stuck[0].hue, text: history.slow, y: top + 12 },
+    past.at(-1).gap && { xs: [left, width - right], ys: [Math.min(past.at(-2).y + 64, now - 16), now + 24], hue: 0, text: past.at(-1).gap },
+    walls[0] && { xs: walls, ys: [past.find((row) => barriersAt(row).length).y - 12, now + 12], hue: 0, text: narrow && says ? "" : words.partition, x: walls[0], y: now + 33 },
+  ];
 
-  mark(svg, "path", "clash", { d: clashes.map(({ y, until, leaders }) => `M${xOf(leaders[0])} ${y}H${xOf(leaders[1])}V${until + 6}H${xOf(leaders[0])}z`).join(""), class: "fl-pl-clash" });
+  marks(svg, "zones", zones.filter(Boolean), (zone) => zones.indexOf(zone), (g, { xs, ys, hue, text = "", x = (xs[0] + xs[1]) / 2, y = (ys[0] + ys[1]) / 2 + 5 }) => {
+    mark(g, "rect", "area", { x: Math.min(...xs), y: ys[0], width: Math.max(...xs) - Math.min(...xs), height: ys[1] - ys[0], rx: 8, class: `fl-pl-zone ${hueClass(hue)}` });
+    centered(g, "name", text, x, y, `fl-pl-word ${hueClass(hue)}`);
+  });
   marks(svg, "columns", columns, ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawColumn(g, ctx, node, past, hues));
-  marks(svg, "rows", past, ({ at }) => at, (g, { tick, gap = "", y, until, ...row }, i) => {
+  marks(svg, "rows", past, ({ at }) => at, (g, { tick, skips, y, until, ...row }, i) => {
     const above = past[i - 1]?.y ?? 0;
-    const ends = [Math.floor(y / ZIGZAG_PX), Math.floor(until / ZIGZAG_PX) + 1].map((teeth) => teeth * ZIGZAG_PX);
+    const ends = [Math.floor(y / ZIGZAG_PX), Math.floor(Math.min(until, now) / ZIGZAG_PX) + 1].map((teeth) => teeth * ZIGZAG_PX);
     mark(g, "path", "barriers", { d: barriersAt(row).map(([a, b]) => zigzag(ends.map((end) => ({ x: (a + b) / 2, y: end })))).join(""), class: "fl-barrier" });
     mark(g, "text", "tick", { y: y + 4, class: "fl-soft" }, ticks && y - above >= 13 ? tick : "");
-    centered(g, "gap", ticks ? gap : "", (left + width - right) / 2, (y + above) / 2 + 18, narrow ? "fl-strong fl-halo" : "fl-big fl-halo");
+    mark(g, "path", "break", { d: ticks && skips && i && y > above ? `M4 ${(y + above) / 2}l18 -5m0 5l-18 5` : "", class: "fl-pl-life" });
   });
-  marks(svg, "cuts", barriersAt(past.at(-1)), ([a, b]) => a + b, (g, [a, b]) => centered(g, "name", narrow && says ? "" : words.partition, (a + b) / 2, now + 30, "fl-pl-word fl-hue-failed"));
   marks(svg, "arrows", begun, (_route, i) => i, drawMessage);
   marks(svg, "timers", timers, (_timer, i) => i, drawTimer);
   marks(svg, "labels", [...labels, ...notes, ...badges], ({ kind }, i) => `${i} ${kind}`, (g, { box, text, preset, hue, kind }) => {
     const label = mark(g, "g", "label", { class: `fl-pl-label ${hueClass(hue)}`, "data-kind": kind, "data-abridged": true, transform: `translate(${box.x} ${box.y})` });
     const icon = kind === "badge" && ICONS[text];
-    mark(label, "rect", "box", { x: -box.width / 2, y: -box.height / 2, width: box.width, height: box.height, rx: preset ? 6 : box.height / 2 });
+    mark(label, "rect", "box", { x: -box.width / 2, y: -box.height / 2, width: box.width, height: box.height, rx: preset ? 6 : box.height / 2, display: kind === "note" ? "none" : null });
     mark(label, "path", "icon", { d: icon || "" });
     centered(label, "text", icon ? "" : text, 0, 4.5, "fl-pl-word");
     if (preset) makePressable(g, "fl-press", preset.label, () => panel.choosePreset(preset === panel.preset ? ctx.spec.presets[0] : preset));

@@ -13,7 +13,7 @@ from faultlab.widgets.kit.player._looks import ROLE_FIELDS, leads, phrases
 
 COLUMNS_MAX = 5
 # For a pair of nodes, time is to scale between these multiples of the median gap between rows.
-GAP_MIN, GAP_MAX = 0.5, 2.5
+GAP_MIN, GAP_MAX = 0.5, 3.5
 
 
 def history(
@@ -44,19 +44,19 @@ def history(
         badges = {node: _badge(state, fields[node]) for node, state in nodes}
         row["owners"] = {n: n if leads(one) else badges[n] for n, one in nodes if leads(one) or badges[n] in columns}
         row["badges"], before = dict(sorted(badges.items() - before.items())), badges
-        rows.append(row | {"depth": depth, "tick": _("{t} ms", t=number(at_s * 1000, 0))})
+        rows.append(row | {"depth": depth, "skips": gap > GAP_MAX, "tick": _("{t} ms", t=number(at_s * 1000, 0))})
     if gap > GAP_MAX and not trace.violated and all(one.at_s <= previous_s for one in trace.of("send")):
         rows[-1]["gap"] = _("{t} ms of silence", t=number((at_s - previous_s) * 1000, 0))
     row_at = {at_s: i for i, at_s in enumerate(times)}
-    arrows = [{"hue": 0} | a | {end: row_at.get(a[end]) for end in ("sent", "arrived")} for a in arrows]
+    arrows = [{"hue": hues[a["from"]]} | a | {end: row_at.get(a[end]) for end in ("sent", "arrived")} for a in arrows]
     ends = [end for a in arrows for end in ((a["from"], a["sent"]), (a["to"], a["arrived"] or 0))]
-    timers = []
+    view: dict[str, Any] = {"timers": [], "notes": [], "violated": bool(trace.violated), "slow": _("slow network")}
     for event, text in notes.items():
-        if (node := trace[event].node) in columns and (due := row_at.get(trace[event].at_s)):
+        if (node := trace[event].node) in columns and (due := row_at.get(trace[event].at_s)) is not None:
             since = max((i for name, i in ends if name == node and i < due), default=0)
-            timers.append({"node": node, "text": text, "waiting": _("timer"), "since": since, "due": due})
-    violated = bool(trace.violated)
-    return {"columns": columns, "hues": hues, "rows": rows, "arrows": arrows, "timers": timers, "violated": violated}
+            kind = "timers" if trace[event].kind == "timer" else "notes"
+            view[kind].append({"node": node, "text": text, "since": since, "due": due})
+    return view | {"columns": columns, "hues": hues, "rows": rows, "arrows": arrows}
 
 
 def _badge(state: Mapping[str, Any], fields: Sequence[str]) -> str:

@@ -80,15 +80,16 @@ def _look(trace: Trace, node: str, state: Mapping[str, Plain], fields: Sequence[
     # A vote has the color of the candidate that it's for, and each epoch has its own.
     side = None if node == "controller" else state.get("voted_for", state.get("epoch", 1))
     hue = trace.nodes.index(side) + 1 if side in trace.nodes else side if type(side) is int else 0
-    texts = {"title": ": ".join(title), "note": note} if title else {"title": note}
+    epoch = f" #{in_words(state['epoch'])}" if leads(state) and "epoch" in state else ""
+    texts = {"title": ": ".join(title) + epoch, "note": note} if title else {"title": note}
     return texts | {"hue": hue, "lead": leads(state), "crown": leads(state)}
 
 
 def cluster(trace: Trace, fields: Mapping[str, Sequence[str]], notes: Mapping[int, str]) -> dict[str, Any]:
-    """`notes` names timeouts, by event. In a counterexample, a node's ring runs down until its last one."""
+    """`notes` labels events. In a counterexample, a node's ring runs down until its last noted timeout."""
     nodes = {name: {"text": name if len(name) <= NAME_CHARS_MAX else ""} for name in trace.nodes}
     states: dict[str, dict[str, Plain]] = {name: {} for name in trace.nodes}
-    due = {trace[event].node: trace[event].at_s for event in sorted(notes) if trace.untimed}
+    due = {trace[i].node: trace[i].at_s for i in sorted(notes) if trace.untimed and trace[i].kind == "timer"}
     shown = {node: {*fields[node], *ROLE_FIELDS, "epoch", "voted_for"} for node in trace.nodes}
     looks: list[Any] = []
     for event, (at_s, kind, actor, _other, _number, detail) in enumerate(trace.rows):
@@ -100,12 +101,12 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]], notes: Mapping[in
                 if fired := [i for i in notes if node in due and i <= event and trace[i].node == node]:
                     look["note"] = notes[max(fired)]
                 if at_s < due.get(node, 0):
-                    look["timer"] = 1 - at_s / due[node]
+                    look |= {"timer": 1 - at_s / due[node], "note": look.get("note") or _("timer running")}
                 # The opening frame comes before the first event, and should already show the initial state.
                 looks.append([-1 if (kind, detail) == ("start", "first") else event, who, look])
                 if word_among(states[node].get("role"), ROLES) in DATABASE_ROLES:
                     nodes[node]["shape"] = "database"
-    return {"nodes": nodes, "looks": looks, "timer_label": _("time until timeout")}
+    return {"nodes": nodes, "looks": looks}
 
 
 def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[str, Any]:
@@ -118,6 +119,6 @@ def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[
             entries = [{"text": entry.replace("{}", n), "hue": hues.get(n, 1), "committed": -1} for n in names]
             if erased := not items and trace[event].at_s and trace.state(event - 1)[trace[event].node].get(field):
                 entries = [{"text": entry.replace("{}", in_words(erased)), "hue": "failed", "gone": True}]
+            entries = entries or [{"text": _("empty"), "hue": 0}] * (slots == 1)
             logs.append([event if trace[event].at_s else -1, trace.nodes.index(trace[event].node), 0, entries])
-    owners = [trace.nodes[log[1]] for log in logs]
-    return {"logs": logs, "table": {"title": title, "slots": slots, "names": owners}}
+    return {"logs": logs, "table": {"title": title, "slots": slots, "names": [trace.nodes[log[1]] for log in logs]}}

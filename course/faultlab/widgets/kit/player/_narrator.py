@@ -28,6 +28,7 @@ DROPPED = "dropped by hand"
 CALLS = {"request": 0, "reply": "ok", "refuse": "failed"}
 FLAGS = {"key", "failed"}
 # An example of each part of an author's story. A `listener` limits the diagram to that node's inbox and its wait.
+# A note on a timer event draws a stopwatch. One cued by a delivery is left out of runs that the steps don't describe.
 SCRIPT: dict[str, Any] = dict.fromkeys(("setup", "takeaway", "goal", "listener"), "text") | {
     "steps": [("<node> deliver 1", "callout", "caption", "key")],
     "labels": {"name": "label", "name on timer": "label"},
@@ -115,10 +116,11 @@ class Narrator:
         arrows = list(self.arrows(times, complete=bool(scripted) or "goal" in script))
         if listener := len(scripted) > 1 and script.get("listener"):
             since, until = steps[0]["since"] or 0.0, steps[-2]["at"]
-            arrows = [one for one in arrows if one["to"] == listener and since <= one["sent"] < until]
+            arrows = [one | {"hue": "ok"} for one in arrows if one["to"] == listener and one["sent"] >= since]
+            arrows = [one for one in arrows if one["sent"] <= until or one["sent"] == arrows[-1]["sent"]]
             times.discard(0.0)
         cues = script.get("notes", {}) if scripted or "goal" in script else {}
-        notes = {event: text for cue, text in cues.items() for event in self.cued(cue)}
+        notes = {i: text for cue, text in cues.items() for i in self.cued(cue) if scripted or "deliver" not in cue}
         scene = cluster(trace, self.fields, notes) | (table(trace, *script["table"]) if "table" in script else {})
         sends = {n: self.sent.get(n, 0) for one in scripted for n in one["messages"] + one["pending"]}
         for n, i in sends.items():
@@ -128,9 +130,11 @@ class Narrator:
             unnamed = [name for name in diagram["columns"] if not scene["nodes"].get(name, {}).get("text")]
             diagram["titles"] = {name: in_words(name) for name in unnamed} | self.labels
             if listener:  # Its wait is drawn to scale.
-                diagram["hues"] = dict.fromkeys(diagram["columns"], 0) | {listener: 1}
+                diagram["hues"] = dict.fromkeys(diagram["columns"], "ok") | {listener: 1}
                 for row in diagram["rows"]:
-                    row["depth"] = min(row["at"], until + (until - since) / 4)
+                    row["depth"], row["skips"] = min(row["at"], until + (until - since) / 3), row["at"] > until
+                    row["tick"] = _("{n} s", n=number(row["at"], 1))
+                    row["states"] |= {name: [_("running")] for name in trace.nodes if name != listener}
         view = {"cluster": scene, "history": diagram, "guide": steps, "reading": script.get("setup")}
         if "goal" in script:
             unmet = _("✗ Goal not met") if self.has_faults else _("Goal: {goal}", goal=script["goal"])
@@ -219,11 +223,7 @@ class Narrator:
             name = in_words(detail if label(detail).startswith(("(", "[", "{")) else label(detail))
         sent = self.sent.get(message, event)
         keys = (f"{name} to {other}", f"{name} from {self.rows[sent][2]}", f"{name} on {self.rows[sent - 1][1]}", name)
-        text = next(filter(None, map(self.labels.get, keys)), name)
-        if "{n}" not in text or message not in self.sent:
-            return text
-        rows = [(*row[1:4], label(row[5])) for row in self.rows[: sent + 1]]
-        return text.replace("{n}", str(rows.count(rows[-1])))
+        return next(filter(None, map(self.labels.get, keys)), name)
 
     def sentences(self, turn: range, late: bool) -> Iterator[str]:
         receivers = defaultdict(list)
