@@ -71,7 +71,7 @@ def test_damage_that_names_no_copy_is_refused():
 def test_the_captions_follow_the_run():
     (key,) = (step for step in backup_panel().view["guide"] if step["key"])
     assert key["kind"] == "full" and "isn't finished" in key["text"] and "Thu 0:00" in key["text"]
-    assert backup_panel().view["rows"][0]["cause"] == "Only 40% finished"
+    assert backup_panel().view["rows"][0]["cause"] == "Needs 10 h to copy"
     key = backup_panel(at=FRI + 20, log=True, damage=unreadable(WED)).view["guide"][-2]
     assert key["kind"] == "incremental" and "corrupt" in key["text"] and "Tue 0:00" in key["text"]
     assert all("nothing can be restored" in step["text"] for step in backup_panel(at=2).view["guide"][1:-1])

@@ -434,6 +434,7 @@ def test_the_steps_end_with_the_write_that_is_lost():
         "The network splits, isolating D and E.",
         "Ann writes 2 to B. B acknowledges the write.",
         "Bob writes 3 to E. E acknowledges the write.",
+        "The link comes back, and the replicas must agree on one value.",
         "Both writes have the same version number, so the node later in the alphabet wins.",
     ]
     assert view["guide"][-1]["says"] == {"node": "E", "text": "Tiebreak: E beats B"}

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from faultlab.models.cash_machine import CashMachine
 from faultlab.sim import Node
 from faultlab.widgets import cash_machine_panel
@@ -44,12 +46,12 @@ def test_a_machine_of_the_learners_runs_in_the_place_of_the_model():
 
 def test_the_key_caption_compares_the_two_balances():
     view = cash_machine_panel().view
-    assert [step["says"] for step in view["guide"][:2]] == ["Unaware of 6,000", "Actually −5,000"]
+    assert [step["at"] for step in view["guide"][:2]] == pytest.approx([12.7, 16.5]), "one withdrawal per step"
     assert "6,000 − 5,000 approved − 6,000 paid offline = −5,000" in view["answers"]["deep"]["because"]
     assert "10,000 − 9,000 approved − 6,000 paid offline = −5,000" in view["summary"]
 
 
 def test_the_key_caption_explains_a_lost_approval():
     lost = cash_machine_panel(limit=0, opening=14_000, dead_from_s=13.2, dead_s=30).view["guide"][0]
-    assert "never reached the ATM" in lost["text"] and lost["says"] == "Actually 6,000"
-    assert not cash_machine_panel(limit=0).view["guide"][0]["says"], "the bank's balance is correct"
+    assert "never reached the ATM" in lost["text"]
+    assert "never reached" not in cash_machine_panel(limit=0).view["guide"][0]["text"]

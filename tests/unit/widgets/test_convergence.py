@@ -167,10 +167,15 @@ def test_every_message_leaves_on_a_marked_turn():
     view = convergence_panel().view
     phases = dict(zip(view["names"], view["phases"], strict=True))
     assert [one["sent_s"] % 1 for one in view["tells"]] == pytest.approx([phases[one["from"]] for one in view["tells"]])
-    assert [step["at"] for step in view["guide"] if step["key"]] == [view["converged_s"] - 0.03]
+    assert [step["at"] for step in view["guide"] if step["key"]] == pytest.approx([5.08], abs=0.01)
 
 
 def test_the_key_caption_names_the_last_hop():
     (key,) = (step for step in convergence_panel().view["guide"] if step["key"])
     assert key["text"] == "C hears the news only when it's B's turn to send."
     assert "A write" not in convergence_panel(writes=[]).view["guide"][0]["text"]
+
+
+@pytest.mark.parametrize("seed", range(1, 7))
+def test_the_last_write_is_shown_before_it_spreads(seed):
+    assert convergence_panel(seed=seed).view["guide"][0]["text"].count("= 3") == 1

@@ -66,3 +66,8 @@ def test_the_captions_follow_the_run():
 
 def test_the_incident_is_not_blamed_for_untested_backups():
     assert "you can't use 6 of" in places_panel(disaster="mistake", practised=False, off=[]).view["guide"][0]["text"]
+
+
+def test_the_takeaway_compares_with_the_hot_and_the_cold_backup():
+    hot, cold = (places_panel(off=off).view["downtime"]["text"] for off in ([], [{"copy": i} for i in range(5)]))
+    assert f"take {hot}, and the cold one {cold}" in places_panel().spec["presets"][0]["watch"]

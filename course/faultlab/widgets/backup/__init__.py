@@ -1,6 +1,7 @@
 """A week of nightly full, incremental, and differential backups, and what each restores after a disk failure.
 
 `models/backup.py` restores the latest state it can from the backups that are complete and intact, plus any WAL.
+Backups start at midnight. Any backup or half day of WAL can be corrupted, which also breaks whatever builds on it.
 Backups load as fast as they're written, and WAL replays at the rate in `models/objectives.py`.
 The learner's `plan_restore` (exercise 3.3) can plan the restores, but the model still answers the questions.
 """
@@ -241,7 +242,7 @@ class BackupPanel(Panel):
             "lost": _("{n} h lost"),
             "hours": _("{n} h"),
             "restore": _("to restore"),
-            "spans": {"track": _("Data written"), "restored": _("Restored"), "replayed": "WAL", "lost": _("Lost")},
+            "spans": {"restored": _("Restored"), "replayed": "WAL"},
             "gb": _("{n} GB"),
             "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
@@ -294,7 +295,7 @@ def _steps(case: Case, ways: Ways) -> list[Step]:
     """The last night's backups, then a restore per strategy, ending with the one that loses the most."""
     order = sorted(ways, key=lambda kind: (case.lost_h(way := ways[kind]), way.replayed_h if way else 0))
     race = _("All three start a backup at midnight, and the disk fails {n} h later.", n=written(case.at_h % DAY_H))
-    steps = [step(race, waiting=order)]
+    steps = [step(race, waiting=order, race=True)]
     for n, kind in enumerate(order, 1):
         steps.append(step(_cause(case, kind, ways[kind])[1], key=n == len(order), kind=kind, waiting=order[n:]))
     return [*steps, step("")]
@@ -310,9 +311,9 @@ def _cause(case: Case, kind: str, way: Recovery | None) -> tuple[str, str]:
         text = _("A newer backup is corrupt, so the restore falls back to the one from {at}.", at=moment(last_h))
         return _("Corrupt backup"), text
     if skipped and skipped.ready_h > case.at_h:
-        done = int(100 * (case.at_h - skipped.state_h) * case.speed_gb_h / skipped.size_gb)
-        text = _("A newer backup isn't finished, so the restore falls back to the one from {at}.", at=moment(last_h))
-        return _("Only {done}% finished", done=done), text
+        text = _("The {new} backup isn't finished, so the restore falls back to {at}.")
+        label = _("Needs {n} h to copy", n=written(skipped.ready_h - skipped.state_h, 1))
+        return label, text.format(new=moment(skipped.state_h), at=moment(last_h))
     rules = {
         FULL: _("A full backup holds everything, so the restore loads just one."),
         INCREMENTAL: _("A restore from incrementals loads Monday's backup, then each day's changes."),

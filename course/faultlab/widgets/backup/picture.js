@@ -23,24 +23,22 @@ function pressable(g, i, name, where, { at, state }, ctx) {
 }
 
 // A backup's height is its size, and it fills up as it's written.
-function drawCopy(g, copy, i, { row, x, known, focused, largest, ctx }) {
+function drawCopy(g, copy, i, { row, x, known, largest, ctx }) {
   const { words, say } = ctx;
   const stacked = isStacked(ctx);
   const radius = Math.min(stacked ? 20 : 32, (x(DAY_H) - x(0)) * 0.4);
-  const height = 2 + (stacked ? 24 : 46) * copy.gb / largest;
+  const height = 2 + (stacked ? 21 : 44) * copy.gb / largest;
   const gb = ctx.number(copy.gb, copy.gb < 10 ? 1 : 0);
   const done = ctx.revealed || copy.at + DAY_H / 2 < ctx.view.at_h ? copy.done : 0;
-  const used = known && row.chain.includes(copy.at);
-  let hue = known || copy.state === "damaged" ? 0 : 1;
-  if (used) hue = "ok";
+  let hue = known && row.chain.includes(copy.at) ? "ok" : Number(!ctx.revealed && copy.state !== "damaged");
   if (ctx.revealed && copy.state === "unfinished") hue = "failed";
-  const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} ${TRACK - (stacked ? 8 : 13)})`, class: `fl-backup-copy fl-hue-${hue}`, "data-solid": used && focused });
+  const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} ${TRACK - (stacked ? 8 : 13)})`, class: `fl-backup-copy fl-hue-${hue}` });
   mark(icon, "rect", "target", { x: -radius, y: -32, width: 2 * radius, height: 38, class: "fl-target" });
   mark(icon, "path", "written", { d: cylinder(radius, height), class: "fl-backup-written", style: `clip-path: inset(${100 * (1 - done)}% 0 0)` });
   mark(icon, "path", "outline", { d: cylinder(radius, height), class: "fl-backup-outline", "stroke-dasharray": done < 1 && "4 3" });
   const inside = height > (stacked ? 16 : 28);
   const size = (copy.base === null ? "" : "+") + (radius < 28 ? gb : say(words.gb, { n: gb }));
-  mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title", "data-inside": inside }, size);
+  mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title" }, size);
   marks(icon, "corrupt", copy.state === "damaged" ? [copy] : [], () => "loss", (one) => drawLoss(one, "loss", 0, 2, stacked ? 6 : 8));
   pressable(g, i, say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb }), row.kind, copy, ctx);
 }
@@ -65,6 +63,16 @@ function drawLabels(g, row, { known, focused, ctx }) {
   mark(g, "text", "note", { ...right, y: below, class: tone || "fl-soft", style: !stacked && "font-size: 14px" }, note);
 }
 
+// A close-up of the last night: how long the backup takes, and how much of it is written when the disk fails.
+function drawRace(g, { at, gb, done }, { x, ctx }) {
+  const hours = gb / ctx.params.speed;
+  const bar = { x: x(at), y: isStacked(ctx) ? 48 : 26, width: x(hours) - x(0), height: 28, rx: 4 };
+  mark(g, "rect", "written", { ...bar, width: bar.width * done, fill: done < 1 ? "var(--fl-failed)" : "var(--fl-ok)" });
+  mark(g, "rect", "needed", { ...bar, fill: "none", stroke: done < 1 && "var(--fl-failed)", "stroke-dasharray": "4 3" });
+  mark(g, "path", "failure", { d: `M${x(ctx.view.at_h)} ${isStacked(ctx) ? 42 : -28}V${ROW - 6}`, class: "fl-backup-failure" });
+  mark(g, "text", "hours", { x: bar.x, y: bar.y + 47, class: "fl-node-title fl-halo" }, `${ctx.say(ctx.words.gb, { n: ctx.number(gb) })}: ${ctx.say(ctx.words.hours, { n: ctx.number(hours, 1) })}`);
+}
+
 function drawRow(g, row, i, frame) {
   const { x, ctx } = frame;
   const { words, step, view: { at_h, answers } } = ctx;
@@ -74,24 +82,25 @@ function drawRow(g, row, i, frame) {
   setAttributes(g, { transform: `translate(0 ${TOP + i * ROW})` });
   mark(g, "rect", "card", { width: ctx.width, height: ROW - 6, rx: 12, class: "fl-card" });
   drawLabels(g, row, scene);
+  if (frame.racing) return drawRace(g, row.copies.findLast(({ at }) => at <= at_h), frame);
   marks(g, "copies", row.copies.filter((copy) => !ctx.simple || copy.at <= at_h), (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, scene));
+  mark(g, "path", "track", { d: `M${x(0)} ${TRACK + 10}H${x(at_h)}${row.copies.filter(({ at }) => at < at_h).map(({ at }) => `M${x(at)} ${TRACK + 5}v10`).join("")}`, stroke: "var(--fl-line)" });
   const restored = row.chain.at(-1) ?? 0;
-  const spans = { track: [0, at_h], restored: [0, restored], replayed: [restored, row.reached_h], lost: [row.reached_h, at_h] };
-  marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]], n) => {
-    const width = !n || (known && row.planned) ? x(to) - x(from) : 0;
-    const text = !n && known ? "" : words.spans[name];
+  const spans = { restored: [0, restored], replayed: [restored, row.reached_h], lost: [row.reached_h, at_h] };
+  marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]]) => {
+    const width = known && row.planned ? x(to) - x(from) : 0;
+    const text = name === "lost" ? ctx.say(words.hours, { n: to - from > DAY_H && to % DAY_H ? `${to - from - to % DAY_H} + ${to % DAY_H}` : to - from }) : words.spans[name];
     mark(one, "rect", "span", { x: x(from), y: TRACK, width, height: 20, rx: 4, class: `fl-backup-span fl-backup-${name}` });
     mark(one, "text", "name", { x: x((from + to) / 2), y: TRACK + 14.5, "text-anchor": "middle", class: "fl-node-title" }, widthOf(text, 600, 14) + 6 < width ? text : "");
   });
-  drawLoss(g, "failure", x(at_h) + 11, TRACK + 10, 10);
+  mark(g, "path", "failure", { d: `M${x(at_h)} ${TRACK - 2}v24`, class: "fl-backup-failure" });
 }
 
 function drawLog(view, { x, ctx }) {
   const { words, say } = ctx;
-  const group = mark(ctx.svg, "g", "log");
   const y = TOP + 3 * ROW + 11;
-  mark(group, "text", "name", { x: x(0), y: y - 4, class: "fl-strong" }, view.pieces.length ? words.log : "");
-  marks(group, "pieces", view.pieces.filter((piece) => piece.at < x.domain[1]), (piece) => piece.at, (g, piece, i) => {
+  mark(ctx.svg, "text", "name", { x: x(0), y: y - 4, class: "fl-strong" }, view.pieces.length ? words.log : "");
+  marks(ctx.svg, "pieces", view.pieces.filter((piece) => piece.at < x.domain[1]), (piece) => piece.at, (g, piece, i) => {
     const [left, width] = [round(x(piece.at)) + 1, round(x(12) - x(0)) - 2];
     mark(g, "rect", "piece", { x: left, y, width, height: 15, rx: 3, class: `fl-backup-piece fl-backup-${piece.state}` });
     marks(g, "corrupt", piece.state === "damaged" ? [piece] : [], () => "loss", (one) => drawLoss(one, "loss", left + width / 2, y + 7, 8));
@@ -107,18 +116,22 @@ export const picture = {
     const { svg, words, width } = ctx;
     const names = Math.max(...Object.values(words.titles).map((title) => widthOf(title, 600, 15)));
     const [left, right] = isStacked(ctx) ? [30, 28] : [names + 70, 204];
-    const x = scale(0, ctx.simple ? Math.max(view.at_h, 4 * DAY_H) : WEEK_H, left, width - right);
     const largest = Math.max(...view.rows.flatMap((row) => row.copies.map((copy) => copy.gb)));
-    marks(svg, "days", words.days.slice(0, x.domain[1] / DAY_H + 1), String, (g, day, i) =>
-      mark(g, "text", "day", { x: x(i * DAY_H), y: TOP - 7, "text-anchor": "middle", class: "fl-node-title fl-soft" }, day));
-    marks(svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, largest, ctx }));
+    const midnight = view.at_h - view.at_h % DAY_H;
+    const racing = Boolean(ctx.step?.race && !view.pieces.length && view.rows[0].copies[midnight / DAY_H].state === "unfinished");
+    const week = [0, ctx.simple ? Math.max(view.at_h, 4 * DAY_H) : WEEK_H];
+    const x = scale(...racing ? [midnight, midnight + largest / ctx.params.speed] : week, left, width - right);
+    marks(svg, "days", words.days.slice(x.domain[0] / DAY_H, x.domain[racing ? 0 : 1] / DAY_H + 1), String, (g, day, i) =>
+      mark(g, "text", "day", { x: x(x.domain[0] + i * DAY_H), y: TOP - 7, "text-anchor": "middle", class: "fl-node-title fl-soft" }, racing ? ctx.say(words.moment, { day, hour: 0 }) : day));
+    marks(svg, "rows", view.rows, (row) => `${row.kind} ${racing}`, (g, row, i) => drawRow(g, row, i, { x, largest, racing, ctx }));
     drawLog(view, { x, ctx });
     const text = ctx.say(words.moment, { day: words.days[Math.floor(ctx.params.at / DAY_H)], hour: ctx.params.at % DAY_H });
     // The opening view zooms to the failure, so its axis would run away from a pointer that drags it.
     marks(svg, "moment", [ctx.simple], String, (g) => {
       if (!ctx.simple) return draggableMoment(ctx, g, "at", { x, y: 24, label: words.dies, text });
-      drawLoss(g, "failure", width - right + 11, 14, 10);
-      mark(g, "text", "label", { x: width - right - 6, y: 19, "text-anchor": "end", class: "fl-big" }, `${words.dies}: ${text}`);
+      drawLoss(g, "failure", x(view.at_h), 14, 10);
+      const before = x(view.at_h) > width / 2;
+      mark(g, "text", "label", { x: x(view.at_h) + (before ? -16 : 16), y: 19, "text-anchor": before && "end", class: ctx.narrow ? "fl-strong" : "fl-big" }, `${words.dies}: ${text}`);
     });
   },
 };

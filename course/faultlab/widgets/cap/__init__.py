@@ -8,6 +8,7 @@
 The nodes run `models/cap_register.py`. A scenario is a list of faults and requests, whose clients never time out.
 `account.py` checks the history for linearizability, stale reads, and lost writes. Availability follows Gilbert and
 Lynch (2002): every request to a running node must succeed, so serving only the majority side doesn't count.
+Rejections and missing responses both count as failures. You can move a partition, and add crashes and pauses.
 
 A class of yours keeps the contract of exercise 3.1, task 1: `("write", key, value)` and `("read", key)` are replied to
 or refused. What a node holds is looked up in its fields, in the first mapping that has the key: value, or value with
@@ -125,16 +126,12 @@ def told(account: Account, index: int) -> str:
     return _("At {t} s, node {node} received a request but never responded to it.", **values)
 
 
-def _not_asked(node: str, at_s: float) -> dict[str, str]:
-    because = _("This question no longer applies: node {node} gets no such request at {t} s.", node=node, t=_s(at_s))
-    return outcome("", because)
-
-
 def _what_comes(account: Account, node: str, do: str, at_s: float, values: Mapping[Any, str]) -> dict[str, str]:
     """What the operation brought: an option for its result, or "refused" or "open"."""
     index = account.find(node, do, at_s)
     if index is None:
-        return _not_asked(node, at_s)
+        because = _("This question no longer applies: node {node} gets no such request at {t} s.")
+        return outcome("", because.format(node=node, t=_s(at_s)))
     one = account.seen[index]
     answer = values.get(one.operation.result, "") if one.status == ANSWERED else one.status
     return outcome(answer, told(account, index))
@@ -148,16 +145,13 @@ def _what_remains(account: Account) -> dict[str, str]:
 
 def _before_the_heal(account: Account) -> dict[str, str]:
     index = account.find("A", WRITE, 1.0)
+    if index is not None and account.heal_event is not None and account.seen[index].end > account.heal_event:
+        return outcome(
+            OPEN, _("A has too few OKs to report success, and can't report failure: others may have the write.")
+        )
     if index is None:
-        return _not_asked("A", 1.0)
-    one = account.seen[index]
-    if account.heal_event is not None and one.end > account.heal_event:
-        return outcome(OPEN, _("Without OKs from a majority, A can't report success."))
-    return outcome(one.status if one.end >= 0 else OPEN, told(account, index))
-
-
-def _what_became_of_both(account: Account) -> dict[str, str]:
-    return outcome("apart" if account.final is None else "one" if account.lost else "both", told_plainly(account))
+        return _what_comes(account, "A", WRITE, 1.0, {})
+    return outcome(account.seen[index].status if account.seen[index].end >= 0 else OPEN, told(account, index))
 
 
 def _whose_remains(account: Account) -> dict[str, str]:
@@ -268,7 +262,7 @@ STORIES: dict[str, Story] = {
         1.72,
         _before_the_heal,
         N_("CP: interrupted write"),
-        N_("It can't say that the write failed, either: it may have taken effect, as Bob's read shows."),
+        N_("That's CP: in a partition, A stays consistent and gives up availability."),
         N_("Node A sends out Ann's write and is cut off before any OK returns. What does A tell Ann meanwhile?"),
         {ANSWERED: N_("It reports success"), REFUSED: N_("It says the write failed"), OPEN: N_("It doesn't respond")},
         {"latency_ms": SLOW_MS},
@@ -322,7 +316,7 @@ COASTS: dict[str, Story] = {
          read("B", 62.0)),
         NO_LINK,
         BACK_S - 0.1,
-        _what_became_of_both,
+        lambda run: outcome("apart" if run.final is None else "one" if run.lost else "both", told_plainly(run)),
         N_("Writes on both coasts"),
         N_("Accepting writes on both sides cost an acknowledged write."),
         N_("Five replicas store one number, and each coast changes it. What happens when the link comes back?"),
@@ -388,6 +382,7 @@ class CapPanel(PlayerPanel):
 
     def describe(self) -> dict[str, Json]:
         presets = [self._preset(name, story) for name, story in self.stories.items()]
+        coasts: dict[str, Json] = {"title": _("A network partition between two coasts"), "words": _coast_words()}
         return {
             "title": _("CAP: a replicated register in a network partition"),
             "question": next(one["question"] for one in presets if one["name"] == self.first),
@@ -395,19 +390,8 @@ class CapPanel(PlayerPanel):
             "presets": presets,
             "reading": _("Each database holds a replica of the value x."),
             "words": _words(),
-            "parts": {"coasts": self._coasts()},
+            "parts": {"coasts": part(COASTS, [], ["cluster", "run", "words"], chance=False, plain=True, **coasts)},
         }
-
-    def _coasts(self) -> dict[str, Json]:
-        return part(
-            COASTS,
-            [],
-            ["cluster", "run", "words"],
-            title=_("A network partition between two coasts"),
-            words=_coast_words(),
-            chance=False,
-            plain=True,
-        )
 
     def _controls(self) -> list[dict[str, Json]]:
         kinds = [("cp", "CP"), ("ap", "AP"), ("naive", _("Naive"))]
@@ -694,11 +678,8 @@ def _words() -> dict[str, Json]:
 
 def _coast_words() -> dict[str, Json]:
     """The same for those who have not heard of majorities and tags."""
-    return _words() | {
-        "sides": [_("West Coast")] * 3 + [_("East Coast")] * 2,
-        "no_link": _("link down"),
-        "ask": _("Target node"),
-    }
+    coasts = [_("West Coast")] * 3 + [_("East Coast")] * 2
+    return _words() | {"sides": coasts, "no_link": _("link down"), "ask": _("Target node")}
 
 
 def cap_panel(

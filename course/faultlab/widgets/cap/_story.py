@@ -32,10 +32,15 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
         moments.append(_overwrite(account, trace.index_at(lost_s)))
     moments = sorted((one for one in moments if trace.rows[one.first][0] <= last_s), key=lambda one: one.last)
     steps = guide(trace, moments)
-    for told, moment in zip(steps, moments, strict=True):
+    looks = {one.number: ["", 1 + (one.node > "C")] for one in trace.of("send")}
+    looks |= {one.number: ["OK", "ok"] for one in trace.of("send") if register == "cp" and one.detail[0] == "stored"}
+    for told, moment in zip(steps.copy(), moments, strict=True):
         if moment.kind == "blocked":
-            told |= {"blocked": [moment.node, _("OKs lost")], "travel_ms": 500}
+            told |= {"blocked": [moment.node, ""], "travel_ms": 500}
+            looks |= {number: [_("OKs lost"), 0] for number in moment.messages}
         elif lost_s and moment.last == account.heal_event and register == "ap" and preset:
+            healed = told | {"text": _("The link comes back, and the replicas must agree on one value.")}
+            steps.insert(steps.index(told), healed | {"healed": _("Link restored")})
             told |= _conflict(account, moment.last)
             steps[-1]["says"] = told["says"]
     if preset and len(steps) > 1:
@@ -44,9 +49,8 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
             steps[1]["text"] = _("The other nodes store the write. A needs OKs from a majority, counting its own.")
             steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
             steps.append(steps[-1] | {"messages": steps[-2]["messages"], "blocked": ["A", _("No response")]})
+            steps[-2]["messages"] = steps[-2]["messages"] + steps[-1]["messages"]
         steps[-1]["text"] = ""
-    looks = {one.number: ["", 1 + (one.node > "C")] for one in trace.of("send")}
-    looks |= {one.number: ["OK", "ok"] for one in trace.of("send") if register == "cp" and one.detail[0] == "stored"}
     labels = {str(number): looks[number] for moment in moments for number in moment.messages}
     return {"cluster": _cluster(account) | {"messages": labels}, "guide": steps, "requests": requests}
 
@@ -118,6 +122,7 @@ def _moments(trace: Trace, one: Seen, request: dict[str, Any], starts: list[int]
     moment.messages = [row[4] for row in trace.rows[one.event :] if row[1:3] == ("send", one.node) and row[0] < end_s]
     if request["acks"] and request["good"] and one.operation.call[0] != WRITE:
         moment.messages = [trace.rows[event][4] for event, _name in request["acks"][1:] if event <= one.end]
+        moment.text = moment.text.replace(text, text + " " + _("Reads also need a majority."))
     found = [moment]
     replies = {row[4] for row in trace.rows[one.event : following] if row[1] == "send" and row[3] == one.node}
     if waits and (cut := {at: row[4] for at, row in enumerate(trace.rows) if row[1] == "lose" and row[4] in replies}):
@@ -136,5 +141,9 @@ def _cluster(account: Account) -> dict[str, Any]:
     nodes = {name: {"shape": "database", "title": name, "text": empty, "place": places[name]} for name in names}
     writes = [one for one in account.seen[1:] if one.operation.call[0] == WRITE]
     hues = {str(one.operation.call[2]): {"hue": 1 + (one.node > "C"), "lead": len(writes) > 1} for one in writes}
-    looks = [[at, names.index(name), {"text": x[:6], **hues.get(x, {})}] for at, name, (x, _tag) in account.held]
+    versioned = {one.node for one in writes if account.lost}
+    looks = []
+    for at, name, (x, tag) in account.held:
+        note = _("version {tag}", tag=tag.split()[0]) if tag and name in versioned else ""
+        looks.append([at, names.index(name), {"text": x[:6] if x[2:] else f"x={x}", "note": note} | hues.get(x, {})])
     return {"nodes": nodes, "looks": looks}

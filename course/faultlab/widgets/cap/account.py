@@ -187,15 +187,11 @@ def contradiction(history: History, verdict: Verdict) -> tuple[int, ...]:
     before = {i: _until(o, end_s) for i, o in enumerate(history) if not o.failed and o.called_s <= end_s}
     kept = {i: o for i, o in before.items() if not (o.pending and o.call[0] == READ)}
     for index in sorted(kept, reverse=True):
-        gone = {index} | {i for i, o in kept.items() if o.call[0] == READ and o.result == _written(history[index])}
+        gone = {index} | {i for i, o in kept.items() if o.call[0] == READ and history[index].call[2:] == (o.result,)}
         fewer = {i: o for i, o in kept.items() if i not in gone}
         if blamed in fewer and linearizable(list(fewer.values())).status == VIOLATED:
             kept = fewer
     return tuple(sorted(kept))
-
-
-def _written(operation: Operation) -> Any:
-    return operation.call[2] if operation.call[0] == WRITE else object()
 
 
 def _until(operation: Operation, end_s: float) -> Operation:
@@ -367,7 +363,7 @@ class Account:
 
     @cached_property
     def lost(self) -> list[int] | None:
-        """The writes that are lost (rule 6 of the module); None where the nodes do not agree in the end."""
+        """The writes that are lost (rule 4 of the module); None where the nodes do not agree in the end."""
         if self.final is None:
             return None
         writes = [i for i, operation in enumerate(self.history) if operation.call[0] == WRITE]
@@ -403,10 +399,7 @@ class Account:
 
 
 def _apart_in_time(one: Operation, other: Operation) -> bool:
-    def before(a: Operation, b: Operation) -> bool:
-        return a.returned_s is not None and a.returned_s < b.called_s
-
-    return before(one, other) or before(other, one)
+    return any(a.returned_s is not None and a.returned_s < b.called_s for a, b in ((one, other), (other, one)))
 
 
 # Unused here, but part of an earlier release's API.

@@ -1,6 +1,7 @@
 // CAP in the trace player: a row for each node with what it holds and what its client heard, and the partition between the rows.
 // With `spec.plain` the nodes are on two coasts, and majorities and tags are left out.
 
+import { callout } from "../kit/_callout.js";
 import { drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { fill, html, mark, marks, setAttributes } from "../kit/drawing.js";
 import { makeCluster } from "../kit/player/_cluster.js";
@@ -11,8 +12,6 @@ import { statusAt } from "../kit/player/trace.js";
 import { sign } from "../kit/player/signs.js";
 import { drawCalls, drawSample } from "./calls.js";
 import { drawCutLines, nameCuts } from "./cut.js";
-
-const nextValue = (ops) => Math.max(0, ...ops.map((op) => op.value ?? 0)) + 1;
 
 const heldNow = (player, who) => player.view.cap.held.findLast(([event, node]) => node === who && event <= player.index)?.slice(2) ?? ["∅", ""];
 
@@ -50,7 +49,7 @@ function calls(_view, ctx) {
   const { player, words, params } = ctx;
   if (player.trace.nodes[player.target]) player.chosenNode = player.trace.nodes[player.target];
   const node = player.trace.nodes.includes(player.chosenNode) ? player.chosenNode : player.trace.nodes[0];
-  const value = nextValue(params.ops);
+  const value = Math.max(0, ...params.ops.map((op) => op.value ?? 0)) + 1;
   const t = ctx.number(nowOf(player), 2, true);
   const add = (op) => addAtCursor(player, "ops", { node, ...op });
   const disabled = params.ops.length >= words.ops_max;
@@ -67,9 +66,9 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
   remove: () => ctx.set("ops", ctx.params.ops.filter((_, k) => k !== i)),
 }));
 
-// A client: its latest request, the result, and a slot for each confirmation that the request needs.
-function drawClient(g, side, request, width, { words, narrow, player: { index, trace }, ...ctx }) {
-  const text = (key, y, content, look) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look }, content || "");
+// A client: its latest request, the result, and a slot for each confirmation that it needs, `shift` px to the side.
+function drawClient(g, side, request, width, shift, { words, narrow, player: { index, trace }, ...ctx }) {
+  const text = (key, y, content, look, more) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look, ...more }, content || "");
   const done = request?.end >= 0 && request.end <= index;
   // While one client is blocked, only its own confirmations matter.
   const acks = done && ctx.step?.blocked ? null : request?.acks?.filter(([event]) => event <= index);
@@ -77,17 +76,16 @@ function drawClient(g, side, request, width, { words, narrow, player: { index, t
   const [top, pitch] = narrow ? [25, 18] : [98, 24];
   const lost = index >= (request?.lost ?? Infinity);
   const verdict = lost ? words.card.lost : ctx.revealed && ctx.arrived && ctx.step?.blocked?.[0] === request?.node && ctx.step?.blocked?.[1];
-  drawShape(mark(g, "g", "person", { transform: narrow ? `translate(${width / 2 + (side ? 44 : -44)} 18)` : `translate(${width / 2} 50)` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 17 : 42);
+  drawShape(mark(g, "g", "person", { transform: `translate(${width / 2} ${narrow ? -6 : 50})` }), { shape: "client", hue: side + 1, lead: true }, narrow ? 22 : 42);
   text("name", top, words.clients[side], "fl-big");
-  text("asked", top + pitch, request?.asked, narrow ? "fl-node-title fl-soft" : "fl-big");
+  text("asked", top + pitch, request?.asked, narrow ? "fl-node-title" : "fl-big", { "text-decoration": lost && "line-through" });
   const result = done ? request.result : ctx.revealed && request && words.card.waiting;
   const tone = request?.good ? "fl-good" : "fl-wrong";
-  text("result", top + 2 * pitch, !(narrow && acks && verdict) && result, `fl-node-title ${done && !lost ? tone : "fl-soft"}`);
-  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.filter(Boolean).length, all: slots.length }), narrow ? null : "fl-node-title");
-  const corner = narrow ? { x: width / 2, y: top + (acks ? 2 : 3.2) * pitch, "text-anchor": "middle" } : { x: side ? width - 16 : 16, y: -12, "text-anchor": side ? "end" : "start" };
-  mark(g, "text", "verdict", { ...corner, class: `fl-wrong ${narrow || ctx.width < 760 ? "fl-node-title" : "fl-huge"}` }, verdict || "");
+  text("result", top + 2 * pitch, !(acks && verdict) && result, `fl-node-title ${done && !lost ? tone : "fl-soft"}`);
+  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.filter(Boolean).length, all: slots.length }), narrow ? null : "fl-node-title", { dx: shift, dy: shift && -44 });
+  text("verdict", top + (acks ? 2.1 : 3.4) * pitch, verdict, "fl-wrong fl-huge", { style: `font-size: ${verdict?.length > 12 ? 15 : 19}px` });
   marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
-    setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205})`, "stroke-dasharray": !name && "4 3" });
+    setAttributes(slot, { transform: `translate(${width / 2 + shift + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205 - (shift && 44)})`, "stroke-dasharray": !name && "4 3" });
     drawShape(slot, { text: name ?? "?", hue: name && "ok" }, narrow ? 11 : 16);
   });
 }
@@ -102,15 +100,20 @@ function withClients(cluster) {
     });
     marks(svg, "clients", [0, 1], String, (g, side) => {
       const request = view.requests.findLast((one) => one.side === side && one.event <= ctx.player.index);
-      drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 52})` }), side, request, card, ctx);
-      const place = !ctx.step?.says && view.cluster.nodes[request?.node]?.place;
-      marks(g, "arrow", place && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
-        const start = narrow ? { x: x * width, y: high + 8 } : { x: side ? width - card + 36 : card - 36, y: high / 2 };
-        const head = narrow ? { x: x * width, y: y * high + 52 } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
+      const place = view.cluster.nodes[request?.node]?.place;
+      const home = side * (width - card) + card / 2;
+      const shift = width > 760 && place?.[1] === 0.5 ? margin + place[0] * (width - 2 * margin) - home : 0;
+      drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 52})` }), side, request, card, shift, ctx);
+      marks(g, "arrow", place && !ctx.step?.says && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
+        const client = narrow ? { x: home, y: high - 20 } : { x: home + (side ? -38 : 38), y: high / 2 };
+        const node = narrow ? { x: x * width + (y > 0.5 ? -20 : 0), y: y * high + (y > 0.5 ? 28 : 66) } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
+        const returned = request.good && request.end <= ctx.player.index && view.cap.ops.some((op) => op.event === request.event && op.do === "read");
+        const [start, head] = returned ? [node, client] : [client, node];
         drawMessage(arrow, { start, head, share: 1, hue: side + 1, angle: Math.atan2(head.y - start.y, head.x - start.x) * 180 / Math.PI });
       });
     });
     cluster.tick(view, Object.create(ctx, { svg: { value: mark(svg, "g", "cluster", { transform: `translate(${margin} 0)` }) }, width: { value: width - 2 * margin }, simple: { value: false } }));
+    callout(ctx, svg, "healed", ctx.arrived && ctx.step?.healed, { x: width / 2, y: high / 2, tone: "ok" });
   }
   return { ...cluster, tick, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 134 : 0) };
 }

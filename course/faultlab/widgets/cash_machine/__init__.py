@@ -1,7 +1,8 @@
 """ATMs that share one account: how much should one dispense while it can't reach the bank?
 
+Every customer asks for 1,000. One ATM always reaches the bank, and the others report their cash after the partition.
 The rules are in `faultlab.models.cash_machine`. The Metrics tab runs the same customers at every offline limit.
-To use your own ATM, call `cash_machine_panel(MyMachine)`, where `MyMachine(limit)` makes a `Node`.
+For your own ATM, call `cash_machine_panel(MyMachine)`, where `MyMachine(limit)` makes a `Node` that follows them.
 """
 
 from __future__ import annotations
@@ -210,14 +211,14 @@ def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
     text, steps = _("Only the online ATM can still ask the bank."), []
     if known < left:
         text = _("The bank debited a withdrawal, but its approval never reached the ATM.")
-    alone = [one.told_s for one in found.withdrawals if one.paid and one.alone and one.told_s]
-    if paid := [at_s for at_s in alone if start_s < at_s < end_s - 2]:
-        first = _("Offline ATMs pay without asking, so the bank has yet to subtract that cash (dashed).")
-        steps.append(step(first, max(paid) + 1.9, says=_("Unaware of {n}", n=grouped(AMOUNT * len(paid)))))
+    paid = [(one.told_s, one.alone) for one in found.withdrawals if one.paid and start_s < (one.told_s or 0) < end_s]
+    if offline := [at_s for at_s, alone in paid if alone and at_s]:
+        if online := [at_s for at_s, _alone in paid if at_s and at_s < min(offline)]:
+            steps.append(step(_("The online ATM asks the bank first, so both balances drop."), max(online) + 0.9))
+        steps.append(step(_("An offline ATM can't ask, so only the actual balance drops."), min(offline) + 0.9))
         text = _("The bank hasn't heard of that cash, so the online ATM relies on an inflated balance.")
-    steps.append(step(text, end_s - 0.01, key=True, says=_("Actually {n}", n=grouped(left)) if left != known else ""))
-    result = step("", UNTIL_S, says=_("The ATMs report back"))
-    return [*(one | {"since": start_s, "skip_ms": 0, "travel_ms": 4000} for one in steps), result]
+    steps = [*(one for one in steps if one["at"] < end_s), step(text, end_s - 0.01, key=True, travel_ms=6000)]
+    return [steps[0] | {"since": start_s, "skip_ms": 0}, *steps[1:], step("", UNTIL_S)]
 
 
 def told_balance(found: Day, start_s: float = 0) -> str:
@@ -283,7 +284,7 @@ def notice(found: Day) -> str | None:
 def _words() -> Json:
     return {
         "online": _("online"),
-        "scene": {"limit": _("can pay"), "debt": _("Overdraft"), "funds": _("Funds"), "cut": _("partition")},
+        "scene": {"limit": _("can pay"), "declined": _("{n} declined"), "report": _("reports"), "cut": _("partition")},
         "totals": {"paid": _("Approved by bank"), "alone": _("Paid offline"), "denied": _("Wrongly declined")},
         "home": _("Online ATM"),
         "machine": _("ATM {n}"),

@@ -1,7 +1,6 @@
 // ATMs in two views: the bank and the cash that each ATM has paid, and a timeline of customers and the account.
 
-import { callout } from "../kit/_callout.js";
-import { zigzag } from "../kit/_cluster/view.js";
+import { drawMessage, zigzag } from "../kit/_cluster/view.js";
 import { clamp, draggableStretch, hatch, inLines, line, mark, marks, round, scale, setAttributes, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
 const ROWS = { top: 12, home: 32, far: 56, bottom: 152, most: 30, signs: 170 };
@@ -110,66 +109,67 @@ function drawNow(view, ctx) {
 function drawNote(g, kind, x, y, width) {
   setAttributes(g, { transform: `translate(${round(x)} ${round(y)}) scale(${width / 50})`, class: "fl-cash_machine-note", "data-kind": kind });
   mark(g, "rect", "paper", { x: -25, y: -14, width: 50, height: 28, rx: 4 });
-  mark(g, "path", "print", { d: kind === "denied" ? SHAPES.cross(0, 0, 7) : `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10`, "stroke-dasharray": "none" });
+  mark(g, "path", "print", { d: { denied: SHAPES.cross(0, 0, 7), owed: "M-8 0h16" }[kind] ?? `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10` });
 }
 
-// The balance that the bank knows of, with a banknote for each withdrawal it covers or lacks. Unreported ones are dashed.
-// Returns the x coordinate of the actual balance.
-function drawBank({ svg, width, narrow, ...ctx }, known, left, opening, amount) {
-  const [zero, y] = narrow ? [width / 2, 80] : [width / 2 + 104, 28];
-  const pitch = Math.min(48, (width - zero - 20) * amount / Math.max(opening, Math.abs(known), -left));
-  mark(svg, "rect", "card", { width, height: narrow ? 124 : 76, rx: 12, class: "fl-card" });
-  mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", class: "fl-cash_machine-case" });
-  mark(svg, "text", "name", { x: 80, y: 28, class: "fl-node-title" }, ctx.words.known);
-  mark(svg, "text", "balance", { x: 80, y: 59, class: known < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, known));
-  mark(svg, "path", "zero", { d: `M${zero} ${y - 16}v34H${width - 16}H${2 * zero - width + 16}`, fill: "none", stroke: "var(--fl-line)", "stroke-width": 2 });
-  [ctx.words.scene.debt, "0", ctx.words.scene.funds].forEach((text, i) => mark(svg, "text", `side${i}`, { x: zero + (i - 1) * (width - zero) / 2, y: y + 35, "text-anchor": "middle", class: "fl-node-title fl-soft" }, text));
-  const lowest = Math.min(0, known, left);
-  const notes = Array.from({ length: (Math.max(0, known) - lowest) / amount }, (_note, i) => lowest + (i + 0.5) * amount);
-  marks(svg, "account", notes, String, (g, sum) => {
-    const kind = sum < 0 ? "owed" : "paid";
-    drawNote(g, left < sum && sum < known ? "unreported" : kind, zero + 4 * Math.sign(sum) + pitch * sum / amount, y, pitch * 0.9);
+// The recorded and the actual balance, with a banknote for each withdrawal that it covers or lacks.
+function drawBank({ svg, width, narrow, ...ctx }, balances, opening, amount) {
+  const start = narrow ? 38 : 330;
+  const pitch = Math.min(narrow ? 34 : 56, (width - start - 20) * amount / Math.max(opening, ...balances.map(Math.abs)));
+  mark(svg, "rect", "card", { width, height: narrow ? 124 : 92, rx: 12, class: "fl-card" });
+  mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", transform: narrow ? "translate(4 4) scale(0.45)" : "translate(0 8)", class: "fl-cash_machine-case" });
+  marks(svg, "balances", balances, (_sum, i) => i, (g, sum, i) => {
+    const [y, notesY] = narrow ? [26 + 58 * i, 46 + 58 * i] : [32 + 38 * i, 27 + 38 * i];
+    mark(g, "text", "name", { x: narrow ? 42 : 80, y, class: "fl-node-title" }, i ? ctx.words.left : ctx.words.known);
+    mark(g, "text", "sum", { x: narrow ? width - 12 : 314, y: y + 3, "text-anchor": "end", class: sum < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, sum));
+    marks(g, "notes", Array.from({ length: Math.abs(sum) / amount }), (_note, n) => n, (note, _note, n) =>
+      drawNote(note, sum < 0 ? "owed" : "paid", start + pitch * (n + 0.5), notesY, pitch * 0.9));
   });
-  return zero + pitch * left / amount;
 }
 
-function drawAtm(g, name, served, offline, ctx) {
+function drawAtm(g, name, served, declined, offline, ctx) {
   const { words, narrow, params: { limit } } = ctx;
-  const screen = offline ? [words.scene.limit, limit === "none" ? "∞" : signed(ctx, limit - ctx.view.amount * served.filter(({ kind }) => kind === "alone").length)] : [words.online, "✓"];
-  mark(g, "path", "wire", { d: `M0 0V${narrow ? -76 : -88}`, class: "fl-cash_machine-wire", "data-cut": offline });
+  const cash = ctx.view.amount * served.filter(({ kind }) => kind === "alone").length;
+  const screen = offline ? [words.scene.limit, limit === "none" ? "∞" : signed(ctx, limit - cash)] : [words.online, "✓"];
+  mark(g, "path", "wire", { d: "M0 0V-60", class: "fl-cash_machine-wire", "data-cut": offline });
+  marks(g, "report", cash && !offline ? [cash] : [], String, (one) => {
+    drawMessage(one, { start: { x: 0, y: 0 }, head: { x: 0, y: -57 }, angle: -90, share: 1, hue: 2 });
+    mark(one, "text", "sum", { x: -8, y: -24, "text-anchor": "end", class: "fl-node-title" }, `${narrow ? "" : words.scene.report} ${signed(ctx, -cash)}`);
+  });
   mark(g, "rect", "case", { x: narrow ? -32 : -40, width: narrow ? 64 : 80, height: narrow ? 98 : 116, rx: 10, class: "fl-cash_machine-case" });
   mark(g, "rect", "screen", { x: -29, y: 10, width: 58, height: 44, rx: 5, class: "fl-card" });
   mark(g, "path", "keys", { d: "M-15 65h8m3 0h8m3 0h8m-30 8h8m3 0h8m3 0h8M-22 87h44", class: "fl-cash_machine-keys" });
   screen.forEach((text, i) => mark(g, "text", `line${i}`, { y: 27 + 19 * i, "text-anchor": "middle", class: i ? "fl-big" : null }, text));
-  mark(g, "text", "name", { y: 138, "text-anchor": "middle", class: "fl-node-title" }, narrow ? "" : name);
+  mark(g, "text", "name", { y: narrow ? 114 : 136, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, narrow && widthOf(name, 600) > ctx.width / ctx.view.machines.length ? "" : name);
+  mark(g, "text", "declined", { y: narrow ? 139 + 19 * Math.ceil(served.length / 2) : 154, "text-anchor": "middle", class: "fl-soft" }, declined ? ctx.say(words.scene.declined, { n: declined }) : "");
   marks(g, "cash", served, (_one, i) => i, (note, { kind, age }, i) => {
-    const [dx, dy] = narrow ? [30 * (i % 2) - 15, 28 + 19 * Math.floor(i / 2)] : [66, 18 - 23 * i];
+    const [dx, dy] = narrow ? [30 * (i % 2) - 15, 44 + 19 * Math.floor(i / 2)] : [66, 18 - 23 * i];
     const moved = (ctx.step && ctx.arrived) || kind === "denied" ? 1 : clamp(age / 0.9, 0, 1);
     drawNote(note, kind, dx * moved, 87 + dy * moved, narrow ? 29 : 37);
   });
 }
 
 function drawScene(view, ctx) {
-  const { svg, words, narrow, width, step } = ctx;
+  const { svg, words, narrow, width } = ctx;
   const start = ctx.simple ? view.dead[0] : 0;
   const now = Math.max(start, ctx.revealed ? ctx.time : 0);
   const cut = now >= view.dead[0] && now < view.dead[1];
   const kinds = ["paid", ctx.params.limit === "0" ? "denied" : "alone"];
   const served = view.customers.map(([name, , told, kind]) => ({ name, kind, age: now - (told ?? Infinity) })).filter(({ age }) => age >= 0 && age < now - start);
-  const [pitch, top] = [width / view.machines.length, narrow ? 200 : 164];
-  const actualX = drawBank(ctx, at(view.books, now), cut ? at(view.balance, now) : at(view.books, now), at(view.books, start), view.amount);
+  const [pitch, top] = [width / view.machines.length, narrow ? 184 : 152];
+  drawBank(ctx, [at(view.books, now), at(view.balance, now)], at(view.books, start), view.amount);
   marks(svg, "atms", view.machines, String, (g, name, i) => {
     setAttributes(g, { transform: `translate(${round((i + 0.5) * pitch)} ${top})` });
-    drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, served.filter((one) => one.name === name && kinds.includes(one.kind)), cut && i > 0, ctx);
+    const own = served.filter((one) => one.name === name);
+    drawAtm(g, i ? ctx.say(words.machine, { n: name }) : words.home, own.filter(({ kind }) => kinds.includes(kind)), own.filter(({ kind }) => ["refused", "denied"].includes(kind)).length, cut && i > 0, ctx);
   });
   mark(svg, "path", "wall", { d: cut ? zigzag([{ x: 1.2 * pitch, y: top - 24 }, { x: width - 0.2 * pitch, y: top - 24 }]) : "", class: "fl-barrier" });
-  mark(svg, "text", "cut", { x: width - (view.machines.length > 2 ? pitch : pitch / 3), y: top - 36, "text-anchor": "middle", class: "fl-node-title fl-wrong fl-halo" }, cut && !(ctx.arrived && step?.says) ? words.scene.cut : "");
+  mark(svg, "text", "cut", { x: width - (view.machines.length > 2 ? pitch : pitch / 3), y: top - 36, "text-anchor": "middle", class: "fl-node-title fl-wrong fl-halo" }, cut ? words.scene.cut : "");
   marks(svg, "totals", kinds, String, (g, kind, i) => {
-    const [x, y] = narrow ? [50, 392 + 25 * i] : [i ? (width + pitch) / 2 - 74 : 20, 332];
+    const [x, y] = narrow ? [50, 395 + 23 * i] : [i ? (width + pitch) / 2 - 74 : 20, 332];
     drawNote(mark(g, "g", "note"), kind, x, y, 32);
     mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${ctx.number(view.amount * served.filter((one) => one.kind === kind).length)}`);
   });
-  callout(ctx, svg, "says", ctx.arrived && step?.says, { x: actualX, y: narrow ? 126 : 78, side: "below" });
 }
 
 export const picture = {

@@ -1,5 +1,6 @@
 """Each replica's value over time, as gossip spreads writes under one of five merge rules (`models/convergence.py`).
 
+Arrows are the messages that brought something new. Under strong eventual consistency, equal updates give equal states.
 One run shows what can happen; the table sets twenty others beside it, and twenty with the gossip four times as often.
 """
 
@@ -138,9 +139,13 @@ class ConvergencePanel(Panel):
             (COUNTER, _("Sum (G-Counter)")),
         ]
         topologies = [(RING, _("Next in the ring")), (ALL, _("All peers")), (RANDOM, _("One random peer"))]
+        text = _(
+            "Once a second, each replica sends its value to the next. How soon after the last write do they agree?"
+        )
+        delays = [_("Within 3 s"), _("After 3–6 s"), _("After more than 6 s"), _("They don't converge")]
         return {
             "title": _("Gossip between replicas"),
-            "question": self._when(),
+            "question": question(text, list(zip(("soon", "later", "late", "never"), delays, strict=True)), name="when"),
             "controls": [
                 slider("replicas", _("Number of replicas"), 3, 3, len(NAMES), 1),
                 choice("rule", _("Merge rule"), LWW, rules),
@@ -158,20 +163,6 @@ class ConvergencePanel(Panel):
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
-
-    @staticmethod
-    def _when() -> Json:
-        options = [
-            ("soon", _("Within 3 s")),
-            ("later", _("After 3–6 s")),
-            ("late", _("After more than 6 s")),
-            ("never", _("They don't converge")),
-        ]
-        return question(
-            _("Once a second, each replica sends its value to the next. How soon after the last write do they agree?"),
-            options,
-            name="when",
-        )
 
     def _presets(self) -> list[Json]:
         held = [("yes", _("Yes")), ("no", _("No"))]
@@ -233,6 +224,7 @@ class ConvergencePanel(Panel):
             "cut": _("Partition"),
             "no_cut": _("Drag the handle to add a partition"),
             "turn": _("● turn to send"),
+            "waits": _("waits"),
             "wrote": _("write {value}"),
             "converged": _("until all agree"),
             "not_converged": _("no agreement"),
@@ -310,7 +302,8 @@ def _guide(seen: Seen) -> list[Step]:
     def values(at_s: float) -> str:
         return ", ".join(f"{name} = {_said(run.at(name, at_s).shown)}" for name in run.looks)
 
-    wrote_s, hops = run.last_write_s() + 0.22, sorted(tells(run), key=lambda one: one["at_s"])
+    last_s, hops = run.last_write_s(), sorted(tells(run), key=lambda one: one["at_s"])
+    wrote_s = min([last_s + 0.45, *(one["sent_s"] for one in hops if one["sent_s"] >= last_s)])
     says = {"node": max(run.updates, key=lambda one: one.at_s).at, "text": _("Last write")} if run.updates else None
     text = _("A write changes only one replica at first, so {values}.", values=values(wrote_s))
     steps = [step(text if says else values(wrote_s), wrote_s, says=says, travel_ms=3500)]
@@ -318,10 +311,10 @@ def _guide(seen: Seen) -> list[Step]:
         text = _("On its turn, each replica passes on what it holds. This is called gossip.")
         if run.setup.rule == LWW:
             text = _("On its turn, each replica passes on its value. The receiver keeps the newer one.")
-        steps.append(step(text, hops[0]["at_s"] + 0.7, travel_ms=4500))
+        steps.append(step(text, hops[0]["at_s"] + 0.6, travel_ms=4500))
     if hops and not seen.pair:
         text = _("{b} hears the news only when it's {a}'s turn to send.", a=hops[-1]["from"], b=hops[-1]["to"])
-        steps.append(step(text, hops[-1]["at_s"] - 0.03, key=True))
+        steps.append(step(text, (hops[-1]["sent_s"] + hops[-1]["at_s"]) / 2, key=True))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
     if seen.pair:

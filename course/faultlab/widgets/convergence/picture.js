@@ -9,9 +9,8 @@ const ROWS = { top: 58, bottom: 229, height: 34 };
 
 const rowY = (view, i) => ROWS.top + i * ((view.bottom ?? ROWS.bottom) - ROWS.top) / (view.names.length - 1);
 const rowOf = (view, name) => rowY(view, view.names.indexOf(name));
-const hueOf = (view, shown) => (shown ? view.states.indexOf(shown) + 1 : 0);
+const hueOf = (view, shown) => (shown ? view.states.length - view.states.indexOf(shown) : 0);
 const shownAt = (view, name, time) => view.bands[name].findLast((part) => part.from_s <= time + 1e-9).shown;
-const control = (ctx, name) => ctx.spec.controls.find((one) => one.name === name);
 
 // ---- what the learner writes
 
@@ -78,7 +77,7 @@ function drawCut(svg, view, ctx) {
   const grips = mark(group, "g", "grips", { display: ctx.simple ? "none" : null });
   const apart = Math.max(0, 18 - (end - start));  // the grips of a short cut stand apart, so that each can be taken
   for (const [name, value, place, min] of [["cut_from", from, start, 0], ["cut_to", Math.max(from, to), end + apart, from]]) {
-    const { label, step, unit } = control(ctx, name);
+    const { label, step, unit } = ctx.spec.controls.find((one) => one.name === name);
     const text = `${ctx.number(value, 1)} ${unit}`;
     draggable(grip(grips, name, place, top + CUT.height / 2, CUT.height + 4), {
       label, value, min, max: view.end_s, step, text, at: (px) => x.invert(px),
@@ -95,30 +94,33 @@ function drawCut(svg, view, ctx) {
 function drawRows(svg, view, ctx, until = view.end_s) {
   const { x } = ctx;
   drawCut(svg, view, ctx);
-  const group = mark(svg, "g", "rows");
-  marks(group, "lanes", view.names, (name) => name, (g, name, i) => {
+  marks(svg, "lanes", view.names, (name) => name, (g, name, i) => {
     mark(g, "text", "name", { x: x(0) - 22, y: rowY(view, i) + 22, class: "fl-big" }, name);
     mark(g, "rect", "lane", { x: x(0), y: rowY(view, i), width: x.range[1] - x(0), height: ROWS.height, rx: 8, class: "fl-convergence-cut" });
     const turns = Array.from({ length: Math.ceil(x.domain[1] / ctx.params.gossip - view.phases[i]) }, (_turn, k) => (k + view.phases[i]) * ctx.params.gossip);
     mark(g, "path", "turns", { d: turns.map((s) => SHAPES.dot(x(s), rowY(view, i) + ROWS.height + 5, 2.5)).join(""), fill: "var(--fl-text-2)" });
   });
-  const answer = mark(group, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
+  const answer = mark(svg, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
   marks(answer, "verdict", until > view.last_write_s ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx, until));
   const parts = view.names.flatMap((name) => view.bands[name].map((part) => ({ ...part, y: rowOf(view, name) })));
   marks(answer, "shown", parts.filter((part) => part.shown && part.from_s < until), (_part, i) => i, (g, { from_s, to_s, shown, y }) => {
     const width = Math.max(1, x(Math.min(to_s, until)) - x(from_s) - 4);
     setAttributes(g, { class: `fl-entry ${hueClass(hueOf(view, shown))}`, "data-open": shown !== view.states.at(-1) });
     mark(g, "rect", "box", { x: x(from_s), y, width, height: ROWS.height, rx: 8 });
-    mark(g, "text", "word", { x: x(from_s) + width / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, widthOf(shown, 600, 15) < width ? shown : "");
+    mark(g, "text", "word", { x: x(from_s) + width / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, widthOf(shown, 600, 15) < width + 2 ? shown : "");
   });
   // From the edge of the one band to the edge of the other.
   marks(answer, "tells", view.tells.filter((one) => one.sent_s < until), (_one, i) => i, (g, one) => {
     const [a, b] = [rowOf(view, one.from), rowOf(view, one.to)];
     const [y1, y2] = b > a ? [a + ROWS.height, b] : [a, b + ROWS.height];
+    const since = view.bands[one.from].findLast((part) => part.from_s <= one.sent_s).from_s;
+    const waits = ctx.simple && view.names.length === 3 && ctx.params.topology === "ring" && b > a && since >= view.last_write_s && one.sent_s - since > 0.3;
+    mark(g, "path", "wait", { d: waits ? `M${x(since)} ${y1 + 5}H${x(one.sent_s)}` : "", stroke: "var(--fl-text)", "stroke-width": 3 });
+    mark(g, "text", "waits", { x: x(one.sent_s) - 2, y: y1 + (ctx.narrow ? 18 : 21), "text-anchor": "end", class: !ctx.narrow && "fl-node-title" }, waits ? ctx.words.waits : "");
     mark(g, "line", "line", { x1: round(x(one.sent_s)), y1, x2: round(x(Math.min(until, one.at_s))), y2: Math.min(1, (until - one.sent_s) / (one.at_s - one.sent_s)) * (y2 - y1) + y1, class: "fl-convergence-tells", "marker-end": arrowHead(ctx, "plain") });
   });
   drawPair(answer, { ...view, pair: view.pair?.at_s <= until && view.pair }, ctx);
-  marks(group, "writes", view.writes, (item) => item.index, (g, item) => drawWrite(g, item, view, ctx));
+  marks(svg, "writes", view.writes, (item) => item.index, (g, item) => drawWrite(g, item, view, ctx));
 }
 
 // Two replicas that have received the same: = in the same state, ≠ in different ones.
@@ -139,15 +141,15 @@ function drawVerdict(g, view, ctx, until) {
   const { converged_s: at, end_s: end, last_write_s: wrote, cut } = view;
   const to = Math.min(until, at ?? end);
   const from = Math.min(to, Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0));
-  const y = rowOf(view, view.names.at(-1)) + ROWS.height + 18;
+  const y = rowOf(view, view.names.at(-1)) + ROWS.height + (ctx.simple ? 50 : 18);
   const over = ctx.revealed && until >= (at ?? end);
   const text = over && at === null ? ctx.words.not_converged : ctx.words.converged;
-  const look = { x: clamp(ctx.x((from + to) / 2), ctx.x(0) + 145, ctx.width - widthOf(text, 600, 14) / 2), "text-anchor": "middle" };
+  const look = { x: clamp(ctx.x((from + to) / 2), ctx.x(0) + 60, ctx.width - widthOf(text, 600, 14) / 2), "text-anchor": "middle" };
   const result = at === null ? "✗" : `${ctx.number(to - from, 1)} ${ctx.spec.labels.seconds}`;
-  mark(g, "rect", "wait", { x: ctx.x(from) - 2, y: ROWS.top, width: ctx.x(to) - ctx.x(from), height: y - ROWS.top, fill: "var(--fl-line)", opacity: 0.3 });
+  mark(g, "rect", "wait", { x: ctx.x(from) - 2, y: ROWS.top, width: ctx.x(to) - ctx.x(from), height: y - ROWS.top, fill: "var(--fl-line)", opacity: 0.2 });
   mark(g, "path", "bracket", { d: `M${ctx.x(from) - 2} ${y - 8}V${y}H${ctx.x(to) - 2}${over ? "v-8" : "h14m-5 -4l5 4l-5 4"}`, class: "fl-convergence-bracket" });
-  mark(g, "text", "took", { ...look, y: y + 33, class: "fl-huge" }, over ? result : "?");
-  mark(g, "text", "name", { ...look, y: y + 52, class: "fl-node-title" }, text);
+  mark(g, "text", "took", { ...look, y: y + 28, class: "fl-huge" }, over ? result : "?");
+  mark(g, "text", "name", { ...look, y: y + 47, class: "fl-node-title" }, text);
 }
 
 // The replicas at one moment, with the gossip that carries news.
@@ -163,20 +165,20 @@ const ring = clusterView((view, { time, params }) => {
   const split = time >= params.cut_from && time < params.cut_to;
   const links = names.flatMap((from, i) => names.slice(i + 1).map((to) => ({ from, to, cut: split && view.cut?.one.includes(from) !== view.cut?.one.includes(to) })));
   if (params.topology !== "ring" || split) return { nodes, links, messages: news };
-  return { nodes, messages: [...names.map((to, i) => ({ from: names.at(i - 1), to, share: 1 })), ...news] };
+  return { nodes, messages: [...names.map((to, i) => ({ from: names.at(i - 1), to, share: 1, dim: true })), ...news] };
 }, { height: HEIGHT, narrowHeight: 176 });
 
 // The replicas and their rows up to the cursor, without the idle time after convergence. A phone has room for a ring of three only.
 function drawCloseUp(g, view, ctx) {
-  const end = Math.min(view.end_s, Math.ceil(Math.max(view.converged_s ?? Infinity, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
+  const end = Math.min(view.end_s, Math.ceil(Math.max(ctx.revealed ? view.converged_s ?? Infinity : view.last_write_s + 3.5, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
   const opening = Math.min(end, ...view.writes.map(({ s }) => s + 0.5), ...view.tells.map((one) => one.sent_s), view.guide[0].at);
   const asked = ctx.asked() === "when" ? view.guide[0].at : 0;
   const time = clamp(ctx.revealed ? ctx.time : asked, opening, end);
-  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 164] : [ctx.width * 0.38, 0];
+  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 164] : [ctx.width * 0.35, 0];
   const x = scale(0, end, left + 38, ctx.width - 20);
   marks(g, "ring", left || top ? [view] : [], () => "ring", (svg) => ring.tick(view, { ...ctx, svg, time, width: left ? left - 12 : ctx.width }));
-  mark(g, "text", "turn", { x: left + 38, y: ctx.height - 68, class: "fl-node-title fl-soft" }, ctx.words.turn);
-  axisX(mark(g, "g", "axis", { class: "fl-answer" }), "x", x, { y: ctx.height - 22, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
+  mark(g, "text", "turn", { x: ctx.width - 20, y: top + (view.cut ? 32 : 22), "text-anchor": "end", class: "fl-node-title fl-soft" }, ctx.words.turn);
+  axisX(mark(g, "g", "axis"), "x", x, { y: ctx.height - 90, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
   drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 140 }, { ...ctx, x }, time);
 }
 

@@ -2,7 +2,8 @@
 
 The incident strikes just before the chosen time, so the learner can pick the worst case exactly. An objective is met
 only if the worst case meets it. The learner's `worst_case` (exercise 3.3) can supply that estimate, which a costlier
-incident refutes. The model still answers the questions.
+incident refutes. The model still answers the questions. A backup holds the state at its start, and is usable
+only once it's complete. Downtime covers detection, the decision, loading, WAL replay, and verification.
 """
 
 from __future__ import annotations

@@ -29,28 +29,31 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   // A backup that fails at its last moment still leaves a visible gap.
   const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.8 : 1) : 0;
   const bar = { x: x(begin), y: WRITES.bottom + 8, width: x(ready) - x(begin), height: 12, rx: 3 };
+  const before = x(begin) > ctx.width - 110;
   const roomy = x(ctx.params.every) - x(0) > (full ? 84 : 110);
   mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.top - 4}V${y - radius}`, class: "fl-objectives-bracket" });
   mark(g, "rect", "track", { ...bar, fill: "var(--fl-card)", stroke: "var(--fl-line)" });
   mark(g, "rect", "saved", { ...bar, class: "fl-objectives-progress", fill: unfinished ? "var(--fl-failed)" : "var(--fl-ok-text)", width: bar.width * done });
-  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 36, class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, roomy && !full ? ctx.say(ctx.narrow ? words.hours : words.takes, { n: ctx.number(ready - begin, 1) }) : "");
+  mark(g, "text", "takes", { x: x(begin) + (before ? -8 : 8), y: bar.y + 34, "text-anchor": before && "end", class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, roomy && !full && x(ctx.params.every) - x(0) > 200 ? ctx.say(words.takes, { n: ctx.number(ready - begin, 1) }) : "");
   const icon = mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})`, "stroke-dasharray": done < 1 && "6 4" });
-  drawShape(icon, { shape: "database", text: done === 1 && !full ? "✓" : "", hue: unfinished ? "failed" : done && "ok" }, radius);
+  drawShape(icon, { shape: "database" }, radius);
+  const level = mark(icon, "g", "level", { class: "fl-objectives-progress", style: `clip-path: inset(${done < 1 ? 102 - 90 * done : -2}% -2px -2px)` });
+  drawShape(level, { shape: "database", text: done === 1 && !full ? "✓" : "", hue: unfinished ? "failed" : "ok" }, radius);
   let name = done === 1 ? words.complete : words.backup;
   if (unfinished) name = words.unfinished;
   mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + (full ? 19 : 24), "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-saved": done === 1 }, roomy ? name : "");
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
-function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged, radius, y }) {
+function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged }) {
   const { every } = ctx.params;
   const late = at_h - copy_h - every;
-  const [left, right] = [x(copy_h) + radius + 12, x(copy_h + every) - radius - 12];
-  const between = late > 0 && [ctx.say(ctx.words.between, { n: every }), hours(ctx, every)].find((text) => widthOf(text, 600, 15) < right - left);
+  const [left, right, y] = [x(copy_h) + 2, x(copy_h + every) - 2, 172];
+  const between = late > 0 && [ctx.say(ctx.words.between, { n: every }), hours(ctx, every)].find((text) => widthOf(text, 600, 15) < right - left - (ctx.narrow ? 0 : 84));
   mark(g, "path", "interval", { d: between ? `M${left + 7} ${y - 6}l-7 6l7 6m-7 -6H${right}m-7 -6l7 6l-7 6` : "", class: "fl-objectives-bracket" });
-  mark(g, "text", "between", { x: (left + right) / 2, y: y - 12, "text-anchor": "middle", class: "fl-big" }, between || "");
+  mark(g, "text", "between", { x: (left + right) / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, between || "");
   const sum = ctx.say(ctx.words.lost, { span: late > 0 && state_h === copy_h ? `${every} + ${ctx.number(late, 1)} = ${loss.text}` : loss.text });
-  mark(g, "path", "lost", { d: judged ? `M${x(state_h)} 62v-8H${x(at_h)}v8` : "", class: "fl-objectives-incident" });
+  mark(g, "path", "lost", { d: judged ? `M${x(state_h)} 62v-8H${x(at_h)}v8${late > 0 && state_h === copy_h ? `M${right + 2} 54v8` : ""}` : "", class: "fl-objectives-incident" });
   mark(g, "text", "sum", { x: ctx.width / 2, y: 34, "text-anchor": "middle", class: "fl-wrong fl-huge", style: ctx.narrow && "font-size: 21px" }, judged ? sum : "");
 }
 
@@ -76,10 +79,7 @@ function drawDowntime(g, view, ctx) {
 }
 
 export const picture = {
-  height(_width, _view, ctx) {
-    if (!showsDowntime(ctx)) return 300;
-    return DOWNTIME.top + (ctx.narrow ? 206 : 136);
-  },
+  height: (_width, _view, ctx) => (showsDowntime(ctx) ? DOWNTIME.top + (ctx.narrow ? 206 : 136) : 300),
   prepare(view, ctx) { view.guide = view.steps.filter((step) => showsDowntime(ctx) || !step.spot); },
 
   draw(view, ctx) {
@@ -89,7 +89,7 @@ export const picture = {
     const x = scale(from, to, from ? 2 : 42, width - (from ? 2 : 22));
     const radius = Math.min(full ? 20 : 42, width / 12, x(view.copy_h) - 2, (x(params.every) - x(0)) * 0.4);
     const now = ctx.revealed || full ? step?.now_h ?? view.at_h : view.copy_h;
-    const scene = { now, full, radius, y: full ? 166 : 222, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
+    const scene = { now, full, radius, y: full ? 166 : 228, failed: ctx.revealed && step?.now_h === undefined, judged: ctx.revealed && (!step || step.final || step.spot) };
     const copies = view.copies.filter(([begin]) => from <= begin && begin < view.at_h);
     const titleRoom = full ? x(params.at) - 34 : 2 * Math.min(...copies.flat().map((hour) => Math.abs(x(hour) - width / 2)));
     mark(svg, "text", "title", { x: full ? 22 : width / 2, y: full ? 43 : WRITES.bottom + 19, "text-anchor": !full && "middle", class: ctx.narrow ? "fl-soft" : "fl-node-title fl-soft" }, titleRoom > widthOf(words.writes, 600, 13) ? words.writes : "");
@@ -101,7 +101,7 @@ export const picture = {
     mark(incident, "path", "line", { d: `M${x(params.at)} ${full ? 38 : 62}V${WRITES.bottom + 24}`, class: "fl-objectives-incident" });
     drawLoss(incident, "loss", x(params.at) + 13, (WRITES.top + WRITES.bottom) / 2, 12);
     draggableMoment({ ...ctx, width: width - 10 }, mark(incident, "g", "handle", { display: !full && "none" }), "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
-    const roomy = !full && width - x(params.at) > widthOf(words.failure, 600, 14) + 30;
+    const roomy = !full && !step?.says && width - x(params.at) > widthOf(words.failure, 600, 14) + 30;
     mark(incident, "text", "name", { x: x(params.at) + 29, y: WRITES.top + 25, class: "fl-node-title fl-wrong" }, roomy ? words.failure : "");
     marks(svg, "result", [full], String, (g) => (full ? drawDowntime(g, view, ctx) : drawSum(g, view, ctx, x, scene)));
     marks(svg, "says", !full && step?.says ? [step] : [], ({ says }) => says, (g, { says, hour, tone }) =>

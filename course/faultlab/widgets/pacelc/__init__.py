@@ -108,9 +108,11 @@ class PacelcPanel(Panel):
 
     def describe(self) -> Json:
         places = [(name, name) for name in REGIONS]
+        text = _("A write in Europe waits for W replicas, counting its own. How much slower is W = 3 than W = 1?")
+        slower = [_("No increase"), _("By up to 100 ms"), _("By 100–200 ms"), _("By more than 200 ms")]
         return {
             "title": _("PACELC: latency vs. consistency"),
-            "question": self._three_copies(),
+            "question": question(text, list(zip(("same", "less", "more", "most"), slower, strict=True)), name="w3"),
             "controls": [
                 *group(
                     _("Replication"),
@@ -131,21 +133,10 @@ class PacelcPanel(Panel):
                 slider("batch", _("Replication interval"), BATCH_MS, 0, BATCH_MAX_MS, 50, _("ms"), more=True),
             ],
             "views": {"cluster": _("Regions"), "run": _("Trade-off"), "boxes": _("PACELC classes")},
-            "reading": _("Each arc is a round trip, and each circle is a reply to wait for."),
+            "reading": _("Each arc is a round trip. A request waits for the replicas in its blue band."),
             "presets": self._presets(),
             "words": self._words(),
         }  # fmt: skip
-
-    @staticmethod
-    def _three_copies() -> Json:
-        options = [
-            ("same", _("No increase")),
-            ("less", _("By up to 100 ms")),
-            ("more", _("By 100–200 ms")),
-            ("most", _("By more than 200 ms")),
-        ]
-        text = _("A write in Europe waits for W replicas, counting its own. How much slower is W = 3 than W = 1?")
-        return question(text, options, name="w3")
 
     @staticmethod
     def _how_stale(text: str, name: str = "stale") -> Json:
@@ -207,7 +198,7 @@ class PacelcPanel(Panel):
     def _words() -> Json:
         return {
             "stale_share": _("Stale reads:"),
-            "reads_old": _("reads old data"),
+            "reads": [_("stale read"), _("fresh read")],
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
@@ -287,10 +278,9 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
 
 def _comparison(one: Step, three: Step) -> list[Step]:
     """W = 1 and W = 3, each followed by what local readers see."""
-    reads = _("Until the write reaches the other regions, their clients still read the old value.")
-    far = three["lanes"][2]["ms"]
-    text = _("A typical write takes {far} ms to Asia + {far} ms back + {rest} ms of other delays = {three} ms.",
-             far=far, rest=text_number(three["ms"] - 2 * far), three=text_number(three["ms"]))  # fmt: skip
+    reads = _("The other replicas get the write later, in the background, so reads there are stale.")
+    text = _("The third reply comes from Asia: 2 × {far} ms at best, and {typical} for a typical write.")
+    text = text.format(far=three["lanes"][2]["ms"], typical=three["latency"])
     readers = {"readers": True}
     return [one, one | readers | {"text": reads}, three | {"text": text, "key": True}, three | readers | {"text": ""}]
 

@@ -4,7 +4,7 @@ import { drawMessage, drawShape, zigzag } from "../kit/_cluster/view.js";
 import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const TRADE = { right: 20, top: 28, bottom: 300, least: 0.8, most: 1000 };
-const RACE = { ground: 178, farthestMs: 140, slowdown: 12 };
+const RACE = { ground: 152, farthestMs: 140, slowdown: 12 };
 const tripMs = (ms = 0) => 300 + 2 * ms * RACE.slowdown;
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
@@ -17,19 +17,18 @@ function triedOf(view, ctx) {
 }
 
 // The round trip from the client to one replica. The farther the replica, the higher the arc.
-function drawLane(g, { name, ms, cut, text, fresh, leads }, { from, to, rise, awaited, slowest }, ctx) {
+function drawLane(g, { name, ms, cut, fresh, leads }, { from, to, rise, awaited, slowest }, ctx) {
   const { narrow, words } = ctx;
-  const radius = narrow ? 28 : 36;
+  const radius = 22;
   const [half, y] = [(to - from) / 2, -radius - 6];
   const d = `M${from} ${y}A${half} ${rise} 0 0 1 ${to} ${y}`;
-  const lit = ctx.revealed && (fresh ?? awaited);
   setAttributes(g, { "data-awaited": awaited, "data-slowest": slowest, style: `--trip: ${tripMs(ms)}ms`, "text-anchor": "middle" });
   mark(g, "path", "track", { d, class: "fl-pacelc-track" });
-  const carrier = mark(g, "g", "dot", { style: `offset-path: path("${d}")`, class: "fl-pacelc-dot" });
+  const carrier = mark(g, "g", "dot", { style: `offset-path: path("${d}")`, class: "fl-pacelc-dot", "data-late": Boolean(ctx.step?.readers && !fresh) });
   drawMessage(mark(carrier, "g", "message"), { head: { x: 0, y: 0 }, trail: "", share: 0, hue: 1 });
   mark(g, "path", "wall", { d: cut ? zigzag([{ x: to - 24, y: y - 10 }, { x: to + 24, y: y - 10 }]) : "", class: "fl-barrier" });
-  drawShape(mark(g, "g", "node", { transform: `translate(${to} 0)` }), { shape: "database", text: ctx.revealed ? text : "", hue: Number(lit || !ctx.revealed), lead: slowest }, radius);
-  paragraph(g, "name", words.regions[name], { x: to, y: radius + 22, width: narrow ? 64 : 88, className: narrow ? "fl-strong" : "fl-big" });
+  drawShape(mark(g, "g", "node", { transform: `translate(${to} 0)` }), { hue: Number(awaited) }, radius);
+  paragraph(g, "name", words.regions[name], { x: to, y: radius + (narrow ? 16 : 22), width: narrow ? 64 : 88, className: narrow ? "fl-strong" : "fl-big" });
   marks(g, "far", ms || leads ? [ms ? `2 × ${ms} ${words.ms}` : words.leads] : [], String, (tag, trip) => {
     const width = widthOf(trip, 600, narrow ? 12 : 15) + 16;
     setAttributes(tag, { transform: `translate(${round(from + 1.35 * half)} ${round(y - 0.94 * rise)})`, class: `fl-tag fl-hue-${Number(slowest)}` });
@@ -38,38 +37,39 @@ function drawLane(g, { name, ms, cut, text, fresh, leads }, { from, to, rise, aw
   });
 }
 
-// A request's latency, and a band under the replicas it waits for. `xs` is empty if they're drawn in another order.
+// A request's latency, each replica's state when it returns, and a band under those it waits for. `xs` is empty if they're drawn in another order.
 function drawWait(g, request, xs, ctx) {
   const { narrow, step, view: { guide } } = ctx;
   const played = ctx.revealed && (!step || request === guide[0] || step.label === request.label);
   const awaited = played || guide.at(-1).readers ? xs.slice(0, request.awaited) : [];
-  const past = step?.label !== request.label;
-  const reads = played && guide.at(-1).readers && (step?.readers || past);
+  const reads = played && guide.at(-1).readers && (step?.readers || step?.label !== request.label);
   setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(request.lanes[request.awaited - 1]?.ms)}ms` });
-  mark(g, "rect", "card", { y: -31, width: ctx.width, height: 62, rx: 12, class: "fl-card", display: narrow && "none" });
-  mark(g, "text", "label", { x: narrow ? 0 : 14, y: narrow ? -34 : -9, class: "fl-node-title fl-soft" }, request.label);
-  mark(g, "text", "latency", { x: narrow ? ctx.width : 14, y: narrow ? -32 : 20, "text-anchor": narrow && "end", class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${ctx.words.ms}`);
-  mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 10} 0H${awaited.at(-1) + 10}` : "", class: "fl-pacelc-band" });
-  marks(g, "replies", awaited, String, (one, x, i) => mark(one, "path", "reply", { d: SHAPES.dot(x, 0, 13) + (played ? "m8 0l4 4l7 -8" : ""), style: `--trip: ${tripMs(request.lanes[i].ms)}ms`, class: "fl-pacelc-slot fl-pacelc-timed" }));
-  marks(g, "stale", xs.filter((_x, i) => reads && !request.lanes[i].fresh), String, (one, x) => {
-    drawShape(mark(one, "g", "reader", { transform: `translate(${x} -9)` }), { shape: "client", hue: past ? 0 : "failed" }, 18);
-    mark(one, "text", "sees", { x, y: 19, "text-anchor": "middle", class: `fl-node-title ${past ? "fl-soft" : "fl-wrong"}` }, narrow ? request.lanes.at(-1).text : ctx.words.reads_old);
+  mark(g, "rect", "card", { y: narrow ? -54 : -33, width: ctx.width, height: narrow ? 96 : 86, rx: 12, class: "fl-card" });
+  mark(g, "text", "label", { x: 14, y: narrow ? -33 : -3, class: "fl-node-title fl-soft" }, request.label);
+  mark(g, "text", "latency", { x: narrow ? 26 + widthOf(request.label, 600, 14) : 14, y: narrow ? -33 : 27, class: `${narrow ? "fl-big" : "fl-huge"} fl-pacelc-timed` }, played ? request.latency : `? ${ctx.words.ms}`);
+  mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 10} 0H${awaited.at(-1) + 10}` : "", "stroke-width": narrow ? 46 : 54, class: "fl-pacelc-band" });
+  marks(g, "replicas", xs, (_x, i) => i, (one, x, i) => {
+    const { ms, fresh = i < request.awaited, text = fresh ? "✓" : "" } = request.lanes[i];
+    const lit = played && fresh;
+    setAttributes(one, { transform: `translate(${x} 0)`, style: `--trip: ${tripMs(ms)}ms`, "data-fresh": lit });
+    drawShape(one, { shape: "database", text: played ? text.replace(/^(.{4}).{2,}$/u, "$1.") : "", hue: reads && !fresh ? "failed" : Number(lit), lead: lit }, narrow ? 19 : 22);
+    mark(one, "text", "sees", { y: narrow ? 36 : 44, "text-anchor": "middle", class: `${narrow ? "" : "fl-node-title"} ${fresh ? "fl-soft" : "fl-wrong"}` }, reads ? ctx.words.reads[Number(fresh)] : "");
   });
 }
 
 function drawRace({ guide, leader }, ctx) {
   const { svg, narrow, width, step } = ctx;
   const { lanes, awaited, client, label, stale } = step ?? guide[0];
-  const [from, first, pitch, margin] = narrow ? [20, 78, 62, 30] : [54, 196, 84, 66];
+  const [from, first, pitch, margin] = narrow ? [22, 78, 68, 36] : [54, 196, 84, 66];
   const xs = lanes.map(({ ms }, i) => round(first + i * pitch + (width - margin - first - 3 * pitch) * ms / RACE.farthestMs));
   const ground = RACE.ground + 20 * narrow;
   const scene = mark(svg, "g", "scene", { transform: `translate(0 ${ground})` });
-  drawShape(mark(scene, "g", "client", { transform: `translate(${from} 4)` }), { shape: "client" }, narrow ? 32 : 50);
-  paragraph(svg, "who", client, { x: 0, ...(narrow ? { y: 14, width: width - 70 } : { y: widthOf(client) > 150 ? 12 : ground + 58, width: 104 }), className: "fl-node-title" });
+  drawShape(mark(scene, "g", "client", { transform: `translate(${from} 4)` }), { shape: "client" }, narrow ? 28 : 36);
+  paragraph(svg, "who", narrow && widthOf(client) < 150 ? client.split(":")[0] : client, { x: 0, ...(widthOf(client) > 150 ? { y: 14, width: narrow ? width - 70 : 104 } : { y: ground + (narrow ? 38 : 44), width: 120 }), className: narrow ? "fl-strong" : "fl-node-title" });
   marks(scene, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) =>
-    drawLane(g, lane, { from, to: xs[i], rise: 28 + 33 * i, awaited: ctx.revealed && i < awaited, slowest: ctx.revealed && i === awaited - 1 }, ctx));
+    drawLane(g, lane, { from, to: xs[i], rise: 22 + 31 * i, awaited: ctx.revealed && i < awaited, slowest: ctx.revealed && i === awaited - 1 }, ctx));
   marks(svg, "waits", [guide[0], guide.at(-1)].slice(0, ctx.revealed || !leader ? 2 : 1), (_one, i) => i, (g, request, i) => {
-    setAttributes(g, { transform: `translate(0 ${narrow ? 328 + 85 * i : 290 + 68 * i})` });
+    setAttributes(g, { transform: `translate(0 ${narrow ? 292 + 100 * i : 243 + 92 * i})` });
     drawWait(g, request, request.lanes[0].name === lanes[0].name ? xs : [], ctx);
   });
   const told = ctx.revealed && (!step || (step.final && !step.readers));
@@ -84,10 +84,9 @@ function drawTrade(view, ctx) {
   const right = width - TRADE.right;
   const x = logScale(TRADE.least, TRADE.most, left, right);
   const y = scale(0, 1, TRADE.bottom, TRADE.top);
-  const group = mark(ctx.svg, "g", "trade");
-  axisX(group, "x", x, { y: TRADE.bottom, label: words.mean, values: [1, 10, 100, 1000], grid: TRADE.bottom - TRADE.top, format: (v) => ctx.number(v) });
-  axisY(group, "y", y, { x: left, label: words.stale, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => ctx.number(v * 100) });
-  const answer = mark(group, "g", "answer", { class: "fl-answer" });
+  axisX(ctx.svg, "x", x, { y: TRADE.bottom, label: words.mean, values: [1, 10, 100, 1000], grid: TRADE.bottom - TRADE.top, format: (v) => ctx.number(v) });
+  axisY(ctx.svg, "y", y, { x: left, label: words.stale, values: [0, 0.25, 0.5, 0.75, 1], format: (v) => ctx.number(v * 100) });
+  const answer = mark(ctx.svg, "g", "answer", { class: "fl-answer" });
   const tried = [...triedOf(view, ctx).values()].sort((a, b) => a.ms - b.ms || a.stale - b.stale);
   const best = tried.filter((point, i) => tried.slice(0, i).every((faster) => faster.stale > point.stale));
   const steps = best.flatMap((point, i) => [...(i ? [[x(point.ms), y(best[i - 1].stale)]] : []), [x(point.ms), y(point.stale)]]);

@@ -1,5 +1,6 @@
 """Hot, warm, and cold backups in two regions: which ones survive a disaster, and how long recovery takes.
 
+Hot is a running standby, warm is a file to load, and cold must be retrieved first. Under Explore, click to toggle one.
 `models/backup_plan.py` picks the backup to use. To explain why another one is unusable, the panel tries it alone.
 Unreadable backups and stalled backup jobs are left to exercise 3.3.
 """
@@ -211,9 +212,11 @@ def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaste
 
 
 def presets(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
+    plans = (plan_of(on, True, REGION_LOST) for on in (COPIES, COPIES[-1:]))
+    hot, cold = (duration(suffer(plan, TRANSACTIONS, REGION_LOST).downtime_h) for plan in plans)
     return [
         preset("region", _("Region outage"),
-               _("Without a hot backup, most of the downtime goes to loading data.")),
+               _("A hot backup in the second region would take {hot}, and the cold one {cold}.", hot=hot, cold=cold)),
         preset("damage", _("Data corruption"), _("WAL replay recovers every write up to the corruption."),
                asked["damage"], disaster=DAMAGE.name, off=[]),
         preset("ransom", _("Ransomware attack"),
@@ -410,6 +413,7 @@ def _words() -> dict[str, Any]:
         "databases": [_("Payments DB"), _("New database")],
         "promoted": _("Promoted to primary"),
         "off": _("Turned off"),
+        "shipping": [_("Sends writes"), _("Last writes lost")],
         "clock": _("Downtime"),
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),

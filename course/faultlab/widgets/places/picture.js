@@ -1,7 +1,7 @@
 // Two regions with their backups. Data flows from the ones that are used into a database, while the downtime adds up below.
 
 import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { clamp, makePressable, mark, marks, paragraph, scale, widthOf } from "../kit/drawing.js";
 
 const LOCK = "M22 12h11v9H22zM24 12V9a3.5 3.5 0 0 1 7 0v3";
@@ -31,7 +31,7 @@ function drawBackup(g, card, [x, y], { column, filled, database: [toX, toY] }, c
   const d = narrow ? `M${x} ${y}C${x + 50} ${y} ${x + 10} ${toY} ${toX} ${toY}` : `M${x} ${y}C${x} ${y + 80} ${toX} ${y + 10} ${toX} ${toY}`;
   const flowing = filled && ctx.step?.source === card.i;
   mark(g, "path", "flow", { d: simple ? d : "", class: flowing ? "fl-places-data" : "fl-places-link", "data-used": fate === "used" });
-  const press = mark(g, "g", "press", { transform: `translate(${x} ${y})`, "text-anchor": narrow ? "start" : "middle" });
+  const press = mark(g, "g", "press", { transform: `translate(${x} ${y})`, "text-anchor": narrow ? "end" : "middle" });
   mark(press, "path", "target", { d: narrow ? `M${8 - x} -19H20v38H${8 - x}z` : "M-44 -76h88v104h-88z", class: "fl-target" });
   const icon = mark(press, "g", "icon", { transform: narrow && "scale(0.58)", class: `fl-places-icon fl-places-${fate}` });
   marks(icon, "parts", ICONS[card.kind], String, (one, part, i) => mark(one, "path", "part", { d: part, fill: i > 0 && "none" }));
@@ -40,11 +40,11 @@ function drawBackup(g, card, [x, y], { column, filled, database: [toX, toY] }, c
   const [title, place] = [words.titles[card.kind], words.places[card.place]];
   const about = simple && params.disaster === "region" ? words.about[card.kind] : card.how;
   const note = { used: card.kind === "hot" ? words.promoted : words.about[card.kind], struck: words.why[card.why], spare: about, off: words.off }[fate];
-  const [left, top, width] = narrow ? [14 - x, -3, ctx.width] : [0, simple && column > 140 ? -56 : -64, column - 12];
+  const [left, top, width] = narrow ? [-24, -3, ctx.width] : [0, simple && column > 140 ? -56 : -64, column - 12];
   const below = paragraph(press, "title", title, { x: left, y: top, width, className: simple ? "fl-node-title" : "fl-strong" });
   paragraph(press, "note", params.disaster === "zone" && card.place !== "region" ? place : note, { x: left, y: below, width, className: fate === "struck" ? "fl-wrong" : "fl-soft" });
   if (simple) return;
-  mark(press, "text", "price", { x: narrow ? 20 : 0, y: narrow ? -6 : 42, class: "fl-soft" }, card.price);
+  mark(press, "text", "price", { x: narrow ? 20 : 0, "text-anchor": narrow && "start", y: narrow ? -6 : 42, class: "fl-soft" }, card.price);
   mark(press, "title", "place", {}, `${place}: ${card.how}`);
   const others = params.off.filter((one) => one.copy !== card.i);
   const next = off ? others : [...others, { copy: card.i }].sort((a, b) => a.copy - b.copy);
@@ -63,7 +63,9 @@ function drawRegion(parent, cards, second, view, ctx) {
   marks(g, "backups", cards, (card) => `${card.i} ${ctx.simple}`, (one, card, i) => drawBackup(one, card, room.at(i), { ...room, filled }, ctx));
   const database = mark(g, "g", "database", { transform: `translate(${x} ${y})`, class: second && !filled && "fl-places-off" });
   const radius = narrow ? 24 : 32;
-  drawShape(database, { shape: "database", hue: filled ? "ok" : 1, lead: filled ? !step || step.final : !second, down: revealed && !second && !filled }, radius);
+  drawShape(database, { shape: "database", hue: filled ? 0 : 1, lead: !filled && !second, down: revealed && !second && !filled }, radius);
+  const level = mark(database, "g", "level", { display: !filled && "none", style: step?.waiting.length ? "clip-path: inset(42% -2px -2px)" : null });
+  drawShape(level, { shape: "database", hue: "ok", lead: true, text: filled && !step?.phases ? "✓" : "" }, radius);
   mark(database, "text", "name", { y: radius + 19, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, words.databases[second]);
   const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + (radius + 6) * (second ? 1 : -1), y: y - (x < 130 ? 14 : 0), side: second ? "right" : "left", width: x - radius - 22 };
   return { ...at, x: room.x + at.x, y: room.y + at.y };
@@ -75,14 +77,15 @@ function drawClock(g, view, ctx) {
   const [left, y] = narrow ? [12, 64] : [176, 33];
   const x = scale(0, view.downtime.hours, left, width - 14);
   mark(g, "text", "name", { x: 14, y: 27, class: "fl-big" }, words.clock);
-  const total = ctx.revealed && view.downtime.hours === null ? "∞" : done.at(-1)?.total ?? "–";
-  mark(g, "text", "total", { x: narrow ? width - 14 : 14, y: narrow ? 30 : 58, "text-anchor": narrow && "end", class: done.length ? "fl-huge fl-wrong" : "fl-huge fl-soft" }, total);
+  const total = ctx.revealed && view.downtime.hours === null ? "∞" : done.at(-1)?.total ?? "?";
+  mark(g, "text", "total", { x: narrow ? width - 14 : 14, y: narrow ? 30 : 58, "text-anchor": narrow && "end", class: done.length ? "fl-huge" : "fl-huge fl-soft" }, total);
+  mark(g, "rect", "track", { x: left, y, width: width - 16 - left, height: 16, rx: 4, fill: "var(--fl-line-soft)" });
   const free = [0, 0];  // labels alternate above and below the bar
   marks(g, "phases", done, (_phase, i) => i, (one, { from, to, text }, i) => {
     mark(one, "rect", "bar", { x: x(from), y, width: Math.max(1, x(to) - x(from) - 2), height: 16, rx: 4, class: "fl-places-phase", opacity: to - from > view.downtime.hours / 2 ? 1 : 0.3 });
     const room = widthOf(text, narrow ? 400 : 600, narrow ? 12 : 13);
     const middle = x((from + to) / 2) - 1;
-    const start = clamp(Math.min(middle - room / 2, narrow ? x(from) : width), left, width - 12 - room);
+    const start = clamp(middle - room * (narrow ? 0.8 : 0.5), left, width - 12 - room);
     mark(one, "path", "leader", { d: start < free[i % 2] ? "" : `M${middle} ${y + (i % 2 ? 16 : -7)}v7`, stroke: "var(--fl-text-2)" });
     mark(one, "text", "name", { x: start, y: y + (i % 2 ? 36 : -11), class: !narrow && "fl-node-title" }, start < free[i % 2] ? "" : text);
     free[i % 2] = start + room + 4;
@@ -92,13 +95,19 @@ function drawClock(g, view, ctx) {
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => clockTop(ctx) + (ctx.narrow ? 114 : 83) * (ctx.revealed || !ctx.simple) + (ctx.simple ? 0 : 42) * (ctx.narrow ? 2 : 1),
+  height: (_width, _view, ctx) => clockTop(ctx) + (ctx.narrow ? 114 : 83) + (ctx.simple ? 0 : 42) * (ctx.narrow ? 2 : 1),
 
   draw(view, ctx) {
     const { svg, step } = ctx;
     const [here, zone, remote] = view.places.map((cards) => cards.filter((card) => !ctx.simple || card.fate !== "off"));
+    if (ctx.simple && ctx.params.disaster === "region") remote.sort((a, b) => (b.kind === "log") - (a.kind === "log"));
     const spots = [[...zone, ...here], remote].map((cards, i) => drawRegion(mark(svg, "g", `region${i}`), cards, i, view, ctx));
-    drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})`, display: ctx.simple && !ctx.revealed && "none" }), view, ctx);
+    marks(svg, "shipping", ctx.simple && ctx.width > 700 && ctx.params.disaster === "region" && remote[0]?.kind === "log" ? [ctx.revealed] : [], String, (g, lost) => {
+      const [from, edge, to] = [0.2 * ctx.width + 42, 0.4 * ctx.width + 6, (0.4 + 0.3 / remote.length) * ctx.width - 8];
+      drawMessage(g, { trail: `M${from} 224H${edge}${lost ? "" : `Q${to} 224 ${to} 142`}`, head: lost ? { x: edge, y: 224 } : { x: to, y: 142 }, angle: -90, share: 1, lost, hue: 1 });
+      mark(g, "text", "name", { x: from, y: 212, class: "fl-node-title" }, ctx.words.shipping[Number(lost)]);
+    });
+    drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})` }), view, ctx);
     callout(ctx, svg, "says", (step?.remote || !ctx.narrow) && step?.says, { ...spots[step?.remote ? 1 : 0], tone: step?.tone });
   },
 };

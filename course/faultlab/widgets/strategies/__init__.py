@@ -20,7 +20,7 @@ from faultlab.i18n import N_, _
 from faultlab.i18n import number as written
 from faultlab.models.prices import server_usd_month
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM, Outage, Preparation, Service, compared
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider
 
 __getattr__ = retired_names(__name__)
@@ -106,16 +106,19 @@ class StrategiesPanel(Panel):
             one["missed"] = duration(60 * (total - bill) * months / params["usd_hour"])
             one["sum"] = _("{time} × {rate}/h ÷ {n} mo ≈ {usd}", time=one["missed"], rate=money(params["usd_hour"]),
                            n=months, usd=one["lost"])  # fmt: skip
-            one["costs"] = [[0, bill, _("Standby per month")], [bill, total, _("Outage losses per month")]]
-        losses = _("Spread the cost of one outage over the months between outages.")
-        replica = _("Pilot light adds a live replica, so there's no old backup to load.")
-        servers = _("Warm standby also keeps servers running, which saves only their startup time.")
+            one["costs"] = [[0, bill, _("to run")], [bill, total, _("outage losses")]]
+        captions = [
+            _("One outage, averaged per month: {sum}.", sum=ways[0]["sum"]),
+            _("Pilot light adds a live replica, so there's no old backup to load."),
+            _("Warm standby also keeps servers running, which saves only their startup time."),
+            _("Active-active has nothing to start, but you pay for a whole second region."),
+        ]
+        costed = [step(text, key=way == BACKUP, way=way) for text, way in zip(captions, found, strict=True)]
         backup, pilot, warm, active = (step(told(one), spot=one["way"]) for one in ways)
         return {
             "ways": ways,
             "guides": {
-                "cheapest": [step(losses, key=True, way=BACKUP, says=ways[0]["sum"], tone="failed"),
-                             _upgrade(replica, *ways[:2]), _upgrade(servers, *ways[1:3]), step("")],
+                "cheapest": [*costed, step("")],
                 "times": [pilot, warm | {"key": True, "spot": f"{PILOT} {WARM}"}],
                 "data": [pilot, backup | {"key": True}],
                 "addresses": [warm, active | {"key": True}],
@@ -138,13 +141,6 @@ class StrategiesPanel(Panel):
             "summary": best["because"],
             "log": [told(one) for one in ways],
         }  # fmt: skip
-
-
-def _upgrade(text: str, before: Json, after: Json) -> Step:
-    extra = after["usd"][0] - before["usd"][0]
-    saved = sum(before["usd"][1:]) - sum(after["usd"][1:])
-    says = _("{extra} more saves about {saved}", extra=money(extra), saved=money(saved))
-    return step(text, way=after["way"], says=says, tone="ok" if saved > extra else "failed")
 
 
 # ---------------------------------------------------------------- questions
@@ -196,6 +192,7 @@ def _words() -> Json:
     return {
         "phases": [_(name) for name in PHASES.values()],
         "region": _("Second region"),
+        "monthly": _("≈ {usd}/mo"),
         "month": _("Monthly cost"),
         "downtime": _("Downtime"),
         "loss": _("Data loss"),
