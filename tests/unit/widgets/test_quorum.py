@@ -221,3 +221,12 @@ def test_the_example_read_is_stale_only_without_overlap():
         assert (sum(last["tried"]), len(last["tried"])) == (stale, 80)
         has = {one["name"] for one in last["nodes"] if one["value"]}
         assert wrote <= has and has.isdisjoint(asked) == bool(stale)
+
+
+def test_stale_reads_are_followed_by_majorities_that_overlap():
+    for n, size in ((3, 2), (4, 3)):
+        fixed = quorum_panel(n=n).view["guide"][-2]
+        wrote, asked = (set(call["quorum"]) for call in fixed["calls"])
+        assert len(wrote) == len(asked) == fixed["w"] == fixed["r"] == size
+        assert wrote & asked and not any(fixed["tried"])
+    assert all("w" not in step for step in quorum_panel(w=2, r=2).view["guide"])

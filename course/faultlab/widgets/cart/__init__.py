@@ -140,9 +140,7 @@ class Versioned(Immutable):
     server would bring it back at once.
     """
 
-    def __init__(self, name: str, cart: Any, clock_s: Callable[[], float]) -> None:
-        super().__init__(name, cart, clock_s)
-        self.version = VectorClock()
+    version = VectorClock()
 
     def change(self, do: str, item: str, quantity: int) -> None:
         super().change(do, item, quantity)
@@ -472,10 +470,10 @@ class CartPanel(StepsPanel):
             "asks": _("How much {item}?"),
             "settle": _("{at}: set the quantity of {item} to {n}"),
             "unsent": _("Not synced: {listed}"),
-            "stamp": _("Saved at {clock} s"),
-            "overwritten": {PHONE: _("Phone's edit lost"), TABLET: _("Tablet's edit lost")},
+            "stamp": _("Saved {clock}"),
+            "overwritten": _("Edit overwritten"),
             "verdict": _("Expected {item} ×{expected}, got ×{quantity}"),
-            "newer": _("{newer} s beats {older} s"),
+            "newer": _("{newer} beats {older}"),
         }
 
     # -------- what happens
@@ -625,14 +623,10 @@ def numbers(run: Run, yardstick: Run) -> list[dict[str, Any]]:
 def summary(run: Run, yardstick: Run) -> str:
     parts = []
     for name in DEVICES:
-        wrong = gone_wrong(run, yardstick, name)
+        differs = any(gone_wrong(run, yardstick, name).values()) or yardstick.last[name]["conflicts"]
+        text = N_("{device}: {shown} (expected: {wanted}).") if differs else N_("{device}: {shown} (as expected).")
         title, shown = _(DEVICE_TITLES[name]), contents(run.last[name]["items"])
-        right = not (wrong["few"] or wrong["many"] or yardstick.last[name]["conflicts"])
-        if right:
-            parts.append(_("{device}: {shown} (as expected).", device=title, shown=shown))
-        else:
-            said = meant_contents(yardstick, name)
-            parts.append(_("{device}: {shown} (expected: {wanted}).", device=title, shown=shown, wanted=said))
+        parts.append(_(text, device=title, shown=shown, wanted=meant_contents(yardstick, name)))
     open_ = sum(len(run.last[name]["conflicts"]) for name in DEVICES)
     return " ".join([*parts, _("Unresolved conflicts: {n}.", n=open_)])
 

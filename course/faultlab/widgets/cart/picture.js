@@ -1,7 +1,6 @@
 // The cart on the phone and the tablet, and what the server makes of the two. Under Explore, the devices can be edited.
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawMessage, zigzag } from "../kit/_cluster/view.js";
+import { drawLoss, drawMessage, drawShape, zigzag } from "../kit/_cluster/view.js";
 import { clipped, makePressable, mark, marks, setAttributes, widthOf } from "../kit/drawing.js";
 
 // Each icon is 40 by 56 px, centered on the origin.
@@ -11,6 +10,8 @@ const ICONS = {
   bread: "M-16 28v-27c-10 -8 -2 -19 16 -19s26 11 16 19v27zM-7 6l10 -8M-5 16l11 -9",
 };
 const inOneRow = (width) => width > 720;
+// The run starts at noon.
+const timeOf = ({ stamp }) => new Date((12 * 3600 + stamp[0]) * 1000).toISOString().slice(11, 19);
 
 // ---- what can be done next; which item on which device, the browser alone knows
 
@@ -42,23 +43,21 @@ function actions(view, ctx) {
 
 // ---- what is there now
 
-// `units` has the look of each icon: who added it, or that it's lost. Returns the x coordinate of the last icon.
+// `units` has the look of each icon: who added it, or that it's lost.
 function drawRow(g, row, units, { y, width, height }) {
   const stacked = height > 70;
-  const labeled = !(stacked && row.quantity > 0 && row.quantity < 4);
   const room = stacked ? width - 24 : width - 104;
-  const size = Math.min(1.45, (height - (stacked && labeled ? 30 : 8)) / 56, room / 46 / Math.max(1, units.length));
-  const middle = y + height / 2 + (stacked && labeled ? 13 : 0);
-  const label = stacked ? { x: width / 2, y: middle - 28 * size - 12, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
-  mark(g, "text", "item", { ...label, class: stacked ? "fl-big" : null }, labeled ? `${row.title} ×${row.quantity}` : "");
+  const size = Math.min(1.45, (height - (stacked ? 46 : 8)) / 56, room / 46 / Math.max(1, units.length));
+  const middle = y + height / 2 + (stacked ? 4 : 0);
+  const label = stacked ? { x: width / 2, y: middle - 36 * size - 2, "text-anchor": "middle" } : { x: 15, y: middle + 4, "text-anchor": "start" };
+  mark(g, "text", "item", { ...label, class: stacked ? "fl-big" : null }, `${row.title} ×${row.quantity}`);
   const place = (i) => width - 12 - room / 2 + (i - (units.length - 1) / 2) * 46 * size;
   marks(g, "units", units, (look, i) => `${look} ${i}`, (unit, look, i) => {
     setAttributes(unit, { transform: `translate(${place(i)} ${middle}) scale(${size})` });
     mark(unit, "path", "icon", { d: ICONS[row.item], class: `fl-cart-item fl-cart-${look}` });
     if (look.endsWith("lost")) drawLoss(unit, "loss", 15, -14, 6 + 4 / size);
-    else mark(unit, "text", "added", { y: 42, "text-anchor": "middle", class: `fl-cart-name fl-cart-${look}` }, look !== "shared" && !labeled && height > 120 && !units.at(-1).endsWith("lost") ? "+1" : "");
+    else mark(unit, "text", "added", { y: 28 + 16 / size, style: `font-size: ${14 / size}px`, "text-anchor": "middle", class: `fl-cart-name fl-cart-${look}` }, look !== "shared" && stacked && size > 0.7 ? "+1" : "");
   });
-  return place(units.length - 1);
 }
 
 function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
@@ -67,27 +66,25 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
   const inset = height > 220 ? 14 : 0;
   const centered = (key, text, top, look) => mark(g, "text", key, { x: width / 2, y: top, "text-anchor": "middle", class: look }, text);
   setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-cart-${cart.name}` });
-  const lid = 6 + inset / 2;
-  const [rx, ry, trim] = { phone: [14 + inset, 14 + inset, `M${width / 2 - 18} 7h36`], tablet: [12, 12, `M${width / 2} 10h0`], server: [width / 2, lid, `M0 ${lid}a${width / 2} ${lid} 0 0 0 ${width} 0`] }[cart.name];
-  mark(g, "rect", "case", { width, height, rx, ry, class: "fl-cart-case" });
+  const [rx, trim] = { phone: [18 + inset / 2, `M${width / 2 - 18} 5h36`], tablet: [10, `M${width / 2} 10h0`], server: [12, ""] }[cart.name];
+  mark(g, "rect", "case", { width, height, rx, class: isDevice ? "fl-cart-case" : "fl-card" });
   mark(g, "path", "trim", { d: trim, class: "fl-cart-case" });
-  centered("name", cart.title, 32 + 1.3 * inset, "fl-big fl-cart-name");
-  centered("stamp", cart.stamp ? ctx.say(words.stamp, { clock: cart.stamp[0] }) : "", height - 14 - inset, inset ? "fl-big fl-cart-name" : "fl-cart-name");
+  if (!isDevice) drawShape(mark(g, "g", "icon", { transform: `translate(${width / 2 - 50} ${22 + inset})` }), {}, 15);
+  centered("name", cart.title, (isDevice ? 30 : 27) + inset, "fl-big fl-cart-name");
+  centered("stamp", cart.footer || (cart.stamp ? ctx.say(words.stamp, { clock: timeOf(cart) }) : ""), height - 14 - inset / 2, inset && ctx.simple ? "fl-big fl-cart-name" : "fl-cart-name");
   const unsent = cart.unsent.join(", ");
-  const status = unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : (!cart.stamp && unsent) || "";
-  clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: 50 + 1.5 * inset, width: width - 30, count: 1, className: "fl-cart-label fl-cart-name" });
+  const status = cart.says || (unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : (!cart.stamp && unsent) || "");
+  clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: (isDevice ? 49 : 53) + 1.3 * inset, width: width - 30, count: 1, className: `fl-cart-label ${cart.says ? "fl-strong fl-wrong" : "fl-soft"}` });
   const rows = cart.rows.filter(({ item }) => !ctx.simple || view.steps.some((step) => step.item === item));
-  const top = (isDevice && !status && !inset ? 42 : 56) + 1.5 * inset;
-  const pitch = (height - top - inset - (cart.questions.length || inset || !isDevice ? 50 : 30) - (cart.stamp && !isDevice && (rows.length > 1 || !inset) ? 18 : 0)) / rows.length;
-  let tip;
+  const top = 60 + 1.5 * inset;
+  const pitch = (height - top - inset - (cart.questions.length ? 50 : 32)) / rows.length;
   marks(g, "rows", rows, ({ item }) => `${item} ${ctx.simple}`, (one, row, i) => {
     const editable = isDevice && !ctx.simple;
     if (editable) mark(one, "rect", "room", { x: 10, y: top + i * pitch + 1, width: width - 20, height: pitch - 2, rx: 6 });
-    tip = drawRow(one, cart.questions[0]?.item === row.item ? { ...row, quantity: "?" } : row, unitsOf(cart, row), { y: top + i * pitch, width, height: pitch });
+    drawRow(one, cart.questions[0]?.item === row.item ? { ...row, quantity: "?" } : row, unitsOf(cart, row), { y: top + i * pitch, width, height: pitch });
     const choose = () => { ctx.chosen = { at: cart.name, item: row.item }; ctx.redraw(); };
     if (editable) makePressable(one, "fl-press fl-cart-row", `${cart.title}: ${row.title} ${row.quantity}`, choose, { pressed: chosen(view, ctx).row === row });
   });
-  callout({ narrow: ctx.narrow, width: width - 12 }, g, "says", cart.says, { x: rows.length === 1 ? tip : width / 2, y: height - inset - (cart.stamp || (inset && rows.length === 1) ? 74 : 52), side: "below", tone: "failed" });
   drawQuestion(g, cart, { view, ctx, y: height - 38 - inset, width });
 }
 
@@ -118,13 +115,14 @@ function layoutOf({ width }) {
   const box = (from, to, y, height) => ({ x: 4 + from * (width - 8), y, width: (to - from) * (width - 8), height });
   if (inOneRow(width)) {
     const link = (from, to) => ({ start: { x: from * width, y: 150 }, head: { x: to * width, y: 150 }, angle: from < to ? 0 : 180 });
-    return { boxes: [box(0.02, 0.235, 4, 286), box(0.765, 1, 4, 286), box(0.345, 0.655, 4, 286)], links: [link(0.25, 0.333), link(0.75, 0.667)] };
+    return { boxes: [box(0, 0.21, 4, 286), box(0.72, 1, 4, 286), box(0.32, 0.61, 4, 286)], links: [link(0.227, 0.31), link(0.704, 0.621)] };
   }
-  const links = [0.22, 0.75].map((share) => ({ start: { x: share * width, y: 177 }, head: { x: share * width, y: 212 }, angle: 90 }));
-  return { boxes: [box(0, 0.44, 4, 166), box(0.49, 1, 4, 166), box(0.08, 0.92, 216, 212)], links };
+  const links = [0.22, 0.75].map((share) => ({ start: { x: share * width, y: 208 }, head: { x: share * width, y: 236 }, angle: 90 }));
+  return { boxes: [box(0, 0.44, 4, 196), box(0.49, 1, 4, 196), box(0, 1, 242, 190)], links };
 }
 
 // During playback, the devices keep showing the carts that they sent, so that the merge can be compared with its inputs.
+// In the last step, a device whose cart lost gets the winning one back.
 function drawMerge(view, ctx) {
   const { apart } = view;
   const step = [ctx.revealed ? ctx.step : apart, view].find((one) => one?.devices);
@@ -133,11 +131,12 @@ function drawMerge(view, ctx) {
   const winners = sent.devices.filter((cart, i) => step.devices[i].online && String(cart.stamp) === String(merged.stamp));
   const loser = winners.length === 1 && merged.wrong ? sent.devices.find((cart) => cart.stamp && cart !== winners[0]) : null;
   const judged = ctx.revealed && (step.final || !ctx.simple);
+  const replaced = step.final && step.devices.find(({ name, online }) => online && name === loser?.name);
   function unitsOf(cart, { item, quantity, missing }) {
     const count = ({ rows }) => rows.find((row) => row.item === item).quantity;
-    const sources = (cart.name === "server" ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
+    const sources = (["server", replaced?.name].includes(cart.name) ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
     const added = sources.flatMap((one) => Array(Math.max(0, count(one) - count(sent.merged))).fill(one.name)).slice(0, quantity);
-    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(cart.says || (judged && (!ctx.simple || cart.name === "server")) ? missing : 0).fill(`${loser?.name ?? "shared"} fl-cart-lost`)].slice(0, 12);
+    return [...Array(quantity - added.length).fill("shared"), ...added, ...Array(judged && (!ctx.simple || cart.name === (loser?.name ?? "server")) ? missing : 0).fill(`${loser?.name ?? "shared"} fl-cart-lost`)].slice(0, 12);
   }
   const { boxes, links } = layoutOf(ctx);
   const g = mark(ctx.svg, "g", "carts", { class: !apart && "fl-answer" });
@@ -145,17 +144,18 @@ function drawMerge(view, ctx) {
     const { online } = step.devices[i];
     const [x, y] = [(link.start.x + link.head.x) / 2, (link.start.y + link.head.y) / 2];
     const [dx, dy] = inOneRow(ctx.width) ? [0, 22] : [18, 0];
-    drawMessage(mark(one, "g", "arrow"), { ...link, share: 1, hue: online ? i + 1 : 0 });
+    const back = step.devices[i] === replaced && { start: link.head, head: link.start, angle: link.angle + 180, hue: 2 - i };
+    drawMessage(mark(one, "g", "arrow"), { ...link, share: 1, hue: online ? i + 1 : 0, ...back });
     mark(one, "path", "cut", { d: online ? "" : zigzag([{ x: x - dx, y: y - dy }, { x: x + dx, y: y + dy }]), class: "fl-barrier" });
     mark(one, "text", "state", { x: x + (i ? -1.4 : 1.4) * dx, y: dx ? y + 4 : y - 32, "text-anchor": dx ? ["start", "end"][i] : "middle", class: "fl-strong fl-wrong" }, online ? "" : ctx.words.offline);
   });
-  const says = loser ? ctx.words.overwritten[loser.name] : judged && !ctx.simple && merged.wrong;
-  const compared = loser && merged.stamp[0] > loser.stamp[0] ? ctx.say(ctx.words.newer, { newer: merged.stamp[0], older: loser.stamp[0] }) : "";
+  const devices = sent.devices.map((cart) => (cart.name === replaced?.name ? { ...replaced, says: ctx.words.overwritten } : cart));
+  const compared = loser && merged.stamp[0] > loser.stamp[0] ? ctx.say(ctx.words.newer, { newer: timeOf(merged), older: timeOf(loser) }) : "";
   const wrong = merged.rows.find(({ quantity, expected }) => !expected.includes(quantity));
   const verdict = wrong ? ctx.say(ctx.words.verdict, { ...wrong, item: wrong.title, expected: wrong.expected.join(" / ×") }) : view.server;
-  const [headline, tone] = step.final && !merged.questions.length ? [verdict, wrong ? "fl-wrong" : ""] : [compared, ""];
-  mark(g, "text", "headline", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${tone}` }, headline);
-  marks(g, "carts", [...sent.devices, { ...merged, says }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
+  const [headline, tone] = (step.final || (judged && wrong)) && !merged.questions.length ? [verdict, wrong ? "fl-wrong" : ""] : [compared, ""];
+  mark(g, "text", "headline", { x: boxes[2].x + boxes[2].width / 2, y: ctx.height - 8, "text-anchor": "middle", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${tone}` }, headline);
+  marks(g, "carts", [...devices, { ...merged, footer: step.final && compared }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
 }
 
 export const picture = {

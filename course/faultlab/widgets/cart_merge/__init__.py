@@ -26,6 +26,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import takewhile
 from typing import Any
 
 from faultlab.i18n import N_, _
@@ -167,7 +168,6 @@ class Run:
             self.wishes[at][item] = IN if do == ADD else OUT
         if self.connected:
             self._deliver(self._states())
-            self._settle()
 
     def _cut(self, step: Step) -> dict[str, Any] | None:
         was, self.connected = self.connected, False
@@ -179,7 +179,6 @@ class Run:
         self.connected, self.sent = True, self._states()
         stamps = {at: self.sent[LWW][at].stamp for at in REGIONS}
         self._deliver(self.sent)
-        self._settle()
         winner = max(REGIONS, key=lambda at: stamps[at])
         return {"winner": winner, "stamps_s": {at: stamps[at][0] for at in REGIONS}}
 
@@ -196,8 +195,6 @@ class Run:
         for merge, both in self.carts.items():
             both[US].merge(states[merge][EU])
             both[EU].merge(states[merge][US])
-
-    def _settle(self) -> None:
         self.meant = {i: settled(self.meant[i], [self.wishes[at].get(i) for at in REGIONS]) for i in ITEMS}
         self.wishes = {at: {} for at in REGIONS}
 
@@ -238,14 +235,9 @@ def standings(frame: Mapping[str, Any], merge: str) -> dict[str, str]:
 def since(run: Run, merge: str, item: str) -> dict[str, Any]:
     """The step that has left this item as it stands now."""
     now = standings(run.last, merge)[item]
-    found = len(run.frames) - 1
-    for i in range(len(run.frames) - 1, 0, -1):
-        if not run.frames[i]["connected"]:
-            continue
-        if standings(run.frames[i], merge)[item] != now:
-            break
-        found = i
-    return run.done[found - 1]
+    merged = [i for i in range(len(run.done), 0, -1) if run.frames[i]["connected"]]
+    unchanged = takewhile(lambda i: standings(run.frames[i], merge)[item] == now, merged)
+    return run.done[min(unchanged, default=len(run.done)) - 1]
 
 
 # -------- scenarios
@@ -338,7 +330,7 @@ class CartMergePanel(StepsPanel):
             preset("additions", _("Additions only"),
                    _("As long as items are only added, a union works as well as an OR-Set.")),
             preset("comes_back", _("Deleted item"),
-                   _("A union doesn't record deletions, so B returns from US-East's cart."),
+                   _("A union brings B back, last writer wins loses D, and only the OR-Set keeps both edits."),
                    union, steps=comes_back()),
             preset("clock", _("Slow clock in EU-West"),
                    _("The slow clock gives the later edit a lower timestamp."),
@@ -364,6 +356,7 @@ class CartMergePanel(StepsPanel):
             LWW: _("Highest timestamp wins"),
             UNION: _("Combines the two carts"),
             OR_SET: _("Remembers removals"),
+            "removed": _("removed"),
             "once_more": _("resend"),
             "version": _("Version {n}: {what}"),
             "choose": _("Reconnect the regions to merge their carts, or click a version to see its metadata."),
@@ -382,6 +375,7 @@ class CartMergePanel(StepsPanel):
             "picture": picture(run),
             "results": found,
             "guide": _steps(found or []),
+            "goal": _("Expected: {items}", items=spaced([item for item in ITEMS if run.meant[item] == IN])),
             "meant": meant_text(run) if run.connected else "",
             "answers": answers(run),
             "columns": [_(MERGE_TITLES[merge]) for merge in MERGES],

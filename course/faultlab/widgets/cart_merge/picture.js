@@ -69,20 +69,23 @@ function notesOf(width, view, ctx) {
 }
 
 // A shopping cart centered on `x`, with a fixed place for each item. An item has the color of the region that edited it.
-// `removals` are the edits that the cart remembers.
-function drawCart(parent, { slots, removals }, { x, y, size }, view) {
+// Lost items are outside the basket, and so are the `removals` that the cart remembers.
+function drawCart(parent, { slots, removals = [] }, { x, y, size }, { view, words }) {
   const g = mark(parent, "g", "cart", { transform: `translate(${x} ${y})` });
   const pitch = size + 3;
   const [half, floor] = [1.5 * pitch + 4, 2 * pitch + 3];
   mark(g, "path", "basket", { d: `M${-half - size / 2} -4h${size / 3}L${-half} ${floor}H${half}L${half + size / 6} 6`, class: "fl-cm-basket" });
   mark(g, "path", "wheels", { d: [-pitch, pitch].map((at) => SHAPES.dot(at, floor + size / 3, size / 8)).join(""), class: "fl-cm-basket" });
   const removal = ({ item, state }) => removals.find(({ label }) => state === "absent" && label === `−${item}`);
+  const outside = slots.filter((one) => removal(one) || ["lost", "gone"].includes(one.state));
+  mark(g, "text", "removed", { x: 2.45 * pitch, y: floor + 11, "text-anchor": "middle", class: "fl-soft" }, size > 26 && slots.some(removal) ? words.removed : "");
   marks(g, "slots", slots.filter((one) => one.state !== "absent" || removal(one)), ({ item }) => item, (slot, one) => {
     const i = slots.indexOf(one);
     const owner = (removal(one) || view.picture.apart.findLast(({ label }) => label === `+${one.item}`))?.at ?? "shared";
-    setAttributes(slot, { transform: `translate(${(i % 3 - 1) * pitch} ${i < 3 ? pitch : 0})`, class: `fl-cm-slot fl-cm-${owner} fl-cm-${one.state}` });
-    mark(slot, "rect", "box", { x: -size / 2, width: size, height: size, rx: size / (removal(one) ? 2 : 5) });
-    mark(slot, "text", "letter", { y: size / 2 + (size > 38 ? 9 : 5.5), "text-anchor": "middle", class: size > 38 ? "fl-huge" : "fl-big" }, removal(one)?.label ?? one.item);
+    const [column, row] = outside.includes(one) ? [2.45, 1 - outside.indexOf(one) * Math.min(1, 1.5 / (outside.length - 1))] : [i % 3 - 1, Number(i < 3)];
+    setAttributes(slot, { transform: `translate(${column * pitch} ${row * pitch})`, class: `fl-cm-slot fl-cm-${owner} fl-cm-${one.state}` });
+    mark(slot, "rect", "box", { x: -size / 2, width: size, height: size, rx: size / 5 });
+    mark(slot, "text", "letter", { y: size / 2 + (size > 34 ? 9 : 5.5), "text-anchor": "middle", class: size > 34 ? "fl-huge" : "fl-big" }, one.item);
     marks(slot, "lost", ["lost", "gone"].includes(one.state) ? [one.item] : [], String, (lost) => drawLoss(lost, "loss", size / 2, 1, 4 + size / 7));
   });
 }
@@ -92,18 +95,18 @@ function drawLabeledCart(g, cart, { x, y, width, height }, ctx) {
   const beside = width > 2 * height;
   const em = width > 220 && height > 240 ? 17 : ctx.simple && ctx.width > 760 ? 14 : 12;
   const air = 2.5 * (em - 12);  // larger type gets more space around the cart
-  const size = beside ? Math.min(26, height / 4.4) : Math.min(width / 5, (height - 100 - 6 * air) / 2.6);
+  const size = beside ? Math.min(26, height / 4.4) : Math.min(38, width / (cart.removals ? 7.3 : 5.4), (height - 100 - 6 * air) / 2.6);
   const top = height / 2 - 1.3 * size + (beside ? 0 : air + 4);
-  const write = (key, text, from, px, look) => marks(g, key, inLines(text, (width - 14 - beside * 5 * size) * 12 / px, key === "note" ? 400 : 600), (_line, i) => i, (row, line, i) =>
-    mark(row, "text", "line", { x: beside ? 10 : width / 2, y: from + i * px * 1.25, "text-anchor": beside ? "start" : "middle", style: `font-size: ${px}px`, class: look }, line)).childElementCount;
+  const write = (key, text, from, px, look) => marks(g, key, inLines(text, (width - 14 - beside * 6.8 * size) * 12 / px, key === "note" ? 400 : 600), (_line, i) => i, (row, line, i) =>
+    mark(row, "text", "line", { x: beside ? 12 : width / 2, y: from + i * px * 1.25, "text-anchor": beside ? "start" : "middle", style: `font-size: ${px}px`, class: look }, line)).childElementCount;
   setAttributes(g, { transform: `translate(${x} ${y})` });
-  const titleLines = write("title", cart.title, beside ? height / 2 - 24 : top - 34 - 2 * air, em + 1, "fl-strong fl-cm-name");
-  write("note", titleLines > 1 ? "" : cart.note, beside ? height / 2 - 7 : top - 17 - 1.5 * air, Math.min(em, 15), null);
-  write("footer", cart.footer, beside ? height / 2 + 23 : top + 2.5 * size + 28 + air, em + ctx.simple, `fl-strong ${cart.look ?? ""}`);
-  drawCart(g, cart, { x: beside ? width - 2.4 * size : width / 2, y: top, size }, ctx.view);
+  const titleLines = write("title", cart.title, beside ? height / 2 - 20 : top - 34 - 2 * air, em + !(beside && ctx.narrow), "fl-strong fl-cm-name");
+  write("note", titleLines > 1 ? "" : cart.note, beside ? height / 2 - 3 : top - 17 - 1.5 * air, Math.min(em, 15), null);
+  write("footer", cart.footer, beside ? height / 2 + 23 : top + 2.5 * size + 28 + air, em + ctx.simple, `fl-strong ${cart.look || ""}`);
+  drawCart(g, cart, { x: beside ? width - 4 * size : width / 2, y: top, size }, ctx);
 }
 
-// A region shows only what the strategy `merge` looks at: the time of its last edit, or what it removed.
+// A region shows only what the strategy `merge` looks at, such as the time of its last edit.
 function drawRegion(g, { name, title, clock }, box, merge, ctx) {
   const { root, apart, after, cut } = ctx.view.picture;
   const own = apart.filter(({ at }) => at === name);
@@ -113,12 +116,12 @@ function drawRegion(g, { name, title, clock }, box, merge, ctx) {
   const { slots } = ((cut ? own : after).at(-1) ?? root).cards.at(-1);
   const note = ((merge === "lww" || ctx.step?.final || !ctx.simple) && own.at(-1)?.saved) || clock;
   setAttributes(g, { class: `fl-cm-${name}` });
-  drawLabeledCart(g, { title, note, slots, footer: edits.join(", "), removals: merge === "or_set" ? own : [] }, box, ctx);
+  drawLabeledCart(g, { title, note, slots, footer: edits.join(", ") }, box, ctx);
 }
 
 function drawStrategy(g, { merge, title, slots, lines: [verdict] }, box, ctx) {
-  const footer = ctx.revealed && verdict.kind !== "why" ? `${SIGNS[verdict.kind]} ${verdict.text.replace(/\.$/, "")}` : "";
-  const look = { good: "fl-good", lost: "fl-wrong", back: "fl-wrong" }[verdict.kind];
+  const footer = ctx.revealed && verdict.kind !== "why" ? `${SIGNS[verdict.kind]} ${verdict.text.replace(/\.$/, "")}` : ctx.revealed ? "" : "?";
+  const look = ctx.revealed && { good: "fl-good", lost: "fl-wrong", back: "fl-wrong" }[verdict.kind];
   mark(g, "rect", "card", { width: box.width, height: box.height, rx: 12, class: "fl-card fl-cm-card" });
   drawLabeledCart(g, { title, note: ctx.words[merge], slots: ctx.revealed ? slots : [], footer, look, removals: merge === "or_set" && ctx.simple ? ctx.view.picture.apart : [] }, box, ctx);
 }
@@ -127,13 +130,14 @@ function drawStrategy(g, { merge, title, slots, lines: [verdict] }, box, ctx) {
 function layoutOf(count, ctx) {
   const height = sceneHeight(ctx);
   const row = (n, y, tall, gap) => Array.from({ length: n }, (_box, i) => ({ x: 1 + i * (ctx.width - 2 + gap) / n, y, width: (ctx.width - 2 + gap) / n - gap, height: tall }));
-  const thirds = row(3, 1, height - 2, 30);
-  if (count === 1 && !ctx.narrow) return { regions: [thirds[0], thirds[2]], merges: [thirds[1]] };
-  if (!count && ctx.narrow) return { regions: [0, height - 204].flatMap((y) => row(1, y, 204, 0)), merges: [] };
-  const top = { 0: height, 1: 180, 3: ctx.narrow ? 160 : 108 }[count];
+  const head = 28 * ctx.simple;
+  const thirds = row(3, head + 8, height - head - 10, 30);
+  if (count < 2 && !ctx.narrow) return { regions: [thirds[0], thirds[2]], merges: [{ ...thirds[1], x: thirds[1].x - 10, width: thirds[1].width + 20 }] };
+  const bottom = ctx.narrow ? 172 : 100 + head;
+  const top = bottom + (count === 1 ? 36 : 4);
   const pitch = (height + 4 - top) / count;
   const merges = ctx.narrow ? [0, 1, 2].flatMap((i) => row(1, top + i * pitch, pitch - 5, 0)) : row(3, top, height - top - 1, 14);
-  return { regions: row(2, 0, top - 12, 24).map((box) => (count && !ctx.narrow ? { ...box, x: box.x + box.width / 2 - 130, width: 260 } : box)), merges };
+  return { regions: row(2, head - 4 * ctx.simple, bottom - head + 4, 24).map((box) => (ctx.narrow ? box : { ...box, x: box.x + box.width / 2 - 140, width: 290 })), merges };
 }
 
 export const picture = {
@@ -145,15 +149,18 @@ export const picture = {
     const { svg, width, step, narrow } = ctx;
     const merge = !step?.final && step?.merge;
     const compares = !ctx.simple || (view.connected && (step ? step.final : ctx.asked() === "keep"));
-    const cards = (selected(view, ctx)?.cards ?? view.results).filter((one) => compares || one.merge === merge);
+    const cards = (selected(view, ctx)?.cards ?? view.results).filter((one) => compares || one.merge === (merge || (narrow && askedMerge(ctx))));
     const { regions, merges } = layoutOf(cards.length, ctx);
     const cut = view.picture.cut && !(view.connected && (ctx.simple ? step : ctx.revealed));
+    const initial = view.picture.root.cards.at(-1).slots.filter(({ state }) => ["present", "kept"].includes(state)).map(({ item }) => item);
+    const goal = [`${ctx.words.before}: ${initial.join(" ") || "∅"}`, step && view.results?.[0].slots.every(({ state }) => !["kept", "gone"].includes(state)) && view.goal].filter(Boolean).join(" → ");
+    mark(svg, "text", "goal", { x: width / 2, y: 15, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, ctx.simple ? goal : "");
     marks(svg, "regions", regions, (_box, i) => i, (g, box, i) => drawRegion(g, view.regions[i], box, merge, ctx));
-    mark(svg, "path", "barrier", { d: cut ? zigzag(regions[1].y ? [130, width].map((x) => ({ x, y: ctx.height / 2 })) : [0.2, 0.9].map((share) => ({ x: width / 2, y: share * regions[0].height }))) : "", class: "fl-barrier" });
-    mark(svg, "text", "link", { x: narrow ? 62 : width / 2, y: narrow ? ctx.height / 2 + 4 : 44, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && !compares ? ctx.words.no_link : "");
+    mark(svg, "path", "barrier", { d: cut ? zigzag([0.2, 0.9].map((share) => ({ x: width / 2, y: regions[0].y + share * regions[0].height }))) : "", class: "fl-barrier" });
+    mark(svg, "text", "link", { x: width / 2, y: narrow ? 192 : 82, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && !compares ? ctx.words.no_link : "");
     marks(svg, "cards", ctx.simple ? cards.toSorted(askedFirst(ctx)) : cards, (one) => one.merge, (g, card, i) => drawStrategy(g, card, merges[i], ctx));
     marks(svg, "inputs", merge ? view.regions : [], ({ name }) => name, (g, { name }, i) => {
-      const place = narrow ? `translate(${regions[i].x + regions[i].width / 2} 168) rotate(90) scale(0.5)` : `translate(${merges[0].x + i * merges[0].width + (2 * i - 1) * 24} 160) rotate(${180 * i})`;
+      const place = narrow ? `translate(${regions[i].x + regions[i].width / 2} 190) rotate(90) scale(0.6)` : `translate(${merges[0].x + i * merges[0].width + (2 * i - 1) * 25} 190) scale(0.8) rotate(${180 * i})`;
       const discarded = merge === "lww" && (view.picture.after[0]?.winner ?? name) !== name;
       mark(g, "path", "arrow", { d: discarded ? SHAPES.cross(0, 0, 10) : "M-18 0h36m-10 -10l10 10l-10 10", transform: place, class: discarded ? "fl-barrier" : `fl-cm-way fl-cm-${name}` });
     });

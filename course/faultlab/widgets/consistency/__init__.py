@@ -144,8 +144,8 @@ def _title(model: str) -> str:
 
 
 def _check_text(editor: Editor, model: str) -> str:
-    if model == "sequential" and editor.verdicts[model].ok:
-        return _("Each client keeps its own sequence, and in this order every read sees the latest write.")
+    if model == "sequential" and editor.verdicts[model].ok and not editor.verdicts["linearizable"].ok:
+        return _("A write may take effect late, and then one shared order explains every read.")
     for write, read in permutations(editor.history if model == "linearizable" else (), 2):
         missed = write.call[0] == WRITE and read.call == (READ, write.call[1]) and read.result is None
         if missed and (write.returned_s or 0) < read.called_s:
@@ -286,10 +286,8 @@ class HistoryPanel(Panel):
             "read": _("Read"),
             "promises": {name: _(text) for name, text in (PROMISES | _DEFINITIONS).items()},
             "time": _("Real time"),
-            "order": _("Possible order"),
             "allows": {OK: _("Allows it"), VIOLATED: _("Forbids it")},
-            "finished": _("Reads here must see {key} = {value}").replace(" = ", "\u00a0=\u00a0"),
-            "delayed": _("Shows up late"),
+            "delayed": _("{key} still empty"),
             "missed": _("empty"),
             "key": _("Register"),
             "value": _("Value"),
@@ -378,7 +376,7 @@ def complaints() -> list[dict[str, Any]]:
             _("Missing comment"),
             _("Ann's read went to a replica that didn't have her comment yet."),
             asked(_("Ann posts a comment and reloads the page, but her comment isn't there.")),
-            operations=written("A x=1 0-3", "A x>0 5-8", "B x>1 6-9"),
+            operations=written("A x=1 0-3", "B x>1 4-7", "A x>0 5-8"),
         ),
         preset(
             "phone",
@@ -509,14 +507,13 @@ def from_history(history: History) -> list[dict[str, Any]]:
                 m=MOMENTS + 1,
             )
         )
-    return [_item(operation, CLIENTS[clients.index(operation.client)], moments) for operation in operations]
-
-
-def _item(operation: Operation, client: str, moments: list[float]) -> dict[str, Any]:
-    name, key, *arguments = operation.call
-    value = arguments[0] if name == WRITE else operation.result or 0
-    start, end = moments.index(operation.called_s), moments.index(operation.returned_s or 0.0)
-    return {"client": client, "kind": name, "key": key, "value": value, "from": start, "to": end}
+    listed = []
+    for one in operations:
+        name, key, *arguments = one.call
+        client, value = CLIENTS[clients.index(one.client)], arguments[0] if name == WRITE else one.result or 0
+        start, end = moments.index(one.called_s), moments.index(one.returned_s or 0.0)
+        listed.append({"client": client, "kind": name, "key": key, "value": value, "from": start, "to": end})
+    return listed
 
 
 def history_panel(history: History | None = None, **params: Any) -> HistoryPanel:

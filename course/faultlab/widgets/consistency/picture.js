@@ -15,8 +15,8 @@ const STANDS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const STORY = { screen: 164, replicas: 260, height: 384 };
-const RULE = { width: 232, height: 86, gap: 12 };
+const STORY = { screen: 152, replicas: 266, height: 384 };
+const MODEL = { height: 102, narrow: 140, gap: 8 };
 const BUBBLE = "M-16 -15h32q6 0 6 6v15q0 6 -6 6h-20l-9 8v-8h-3q-6 0 -6 -6v-15q0 -6 6 -6z";
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
@@ -105,7 +105,9 @@ function drawHistory(parent, view, ctx) {
     mark(g, "text", "word", { ...middle, y: bar / 2 + 5, class: "fl-strong" }, operation.text);
     const note = place >= 0 ? `#${place + 1}` : "";
     mark(g, "text", "place", { ...middle, y: bar + 14, class: blamed ? "fl-wrong" : "fl-soft" }, blamed ? "⚠" : note);
-    listen(g, i, ctx);
+    g.onfocus = () => look(ctx, { chosen: i });
+    g.onpointerdown = () => { g.flHeldAt = null; };
+    g.onkeydown = (event) => { if (event.key === "Delete") remove(ctx, i); };
     const [low, high] = roomOf(operation, ctx);
     const length = operation.to - operation.from;
     draggable(g, {
@@ -133,11 +135,11 @@ function drawScreen(g, { client, key, verb, noun, value }, i, { ctx, x, width, a
   setAttributes(g, { transform: `translate(${x(i)} 1)`, class: "fl-hue-0", "data-idle": Boolean(ctx.step) && !active.includes(i) });
   mark(g, "rect", "card", { x: -width / 2, width, height: STORY.screen, rx: 12, class: "fl-card" });
   mark(g, "path", "bar", { d: `M${-width / 2} 36v-24q0 -12 12 -12h${width - 24}q12 0 12 12v24z`, class: "fl-history-tint" });
-  drawShape(mark(g, "g", "user", { transform: `translate(${22 - width / 2} 19)`, display: width < 130 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 14);
+  drawShape(mark(g, "g", "user", { transform: `translate(${(width < 130 ? 16 : 22) - width / 2} 19)`, display: width < 100 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 14);
   mark(g, "text", "name", { y: 23, class: size }, `${i + 1}. ${nameOf(ctx, client)}`);
-  drawPost(g, key, { x: 0, y: 78, size: Math.min(1.8, width / 60), missing: !value });
+  drawPost(g, key, { x: 0, y: 73, size: Math.min(1.6, width / 60), missing: !value });
   marks(g, "lines", width > 200 ? [`${verb} ${noun}`] : [verb, noun], String, (row, text, k) =>
-    mark(row, "text", "line", { y: (width > 200 ? 144 : 134) + k * 18, class: `${size}${!value && active.includes(i) ? " fl-wrong" : ""}` }, text));
+    mark(row, "text", "line", { y: (width > 200 ? 135 : 122) + k * 18, class: `${size}${!value && active.includes(i) ? " fl-wrong" : ""}` }, text));
 }
 
 function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
@@ -145,12 +147,14 @@ function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
   const [y, places] = [STORY.replicas, [Math.max(50, x(0)), width - Math.max(50, x(0))]];
   const written = operations.slice(0, step.at + 1).filter(({ kind }) => kind === "write").map(({ key }) => key);
   mark(g, "path", "copy", { d: `M${places[0] + 52} ${y}H${places[1] - 52}`, class: "fl-history-dashed fl-hue-0", "marker-end": arrowHead(ctx, "plain") });
-  drawPost(g, "x", { x: width / 2, y });
+  drawPost(g, "x", { x: scale(0, operations.length - 1, places[0] + 84, places[1] - 92)(step.at), y });
   mark(g, "text", "late", { x: width / 2, y: y + 42, class: ctx.narrow ? "fl-strong" : "fl-big" }, words.late);
   marks(g, "requests", active, String, (row, i) => {
     const ends = [[x(i), STORY.screen + 6], [places[guide[i].replica - 1], y - 50]];
     const [[x1, y1], [x2, y2], back] = operations[i].kind === "write" ? [...ends, -7] : [...ends.toReversed(), 7];
     mark(row, "path", "arrow", { d: `M${x1} ${y1}V${(y1 + y2) / 2}H${x2}V${y2}m-7 ${back}l7 ${-back}l7 ${back}`, class: `fl-history-link fl-hue-${operations[i].value ? 0 : "failed"}` });
+    const inward = ends[1][0] < width / 2 ? 1 : -1;
+    mark(row, "text", "kind", { x: ends[1][0] + 16 * inward, y: y - 58, "text-anchor": inward > 0 ? "start" : "end", class: "fl-big" }, i === active.findLast((k) => guide[k].replica === guide[i].replica) ? words[operations[i].kind] : "");
   });
   marks(g, "replicas", places, (_x, i) => i, (row, at, i) => {
     setAttributes(row, { transform: `translate(${at} ${y})` });
@@ -159,26 +163,20 @@ function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
     mark(row, "text", "name", { y: 65, class: "fl-big" }, ctx.say(words.replica, { name: i + 1 }));
   });
   const broken = step.final && Object.keys(models).find((name) => models[name].status === "violated");
-  mark(g, "text", "verdict", { x: width / 2, y: y + 110, class: `${ctx.narrow ? "fl-big" : "fl-huge"} fl-wrong` }, broken ? ctx.say(words.broken, { name: words.names[broken] }) : "");
+  mark(g, "text", "verdict", { x: width / 2, y: y + 110, class: "fl-huge fl-wrong", style: ctx.narrow && "font-size: 17px" }, broken ? ctx.say(words.broken, { name: words.names[broken] }) : "");
 }
 
 // The last step shows the read that missed the write, and the request before it that it contradicts.
 function drawStory(g, view, ctx) {
   const gap = ctx.narrow ? 4 : 16;
   const pitch = (ctx.width - 2 + gap) / view.operations.length;
-  const active = ctx.step?.final ? [-1, 0].map((by) => view.guide.findIndex(({ key }) => key) + by) : [ctx.step?.at];
+  const missed = view.guide.findIndex(({ key }) => key);
+  const earlier = view.operations.findLastIndex(({ client }, i) => i < missed && client === view.operations[missed].client);
+  const active = ctx.step?.final ? [Math.max(0, earlier), missed] : [ctx.step?.at];
   const scene = { ctx, active, width: pitch - gap, x: (i) => round((i + 0.5) * pitch + 1 - gap / 2) };
   setAttributes(g, { "text-anchor": "middle" });
   marks(g, "screens", view.operations, (_one, i) => i, (row, one, i) => drawScreen(row, one, i, scene));
   marks(g, "replicas", ctx.step ? ["both"] : [], String, (row) => drawReplicas(row, view, scene));
-}
-
-function listen(g, index, ctx) {
-  if (g.flListens) return;
-  g.flListens = true;
-  g.addEventListener("focus", () => look(ctx, { chosen: index }));
-  g.addEventListener("pointerdown", () => { g.flHeldAt = null; });
-  g.addEventListener("keydown", (event) => { if (event.key === "Delete") remove(ctx, index); });
 }
 
 // ---- the map
@@ -249,76 +247,75 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-// An operation in its client's color, spelled out if there is room.
-function drawRequest(g, { client, kind, key, value, text }, ctx, { width, height, blamed }) {
-  const spelled = [ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
-  const lines = height > 34 && spelled.every((one) => widthOf(one, 600) < width - 5) ? spelled : [fitting(text, width, 600)];
-  setAttributes(g, { "text-anchor": "middle", class: `fl-node fl-history-chip fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed });
-  mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: 10, class: "fl-node-shape" });
-  marks(g, "lines", lines, String, (row, one, i) =>
-    mark(row, "text", "line", { y: 5 + (i - (lines.length - 1) / 2) * Math.min(22, height * 0.38), class: width > 72 && height > 44 ? "fl-big" : "fl-strong" }, one));
+// An operation in its client's color, between two x coordinates. It's spelled out if there is room.
+function drawRequest(g, { client, kind, key, value, text }, ctx, { span: [from, to], y, height, sign = "" }) {
+  const [width, verb, result] = [to - from, ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
+  const forms = [[`${sign}${verb}: ${result}`], height > 34 ? [verb, result] : [sign + result], [sign + (value || ctx.words.missed)].filter(() => kind === "read" && /[✓✗]/u.test(sign))];
+  const lines = forms.find((form) => form.length && form.every((one) => widthOf(one, 600, ctx.narrow ? 12 : 14) < width - 6)) ?? [fitting(text, width, 600)];
+  const blamed = sign.startsWith(SIGN.violated);
+  setAttributes(g, { transform: `translate(${round(from)} ${y})`, "text-anchor": "middle", class: `fl-node fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed });
+  mark(g, "rect", "box", { y: -height / 2, width, height, rx: 8, class: "fl-node-shape" });
+  marks(g, "lines", lines, String, (row, one, i) => mark(row, "text", "line", { x: width / 2, y: 4.5 + (i - (lines.length - 1) / 2) * 16, class: "fl-strong fl-history-rule" }, one));
 }
 
-// The history as the model `name` sees it: the operations slide into the order it found, or show where it fails.
-function drawAttempt(g, name, { view, ctx, left, top, bottom }) {
-  const { order, operations } = view.models[name] ?? { order: [], operations: [] };
-  const clients = clientsOf(view, ctx);
-  const end = Math.max(...view.operations.map(({ to }) => to));
-  const right = ctx.width - 12;
-  const x = scale(0, end, left + (ctx.narrow ? 32 : 76), right - 10);
-  const lane = (bottom - top) / clients.length;
-  const className = ctx.width < 760 ? "fl-strong" : "fl-strong fl-big";
-  const yOf = (client) => top + (clients.indexOf(client) + 0.5) * lane;
-  const spanOf = (one) => (order.length ? [0.1, 0.9].map((side) => (order.indexOf(view.operations.indexOf(one)) + side) * end / order.length) : [one.from, one.to]).map(x);
-  const culprit = operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from).findLast(({ kind }) => kind === "read");
-  // In a single order with only one write, every later read must return its value.
-  const writes = view.operations.filter(({ kind }) => kind === "write");
-  marks(g, "after", writes.length === 1 && (order.length || name === "linearizable") ? writes : [], () => "write", (zone, write) => {
-    const [[from, to], y] = [spanOf(write), yOf(write.client)];
-    const alone = view.operations.every((one) => one === write || one.client !== write.client);
-    const delayed = alone && name === "sequential" && view.operations.some((one) => one.from > write.to && spanOf(one)[0] < from);
-    mark(zone, "rect", "zone", { x: to + 8, y: top, width: right - to - 8, height: bottom - top, rx: 10, class: `fl-history-tint fl-hue-${hueOf(write.client, ctx)}` });
-    paragraph(zone, "label", alone && to < right - 90 && ctx.say(ctx.words.finished, write), { x: to + 18, y: y - 4, width: ctx.narrow ? 90 : 100, className });
-    marks(zone, "delay", delayed && from > x(0) + 90 ? ["arrow"] : [], String, (delay) => {
-      mark(delay, "path", "arrow", { d: `M${x(0)} ${y + 8}H${from - 12}m-7 -6l7 6l-7 6`, class: "fl-history-link fl-hue-ok" });
-      mark(delay, "text", "label", { x: x(0), y: y - 4, class: `${className} fl-good` }, ctx.words.delayed);
-    });
-  });
-  marks(g, "lanes", clients, String, (row, client) => {
-    drawShape(mark(row, "g", "user", { transform: `translate(${left + 28} ${yOf(client)})`, display: ctx.narrow && "none" }), { shape: "client", hue: hueOf(client, ctx) }, 22);
-    mark(row, "text", "name", { x: x(0) - (ctx.narrow ? 21 : 28), y: yOf(client) + 5, class: "fl-big" }, client);
-  });
-  marks(g, "requests", view.operations, (_one, i) => i, (row, one) => {
-    const [from, to] = spanOf(one);
-    setAttributes(row, { style: `translate: ${round((from + to) / 2)}px ${yOf(one.client)}px` });
-    drawRequest(row, one, ctx, { width: round(to - from + 6), height: Math.min(62, lane * 0.7 + 8), blamed: one === culprit });
-  });
-  mark(g, "path", "axis", { d: `M${x(0)} ${bottom + 6}H${right}`, class: "fl-history-implies", "marker-end": arrowHead(ctx, "plain") });
-  mark(g, "text", "time", { x: x(end), y: bottom + 24, "text-anchor": "end", class: `${className} fl-soft` }, order.length ? ctx.words.order : ctx.words.time);
+// If the history is one write and then some reads: when the write takes effect under the model `name`, at the latest.
+function effectOf(name, { operations: [write, ...reads], models }) {
+  const late = name === "sequential" && models[name].status === "ok";
+  const at = Math.max(write.to, ...reads.filter(({ value }) => late && !value).map(({ to }) => to));
+  const apart = reads.every(({ kind, key, value, from }, i) => kind === "read" && key === write.key && from >= (reads[i - 1] ?? write).to + 2 && (!value || (value === write.value && from > at)));
+  return write.kind === "write" && apart && (late || name === "linearizable") ? at : null;
 }
 
-// Each model has a card with its rule. The two share one history until the last step, where each gets its own.
+// Why a model holds or fails: the reads against the register's value over time, or else a valid order, or the operations in conflict.
+function drawEvidence(g, name, { view, ctx, x, spanOf }) {
+  const { order, operations } = view.models[name];
+  const [[write, ...reads], at, [left, right]] = [view.operations, effectOf(name, view), x.range];
+  const gap = at > write.to && !ctx.narrow ? 24 : 9;
+  const before = at > write.to ? ctx.say(ctx.words.delayed, write) : `${write.key} ${ctx.words.missed}`;
+  marks(g, "values", at ? [[left - 6, x(at) + gap, before], [x(at) + gap, right + 12, `${write.key} = ${write.value}`]] : [], (_part, i) => i, (part, [from, to, text], i) => {
+    setAttributes(part, { class: `fl-hue-${i && hueOf(write.client, ctx)}` });
+    mark(part, "rect", "band", { x: from, y: -19, width: to - from, height: 38, rx: 4, class: "fl-history-tint" });
+    mark(part, "path", "effect", { d: i ? `M${from} -19v38` : "", class: "fl-history-link" });
+    mark(part, "text", "value", { x: from + (ctx.narrow ? 5 : 14), y: 4.5, class: "fl-strong fl-history-rule" }, text);
+  });
+  const listed = at ? reads : order.length ? order.map((i) => view.operations[i]) : operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from);
+  const slot = scale(0, listed.length, left - 6, right + 12);
+  marks(g, "requests", listed, (_one, i) => i, (row, one, i) => {
+    const blamed = at ? !one.value && one.from > at : !order.length && one === listed.findLast(({ kind }) => kind === "read");
+    const sign = blamed ? `${SIGN.violated} ` : at ? `${SIGN.ok} ` : order.length ? `${i + 1}. ` : "";
+    drawRequest(row, one, ctx, { span: listed.slice(1).every(({ from }, k) => from > listed[k].to) ? spanOf(one) : [slot(i), slot(i + 1) - 4], y: 0, height: 28, sign });
+  });
+}
+
+// The history, and below it a card for each model, on the same time axis.
 function drawAttempts(parent, view, ctx) {
-  const { step, words, narrow } = ctx;
-  const final = step?.final;
-  const left = final && !narrow ? RULE.width : 0;
-  const width = final || narrow ? ctx.width : (ctx.width - RULE.gap) / 2;
-  const height = final ? (ctx.height - RULE.gap) / 2 : RULE.height + (narrow ? 0 : 34);
-  const column = narrow ? { x: 12, width: width - 24 } : { x: 16, width: ((left || width) - 32) * 0.8 };
-  marks(parent, "models", modelsOf(view, ctx), String, (g, name, i) => {
-    const status = (final || i <= step?.index) && view.models[name].status;
-    const idle = Boolean(step) && !final && i !== step.index;
-    setAttributes(g, { transform: final || narrow ? `translate(0 ${i * (height + RULE.gap)})` : `translate(${i * (width + RULE.gap)} 0)`, "data-idle": idle });
-    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
-    const below = paragraph(g, "name", words.names[name], { ...column, y: narrow ? 22 : 27, className: "fl-strong fl-big" });
-    paragraph(g, "rule", words.promises[name], { ...column, y: below + (narrow ? 1 : 5), className: "fl-history-rule" });
-    const verdict = status ? `${SIGN[status]} ${words.allows[status] ?? words.status[status]}` : `${words.allows.ok}?`;
-    const look = !idle && { ok: "fl-good", violated: "fl-wrong" }[status];
-    mark(g, "text", "verdict", { x: column.x, y: height - (ctx.width < 760 ? 9 : 17), class: `${ctx.width < 760 || !look ? "fl-big" : "fl-huge"} ${look || "fl-soft"}` }, verdict);
-    marks(g, "own", final ? [name] : [], String, (own) => drawAttempt(own, name, { view, ctx, left, top: narrow ? 66 : 10, bottom: height - 34 }));
+  const { step, words, narrow, width } = ctx;
+  const height = (narrow ? MODEL.narrow : MODEL.height) - (step ? 0 : 40);
+  const [clients, bottom] = [clientsOf(view, ctx), ctx.height - 2 * (height + MODEL.gap) - 26];
+  const x = scale(0, Math.max(...view.operations.map(({ to }) => to)), narrow ? 24 : 66, width - (narrow ? 20 : 28));
+  const spanOf = ({ from, to }) => [x(from) - 5, x(to) + 5];
+  const yOf = (client) => (clients.indexOf(client) + 0.5) * bottom / clients.length;
+  marks(parent, "lanes", clients, String, (row, client) => {
+    mark(row, "path", "life", { d: `M${x(0)} ${yOf(client)}H${width - 2}`, class: "fl-history-life", "marker-end": arrowHead(ctx, "plain") });
+    drawShape(mark(row, "g", "user", { transform: `translate(16 ${yOf(client)})`, display: narrow && "none" }), { shape: "client", hue: hueOf(client, ctx) }, 20);
+    mark(row, "text", "name", { x: narrow ? 0 : 36, y: yOf(client) + 5, class: "fl-big" }, client);
   });
-  const top = (narrow ? 2 : 1) * (height + RULE.gap) + 8;
-  marks(parent, "shared", final ? [] : ["history"], String, (g) => drawAttempt(g, step?.name, { view, ctx, left, top, bottom: ctx.height - 30 }));
+  mark(parent, "text", "time", { x: width - 2, y: Math.min(bottom + 14, yOf(clients.at(-1)) + 46), "text-anchor": "end", class: "fl-soft fl-history-rule" }, words.time);
+  marks(parent, "requests", view.operations, (_one, i) => i, (row, one) => drawRequest(row, one, ctx, { span: spanOf(one), y: yOf(one.client), height: Math.min(52, bottom / clients.length - 6) }));
+  marks(parent, "models", modelsOf(view, ctx), String, (g, name, i) => {
+    const { status, order = [], operations = [] } = step?.final || i <= step?.index ? view.models[name] : {};
+    const explained = order.length + operations.length > 0;
+    const top = explained || !step ? 25 : 45;
+    setAttributes(g, { transform: `translate(0 ${bottom + 32 + i * (height + MODEL.gap)})`, "data-idle": Boolean(step) && !status });
+    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
+    mark(g, "text", "name", { x: 16, y: top, class: "fl-big" }, words.names[name]);
+    paragraph(g, "rule", words.promises[name], { x: 16, y: top + 19, width: width - 32, className: "fl-history-rule" });
+    const verdict = status ? `${SIGN[status]} ${words.allows[status] ?? words.status[status]}` : `${words.allows.ok}?`;
+    const look = { ok: "fl-good", violated: "fl-wrong" }[status];
+    const place = narrow ? { x: 16, y: height + 13 - top } : { x: width - 16, y: top + (width < 760 ? 0 : 11) };
+    mark(g, "text", "verdict", { ...place, "text-anchor": !narrow && "end", class: `${width < 760 || !look ? "fl-big" : "fl-huge"} ${look ?? "fl-soft"}` }, verdict);
+    setAttributes(marks(g, "evidence", explained ? [name] : [], String, (row) => drawEvidence(row, name, { view, ctx, x, spanOf })), { transform: `translate(0 ${narrow ? 88 : 74})` });
+  });
 }
 
 // The session guarantees, listed at the bottom of the picture.

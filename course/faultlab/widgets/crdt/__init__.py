@@ -236,9 +236,8 @@ class Run:
 
     def known(self, state: State, how: str) -> int:
         """The number of this state. Compared one by one: a learner's class need not be hashable."""
-        for i, other in enumerate(self.states):
-            if other == state:
-                return i
+        if state in self.states:
+            return self.states.index(state)
         self.states.append(state)
         self.origin.append({"how": how, "step": len(self.done) + (how != "start")})
         return len(self.states) - 1
@@ -342,13 +341,12 @@ def lattice(states: Sequence[State]) -> tuple[list[int], list[tuple[int, int]]]:
 
 def places(levels: Sequence[int], covers: Iterable[tuple[int, int]]) -> list[float]:
     """Where each state stands on its level, 0 to 1: below what it covers, so that few lines cross."""
-    lower: dict[int, list[int]] = {}
-    for i, j in covers:
-        lower.setdefault(j, []).append(i)
+    pairs = list(covers)
+    lower = [[i for i, upper in pairs if upper == j] for j in range(len(levels))]
     x = [0.5] * len(levels)
     for level in range(max(levels) + 1):
         row = [j for j in range(len(levels)) if levels[j] == level]
-        row.sort(key=lambda j: sum(x[i] for i in lower.get(j, [])) / max(1, len(lower.get(j, []))))
+        row.sort(key=lambda j: sum(x[i] for i in lower[j]) / max(1, len(lower[j])))
         for place, j in enumerate(row):
             x[j] = (place + 0.5) / len(row)
     return x
@@ -453,6 +451,12 @@ class CrdtPanel(StepsPanel):
         which = question(fast, [("x", "x"), ("y", "y"), ("other", _("Something else"))], name="a")
         added_back = _("A adds and removes x. B learns of both and adds x again. Is x in the set after they sync?")
         overwritten = _("A and B concurrently write x and y. A sees both and sends out z. What do the replicas show?")
+        sizes = [
+            ("naive", _("With tombstones")),
+            ("lean", _("With a version vector")),
+            ("equal", _("Both store the same amount")),
+        ]
+        larger = _("A adds and removes x four times, then everyone syncs. Which kind of OR-Set stores more metadata?")
         return [
             preset("repeated", _("Duplicate delivery"),
                    _("A PN-Counter takes the maximum for each replica, so A's likes count only once."),
@@ -474,18 +478,8 @@ class CrdtPanel(StepsPanel):
                    self._do_they_agree(overwritten), kind="MVRegister", steps=siblings()),
             preset("tombstones", _("Repeated removals"),
                    _("Tombstones grow with every removal, and a version vector doesn't."),
-                   self._which_is_larger(), kind="ORSetNaive", steps=tombstones()),
+                   question(larger, sizes, name="size"), kind="ORSetNaive", steps=tombstones()),
         ]  # fmt: skip
-
-    @staticmethod
-    def _which_is_larger() -> dict[str, Any]:
-        options = [
-            ("naive", _("With tombstones")),
-            ("lean", _("With a version vector")),
-            ("equal", _("Both store the same amount")),
-        ]
-        text = _("A adds and removes x four times, then everyone syncs. Which kind of OR-Set stores more metadata?")
-        return question(text, options, name="size")
 
     @staticmethod
     def _words() -> dict[str, Any]:
@@ -508,8 +502,8 @@ class CrdtPanel(StepsPanel):
             "origin": _("From {name}"),
             "local": _("Its own"),
             "again": _("Again"),
-            "merges": [_("If B adds the totals"), _("If B keeps a max per replica")],
-            "counted": [_("Counted twice"), _("Counted once")],
+            "safe": _("Safe merge: one count per replica"),
+            "twice": _("Counted twice"),
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
@@ -615,10 +609,6 @@ def label_of(kind: str, step: Mapping[str, Any]) -> str:
     return f":= {step['what']}" if kind in REGISTERS and step["do"] == ADD else f"{sign} {step['what']}"
 
 
-def _shows(value: Any, item: str) -> bool:
-    return item in value if isinstance(value, (frozenset, set, tuple)) else value == item
-
-
 def _values_text(run: Run) -> str:
     return ", ".join(f"{name}\u00a0=\u00a0{value}" for name, value in zip(NAMES, run.values, strict=True))
 
@@ -630,7 +620,8 @@ def answers(run: Run, sizes: Mapping[str, Sequence[int]]) -> dict[str, Any]:
         duplicates = _("This merge can't recognize a message it has already seen, so it applies it again.")
     else:
         duplicates = _("The merge is idempotent, so a duplicate message has no effect.")
-    inside = {_shows(run.states[run.at[name]].value, "x") for name in NAMES}
+    held = [run.states[i].value for i in run.at.values()]
+    inside = {"x" in value if isinstance(value, (frozenset, set, tuple)) else value == "x" for value in held}
     found = {
         "agree": outcome("same" if len(set(values)) == 1 else "differ", shown),
         "b": outcome(values[1] if values[1] in ("8", "11") else "other", duplicates if run.merges else shown),

@@ -90,55 +90,67 @@ function drawLikes(g, count, { x, width, pitch }) {
   mark(g, "text", "count", { x: x + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, fits ? "" : fitting(String(count), width * 0.8, 600));
 }
 
-// With `compares`, both cards show B: as it merged by adding, and as a safe merge would have left it.
-function drawReplica(g, place, { view, ctx, now, width, leftOf, compares }) {
+// What a safe merge makes of the same two messages.
+function drawSafeMerge(g, { A, B }, { words, say, width, narrow }) {
+  const terms = [[-128, B, 2, words.local], [-94, "+", 0], [-10, `max(${A}, ${A})`, 1, say(words.origin, { name: "A" })], [76, "=", 0], [116, A + B, "ok"]];
+  setAttributes(g, { transform: `translate(0 ${SCENE.card + SCENE.gap})`, "text-anchor": "middle" });
+  mark(g, "rect", "box", { x: 1, width: width - 2, height: 95, rx: 12, class: "fl-card" });
+  mark(g, "text", "title", { x: width / (narrow ? 2 : 4), y: narrow ? 25 : 53, class: "fl-big fl-good" }, words.safe);
+  marks(g, "terms", terms, ([x]) => x, (term, [x, text, hue, label = ""]) => {
+    setAttributes(term, { transform: `translate(${width * (narrow ? 0.5 : 0.75) + x + 6} ${narrow ? 60 : 47})`, class: `fl-crdt-term fl-hue-${hue}` });
+    mark(term, "text", "value", { class: "fl-huge" }, String(text));
+    mark(term, "text", "label", { y: 23, class: "fl-big" }, label);
+  });
+}
+
+function drawReplica(g, name, { view, ctx, now, width, leftOf }) {
   const { words, say } = ctx;
-  const [name, safe] = compares ? ["B", place === "B"] : [place, false];
   const i = view.names.indexOf(name);
   const { value, detail } = view.lattice.nodes[view.frames[now].at[i]];
   const likes = view.likes?.[now][i] ?? {};
   const excess = view.likes ? value - Object.values(likes).reduce((sum, count) => sum + count) : 0;
-  const [roomy, tone] = [width > 240, safe ? "fl-good" : "fl-wrong"];
-  const title = compares ? words.merges[Number(safe)] : say(words.at, { name });
+  const roomy = width > 240;
   const pad = roomy ? 20 : 8;
-  const card = mark(g, "g", "card", { transform: `translate(${round(leftOf(place))} 1)`, "data-abridged": true });
-  mark(card, "rect", "box", { width, height: compares ? SCENE.bottom - 2 : SCENE.card, rx: 12, class: "fl-card" });
+  const card = mark(g, "g", "card", { transform: `translate(${round(leftOf(name))} 1)`, "data-abridged": true });
+  mark(card, "rect", "box", { width, height: SCENE.card, rx: 12, class: "fl-card" });
   mark(card, "title", "stored", {}, `${name}: ${value} (${detail})`);
   drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1 }, 20);
-  mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 340 ? title : "");
+  mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 340 ? say(words.at, { name }) : "");
   const size = widthOf(value, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
-  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} ${excess ? tone : ""}` }, fitting(safe ? String(value - excess) : value, (width - 56) * 0.8, 600));
+  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} ${excess ? "fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
-  const ignored = isPlain(view, ctx) && now === view.steps.length && name === "B" && !excess;
-  const rows = [...origins, [words.again, ignored ? likes.A : excess, safe || ignored ? "0 fl-crdt-ignored" : "failed"]].filter(([, count]) => count);
-  const [middle, pitch] = compares && width > 340 ? [158, 56] : [roomy ? 134 : 144, Math.min(46, 138 / rows.length)];
+  const rows = [...origins, [words.again, excess, "failed"]].filter(([, count]) => count);
+  // A counter that stores one number doesn't know where its likes came from, so they form one unlabeled pile.
+  const piled = isPlain(view, ctx) && ctx.params.kind === "SummedCounter";
+  const pitch = roomy ? Math.min(40, (width - 112) / 5) : Math.min(28, (width - 16) / 5);
+  const [middle, apart] = piled ? [rows[1] ? 108 : 124, roomy ? 33 : 27] : [roomy ? 134 : 144, Math.min(46, 138 / rows.length)];
   marks(card, "likes", rows, ([label]) => label, (row, [label, count, hue], k) => {
-    setAttributes(row, { transform: `translate(${pad} ${middle + (k - (rows.length - 1) / 2) * pitch})`, class: `fl-hue-${hue}`, "data-earlier": isPlain(view, ctx) && now > view.opening && (k === 0 || k < rows.length - 1) });
-    mark(row, "text", "origin", { y: roomy ? 5 : -16, class: roomy ? "fl-big" : "fl-strong" }, label);
-    drawLikes(row, count, roomy ? { x: 84, width: width - 110, pitch: Math.min(44, (width - 112) / 5) } : { x: 0, width: width - 14, pitch: Math.min(28, (width - 16) / 5) });
+    setAttributes(row, { transform: `translate(${pad} ${middle + (k - (rows.length - 1) / 2) * apart})`, class: `fl-hue-${hue}`, "data-earlier": isPlain(view, ctx) && k < rows.length - 1 });
+    mark(row, "text", "origin", { y: roomy ? 5 : -16, class: roomy ? "fl-big" : "fl-strong" }, piled ? "" : label);
+    drawLikes(row, count, { x: piled ? (width - count * pitch) / 2 - pad : 84 * roomy, width: width - (roomy ? 110 : 14), pitch });
   });
+  const sum = piled && rows[1] ? [`${rows.map(([, count]) => count).join(" + ")} = ${value}`, excess ? words.twice : ""] : [];
+  marks(card, "sum", sum, String, (row, text, k) => mark(row, "text", "line", { x: width / 2, y: 180 + 21 * k, "text-anchor": "middle", class: k ? "fl-big fl-wrong" : "fl-big" }, text));
   const parts = view.parts.length > 1 ? detail.replace(/^\+ /, "").split(/, [−†] |; /) : [detail];
   marks(card, "parts", view.likes ? [] : view.parts, String, (row, label, k) => {
     mark(row, "text", "label", { x: pad, y: 88 + k * 60, class: "fl-soft" }, label);
     clipped(row, "text", parts[k], { x: pad, y: 107 + k * 60, width: (width - 2 * pad) * (roomy ? 0.8 : 1), count: 2, className: roomy ? "fl-strong fl-big" : "fl-strong" });
   });
-  paragraph(card, "rule", compares && width <= 340 && title, { x: pad, y: 250, width: (width - 2 * pad) * 0.8, className: "fl-strong fl-big" });
-  mark(card, "text", "verdict", { x: pad, y: 292, class: compares && `${width > 340 ? "fl-huge" : "fl-strong"} ${tone}` }, compares ? words.counted[Number(safe)] : "");
 }
 
-// A message leaves its sender, waits in the network, and goes on to its receiver. In a plain run, it leaves an outline behind.
+// A message leaves its sender, waits in the network, and goes on to its receiver.
 function drawMessages(stage, { view, ctx, time, portOf }) {
   const listed = view.messages.filter(({ sent, end }) => isPlain(view, ctx) || (time > sent - 0.99 && time < (end ?? Infinity)));
   const pitch = Math.min(ctx.narrow ? 116 : 170, ctx.width / listed.length);
   const [width, heart] = [pitch * 0.88, ctx.narrow ? 18 : 30];
-  marks(stage, "messages", listed.filter(({ sent }) => time > sent - 0.99), ({ number }) => number, (g, m, k) => {
-    const [slot, gone] = [ctx.width / 2 + ((listed.length - 1) / 2 - k) * pitch, time >= (m.end ?? Infinity)];
-    const arriving = m.fate === "deliver" && !gone ? Math.max(0, time - m.end + 1) : 0;
+  marks(stage, "messages", listed.filter(({ end }) => time < (end ?? Infinity)), ({ number }) => number, (g, m) => {
+    const slot = ctx.width / 2 + ((listed.length - 1) / 2 - listed.indexOf(m)) * pitch;
+    const arriving = m.fate === "deliver" ? Math.max(0, time - m.end + 1) : 0;
     const x = clamp(slot + (portOf(m.source) - slot) * Math.max(0, m.sent - time) + (portOf(m.to) - slot) * Math.min(1, arriving / 0.7), width / 2, ctx.width - width / 2);
-    const letter = mark(g, "g", "letter", { transform: `translate(${round(x)} ${round(SCENE.network - 300 * Math.max(0, arriving - 0.7))})`, class: `fl-hue-${view.names.indexOf(m.source) + 1}`, "data-gone": gone, "data-abridged": true });
+    const letter = mark(g, "g", "letter", { transform: `translate(${round(x)} ${round(SCENE.network - 300 * Math.max(0, arriving - 0.7))})`, class: `fl-hue-${view.names.indexOf(m.source) + 1}`, "data-abridged": true });
     const { value } = view.lattice.nodes[m.state];
     mark(letter, "rect", "box", { x: -width / 2, y: -32, width, height: 64, rx: 12, class: "fl-crdt-letter" });
-    const label = `${ctx.simple ? "" : m.number} ${m.copy_of ? ctx.words.copy : `${m.source} → ${m.to}`}${gone && m.fate === "deliver" ? " ✓" : ""}`;
+    const label = `${ctx.simple ? "" : m.number} ${m.copy_of ? ctx.words.copy : `${m.source} → ${m.to}`}`;
     mark(letter, "text", "label", { y: -12, "text-anchor": "middle", class: "fl-node-title" }, fitting(label, width - 8, 600));
     const room = value > 0 ? Math.min(width, value * heart) : width;
     drawLikes(mark(letter, "g", "likes", { transform: "translate(0 12)" }), value, { x: -room / 2, width: room, pitch: heart });
@@ -204,11 +216,12 @@ const run = {
     const pipes = scene.names.map(scene.portOf).map((x) => `M${x} ${SCENE.card + 6}V${SCENE.network - 28}q0 28 ${28 * Math.sign(Math.round(ctx.width / 2 - x))} 28H${ctx.width / 2}`);
     paragraph(ctx.svg, "rule", !isPlain(view, ctx) && view.rule, { x: 2, y: 13, width: ctx.width * (ctx.narrow ? 0.98 : 0.85), className: "fl-strong fl-crdt-rule" });
     const stage = mark(ctx.svg, "g", "stage", { transform: `translate(0 ${isPlain(view, ctx) ? 0 : ruleHeight(ctx)})` });
-    const compares = isPlain(view, ctx) && ctx.step?.final && ctx.params.kind === "SummedCounter";
+    const compares = isPlain(view, ctx) && ctx.step?.final;
     const network = mark(stage, "g", "network", { display: compares && "none" });
     if (isPlain(view, ctx)) pipes.push(`M${scene.portOf("B") - 9} ${SCENE.card + 16}l9 -10l9 10`);
     mark(network, "path", "pipes", { d: pipes.join(""), class: "fl-crdt-network" });
-    marks(stage, "replicas", scene.names, String, (g, name) => drawReplica(g, name, { ...scene, compares }));
+    marks(stage, "replicas", scene.names, String, (g, name) => drawReplica(g, name, scene));
+    marks(stage, "safe", compares ? ["B"] : [], String, (g) => drawSafeMerge(g, view.likes.at(-1)[1], ctx));
     drawMessages(network, scene);
     const sizes = ctx.step ? ctx.question().options.filter(({ value }) => value in view.sizes) : [];
     marks(stage, "sizes", sizes, ({ value }) => value, (g, option, i) => drawSize(g, option, i, scene));
@@ -271,11 +284,8 @@ function drawGhosts(parent, merge, ctx, { start, top }) {
   const way = again.length ? [start, [start[0], place(again.length - 1)[1] - 22]] : [];
   mark(parent, "path", "runaway", { d: line(way), class: "fl-crdt-runaway", "marker-end": again.length ? arrowHead(ctx, "runaway") : null });
   marks(parent, "ghosts", again, (_value, k) => k, (g, value, k) => {
-    const [x, y] = place(k);
-    const width = Math.ceil(widthOf(value, 600)) + 14;
     g.setAttribute("class", "fl-boxed fl-crdt-ghost");
-    mark(g, "rect", "box", { x: round(x - width / 2), y: round(y - 10), width, height: 20, rx: 10 });
-    mark(g, "text", "value", { x, y: round(y + 4.5), "text-anchor": "middle" }, value);
+    drawNode(g, { value }, [], { at: place(k), room: ctx.width });
   });
 }
 

@@ -112,12 +112,9 @@ def scheduled(steps: Sequence[Step], moments: Sequence[float]) -> tuple[list[Cli
             writes += do == WRITE
             call = (WRITE, KEY, writes) if do == WRITE else (READ, KEY)
             clients.append(Client(f"c{i}", [call], at, at_s, timeout_s=60.0))
-        elif do == DOWN and at not in dead:
-            dead.add(at)
-            faults.append(crash(at, at_s))
-        elif do == UP and at in dead:
-            dead.remove(at)
-            faults.append(restart(at, at_s))
+        elif do == (UP if at in dead else DOWN):
+            dead ^= {at}
+            faults.append(crash(at, at_s) if do == DOWN else restart(at, at_s))
     return clients, faults
 
 
@@ -229,14 +226,11 @@ def _sample(n: int, r: int, w: int, t_ms: float, seed: int) -> list[_Pair]:
     return pairs
 
 
-def _way(rng: random.Random) -> float:
-    return rng.uniform(LEAST_MS, MOST_MS)
-
-
 @lru_cache(maxsize=64)
 def predicted(n: int, r: int, w: int, seed: int) -> tuple[float, ...]:
     """The share of fresh reads by WARS at `POINTS` moments from 0 to `T_MAX_MS`."""
-    sample = trials(Wars(_way, _way, _way, _way), n, r, w, TRIALS, seed)
+    delay = partial(random.Random.uniform, a=LEAST_MS, b=MOST_MS)
+    sample = trials(Wars(delay, delay, delay, delay), n, r, w, TRIALS, seed)
     return tuple(consistent_at(sample, t_ms) for t_ms in moments_ms())
 
 
@@ -374,6 +368,8 @@ class QuorumPanel(StepsPanel):
             "new": _("new"),
             "write_set": _("Write waits for {w} of {n}"),
             "read_set": _("Read waits for {r} of {n}"),
+            "sets": [_("acked"), _("replied")],
+            "attempt": _("Try"),
             "both": _("overlap"),
             "stale": _("Stale reads"),
             "tally": _("{n} of {all}"),
@@ -403,6 +399,11 @@ class QuorumPanel(StepsPanel):
         pairs = _sample(n, r, w, params["t"], params["seed"]) if steps == plain() else []
         if pairs:
             guide = _sample_steps(replicas, pairs)
+            if chart["old"]:
+                size = n // 2 + 1
+                fixed = _sample_steps(replicas, _sample(n, size, size, 0, params["seed"]))[-1]
+                text = _("If both waited for {size} of {n} instead, they would always share a replica.", size=size, n=n)
+                guide.insert(-1, fixed | {"text": text, "w": size, "r": size})
         else:
             # A call can outlast its own step, and its caption has to wait for the response.
             pauses = [max(call["step"], bisect_left(times_s(steps), call["at_s"] or 0)) for call in calls]
@@ -432,7 +433,7 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         nodes = [{"name": name, "place": 1, "sent": True, "value": name in early or None} for name in replicas]
         calls: list[Step] = [{"do": WRITE, "answered": True, "quorum": wrote, "result": _("✓ acknowledged")}]
         text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
-        steps = steps or [_guide.step(text, nodes=nodes, calls=calls, node=wrote[0], says=_("First to ack"))]
+        steps = steps or [_guide.step(text, nodes=nodes, calls=calls, shown=[None])]
         shared = [name for name in asked if name in wrote]
         text, says = _("The read hears first from {names} and returns the newest value there."), _("Shared replica")
         if stale:
@@ -444,8 +445,11 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         result = _("✗ stale value") if stale else _("✓ new value")
         calls = [*calls, {"do": READ, "answered": not stale, "quorum": asked, "result": result}]
         told = _guide.step(text.format(names=", ".join(asked)), key=count == len(examples), nodes=nodes, calls=calls)
-        steps.append(told | {"node": (shared or asked)[0], "says": says})
-    return [*steps, steps[-1] | {"text": "", "key": False, "tried": [pair[0] for pair in pairs]}]
+        steps.append(
+            told | {"node": (shared or asked)[0], "says": says, "shown": [pair[0] for pair in examples[:count]]}
+        )
+    tried = [*examples, *(pair for pair in pairs if all(pair is not one for one in examples))]
+    return [*steps, steps[-1] | {"text": "", "key": False, "tried": [pair[0] for pair in tried]}]
 
 
 def _result(call: Mapping[str, Any]) -> str:

@@ -5,7 +5,7 @@ import { between } from "../kit/_cluster/layout.js";
 import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { axisX, axisY, clamp, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const ROWS = { write: 0, nodes: 176, read: 316, client: 56, foot: 372 };
+const ROWS = { write: 0, nodes: 172, read: 316, client: 56, foot: 372 };
 const CHART = { left: 44, right: 14, top: 30, bottom: 266, keys: 322 };
 
 // ---- what can be done next, at the node that is selected (the browser alone knows which)
@@ -28,27 +28,32 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   const { words, say, simple } = ctx;
   const [wrote, asked] = ["write", "read"].map((kind) => calls.findLast((call) => call.do === kind)?.quorum);
   // The two quorums are frames, which overlap on a shared replica.
-  [wrote, asked].forEach((quorum, i) => mark(g, "rect", `quorum${i}`, {
-    x: x - radius * (1.2 + 0.12 * i), y: ROWS.nodes - radius - 10 - 4 * i, width: radius * (2.4 + 0.24 * i), height: 2 * radius + 38 + 8 * i, rx: 14,
-    class: `fl-quorum-set fl-hue-${i + 1}`, display: !quorum?.includes(node.name) && "none",
-  }));
+  marks(g, "sets", [0, 1].filter((i) => [wrote, asked][i]?.includes(node.name)), String, (set, i) => {
+    const label = radius < 28 ? "WR"[i] : words.sets[i];
+    const [top, height, half] = [ROWS.nodes - radius - 14 + 5 * i, 2 * radius + 36 + 8 * i, widthOf(label, 600) / 2 + 7];
+    mark(set, "rect", "frame", { x: x - radius * (1.2 + 0.12 * i), y: top, width: radius * (2.4 + 0.24 * i), height, rx: 14, class: `fl-quorum-set fl-hue-${i + 1}` });
+    const tag = mark(set, "g", "tag", { transform: `translate(${x} ${i ? top + height : top - 4})`, class: `fl-tag fl-hue-${i + 1}` });
+    mark(tag, "rect", "box", { x: -half, y: -9, width: 2 * half, height: 18, rx: 9 });
+    mark(tag, "text", "name", { y: 4, "text-anchor": "middle", class: "fl-strong" }, label);
+  });
   const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})` });
   const has = node.value !== null;
   const age = has ? words.new : words.old;
   const held = ctx.view.sample && simple ? age : String(node.value ?? "∅");
-  drawShape(press, { shape: "database", text: held, down: node.down, lead: has && (!ctx.step?.node || ctx.step.node === node.name), hue: Number(has) }, radius);
+  drawShape(press, { shape: "database", text: held, down: node.down, lead: has, hue: Number(has) }, radius);
   const role = node.place ? say(words.replica, { n: node.place }) : words.other;
   let note = node.place || ctx.narrow ? "" : role;
   if (node.in_write && node.in_read) note = words.both;
   if (node.hints?.length) note = `${ctx.narrow ? "✉" : words.hint} ${node.hints.join(", ")}`;
   if (ctx.narrow && ctx.step?.node === node.name) note = ctx.step.says;
-  const below = ROWS.nodes + radius + 19;
+  const below = ROWS.nodes + radius + 17;
   mark(g, "text", "name", { x, y: below, "text-anchor": "middle", class: "fl-big" }, node.name);
-  mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 28, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
+  mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 42, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
   const port = middle + (x - middle) / 8;
-  const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - 20 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
-  const reply = { start: { x, y: below + (note ? 35 : 20) }, end: { x: port, y: ROWS.read - 4 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
-  marks(g, "ways", [write, reply], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
+  const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - 32 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
+  const reply = { start: { x, y: below + (note ? 50 : 32) }, end: { x: port, y: ROWS.read - 4 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
+  const request = { start: reply.end, end: reply.start, shown: true, share: 0.6, hue: 2 };
+  marks(g, "ways", [write, node.sent && asked && !node.in_read ? request : reply], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
     mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
     const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
     if (shown) drawMessage(mark(way, "g", "message"), { start, head: between(start, end, share), angle, share, hue });
@@ -65,20 +70,22 @@ function drawClient(g, kind, scene, ctx) {
   const good = call?.answered && (kind === "write" || call.value !== null);
   const className = ctx.narrow ? "fl-strong" : "fl-big";
   drawShape(mark(g, "g", "person", { transform: "translate(0 30)" }), { shape: "client", hue: kind === "write" ? 1 : 2 }, ctx.narrow ? 32 : 40);
-  paragraph(mark(g, "g", "title", { "text-anchor": "end" }), "text", ctx.say(ctx.words[`${kind}_set`], scene), { x: -32, y: 32, width: ctx.width < 760 ? 100 : 140, className });
+  paragraph(mark(g, "g", "title", { "text-anchor": "end" }), "text", ctx.say(ctx.words[`${kind}_set`], scene).replace(/(\d) (\S+) /, "$1\u00a0$2\u00a0"), { x: -32, y: 32, width: ctx.width < 760 ? 100 : 140, className });
   mark(g, "text", "result", { x: 32, y: 32, class: `${className} ${good ? "fl-good" : "fl-wrong"}` }, call?.result ?? "");
 }
 
-function drawSample(g, sample, ctx) {
+// A dot for each try. Until the tally, only the examples `shown` so far have a color.
+function drawSample(g, { tried, shown }, ctx) {
+  const sample = tried ?? ctx.view.sample.map((_stale, i) => shown[i] ?? null);
   const [left, top, columns] = ctx.narrow ? [0, ROWS.foot + 10, 27] : [ctx.width - 208, 34, 8];
   const pitch = (ctx.width - left - 28) / columns;
   ctx.grow(top + 82);
-  mark(g, "text", "title", { x: left + 16, y: top + 25, class: ctx.narrow ? "fl-node-title" : "fl-big" }, ctx.words.stale);
-  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: top + (ctx.narrow ? 28 : 60), class: `fl-huge ${sample.includes(true) ? "fl-wrong" : "fl-good"}` }, ctx.say(ctx.words.tally, { n: sample.filter(Boolean).length, all: sample.length }));
+  mark(g, "text", "title", { x: left + 16, y: top + 25, class: ctx.narrow ? "fl-node-title" : "fl-big" }, tried ? ctx.words.stale : ctx.words.attempt);
+  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: top + (ctx.narrow ? 28 : 60), class: `fl-huge ${!tried ? "fl-soft" : sample.includes(true) ? "fl-wrong" : "fl-good"}` }, tried ? ctx.say(ctx.words.tally, { n: sample.filter(Boolean).length, all: sample.length }) : `#${shown.length}`);
   marks(g, "reads", sample, (stale, i) => `${i} ${stale}`, (one, stale, i) => {
     const [x, y] = [left + 14 + (i % columns + 0.5) * pitch, top + (ctx.narrow ? 52 : 92) + Math.floor(i / columns) * (ctx.narrow ? 12 : pitch)];
     if (stale) drawLoss(one, "stale", x, y, pitch * 0.46);
-    else mark(one, "circle", "fresh", { cx: x, cy: y, r: pitch * 0.29, class: "fl-quorum-fresh" });
+    else mark(one, "circle", "fresh", { cx: x, cy: y, r: pitch * 0.29, class: `fl-quorum-try fl-hue-${stale === null ? 0 : "ok"}` });
   });
 }
 
@@ -86,7 +93,7 @@ function drawQuorums(view, ctx) {
   const { svg, step, revealed } = ctx;
   const blank = { ...view, calls: [], nodes: view.nodes.map(({ name, place }) => ({ name, place, value: null })) };
   const scene = revealed ? { ...view, ...step } : blank;
-  const sample = step?.final && view.sample;
+  const sample = step && view.sample;
   const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((one) => one.nodes[i]?.hints?.length)));
   const middle = (ctx.width - (sample && !ctx.narrow ? 208 : 0)) / 2;
   const pitch = Math.min(216, 2 * middle / nodes.length * (ctx.narrow || !sample ? 1 : 1.06));
@@ -96,7 +103,7 @@ function drawQuorums(view, ctx) {
     setAttributes(g, { transform: `translate(${middle} ${ROWS[kind]})` });
     drawClient(g, kind, scene, ctx);
   });
-  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, step.tried, ctx));
+  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, step, ctx));
   mark(svg, "text", "verdict", { x: middle, y: ROWS.foot + 17, "text-anchor": "middle", class: "fl-node-title fl-answer" }, ctx.simple ? "" : ctx.words[view.linearizable]);
   const { x, radius } = placeOf(nodes.findIndex(({ name }) => name === step?.node));
   const side = x > middle + 1 ? -1 : 1;

@@ -1,7 +1,7 @@
 // Two replicas, each with a clock, and the writes that travel between them. Explore adds the values under all three strategies.
 
 import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, draggable, mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
 
 const STRATEGY_PX = 21;
@@ -13,40 +13,40 @@ const sceneHeight = (ctx) => (isStacked(ctx) ? 444 : 322);
 // The run starts at noon.
 const timeOf = (seconds) => new Date((12 * 3600 + seconds) * 1000).toISOString().slice(11, seconds % 1 ? 21 : 19);
 
-function drawReplica(g, name, { ctx, run, now, ended, middle }) {
+function drawReplica(g, name, { view, ctx, run, now, ended, middle }) {
   const { values, held } = run.rows.findLast(({ at_s }) => at_s <= now);
   const skew = name === "B" ? ctx.params.skew : 0;
-  const [dial, store, y] = isStacked(ctx) ? [22, 42, 162] : [34, 62, 205];
-  setAttributes(g, { transform: `translate(${middle + SIDES[name].sign * (middle - 80)} 0)` });
+  const [dial, store, y] = isStacked(ctx) ? [20, 46, 162] : [34, 62, 205];
+  setAttributes(g, { transform: `translate(${middle + SIDES[name].sign * (middle - (isStacked(ctx) ? 58 : 80))} 0)` });
   mark(g, "text", "name", { y: isStacked(ctx) ? 15 : y + store + 22, class: "fl-big" }, ctx.say(ctx.words.replica, { name }));
   const time = mark(g, "g", "time", { transform: `translate(0 ${isStacked(ctx) ? 0 : -18})` });
   const clock = mark(time, "g", "clock", { transform: `translate(0 ${26 + dial})`, class: `fl-resolution-clock fl-hue-${SIDES[name].hue}` });
   mark(clock, "circle", "face", { r: dial });
   mark(clock, "circle", "ticks", { r: dial - 6, pathLength: 60, "stroke-dasharray": "0.6 4.4" });
   mark(clock, "path", "hand", { d: `M0 4V${9 - dial}`, transform: `rotate(${round(6 * (now + skew))})` });
-  mark(time, "text", "time", { y: 2 * dial + 48, class: "fl-big fl-resolution-sum" }, ended ? "" : timeOf(Math.floor(now) + skew));
+  mark(time, "text", "time", { y: 2 * dial + 48, class: "fl-big fl-soft" }, ended ? "" : timeOf(Math.floor(now) + skew));
   mark(time, "text", "skew", { y: 2 * dial + (ended ? 48 : 67), class: `fl-node-title ${skew ? "fl-wrong" : "fl-soft"}` }, ctx.say(ctx.words.clocks[Math.sign(skew) + 1], { n: ctx.number(Math.abs(skew), 1) }));
   const hue = held[name].length > 1 ? "ok" : SIDES[held[name][0]]?.hue ?? 0;
-  drawShape(mark(g, "g", "store", { transform: `translate(0 ${y})` }), { shape: "database", text: values[name], hue }, store);
+  const stamp = run.method === "lww" && held[name].length ? timeOf(view.stamps_s[held[name].includes("B") ? "B" : "A"]) : "";
+  drawShape(mark(g, "g", "store", { transform: `translate(0 ${y})` }), { shape: "database", text: values[name], inner: stamp && " ", hue }, store);
+  mark(g, "text", "stamp", { y: y + 0.72 * store, class: "fl-big fl-resolution-stamp" }, stamp);
 }
 
 // On a phone, the wires hang below the replicas.
 function drawWrite(g, name, { view, ctx, run, now, ended, middle, step }) {
   const { sign, hue } = SIDES[name];
-  const [y, reach] = isStacked(ctx) ? [306 + sign * 36, middle - 64 + sign * 12] : [205 + sign * 38, middle - 150];
+  const [y, reach] = isStacked(ctx) ? [312 + sign * 32, middle - 52 + sign * 12] : [205 + sign * 38, middle - 150];
   const [sent_s, heard_s] = [view.writes_s[name], name === "A" ? view.heard_s : view.a_hears_s];
-  // At the end, the two writes line up so that their timestamps can be compared.
-  const x = middle + sign * (reach - 88) * clamp(ctx.spec.time.end_s - now, 0, 1) * clamp(scale(sent_s, heard_s, 1, -1)(now), -1, 1);
+  const x = middle + sign * (reach - (isStacked(ctx) ? 78 : 104)) * clamp(scale(sent_s, heard_s, 1, -1)(now), -1, 1);
   const [sent, lost] = [now >= sent_s, ended && run.lost.includes(name)];
   const write = run.rows.findIndex(({ what }) => what === `write_${name.toLowerCase()}`);
   const before = Number(run.rows.slice(0, write).findLast(({ at_s }) => at_s <= now).values[name]);
-  const route = isStacked(ctx) ? `208V${y}H${middle - sign * reach}V208m-7 8l7 -8l7 8` : `${y}H${middle - sign * reach}m${sign * 8} -7l${-sign * 8} 7l${sign * 8} 7`;
+  const route = isStacked(ctx) ? `212V${y}H${middle - sign * reach}V212m-7 8l7 -8l7 8` : `${y}H${middle - sign * reach}m${sign * 8} -7l${-sign * 8} 7l${sign * 8} 7`;
   mark(g, "path", "wire", { d: `M${middle + sign * reach} ${route}`, class: `fl-resolution-wire fl-hue-${hue}` });
   const letter = mark(g, "g", "letter", { transform: `translate(${round(x)} ${y})`, class: `fl-node fl-hue-${hue}`, "data-lead": sent && !lost && (ended || step.sender === name) });
-  mark(letter, "rect", "box", { x: -72, y: -30, width: 144, height: 60, rx: 12, class: "fl-node-shape", "stroke-dasharray": !sent && "6 5" });
-  mark(letter, "text", "value", { y: -4, class: "fl-big fl-resolution-sum" }, `${before} + ${view.by[name]} = ${sent ? before + view.by[name] : "?"}`);
-  mark(letter, "text", "note", { y: 18, class: "fl-node-title" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name]);
-  marks(g, "lost", lost ? [name] : [], String, (one) => drawLoss(one, "loss", x + 70, y - 24, 12));
+  mark(letter, "rect", "box", { x: ctx.narrow ? -68 : -84, y: -28, width: ctx.narrow ? 136 : 168, height: 56, rx: 12, class: "fl-node-shape", "stroke-dasharray": !sent && "6 5" });
+  mark(letter, "text", "value", { y: -7, class: "fl-big", "text-decoration": lost && "line-through" }, `${before} + ${view.by[name]} = ${sent ? before + view.by[name] : "?"}`);
+  mark(letter, "text", "note", { y: 16, class: "fl-big fl-resolution-stamp" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name]);
   callout(ctx, g, "says", step.sender === name && ctx.arrived && step.says, { x, y: y + sign * 31, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
 }
 
@@ -68,8 +68,10 @@ export const picture = {
     const scene = { view, ctx, run, now, ended, middle, step: ctx.step ?? (ended && run.guide.at(-1)) };
     const stage = mark(ctx.svg, "g", "stage", { "text-anchor": "middle" });
     marks(stage, "replicas", ["A", "B"], String, (g, name) => drawReplica(g, name, scene));
-    const verdict = ended && !run.open ? ctx.say(ctx.words.result, { all: view.expected, value: run.value }) : "";
-    mark(stage, "text", "verdict", { x: middle, y: isStacked(ctx) ? 436 : 56, class: `fl-huge ${run.lost.length ? "fl-wrong" : "fl-good"}` }, verdict);
+    const { A, B } = view.stamps_s;
+    const compared = run.method === "lww" && now >= Math.max(view.heard_s, view.writes_s.B) ? `${timeOf(A)} ${"<=>"[Math.sign(A - B) + 1]} ${timeOf(B)}` : "";
+    const verdict = ended && !run.open ? ctx.say(ctx.words.result, { all: view.expected, value: run.value }) : compared;
+    mark(stage, "text", "verdict", { x: middle, y: isStacked(ctx) ? 440 : 60, class: `fl-huge ${!ended ? "" : run.lost.length ? "fl-wrong" : "fl-good"}` }, verdict);
     marks(stage, "writes", ["A", "B"], String, (g, name) => drawWrite(g, name, scene));
     marks(stage, "strategies", ctx.simple ? [] : view.runs, ({ method }) => method, (g, run, i) => drawStrategy(g, run, i, scene));
     paragraph(ctx.svg, "relation", ctx.simple ? "" : ctx.words[view.relation], { x: 0, y: ctx.height - 42, width: ctx.width, className: "fl-soft" });

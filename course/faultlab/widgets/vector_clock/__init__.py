@@ -135,9 +135,10 @@ class Picture:
             self.source[place] = sender
 
     def _event(self, place: Place) -> Event:
-        if place in self.source:
-            return Event(place.p, RECEIVE, _message(self.source[place]))
-        return Event(place.p, SEND, _message(place)) if place in self.source.values() else Event(place.p, LOCAL)
+        sender = self.source.get(place, place)
+        if sender not in self.source.values():
+            return Event(place.p, LOCAL)
+        return Event(place.p, SEND if sender == place else RECEIVE, f"{sender.p}{sender.at}")
 
     def name(self, place: Place) -> str:
         """An event as sentences name it: B3 is the third one of B."""
@@ -158,28 +159,16 @@ class Picture:
     def chain(self, first: Place, last: Place) -> list[Place]:
         """The events of a shortest chain of steps and messages from `first` to `last`; [] if there is none."""
         paths = {first: [first]}
-        queue = [first]
-        for here in queue:
-            for following in self._follow(here):
-                if following not in paths:
-                    paths[following] = [*paths[here], following]
-                    queue.append(following)
+        for here in self.places:
+            earlier = [place for place in self.columns[here.p] if place.at < here.at]
+            if known := [paths[place] for place in (*earlier[-1:], self.source.get(here, here)) if place in paths]:
+                paths.setdefault(here, [*min(known, key=len), here])
         return paths.get(last, [])
-
-    def _follow(self, place: Place) -> list[Place]:
-        """What happens next because of an event: the arrivals of its message, and the next step of its process."""
-        arrivals = [arrival for arrival, sender in self.source.items() if sender == place]
-        column = self.columns[place.p]
-        return arrivals + column[column.index(place) + 1 :][:1]
 
     def greater(self, one: Place, other: Place) -> list[str]:
         """The processes of whose events `one` knows more than `other` does."""
         a, b = self.stamps[one].vector, self.stamps[other].vector
         return [name for name in self.names if a[name] > b[name]]
-
-
-def _message(sender: Place) -> str:
-    return f"{sender.p}{sender.at}"
 
 
 def chosen(picture: Picture, pair: Iterable[Mapping[str, Any]]) -> tuple[Place, Place]:
@@ -278,6 +267,8 @@ class VectorClockPanel(Panel):
         return controls
 
     def _presets(self) -> list[dict[str, Any]]:
+        options = [(str(n), str(n)) for n in (0, 3, 5, 7, 9)]
+        wrong = question(_("Each event is labeled with a vector clock. How many are wrong?"), options, name="labels")
         return [
             preset(
                 "figure",
@@ -288,7 +279,7 @@ class VectorClockPanel(Panel):
                 "wrong",
                 _("Incorrect vectors"),
                 _("Four vectors were computed incorrectly, and three more inherited an error from an earlier event."),
-                question=self._how_many(),
+                question=wrong,
                 events=FIGURE_EVENTS,
             ),
             preset(
@@ -332,11 +323,6 @@ class VectorClockPanel(Panel):
         return question(text, options, name="relation")
 
     @staticmethod
-    def _how_many() -> dict[str, Any]:
-        options = [(str(n), str(n)) for n in (0, 3, 5, 7, 9)]
-        return question(_("Each event is labeled with a vector clock. How many are wrong?"), options, name="labels")
-
-    @staticmethod
     def _words() -> dict[str, Any]:
         return {
             "tools": _("Tool"),
@@ -368,7 +354,8 @@ class VectorClockPanel(Panel):
             "after": _("After event Y"),
             "concurrent": _("Concurrent with event Y"),
             "process": _("Process {name}"),
-            "knows": _("What {name} knows"),
+            "clock": _("Clock at {name}"),
+            "sent": _("Sent by {name}"),
             "only": _("Only {name} knows"),
             "lamport": _("Lamport"),
             "stopped": _("no result"),

@@ -5,6 +5,7 @@ import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, set
 
 const FRAME = { top: 40, margin: 48, mark: 17 };
 const NARROW = { top: 76, margin: 72, mark: 13, stagger: 16 };
+const TABLE = { height: 136, row: 34, column: 56 };
 
 const nameOf = (place) => `${place.p}${place.at}`;
 const stands = (one, other) => Boolean(one && other) && one.p === other.p && one.at === other.at;
@@ -109,14 +110,22 @@ function hintNow(view, ctx) {
 
 const footOf = (view) => (view.mine ? 36 : 0);
 const hueOf = (p, view) => view.names.indexOf(p) + 1;
+const titleOf = (event, view) => "XY"[view.pair.findIndex((place) => stands(place, event))] ?? event.name;
 const knows = (event, other) => other.row.every((count, k) => count <= event.row[k]);
 
 // Vectors that may be wrong are written at every event instead.
 const showsClocks = (view, ctx) => ctx.simple && !view.labelled && !view.mine;
 
+// The columns of the table of clocks. Vectors would give the answer away, so they wait for the prediction.
+function countersOf(view, ctx) {
+  const shows = (kind) => showsClocks(view, ctx) && [kind, "both"].includes(ctx.params.clocks);
+  const vector = ctx.step && shows("vector") ? view.names.map((name, k) => ({ name, hue: k + 1, of: ({ row }) => row[k] })) : [];
+  return shows("lamport") ? [...vector, { name: vector.length ? "L" : ctx.words.lamport, hue: 0, of: ({ lamport }) => lamport }] : vector;
+}
+
 function frameOf(view, ctx) {
   const { top, margin, mark: radius } = ctx.narrow ? NARROW : FRAME;
-  const [first, last] = showsClocks(view, ctx) ? [radius + 92, radius + 66] : ctx.simple ? [margin, margin] : [top + 44, 56];
+  const [first, last] = countersOf(view, ctx).length ? [46, TABLE.height + 54] : ctx.simple ? [margin, showsClocks(view, ctx) ? 72 : margin] : [top + 44, 56];
   const left = ctx.width < 520 || !ctx.simple ? 26 : 104;
   const step = (ctx.width - left - 8) / view.places;
   const pitch = (ctx.height - first - last - footOf(view)) / (view.names.length - 1);
@@ -145,6 +154,9 @@ function shadePast(g, event, { view, ctx, frame: { x, y, radius } }) {
   const known = view.events.filter((one) => knows(event, one) && !(other && knows(other, one)));
   const paths = known.map((one) => line([known.find(({ p }) => p === one.p), one, eventAt(known, one.from) ?? one].map(({ p, at }) => [x(at), y(p)])));
   mark(g, "path", "band", { d: paths.join(""), "stroke-width": 3 * radius, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
+  const label = other && known.length ? ctx.say(ctx.words.only, { name: titleOf(event, view) }) : "";
+  const middle = clamp(x(((known.find(({ p }) => event.from && p === event.p) ?? event).at + event.at) / 2), 76, ctx.width - 76);
+  mark(g, "text", "label", { x: middle, y: y(event.p) - 1.5 * radius - 7, "text-anchor": "middle", class: `fl-clocks-label fl-clocks-stamp fl-strong fl-hue-${hueOf(event.p, view)}` }, label);
 }
 
 function drawMessages(view, ctx, { x, y, radius }) {
@@ -225,11 +237,11 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const which = toolOf(view, ctx) === "mark" ? -1 : view.pair.findIndex((place) => stands(place, event));
   const subjects = subjectsOf(view, ctx);
   const lit = !subjects.length || subjects.some((one) => knows(one, event));
-  mark(g, "circle", "ring", { r: which < 0 ? 0 : frame.radius + 5, class: "fl-clocks-ring" });
+  mark(g, "circle", "ring", { r: which < 0 ? 0 : frame.radius + (ctx.narrow ? 2 : 5), class: "fl-clocks-ring" });
   drawShape(g, { text: "XY"[which] ?? event.name, hue: lit ? hueOf(event.p, view) : 0, lead: subjects.length ? subjects.includes(event) : which >= 0 }, frame.radius);
   // On a phone, neighbors put their labels at alternating heights, which gives each label two places of room.
   const room = ctx.narrow ? 2 * frame.step - 8 : frame.step - 4;
-  const out = ctx.narrow && isStaggered(event, view) ? NARROW.stagger : 0;
+  const out = ctx.narrow && event.at % 2 ? NARROW.stagger : 0;
   const [above, below] = textsOf(event, view, ctx, room);
   const doubted = event.given && ctx.doubted.has(nameOf(event));
   const wrong = event.wrong && above && (view.mine || ctx.revealed);
@@ -244,11 +256,6 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const verdict = !event.given || !ctx.revealed ? "" : event.wrong ? (widthOf(right, 600) <= room ? right : rowText(event.row, "", room)) : doubted ? "✗" : "";
   const under = verdict || below;
   mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: 36 + out, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong fl-good" : "fl-soft"}` }, under);
-}
-
-function isStaggered({ p, at }, view) {
-  const previous = eventAt(view.events, { p, at: at - 1 });
-  return Boolean(previous) && !isStaggered(previous, view);
 }
 
 // Whether an arrow arrives at an event from above (`down` is -1) or below (1), or leaves there: 1, -1, or 0 for none.
@@ -295,38 +302,40 @@ function listen(ctx, group) {
   for (const end of ["pointercancel", "pointerleave"]) svg.addEventListener(end, () => { from = null; show(""); });
 }
 
-// ---- above and below the lanes
+// ---- below the lanes
 
-// A clock above (`side` is -1) or below its event. A counter is filled if it just changed, or if it's ahead of the `other` clock.
-function drawClock(g, event, other, side, { view, ctx, frame }) {
-  const { step, params: { clocks } } = ctx;
-  const cells = !step || !["vector", "both"].includes(clocks) ? [] : view.names.map((name, k) => ({ name, hue: k + 1, count: event.row[k], ahead: event.row[k] > other.row[k] }));
-  if (clocks === "lamport" || clocks === "both") cells.push({ name: cells.length ? "L" : ctx.words.lamport, hue: 0, count: event.lamport });
-  const pitch = cells.length === 1 ? 64 : ctx.narrow ? 30 : 38;
-  const left = clamp(frame.x(event.at) - cells.length * pitch / 2, 0, ctx.width - cells.length * pitch);
-  marks(g, "cells", cells, ({ name }) => name, (cell, { name, hue, count, ahead }, k) => {
-    const change = step?.final ? ahead && name : step?.spot === event.name && { [event.from?.p]: "max", [event.p]: "+1" }[name];
-    setAttributes(cell, { transform: `translate(${left + (k + 0.5) * pitch} ${frame.y(event.p) + side * (frame.radius + 29)})`, "text-anchor": "middle" });
-    const box = mark(cell, "g", "box", { class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": Boolean(change) });
-    mark(box, "rect", "box", { x: 1 - pitch / 2, y: -15, width: pitch - 2, height: 30, rx: 7, class: "fl-node-shape" });
-    mark(box, "text", "count", { y: 6, class: "fl-big" }, String(count));
-    mark(cell, "text", "name", { y: 5 + side * 25, class: `fl-halo fl-node-title${change ? "" : " fl-soft"}` }, change || name);
+// One counter of each event's clock. It's filled if it just changed, or if it's ahead of the other clock in the comparison.
+function drawCounter(g, { name, hue, of }, events, step) {
+  const [counts, event] = [events.map(of), events.at(-1)];
+  const own = !hue || name === event.p;
+  const operation = [event.from && !(own && hue) && "max", own && "+1"].filter(Boolean).join(" ");
+  const note = step?.final ? counts.join(` ${"<=>"[Math.sign(counts[0] - counts[1]) + 1]} `) : step?.spot ? operation : "";
+  mark(g, "text", "name", { class: "fl-big fl-soft" }, name);
+  marks(g, "counts", counts, (_count, i) => i, (cell, count, i) => {
+    const changed = events[i] === event && (own || count > (events[0].p === event.p ? counts[0] : 0));
+    setAttributes(cell, { class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": step?.final ? count > counts[1 - i] : Boolean(step?.spot) && changed });
+    mark(cell, "rect", "box", { x: -20, y: 8 + i * TABLE.row, width: 40, height: 30, rx: 7, class: "fl-node-shape" });
+    mark(cell, "text", "count", { y: 29 + i * TABLE.row, class: "fl-big" }, String(count));
   });
-  const name = "XY"[view.pair.findIndex((place) => stands(place, event))];
-  const band = step?.final ? !knows(other, event) && ctx.words.only : subjectsOf(view, ctx).includes(event) && ctx.words.knows;
-  const beside = left > (ctx.narrow ? 130 : 160) ? { x: left - 14, "text-anchor": "end" } : { x: left + cells.length * pitch + 14, "text-anchor": "start" };
-  const look = `fl-clocks-label fl-halo ${ctx.narrow ? "fl-strong" : "fl-big"} fl-hue-${hueOf(event.p, view)}`;
-  mark(g, "text", "band", { ...beside, y: frame.y(event.p) + 5 + side * (frame.radius + 24), class: look }, band ? ctx.say(band, { name: name ?? event.name }) : "");
+  mark(g, "text", "note", { y: 23 + counts.length * TABLE.row, class: "fl-strong fl-clocks-stamp" }, note);
 }
 
-// The clocks of the marked two, or of the step's event and the message that it receives. They face away from each other.
-function drawClocks(g, view, ctx, frame) {
-  const { step } = ctx;
-  const places = step?.spot ? [eventAt(view.events, step.event).from, step.event].filter(Boolean) : view.pair;
-  const events = places.map((place) => eventAt(view.events, place));
-  const upper = events.toSorted((a, b) => frame.y(a.p) - frame.y(b.p))[0];
-  mark(g, "text", "title", { x: ctx.width / 2, y: ctx.narrow ? 18 : 24, "text-anchor": "middle", class: "fl-huge" }, step?.says ?? "");
-  marks(g, "events", events.slice(0, step?.known), nameOf, (one, event, i) => drawClock(one, event, events.at(i - 1), event === upper ? -1 : 1, { view, ctx, frame }));
+// A table of the marked events' clocks, or of the step's clock below the ones that it's computed from.
+function drawClocks(g, view, ctx) {
+  const { step, words } = ctx;
+  const own = step?.spot && eventAt(view.events, step.event);
+  const places = own ? [view.events.findLast(({ p, at }) => p === own.p && at < own.at), own.from, own] : view.pair.slice(0, step?.known);
+  const [events, counters] = [places.filter(Boolean).map((place) => eventAt(view.events, place)), countersOf(view, ctx)];
+  const pitch = Math.min(TABLE.column, (ctx.width - 126) / counters.length);
+  const table = mark(g, "g", "table", { transform: `translate(${(ctx.width + 124 - counters.length * pitch) / 2} ${ctx.height - TABLE.height})` });
+  marks(table, "names", counters.length ? events : [], nameOf, (row, event, i) => mark(row, "text", "name", {
+    x: -8, y: 28 + i * TABLE.row, "text-anchor": "end", class: `fl-big fl-clocks-label fl-hue-${subjectsOf(view, ctx).includes(event) ? hueOf(event.p, view) : 0}`,
+  }, ctx.say(stands(own?.from, event) ? words.sent : words.clock, { name: titleOf(event, view) })));
+  marks(table, "counters", counters, ({ name }) => name, (column, counter, k) => {
+    setAttributes(column, { transform: `translate(${(k + 0.5) * pitch} 0)`, "text-anchor": "middle" });
+    drawCounter(column, counter, events, step);
+  });
+  mark(g, "text", "title", { x: ctx.width / 2, y: ctx.height - 7, "text-anchor": "middle", class: "fl-huge" }, step?.says ?? "");
 }
 
 export const picture = {
@@ -345,7 +354,7 @@ export const picture = {
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["all"] : [], String, (g) => drawClocks(g, view, ctx, frame));
+    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["all"] : [], String, (g) => drawClocks(g, view, ctx));
     const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
     paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
   },
