@@ -87,3 +87,10 @@ def test_the_result_compares_the_failing_worker_with_the_others():
 def test_the_captions_account_for_the_penalty_and_for_healthy_workers():
     assert "errors count as requests" in balancing_panel(failure_s=5).view["guide"][1]["text"]
     assert "Every worker is healthy" in balancing_panel(trouble="none").view["guide"][0]["text"]
+
+
+def test_at_the_key_moment_the_failing_worker_is_the_only_idle_one_and_gets_the_next_request():
+    view = balancing_panel().view
+    at_s = view["guide"][1]["at"]
+    assert [one["name"] for one in view["workers"] if not one["open"][round(at_s / view["step_s"])]] == ["C"]
+    assert next(worker for arrival_s, worker in view["arrivals"] if arrival_s > at_s) == "C"

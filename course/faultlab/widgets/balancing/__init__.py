@@ -208,7 +208,7 @@ class BalancingPanel(Panel):
                        [(trouble, _(name)) for trouble, name in TROUBLES.items()], menu=True),
                 slider("from_s", _("Fault start"), 8, 0, 25, 1, _("s"), drawn=True),
                 slider("lasts_s", _("Fault duration"), 12, 1, 20, 1, _("s"), drawn=True),
-                slider("failure_s", _("Error penalty"), 0, 0, 10, 1, _("s")),
+                slider("failure_s", _("Errors count as load for"), 0, 0, 10, 1, _("s")),
             ],
             "presets": presets(),
             "reading": _("Each letter is a worker, and each dot is a request."),
@@ -351,7 +351,8 @@ def _period(setting: Setting) -> tuple[float, float]:
 def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[Step]:
     from_s, to_s = _period(setting)
     middle = range(int((7 * from_s + to_s) / 8 / STEP_S) + 1, int((from_s + 7 * to_s) / 8 / STEP_S))
-    busiest = max(middle, key=lambda i: sum(one["open"][i] for one in workers))
+    weigh = bool if setting.trouble == "fails" else int  # an idle worker stands out when all the others are busy
+    busiest = max(middle, key=lambda i: sum(weigh(one["open"][i]) for one in workers))
     queues = {one["name"]: one["open"][busiest] for one in workers}
     name = max(queues, key=queues.__getitem__) if setting.trouble == "none" else setting.troubled
     own = queues.pop(name)
@@ -363,7 +364,7 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     share = _("{n}× the others' average", n=text_number(received / average, 1)) if average else ""
     says = _("Busier than the rest") if own > max(queues.values()) else ""
     if setting.trouble == "fails" and not own:
-        text, says = _("An error takes almost no time, so C is almost never busy."), _("Looks idle")
+        text, says = _("An error takes almost no time, so C is almost never busy."), _("Looks least busy")
         if penalty_s:
             text, says = _("C is idle, but its recent errors count as requests in flight."), _("Looks busy")
     start = _("The balancer runs no health checks, so every worker stays in rotation.")
@@ -373,7 +374,7 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     # These scenarios ask about latency, so they end by comparing the algorithms.
     compare = setting.trouble in ("none", "slow")
     return [
-        step(start, from_s + 0.1, since=from_s - 1, skip_ms=0, worker=name, says=fault),
+        step(start, from_s + STEP_S, since=from_s - 1, skip_ms=0, worker=name, says=fault),
         step(text, busiest * STEP_S, worker=name, says=says, key=True, travel_ms=7000),
         step("", to_s, worker=name, says=share, compare=compare, travel_ms=1000 if compare else 5000),
     ]

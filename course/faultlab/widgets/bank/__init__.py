@@ -469,7 +469,7 @@ def _failover_steps(run: Run) -> list[Json]:
         return []
     told = {
         NOTICE: (_("The primary crashes, and it takes time for monitoring to notice."), HERE, ""),
-        DECIDE: (_("Requests keep failing while the engineer investigates."), ZONE, _("Healthy but unused")),
+        DECIDE: (_("Requests keep failing while the engineer investigates."), "operator", _("Is it really down?")),
         PROMOTE: (_("The standby is promoted, but the bank hasn't reconnected."), "bank", _("Calls the old primary")),
     }
     start: Json = {"since": found[0][2] / 60, "skip_ms": 0}

@@ -15,18 +15,9 @@ export const mapLayout = ({ narrow, width }) => (narrow
   : { pool: 174, left: 280, services: 4 * ROW, regions: 0, height: 7 * ROW });
 
 // What a list of changes, [second, value, second, value, ...], says at a moment.
-export function at(list, second) {
-  let value = list[1];
-  for (let i = 0; i < list.length && list[i] <= second; i += 2) value = list[i + 1];
-  return value;
-}
+export const at = (list, second) => list.findLast((_value, i) => i % 2 && list[i - 1] <= second) ?? list[1];
 
-const compact = new Map();
-export function short(ctx, n) {
-  const { language } = ctx.spec;
-  if (!compact.has(language)) compact.set(language, new Intl.NumberFormat(language, { notation: "compact", maximumSignificantDigits: 2 }));
-  return compact.get(language).format(n);
-}
+export const short = (ctx, n) => n.toLocaleString(ctx.spec.language, { notation: "compact", maximumSignificantDigits: 2 });
 
 // Whatever is pressed fails at the cursor, or is repaired if that was pressed before.
 function failsWhenPressed(node, kind, ctx, now) {

@@ -3,9 +3,9 @@
 import { callout } from "../kit/_callout.js";
 import { between, distance } from "../kit/_cluster/layout.js";
 import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, line, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
-import { addFault, at, drawMap, mapLayout } from "./map.js";
+import { addFault, at, drawMap, mapLayout, short } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
 const LINE_ROW = 15;
@@ -14,6 +14,7 @@ const BANK_ICON = "M-36 -14l36 -22l36 22zm8 4h12v32h-12zm22 0h12v32h-12zm22 0h12
 const MONITOR_ICON = "M-34 -26h68v46h-68zM0 20v10m-14 0h28M-26 -2h8l5 -12l8 24l5 -12h26";
 const SERVICES = { "slow fraud": "fraud", "slow bureau": "bureau", silence: "processor", errors: "processor" };
 
+const rateAt = (view, second) => Object.values(view.bank.lines).reduce((all, { per_s }) => all + at(per_s, second), 0);
 const capitalized = (text) => text[0].toUpperCase() + text.slice(1);
 const isAboutDowntime = (ctx) => ctx.simple && !ctx.spec.reveal && ctx.asked() === "primary" && ctx.view.failover_steps.length > 0;
 
@@ -81,9 +82,8 @@ function drawHeadline(ctx, now) {
   const phase = view.phases.find(([, , from, to]) => from <= now.second && now.second < to);
   const two = Object.values(view.servers).some((list) => at(list, now.second) === "second");
   const troubles = [...now.faults.map((one) => words.kinds[one.kind]), phase ? words.phases[phase[1]] : "", two ? words.second : ""].filter(Boolean);
-  const rate = Object.values(view.bank.lines).reduce((all, line) => all + at(line.per_s, now.second), 0);
   const answered = at(view.served, now.second);
-  const first = ctx.say(words.answered, { share: ctx.number(100 * answered), n: ctx.number(rate) });
+  const first = ctx.say(words.answered, { share: ctx.number(100 * answered), n: ctx.number(rateAt(view, now.second)) });
   const g = mark(svg, "g", "headline");
   const y = layoutOf(ctx).headline;
   mark(g, "text", "state", { x: 0, y, class: `fl-strong ${answered < words.good ? "fl-wrong" : ""}` }, first);
@@ -165,23 +165,24 @@ function drawAnswered(ctx) {
 // The phases add up to the downtime. A short one is widened to fit its label, and all look alike before the prediction.
 function drawDowntime(phases, manual, ctx) {
   const { svg, words, narrow, width } = ctx;
-  const { second, time } = momentOf(ctx);
+  const { second } = momentOf(ctx);
   const [start, end] = [phases[0][2], phases.at(-1)[3]];
-  const edges = phases.reduce((sums, [, , from, to]) => [...sums, sums.at(-1) + (ctx.revealed ? clamp((to - from) / (end - start), 1 / 6, 0.4) : 1)], [0]);
-  const x = (i) => 2 + edges[i] / edges.at(-1) * (width - (narrow ? 0 : 150));
-  const bar = mark(svg, "g", "downtime", { transform: "translate(0 304)", "text-anchor": "middle", class: "fl-bank-downtime" });
+  const edges = phases.reduce((sums, [, , from, to]) => [...sums, sums.at(-1) + (ctx.revealed ? clamp((to - from) / (end - start), width < 700 ? 0.24 : 1 / 6, 0.4) : 1)], [0]);
+  const x = (i) => (narrow ? 96 : 2) + edges[i] / edges.at(-1) * (width - (narrow ? 92 : 150));
+  const bar = mark(svg, "g", "downtime", { transform: `translate(0 ${narrow ? 288 : 304})`, "text-anchor": "middle", class: "fl-bank-downtime" });
   const span = (s) => (s % 60 ? ctx.say(words.seconds, { n: s }) : `${s / 60} ${words.minutes}`);
   marks(bar, "phases", phases, ([, name]) => name, (g, [, name, from, to], i) => {
-    const box = { x: x(i), width: x(i + 1) - x(i) - 5, height: 36, rx: 8 };
-    const [middle, half] = [box.x + box.width / 2, widthOf(words.steps[name], 600, 14) / 2];
+    const box = { x: x(i), y: narrow ? 24 * i : 0, width: x(i + 1) - x(i) - 5, height: narrow ? 20 : 36, rx: 6 };
+    const [middle, half] = [box.x + box.width / 2, widthOf(capitalized(words.steps[name]), 600, 13) / 2 + 1];
     const part = mark(g, "g", "part", { class: `fl-entry fl-hue-${manual && ["decide", "promote"].includes(name) ? 2 : 0}`, "data-open": second < to });
     mark(part, "rect", "box", box);
-    mark(part, "path", "elapsed", { d: `M${box.x + 4} 30h${clamp((time - from) / (to - from), 0, 1) * (box.width - 8)}v4H${box.x + 4}z`, fill: "var(--fl-hue)" });
-    mark(part, "text", "length", { x: middle, y: 23, class: narrow ? "fl-strong" : "fl-big" }, second >= to ? span(to - from) : "?");
-    mark(g, "text", "name", { x: clamp(middle, half, width - half), y: (width < 700 || !manual) && i % 2 === 0 ? -8 : 55, class: "fl-node-title" }, capitalized(words.steps[name]));
+    mark(part, "text", "length", { x: middle, y: box.y + box.height / 2 + 5, class: narrow ? "fl-strong" : "fl-big" }, second >= to ? span(to - from) : "?");
+    mark(g, "text", "name", { ...narrow ? { x: 0, y: box.y + 15, "text-anchor": "start" } : { x: clamp(middle, half, width - half), "text-anchor": null, y: !manual && i % 2 === 0 ? -8 : 55 }, class: width < 700 ? null : "fl-node-title" }, capitalized(words.steps[name]));
   });
-  mark(bar, "text", "total", { x: width - 72, y: narrow ? 100 : 27, class: "fl-huge fl-wrong" }, ctx.revealed ? span(clamp(second, start, end) - start) : `? ${words.minutes}`);
-  mark(bar, "text", "name", { x: width - (narrow ? 186 : 72), y: narrow ? 97 : 55, class: "fl-big" }, words.downtime);
+  mark(bar, "path", "bracket", { d: manual ? `M${x(1)} -6v-4H${x(phases.length - 1) - 5}v4` : "", fill: "none", stroke: "var(--fl-purple-text)" });
+  mark(bar, "text", "manual", { x: (x(1) + x(phases.length - 1)) / 2, y: -17, class: "fl-node-title" }, manual ? words.manual : "");
+  mark(bar, "text", "total", { x: width - 72, y: narrow ? 123 : 27, class: "fl-huge fl-wrong" }, ctx.revealed ? span(clamp(second, start, end) - start) : `? ${words.minutes}`);
+  mark(bar, "text", "name", { x: width - (narrow ? 186 : 72), y: narrow ? 120 : 55, class: "fl-big" }, words.downtime);
 }
 
 function drawOpening(view, ctx) {
@@ -202,27 +203,29 @@ function drawFailover({ phases }, ctx) {
   const [crashed, promoted, manual] = [second >= phases[0][2], done.promote === 1, "decide" in done];
   const down = crashed && second < phases.at(-1)[3];
   const [radius, hue] = [narrow ? 23 : 36, down ? "failed" : 1];
+  const [top, bottom, middle] = narrow ? [74, 168, 0.5 * width] : [62, 196, 0.6 * width];
   const nodes = {
-    clients: { x: 0.1 * width, y: 136, shape: "client", title: words.clients, hue: 1 },
-    bank: { x: 0.33 * width, y: 136, icon: BANK_ICON, title: words.bank, hue: 1, lead: true },
-    here: { x: 0.58 * width, y: 62, shape: "database", title: words.servers[crashed ? "dead" : "leads"], hue: 1, lead: true, down: crashed },
-    zone: { x: 0.58 * width, y: 210, shape: "database", title: words.servers[promoted ? "leads" : "follows"], hue: 1, lead: promoted },
-    monitor: { x: 0.86 * width, y: 62, icon: MONITOR_ICON, title: words.monitoring, hue: done.notice === 1 && done.promote < 0.01 ? "failed" : 0 },
-    operator: { x: 0.86 * width, y: 210, ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2 },
+    clients: { x: 0.09 * width, y: narrow ? top : 129, shape: "client", title: words.clients, hue: 0 },
+    bank: { x: (narrow ? 0.09 : 0.35) * width, y: narrow ? bottom : 129, icon: BANK_ICON, title: words.bank, hue: 0, lead: true },
+    here: { x: middle, y: top, shape: "database", title: words.servers[crashed ? "dead" : "leads"], hue: 1, lead: true, down: crashed },
+    zone: { x: middle, y: bottom, shape: "database", title: words.servers[promoted ? "leads" : "follows"], hue: 1, lead: promoted },
+    monitor: { x: 0.88 * width, y: top, icon: MONITOR_ICON, title: words.monitoring, hue: done.notice === 1 && done.promote < 0.01 ? "failed" : 0 },
+    operator: { x: 0.88 * width, y: bottom, ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2 },
   };
   const arrows = [
-    { ...(down ? { from: "bank", to: "clients", text: words.errors.toLowerCase() } : { from: "clients", to: "bank" }), share: 1, hue },
+    { ...(down ? { from: "bank", to: "clients", text: narrow ? "" : words.errors.toLowerCase() } : { from: "clients", to: "bank" }), share: 1, hue },
     { from: "bank", to: crashed && !down ? "zone" : "here", share: 1, hue, lost: down },
-    { from: "here", to: "zone", share: Number(!crashed), hue: 0, text: narrow ? "" : words.replication },
+    { from: "here", to: "zone", share: Number(!crashed), hue: 0, text: words.replication },
     { from: "monitor", to: "here", share: Number(done.notice < 1), hue: 0, lost: crashed, text: narrow ? "" : words.checks },
     { from: "monitor", to: "operator", share: Number(done.notice === 1 && done.promote < 0.01), hue: 0, text: words.actions.notice },
     { from: "operator", to: "zone", share: down && done.promote, hue: 2, text: words.actions.promote },
   ];
   marks(svg, "arrows", arrows.filter(({ share }) => share > 0.01), ({ from, to }) => from + to, (g, arrow) => {
     const [a, b] = [nodes[arrow.from], nodes[arrow.to]];
-    const [start, end] = [between(a, b, 1.35 * radius / distance(a, b)), between(b, a, 1.35 * radius / distance(a, b))];
+    const [start, end] = [between(a, b, 1.35 * radius / distance(a, b)), between(b, a, (arrow.lost ? 1.8 : 1.35) * radius / distance(a, b))];
     drawMessage(g, { ...arrow, start, head: between(start, end, arrow.share), angle: Math.atan2(b.y - a.y, b.x - a.x) * 180 / Math.PI });
-    const label = a.x === b.x ? { x: a.x - 10, y: 140, "text-anchor": "end" } : { x: (a.x + b.x) / 2, y: a.y - (narrow ? 30 : 12), "text-anchor": "middle" };
+    mark(g, "path", "traffic", { d: [a, b].includes(nodes.bank) ? line([start, between(start, end, 0.8)].map(({ x, y }) => [x, y])) : "", "stroke-dashoffset": -3 * time, class: "fl-bank-traffic" });
+    const label = a.x === b.x ? { x: a.x + (a === nodes.monitor ? -10 : 10), y: narrow ? 122 : 134, "text-anchor": a === nodes.monitor ? "end" : "start" } : { x: (a.x + b.x) / 2, y: a.y - 14, "text-anchor": "middle" };
     mark(g, "text", "label", { ...label, class: "fl-node-title" }, arrow.text ?? "");
   });
   marks(svg, "nodes", Object.values(nodes), (_node, i) => i, (g, node) => {
@@ -232,8 +235,11 @@ function drawFailover({ phases }, ctx) {
     mark(g, "text", "title", { y: node.y < 100 ? -radius - 10 : radius + 20, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, capitalized(node.title));
   });
   const { x, y } = nodes[step?.says?.node ?? "bank"];
-  const tip = step?.says?.node === "bank" ? { x, ...(down ? { y: y + radius + 26, side: "below" } : { y: y - radius - 4 }) } : { x: x - radius - 4, y: y + (narrow ? 0 : 20), side: "left" };
-  callout(ctx, svg, "says", ctx.arrived && step?.says?.text, { ...tip, width: narrow ? 104 : 200, tone: step?.says?.tone });
+  const tip = !narrow && x > middle ? { x: x - radius, y, side: "left", width: x - middle - 2 * radius - 8 } : { x, y: y + radius + 25, side: "below" };
+  callout(ctx, svg, "says", ctx.arrived && step?.says?.text, { ...tip, tone: step?.says?.tone });
+  const rate = rateAt(ctx.view, ctx.view.calm_s);
+  const cost = crashed ? ctx.say(words.cost, { n: short(ctx, rate * (Math.min(second, phases.at(-1)[3]) - phases[0][2])) }) : ctx.say(words.rate, { n: short(ctx, rate) });
+  mark(svg, "text", "cost", { x: (narrow ? 0.5 : 0.22) * width, y: narrow ? 14 : 62, "text-anchor": "middle", class: `fl-big ${crashed ? "fl-wrong" : "fl-soft"}` }, cost);
   drawDowntime(phases, manual, ctx);
 }
 

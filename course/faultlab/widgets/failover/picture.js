@@ -25,10 +25,10 @@ function layout(view, { narrow, simple, asked }) {
   const isDeadEnd = (row) => !row.critical && !view.rows.some(({ waits }) => waits.some(([from]) => view.rows[from] === row));
   const order = owners ? view.rows : view.rows.toSorted((a, b) => isDeadEnd(a) - isDeadEnd(b) || a.begin - b.begin || a.critical - b.critical || b.end - a.end);
   const chartsTop = TOP + stepsHeight + 6;
-  const lines = narrow && high > 32 ? 2 : 1;
+  const lines = narrow && !charts.length ? 2 : 1;
   return {
-    charts, owners, high, chartsTop, lines, left: lines > 1 ? 112 : Math.max(NAMES, owners + 164), bottom: chartsTop + charts.length * CHART_HEIGHT,
-    bar: Math.min(26, round(high - 6)), yOf: (n) => round(TOP + (order.indexOf(view.rows[n]) + 0.5) * high),
+    charts, owners, high, chartsTop, lines, left: lines > 1 ? 8 : Math.max(NAMES, owners + 164), bottom: chartsTop + charts.length * CHART_HEIGHT,
+    bar: Math.min(narrow ? 20 : 24, round(high - 6)), yOf: (n) => round(TOP + (order.indexOf(view.rows[n]) + 0.5) * high),
   };
 }
 
@@ -37,20 +37,23 @@ function drawStep(g, ctx, { x, yOf, bar, owners, left, lines, spareUntil }, row,
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
   const isCut = step?.cut === row.step;
-  const blue = ctx.revealed ? row.critical : isOffered(ctx, row);
-  const focus = step?.cut ? isCut : blue && !step?.spot;
-  mark(g, "text", "owner", { x: 12, y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
-  const width = left - owners - (narrow || owners ? 18 : 36);
-  clipped(g, "name", row.name, { x: owners + 14, y: y + (lines > 1 && widthOf(row.name) > width ? -4 : 4), width, count: lines, className: `fl-failover-name ${focus ? "" : "fl-soft"}` });
+  const focus = ctx.revealed ? isCut : isOffered(ctx, row);
+  mark(g, "text", "owner", { x: 8, y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
+  // On a phone, the bars get the full width, so an early step's name goes above its bar.
+  const beside = { x: owners + 8, y: y + (lines > 1 && widthOf(row.name, focus ? 600 : 400) > 112 ? -4 : 4), width: lines > 1 ? 112 : left - owners - (narrow || owners ? 12 : 30), count: lines };
+  const place = lines > 1 && from < 140 ? { x: from, y: y - 15, width: 180, count: 1 } : beside;
+  clipped(g, "name", row.name, { ...place, className: `fl-failover-name ${focus ? "fl-strong" : "fl-soft"}` });
+  const cut = isCut ? x(ctx.view.rows[n].end) - to : 0;
   const spare = spareUntil(n) - row.end;
   const slack = x(spareUntil(n)) - to;
   mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
-  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare)].find((one) => widthOf(one) + 4 < slack);
-  mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle" }, label ?? "");
-  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-blue": blue, "data-focus": focus, style: `translate: ${round(from)}px ${y}px` });
+  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare), ctx.number(spare, 1)].find((one) => widthOf(one) + 4 < slack - cut);
+  mark(g, "text", "spare", { x: to + (slack + cut) / 2, y: y + 4, "text-anchor": "middle", class: "fl-soft" }, label ?? "");
+  mark(g, "rect", "cut", { x: to, y: y - bar / 2, width: cut, height: bar, rx: 6, class: "fl-failover-cut" });
+  mark(g, "text", "less", { x: to + cut / 2, y: y + 4, "text-anchor": "middle", class: "fl-strong" }, cut > 14 ? "−1" : "");
+  const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-blue": ctx.revealed && row.critical, "data-focus": focus, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
-  const was = isCut ? `${ctx.number(ctx.view.rows[n].end - row.begin, 1)} → ` : "";
-  const text = [was, ""].flatMap((prefix) => [prefix + inMinutes(ctx, row.end - row.begin), prefix + ctx.number(row.end - row.begin, 1)]).find((one) => widthOf(one, 600) + 2 < to - from);
+  const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
   mark(body, "text", "minutes", { x: round((to - from) / 2), y: 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
 }
 
@@ -59,7 +62,7 @@ function drawWaits(g, ctx, { x, yOf, bar, rows, spareUntil }, row, n) {
   marks(g, "waits", row.waits, ([from, kind]) => `${from} ${kind}`, (wait, [from, kind]) => {
     const [start, end, down] = [x(rows[from].end), x(row.begin), Math.sign(yOf(n) - yOf(from))];
     const heavy = ctx.revealed && row.critical && row.before === from;
-    const direct = `M${Math.max(x(rows[from].begin) + 2, start - 18)} ${yOf(from)}V${yOf(n) - 6 * down}q0 ${6 * down} 6 ${6 * down}H${end - 1}`;
+    const direct = `M${Math.max(x(rows[from].begin) + 2, start - (ctx.narrow ? 14 : 18))} ${yOf(from)}V${yOf(n) - 6 * down}q0 ${6 * down} 6 ${6 * down}H${end - 1}`;
     const slack = `M${x(spareUntil(from))} ${yOf(from)}H${end + 2}q6 0 6 ${6 * down}V${yOf(n) - down * (bar / 2 + 1)}`;
     mark(wait, "path", "arrow", { d: end > start ? slack : direct, "marker-end": arrowHead(ctx, heavy ? "path" : "wait"), class: `fl-failover-wait fl-failover-${kind}`, "data-critical": heavy });
   });
@@ -88,10 +91,8 @@ function drawEnd(g, ctx, { x, yOf, bar }, row, n) {
 
 // When all was done, in many runs.
 function drawRuns(parent, view, ctx, { x, left, top, limit }, rto) {
-  const [from, to] = x.domain;
-  const bins = Array.from({ length: BARS }, () => 0);
-  const binOf = (t) => clamp(Math.floor(((t - from) / (to - from)) * BARS), 0, BARS - 1);
-  for (const t of view.runs) bins[binOf(t)] += 1;
+  const binOf = (t) => clamp(Math.floor((t / x.domain[1]) * BARS), 0, BARS - 1);
+  const bins = Array.from({ length: BARS }, (_bin, i) => view.runs.filter((t) => binOf(t) === i).length);
   const most = Math.max(...bins);
   const base = top + CHART_HEIGHT;
   const width = (x.range[1] - x.range[0]) / BARS;
@@ -171,12 +172,12 @@ export const picture = {
     const rows = view.rows.map((row) => ({ ...row, ...ctx.step?.times?.[row.step] }));
     const limit = limitOf(view, ctx);
     const neededAt = (n) => Math.min(limit.minutes, ...rows.filter(({ waits }) => waits.some(([from]) => from === n)).map((row) => row.begin));
-    const showsSpare = (row) => (ctx.step?.final ? isOffered(ctx, row) : ctx.step?.cut === row.step);
-    const spareUntil = (n) => Math.max(rows[n].end, showsSpare(rows[n]) ? neededAt(n) : 0);
+    const spareUntil = (n) => Math.max(rows[n].end, ctx.step && !charts.length ? neededAt(n) : 0);
     const frame = { ...places, x, rows, limit, spareUntil };
     const rto = x(limit.minutes);
     axisX(svg, "axis", at, { y: bottom, values: ctx.narrow && !charts.length ? ticks(0, ctx.end, 3) : null, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
     const keyOf = (row) => `${row.step} ${ctx.simple} ${ctx.width}`;  // a new layout isn't animated
+    mark(svg, "path", "bands", { d: ctx.narrow ? "" : rows.map((_row, n) => `M0 ${places.yOf(n)}H${right}`).join(""), stroke: "var(--fl-card)", "stroke-width": places.bar + 4 });
     marks(svg, "arrows", rows.toSorted((a, b) => a.critical - b.critical), keyOf, (g, row) => drawWaits(g, ctx, frame, row, rows.indexOf(row)));
     marks(svg, "steps", rows, keyOf, (g, row, n) => drawStep(g, ctx, frame, row, n));
     marks(svg, "limit", [ctx.simple], String, (g) => drawRto(g, ctx, frame, rto));

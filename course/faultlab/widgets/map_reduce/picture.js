@@ -2,9 +2,9 @@
 
 import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
-import { axisX, draggable, grip, mark, marks, round, ticks, widthOf } from "../kit/drawing.js";
+import { axisX, draggable, grip, hatch, mark, marks, round, ticks, widthOf } from "../kit/drawing.js";
 
-const ROWS = { top: 34, height: 256 };
+const ROWS = { top: 34, height: 246 };
 const BOTTOM = ROWS.top + ROWS.height;
 const [SLOW, MORTAL] = [1, 3];
 const NEVER_S = 40;
@@ -36,7 +36,8 @@ function drawWorker(g, ctx, { bar, topOf }, name, i, time) {
   marks(g, "waits", down ? [] : [view.reduce_s, view.rest_s], String, (wait, until) => {
     const since = Math.min(time, Math.max(0, ...view.bars.filter(([, , worker, begin]) => worker === i && begin < until).map((one) => one[4])));
     const width = Math.max(0, x(Math.min(time, until)) - x(since) - 2);
-    centered(wait, "idle", width > widthOf(words.idle, 600, 13) + 8 ? words.idle : "", x(since) + width / 2, y + bar / 2 + 4, "fl-node-title fl-soft");
+    mark(wait, "rect", "span", { x: x(since) + 1, y, width, height: bar, rx: 6, fill: hatch(ctx, "idle"), opacity: 0.6 });
+    centered(wait, "idle", width > widthOf(words.idle, 600, 13) + 8 ? words.idle : "", x(since) + width / 2, y + bar / 2 + 4, "fl-node-title fl-soft fl-halo");
   });
 }
 
@@ -48,7 +49,8 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], 
   const repeated = first[2] !== worker;
   const status = words.ends[seen] ?? (repeated && words[first[4] > begin ? "copy" : "rerun"]);
   const length = ctx.say(words.seconds, { n: ctx.number(end - begin, 1) });
-  const names = ctx.simple ? [`${kind} · ${length}`, length] : [`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`];
+  const slower = ctx.say(words.slower, { n: ctx.number(100 / ctx.params.speed_percent, 1) });
+  const names = ctx.simple ? [worker === SLOW && !begin && end > 3 ? slower : `${kind} · ${length}`, length] : [`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`];
   const texts = status ? [`${names[0]} ${status}`, status, seen === "done" ? "↻" : "✗"] : names;
   // Ordinary tasks are pale, so that the long and the repeated ones stand out.
   const routine = ctx.simple && !status && end - begin < 4;
@@ -58,14 +60,14 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], 
   centered(g, "name", name, (from + to) / 2, y + bar / 2 + 4, `fl-node-title ${routine ? "" : "fl-map_reduce-on"}`);
 }
 
-// One bar under the axis: how long a healthy job takes, and how far this one overruns it.
-function drawTotal({ best_s, rest_s }, { svg, x, words, say, number, narrow }, time) {
-  const parts = [[0, best_s, "ok"], [best_s, Math.min(time, rest_s), "failed"]];
-  marks(svg, "total", parts, ([from]) => from, (g, [from, to, hue]) =>
-    mark(g, "rect", "bar", { x: x(from), y: BOTTOM + 34, width: Math.max(0, x(to) - x(from) - 2), height: 5, rx: 2.5, class: `fl-map_reduce-task fl-hue-${hue}` }));
-  mark(svg, "text", "best", { x: narrow ? 0 : x(0), y: BOTTOM + 73, class: "fl-big fl-good" }, say(words.best, { n: number(best_s, 1) }));
-  const verdict = { x: narrow ? x.range[1] : Math.max(x(rest_s), x(0) + 410), y: BOTTOM + 73, "text-anchor": "end", class: `${narrow ? "fl-big" : "fl-huge"} ${rest_s > best_s ? "fl-wrong" : ""}` };
-  mark(svg, "text", "actual", verdict, time < rest_s ? "" : say(words.actual, { n: number(rest_s, 1) }));
+// Two bars under the axis: how long a healthy job takes, and how long this one has run.
+function drawTotal({ best_s, rest_s }, { svg, x, words, say, number }, time) {
+  const jobs = [[words.best, best_s, "ok"], [time < rest_s ? words.running : words.actual, Math.min(time, rest_s), Math.min(time, rest_s) > best_s ? "failed" : 0]];
+  marks(svg, "total", jobs, (_job, i) => i, (g, [text, seconds, hue], i) => {
+    mark(g, "rect", "bar", { x: x(0), y: BOTTOM + 32 + 32 * i, width: x(seconds) - x(0), height: 27, rx: 6, opacity: 0.25, class: `fl-map_reduce-task fl-hue-${hue}` });
+    const label = say(text, { n: number(seconds, 1) });
+    mark(g, "text", "name", { x: (widthOf(label, 600, 15) + 16 < x(seconds) - x(0) ? x(0) : x(seconds)) + 8, y: BOTTOM + 51 + 32 * i, class: "fl-big" }, label);
+  });
 }
 
 function drawDeath(view, ctx, { bar, topOf }) {
@@ -83,7 +85,7 @@ function drawDeath(view, ctx, { bar, topOf }) {
 }
 
 export const picture = {
-  height: BOTTOM + 84,
+  height: BOTTOM + 94,
   left: (_width, { narrow, simple }) => (narrow ? 34 : simple ? 50 : 110),
   right: () => 16,
   // In the simple view, the bars grow with time, so there's nothing to veil.
@@ -102,6 +104,7 @@ export const picture = {
     axisX(svg, "axis", x, { y: BOTTOM + 4, values: ticks(...x.domain, ctx.narrow ? 4 : 8), format: (n) => ctx.say(words.seconds, { n }) });
     drawTotal(view, ctx, time);
     mark(svg, "path", "barrier", { d: time < view.reduce_s - 1 ? "" : `M${round(x(view.reduce_s))} ${ROWS.top - 3}V${BOTTOM + 4}`, class: "fl-map_reduce-barrier" });
+    centered(svg, "mapped", time < view.reduce_s - 1 || x(view.reduce_s) < x(0) + 220 || x(view.reduce_s) > ctx.width - 240 ? "" : words.mapped, x(view.reduce_s), 20, "fl-node-title fl-soft");
     drawDeath(view, ctx, places);
     const { says, worker } = ctx.step ?? {};
     const edge = x(Math.max(time, ctx.step?.until ?? 0)) + 6;

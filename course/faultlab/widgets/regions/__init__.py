@@ -163,7 +163,7 @@ def _words() -> Json:
         "region": _("Region {n}"),
         "rate": _("{n}/s"),
         "limit": _("Limit: {n}/s"),
-        "served": _("Success rate: {n}%"),
+        "served": _("Success rate: {served} of {all} = {n}%"),
         "late": _("Timeouts"),
         "rejected": _("rejected"),
         "queued": _("queued"),
@@ -209,7 +209,7 @@ def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     minutes = (n / 500 for n in range(500 * LATER_MIN))
     full_min = next((at for at in minutes if active.reached(at) > active.capacity(at)), None)
     text = _("Region 2 is at its limit, so any more traffic hurts its own users too.")
-    full = [step(text, full_min, key=True, says=_("Full"))] if full_min else []
+    full = [step(text, full_min, key=True)] if full_min else []
     waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
     queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))
     return {

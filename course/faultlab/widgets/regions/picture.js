@@ -1,6 +1,5 @@
 // A region outage: two tanks fed by users, or the success rates of two designs over time.
 
-import { callout } from "../kit/_callout.js";
 import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import { axisY, clamp, cover, draggable, line, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
@@ -18,17 +17,17 @@ const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x, y, "tex
 // The time bar counts in minutes.
 function timeline(panel) {
   const { ctx } = panel;
-  const { words } = ctx;
   return Object.assign(secondsOf(panel), {
-    unit: words.min,
-    clock: () => ctx.say(words.clock, { n: ctx.number(panel.time, 1, true) }),
+    unit: ctx.words.min,
+    clock: () => ctx.say(ctx.words.clock, { n: ctx.number(panel.time, 1, true) }),
     speeds: () => [1, 3, 10].map((n) => [`${ctx.number(60 * n)}×`, n]),
   });
 }
 
 // A region is a tank that holds `limit` requests per second. `layers` are the loads in it, each as [from, to, hue].
-function drawTank(g, { words, say, narrow }, { half, y }, { x, limit, layers }, i) {
+function drawTank(g, { words, say, narrow, step }, { half, y }, { x, limit, layers }, i) {
   const down = layers.length === 0;
+  const halved = step?.final && layers.length > 1;
   mark(g, "path", "wall", { d: `M${x - half - 2} ${y(limit)}V${y(0) - 8}q0 10 10 10h${2 * half - 16}q10 0 10 -10V${y(limit)}`, class: "fl-regions-tank", opacity: down ? 0.3 : 1 });
   marks(g, "layers", layers.filter(([from, to]) => to > from), (_layer, n) => n, (layer, [from, to, hue]) => {
     const height = y(from) - y(to);
@@ -41,9 +40,10 @@ function drawTank(g, { words, say, narrow }, { half, y }, { x, limit, layers }, 
     centered(one, "text", text, x, y(50) + 28, "fl-big fl-soft");
   });
   centered(g, "name", say(words.region, { n: i + 1 }), x, y(0) + 27, "fl-big");
-  const atRim = i ? { x: x + half + 14, "text-anchor": "start" } : { x: x - half - 14, "text-anchor": "end" };
-  const place = narrow ? { x, y: y(0) + 47, "text-anchor": "middle" } : { ...atRim, y: y(limit) + 6 };
+  const place = narrow ? { x, y: y(0) + 47, "text-anchor": "middle" } : { x: x + half + 14, y: y(limit) + 5, "text-anchor": "start" };
   mark(g, "text", "limit", { ...place, class: "fl-big fl-soft" }, down ? "" : say(words.limit, { n: limit }));
+  mark(g, "path", "levels", { d: down ? "" : `M${x - half} ${y(limit) - 1}h${2 * half + 8}${halved ? `M${x - half} ${y(limit / 2) - 1}h${2 * half}` : ""}`, stroke: "var(--fl-text-2)", "stroke-dasharray": "4 4" });
+  mark(g, "text", "half", { x: x + half + (narrow ? 8 : 14), y: y(limit / 2) + 4, class: "fl-big fl-soft" }, halved ? narrow ? "½" : say(words.percent, { n: 50 }) : "");
 }
 
 function drawScene(g, { designs: [, active], step }, ctx) {
@@ -55,36 +55,36 @@ function drawScene(g, { designs: [, active], step }, ctx) {
   const served = active.served[now] && Math.min(reached, active.capacity[now]);
   const [middle, room] = [ctx.width / 2, narrow ? ctx.width : ctx.width - 200];
   const [centers, half] = [[middle - 0.27 * room, middle + 0.27 * room], room / 7.4];
-  const y = scale(0, Math.max(110, unit * active.capacity.at(-1)), 320, 126);
+  const y = scale(0, Math.max(110, unit * active.capacity.at(-1)), 322, 156);
   const [load, limit] = [reached, active.capacity[now]].map((share) => Math.round(unit * share));
   const own = Math.round(50 * unit * Math.min(1, limit / load));
   const [moved, inlet] = [reached / 50 - 1, centers[1] - half / 2];
+  const outlet = centers[0] - moved * (narrow ? 22 : half);
   const streams = [
-    [`M${centers[0]} 104V${y(100) - 8}`, 1 - moved, time ? "failed" : 2],
-    [`M${centers[0] + 26} 104q0 14 14 14H${inlet - 14}q14 0 14 14V${y(limit) - 8}`, moved, 2],
-    [`M${centers[1]} 104V${y(limit) - 8}`, 1, 1],
-    [`M${centers[1] - half - 8} ${y(limit)}Q${middle} ${y(limit) - 14} ${middle} ${y(60)}V${y(0) - 76}`, Math.min(1, 2 * (load / limit - 1)), "failed"],
+    [`M${outlet} 120V${y(100) - 12}`, 1 - moved, time ? "failed" : 5, [outlet - 34, 148]],
+    [`M${centers[0] + room / 6} 120q0 18 18 18H${inlet - 14}q14 0 14 14V${y(limit) - 12}`, moved, 5, [middle + 8, 121]],
+    [`M${centers[1]} 120V${y(limit) - 12}`, 1, 1, [centers[1] + 34, 148]],
+    [`M${centers[1] - half - 8} ${y(limit)}Q${middle} ${y(limit) - 14} ${middle} ${y(60)}V${y(0) - 68}`, Math.min(1, 2 * (load / limit - 1)), "failed"],
   ];
-  marks(g, "streams", streams.filter(([, share]) => share > 0.02), ([d]) => d, (stream, [d, share, hue]) => {
+  marks(g, "streams", streams.filter(([, share]) => share > 0.02), (_stream, i) => i, (stream, [d, share, hue, place]) => {
+    centered(stream, "rate", place && time ? say(words.rate, { n: Math.round(50 * unit * share) }) : "", ...place ?? [0, 0], "fl-big");
     mark(stream, "path", "pipe", { d, "stroke-width": 8 + 12 * share, class: `fl-regions-pipe fl-hue-${hue}` });
     mark(stream, "path", "flow", { d, "stroke-dashoffset": -FLOW_PX * time, class: `fl-regions-flow fl-hue-${hue}` });
   });
   const success = time ? [moved * served / reached, served / reached] : [1, 1];
   marks(g, "users", [...Array(2 * USERS).keys()], String, (user, n) => {
     const [home, seat] = [n % 2, Math.floor(n / 2)];
-    const person = mark(user, "g", "person", { transform: `translate(${centers[home] + (seat - (USERS - 1) / 2) * room / 15} 74)` });
-    drawShape(person, { shape: "client", hue: 2 - home, down: seat < Math.round(USERS * (1 - success[home])) }, Math.min(20, room / 22));
+    const person = mark(user, "g", "person", { transform: `translate(${centers[home] + (seat - (USERS - 1) / 2) * room / 15} 90)` });
+    drawShape(person, { shape: "client", hue: home ? 1 : 5, down: seat < Math.round(USERS * (1 - success[home])) }, Math.min(20, room / 22));
   });
   const clock = `${Math.floor(time)}:${String(Math.floor(time * 60) % 60).padStart(2, "0")}`;
-  centered(g, "clock", time ? say(words.after, { n: clock }) : words.before, middle, y(0) + (narrow ? 80 : 27), "fl-node-title fl-soft");
-  centered(g, "success", say(words.served, { n: ctx.number(time ? served : 100) }), middle, 26, ctx.step?.final && ctx.arrived ? "fl-huge" : "fl-big");
+  centered(g, "clock", time ? say(words.after, { n: clock }) : "", middle, 12, "fl-node-title fl-soft");
+  centered(g, "success", time ? say(words.served, { n: ctx.number(served), served: Math.round(unit * served), all: Math.round(100 * unit) }) : words.before, middle, 46, ctx.step?.final && ctx.arrived && !narrow ? "fl-huge" : "fl-big");
   const excess = load > limit ? [say(words.rate, { n: load - limit }), words[ctx.params.sheds ? "rejected" : "queued"]] : [];
-  const sizes = narrow ? ["fl-big", "fl-strong"] : ["fl-huge", "fl-big"];
-  marks(g, "excess", excess, (_text, i) => i, (row, text, i) => centered(row, "text", text, middle, y(0) - 38 + 22 * i, `fl-wrong ${sizes[i]}`));
-  const layers = served ? [[0, own, 1], [own, Math.min(load, limit), 2]] : [[0, limit, "failed"]];
-  const tanks = [{ x: centers[0], limit: 100, layers: time ? [] : [[0, own, 2]] }, { x: centers[1], limit, layers }];
+  marks(g, "excess", excess, (_text, i) => i, (row, text, i) => centered(row, "text", text, middle, y(0) - 38 + 22 * i, `fl-wrong ${narrow ? "fl-strong" : "fl-big"}`));
+  const layers = served ? [[0, own, 1], [own, Math.min(load, limit), 5]] : [[0, limit, "failed"]];
+  const tanks = [{ x: centers[0], limit: 100, layers: time ? [] : [[0, own, 5]] }, { x: centers[1], limit, layers }];
   marks(g, "tanks", tanks, (_tank, i) => i, (one, tank, i) => drawTank(one, ctx, { half, y }, tank, i));
-  callout(ctx, g, "callout", ctx.arrived && ctx.step?.says, { x: centers[1] - half - 6, y: y(92), side: "left" });
 }
 
 function drawDesign(g, design, i, ctx) {
@@ -129,7 +129,7 @@ function drawCapacity(parent, ctx, name, y) {
 }
 
 export const picture = {
-  height: (_width, _view, ctx) => (ctx.narrow && isScene(ctx) ? 410 : 2 * LANE_PX - 4),
+  height: (_width, _view, ctx) => (ctx.narrow && isScene(ctx) ? 378 : 2 * LANE_PX - 4),
   left: (_width, { narrow, simple }) => (narrow || simple ? 48 : 110),
   timeline,
   cursor: (_view, ctx) => (isScene(ctx) ? [0, 0] : [46, 2 * LANE_PX - 6]),

@@ -327,10 +327,11 @@ def _reload_steps(run: Replay, reloads: Sequence[Json]) -> list[Step]:
     steps = [step(early.format(**one), one["at_s"], key=one is reloads[0]) for one in reloads if one["broken"]]
     arrival_s = next(at_s for at_s, length in run.lengths[FAR] if length >= SAVED)
     steps += [
+        step(_("The primary saves “Robert” and tells Rob, without waiting for the replica."), CHANGES_S[SAVED - 1]),
         step(_("The write reaches the replica, so any later reload shows the new name."), arrival_s),
         step("", reloads[-1]["at_s"]),
     ]
-    return [one | {"since": CHANGES_S[SAVED - 1], "skip_ms": 0} for one in steps]
+    return [one | {"since": CHANGES_S[SAVED - 1] - STEP_S, "skip_ms": 0} for one in steps]
 
 
 def _stall_steps(params: Mapping[str, Any]) -> list[Step]:
@@ -390,7 +391,10 @@ def _words() -> Json:
         "copy": _("lag {n} s"),
         "reload": _("Reload after {after} s"),
         "reads": _("Reads"),
-        "arrives": _("The write arrives after {n} s"),
+        "reloads": _("Rob's reloads"),
+        "saved": _("saved"),
+        "behind": _("replica is stale"),
+        "since": _("Time since saving"),
     }
 
 

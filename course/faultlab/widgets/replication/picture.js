@@ -1,8 +1,7 @@
 // The cluster with the pages that Rob sees, and a timeline of when each write reaches each replica.
 
-import { callout } from "../kit/_callout.js";
 import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, band, clamp, mark, marks, round, setAttributes, shapes } from "../kit/drawing.js";
+import { arrowHead, axisX, band, clamp, mark, marks, round, scale, setAttributes, shapes, ticks } from "../kit/drawing.js";
 
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
 const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.24, 0.27] };
@@ -67,19 +66,21 @@ function sceneOf(view, ctx) {
 function drawRename(view, ctx) {
   const { svg, words, narrow } = ctx;
   const [saved] = view.writes[view.saved - 1];
-  const time = ctx.revealed ? Math.max(saved, ctx.time) : saved;
-  const [client, from, to] = (narrow ? [0.05, 0.3, 5 / 6] : [1 / 6, 1 / 2, 5 / 6]).map((share) => share * ctx.width);
-  const [radius, tag, y] = narrow ? [34, 56, 80] : [46, 78, 80];
+  const time = ctx.revealed ? ctx.time : 0;
+  const [client, from, to] = (narrow ? [0.06, 0.45, 0.89] : [1 / 6, 1 / 2, 5 / 6]).map((share) => share * ctx.width);
+  const [radius, tag, y] = narrow ? [30, 56, 74] : [44, 78, 74];
   const copied = lengthAt(view.logs.C, time) >= view.saved;
   const lag = { n: ctx.number(ctx.params.way_s, 1) };
-  const label = (g, key, text, x, level, look = "") => mark(g, "text", key, { x, y: level, "text-anchor": "middle", class: `fl-big ${look}` }, text);
+  const label = (g, key, text, x, level, look = "") => mark(g, "text", key, { x, y: level, "text-anchor": "middle", class: `${narrow ? "fl-strong" : "fl-big"} ${look}` }, text);
   drawShape(mark(svg, "g", "client", { transform: `translate(${client} ${y})` }), { shape: "client" }, 0.75 * radius);
-  const hops = [[client + 0.7 * radius, from, narrow ? "" : words.save], [from + radius + 6, to, ctx.say(words.copy, lag)]];
+  label(svg, "user", words.old_name, client, y - radius - 12);
+  label(svg, "saved", time >= saved ? `✓ ${words.saved}` : "", (client + from - 0.3 * radius) / 2, y + 28, "fl-good");
+  const hops = [[client + 0.7 * radius, from, words.save], [from + radius + 6, to, ctx.say(words.copy, lag)]];
   marks(svg, "hops", hops, (_hop, i) => i, (g, [start, end, text]) => {
     drawMessage(mark(g, "g", "arrow"), { start: { x: start, y }, head: { x: end - radius - 8, y }, angle: 0, share: 1, dim: true });
-    label(g, "text", text, (start + end - radius) / 2, y - 24, "fl-soft");
+    label(g, "text", text, (start + end - radius) / 2 - 6, y - (narrow ? 20 : 24), "fl-soft");
   });
-  marks(svg, "servers", [[from, true, words.primary], [to, copied, words.replica]], (_server, i) => i, (g, [x, fresh, title]) => {
+  marks(svg, "servers", [[from, time >= saved, words.primary], [to, copied, words.replica]], (_server, i) => i, (g, [x, fresh, title]) => {
     setAttributes(g, { transform: `translate(${x} ${y})` });
     drawShape(g, { shape: "database", hue: Number(fresh) }, radius);
     label(g, "title", title, 0, -radius - 12);
@@ -89,15 +90,19 @@ function drawRename(view, ctx) {
   const copy = mark(svg, "g", "copy", { transform: `translate(${round(moving)} ${y})`, class: "fl-entry fl-hue-1", display: (time <= saved || copied) && "none" });
   mark(copy, "rect", "tag", { x: -tag / 2, y: -13, width: tag, height: 26, rx: 13 });
   mark(copy, "text", "name", { y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, words.new_name);
-  const pitch = drawPages(view, ctx, view.reloads, 196, 116);
-  const reads = view.reloads.map((_page, i) => `M${to} ${y + radius + 6}V162H${(i + 0.5) * pitch}v28m-5 -6l5 6l5 -6`);
-  mark(svg, "path", "reads", { d: reads.join(""), class: "fl-replication-read" });
-  mark(svg, "path", "read", { d: reads.find((_d, i) => Math.abs(view.reloads[i].at_s - time) < 0.15), class: `fl-timer fl-hue-${Number(copied)}` });
-  label(svg, "reading", words.reads, ctx.width / 3, 153, "fl-soft");
-  // The write's arrival separates the stale reloads from the fresh ones.
-  const arrival = Math.max(16, pitch * view.reloads.filter((page) => page.broken).length);
-  mark(svg, "path", "arrival", { d: copied && view.reloads[0].broken ? `M${arrival} 188V316` : "", "stroke-dasharray": "2 7", class: "fl-timer fl-hue-1" });
-  callout(ctx, svg, "verdict", copied && ctx.say(words.arrives, lag), { x: arrival, y: 321, side: "below" });
+  const pitch = drawPages(view, ctx, view.reloads, 184, 98);
+  const x = scale(view.reloads[0].at_s - saved, view.reloads[1].at_s - saved, pitch / 2, 1.5 * pitch);
+  const end = x.invert(ctx.width - 14);
+  const { at_s } = view.reloads.find((page) => page.at_s > time - 0.15) ?? view.reloads.at(-1);
+  const head = { x: x(at_s - saved), y: 178 };
+  drawMessage(mark(svg, "g", "read"), { trail: `M${to} ${y + radius + 6}V156H${head.x}V178`, head, angle: 90, share: 1, dim: Math.abs(time - at_s) > 0.15 });
+  label(svg, "reading", words.reloads, to - (narrow ? 56 : 64), 147, "fl-soft");
+  // Each window is pinned to a time axis, which is shaded for as long as the replica is behind.
+  const behind = x(clamp(time - saved, 0, ctx.params.way_s)) - x(0);
+  mark(svg, "rect", "behind", { x: x(0), y: 296, width: behind, height: 28, class: "fl-replication-bar fl-wrong" });
+  label(svg, "stale", behind > 1.1 * pitch && pitch > 100 ? words.behind : "", pitch, 315, "fl-wrong");
+  axisX(svg, "axis", scale(0, end, x(0), x(end)), { y: 324, values: ticks(0, end, 6), format: (n) => ctx.say(words.seconds, { n }), label: words.since });
+  mark(svg, "path", "pins", { d: view.reloads.map((page) => `M${x(page.at_s - saved)} 282V324`).join(""), class: "fl-replication-read" });
 }
 
 // Each reload is a small browser window. Returns the distance between two windows.
@@ -116,7 +121,6 @@ function drawPages(view, ctx, pages, top, height) {
     setAttributes(g, { transform: `translate(${(i + 0.5) * pitch - width / 2} ${top})`, "data-spot": `page-${i}` });
     mark(g, "rect", "window", { width, height, rx: 10, class: "fl-card" });
     mark(g, "path", "bar", { d: `M0 26v-16q0 -10 10 -10h${width - 20}q10 0 10 10v16z`, class: `fl-replication-bar ${seen ? look : ""}` });
-    mark(g, "path", "buttons", { d: width > 230 ? shapes("dot", [[14, 13], [25, 13], [36, 13]], 3.5) : "", class: "fl-replication-buttons" });
     centered("address", `↻ ${brief ? address : server}`, 18, narrow ? null : "fl-node-title");
     centered("name", seen ? page.name : "?", middle, `${brief && width > 95 ? "fl-huge" : ""} ${seen ? look : "fl-soft"}`);
     const detail = brief ? words[page.broken ? "stale" : "fresh"] : `♥${page.likes}`;

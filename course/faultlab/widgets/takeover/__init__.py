@@ -233,7 +233,7 @@ class TakeoverPanel(Panel):
                     _("Replication"),
                     toggle("majority", _("Majority writes"), True),
                     toggle("fenced", _("Epoch fencing"), True),
-                    toggle("behind", _("Replica B stall at {n} s", n=round(BEHIND_S)), True),
+                    toggle("behind", _("B misses writes"), True),
                 ),
                 *group(
                     _("Controller"),
@@ -310,14 +310,10 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
     def add(text: str, at_s: float, node: str = "", says: str = "", key: bool = False) -> None:
         steps.append(step(text, at_s, key=key, since=at_s - 0.3, says={"node": node, "text": says}))
 
-    def holds(name: str) -> str:
-        n, total = (len(trace.at(from_s - 0.01)[server].get("log", ())) for server in (name, FIRST))
-        return _("Has {n} of {total} writes", n=n, total=total)
-
     steps: list[Step] = []
     from_s, back_s = params["from_s"], min(END_S, params["from_s"] + params["silent_s"])
     start = _("Writes stop reaching B, but A keeps acknowledging them.")
-    add(start if params["behind"] else _("A copies each write to both replicas."), from_s - 0.05, "B", holds("B"))
+    add(start if params["behind"] else _("A copies each write to both replicas."), from_s - 0.05)
     steps[0] |= {"since": BEHIND_S - 0.05, "skip_ms": 0, "travel_ms": 4000}
     lead = next((one for one in led(trace) if one.server != FIRST), None)
     outage = {
@@ -332,7 +328,8 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
         add(_("No failover happens, so A remains the primary."), back_s - 0.05, key=True)
     else:
         promoted = _("The controller promotes {server}.", server=lead.server)
-        says = _("New primary") if holds(lead.server) == holds(FIRST) else _("Promoted with a short log")
+        own, full = (len(trace.at(from_s - 0.01)[name].get("log", ())) for name in (lead.server, FIRST))
+        says = _("New primary") if own == full else _("Promoted with a short log")
         if params["decides"] == "hasty":
             promoted = _("The controller promotes the next server in its list without comparing logs.")
         elif params["decides"] == "seals":
@@ -381,12 +378,13 @@ def _words() -> Json:
         "clients": _("Clients"),
         "logs": _("Logs (✓ = acknowledged write)"),
         "lost": plural_forms("{n} write lost", "{n} writes lost"),
-        "list": _("List: B, C"),
+        "list": _("Next in line:"),
+        "missed": _("B missed these"),
         "stalled": _("link stalled"),
         "overwrite": _("copy my log"),
         "orders": {"ask": _("health check"), "seal": _("seal"), "lead": _("promote")},
         "hint": _("Click A, the controller, or a link to change the fault."),
-        "stall": _("Replica B stall at {n} s", n=round(BEHIND_S)),
+        "stall": _("B misses writes"),
         "down": _("Crashed"),
         "still": _("Frozen"),
         "controller": _("Controller"),

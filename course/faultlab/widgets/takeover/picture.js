@@ -1,12 +1,12 @@
 // The cluster during a failover, and a timeline of the servers' roles, the controller's decisions, and each write's outcome.
 
-import { clusterView } from "../kit/_cluster/view.js";
-import { arrowHead, hatch, mark, marks, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { clusterView, drawShape } from "../kit/_cluster/view.js";
+import { arrowHead, hatch, mark, marks, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 
 const ROW = { top: 10, step: 48, band: 22 };
 // In a wide panel, each server is level with its log. On a phone, the logs go underneath.
 const PLACES = { A: [0.87, 0.53], B: [0.52, 0.24], C: [0.52, 0.82], controller: [0.1, 0.24], clients: [0.1, 0.53] };
-const NARROW_PLACES = { A: [0.56, 0.25], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.25], clients: [0.9, 0.25] };
+const NARROW_PLACES = { A: [0.58, 0.34], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.34], clients: [0.9, 0.34] };
 const STAGE_PX = 368;
 const HOP_S = 0.05;
 const FATES = ["acknowledged", "lost", "refused", "unanswered"];
@@ -18,20 +18,15 @@ const controllerY = (ctx) => rowTop(3, ctx) + (ctx.narrow ? 6 : 18);
 const fateY = (i, ctx) => controllerY(ctx) + (ctx.narrow ? 60 + i * 40 : 34 + i * 18);
 const at = (list, time) => list.findLast(([from]) => from <= time + 1e-9) ?? list[0];
 
-// [from, ...] -> [from, to, ...]
-const stretches = (list, end) => list.map(([from, ...rest], i) => [from, list[i + 1]?.[0] ?? end, ...rest]);
-
-function drawServer(g, row, i, ctx) {
+function drawServer(g, row, top, ctx) {
   const { x, words } = ctx;
-  const top = rowTop(i, ctx);
-  const end = x.domain[1];
   mark(g, "text", "name", { x: 0, y: top + (ctx.narrow ? -7 : 15), class: "fl-node-title" }, row.name);
-  marks(g, "parts", stretches(row.parts, end), ([from]) => from, (one, [from, to, status, leads, epoch]) => {
+  marks(g, "parts", row.parts, ([from]) => from, (one, [from, status, leads, epoch], i) => {
+    const to = row.parts[i + 1]?.[0] ?? x.domain[1];
     const [left, width] = [round(x(from)), round(x(to) - x(from))];
     const up = status !== "down";
     const leading = up && leads;
-    const state = leading ? ctx.say(words.leads, { n: epoch }) : ctx.say(words.epoch, { n: epoch });
-    const wanted = status === "up" ? [state, ctx.say(words.epoch, { n: epoch })] : [words[status]];
+    const wanted = status === "up" && epoch ? [leading ? words.leads : words.epoch, words.epoch].map((one) => ctx.say(one, { n: epoch })) : [words[status] ?? ""];
     const text = wanted.find((one) => widthOf(one, 600) + 12 < width) ?? "";
     mark(one, "line", "line", { x1: left + (text ? widthOf(text) + 12 : 0), x2: left + width, y1: top + ROW.band / 2, y2: top + ROW.band / 2, class: "fl-takeover-replica", display: leading || !up ? "none" : null });
     mark(one, "rect", "band", { x: left, y: top, width, height: ROW.band, class: `fl-takeover-leads fl-band-${(epoch - 1) % 7}`, display: leading ? null : "none" });
@@ -43,18 +38,13 @@ function drawServer(g, row, i, ctx) {
 function drawController(g, view, ctx) {
   const { x, words } = ctx;
   const y = controllerY(ctx);
-  const end = x.domain[1];
-  mark(g, "text", "name", { x: 0, y: y + 4 - labelHeight(ctx), class: "fl-strong fl-halo" }, words.controller);
-  const until = view.away_s ?? end;
-  mark(g, "line", "line", { x1: x(0), x2: x(until), y1: y, y2: y, class: "fl-takeover-replica" });
-  mark(g, "rect", "away", { x: x(until), width: x(end) - x(until), y: y - 9, height: 18, fill: hatch(ctx, "halt"), class: "fl-takeover-halt", display: view.away_s ? null : "none" });
-  mark(g, "text", "away-word", { x: round(x(until) + 8), y: y + 4, class: "fl-soft fl-halo" }, view.away_s ? words.down : "");
+  drawServer(g, { name: words.controller, parts: view.away_s ? [[0, "up"], [view.away_s, "down"]] : [[0, "up"]] }, y - ROW.band / 2, ctx);
+  const places = (decisions) => decisions.map(({ at_s }) => [x(at_s), y]);
   const asks = view.decisions.filter((one) => one.kind !== "seal");
-  const marked = (answered) => asks.filter((one) => one.answered === answered).map((one) => [x(one.at_s), y]);
-  mark(g, "path", "answered", { d: marked(true).map(([px, py]) => SHAPES.dot(px, py, 3)).join(""), class: "fl-shape-ok" });
-  mark(g, "path", "silent", { d: marked(false).map(([px, py]) => SHAPES.cross(px, py, 4)).join(""), class: "fl-shape-failed" });
+  mark(g, "path", "answered", { d: shapes("dot", places(asks.filter((one) => one.answered)), 3), class: "fl-shape-ok" });
+  mark(g, "path", "silent", { d: shapes("cross", places(asks.filter((one) => !one.answered)), 4), class: "fl-shape-failed" });
   const seals = view.decisions.filter((one) => one.kind === "seal");
-  mark(g, "path", "seals", { d: seals.map(({ at_s }) => SHAPES.box(x(at_s), y, 5)).join(""), class: "fl-takeover-seal" });
+  mark(g, "path", "seals", { d: shapes("box", places(seals), 5), class: "fl-takeover-seal" });
   marks(g, "leads", view.decisions.filter((one) => one.kind === "lead"), (one) => one.at_s, (one, { at_s, server, epoch }) => {
     const px = round(x(at_s));
     const row = view.rows.findIndex(({ name }) => name === server);
@@ -90,18 +80,18 @@ const timeline = {
     const [from, to] = [x(params.from_s), x(Math.min(params.from_s + params.silent_s, x.domain[1]))];
     mark(svg, "rect", "silent", { x: from, width: to - from, y: rowTop(0, ctx) - 5, height: ROW.band + 10, class: "fl-takeover-silent" });
     const run = mark(svg, "g", "run");
-    marks(run, "rows", view.rows, (row) => row.name, (g, row, i) => drawServer(g, row, i, ctx));
+    marks(run, "rows", view.rows, (row) => row.name, (g, row, i) => drawServer(g, row, rowTop(i, ctx), ctx));
     drawController(mark(run, "g", "controller"), view, ctx);
     drawFates(mark(svg, "g", "fates", { class: "fl-answer" }), view, ctx);
   },
 };
 
-const momentOf = (ctx) => (ctx.revealed ? ctx.time : ctx.view.guide[0].at);
+const momentOf = (ctx) => (ctx.revealed ? ctx.time : ctx.view.guide[0].since);
 // A second color is needed only when the old primary survives to compete with the new one.
 const hueOf = (name, { params }) => (["B", "C"].includes(name) && params.what !== "dies" ? 2 : 1);
 
 function messagesAt(time, view, ctx) {
-  const requests = view.writes.map(([asked, to]) => ({ at_s: asked - HOP_S, from: "clients", to }));
+  const requests = view.writes.map(([asked, to]) => ({ at_s: asked - HOP_S, from: "clients", to, lost: to === "A" && at(view.rows[0].parts, asked)[1] === "down" }));
   const linger = ({ from }) => (from === "controller" ? 0.11 : 0.25);  // seconds on screen
   return [...view.messages, ...requests].filter((one) => one.at_s + 0.002 < time && time < one.at_s + linger(one)).map((message) => {
     const order = message.from === "controller" ? view.decisions.find(({ at_s }) => at_s === message.at_s) : null;
@@ -123,7 +113,7 @@ function sceneOf(view, ctx) {
   });
   const other = params.what === "dies" ? "still" : "dies";
   servers[0].press = press(words.silent[other], "what", other);
-  const controller = { name: "controller", title: words.controller, note: ctx.simple && !params.away && params.decides === "hasty" && words.list, place: places.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
+  const controller = { name: "controller", title: words.controller, place: places.controller, down: time >= (view.away_s ?? Infinity), press: press(words.controller, "away", !params.away) };
   const cuts = view.cuts.findLast(([from]) => from <= time && !servers[0].down)?.[1] ?? [];
   const links = [
     { from: "A", to: "B", press: press(words.stall, "behind", !params.behind) },
@@ -134,7 +124,7 @@ function sceneOf(view, ctx) {
   return {
     nodes: [...servers, controller, { name: "clients", shape: "client", place: places.clients, title: words.clients }],
     links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })).filter(({ cut, press }) => cut || press || params.what === "cut"),
-    messages: messagesAt(time, view, ctx).filter(({ from, lost }) => (from === "A" ? !servers[0].down : !(lost && ["B", "C"].includes(from)))),
+    messages: messagesAt(time, view, ctx).filter(({ from, lost }) => !(from === "A" && servers[0].down) && !(lost && from in view.logs)),
     barrier: params.what === "cut" ? null : words.stalled,
     clock: ctx.simple && ctx.asked() !== "again" ? "" : say(words.seconds, { n: ctx.number(time, 1, true) }),
     hint: ctx.revealed && !ctx.simple ? words.hint : "",
@@ -157,10 +147,10 @@ function drawLogs(view, ctx, { x, y, width }) {
   const left = ctx.narrow ? 26 : 36;
   const cell = (width - left - 8) / Math.max(8, writes.length);
   const column = (write) => x + left + (writes.indexOf(write) + 0.5) * cell;
-  const rowY = (i) => (ctx.narrow ? y + 62 + 34 * i : PLACES[names[i]][1] * STAGE_PX);
+  const rowY = (i) => (ctx.narrow ? y + 60 + 31 * i : PLACES[names[i]][1] * STAGE_PX);
   const [wide, tall] = [0.86 * cell - 2, ctx.narrow ? 26 : 40];
-  mark(svg, "text", "title", { x: x + 4, y: y + 14, class: "fl-big" }, words.logs);
-  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39}l${wide / 6} 5l${wide / 3} -11`, class: "fl-timer fl-hue-ok" }));
+  mark(svg, "text", "title", { x: x + 4, y: y + 14, class: width < 300 ? "fl-node-title" : "fl-big" }, words.logs);
+  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39}l${wide / 6} 5l${wide / 3} -11`, class: `fl-timer fl-hue-${lost.includes(write) ? "failed" : "ok"}` }));
   marks(svg, "logs", names, String, (row, name, i) => {
     mark(row, "rect", "card", { x, y: rowY(i) - 27, width, height: 54, rx: 12, class: "fl-card", display: ctx.narrow && "none" });
     mark(row, "text", "name", { x: x + left / 2, y: rowY(i) + 5, "text-anchor": "middle", class: "fl-big" }, name);
@@ -170,24 +160,34 @@ function drawLogs(view, ctx, { x, y, width }) {
       const hue = running.includes(name) ? hueOf(view.writes[write][1], ctx) : 0;
       const pale = !hue || names.every((other) => has(other, write));
       const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${hue} ${pale ? "fl-takeover-pale" : ""}`;
-      const empty = acked.includes(write) && cell > 20 ? "fl-log-slot fl-takeover-missing" : "fl-log-slot";
-      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : empty, "data-open": !erased && !acked.includes(write) });
+      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": !erased && !acked.includes(write) });
       mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
       const number = stored && cell > 20 ? String(k + 1) : "";
       mark(g, "text", "number", { y: 5, "text-anchor": "middle", "text-decoration": erased && "line-through", class: cell > 30 ? "fl-big" : "fl-strong" }, number);
     });
   });
-  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 56 : 68), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length ? ctx.say(words.lost, { n: lost.length }) : "");
+  const missed = acked.filter((write) => ctx.params.behind && view.writes[write][1] === "A" && !had("B", write, time));
+  marks(svg, "missed", missed.length ? [column(missed.at(-1)) - column(missed[0])] : [], () => "gap", (g, span) => {
+    mark(g, "rect", "box", { x: column(missed[0]) - wide / 2, y: rowY(1) - tall / 2, width: span + wide, height: tall, rx: 7, class: "fl-takeover-missing" });
+    mark(g, "text", "text", { x: column(missed[0]) + span / 2, y: rowY(1) + 5, "text-anchor": "middle", class: "fl-big" }, span > 96 ? words.missed : "");
+  });
+  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 46 : 68), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length ? ctx.say(words.lost, { n: lost.length }) : "");
 }
 
-const nodes = clusterView(sceneOf, { height: STAGE_PX, narrowHeight: 238 });
+const nodes = clusterView(sceneOf, { height: STAGE_PX, narrowHeight: 250 });
 const cluster = {
   cursor: false,
-  height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 192 : 0),
+  height: (width, view, ctx) => nodes.height(width, view, ctx) + (ctx.narrow ? 180 : 0),
   tick(view, ctx) {
     const width = ctx.narrow ? ctx.width : Math.round(0.54 * ctx.width);
     nodes.tick(view, Object.create(ctx, { width: { value: width } }));
-    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 244, width } : { x: width + 8, y: 14, width: ctx.width - width - 9 });
+    const list = ctx.simple && ctx.params.decides === "hasty" ? view.rows.slice(1) : [];
+    mark(ctx.svg, "text", "order", { x: 4, y: 20, class: "fl-big fl-soft" }, list.length ? ctx.words.list : "");
+    marks(ctx.svg, "list", list, ({ name }) => name, (g, { name, parts }, i) => {
+      const [, , lead] = at(parts, momentOf(ctx));
+      drawShape(mark(g, "g", "chip", { transform: `translate(${widthOf(ctx.words.list, 600, 15) + 26 + 32 * i} 15)` }), { text: name, hue: lead ? hueOf(name, ctx) : 0, lead }, 12);
+    });
+    drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 256, width } : { x: width + 8, y: 14, width: ctx.width - width - 9 });
   },
 };
 

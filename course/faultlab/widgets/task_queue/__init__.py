@@ -55,7 +55,7 @@ class TaskQueuePanel(Panel):
                 slider("away_s", _("Worker C downtime"), 4, 0, 16, 0.5, _("s"), drawn=True),
             ],
             "presets": presets(),
-            "reading": _("Each task is one email. An ack (acknowledgment) tells the queue to delete the task."),
+            "reading": _("Each envelope is a task: one email to send."),
             "time": {"end_s": AXIS_ENDS_S[0], "speeds": [1, 3, 10]},
             "words": _words(),
         }
@@ -208,7 +208,7 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
 def _steps(found: Outcome, work: Work) -> list[Step]:
     # Follow the task that the crash interrupts, if there's time to show its ack first.
     own = next((one for one in found.attempts if one.end == DIED and one.end_s - one.begin_s >= 1), found.attempts[0])
-    taken = _("Worker {name} takes task {n} and acks it immediately.", name=WORKERS[own.worker], n=own.task + 1)
+    taken = _("{name} takes task {n} and acknowledges (acks) it immediately.", name=WORKERS[own.worker], n=own.task + 1)
     deleted = _("The queue deletes task {n}, though its email hasn't been sent yet.", n=own.task + 1)
     steps = [
         step(taken, own.begin_s + _ACK_IN_FLIGHT_S, travel_ms=5000),

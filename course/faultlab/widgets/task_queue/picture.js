@@ -7,16 +7,15 @@ import { clamp, draggableStretch, mark, marks, round } from "../kit/drawing.js";
 const HEIGHT = 378;
 const TRAVEL_S = 0.3;
 const MORTAL = 2;
+const LEVELS = { queue: 64, workers: 176, inboxes: 290 };
 
 const label = (g, key, text, [x, y], look) => mark(g, "text", key, { x, y: y + 5, "text-anchor": "middle", class: look }, text);
 const between = (from, to, share) => from.map((value, i) => round(value + (to[i] - value) * clamp(share, 0, 1)));
-const cellOf = (ctx) => Math.min(80, ctx.width * 0.094);
+const arrow = ([x0, y0], [x, y]) => ({ trail: `M${x0} ${y0}C${x0} ${(y0 + y) / 2} ${x} ${y0} ${x} ${y + 6 * Math.sign(y0 - y)}`, head: { x, y }, angle: 90, share: 1, dim: true });
+const cellOf = (ctx) => Math.min(80, (ctx.width - 12) / 9);
 
-// The queue and the inboxes are three-by-three grids, with a row for each worker.
-function placeOf(ctx, part, i) {
-  const inset = 4 + (2.5 - Math.floor(i / 3)) * cellOf(ctx);
-  return [{ queue: inset, workers: ctx.width / 2, inboxes: ctx.width - inset }[part], 76 + 92 * (i % 3)];
-}
+// The queue, the workers, and the inboxes are three centered rows.
+const placeOf = (ctx, part, i) => [ctx.width / 2 + cellOf(ctx) * (part === "workers" ? 2.8 * (i - 1) : i - 4), LEVELS[part]];
 
 // Only the task that the captions follow is solid. Without a `hue`, the envelope is an empty slot.
 function drawEnvelope(parent, ctx, key, place, { task, hue, text = task + 1 }) {
@@ -39,10 +38,10 @@ function drawTask(g, ctx, mails, task, time) {
   const count = mails.filter((at) => at <= time).length;
   const lost = !mails.length && time >= ctx.view.rest_s;
   drawEnvelope(g, ctx, "slot", slot, deleted ? { task, hue: null, text: mails.length ? "" : task + 1 } : { task, hue: hiddenFor ? 0 : 1 });
-  mark(g, "path", "timeout", { d: hiddenFor ? `M${slot[0] - 13} ${slot[1] + 27}h${26 * hiddenFor}` : "", class: "fl-timer" });
-  label(g, "deleted", !mails.length && time >= end ? ctx.words.deleted : "", [Math.max(38, slot[0]), slot[1] + 38], "fl-big fl-soft");
-  drawEnvelope(g, ctx, "inbox", inbox, count > 1 ? { task, hue: "failed", text: `×${count}` } : { task, hue: count ? "ok" : null });
-  marks(g, "lost", lost ? [inbox] : [], String, (one, [x, y]) => drawLoss(one, "loss", x + cellOf(ctx) * 0.36, y - 19, 11));
+  mark(g, "path", "timeout", { d: hiddenFor ? `M${slot[0] - 13} ${slot[1] + 25}h${26 * hiddenFor}` : "", class: "fl-timer" });
+  label(g, "deleted", !mails.length && time >= end ? ctx.words.deleted : "", [Math.max(120, slot[0]), slot[1] - 44], "fl-big fl-soft");
+  drawEnvelope(g, ctx, "inbox", inbox, count > 1 ? { task, hue: "failed", text: `×${count}` } : { task, hue: count ? "ok" : null, text: lost ? "" : task + 1 });
+  marks(g, "lost", lost ? [inbox] : [], String, (one, [x, y]) => drawLoss(one, "loss", x, y, 12));
 }
 
 function drawWorker(g, ctx, name, i, time) {
@@ -52,25 +51,22 @@ function drawWorker(g, ctx, name, i, time) {
   const down = i === MORTAL && time > 0 && time >= params.dies_s && time < params.dies_s + params.away_s;
   const [task = i, , begin = 0, end = 0, kind] = own.at(-1) ?? [];
   const [busy, lost] = [time < end, down && kind === "died"];
-  const [edge, port] = [3 * cellOf(ctx) + 14, x - radius - 10];
-  const arrow = (from, to) => ({ start: { x: from, y }, head: { x: to, y }, angle: 0, share: 1, dim: true });
-  marks(g, "arrows", [arrow(edge, port), arrow(ctx.width - port, ctx.width - edge)], (_arrow, n) => n, drawMessage);
+  const [port, exit] = [[x, y - radius - 7], [x, y + radius + 5]];
+  const [taken, sent] = [(time - begin) / TRAVEL_S, kind === "died" ? 0 : 1 - (end - time) / TRAVEL_S];
+  const acked = params.acknowledged === "early" ? taken - 1 : sent;
+  const acking = acked > 0 && acked <= 1 && !down && (busy || kind === "unheard") && (!ctx.simple || task === view.guide.at(-1).column);
+  // An ack replaces the arrow from the queue. A lost one stops short.
+  const ack = { ...arrow(port, kind === "unheard" ? [x, 108] : [placeOf(ctx, "queue", task)[0], 90]), angle: -90, hue: 2, dim: false, lost: kind === "unheard" };
+  drawMessage(mark(g, "g", "in"), acking ? ack : arrow([ctx.width / 2 + 16 * (i - 1), 96], port));
+  marks(g, "out", busy ? [arrow(exit, [placeOf(ctx, "inboxes", task)[0], 265])] : [], () => "arrow", drawMessage);
+  label(g, "ack", acking ? "ack" : "", [x + 28, 122], "fl-big fl-halo");
   const node = mark(g, "g", "node", { transform: `translate(${x} ${y})` });
   drawShape(node, { text: busy || lost ? " " : name, down }, radius);
   mark(node, "circle", "progress", { r: radius, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
   label(node, "name", busy || lost ? name : "", [0, -0.6 * radius], "fl-big");
-  label(node, "crashed", ctx.step?.final && own.some((one) => !view.mails[one[0]].length) ? ctx.words.crashed : "", [0, radius + 17], "fl-node-title fl-soft");
-  const [taken, sent] = [(time - begin) / TRAVEL_S, kind === "died" ? 0 : 1 - (end - time) / TRAVEL_S];
+  label(node, "crashed", ctx.step?.final && own.some((one) => !view.mails[one[0]].length) ? ctx.words.crashed : "", [0, radius + 13], "fl-node-title fl-soft");
   const held = between(between(placeOf(ctx, "queue", task), [x, y + 7], taken), placeOf(ctx, "inboxes", task), sent);
   drawEnvelope(mark(g, "g", "held", { display: !busy && !lost && "none" }), ctx, "held", held, { task, hue: lost ? "failed" : 1 });
-  // A lost ack stops halfway to the queue.
-  const unheard = kind === "unheard";
-  const acked = params.acknowledged === "early" ? taken - 1 : sent;
-  marks(g, "ack", acked > 0 && acked <= 1 && !down && (busy || unheard) ? ["ack"] : [], String, (ack, text) => {
-    const [start, head] = [0, unheard ? acked / 2 : acked].map((share) => ({ x: port + (edge - port) * share, y: y - 20 }));
-    drawMessage(ack, { start, head, angle: 180, share: acked, lost: unheard, hue: 2 });
-    label(ack, "text", text, [head.x, y - 41], "fl-big");
-  });
 }
 
 export const picture = {
@@ -82,20 +78,20 @@ export const picture = {
     const { svg, words, x, width, params } = ctx;
     const time = ctx.revealed ? ctx.time : 0;
     const seconds = (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) });
-    const card = { y: 32, width: 3 * cellOf(ctx) + 6, height: 294, rx: 12, class: "fl-card" };
-    marks(svg, "cards", [1, width - card.width - 1], (_left, i) => i, (g, left) => mark(g, "rect", "card", { ...card, x: left }));
-    marks(svg, "headings", ["queue", "workers", "inboxes"], String, (g, part) => label(g, "name", words[part], [placeOf(ctx, part, 3)[0], 10], ctx.narrow ? "fl-node-title" : "fl-big"));
+    const card = { x: width / 2 - 4.5 * cellOf(ctx) - 5, width: 9 * cellOf(ctx) + 10, height: 60, rx: 12, class: "fl-card" };
+    marks(svg, "cards", [LEVELS.queue, LEVELS.inboxes], String, (g, y) => mark(g, "rect", "card", { ...card, y: y - 30 }));
+    const { says, tone, row = "queue", column = 0 } = ctx.step ?? {};
+    const covered = ctx.arrived && says && row === "queue" && column < 3;
+    marks(svg, "headings", Object.entries({ queue: 25, workers: ctx.narrow ? 116 : 181, inboxes: 338 }), String, (g, [part, y]) => mark(g, "text", "name", { x: card.x, y, class: ctx.narrow ? "fl-node-title" : "fl-big" }, covered && part === row ? "" : words[part]));
     const sent = view.mails.flat().filter((at) => at <= time).length;
     const tally = ctx.asked() === "later" ? seconds(time) : ctx.say(words.sent, { n: sent });
     const verdict = `fl-huge ${sent === view.mails.length ? "" : "fl-wrong"}`;
-    label(svg, "tally", tally, [width / 2, HEIGHT - 12], ctx.step?.final && ctx.arrived ? verdict : "fl-big fl-soft");
+    label(svg, "tally", tally, [width / 2, HEIGHT - 11], ctx.step?.final && ctx.arrived ? verdict : "fl-big fl-soft");
     marks(svg, "tasks", view.mails, (_mails, i) => i, (g, mails, i) => drawTask(g, ctx, mails, i, time));
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, name, i, time));
-    const { says, tone, row = "queue", column = 0 } = ctx.step ?? {};
     const [tipX, tipY] = placeOf(ctx, row, column);
-    const beside = row === "workers" && column !== MORTAL;  // there's no room between two workers
-    const tip = beside ? { x: tipX + 42, y: tipY, side: "right", width: width / 2 - card.width - 50 } : { x: tipX, y: tipY + (row === "workers" ? 41 : 26), side: "below" };
-    callout(ctx, svg, "callout", ctx.arrived && !(beside && ctx.narrow) && says, { ...tip, tone });
+    const below = row === "workers";
+    callout(ctx, svg, "callout", ctx.arrived && says, { x: tipX, y: tipY + (below ? 38 : -24), side: below ? "below" : "above", tone });
     const handles = mark(svg, "g", "handles", { display: ctx.simple && "none" });
     mark(handles, "text", "name", { x: x(0), y: HEIGHT + 18, class: "fl-strong" }, words.down);
     mark(handles, "path", "down", { d: `M${x(params.dies_s)} ${HEIGHT + 38}H${Math.min(x(params.dies_s + params.away_s), x.range[1])}`, class: "fl-node-cross" });
