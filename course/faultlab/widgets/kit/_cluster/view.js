@@ -130,13 +130,13 @@ export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trai
 // Messages that say the same thing share a label.
 function drawLabels(ctx, routes, barriers, barrier, taken, area) {
   const wanted = new Map();
-  for (const { text, hue, start, end, share, head, points, waiting } of routes.filter((one) => one.text).sort((a, b) => distance(b.start, b.end) - distance(a.start, a.end))) {
+  for (const { text, hue, start, end, points } of routes.filter((one) => one.text).sort((a, b) => distance(b.start, b.end) - distance(a.start, a.end))) {
     const key = `${hue} ${text}`;
     if (!wanted.has(key)) wanted.set(key, { text, hue, points: [] });
     wanted.get(key).points.push(...points ?? [between(start, end, 0.5), between(start, end, 0.3)]);
     taken.push({ ...end, width: 24, height: 24 });
-    if (share < 1) taken.push({ ...points || waiting ? head : between(start, end, 0.45), width: 26, height: 20 });
   }
+  for (const { head } of routes.filter((one) => one.share < 1 && (one.points || one.waiting || ctx.arrived))) taken.push({ ...head, width: 26, height: 20 });
   const labels = [...wanted.values()];
   if (barriers.length) labels.unshift({ text: barrier, hue: "failed", points: barriers.flat() });
   for (const label of labels) label.box = placeLabel(taken, label.points, widthOf(label.text, 600) + 14, area);
