@@ -356,10 +356,10 @@ def _steps(operations: list[dict[str, Any]]) -> list[_guide.Step]:
     steps = []
     for i, one in enumerate(operations):
         n = 2 if one["kind"] == READ and (one["key"], one["value"]) != ("x", 1) else 1
-        text = N_("{who} {verb} the {noun} on replica {n}.")
+        who, text = PEOPLE[one["client"]], N_("{who} {verb} the {noun} on replica {n}.")
         if not one["value"]:
             text = N_("{who}'s read goes to replica 2, which doesn't have the {noun} yet.")
-        steps.append(_guide.step(_(text, who=_(PEOPLE[one["client"]]), n=n, **one), i, key=not one["value"], replica=n))
+        steps.append(_guide.step(_(text, who=_(who), n=n, **one), i, key=not one["value"], replica=n))
     return steps
 
 
