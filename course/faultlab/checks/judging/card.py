@@ -25,8 +25,8 @@ STATUS_NAMES = {
     NOT_HERE: N_("not checked here"),
 }
 # Tall enough for the player with a three-line caption, or with Explore open.
-PLAYER_PX = 660
-NARROW_PLAYER_PX = 900
+PLAYER_PX = 690
+NARROW_PLAYER_PX = 930
 LOG_COLUMN_MAX = 60
 # A frame's `prefers-color-scheme` follows its element's `color-scheme`, which JupyterLab's themes don't set.
 _FRAME_THEME = (

@@ -336,7 +336,7 @@ def _words() -> dict[str, Any]:
         "conflict": _("conflict"),
         "seconds": _("{n} s"),
         "won": _("Clients done"),
-        "made": _("Calls made"),
+        "made": _("Tries"),
         "done": _("All done in"),
         "idle": _("idle"),
         "waits": _("Delay (s)"),

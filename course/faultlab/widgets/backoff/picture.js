@@ -100,7 +100,7 @@ function showGroup(g, view, ctx, side, i) {
   if (["twenty", "each"].includes(ctx.asked())) [unit, value] = [words.made, ctx.number(side.writes.flat().filter((t) => t <= time).length)];
   else if (done === view.clients) [unit, value] = [words.done, ctx.say(words.seconds, { n: ctx.number(side.finish_s, 1) })];
   label(g, "count", time ? value : "", width - 16, 32, "fl-huge", "end");
-  label(g, "unit", time ? unit : "", width - 24 - widthOf(value.replace(/\d/g, "0"), 700, 26), 30, narrow ? "fl-soft" : "fl-backoff-label fl-soft", "end");
+  label(g, "unit", time ? unit : "", width - 22 - widthOf(value.replace(/\d/g, "0"), 700, 24), 30, narrow ? "fl-soft" : "fl-backoff-label fl-soft", "end");
 }
 
 const run = {

@@ -136,7 +136,7 @@ function showWorker(g, view, ctx, { name, open, failed }, i, { time, source, x, 
   label(g, "open", troubled && !count ? "0" : more, x + 31 + 17 * dots.length, y, troubled ? "fl-big fl-wrong" : "fl-big");
   const says = ctx.arrived && step?.worker === name ? step.says : "";
   const tip = x + 36 + 17 * Math.max(1, dots.length) + widthOf(more, 600, 15);
-  callout(ctx, g, "callout", !step?.final && says, { x: tip, y, side: "right", width: ctx.width - tip - 7 });
+  callout(ctx, g, "callout", !step?.final && ctx.width - tip > 110 && says, { x: tip, y, side: "right", width: ctx.width - tip - 7 });
   const total = mark(g, "g", "total", { display: says && !step.final && tip + widthOf(says, 600, 14) + 32 > barsX ? "none" : null });
   const width = 3 + share * (ctx.width - barsX - (narrow ? 44 : 60));
   mark(total, "rect", "bar", { x: barsX, y: y - 14, width, height: 28, rx: 6, opacity: troubled ? 1 : 0.2, class: `fl-balancing-solid fl-hue-${hue}` });

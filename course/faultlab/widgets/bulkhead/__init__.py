@@ -750,7 +750,7 @@ def _words() -> dict[str, Json]:
     """What the picture says."""
     return {
         "classes": list(class_names().values()),
-        "hang": _("Reporting database hang"),
+        "hang": _("Reporting DB hang"),
         "surge": _("API traffic spike"),
         "hang_start": _("Hang start"),
         "hang_end": _("Hang end"),

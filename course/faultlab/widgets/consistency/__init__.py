@@ -376,7 +376,7 @@ def complaints() -> list[dict[str, Any]]:
             _("Missing comment"),
             _("Ann's read went to a replica that didn't have her comment yet."),
             asked(_("Ann posts a comment and reloads the page, but her comment isn't there.")),
-            operations=written("A x=1 0-3", "B x>1 4-7", "A x>0 5-8"),
+            operations=written("A x=1 0-3", "A x>0 5-8", "B x>1 6-9"),
         ),
         preset(
             "phone",

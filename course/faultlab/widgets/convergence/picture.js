@@ -5,7 +5,7 @@ import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, mark
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
-const ROWS = { top: 58, bottom: 229, height: 34 };
+const ROWS = { top: 58, bottom: 238, height: 34 };
 
 const rowY = (view, i) => ROWS.top + i * ((view.bottom ?? ROWS.bottom) - ROWS.top) / (view.names.length - 1);
 const rowOf = (view, name) => rowY(view, view.names.indexOf(name));
@@ -141,7 +141,7 @@ function drawVerdict(g, view, ctx, until) {
   const { converged_s: at, end_s: end, last_write_s: wrote, cut } = view;
   const to = Math.min(until, at ?? end);
   const from = Math.min(to, Math.max(wrote, cut?.to_s <= at ? cut.to_s : 0));
-  const y = rowOf(view, view.names.at(-1)) + ROWS.height + (ctx.simple ? 50 : 18);
+  const y = rowOf(view, view.names.at(-1)) + ROWS.height + (ctx.simple ? 50 : 14);
   const over = ctx.revealed && until >= (at ?? end);
   const text = over && at === null ? ctx.words.not_converged : ctx.words.converged;
   const look = { x: clamp(ctx.x((from + to) / 2), ctx.x(0) + 60, ctx.width - widthOf(text, 600, 14) / 2), "text-anchor": "middle" };

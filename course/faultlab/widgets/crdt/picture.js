@@ -117,7 +117,7 @@ function drawReplica(g, name, { view, ctx, now, width, leftOf }) {
   drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1 }, 20);
   mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 340 ? say(words.at, { name }) : "");
   const size = widthOf(value, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
-  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} ${excess ? "fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
+  mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value ${excess ? "fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
   const rows = [...origins, [words.again, excess, "failed"]].filter(([, count]) => count);
   // A counter that stores one number doesn't know where its likes came from, so they form one unlabeled pile.

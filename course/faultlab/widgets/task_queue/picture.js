@@ -85,7 +85,7 @@ export const picture = {
     marks(svg, "headings", Object.entries({ queue: 25, workers: ctx.narrow ? 116 : 181, inboxes: 338 }), String, (g, [part, y]) => mark(g, "text", "name", { x: card.x, y, class: ctx.narrow ? "fl-node-title" : "fl-big" }, covered && part === row ? "" : words[part]));
     const sent = view.mails.flat().filter((at) => at <= time).length;
     const tally = ctx.asked() === "later" ? seconds(time) : ctx.say(words.sent, { n: sent });
-    const verdict = `fl-huge ${sent === view.mails.length ? "" : "fl-wrong"}`;
+    const verdict = `${ctx.narrow ? "fl-big" : "fl-huge"} ${sent === view.mails.length ? "" : "fl-wrong"}`;
     label(svg, "tally", tally, [width / 2, HEIGHT - 11], ctx.step?.final && ctx.arrived ? verdict : "fl-big fl-soft");
     marks(svg, "tasks", view.mails, (_mails, i) => i, (g, mails, i) => drawTask(g, ctx, mails, i, time));
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, name, i, time));

@@ -163,7 +163,7 @@ class TwoGeneralsPanel(Panel):
             "attacks": _("attacks"),
             "cases": [_("If it's lost"), _("If it arrives")],
             "lengths": [_("One reply"), _("A reply to the reply")],
-            "stays": _("doesn't attack"),
+            "stays": _("stays put"),
             "rule": _("Attack rule for {name}"),
             "nothing": _("No message"),
             "rule_after": _("{name} attacks if the last message he received is number {n}"),
