@@ -331,7 +331,7 @@ def words() -> Json:
             "slow": _("Worker C is slow"),
             "fails": _("C returns errors"),
             "still": _("C hangs"),
-            "new": _("New worker I warms up"),
+            "new": _("Warming up"),
         },
         "most": _("{n}+ requests in flight"),
         "error": _("Failed request"),

@@ -78,7 +78,7 @@ function drawCart(parent, { slots, removals = [] }, { x, y, size }, { view, word
   mark(g, "path", "wheels", { d: [-pitch, pitch].map((at) => SHAPES.dot(at, floor + size / 3, size / 8)).join(""), class: "fl-cm-basket" });
   const removal = ({ item, state }) => removals.find(({ label }) => state === "absent" && label === `−${item}`);
   const outside = slots.filter((one) => removal(one) || ["lost", "gone"].includes(one.state));
-  mark(g, "text", "removed", { x: 2.45 * pitch, y: floor + 11, "text-anchor": "middle", class: "fl-soft" }, size > 26 && ctx.width > 700 && slots.some(removal) ? words.removed : "");
+  mark(g, "text", "removed", { x: 2.45 * pitch, y: floor + 11, "text-anchor": "middle", class: "fl-soft" }, size > 31 && slots.some(removal) ? words.removed : "");
   marks(g, "slots", slots.filter((one) => one.state !== "absent" || removal(one)), ({ item }) => item, (slot, one) => {
     const i = slots.indexOf(one);
     const owner = (removal(one) || view.picture.apart.findLast(({ label }) => label === `+${one.item}`))?.at ?? "shared";

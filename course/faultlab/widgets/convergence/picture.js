@@ -7,7 +7,8 @@ const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
 const ROWS = { top: 58, bottom: 238, height: 34 };
 
-const rowY = (view, i) => ROWS.top + i * ((view.bottom ?? ROWS.bottom) - ROWS.top) / (view.names.length - 1);
+const extraHeight = (view) => 45 * Math.max(0, view.names.length - 4);
+const rowY = (view, i) => ROWS.top + i * ((view.bottom ?? ROWS.bottom + extraHeight(view)) - ROWS.top) / (view.names.length - 1);
 const rowOf = (view, name) => rowY(view, view.names.indexOf(name));
 const hueOf = (view, shown) => (shown ? view.states.length - view.states.indexOf(shown) : 0);
 const shownAt = (view, name, time) => view.bands[name].findLast((part) => part.from_s <= time + 1e-9).shown;
@@ -25,13 +26,12 @@ function actions(view, ctx) {
     ctx.chosen = writes.length;
     ctx.set("writes", [...writes, { at, s: Math.min(s, view.end_s), value: Math.min(99, value) }]);
   };
-  const none = !writes.length;
   return [
     { key: "write", title: words.write },
     { key: "at", buttons: view.names.map((at) => ({ key: at, text: at, label: say(words.write_at, { at }), disabled: writes.length >= view.max, act: write(at) })) },
     { key: "less", buttons: [
-      { key: "remove", text: words.remove, disabled: none, act: () => remove(ctx, ctx.chosen ?? writes.length - 1) },
-      { key: "clear", text: ctx.spec.labels.clear, disabled: none, act: () => ctx.set("writes", []) },
+      { key: "remove", text: words.remove, disabled: !writes.length, act: () => remove(ctx, ctx.chosen ?? writes.length - 1) },
+      { key: "clear", text: ctx.spec.labels.clear, disabled: !writes.length, act: () => ctx.set("writes", []) },
     ] },
   ];
 }
@@ -193,9 +193,9 @@ function drawValues(view, ctx) {
 export function picture() {
   let context;
   const run = {
-    height: (_width, _view, ctx) => HEIGHT + (ctx.simple ? 28 + 110 * ctx.narrow : 0),
+    height: (_width, view, ctx) => HEIGHT + (ctx.simple ? 28 + 110 * ctx.narrow : extraHeight(view)),
     // The close-up has its own time axis.
-    get cursor() { return !context?.simple && (() => [ROWS.top - 1, HEIGHT]); },
+    get cursor() { return !context?.simple && (() => [ROWS.top - 1, context.height]); },
     draw: (view, ctx) => marks(ctx.svg, "whole", ctx.simple ? [] : [view], () => "rows", (svg) => drawRows(svg, view, ctx)),
     tick(view, ctx) {
       drawValues(view, ctx);

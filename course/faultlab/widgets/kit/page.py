@@ -156,8 +156,8 @@ def script(pictures: Sequence[Path]) -> str:
     """The code of all panels that have these pictures."""
     names = {f"picture{i}": path for i, path in enumerate(pictures)}
     listed = ", ".join(f"{name}.picture" for name in names)
-    last = f"recorded.mountAll([{listed}]);"
-    code = modules.joined_as({"recorded": HERE / "recorded.js", **names}, last)
+    source = modules.joined_as({"recorded": HERE / "recorded.js", **names}, f"recorded.mountAll([{listed}]);")
+    code = "\n".join(line.lstrip() for line in source.split("\n"))  # to keep the page small
     # Text in a script that would end it.
     return f"(() => {{\n{code}\n}})();".replace("</", "<\\/").replace("<!--", "<\\!--")
 
