@@ -224,8 +224,8 @@ def later(active: Outage) -> dict[str, str]:
     share = active.served(LATER_MIN)
     kind = "all" if share > 0.99 else "most" if share >= 0.7 else "some" if share >= 0.01 else "none"
     load = round(100 * active.reached(LATER_MIN) / active.capacity(0))
-    served = round(100 * share / active.capacity(0))
-    return outcome(kind, _("Region 2 gets {load} requests/s and serves {n} of them in time.", load=load, n=served))
+    text = _("Region 2 gets {load} requests/s and serves {n}% of all traffic in time.", load=load, n=round(100 * share))
+    return outcome(kind, text)
 
 
 def how_long_short(active: Outage) -> dict[str, str]:
