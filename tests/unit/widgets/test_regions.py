@@ -42,6 +42,6 @@ def test_the_captions_follow_the_run():
     view = regions_panel().view
     assert view["guides"]["later"][2]["at"] == pytest.approx(1.2, abs=0.05)
     assert view["answers"]["later"]["because"] == "Region 2 gets 120 requests/s and serves 83% of all traffic in time."
-    assert "serves 0 of them" in regions_panel(sheds=False).view["answers"]["later"]["because"]
+    assert "serves 0% of all traffic" in regions_panel(sheds=False).view["answers"]["later"]["because"]
     assert all(step.get("says") != "Full" for step in regions_panel(ready_percent=100).view["guides"]["later"])
     assert regions_panel(start_min=16, ready_percent=80).view["guides"]["help"][1]["at"] == 8
