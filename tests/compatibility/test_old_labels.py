@@ -1,4 +1,4 @@
-"""The panels' released label functions still return every key that they did."""
+"""The panels' released label functions still return all their original keys."""
 
 from pkgutil import resolve_name
 

@@ -113,7 +113,7 @@ function showScene(g, view, ctx, lane, time) {
   const wins = ctx.asked() === "serves" && view.lanes.some(({ counts }) => counts.succeeded < lane.counts.succeeded);
   drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
   const lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), status];
-  // A result about the outage stands above it.
+  // A result about the outage appears above it.
   const [from, to] = [view.outage[0], view.outage[0] + view.outage[1]].map((t) => Math.min(ctx.x(t), ctx.x.range[1]));
   const above = result === reached && width === ctx.width && !ctx.narrow && to < width - 400;
   const [at, foot] = above ? [Math.max(90, (from + to) / 2), height + 38] : [middle, height];

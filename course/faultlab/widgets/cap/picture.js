@@ -66,7 +66,7 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
   remove: () => ctx.set("ops", ctx.params.ops.filter((_, k) => k !== i)),
 }));
 
-// A client: its latest request, the result, and a slot for each confirmation that it needs, `shift` px to the side.
+// A client: its latest request, the result, and a slot for each required acknowledgment, `shift` px to the side.
 function drawClient(g, side, request, width, shift, { words, narrow, player: { index, trace }, ...ctx }) {
   const text = (key, y, content, look, more) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look, ...more }, content || "");
   const done = request?.end >= 0 && request.end <= index;

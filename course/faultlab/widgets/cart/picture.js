@@ -121,7 +121,7 @@ function layoutOf({ width }) {
   return { boxes: [box(0, 0.44, 4, 196), box(0.49, 1, 4, 196), box(0, 1, 242, 190)], links };
 }
 
-// During playback, the devices keep showing the carts that they sent, so that the merge can be compared with its inputs.
+// During playback, the devices keep showing the carts they sent, so that the merge can be compared with its inputs.
 // In the last step, a device whose cart lost gets the winning one back.
 function drawMerge(view, ctx) {
   const { apart } = view;

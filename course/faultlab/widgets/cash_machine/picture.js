@@ -112,7 +112,7 @@ function drawNote(g, kind, x, y, width) {
   mark(g, "path", "print", { d: { denied: SHAPES.cross(0, 0, 7), owed: "M-8 0h16" }[kind] ?? `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10` });
 }
 
-// The recorded and the actual balance, with a banknote for each withdrawal that it covers or lacks.
+// The recorded and the actual balance, with a banknote for each withdrawal it covers or lacks.
 function drawBank({ svg, width, narrow, ...ctx }, balances, opening, amount) {
   const start = narrow ? 38 : 330;
   const pitch = Math.min(narrow ? 34 : 56, (width - start - 20) * amount / Math.max(opening, ...balances.map(Math.abs)));
