@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from faultlab.live.nodes import recording
 from faultlab.models.raft import Raft
 from faultlab.models.raft_stages import asking, figure_8, rivals, search_from
 from faultlab.sim import crash, partition, simulate
@@ -20,7 +21,7 @@ def key_moments(panel):
 def test_figure_8_pauses_at_the_commit_rule_the_election_and_the_overwrite():
     panel = raft_panel(preset="figure_8")
     rule, election, overwrite = key_moments(panel)
-    assert "Only a term 4 entry on a majority" in rule
+    assert "an entry from A's own term on a majority" in rule
     assert all(step["at"] > panel.view["hide_after_s"] for step in panel.view["guide"] if step["key"])
     assert election.endswith("E's has the higher term, so even B and C vote for E.")
     assert "Cid's entry replaces Bob's" in overwrite
@@ -132,3 +133,18 @@ def test_the_result_says_why_pre_vote_keeps_the_leader():
     panel = raft_panel(part="elections")
     panel.params = panel.params | {"pre_vote": True}
     assert "loses its pre-vote doesn't raise the term" in panel.view["answers"]["one_cable"]["because"]
+
+
+@pytest.mark.parametrize(("kill", "caption"), [(1, "Bob sends C a read."), (3, "Kate retries the same request on B.")])
+def test_a_recorded_failover_tells_reads_and_retries_from_new_writes(kill, caption):
+    assert any(caption in step["text"] for step in raft_story(recording.load().failover_trace(kill))["guide"])
+
+
+@pytest.mark.parametrize("kill", [1, 3])
+def test_with_one_follower_left_a_commit_shows_only_the_ack_that_caused_it(kill):
+    trace = recording.load().failover_trace(kill)
+    commits = [step for step in raft_story(trace)["guide"] if "commits" in step["text"]]
+    assert commits
+    for step in commits:
+        acks = [row[4] for row in trace.rows if row[1] == "send" and row[5][0] == "appended"]
+        assert set(acks) & set(step["messages"]) == {trace.rows[step["events"][1]][4]}

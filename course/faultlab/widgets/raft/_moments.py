@@ -47,11 +47,14 @@ class Run:
         self.verdict = "", "plain"  # the last picture's headline and its tone
         self.by_number: dict[int, Message] = {}
         self.by_term: dict[tuple[str, int], list[Message]] = defaultdict(list)
+        self.first_requests: dict[str, int] = {}  # by request ID
         states: dict[str, dict[str, Any]] = defaultdict(dict)
         for event, (_at_s, kind, node, other, number, body) in enumerate(trace.rows):
             if kind == "send":
                 self.by_number[number] = Message(number, node, other, body, event)
                 self.by_term[body[0], body[1]].append(self.by_number[number])
+            elif kind == "request":
+                self.first_requests.setdefault(body[0], event)
             elif kind == "deliver" and number in self.by_number:
                 self.by_number[number].delivered = event
             changed, state = trace.changes.get(event, {}), states[node]
@@ -242,6 +245,15 @@ def replication(run: Run) -> Iterator[Moment]:
             yield _write(run, events, leader, index, term, client_name(client))
 
 
+def _request_caption(run: Run, event: int) -> str:
+    match run.trace.rows[event][5]:
+        case (request_id, _) if run.first_requests[request_id] < event:
+            return _("{client} retries the same request on {node}.")
+        case (_, ("read", *_)):
+            return _("{client} sends {node} a read.")
+    return _("{client} sends {node} a write.")
+
+
 def _write(run: Run, events: list[int], leader: str, index: int, term: int, client: str) -> Moment:
     """An entry's way from the leader to the followers that it reaches."""
     trace, first = run.trace, events[0]
@@ -254,8 +266,9 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     messages += [run.by_number[row[4]] for row in following if row[1:3] == ("send", leader)][: len(trace.nodes) - 1]
     last = commit if committed else max([*events, *(one.sent for one in messages)])
     if committed:
-        acks = [row[4] for row in trace.rows[first:commit] if row[1] == "send" and row[3] == leader]
-        messages += [run.by_number[number] for number in acks]
+        acks = [run.by_number[row[4]] for row in trace.rows[first:commit] if row[1] == "send" and row[3] == leader]
+        # An ack for a later entry may still be on its way.
+        messages += [one for one in acks if one.body[-1] == index or one.delivered == commit]
     holders = [name for name in trace.nodes if run.terms_in_log(name, last)[index - 1 : index] == [term]]
     copies, spot = len(holders), " ".join(f"entry-{name}-{index}" for name in holders)
     values = {"node": leader, "client": client, "term": term, "copies": copies, "size": len(trace.nodes)}
@@ -273,7 +286,7 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
             )
         text = _("{node} replicates {client}'s entry from the earlier term {term}.", **values)
         return _moment("old entry", f"{text} {result}", messages, last, client, spot=spot, says=says, key=committed)
-    text = _("{client} sends {node} a write.", **values)
+    text = _request_caption(run, first).format(**values)
     calls = [{"event": first, "client": client, "node": leader}]
     if committed:
         calls.append(calls[0] | {"event": commit, "reply": True, "hue": "ok"})

@@ -25,15 +25,15 @@ SLOTS_MAX = 5
 ENTRY = re.compile(r"\(\d+, \('(\w+)\.\d+', \([^()]*\)\)\)")
 # The moments of the unchanged Figure 8 scenario that tell the paper's story, by their position.
 FIGURE_8 = {
-    9: N_("Earlier: A leads term 2, but a partition lets it copy Bob's write only to B."),
+    9: N_("Each election starts a new term. In term 2, a partition lets A copy Bob's write only to B."),
     13: N_("A crashes. E wins term 3 with votes from C and D, which never saw Bob's write."),
     15: N_("E puts Cid's write in the same slot, but is cut off before it can copy it."),
     22: N_("E crashes too, and the partition shifts. A comes back and wins term 4 with B and C."),
     23: N_("A copies Bob's old entry to C, making a majority. Crashed E has a newer entry in that slot."),
-    26: N_("But A crashes before any such write. The network heals, and E comes back."),
+    26: N_("Here's why. A crashes again, and E rejoins with its term 3 entry."),
     30: N_("Voters compare only the last entries. E's has the higher term, so even B and C vote for E."),
     31: N_("Followers must match the leader's log, so Cid's entry replaces Bob's."),
-    34: N_("A restarts and loses Bob's entry too. Cid's stays uncommitted until E writes in term 5."),
+    34: N_("A restarts and loses it too. With a term 4 entry, B and C would have voted against E."),
 }
 BEFORE_CRASH_S = 2.09  # in Figure 8, between the question and A's last crash
 _figure_8_run = cache(raft_stages.FIGURE_8.run)
@@ -45,9 +45,9 @@ def _is_figure_8(trace: Trace) -> bool:
 
 def _commit_rule(event: int) -> Moment:
     """What would have saved the entry in Figure 8."""
-    text = _("E could still win with its newer entry. Only a term 4 entry on a majority would prevent that.")
-    says = callout("B", _("Needed before A can commit")) | {"missing": _("term {n}", n=4)}
-    spot = "entry-A-3 entry-B-3 entry-C-3 entry-E-2"
+    text = _("Yet A can't tell Bob “Saved”. Raft first requires an entry from A's own term on a majority.")
+    says = callout("B", _("No term 4 entry yet"))
+    spot = "entry-A-3 entry-B-3 entry-C-3"
     return Moment("rule", text, event, event, spot=spot, says=says, key=True)
 
 
@@ -107,7 +107,7 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     for node in run.trace.nodes:
         stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last), 1) if entry not in kept]
         if stranded and not ending.spot:
-            text = _("The dashed entries on {node} were never committed, so it's safe to discard them.", node=node)
+            text = _("{node}'s dashed entries were never committed, so the new leader can safely overwrite them.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
             run.verdict = _("Committed writes lost: {n}", n=len(run.commits.keys() - stored)), "plain"
     # After another election, an overwritten entry is no longer the news.
@@ -168,11 +168,11 @@ def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
     for one in moments[1:]:
         previous = result[-1]
         if previous.kind == one.kind == "stuck write" and previous.calls[0]["node"] == one.calls[0]["node"]:
-            text = _("{node} takes more writes, but its messages are delayed or lost, so it can't commit them.")
+            text = _("{node} logs more requests, but its messages are delayed or lost, so it can't commit them.")
             result[-1] = replace(one, text=text.format(node=one.calls[0]["node"]), spot=f"{previous.spot} {one.spot}")
             result[-1].messages = []
         elif [moment.kind for moment in (*result[-2:], one)] == ["write"] * 3:
-            text = _("More writes arrive, and {node} commits each once a majority has it.", node=one.calls[0]["node"])
+            text = _("More requests arrive, and {node} commits each once a majority has it.", node=one.calls[0]["node"])
             result[-1] = replace(one, text=text, spot=f"{previous.spot} {one.spot}")
         elif previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
             text = previous.text if one.text in previous.text else f"{previous.text} {one.text}"

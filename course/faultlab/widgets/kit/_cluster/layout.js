@@ -84,7 +84,7 @@ export function placeBarriers(links, radius) {
 export function arc(a, b, radius, count) {
   const hops = Math.abs(a.column - b.column);
   const inset = Math.sign(b.x - a.x) * Math.min(13, distance(a, b) / hops / 8.5) * (Math.max(3, count - 1) - hops);
-  return (share) => ({ x: a.x + inset + (b.x - a.x - 2 * inset) * (1 - Math.cos(Math.PI * share)) / 2, y: a.y - radius - 7 - 4 * share * (1 - share) * (13 + (radius > 30 ? 62 : 46) * (hops / (count - 1)) ** 1.6) });
+  return (share) => ({ x: a.x + inset + (b.x - a.x - 2 * inset) * (1 - Math.cos(Math.PI * share)) / 2, y: a.y - radius - 7 - 4 * share * (1 - share) * (13 + (radius > 30 ? 51 : 46) * (hops / (count - 1)) ** 1.6) });
 }
 
 // `placeBarriers` for a row: a wall stands between two neighbors if no working link passes over it.

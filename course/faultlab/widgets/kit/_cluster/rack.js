@@ -40,9 +40,9 @@ export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, sa
     const erased = shown.length < slots && shown.find(({ replaced }) => replaced);
     const room = erased ? shown.length : slots;
     mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: slot(room).y + 3 - RACK.server, rx: 14, class: "fl-card" });
-    marks(server, "slots", [...Array(room).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+    marks(server, "slots", [...Array(room).keys()], String, (one, k) =>
+      mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot", "data-focus": ctx.arrived && k >= shown.length && spots.includes(`entry-${name}-${first + k + 1}`) }));
     mark(server, "text", "empty", { y: RACK.stack + pitch / 2 + 1, "text-anchor": "middle", class: "fl-soft" }, entries.length || widthOf(empty) > cell ? "" : empty);
-    if (says?.missing && spots.includes(`entry-${name}-${entries.length + 1}`)) shown.push({ text: "?", note: says.missing, open: true, hue: nodes.get(name).hue });
     marks(server, "entries", shown, (_entry, k) => first + k, (one, entry, k) => draw(one, entry, k, `entry-${name}-${first + k + 1}`));
     marks(server, "erased", erased ? [erased.replaced] : [], () => "entry", (one, entry) =>
       drawEntry(one, entry, [nameOf(entry)], null, { ...slot(room), y: slot(room).y + 10, height: Math.min(pitch - 9, 28), rx: 14 }, 13));
@@ -50,7 +50,10 @@ export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, sa
   const [verdict, tone] = ctx.arrived && ctx.step?.final ? rack.verdict : [""];
   const style = `font-size: ${Math.min(22, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
   mark(g, "text", "verdict", { x: ctx.width / 2, y: bottom + 35, "text-anchor": "middle", class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style }, verdict);
-  callout(ctx, g, "says", !verdict && says?.text, { x: nodes.get(says?.node)?.x, y: bottom, side: "below", tone: says?.tone });
+  // A remark about the last entries points at them, across the empty slots.
+  const used = Math.max(...rows.map(({ entries }) => entries.length + entries.filter(({ replaced }) => replaced).length));
+  const y = used < slots && spots.includes(`entry-${says?.node}-${used}`) ? slot(used).y - 3 : bottom;
+  callout(ctx, g, "says", !verdict && says?.text, { x: nodes.get(says?.node)?.x, y, side: "below", tone: says?.tone });
   drawLegend(g, rack.reigns ? "" : legend, RACK.height + (ctx.narrow ? 14 : 16), ctx.width, "✓");
   if (rack.reigns) drawReigns(g, rack, ctx);
 }

@@ -113,9 +113,11 @@ function bend(message, path, walls) {
   const [start, end] = [path(0), path(1)];
   const stops = walls.map(([{ x }]) => (x - start.x) / (end.x - start.x)).filter((share) => share > 0);
   const reach = message.lost ? Math.acos(1 - 2 * Math.max(0.05, Math.min(0.8, ...stops) - 16 / distance(start, end))) / Math.PI : 1;
-  const lift = distance(start, end) < 150 ? 16 : 0;  // a label would hide a short arrow
   const share = reach * clamp(message.share, 0, 1);
-  return { ...message, start, end, head: path(share), angle: angleOf(path(share - 0.06), path(share)), trail: curve(path, share), points: [0.5, 0.35, 0.65].map((at) => path(at * reach)).map(({ x, y }) => ({ x, y: y - lift })) };
+  // The label rides above the envelope as far as the middle, then settles on the arrow, unless it would hide a short one.
+  const lift = Math.max(distance(start, end) < 150 ? 16 : 0, 21 * clamp(4 * (1 - message.share), 0, 1));
+  const points = [0.5, 0.35, 0.65].map((at) => path(Math.min(at * reach, share))).map(({ x, y }) => ({ x, y: y - lift }));
+  return { ...message, start, end, points, head: path(share), angle: angleOf(path(share - 0.06), path(share)), trail: curve(path, share) };
 }
 
 export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trail }) {
@@ -184,8 +186,10 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       const arcOf = ({ from, to }) => columns && !nodes.get(from).near && !nodes.get(to).near && arc(nodes.get(from), nodes.get(to), area.radius, columns);
       const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to), path: arcOf(link) }));
       const barriers = columns ? placeWalls(links, rackBottom(table)) : placeBarriers(links, area.radius);
+      // Of a node's lost messages, a row shows only the one with the shortest route, which stays clear of the client.
+      const lengthOf = ({ from, to }) => distance(nodes.get(from), nodes.get(to));
       const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to))
-        .filter((one, _i, all) => !(columns && one.lost) || one === all.findLast(({ from, lost }) => lost && from === one.from))
+        .filter((one, _i, all) => !(columns && one.lost) || one === all.filter(({ from, lost }) => lost && from === one.from).sort((a, b) => lengthOf(a) - lengthOf(b))[0])
         .map((one) => (arcOf(one) ? bend(one, arcOf(one), barriers) : route(one, scene.messages, nodes, links, area.radius)));
       const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer && narrow && !columns ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
       // Until it's hovered, a long row shows only a leader's working links. They make way for a client, unless the hint is about them.
