@@ -169,7 +169,7 @@ function drawDowntime(phases, manual, ctx) {
   const [start, end] = [phases[0][2], phases.at(-1)[3]];
   const edges = phases.reduce((sums, [, , from, to]) => [...sums, sums.at(-1) + (ctx.revealed ? clamp((to - from) / (end - start), width < 700 ? 0.24 : 1 / 6, 0.4) : 1)], [0]);
   const x = (i) => (narrow ? 96 : 2) + edges[i] / edges.at(-1) * (width - (narrow ? 92 : 150));
-  const bar = mark(svg, "g", "downtime", { transform: `translate(0 ${narrow ? 288 : 304})`, "text-anchor": "middle", class: "fl-bank-downtime" });
+  const bar = mark(svg, "g", "downtime", { transform: `translate(0 ${narrow ? 288 : 304})`, "text-anchor": "middle" });
   const span = (s) => (s % 60 ? ctx.say(words.seconds, { n: s }) : `${s / 60} ${words.minutes}`);
   marks(bar, "phases", phases, ([, name]) => name, (g, [, name, from, to], i) => {
     const box = { x: x(i), y: narrow ? 24 * i : 0, width: x(i + 1) - x(i) - 5, height: narrow ? 20 : 36, rx: 6 };
@@ -285,6 +285,7 @@ const bank = {
   cursor: (_view, ctx) => [ctx.narrow || ctx.simple ? layoutOf(ctx).lines - 2 : layoutOf(ctx).faults - 2, ctx.height - 2],
 
   draw: (view, outer) => inLayer(outer, (ctx) => {
+    ctx.svg.closest(".fl-panel").classList.toggle("fl-bank-downtime", isAboutDowntime(ctx));
     if (ctx.simple) return;
     drawAnswered(ctx);
     drawRequirements(ctx);

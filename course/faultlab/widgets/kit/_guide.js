@@ -83,7 +83,7 @@ export class Guide {
     const next = this.steps.findIndex(({ at }) => at >= time - 1e-9);
     this.index = next < 0 ? this.steps.length - 1 : next;
     if (time <= Math.max(start, 0)) this.index = -1;
-    this.update();
+    if (this.panel.simple) this.update();
   }
 
   // Plays up to the next key step. With `once` or reduced motion, it plays only one step.
