@@ -51,6 +51,12 @@ def test_the_key_caption_compares_the_two_balances():
     assert "10,000 − 9,000 approved − 6,000 paid offline = −5,000" in view["summary"]
 
 
+def test_playback_stops_at_the_first_approval_without_funds():
+    view = cash_machine_panel().view
+    (at_s,) = (step["at"] for step in view["guide"] if step["key"])
+    assert [[n for since, n in view[name] if since <= at_s][-1] for name in ("books", "balance")] == [3_000, -3_000]
+
+
 def test_the_key_caption_explains_a_lost_approval():
     lost = cash_machine_panel(limit=0, opening=14_000, dead_from_s=13.2, dead_s=30).view["guide"][0]
     assert "never reached the ATM" in lost["text"]

@@ -143,12 +143,15 @@ def test_everything_has_a_russian_word():
         use_language("en")
 
 
-def test_the_close_up_of_attempts_appears_only_when_every_request_gets_them_all():
-    def close_ups(**params):
-        return sum(bool(step.get("attempts")) for step in stack_panel(part="cures", **params).view["guide"])
+def test_the_jitter_caption_quotes_the_measured_retry_rate():
+    view = stack_panel(part="cures").view
+    (step,) = (step for step in view["guide"] if "Jitter" in step["text"])
+    assert f"about {view['lanes'][1]['retry_rate'][int(step['at'])]} req/s" in step["text"]
 
-    assert close_ups() == 1
-    assert close_ups(order_a="retry", jitter_b=True, budget_b=True) == 0
+
+@pytest.mark.parametrize(("part", "drains"), [("retries", True), ("cures", False)])
+def test_a_caption_says_that_the_queue_drains_only_if_it_does(part, drains):
+    assert ("its queue drains" in str(stack_panel(part=part).view["guide"])) == drains
 
 
 def test_random_arrivals_do_not_look_like_a_recovery():

@@ -173,4 +173,4 @@ def test_everything_the_panel_says_is_said_in_russian():
 
 def test_the_callouts_point_at_the_layer_that_gives_up():
     guide = timeouts_panel(attempts=3, socket_s=15, database_s=10).view["guide"]
-    assert [(step["depth"], step["until"]) for step in guide[1:]] == [(4, 10), (1, 25), (1, 32)]
+    assert [(step["depth"], step["until"]) for step in guide[1:]] == [(4, 10), (1, 25), (1, 32), (1, 32)]

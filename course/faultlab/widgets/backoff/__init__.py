@@ -387,6 +387,8 @@ def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[S
     times = [at_s for _client, at_s, _won in slower.writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
+        text = _("The bars count writes over time. Each conflict makes a client wait and try again.")
+        steps.append(step(text, max(0.05, 0.7 * from_s)))
         text = _("Group {name}'s delays are now long and similar, so the database idles while all wait.", name=name)
         steps.append(step(text, to_s - 0.002, key=True, group=name, says=_("All waiting")))
         if (later_s := 1.4 * to_s) < end_s:

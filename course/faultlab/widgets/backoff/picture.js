@@ -3,7 +3,7 @@
 
 import { callout } from "../kit/_callout.js";
 import { drawLoss, drawShape } from "../kit/_cluster/view.js";
-import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
+import { axisX, axisY, legend, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
 
 const FIRST_S = 0.045;  // every client has made its first write by now
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
@@ -13,35 +13,40 @@ const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
 const extraLine = (ctx) => (ctx.narrow ? 18 : 0);
 const cardHeight = (ctx) => (ctx.narrow ? 224 : ctx.simple ? 212 : 198);
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
+const FIGURE = "m-7 -8a7 7 0 1 0 14 0a7 7 0 1 0 -14 0m-5 21a12 13 0 0 1 24 0z";
+const FIGURE_PX = 34;
 
 const label = (g, key, text, x, y, look = "fl-node-title", anchor = "middle") => mark(g, "text", key, { x: round(x), y, "text-anchor": anchor, class: look }, text);
 const moved = (g, key, x, y) => mark(g, "g", key, { transform: `translate(${round(x)} ${round(y)})` });
 
-// A figure for each client. The first `done` of them are green, and the rest have the hue `others`.
+// A figure for each client: `done` in green, and the rest in the color `others`. One path per color keeps redraws cheap.
 function drawCrowd(g, ctx, count, done, others) {
   const [width, height] = ctx.narrow ? [ctx.width - 112, 48] : [cardHeight(ctx) - 78, cardHeight(ctx) - 78];
   const rows = Math.round(Math.sqrt(count * height / width)) || 1;
   const columns = Math.ceil(count / rows);
   const pitch = Math.min(width / columns, height / rows);
-  const hues = Array.from({ length: count }, (_, n) => (n < done ? "ok" : others));
-  marks(g, "clients", hues, (hue, n) => `${n} ${hue} ${columns} ${pitch}`, (one, hue, n) => {
-    if (one.firstChild) return;  // its key covers everything that can change
-    const seat = moved(one, "seat", (n % columns + 0.5) * pitch, (Math.floor(n / columns) + 0.5) * pitch);
-    drawShape(mark(seat, "g", "figure", { opacity: hue === "ok" ? 1 : 0.35, transform: `scale(${pitch / 34})` }), { shape: "client", hue }, 20);
-  });
+  const figures = Array.from({ length: count }, (_, n) => `M${(n % columns + 0.5) * FIGURE_PX} ${(Math.floor(n / columns) + 0.5) * FIGURE_PX}${FIGURE}`);
+  const transform = `scale(${pitch / FIGURE_PX})`;
+  mark(g, "path", "done", { d: figures.slice(0, done).join(""), transform, fill: "var(--fl-ok-text)" });
+  mark(g, "path", "others", { d: figures.slice(done).join(""), transform, fill: others, "fill-opacity": 0.35 });
 }
 
-// The contested row, and the ranges from which clients pick their first three delays. Both groups share a scale.
+// The contested row. `state` names its label: "row", "conflict", or "idle".
+function drawRow(g, { words, narrow, width }, state) {
+  const row = moved(g, "row", narrow ? width - 46 : 228, narrow ? 58 : 108);
+  const arrow = narrow ? "M-46 0h24m-6 -5l6 5l-6 5" : "M-70 -40L-48 0L-70 40M-70 0h36m-6 -5l6 5l-6 5";
+  drawShape(row, { shape: "database", hue: state === "idle" ? 3 : 1 }, narrow ? 16 : 28);
+  mark(row, "path", "writes", { d: state === "idle" ? "" : arrow, class: "fl-backoff-curve" });
+  drawLoss(mark(row, "g", "clash", { display: state !== "conflict" && "none" }), "loss", narrow ? -38 : -52, 0, narrow ? 8 : 11);
+  label(row, "name", words[state], 0, narrow ? 33 : 50, `fl-backoff-label ${state === "conflict" ? "fl-wrong" : ""}`);
+}
+
+// The ranges from which clients pick their first three delays. Both groups share a scale.
 function drawDelay(g, view, ctx, i) {
   const { words, narrow, width } = ctx;
   const [left, top, pitch] = narrow ? [16, 122, 27] : [310, 68, 40];
-  const x = scale(0, Math.max(0.001, ...view.waits.flatMap((waits) => (waits ? [...waits.bounds.slice(0, 3), ...waits.runs].flatMap((delays) => delays.slice(0, 3)) : []))), left + 76, width - 32);
-  const row = moved(g, "row", narrow ? width - 46 : 228, narrow ? 62 : 108);
-  drawShape(row, { shape: "database", hue: 1 }, narrow ? 17 : 28);
-  mark(row, "path", "writes", { d: narrow ? "M-42 0h18m-6 -5l6 5l-6 5" : "M-70 -40L-48 0L-70 40M-70 0h36m-6 -5l6 5l-6 5", class: "fl-backoff-curve" });
-  const clash = ctx.revealed && ctx.time > 0;
-  drawLoss(mark(row, "g", "clash", { display: !clash && "none" }), "loss", narrow ? -34 : -50, 0, narrow ? 8 : 11);
-  label(row, "name", clash ? words.conflict : words.row, 0, narrow ? 35 : 50, `fl-backoff-label ${clash ? "fl-wrong" : ""}`);
+  const delays = view.waits.filter(Boolean).flatMap(({ bounds, runs }) => [bounds, ...runs].flatMap((all) => all.slice(0, 3).flat()));
+  const x = scale(0, Math.max(0.001, ...delays), left + 76, width - 32);
   marks(g, "retries", view.waits[i].bounds.slice(0, 3), (_range, n) => n, (one, [low, high], n) => {
     const y = top + n * pitch;
     label(one, "name", ctx.say(words.delay, { n: n + 1 }), left, y + 5, "fl-backoff-label", "start");
@@ -52,11 +57,19 @@ function drawDelay(g, view, ctx, i) {
   axisX(g, "axis", x, { y: cardHeight(ctx) - 32, format: (s) => `${ctx.number(1000 * s, 1)} ${words.ms}` });
 }
 
+// What doesn't depend on the cursor: each group's writes and successes, and the gaps of at least two bars between them.
+function historyOf(side, end) {
+  const bin = end / side.load.length;
+  const busy = [...side.load.keys()].filter((k) => side.load[k]);
+  const gaps = busy.map((k, n) => [(k + 1) * bin, busy[n + 1] * bin]).filter(([from, to]) => to - from > 1.5 * bin);
+  return { bin, gaps, writes: side.writes.flat(), wins: side.writes.map((times) => times.at(-1)) };
+}
+
 // The writes up to `time`, and the gaps between them. The opening rush would dwarf the rest, so the scale ends at "n+".
 function drawWrites(g, view, ctx, side, time) {
   const { x, words } = ctx;
   const [top, floor] = [ctx.narrow ? 122 : 66, cardHeight(ctx) - 32];
-  const bin = x.domain[1] / side.load.length;
+  const { bin, gaps, writes, wins } = side.flHistory;
   const most = 5 * Math.ceil(Math.max(4, ...view.sides.flatMap((one) => one.load.slice(one.load.length / 5))) / 5);
   const [y, thick] = [scale(0, most, floor, top + 6), 0.86 * (x(bin) - x(0))];
   const bars = (times) => {
@@ -64,21 +77,18 @@ function drawWrites(g, view, ctx, side, time) {
     for (const t of times.filter((at) => at <= time + 1e-3)) counts[Math.min(counts.length - 1, Math.floor(t / bin))] += 1;
     return counts.map((n, k) => `M${round(x(k * bin))} ${floor}V${round(y(Math.min(n, most)))}h${thick}V${floor}z`).join("");
   };
-  const busy = [...side.load.keys()].filter((k) => side.load[k]);
-  const gaps = busy.map((k, n) => [(k + 1) * bin, Math.min(time, busy[n + 1] * bin)]).filter(([from, to]) => to - from > 1.5 * bin);
-  marks(g, "gaps", gaps, ([from]) => from, (one, [from, to]) => {
-    mark(one, "rect", "gap", { x: x(from), y: floor - 3, width: Math.max(0, x(to) - x(from) - 2), height: 3, fill: "var(--fl-orange-text)" });
-    label(one, "word", widthOf(words.idle, 600, 14) < x(to) - x(from) ? words.idle : "", x((from + to) / 2), floor - 12, "fl-backoff-label fl-backoff-idle");
+  marks(g, "gaps", gaps.filter(([from]) => from < time), ([from]) => from, (one, [from, to]) => {
+    const width = Math.max(0, x(Math.min(to, time)) - x(from) - 1);
+    mark(one, "rect", "gap", { x: x(from), y: top - 2, width, height: floor - top + 2, class: "fl-backoff-gap" });
+    label(one, "word", widthOf(words.idle, 600, 14) + 4 < width ? words.idle : "", x(from) + width / 2, top + 26, "fl-backoff-label");
   });
-  mark(g, "path", "writes", { d: bars(side.writes.flat()), class: "fl-backoff-conflicts" });
-  mark(g, "path", "successes", { d: bars(side.writes.map((times) => times.at(-1))), fill: "var(--fl-ok)" });
+  mark(g, "path", "writes", { d: bars(writes), class: "fl-backoff-conflicts" });
+  mark(g, "path", "successes", { d: bars(wins), fill: "var(--fl-ok)" });
   axisX(g, "axis", x, { y: floor, values: ticks(...x.domain, ctx.narrow ? 5 : 8), format: (n) => ctx.say(words.seconds, { n: ctx.number(n, 2) }) });
   axisY(g, "scale", y, { x: x(0), values: [0, most], format: (n) => (n ? `${n}+` : "0") });
-  const legend = label(g, "legend", words.writes, ctx.narrow ? 16 : x(0), top - 12, ctx.narrow ? "fl-soft" : "fl-backoff-label fl-soft", "start");
-  mark(legend, "tspan", "won", { dx: 10, fill: "var(--fl-ok-text)" }, `■ ${words.success}`);
-  mark(legend, "tspan", "swatch", { dx: 10, class: "fl-backoff-conflicts" }, "■ ");
-  mark(legend, "tspan", "lost", { fill: "var(--fl-failed-text)" }, words.conflict);
-  mark(legend, "tspan", "idle", { dx: 10, fill: "var(--fl-orange-text)" }, `▬ ${words.idle}`);
+  label(g, "unit", words.writes, x(0) - 28, top - 12, "fl-soft", "start");
+  const keys = [[null, words.success, "var(--fl-ok)"], ["fl-backoff-conflicts", words.conflict], ["fl-backoff-gap", words.idle]];
+  legend(moved(g, "legend", x(0) + 26, top - 25), "keys", keys, { y: 0, width: ctx.width });
   mark(g, "path", "now", { d: `M${x(Math.min(time, side.finish_s))} ${top}V${floor}`, class: "fl-backoff-most" });
   const says = ctx.arrived && view.sides["AB".indexOf(ctx.step?.group)] === side && ctx.width - x(time) > 130 && ctx.step.says;
   callout(ctx, g, "callout", says, { x: x(time) + 4, y: floor - 20, side: "right" });
@@ -87,17 +97,21 @@ function drawWrites(g, view, ctx, side, time) {
 function showGroup(g, view, ctx, side, i) {
   const { words, width, narrow } = ctx;
   const time = ctx.revealed ? ctx.time : 0;
-  const done = side.writes.filter((times) => times.at(-1) <= time + 1e-3).length;
+  const { gaps, writes, wins } = (side.flHistory ??= historyOf(side, ctx.x.domain[1]));
+  const done = wins.filter((at) => at <= time + 1e-3).length;
+  const idle = gaps.some(([from]) => from < time && !writes.some((at) => at >= from && at <= time));
   const opening = time <= FIRST_S && view.waits[i];
+  const clash = opening && done > 0 && done < view.clients;
   mark(g, "rect", "card", { width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
   const name = widthOf(side.name, 600, 13) < width - 170 ? side.name : ctx.spec.costs[ctx.params["ab"[i]]]?.[0] ?? side.name;
   label(g, "name", `${"AB"[i]}: ${name}`, 16, 28, narrow ? "fl-node-title" : "fl-big", "start");
-  drawCrowd(moved(g, "crowd", 16, 44), ctx, view.clients, done, opening && done ? "failed" : 0);
+  drawCrowd(moved(g, "crowd", 16, 44), ctx, view.clients, done, clash ? "var(--fl-failed)" : "var(--fl-text-2)");
+  drawRow(g, ctx, clash ? "conflict" : idle ? "idle" : "row");
   label(g, "clients", narrow ? "" : ctx.say(words.crowd, { n: view.clients }), 16, cardHeight(ctx) - 15, "fl-backoff-label fl-soft", "start");
   marks(g, "stage", [Boolean(opening)], String, (one) => (opening ? drawDelay(one, view, ctx, i) : drawWrites(one, view, ctx, side, time)));
   // The headline is the quantity that the question asks about.
   let [unit, value] = [words.won, `${done}`];
-  if (["twenty", "each"].includes(ctx.asked())) [unit, value] = [words.made, ctx.number(side.writes.flat().filter((t) => t <= time).length)];
+  if (["twenty", "each"].includes(ctx.asked())) [unit, value] = [words.made, ctx.number(writes.filter((t) => t <= time).length)];
   else if (done === view.clients) [unit, value] = [words.done, ctx.say(words.seconds, { n: ctx.number(side.finish_s, 1) })];
   label(g, "count", time ? value : "", width - 16, 32, "fl-huge", "end");
   label(g, "unit", time ? unit : "", width - 22 - widthOf(value.replace(/\d/g, "0"), 700, 24), 30, narrow ? "fl-soft" : "fl-backoff-label fl-soft", "end");
@@ -168,4 +182,4 @@ const curves = {
   },
 };
 
-export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 44 : 200), right: 26 };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 44 : 310), right: 26 };

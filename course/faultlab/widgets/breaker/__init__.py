@@ -239,9 +239,6 @@ class BreakerPanel(Panel):
         ]  # fmt: skip
 
     def _presets(self) -> list[dict[str, Any]]:
-        def other(name: str) -> str:
-            return "mine" if self.breaker is not None else name
-
         reach = _(
             "A client makes one call per second through a circuit breaker. The service goes down for 20 s. How "
             "many of those 20 calls reach it?"
@@ -259,51 +256,7 @@ class BreakerPanel(Panel):
                 _("An open breaker shields the service until a probe (◆) shows that it's back."),
                 question=question(reach, counts, name="reach"),
             ),
-            preset(
-                "flapping",
-                _("Alternating failures"),
-                _("Each success resets a consecutive count, but a sliding window counts every failure."),
-                question=self._which_opens(_("Every other call to a service fails.")),
-                failing=50,
-                pattern="even",
-                other=other("naive"),
-                outage_s=0,
-            ),
-            preset(
-                "rare",
-                _("Rare errors"),
-                _("Old failures drop out of the window, so occasional errors don't reach the threshold."),
-                question=self._which_opens(
-                    _("A service gets one call per second, and 4% of the calls fail at random.")
-                ),
-                failing=4,
-                other=other("naive"),
-                outage_s=0,
-            ),
-            preset(
-                "not_found",
-                _("Client errors"),
-                _("A 404 means that the service is up, so it shouldn't count as a failure."),
-                question=self._which_opens(
-                    _("A client keeps requesting pages that don't exist, so 85% of its calls return 404.")
-                ),
-                failing=85,
-                error="404",
-                other=other("naive"),
-                outage_s=0,
-            ),
-            preset(
-                "busy",
-                _("Higher call rate"),
-                _("Heavy traffic soon reaches a fixed failure count, so trip on the failure rate."),
-                question=self._which_opens(
-                    _("A service gets four calls per second, and 18% of the calls fail at random.")
-                ),
-                rate=4.0,
-                failing=18,
-                other=other("rate"),
-                outage_s=0,
-            ),
+            *self._error_presets(),
             preset(
                 "short",
                 _("Short or long wait"),
@@ -312,8 +265,50 @@ class BreakerPanel(Panel):
                 outage_start_s=10,
                 outage_s=38,
                 recovery_s=3,
-                other=other("numbers"),
+                other="mine" if self.breaker is not None else "numbers",
                 recovery_b_s=30,
+            ),
+        ]
+
+    def _error_presets(self) -> list[dict[str, Any]]:
+        """Scenarios without an outage, which ask whose rule trips on the errors."""
+
+        def errors(name: str, title: str, takeaway: str, setup: str, **params: Any) -> dict[str, Any]:
+            params["other"] = "mine" if self.breaker is not None else params.get("other", "naive")
+            return preset(name, title, takeaway, question=self._which_opens(setup), outage_s=0, **params)
+
+        return [
+            errors(
+                "flapping",
+                _("Alternating failures"),
+                _("Each success resets a consecutive count, but a sliding window counts every failure."),
+                _("Every other call to a service fails."),
+                failing=50,
+                pattern="even",
+            ),
+            errors(
+                "rare",
+                _("Rare errors"),
+                _("Old failures drop out of the window, so occasional errors don't reach the threshold."),
+                _("A service gets one call per second, and 4% of the calls fail at random."),
+                failing=4,
+            ),
+            errors(
+                "not_found",
+                _("Client errors"),
+                _("A 404 means that the service is up, so it shouldn't count as a failure."),
+                _("A client keeps requesting pages that don't exist, so 85% of its calls return 404."),
+                failing=85,
+                error="404",
+            ),
+            errors(
+                "busy",
+                _("Higher call rate"),
+                _("Heavy traffic soon reaches a fixed failure count, so trip on the failure rate."),
+                _("A service gets four calls per second, and 18% of the calls fail at random."),
+                rate=4.0,
+                failing=18,
+                other="rate",
             ),
         ]
 
@@ -438,12 +433,8 @@ class BreakerPanel(Panel):
     ) -> dict[str, Any]:
         a, b = lanes[0]["counts"], lanes[1]["counts"]
         opens = {(0, 0): "neither", (1, 0): "A", (0, 1): "B", (1, 1): "both"}[a["opened"] > 0, b["opened"] > 0]
-        down_from_s, down_to_s = params["outage_start_s"], params["outage_start_s"] + params["outage_s"]
-        meanwhile = [
-            kind
-            for call, kind in zip(calls, lanes[0]["outcomes"], strict=False)
-            if down_from_s <= call.at_s < down_to_s
-        ]
+        results = zip(calls, lanes[0]["outcomes"], strict=False)
+        meanwhile = [kind for call, kind in results if 0 <= call.at_s - params["outage_start_s"] < params["outage_s"]]
         reached = sum(kind != "r" for kind in meanwhile)
         reach = "none" if not reached else "all" if reached == len(meanwhile) else "few"
         if 10 < reached < len(meanwhile):
@@ -469,7 +460,7 @@ def _windowed(threshold: int, window_s: float, recovery_s: float) -> tuple[Calla
 
 def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s: float) -> list[Step]:
     """The steps for one breaker or both, starting from `calm_s`. A learner's class gets them to itself."""
-    other, back_s = params["other"], params["outage_start_s"] + params["outage_s"]
+    other, down_s, back_s = params["other"], params["outage_start_s"], params["outage_start_s"] + params["outage_s"]
     opens = _("The failures reach the threshold, so {name} opens and cuts off the calls.")
     probes = _("After its wait, {name} goes half-open and lets one call through to test the service.")
     closes = _("As soon as a probe (◆) succeeds, {name} closes.")
@@ -484,25 +475,26 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s
         stories = dict.fromkeys([*EVENT_WORDS, ""], (_("At {t} s, your breaker is {state}."), ""))
     steps: list[Step] = []
     for index in {"none": [0], "mine": [1]}.get(other, [0, 1]):
-        lane = lanes[index]
+        lane, rival = lanes[index], lanes[1 - index]["ribbon"]
         for before, (start_s, end_s, state) in pairwise(lane["ribbon"]):
             caption, says = stories.pop(EVENT_OF.get((before[2], state), ""), ("", ""))
             name = _("the breaker") if other == "none" else lane["name"]
-            if caption == opens and any(at_s == start_s for at_s, _to, _state in lanes[1 - index]["ribbon"]):
+            if caption == opens and any(at_s == start_s for at_s, _to, _state in rival):
                 name, says = _("each breaker"), ""
             text = caption.format(name=name, t=text_number(start_s, 1), state=_(STATE_WORDS[state]))
             later_s = min(start_s + 12.3, (start_s + end_s) / 2)
             key = caption == (closes if other == "numbers" else opens)
-            waiting = any(a <= later_s < b and now == model.OPEN for a, b, now in lanes[1 - index]["ribbon"])
+            waiting = any(a <= later_s < b and now == model.OPEN for a, b, now in rival)
             if caption == closes and waiting:
-                early = any(a < back_s and now == model.HALF_OPEN for a, _b, now in lanes[1 - index]["ribbon"])
-                why = _("{name} probed too early and waits again.") if early else _("{name} is still waiting to probe.")
-                text += " " + why.format(name="BA"[index])
+                early = [b for a, b, now in rival if down_s <= a < back_s and now == model.HALF_OPEN]
+                why = _("{name} probed too early and waits again.", name="BA"[index])
+                steps += [step(why, at_s + 0.3, lane=1 - index, says=_("The probe failed")) for at_s in early[-1:]]
+                text += " " + _("{name} is still waiting to probe.", name="BA"[index])
             if text:
                 at_s = later_s if caption == closes and waiting else start_s + 0.3 * (before[2] == model.HALF_OPEN)
                 steps.append(step(text, at_s, key=key, lane=index, says=says))
             if key and other == "none":
-                if not params["failing"] and start_s - 1.3 > params["outage_start_s"] + 1:
+                if not params["failing"] and start_s - 1.3 > down_s + 1:
                     text = _("The service goes down, and the breaker counts each error that comes back.")
                     steps.append(step(text, start_s - 1.3, lane=index))
                 text = _("While the breaker is open, calls fail fast and never reach the service.")

@@ -63,7 +63,7 @@ function standing(view, ctx, lane, time) {
 
 // The client, the switch, and the service, `reach` apart around the origin of `g`.
 function drawCircuit(g, view, ctx, lane, time, reach) {
-  const state = segmentAt(lane, time)[2];
+  const [since, , state] = segmentAt(lane, time);
   const [, slots, filled] = standing(view, ctx, lane, time);
   // Calls are evenly spaced, and far slower than real ones, so that the eye can follow them.
   const places = reach > 220 ? [0, 1, 2] : [0];
@@ -74,16 +74,19 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   mark(g, "path", "wire", { d: `M${32 - reach} -15H${reach - 38}l10 11l-10 11H${32 - reach}zM${reach - 30} 13H${38 - reach}l-10 11l10 11H${reach - 30}z`, class: "fl-breaker-wire" });
   // Calls go out on the upper wire. Replies return on the lower one, through the breaker's counter.
   const dots = places.flatMap((n) => [["call", (moved - n - 1) * pitch - 63, -4], [lane.outcomes[last - n], -64 - (n + moved) * pitch, 24]]);
-  const reply = ctx.params.failing || isDown(view, time) ? ctx.revealed && lane.outcomes[last + 1] : "s";
-  if (state === "CLOSED") dots.push(...places.flatMap((n) => [["call", 64 + (n + moved) * pitch, -4], [n && (ctx.params.failing || reply !== "s") ? "" : reply, 64 + (n + 1 - moved) * pitch, 24]]));
-  if (state === "HALF_OPEN") dots.push(["call", (reach + 22) / 2, -4]);
+  // Only one call is past the breaker at a time. It turns into its reply at the service.
+  const trip = state === "HALF_OPEN" ? clamp(0.15 + 0.85 * (time - since) / view.latency_s, 0, 1) : moved;
+  const reply = lane.outcomes[last + 1];
+  const returning = trip > 0.5 && ctx.revealed && (reply === "s" || ctx.params.failing || isDown(view, time));
+  const far = 64 + (reach - 112) * Math.min(1, 2 * (returning ? 1 - trip : trip));
+  if (state !== "OPEN") dots.push(returning ? [reply, far, 24] : ["call", far, -4]);
   marks(g, "calls", dots.filter(([kind]) => kind === "call"), (_call, i) => i, (one, [, x, y]) => drawMessage(one, { start: { x, y }, head: { x, y }, share: 0, hue: 1 }));
   for (const look of "sfcr") {
     const points = dots.filter(([kind]) => kind === look).map(([, x, y]) => [x, y]);
     mark(g, "path", look, { d: shapes("dot", points, 8.5), class: `fl-breaker-${look}` });
     mark(g, "path", `${look}-sign`, { d: points.map(([x, y]) => `M${x} ${y}${GLYPHS[look] ?? ""}`).join(""), class: "fl-breaker-sign" });
   }
-  mark(g, "path", "probe", { d: state === "HALF_OPEN" ? shapes("diamond", [[(reach + 22) / 2, -22]], 8) : "", class: "fl-breaker-probe" });
+  mark(g, "path", "probe", { d: state === "HALF_OPEN" && !returning ? shapes("diamond", [[far, -22]], 8) : "", class: "fl-breaker-probe" });
   const box = mark(g, "g", "breaker", { class: `fl-hue-${STATES[state].hue}` });
   mark(box, "rect", "housing", { x: -54, y: -44, width: 108, height: 86, rx: 16, class: "fl-breaker-housing" });
   mark(box, "path", "contacts", { d: `M-51 -4H-32M32 -4H51${shapes("dot", [[-32, -4], [32, -4]], 3)}`, class: "fl-breaker-switch" });
@@ -91,7 +94,7 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   marks(box, "meter", [...Array(slots).keys()], String, (one, i) => {
     const slot = { x: round(-40 + i * 83 / slots), y: 18, width: round(83 / slots - 3), height: 13, rx: 4 };
     mark(one, "rect", "slot", { ...slot, class: "fl-card" });
-    mark(one, "rect", "filled", { ...slot, width: round(slot.width * clamp(filled - i, 0, 1)), class: "fl-breaker-f" });
+    mark(one, "rect", "filled", { ...slot, width: round(slot.width * clamp(filled - i, 0, 1)), class: state === "OPEN" && slots === 1 ? "fl-breaker-r" : "fl-breaker-f" });
   });
   drawShape(mark(g, "g", "client", { transform: `translate(${-reach} 12)` }), { shape: "client", hue: 1 }, 34);
   drawShape(mark(g, "g", "service", { transform: `translate(${reach} 10)` }), { hue: 1, down: isDown(view, time) }, 29);
@@ -173,8 +176,9 @@ function blocksOf(view, ctx, lane, time) {
     const needless = look === "r" && !ctx.params.failing && !down;
     // The opening view outlines the calls that the question is about.
     const focus = ctx.simple && { reach: down, serves: needless, opens: look === "r" }[ctx.asked()];
-    const texts = [...needless ? [ctx.words.lost] : [], ctx.words.totals[look], "{n}"].map((text) => ctx.say(text, { n }));
-    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, focus, texts: (focus || look === "r" || !ctx.simple) && n > 3 * ctx.params.rate && lane.outcomes.startsWith(look.repeat(n), first) ? texts : [] };
+    const texts = [...needless ? [ctx.words.lost] : [], ctx.words.totals[look], "×{n}"].map((text) => ctx.say(text, { n }));
+    const counted = (focus || look === "r" || !ctx.simple) && n > 3 * ctx.params.rate && lane.outcomes.startsWith(look.repeat(n), first);
+    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, focus, texts: counted ? texts : [] };
   });
 }
 

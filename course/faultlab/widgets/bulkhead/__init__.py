@@ -469,11 +469,7 @@ def rest_s(params: Mapping[str, Json]) -> float:
 
 def erlang_view(lanes: list[dict[str, Json]], params: Mapping[str, Json]) -> dict[str, Json]:
     """Curves by the number of slots, each with the point that was measured at the chosen load."""
-    sizes: dict[int, str] = {}
-    for one in lanes:
-        for pool in one["pools"]:
-            if len(sizes) < POOLS_SHOWN_MAX:
-                sizes.setdefault(pool["threads"], pool["name"])
+    sizes = list(dict.fromkeys(pool["threads"] for one in lanes for pool in one["pools"]))[:POOLS_SHOWN_MAX]
     load = params["load_percent"] / 100
     # The same run for every seed of the panel: it stands for the formula's long run, and is computed once.
     measured = {slots: measured_blocking(slots, load, 1) for slots in sizes}

@@ -38,9 +38,9 @@ function cardsOf(room, view, { narrow, simple }) {
   const width = narrow ? room - 2 : room / 2 - 8;
   const columns = Math.max(10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
   const cell = Math.min(narrow ? 14 : simple ? 25 : 21, (width - POOL_X - 24) / columns);
-  let bottom = -37;
+  let bottom = -61;
   return lanes.map((lane, i) => {
-    const top = narrow ? bottom + 38 : 1;
+    const top = narrow ? bottom + 62 : 1;
     bottom = top + (narrow ? 58 : 64);
     const boxes = lane.pools.toSorted((a, b) => a.classes.includes(1) - b.classes.includes(1)).map((pool) => {
       const box = { pool, y: bottom, height: Math.max(32 * pool.classes.length - 8, Math.ceil(pool.threads / columns) * cell + 6) };
@@ -62,8 +62,8 @@ function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height },
   marks(g, "threads", [...api, ...admin, ...free, ...reports], (_look, n) => n, (one, look, n) => {
     const square = { x: round(x + 3 + (n % columns + 0.08) * cell), y: round(top + (Math.floor(n / columns) + 0.08) * cell), width: 0.84 * cell, height: 0.84 * cell, rx: cell / 5 };
     mark(one, "rect", "thread", { ...square, class: look });
-    const center = `translate(${square.x + 0.42 * cell} ${square.y + 0.42 * cell}) scale(${cell / 44})`;
-    mark(one, "path", "stuck", { d: down && look === HUES[1] && !ctx.narrow ? HOURGLASS : "", transform: center, fill: "var(--fl-card)", opacity: 0.7 });
+    const center = `translate(${square.x + 0.42 * cell} ${square.y + 0.42 * cell}) scale(${cell / (ctx.narrow ? 32 : 44)})`;
+    mark(one, "path", "stuck", { d: down && look === HUES[1] ? HOURGLASS : "", transform: center, fill: "var(--fl-card)", opacity: 0.7 });
   });
   marks(g, "inlets", [0, 2, 1].filter((kind) => pool.classes.includes(kind)), String, (inlet, kind, i) => {
     const level = y + (i + 0.5) * height / pool.classes.length;
@@ -79,7 +79,7 @@ function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height },
   });
 }
 
-const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + 80;
+const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + (ctx.narrow ? 57 : 80);
 
 const snapshot = {
   height: (width, view, ctx) => sceneHeight(width, view, ctx) + (ctx.simple ? 0 : 2 * BAND_PX),
@@ -94,15 +94,21 @@ const snapshot = {
     const at = Math.floor(time / view.step_s + 1e-9);
     const down = time >= params.hang_start_s && time < params.hang_start_s + params.hang_s;
     const cards = cardsOf(ctx.width, view, ctx);
-    const hub = Math.min(cards[0].width - 6, ctx.width - 40);
+    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
     marks(svg, "designs", cards.toReversed(), ({ lane }) => lane.key, (g, card) => {
       const { lane, left, top, width, bottom, boxes } = card;
       const [lost, x] = [sum(lane.lost[0].slice(0, at)), left + POOL_X + card.columns * card.cell / 2];
       const roomy = Math.max(...cards.map((one) => widthOf(one.lane.name, 600, 15))) + widthOf(ctx.say(words.so_far, { lost: "000" }), 700, 24) + 56 < width && !narrow;
-      const heading = width < 360 ? "fl-strong" : "fl-big";
-      mark(g, "rect", "card", { x: left, y: top, width, height: narrow ? bottom - top + 32 : height - 48, rx: 12, class: "fl-card" });
+      const heading = width < 320 ? "fl-strong" : width < 360 ? "fl-node-title" : "fl-big";
+      const [edge, floor] = [left + POOL_X + card.columns * card.cell + 6, narrow ? bottom + 56 : height - 1];
+      const hub = narrow ? left + width - 28 : edge - 18;
+      mark(g, "rect", "card", { x: left, y: top, width, height: floor - top, rx: 12, class: "fl-card" });
       mark(g, "text", "name", { x: left + 16, y: top + 28, class: heading }, lane.name);
-      mark(g, "path", "link", { d: `M${left + POOL_X + card.columns * card.cell + 6} ${bottom - 22}H${left + width - 7}V${height - 21}H${hub}`, class: "fl-bulkhead-wall fl-hue-2" });
+      mark(g, "path", "link", { d: `${hub > edge ? `M${edge} ${bottom - 22}H${hub}` : `M${hub} ${bottom - 8}`}V${floor - 28}`, class: "fl-bulkhead-wall fl-hue-2" });
+      const database = mark(g, "g", "database", { transform: `translate(${hub} ${floor - 28})` });
+      drawShape(database, { shape: "database", hue: 2 }, 18);
+      mark(database, "path", "hourglass", { d: down ? HOURGLASS : "", transform: "translate(0 5)", class: "fl-bulkhead-solid fl-hue-2" });
+      mark(database, "text", "state", { x: -29, y: narrow ? 17 : 8, "text-anchor": "end", class: width < 360 ? "fl-node-title" : "fl-big" }, state);
       mark(g, "text", "errors", { x: left + width - 16, y: top + 28, "text-anchor": "end", class: `${ctx.step?.final && roomy ? "fl-huge" : heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
       const full = boxes.every(({ pool }) => pool.queue && pool.waiting[at] >= pool.queue);
       const queue = ctx.simple ? words[full ? "full" : "waiting"] : `${words.waiting}: ${sum(lane.pools.map((pool) => pool.waiting[at]))}`;
@@ -111,13 +117,8 @@ const snapshot = {
       mark(g, "text", "queue", { x: left + POOL_X - 6, y: boxes[0].y - 8, "text-anchor": "end", class: `fl-node-title ${full ? "fl-wrong" : "fl-soft"}` }, queue);
       mark(g, "text", "size", { x: x + 6, y: boxes[0].y - 8, "text-anchor": "middle", class: "fl-node-title fl-soft" }, terms.join(width < 380 ? "+" : " + "));
       marks(g, "pools", boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, card, box, { at, down }));
-      callout(ctx, g, "callout", ctx.arrived && ctx.step?.lane === lane.key && ctx.step.says, { x: narrow ? width / 2 + 10 : x, y: bottom - 8, side: "below" });
+      callout(ctx, g, "callout", ctx.arrived && ctx.step?.lane === lane.key && ctx.step.says, { x: narrow ? width / 2 - 6 : x - 24, y: bottom - 8, side: "below" });
     });
-    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
-    const database = mark(svg, "g", "database", { transform: `translate(${hub} ${height - 21})` });
-    drawShape(database, { shape: "database", hue: 2 }, 18);
-    mark(database, "path", "hourglass", { d: down ? HOURGLASS : "", transform: "translate(0 5)", class: "fl-bulkhead-solid fl-hue-2" });
-    mark(database, "text", "state", { x: -29, y: 6, "text-anchor": "end", class: narrow ? "fl-node-title" : "fl-big" }, state);
   },
 };
 

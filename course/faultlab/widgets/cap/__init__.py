@@ -110,15 +110,12 @@ def told(account: Account, index: int) -> str:
     operation = one.operation
     took_s = 0.0 if operation.returned_s is None else operation.returned_s - operation.called_s
     values = {"node": one.node, "t": _s(operation.called_s), "ms": grouped(1000 * took_s)}
+    value = operation.call[2] if operation.call[0] == WRITE else operation.result
+    values["value"] = NOTHING if value is None else value
     if one.status == ANSWERED and operation.call[0] == WRITE:
-        return _(
-            "At {t} s, node {node} received a write of x = {value} and acknowledged it after {ms} ms.",
-            value=operation.call[2],
-            **values,
-        )
+        return _("At {t} s, node {node} received a write of x = {value} and acknowledged it after {ms} ms.", **values)
     if one.status == ANSWERED:
-        value = NOTHING if operation.result is None else operation.result
-        return _("At {t} s, node {node} received a read and returned {value} after {ms} ms.", value=value, **values)
+        return _("At {t} s, node {node} received a read and returned {value} after {ms} ms.", **values)
     if one.status == REFUSED:
         return _("At {t} s, node {node} received a request and rejected it after {ms} ms.", **values)
     if one.status == DOWN:
@@ -564,21 +561,16 @@ def cuts(params: Mapping[str, Json], nodes: Sequence[str], end_s: float) -> list
 
 def notice(account: Account) -> str | None:
     """The first error that a node raised; a run that did not end; values that cannot be seen. In one line."""
-    for row in account.trace.rows:
+    if row := next((row for row in account.trace.rows if row[1] in ("error", "end")), None):
+        t = text_number(row[0], 3)
         if row[1] == "error":
-            return _(
-                "Node {node} raised an exception at {t} s: {what}",
-                t=text_number(row[0], 3),
-                node=row[2],
-                what=str(row[5])[:300],
-            )
-        if row[1] == "end":
-            return _(
-                "The simulation hit its event limit ({n}) at {t} s. Check whether your nodes reply to each other in "
-                "an endless loop.",
-                t=text_number(row[0], 3),
-                n=EVENTS_MAX,
-            )
+            return _("Node {node} raised an exception at {t} s: {what}", t=t, node=row[2], what=str(row[5])[:300])
+        return _(
+            "The simulation hit its event limit ({n}) at {t} s. Check whether your nodes reply to each other in "
+            "an endless loop.",
+            t=t,
+            n=EVENTS_MAX,
+        )
     if not account.shows_values:
         return _("The panel can't show the nodes' values. Store them in a dict attribute that maps keys to values.")
     return None
@@ -646,7 +638,7 @@ def _words() -> dict[str, Json]:
         "hide_after_s": {name: story.hide_after_s for name, story in (STORIES | COASTS).items()},
         "clients": [_("Ann"), _("Bob")],
         "card": {"waiting": _("waiting"), "lost": _("Write lost")},
-        "acks": _("{node} has {n} of {all} OKs"),
+        "acks": _("{node} needs {n} of {all} OKs"),
         "ops_max": OPS_MAX,
         "with": _("has quorum"),
         "without": _("no quorum"),

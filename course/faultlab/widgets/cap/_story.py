@@ -36,7 +36,7 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
     looks |= {one.number: ["OK", "ok"] for one in trace.of("send") if register == "cp" and one.detail[0] == "stored"}
     for told, moment in zip(steps.copy(), moments, strict=True):
         if moment.kind == "blocked":
-            told |= {"blocked": [moment.node, ""], "travel_ms": 500}
+            told |= {"blocked": [moment.node, ""], "since": 0}
             looks |= {number: [_("OKs lost"), 0] for number in moment.messages}
         elif lost_s and moment.last == account.heal_event and register == "ap" and preset:
             healed = told | {"text": _("The link comes back, and the replicas must agree on one value.")}
@@ -45,11 +45,12 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
             steps[-1]["says"] = told["says"]
     if preset and len(steps) > 1:
         steps[-2]["key"] = True
-        if preset == "begun" and "blocked" in steps[-2]:
+        if preset == "begun" and "blocked" in steps[-2] and requests[-1]["result"] == _("sees {value}", value=2):
+            steps[0]["text"] = _("Ann writes 2 to A, which asks for the latest version and then sends out the write.")
             steps[1]["text"] = _("The other nodes store the write. A needs OKs from a majority, counting its own.")
             steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
             steps.append(steps[-1] | {"messages": steps[-2]["messages"], "blocked": ["A", _("No response")]})
-            steps[-2]["messages"] = steps[-2]["messages"] + steps[-1]["messages"]
+            steps[-2]["text"] = _("Bob reads Ann's value from a majority, so reporting a failure would be wrong.")
         steps[-1]["text"] = ""
     labels = {str(number): looks[number] for moment in moments for number in moment.messages}
     return {"cluster": _cluster(account) | {"messages": labels}, "guide": steps, "requests": requests}

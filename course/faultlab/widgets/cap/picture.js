@@ -82,8 +82,8 @@ function drawClient(g, side, request, width, shift, { words, narrow, player: { i
   const result = done ? request.result : ctx.revealed && request && words.card.waiting;
   const tone = request?.good ? "fl-good" : "fl-wrong";
   text("result", top + 2 * pitch, !(acks && verdict) && result, `fl-node-title ${done && !lost ? tone : "fl-soft"}`);
-  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.filter(Boolean).length, all: slots.length }), narrow ? null : "fl-node-title", { dx: shift, dy: shift && -44 });
-  text("verdict", top + (acks ? 2.1 : 3.4) * pitch, verdict, "fl-wrong fl-huge", { style: `font-size: ${verdict?.length > 12 ? 15 : 19}px` });
+  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.length, all: trace.nodes.length }), narrow ? null : "fl-node-title", { dx: shift, dy: shift && -44 });
+  text("verdict", top + (acks ? 2.1 : 3.4) * pitch, verdict, "fl-wrong fl-huge", { style: `font-size: ${verdict?.length > 12 || (narrow && acks) ? 15 : 19}px` });
   marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
     setAttributes(slot, { transform: `translate(${width / 2 + shift + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205 - (shift && 44)})`, "stroke-dasharray": !name && "4 3" });
     drawShape(slot, { text: name ?? "?", hue: name && "ok" }, narrow ? 11 : 16);
@@ -106,7 +106,7 @@ function withClients(cluster) {
       drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 52})` }), side, request, card, shift, ctx);
       marks(g, "arrow", place && !ctx.step?.says && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
         const client = narrow ? { x: home, y: high - 20 } : { x: home + (side ? -38 : 38), y: high / 2 };
-        const node = narrow ? { x: x * width + (y > 0.5 ? -20 : 0), y: y * high + (y > 0.5 ? 28 : 66) } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
+        const node = narrow ? { x: x * width + (x > 0.5 ? -27 : 27), y: y * high + 18 } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
         const returned = request.good && request.end <= ctx.player.index && view.cap.ops.some((op) => op.event === request.event && op.do === "read");
         const [start, head] = returned ? [node, client] : [client, node];
         drawMessage(arrow, { start, head, share: 1, hue: side + 1, angle: Math.atan2(head.y - start.y, head.x - start.x) * 180 / Math.PI });

@@ -217,8 +217,14 @@ def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
             steps.append(step(_("The online ATM asks the bank first, so both balances drop."), max(online) + 0.9))
         steps.append(step(_("An offline ATM can't ask, so only the actual balance drops."), min(offline) + 0.9))
         text = _("The bank hasn't heard of that cash, so the online ATM relies on an inflated balance.")
-    steps = [*(one for one in steps if one["at"] < end_s), step(text, end_s - 0.01, key=True, travel_ms=6000)]
-    return [steps[0] | {"since": start_s, "skip_ms": 0}, *steps[1:], step("", UNTIL_S)]
+    # Stop at the first withdrawal that the bank approves although the money is gone.
+    wrong = [one.told_s + 0.9 for one in found.withdrawals if one.told_s and one.paid and not (one.alone or one.had)]
+    key_s = min([end_s - 0.01, *wrong])
+    steps = [*(one for one in steps if one["at"] < key_s), step(text, key_s, key=True, travel_ms=6000)]
+    if offline and end_s + 3 < UNTIL_S:
+        text = _("When the link returns, the bank learns what the ATMs paid while they were offline.")
+        steps.append(step(text, end_s + 3, travel_ms=4000))
+    return [steps[0] | {"since": start_s, "skip_ms": 0}, *steps[1:], step("", UNTIL_S, travel_ms=800)]
 
 
 def told_balance(found: Day, start_s: float = 0) -> str:

@@ -108,18 +108,18 @@ function drawNow(view, ctx) {
 
 function drawNote(g, kind, x, y, width) {
   setAttributes(g, { transform: `translate(${round(x)} ${round(y)}) scale(${width / 50})`, class: "fl-cash_machine-note", "data-kind": kind });
-  mark(g, "rect", "paper", { x: -25, y: -14, width: 50, height: 28, rx: 4 });
-  mark(g, "path", "print", { d: { denied: SHAPES.cross(0, 0, 7), owed: "M-8 0h16" }[kind] ?? `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10` });
+  mark(g, "rect", "paper", { x: -25, y: -14, width: 50, height: 28, rx: 4, "stroke-dasharray": kind === "owed" && "4 3" });
+  mark(g, "path", "print", { d: kind === "denied" ? SHAPES.cross(0, 0, 7) : `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10` });
 }
 
-// The recorded and the actual balance, with a banknote for each withdrawal it covers or lacks.
+// The balance that the bank has recorded and, outside the bank, the actual one, with a banknote for each withdrawal it covers or lacks.
 function drawBank({ svg, width, narrow, ...ctx }, balances, opening, amount) {
   const start = narrow ? 38 : 330;
   const pitch = Math.min(narrow ? 34 : 56, (width - start - 20) * amount / Math.max(opening, ...balances.map(Math.abs)));
-  mark(svg, "rect", "card", { width, height: narrow ? 124 : 92, rx: 12, class: "fl-card" });
-  mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", transform: narrow ? "translate(4 4) scale(0.45)" : "translate(0 8)", class: "fl-cash_machine-case" });
+  mark(svg, "rect", "card", { y: narrow ? 58 : 42, width, height: narrow ? 66 : 50, rx: 12, class: "fl-card" });
+  mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", transform: narrow ? "translate(4 62) scale(0.45)" : "translate(10 39) scale(0.74)", class: "fl-cash_machine-case" });
   marks(svg, "balances", balances, (_sum, i) => i, (g, sum, i) => {
-    const [y, notesY] = narrow ? [26 + 58 * i, 46 + 58 * i] : [32 + 38 * i, 27 + 38 * i];
+    const [y, notesY] = narrow ? [84 - 64 * i, 104 - 64 * i] : [72 - 49 * i, 67 - 49 * i];
     mark(g, "text", "name", { x: narrow ? 42 : 80, y, class: "fl-node-title" }, i ? ctx.words.left : ctx.words.known);
     mark(g, "text", "sum", { x: narrow ? width - 12 : 314, y: y + 3, "text-anchor": "end", class: sum < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, sum));
     marks(g, "notes", Array.from({ length: Math.abs(sum) / amount }), (_note, n) => n, (note, _note, n) =>
@@ -135,6 +135,10 @@ function drawAtm(g, name, served, declined, offline, ctx) {
   marks(g, "report", cash && !offline ? [cash] : [], String, (one) => {
     drawMessage(one, { start: { x: 0, y: 0 }, head: { x: 0, y: -57 }, angle: -90, share: 1, hue: 2 });
     mark(one, "text", "sum", { x: -8, y: -24, "text-anchor": "end", class: "fl-node-title" }, `${narrow ? "" : words.scene.report} ${signed(ctx, -cash)}`);
+  });
+  marks(g, "approval", served.filter(({ kind, age }) => kind === "paid" && age < 2 && !offline && !cash), () => "latest", (one) => {
+    drawMessage(one, { start: { x: 0, y: -60 }, head: { x: 0, y: -4 }, angle: 90, share: 1, hue: 1 });
+    mark(one, "text", "word", { x: 10, y: -36, class: "fl-node-title" }, "OK");
   });
   mark(g, "rect", "case", { x: narrow ? -32 : -40, width: narrow ? 64 : 80, height: narrow ? 98 : 116, rx: 10, class: "fl-cash_machine-case" });
   mark(g, "rect", "screen", { x: -29, y: 10, width: 58, height: 44, rx: 5, class: "fl-card" });

@@ -314,7 +314,7 @@ def _guide(seen: Seen) -> list[Step]:
         steps.append(step(text, hops[0]["at_s"] + 0.6, travel_ms=4500))
     if hops and not seen.pair:
         text = _("{b} hears the news only when it's {a}'s turn to send.", a=hops[-1]["from"], b=hops[-1]["to"])
-        steps.append(step(text, (hops[-1]["sent_s"] + hops[-1]["at_s"]) / 2, key=True))
+        steps.append(step(text, (hops[-1]["sent_s"] + hops[-1]["at_s"]) / 2, key=True, travel_ms=4000))
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
     if seen.pair:

@@ -1,7 +1,7 @@
 // Convergence: the replicas, and a band for each that shows its value over time, with the messages that brought something new.
 
 import { clusterView, zigzag } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale, setAttributes, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
 const HEIGHT = 340;
 const CUT = { top: 22, height: 16 };
@@ -98,7 +98,7 @@ function drawRows(svg, view, ctx, until = view.end_s) {
     mark(g, "text", "name", { x: x(0) - 22, y: rowY(view, i) + 22, class: "fl-big" }, name);
     mark(g, "rect", "lane", { x: x(0), y: rowY(view, i), width: x.range[1] - x(0), height: ROWS.height, rx: 8, class: "fl-convergence-cut" });
     const turns = Array.from({ length: Math.ceil(x.domain[1] / ctx.params.gossip - view.phases[i]) }, (_turn, k) => (k + view.phases[i]) * ctx.params.gossip);
-    mark(g, "path", "turns", { d: turns.map((s) => SHAPES.dot(x(s), rowY(view, i) + ROWS.height + 5, 2.5)).join(""), fill: "var(--fl-text-2)" });
+    mark(g, "path", "turns", { d: turns.map((s) => SHAPES.dot(x(s), rowY(view, i) + ROWS.height + 5, ctx.simple ? 3.2 : 2.5)).join(""), fill: "var(--fl-text-2)" });
   });
   const answer = mark(svg, "g", "answer", { class: ctx.simple ? null : "fl-answer" });
   marks(answer, "verdict", until > view.last_write_s ? [view] : [], () => "verdict", (g) => drawVerdict(g, view, ctx, until));
@@ -170,15 +170,18 @@ const ring = clusterView((view, { time, params }) => {
 
 // The replicas and their rows up to the cursor, without the idle time after convergence. A phone has room for a ring of three only.
 function drawCloseUp(g, view, ctx) {
-  const end = Math.min(view.end_s, Math.ceil(Math.max(ctx.revealed ? view.converged_s ?? Infinity : view.last_write_s + 3.5, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
+  const settled = ctx.revealed ? view.converged_s ?? Infinity : 0;
+  const end = Math.min(view.end_s, Math.ceil(Math.max(settled, view.last_write_s + 2.5, view.cut?.to_s ?? 0) + 0.7));
   const opening = Math.min(end, ...view.writes.map(({ s }) => s + 0.5), ...view.tells.map((one) => one.sent_s), view.guide[0].at);
   const asked = ctx.asked() === "when" ? view.guide[0].at : 0;
-  const time = clamp(ctx.revealed ? ctx.time : asked, opening, end);
-  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : 164] : [ctx.width * 0.35, 0];
+  const time = clamp(ctx.revealed ? ctx.time : asked, ctx.revealed && ctx.step ? 0 : opening, end);
+  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : view.cut ? 164 : 152] : [ctx.width * 0.35, 0];
   const x = scale(0, end, left + 38, ctx.width - 20);
   marks(g, "ring", left || top ? [view] : [], () => "ring", (svg) => ring.tick(view, { ...ctx, svg, time, width: left ? left - 12 : ctx.width }));
-  mark(g, "text", "turn", { x: ctx.width - 20, y: top + (view.cut ? 32 : 22), "text-anchor": "end", class: "fl-node-title fl-soft" }, ctx.words.turn);
-  axisX(mark(g, "g", "axis"), "x", x, { y: ctx.height - 90, format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
+  // The key goes under the axis if the verdict leaves room for it.
+  const key = view.last_write_s > end / 2 ? { x: left + 16, y: ctx.height - 44, "text-anchor": null } : { x: ctx.width - 20, y: top + (view.cut ? 32 : 22), "text-anchor": "end" };
+  mark(g, "text", "turn", { ...key, class: "fl-node-title fl-soft" }, ctx.words.turn);
+  axisX(mark(g, "g", "axis"), "x", x, { y: ctx.height - 90, values: ticks(0, end, 5), format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
   drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 140 }, { ...ctx, x }, time);
 }
 

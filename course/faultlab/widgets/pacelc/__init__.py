@@ -198,7 +198,7 @@ class PacelcPanel(Panel):
     def _words() -> Json:
         return {
             "stale_share": _("Stale reads:"),
-            "reads": [_("stale read"), _("fresh read")],
+            "behind": _("{n} stale until the next sync"),
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),

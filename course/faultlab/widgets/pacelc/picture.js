@@ -4,7 +4,7 @@ import { drawMessage, drawShape, zigzag } from "../kit/_cluster/view.js";
 import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const TRADE = { right: 20, top: 28, bottom: 300, least: 0.8, most: 1000 };
-const RACE = { ground: 152, farthestMs: 140, slowdown: 12 };
+const RACE = { ground: 132, farthestMs: 140, slowdown: 12 };
 const tripMs = (ms = 0) => 300 + 2 * ms * RACE.slowdown;
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
@@ -19,19 +19,18 @@ function triedOf(view, ctx) {
 // The round trip from the client to one replica. The farther the replica, the higher the arc.
 function drawLane(g, { name, ms, cut, fresh, leads }, { from, to, rise, awaited, slowest }, ctx) {
   const { narrow, words } = ctx;
-  const radius = 22;
-  const [half, y] = [(to - from) / 2, -radius - 6];
-  const d = `M${from} ${y}A${half} ${rise} 0 0 1 ${to} ${y}`;
+  const half = (to - from) / 2;
+  const d = `M${from} 0A${half} ${rise} 0 0 1 ${to} 0`;
   setAttributes(g, { "data-awaited": awaited, "data-slowest": slowest, style: `--trip: ${tripMs(ms)}ms`, "text-anchor": "middle" });
   mark(g, "path", "track", { d, class: "fl-pacelc-track" });
   const carrier = mark(g, "g", "dot", { style: `offset-path: path("${d}")`, class: "fl-pacelc-dot", "data-late": Boolean(ctx.step?.readers && !fresh) });
   drawMessage(mark(carrier, "g", "message"), { head: { x: 0, y: 0 }, trail: "", share: 0, hue: 1 });
-  mark(g, "path", "wall", { d: cut ? zigzag([{ x: to - 24, y: y - 10 }, { x: to + 24, y: y - 10 }]) : "", class: "fl-barrier" });
-  drawShape(mark(g, "g", "node", { transform: `translate(${to} 0)` }), { hue: Number(awaited) }, radius);
-  paragraph(g, "name", words.regions[name], { x: to, y: radius + (narrow ? 16 : 22), width: narrow ? 64 : 88, className: narrow ? "fl-strong" : "fl-big" });
+  mark(g, "path", "wall", { d: cut ? zigzag([{ x: to - 24, y: -12 }, { x: to + 24, y: -12 }]) : "", class: "fl-barrier" });
+  mark(g, "circle", "end", { cx: to, r: 5, fill: awaited ? "var(--fl-accent)" : "var(--fl-line)" });
+  paragraph(g, "name", words.regions[name], { x: to, y: narrow ? 21 : 26, width: narrow ? 64 : 88, className: narrow ? "fl-strong" : "fl-big" });
   marks(g, "far", ms || leads ? [ms ? `2 × ${ms} ${words.ms}` : words.leads] : [], String, (tag, trip) => {
     const width = widthOf(trip, 600, narrow ? 12 : 15) + 16;
-    setAttributes(tag, { transform: `translate(${round(from + 1.35 * half)} ${round(y - 0.94 * rise)})`, class: `fl-tag fl-hue-${Number(slowest)}` });
+    setAttributes(tag, { transform: `translate(${round(from + 1.35 * half)} ${round(-0.94 * rise)})`, class: `fl-tag fl-hue-${Number(slowest)}` });
     mark(tag, "rect", "box", { x: -width / 2, y: -12, width, height: 24, rx: 12 });
     mark(tag, "text", "trip", { y: 5, class: narrow ? "fl-strong" : "fl-big" }, trip);
   });
@@ -44,32 +43,37 @@ function drawWait(g, request, xs, ctx) {
   const awaited = played || guide.at(-1).readers ? xs.slice(0, request.awaited) : [];
   const reads = played && guide.at(-1).readers && (step?.readers || step?.label !== request.label);
   setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(request.lanes[request.awaited - 1]?.ms)}ms` });
-  mark(g, "rect", "card", { y: narrow ? -54 : -33, width: ctx.width, height: narrow ? 96 : 86, rx: 12, class: "fl-card" });
-  mark(g, "text", "label", { x: 14, y: narrow ? -33 : -3, class: "fl-node-title fl-soft" }, request.label);
-  mark(g, "text", "latency", { x: narrow ? 26 + widthOf(request.label, 600, 14) : 14, y: narrow ? -33 : 27, class: `${narrow ? "fl-big" : "fl-huge"} fl-pacelc-timed` }, played ? request.latency : `? ${ctx.words.ms}`);
+  mark(g, "rect", "card", { y: narrow ? -66 : -44, width: ctx.width, height: narrow ? 116 : 104, rx: 12, class: "fl-card" });
+  mark(g, "text", "label", { x: 14, y: narrow ? -39 : -8, class: "fl-node-title fl-soft" }, request.label);
+  const place = narrow ? { x: ctx.width - 14, y: -37, "text-anchor": "end" } : { x: 14, y: 23, "text-anchor": null };
+  mark(g, "text", "latency", { ...place, class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${ctx.words.ms}`);
   mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 10} 0H${awaited.at(-1) + 10}` : "", "stroke-width": narrow ? 46 : 54, class: "fl-pacelc-band" });
   marks(g, "replicas", xs, (_x, i) => i, (one, x, i) => {
     const { ms, fresh = i < request.awaited, text = fresh ? "✓" : "" } = request.lanes[i];
-    const lit = played && fresh;
-    setAttributes(one, { transform: `translate(${x} 0)`, style: `--trip: ${tripMs(ms)}ms`, "data-fresh": lit });
-    drawShape(one, { shape: "database", text: played ? text.replace(/^(.{4}).{2,}$/u, "$1.") : "", hue: reads && !fresh ? "failed" : Number(lit), lead: lit }, narrow ? 19 : 22);
-    mark(one, "text", "sees", { y: narrow ? 36 : 44, "text-anchor": "middle", class: `${narrow ? "" : "fl-node-title"} ${fresh ? "fl-soft" : "fl-wrong"}` }, reads ? ctx.words.reads[Number(fresh)] : "");
+    const look = { shape: "database", text: played ? text.replace(/^(.{4}).{2,}$/u, "$1.") : "" };
+    setAttributes(one, { transform: `translate(${x} 0)`, style: `--trip: ${tripMs(ms) / 2}ms` });
+    drawShape(one, { ...look, text: fresh ? "" : look.text, hue: reads && !fresh && "failed" }, narrow ? 19 : 22);
+    marks(one, "fresh", played && fresh ? [look] : [], () => "copy", (copy) =>
+      drawShape(mark(copy, "g", "arrival", { class: "fl-pacelc-timed" }), { ...look, hue: 1, lead: true }, narrow ? 19 : 22));
   });
+  const stale = xs.filter((_x, i) => reads && !request.lanes[i].fresh);
+  const middle = Math.min((stale[0] + stale.at(-1)) / 2 || 0, ctx.width - 14 - widthOf(ctx.words.behind, 600, 13) / 2);
+  mark(g, "text", "behind", { x: middle, y: narrow ? 39 : 46, "text-anchor": "middle", class: "fl-node-title fl-wrong" }, stale.length ? ctx.say(ctx.words.behind, { n: stale.length }) : "");
 }
 
 function drawRace({ guide, leader }, ctx) {
   const { svg, narrow, width, step } = ctx;
   const { lanes, awaited, client, label, stale } = step ?? guide[0];
-  const [from, first, pitch, margin] = narrow ? [22, 78, 68, 36] : [54, 196, 84, 66];
+  const [from, first, pitch, margin] = narrow ? [30, 78, 68, 36] : [66, 196, 84, 66];
   const xs = lanes.map(({ ms }, i) => round(first + i * pitch + (width - margin - first - 3 * pitch) * ms / RACE.farthestMs));
-  const ground = RACE.ground + 20 * narrow;
+  const ground = RACE.ground + 14 * narrow;
   const scene = mark(svg, "g", "scene", { transform: `translate(0 ${ground})` });
-  drawShape(mark(scene, "g", "client", { transform: `translate(${from} 4)` }), { shape: "client" }, narrow ? 28 : 36);
-  paragraph(svg, "who", narrow && widthOf(client) < 150 ? client.split(":")[0] : client, { x: 0, ...(widthOf(client) > 150 ? { y: 14, width: narrow ? width - 70 : 104 } : { y: ground + (narrow ? 38 : 44), width: 120 }), className: narrow ? "fl-strong" : "fl-node-title" });
+  drawShape(mark(scene, "g", "client", { transform: `translate(${from - (narrow ? 15 : 24)} -10)` }), { shape: "client" }, narrow ? 20 : 30);
+  paragraph(svg, "who", narrow && widthOf(client) < 150 ? client.split(":")[0] : client, { x: 0, ...(widthOf(client) > 150 ? { y: 14, width: narrow ? width - 70 : 104 } : { y: ground + (narrow ? 21 : 26), width: 120 }), className: narrow ? "fl-strong" : "fl-node-title" });
   marks(scene, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) =>
     drawLane(g, lane, { from, to: xs[i], rise: 22 + 31 * i, awaited: ctx.revealed && i < awaited, slowest: ctx.revealed && i === awaited - 1 }, ctx));
   marks(svg, "waits", [guide[0], guide.at(-1)].slice(0, ctx.revealed || !leader ? 2 : 1), (_one, i) => i, (g, request, i) => {
-    setAttributes(g, { transform: `translate(0 ${narrow ? 292 + 100 * i : 243 + 92 * i})` });
+    setAttributes(g, { transform: `translate(0 ${narrow ? 260 + 123 * i : 216 + 113 * i})` });
     drawWait(g, request, request.lanes[0].name === lanes[0].name ? xs : [], ctx);
   });
   const told = ctx.revealed && (!step || (step.final && !step.readers));

@@ -238,7 +238,7 @@ class StackPanel(Panel):
             "title": _("Combining resilience patterns"),
             "question": self._when_back(),
             "controls": self._controls(),
-            "presets": self._presets(),
+            "presets": self._presets() + self._order_presets(),
             "parts": self._parts(),
             "words": self._words(),
             "reading": _("Requests wait in a queue, and fail if they outlast the timeout."),
@@ -319,7 +319,6 @@ class StackPanel(Panel):
 
     def _presets(self) -> list[dict[str, Any]]:
         """The panel opens with the first one, which the chapter doesn't cover."""
-        one = {"clients": 1, "rate": 10}
         return [
             preset(
                 "bulkhead",
@@ -374,16 +373,19 @@ class StackPanel(Panel):
                 attempts=8,
                 queue=10,
             ),
-            # The same two patterns, in one order and in the other.
+        ]
+
+    def _order_presets(self) -> list[dict[str, Any]]:
+        """The same two patterns, in one order and in the other."""
+        both: dict[str, Any] = {"order_a": "retry-breaker", "order_b": "breaker-retry", "clients": 1, "rate": 10}
+        return [
             preset(
                 "down",
                 _("Service outage"),
                 _("A's breaker counts every failed attempt, but B's counts only failed requests."),
                 question=self._which_system("opens", ("none", _("Neither one"))),
                 trouble="down",
-                order_a="retry-breaker",
-                order_b="breaker-retry",
-                **one,
+                **both,
             ),
             preset(
                 "flaky",
@@ -391,9 +393,7 @@ class StackPanel(Panel):
                 _("A's breaker trips on errors that retries would have hidden."),
                 question=self._which_system("serves"),
                 trouble="errors",
-                order_a="retry-breaker",
-                order_b="breaker-retry",
-                **one,
+                **both,
             ),
         ]
 
@@ -451,9 +451,7 @@ class StackPanel(Panel):
             "good": _("succeed"),
             "expired": _("timed out"),
             "queue": _("Queue"),
-            "overload": _("Queue: about {n}/s in, {capacity}/s out"),
-            "request": _("Request {n}"),
-            "attempts": plural_forms("{n} attempt", "{n} attempts"),
+            "overload": _("≈{n}/s in, {capacity}/s out"),
             "open": _("Open breakers: {n} of {all}"),
             "breakers": _("{name} open"),
             "trouble_slow": _("{n}× slowdown", n=SLOW_FACTOR),
@@ -505,7 +503,7 @@ class StackPanel(Panel):
 def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> list[Step]:
     """The fault, the retries that it causes, and what they do to B's queue. A spike gets the next eight seconds."""
     from_s, to_s = trouble_of(params)
-    start, end, b = int(from_s), int(to_s if to_s > from_s else from_s + 8), lanes[1]
+    start, end, (a, b) = int(from_s), int(to_s if to_s > from_s else from_s + 8), lanes
     steps, timeout = [], text_number(params["timeout_s"], int(params["timeout_s"] % 1 > 0))
     if params["trouble"] in ("slow", "down") and end > start + 3 and to_s > from_s:
         most = round(capacity_steps(params)[1][1])
@@ -522,9 +520,10 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
         if params["budget_b"]:
             text = _("B's clients retry only within their budget, which adds {n} req/s.", n=retries)
         elif params["jitter_b"]:
-            text = _("Jitter changes when B retries, but each request still gets as many attempts.")
-        alike = {params["order_a"], params["order_b"]} == {"retry"} and not (params["budget_a"] or params["budget_b"])
-        steps.append(step(text, shown, attempts=alike and params["jitter_b"] and params["attempts"] < 6))
+            text = _("Jitter spreads out B's retries, but they still add about {n} req/s.", n=retries)
+        steps.append(step(text, shown))
+    if a["facts"]["back_s"] and end + 5 < DURATION_S and a["queue"][end] - a["queue"][end + 4] >= 10:
+        steps.append(step(_("A now gets fewer requests than it can serve, so its queue drains."), end + 5))
     if (later := end + 12) < DURATION_S and any("x" in queued for queued in b["queued"]):
         says = [_("Replies too late") if lane["queued"][later - 1].startswith("x") else "" for lane in lanes]
         text = _("After the fault, B's queue is short enough to beat the timeout.")

@@ -8,7 +8,7 @@ const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };
 const TROUBLE_PX = 65;
 const BREAKERS_PX = 14;
 const DOT_RATE = 5;  // requests per second that one moving dot stands for
-const SCATTER = [0.9, 0.3, 0.7, 0.35, 0.95, 0.2, 0.6, 0.55, 0.85, 0.4];  // sample draws that illustrate jitter
+const SCATTER = [0.9, 0.3, 0.7, 0.35, 0.95, 0.2, 0.6, 0.55, 0.85, 0.4];  // offsets that make jittered retries look irregular
 
 const cardHeight = (ctx) => (ctx.narrow ? 166 : ctx.simple ? 152 : 147);
 const troubleTop = (ctx) => 2 * (cardHeight(ctx) + 10);
@@ -83,23 +83,9 @@ function drawTraffic(g, ctx, { first, retries, jitter }, { left, gate, half, siz
     const flow = mark(one, "g", "flow", { class: `fl-hue-${hue}` });
     mark(flow, "path", "pipe", { d: `M${left} ${y - r}H${gate - 18}l12 ${r}l-12 ${r}H${left}z`, class: "fl-stack-pipe" });
     mark(flow, "path", "requests", { d: shapes(shape, shares.map((share, n) => [left + 8 + share * (gate - left - 30), y + (jitter && side > 0 ? scattered(n) * (r - size) : 0)]), size), class: "fl-stack-request" });
-    label(flow, "rate", ctx.say(ctx.words[name], { n: rate }), ctx.narrow ? 14 : left, side > 0 ? half + 26 : ctx.narrow ? -half - 11 : y - r - 7, "fl-stack-label fl-stack-tinted", "start");
+    label(flow, "rate", ctx.say(ctx.words[name], { n: rate }), ctx.narrow ? 14 : left, side > 0 ? half + 22 : ctx.narrow ? -half - 11 : y - r - 7, "fl-stack-label fl-stack-tinted", "start");
   });
   drawShape(mark(g, "g", "clients", { transform: `translate(${left * 0.54} 0)` }), { shape: "client", hue: 1 }, left * 0.38);
-}
-
-// The attempts of three failing requests. Each pause is twice the last, and jitter shortens it.
-function drawAttempts(g, { params, words, width, narrow, say }, jitter) {
-  const x = scale(0, 2 ** (params.attempts - 1) - 1, narrow ? 92 : 120, width - (narrow ? 106 : 150));
-  marks(g, "requests", [-24, 8, 40], String, (one, y, row) => {
-    let at = 0;
-    const retries = Array.from({ length: params.attempts - 1 }, (_, n) => [x(at += 2 ** n * (jitter ? SCATTER[(3 * row + n) % SCATTER.length] : 1)), y]);
-    label(one, "name", say(words.request, { n: row + 1 }), 14, y + 5, "fl-stack-label fl-soft", "start");
-    mark(one, "path", "pauses", { d: line([[x(0), y], ...retries]), class: "fl-stack-queue" });
-    mark(one, "path", "first", { d: shapes("dot", [[x(0), y]], narrow ? 4 : 8), class: "fl-hue-1 fl-stack-request" });
-    mark(one, "path", "retries", { d: shapes("diamond", retries, narrow ? 6 : 11), class: "fl-hue-3 fl-stack-request" });
-    label(one, "count", say(words.attempts, { n: params.attempts }), width - 14, y + 5, "fl-stack-label", "end");
-  });
 }
 
 function showScene(g, view, ctx, lane, time, jitter) {
@@ -108,7 +94,7 @@ function showScene(g, view, ctx, lane, time, jitter) {
   const [half, radius] = [28, 24];
   const seconds = Math.max(1, Math.floor(time));
   const [, capacity] = view.capacity.findLast(([from]) => from < time) ?? view.capacity[0];
-  const queued = [...lane.queued[seconds - 1]];
+  const queued = lane.queued[seconds - 1];
   const rows = narrow ? 5 : 4;
   const pitch = (front - gate - 8) / Math.ceil(view.queue_max / rows || 1);
   const size = 0.36 * Math.min(pitch, 2 * half / rows);
@@ -116,29 +102,40 @@ function showScene(g, view, ctx, lane, time, jitter) {
   const slotsOf = (letter) => [...Array(view.queue_max).keys()].filter((n) => queued[n] === letter).map(slot);
   const [first, retries] = [lane.first_rate[seconds], lane.retry_rate[seconds]];
   drawTraffic(mark(g, "g", "traffic"), ctx, { first, retries, jitter }, { left, gate, half, size });
-  mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V0H${service}H${front}V${half - 4}q0 8 -8 8H${gate}`, class: "fl-stack-queue" });
+  mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V${half - 4}q0 8 -8 8H${gate}`, class: "fl-stack-queue" });
   mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request" });
   mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size), class: "fl-hue-3 fl-stack-request" });
   mark(g, "path", "expired", { d: shapes("cross", slotsOf("x"), 0.65 * size), class: "fl-stack-failure" });
-  label(g, "late", queued.includes("x") ? words.expired : "", front - (narrow ? 8 : 36), half + 26, "fl-stack-label fl-wrong", "end");
+  label(g, "late", queued.includes("x") ? words.expired : "", front - (narrow ? 8 : 36), half + 22, "fl-stack-label fl-wrong", "end");
   // The feedback loop: timeouts come back as retries.
   const [tail, tip] = [front - (narrow ? 14 : 46) - widthOf(words.expired, 600, 14), (narrow ? 20 : left + 10) + widthOf(ctx.say(words.retries, { n: retries }), 600, 14)];
-  mark(g, "path", "loop", { d: retries && queued.includes("x") && tail > tip + 8 ? `M${tail} ${half + 21}H${tip}m7 -5l-7 5l7 5` : "", class: "fl-hue-3 fl-stack-queue" });
+  mark(g, "path", "loop", { d: retries && queued.includes("x") && tail > tip + 8 ? `M${tail} ${half + 17}H${tip}m7 -5l-7 5l7 5` : "", class: "fl-hue-3 fl-stack-queue" });
   const slow = capacity < view.capacity[0][1];
+  mark(g, "path", "outlet", { d: `M${front} ${-capacity / 2}H${service}v${capacity}H${front}z`, class: "fl-hue-1 fl-stack-pipe" });
   drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), { hue: slow ? "failed" : 1, down: !capacity }, radius);
-  label(g, "queue-name", width > 720 && first + retries > capacity ? ctx.say(words.overload, { n: first + retries, capacity }) : words.queue, narrow ? gate + 32 : (gate + front) / 2, -half - 11, "fl-stack-label fl-soft");
+  const overload = first + retries > capacity ? ctx.say(words.overload, { n: first + retries, capacity }) : "";
+  const name = overload && width > 720 ? `${words.queue}: ${overload}` : (!narrow && overload) || words.queue;
+  label(g, "queue-name", name, narrow ? gate + 32 : Math.min((gate + front) / 2, front - 8 - widthOf(name, 600, 14) / 2), -half - 11, `fl-stack-label ${overload ? "" : "fl-soft"}`);
   const title = `${words.service}: ${ctx.say(words.rate, { n: capacity })}`;
   label(g, "service-name", title, Math.min(service, width - 12 - widthOf(title, 600, 14) / 2), -half - 11, `fl-stack-label ${slow ? "fl-wrong" : ""}`);
   const says = ctx.arrived && !narrow && !step?.final && step?.says?.[view.lanes.indexOf(lane)];
   callout(ctx, g, "callout", says, { x: service, y: radius + 4, side: "below", tone: "failed" });
+  drawStatus(g, view, ctx, lane, seconds, overload);
+}
+
+// The success rate and the open breakers. A phone shows them in a footer, or the overload while no breaker is open.
+function drawStatus(g, view, { words, width, narrow, say }, lane, seconds, overload) {
   // A spike or random errors are judged by all their requests, and other faults by the latest ones.
   const judged = ["herd", "errors"].includes(view.trouble[0]) && seconds > view.trouble[1] ? view.trouble[1] : Math.max(0, seconds - 2);
   const [good, failed] = [lane.good, lane.failed].map((values) => values.slice(judged, seconds).reduce((sum, n) => sum + n, 0));
-  const [x, y] = narrow ? [service - 4, 48] : [width - 66, 4];
-  label(g, "share", `${Math.round(100 * good / (good + failed || 1))}%`, x, y, `${narrow ? "fl-big" : "fl-huge"} fl-stack-share ${good > 4 * failed ? "fl-good" : "fl-wrong"}`);
-  label(g, "unit", words.good, x, y + 20, "fl-stack-label fl-soft");
-  const open = lane.breaker ? ctx.say(words.open, { n: lane.open[seconds - 1], all: view.clients }) : "";
-  label(g, "open", open, narrow ? 14 : width - 14, narrow ? 73 : -half - 33, "fl-node-title", narrow ? "start" : "end");
+  const [x, anchor] = narrow ? [width - 14, "end"] : [width - 66, "middle"];
+  const share = narrow ? { x: x - widthOf(words.good, 600, 14) - 5, y: 77, size: "fl-big" } : { x, y: 4, size: "fl-huge" };
+  mark(g, "path", "rule", { d: narrow ? `M0 59H${width}` : "", stroke: "var(--fl-line-soft)" });
+  label(g, "share", `${Math.round(100 * good / (good + failed || 1))}%`, share.x, share.y, `${share.size} fl-stack-share ${good > 4 * failed ? "fl-good" : "fl-wrong"}`, anchor);
+  label(g, "unit", words.good, x, narrow ? 77 : 24, "fl-stack-label fl-soft", anchor);
+  const open = lane.breaker ? say(words.open, { n: lane.open[seconds - 1], all: view.clients }) : "";
+  if (narrow) label(g, "status", overload && !lane.open[seconds - 1] ? overload : open, 14, 77, "fl-node-title", "start");
+  else label(g, "status", open, width - 14, -61, "fl-node-title", "end");
 }
 
 // The time bar: when the service has its fault, and when each system's requests succeed.
@@ -177,10 +174,9 @@ const run = {
     marks(ctx.svg, "lanes", view.lanes, (lane) => lane.name, (one, lane, i) => {
       const g = mark(one, "g", "card", { transform: `translate(0 ${i * (height + 10)})` });
       mark(g, "rect", "ground", { width: ctx.width, height, rx: 12, class: "fl-card" });
-      label(g, "name", `${lane.name}: ${lane.patterns}`, 14, 25, ctx.narrow ? "fl-node-title" : "fl-big", "start");
+      label(g, "name", `${lane.name}: ${lane.patterns}`, 14, ctx.narrow ? 22 : 25, ctx.narrow ? "fl-node-title" : "fl-big", "start");
       const jitter = ctx.params[`jitter_${"ab"[i]}`];
-      marks(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow ? 86 : 83})` }), "kind", [Boolean(ctx.step?.attempts)], String, (scene, closeUp) =>
-        (closeUp ? drawAttempts(scene, ctx, jitter) : showScene(scene, view, ctx, lane, time, jitter)));
+      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow ? 81 : 83})` }), view, ctx, lane, time, jitter);
     });
     showTrouble(view, ctx, time);
   },

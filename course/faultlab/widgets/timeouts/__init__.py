@@ -16,7 +16,7 @@ import math
 from bisect import bisect_right
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import cached_property, lru_cache
+from functools import cached_property, lru_cache, partial
 from itertools import accumulate, pairwise
 from typing import Any
 
@@ -240,6 +240,7 @@ class TimeoutsPanel(Panel):
 
     def _controls(self) -> list[dict[str, Any]]:
         step_s, maximum_s = self.step_scale.step_s, self.step_scale.maximum_s
+        duration = partial(slider, minimum=step_s, maximum=maximum_s, step=step_s, unit=_("s"))
         some_s = round(round(0.4 * max(level.timeout_s for level in self.chain_given) / step_s) * step_s, 2)
         # Who tries again: in the usual chain each level between the ends may; in a learner's one any that waits.
         able = list(zip(self.level_keys, self.level_names, strict=True))[1:]
@@ -251,24 +252,14 @@ class TimeoutsPanel(Panel):
             *group(
                 _("Single request"),
                 choice("work", _("Innermost call"), "hangs", [("hangs", _("Hung")), ("slow", _("Slow"))]),
-                slider("work_s", _("Slow call duration"), some_s, step_s, maximum_s, step_s, _("s")),
+                duration("work_s", _("Slow call duration"), some_s),
                 choice("retrier", _("Retrying layer"), retriers[0][0], retriers, menu=True),
                 slider("attempts", _("Max attempts"), 1, 1, 4, 1),
                 toggle("propagate", _("Propagate the deadline"), False),
                 slider("pause_s", _("Retry delay"), step_s, 0, 10 * step_s, step_s, _("s"), more=True),
             ),
             *(
-                slider(
-                    f"{key}_s",
-                    _("Timeout: {name}", name=name),
-                    level.timeout_s,
-                    step_s,
-                    maximum_s,
-                    step_s,
-                    _("s"),
-                    more=True,
-                    drawn=True,
-                )
+                duration(f"{key}_s", _("Timeout: {name}", name=name), level.timeout_s, more=True, drawn=True)
                 for key, name, level in zip(self.level_keys, self.level_names, self.chain_given, strict=True)
             ),
             slider(
@@ -445,21 +436,12 @@ class TimeoutsPanel(Panel):
     def _log(self, chain: Sequence[Level], tree: CallTree, params: Mapping[str, Any], latency: Answers) -> list[str]:
         lines = [_finding(finding) for finding in model.analyse(chain)]
         lines += [_told_of_span(chain[span.depth], span) for span in tree.spans[:LOG_SPANS_MAX]]
-        if len(tree.spans) > LOG_SPANS_MAX:
-            lines.append(
-                ngettext(
-                    "{n} more attempt isn't shown.", "{n} more attempts aren't shown.", len(tree.spans) - LOG_SPANS_MAX
-                )
-            )
+        if hidden := len(tree.spans[LOG_SPANS_MAX:]):
+            lines.append(ngettext("{n} more attempt isn't shown.", "{n} more attempts aren't shown.", hidden))
         lines.append(self._told_of_work(tree))
-        lines += [
-            _(
-                "{share}% of calls finish within {time} s.",
-                share=text_number(100 * (1 - s), d),
-                time=text_number(t, 2),
-            )
-            for s, d, t in ((s, d, latency.slower_than(s)) for s, d in ((0.5, 0), (0.1, 0), (0.01, 0), (0.001, 1)))
-        ]
+        for slower in (0.5, 0.1, 0.01, 0.001):
+            share, time = text_number(100 * (1 - slower), int(slower < 0.01)), latency.slower_than(slower)
+            lines.append(_("{share}% of calls finish within {time} s.", share=share, time=text_number(time, 2)))
         return [*lines, _told_of_answers(params, latency), _told_of_the_dead(params, latency)]
 
 
@@ -481,7 +463,9 @@ def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
         text = _("The client gets an error, but nothing cancels the work in the layers below.")
     says = _("Gives up at {n} s", n=seconds(tree.took_s)) if quitters else ""
     steps.append(step(text, until=tree.took_s, key=True, depth=min(quitters, default=0), says=says))
-    return [*steps, step("", until=end_s, depth=min(quitters, default=0), says=says)]
+    if end_s > tree.took_s:
+        steps.append(steps[-1] | step(_("The work in red goes on, but no one is waiting for it."), until=end_s))
+    return [*steps, steps[-1] | step("")]
 
 
 def _words() -> dict[str, Any]:
@@ -502,7 +486,7 @@ def _words() -> dict[str, Any]:
         "waiting": _("Waiting"),
         "attempt": _("Try {n}"),
         "working": _("Working"),
-        "tries": plural_forms("{n} try, {s} s", "{n} tries, {s} s each"),
+        "tries": plural_forms("{n} try, {s} s", "{n} tries, ≤ {s} s each"),
         "limit": _("limit {n} s"),
         "gave_up": _("Timeout"),
         "error": _("Error"),

@@ -103,7 +103,7 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     const tries = ctx.simple ? view.spans.slice(0, i + 1).filter((span) => span[0] === depth).length : attempt;
     const label = view.levels[depth].attempts > 1 ? ctx.say(ctx.words.attempt, { n: tries }) : ctx.words[innermost ? "working" : "waiting"];
     const box = (left, look) => ({ x: round(left), y, width: round(Math.max(1, to - left - 1)), height: tall, class: `fl-timeouts-${look}` });
-    bars.push(box(from, "bar"));
+    bars.push(box(from, innermost || !ctx.simple ? "bar" : "waiting"));
     if (heard < to) bars.push(box(heard, innermost || !ctx.simple ? "orphan" : "abandoned"));
     const text = [label, view.levels[depth].attempts > 1 || ctx.asked() === "calls" ? `${tries}` : ""].find((one) => widthOf(one, 600, 13) + 9 < heard - from);
     if (tall > 14 && text) labels.push([text, from + 5, y + tall / 2 + 4]);
@@ -175,9 +175,10 @@ function drawLayer(g, ctx, { x, right, bar, barOf }, level, depth, until) {
   drawShape(mark(g, "g", "node", { transform: `translate(${middle} ${y})` }), { shape: depth ? shape : "client", hue: Number(until < end) }, depth ? radius : 1.3 * radius);
   // Calls come down from the layer above. An error goes back up if that layer is still waiting for it.
   const [above, linked] = [barOf(depth - 1) + bar + 2, depth ? spans.slice(0, narrow ? 1 : undefined) : []];
-  const errors = linked.filter(([, , , to, outcome]) => !narrow && to <= until && outcome !== "a" && view.spans.some((span) => span[0] === depth - 1 && span[3] === to && span[4] === "f"));
+  const errors = spans.filter(([, , , to, outcome]) => to <= until && (outcome === "f" || (outcome === "t" && !narrow)) && view.spans.some((span) => span[0] === depth - 1 && span[3] === to && span[4] === "f"));
   mark(g, "path", "calls", { d: linked.filter(([, attempt]) => attempt === 1).map(([, , from]) => `M${narrow ? middle : x(from) + 5} ${above}V${barOf(depth) - 2}m-4 -5l4 5l4 -5`).join(""), class: "fl-timeouts-bracket fl-hue-1" });
-  mark(g, "path", "errors", { d: errors.map(([, , , to]) => `M${x(to) - 7} ${barOf(depth) - 2}V${above}m-4 5l4 -5l4 5`).join(""), class: "fl-timeouts-bracket" });
+  const [tail, head] = narrow ? [y + 8, y - 8] : [barOf(depth) - 2, above];  // a phone has labels between the bars
+  mark(g, "path", "errors", { d: errors.map(([, , , to]) => `M${x(to) - 7} ${tail}V${head}m-4 5l4 -5l4 5`).join(""), class: "fl-timeouts-bracket" });
   const given = level.attempts > 1 ? ctx.say(words.tries, { n: level.attempts, s: ctx.number(level.timeout_s, 2) }) : ctx.say(words.limit, { n: ctx.number(level.timeout_s, 2) });
   const name = fitting(level.name, 120, 600);
   mark(g, "text", "name", { x: narrow ? x(0) : 54, y: narrow ? barOf(depth) - 7 : y - 3, class: narrow ? "fl-node-title" : "fl-big" }, name);
@@ -190,15 +191,14 @@ function drawLayer(g, ctx, { x, right, bar, barOf }, level, depth, until) {
   const tip = { x: limit + 12, y, side: "right", width: ctx.width - limit - 20 };
   const error = !depth && until >= view.took_s && !view.answered && ctx.step?.depth !== 0 && tip.width > 60;
   mark(g, "text", "error", { x: tip.x + 4, y: y + 5, class: "fl-big fl-wrong" }, error ? words.error : "");
-  callout(ctx, g, "callout", tip.width > 84 && ctx.step?.depth === depth && until === ctx.step.until && ctx.step.says, tip);
+  callout(ctx, g, "callout", tip.width > 84 && ctx.step?.depth === depth && until >= Math.min(view.took_s, ctx.step.until) && ctx.step.says, tip);
 }
 
 // The chain has no time bar, so it moves its own clock forward to each step.
 function playTo(ctx, to) {
   if (ctx.leg?.to !== to) ctx.leg = { from: ctx.leg?.to ?? to, to, began: performance.now() };
   const share = (performance.now() - ctx.leg.began) / STEP_MS;
-  const skipsStep = ctx.step?.final && ctx.view.guide.at(-2).until > ctx.leg.from;
-  if (ctx.reduced || skipsStep || !ctx.step || share >= 1 || ctx.leg.from >= to) return to;
+  if (ctx.reduced || !ctx.step || ctx.step.final || share >= 1 || ctx.leg.from >= to) return to;
   cancelAnimationFrame(ctx.leg.frame);
   ctx.leg.frame = requestAnimationFrame(() => ctx.redraw());
   return ctx.leg.from + share * (to - ctx.leg.from);
@@ -213,9 +213,9 @@ function drawChain(g, view, ctx) {
   axisX(g, "axis", x, { y: 354, values: ticks(0, view.end_s, ctx.narrow ? 4 : 8), format: (n) => seconds(ctx, n), grid: ctx.narrow ? 0 : 340 });
   const spans = view.spans.filter(([, , start]) => start < until).map((span) => span.with(3, Math.min(span[3], until)));
   drawSpans(mark(g, "g", "spans"), { ...view, spans }, ctx, frame);
-  mark(g, "path", "abandoned", { d: until >= view.took_s ? view.levels.map((_level, depth) => `M${x(view.took_s)} ${frame.barOf(depth)}v${bar}`).join("") : "", class: "fl-timeouts-stem" });
+  mark(g, "path", "abandoned", { d: until >= view.took_s ? view.levels.map((_level, depth) => `M${x(view.took_s)} ${frame.barOf(depth) + bar}v${depth && !ctx.narrow ? -pitch : -bar}`).join("") : "", class: "fl-timeouts-stem" });
   marks(g, "layers", view.levels, (_level, depth) => depth, (layer, level, depth) => drawLayer(layer, ctx, frame, level, depth, until));
-  drawWasted(mark(g, "g", "waste", { display: !(ctx.step?.final && until === ctx.step.until) && "none" }), view, ctx, frame);
+  drawWasted(mark(g, "g", "waste", { display: !ctx.step?.final && "none" }), view, ctx, frame);
 }
 
 // ---- many answers
