@@ -145,6 +145,17 @@ def test_a_note_on_a_delivery_is_no_timer_and_applies_only_to_the_authors_run():
     assert [one["text"] for one in narrate(trace, script=script)["history"]["notes"]] == ["serves"]
 
 
+def test_a_note_on_a_send_is_left_out_of_an_attempt_because_faults_renumber_messages():
+    script = {"goal": "win", "notes": {"A send 2": "again"}}
+    assert not narrate(simulate(NODES, 1, faults=[drop("A", "B", 2)]), script=script)["history"]["notes"]
+
+
+def test_notes_replace_the_state_of_a_labeled_node():
+    script = {"goal": "win", "labels": {"A": "server"}, "notes": {"A start 1": "serves"}}
+    history = narrate(simulate(NODES, 1, faults=[drop("A", "B", 2)]), script=script)["history"]
+    assert history["rows"][-1]["states"] == {"A": [], "B": ["count: 1"]}
+
+
 def test_a_goal_is_missed_only_after_an_attempt():
     before, after = (narrate(simulate(NODES, 1, faults=f), script={"goal": "win"}) for f in ([], [drop("A", "B", 2)]))
     assert (before["goal"], after["goal"]) == ("Goal: win", "✗ Goal not met")

@@ -94,16 +94,14 @@ class Wire:
 
     def __init__(self) -> None:
         self.id = ""
-        self._texts: list[str] = []
         self._places: dict[str, int] = {}
-        self._numbers: dict[int, int] = {}
 
     def message(self, trace: Trace, kept: int = 0, have: str | None = None) -> dict[str, Json]:
         base = self.id if self.id and have == self.id else None
         start = kept if base else 0
         if base is None:
-            self._texts, self._places, self._numbers = [], {}, {}
-        known = len(self._texts)
+            self._places = {}
+        known = len(self._places)
         if len(trace.nodes) + len(trace.clients) > NAMES_MAX:
             raise ValueError(f"The player can show at most {NAMES_MAX} nodes and clients. Use a smaller cluster.")
         columns = self._columns(trace, start)
@@ -113,7 +111,7 @@ class Wire:
             "base": base,
             "kept": start,
             "texts_kept": known,
-            "texts": self._texts[known:],
+            "texts": list(self._places)[known:],
             "nodes": list(trace.nodes),
             "clients": list(trace.clients),
             "untimed": trace.untimed,
@@ -125,11 +123,7 @@ class Wire:
         }
 
     def _place(self, text: str) -> int:
-        place = self._places.get(text)
-        if place is None:
-            place = self._places[text] = len(self._texts)
-            self._texts.append(text)
-        return place
+        return self._places.setdefault(text, len(self._places))
 
     def _columns(self, trace: Trace, start: int) -> dict[str, Json]:
         names = {name: i for i, name in enumerate((*trace.nodes, *trace.clients))} | {"": -1}
@@ -161,10 +155,7 @@ class Wire:
     def _value(self, value: Plain) -> int:
         if type(value) is not int:
             return -1 if value is GONE else self._place(_shown(value))
-        place = self._numbers.get(value)
-        if place is None:
-            place = self._numbers[value] = self._place(repr(value))
-        return place
+        return self._place(repr(value))
 
     def _details(self, kinds: Sequence[str], details: Sequence[Plain]) -> list[tuple[int, int]]:
         # A broadcast sends one object many times: it is written once. (All of them are alive, so no id is used twice.)
@@ -551,16 +542,15 @@ class TracePanel(Panel):
         story: Json = None,
     ) -> None:
         self.trace = trace
-        self._given = {"title": title, "question": question, "fields": fields, "start": start, "hide": hide_after_s}
+        self._fields, self._given = fields, (title, question, fields, start, hide_after_s)
         self._answers, self._script = answers, checked(story, trace.nodes)
         super().__init__(reveal=reveal)
 
     def describe(self) -> dict[str, Json]:
-        given = self._given
-        return still_spec(self.trace, given["title"], given["question"], given["fields"], given["start"], given["hide"])
+        return still_spec(self.trace, *self._given)
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
-        story = narrate(self.trace, self._given["fields"], self._script)
+        story = narrate(self.trace, self._fields, self._script)
         return still_view(self.trace, self._answers) | as_json(story) | error_notice(self.trace)
 
 

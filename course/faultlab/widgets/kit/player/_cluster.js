@@ -109,7 +109,7 @@ function sceneOf(view, { player, step, arrived }) {
     const ahead = messages.filter((one) => one.from === from && one.to === to).length;
     const share = (trace.untimed ? shareOf(player, message) : WAITING_SHARE * (message.send <= index)) * (1 + 0.45 * Math.min(ahead, 2));
     const dim = !step.messages?.includes(message.number);
-    if (share > 0) messages.push({ from, to, share, text: view.finale && dim && !ahead ? "" : text, hue, dim, waiting: true });
+    if (share > 0) messages.push({ from, to, share, text: view.finale && dim && !ahead && !step.final ? "" : text, hue, dim, waiting: true });
   }
   // An author's last callout is drawn as the verdict instead.
   const says = arrived && !(view.finale && player.panel.guide.finished) && step?.says;

@@ -3,21 +3,23 @@
 import { callout } from "../_callout.js";
 import { between, placeLabel } from "../_cluster/layout.js";
 import { drawMessage, drawShape, zigzag } from "../_cluster/view.js";
-import { clamp, fitting, hueClass, line, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../drawing.js";
+import { clamp, fitting, hueClass, inLines, line, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { cutsAt, statusAt } from "./trace.js";
 
 const [FOOT_PX, ROWS_MAX, ZIGZAG_PX] = [82, 16, 14];
 const ICONS = { lock: "M-6 -1h12v8h-12zM-4.5 -1v-3a4.5 4.5 0 0 1 9 0v3h-2v-3a2.5 2.5 0 0 0 -5 0v3z", crown: "M-6 5l-2 -10l5 4l3 -6l3 6l5 -4l-2 10z" };
+const FAULT_ICONS = { delay: `${SHAPES.dot(0, 0, 6)}M0 -3v3h3`, drop: `${SHAPES.dot(-4, -4, 2)}${SHAPES.dot(-4, 4, 2)}M-2 -3L6 4M-2 3L6 -4` };
 const centered = (g, key, text, x, y, className) => mark(g, "text", key, { x, y, "text-anchor": "middle", class: className }, text);
 const textWidth = (ctx, text) => widthOf(text, 600, ctx.narrow ? 12 : 14);
 export const historyHeight = (ctx) => (ctx.spec.question ? 420 : 494);
 
-// The cursor as a fractional row number.
-function levelOf(rows, { player, step }, goal) {
+// The cursor as a fractional row number. Without a time scale, all the rows of a step take equally long.
+function levelOf(rows, { player: { mode, pos, panel: { guide } }, step }, goal) {
   if (!step && goal) return rows.length - 1;
-  const stops = rows.map((row) => (player.mode === "rows" ? row.event : row.at));
-  const i = stops.findLastIndex((stop) => stop <= player.pos + 1e-9);
-  return i < 0 ? 0 : i + Math.max(0, player.pos - stops[i]) / ((stops[i + 1] ?? Infinity) - stops[i]);
+  const stops = rows.map((row) => (mode === "rows" ? row.event : row.at));
+  const rowAt = (at) => Math.max(0, stops.findLastIndex((stop) => stop <= at + 1e-9));
+  const [from, to = from] = mode === "rows" && step ? [guide.steps[guide.index - 1]?.at ?? -1, step.at] : stops.slice(rowAt(pos));
+  return rowAt(from) + (rowAt(to) - rowAt(from)) * clamp((pos - from) / (to - from || 1), 0, 1);
 }
 
 // A node, its current state, and its lifeline.
@@ -32,25 +34,35 @@ function drawColumn(g, ctx, node, past, hues) {
   marks(g, "bars", past.filter(({ owners }) => owners[name]), ({ at }) => at, (bar, { y, until, owners }) =>
     mark(bar, "path", "bar", { d: `M0 ${y}V${until}`, class: `fl-pl-lead ${hueClass(hues[owners[name]])}` }));
   const head = mark(g, "g", "head", { transform: `translate(0 ${past[0].y - 66})` });
-  drawShape(head, { ...node, hue: hues[name], lead: leaders.includes(name) }, 28);
+  drawShape(head, { ...node, hue: hues[name], lead: !ctx.view.goal && leaders.includes(name) }, 28);
   centered(head, "title", fitting(node.title ?? "", room, 600), 0, state ? -35 : 47, state ? "fl-soft" : "fl-pl-word");
   centered(head, "state", fitting(state, room, 600), 0, 47, "fl-pl-word");
   if (node.press) makePressable(head, "fl-press", node.press.label, node.press.act);
 }
 
 // A label travels under its envelope, and then settles on the arrow. A slow arrow crosses others, so its label stays at the top.
-function labelOf(ctx, { start, end, head, text, hue, preset, lost, share, slow, late }, taken) {
-  const size = { width: textWidth(ctx, text) + (ctx.narrow ? 8 : 16) + (preset ? 10 : 0), height: preset ? 26 : 18 };
-  const ahead = Math.max(Math.abs(head.x - start.x), size.width / 2 + 16) * Math.sign(end.x - start.x);
-  let places = [0.55, 0.7, 0.3].map((part) => between(start, head, part));
-  if (lost || (share < 1 && head.y < start.y + 40)) places = [{ x: start.x + ahead, y: head.y + 22 }];
-  if (late || slow) places = [{ x: start.x + Math.sign(ahead) * (size.width / 2 + (late ? 18 : 42) + (ctx.narrow ? 0 : 12)), y: start.y + (late ? 6 : 42) }];
-  return { text, hue, preset, kind: preset ? "button" : late || slow ? "note" : "message", box: { ...(placeLabel(taken, places, size.width, ctx) ?? places[0]), ...size } };
+function labelOf(ctx, { start, end, path, text, hue, preset, lost, share, slow, late }, taken) {
+  const size = { width: textWidth(ctx, text) + (ctx.narrow ? 8 : 16) + (preset ? 20 : 0), height: preset ? 24 : 18 };
+  const beside = (gap) => start.x + Math.sign(end.x - start.x) * (size.width / 2 + gap);
+  const under = ({ x, y }) => ({ x: beside(Math.max(16, Math.abs(x - start.x) - size.width / 2)), y: y + 22 });
+  let places = lost ? [under(end)] : [0.55, 0.7, 0.3].map(path);
+  if (late || slow) places = [{ x: beside((late ? 18 : 42) + (ctx.narrow ? 0 : 12)), y: start.y + (late ? 6 : 42) }];
+  const rest = placeLabel(taken, places, size.width, ctx) ?? places[0];
+  const place = late || slow ? rest : between(under(path(Math.min(share, 0.55))), rest, clamp((share - 0.85) / 0.15, 0, 1));
+  return { text, hue, preset, kind: preset ? "button" : late || slow ? "note" : "message", box: { ...place, ...size } };
+}
+
+// A note wraps to fit the `room` on one `side` (-1 or 1) of its lifeline. With a `side` of 0, it goes on the lifeline.
+function noteOf(ctx, { x, y, text, hue, kind = "note" }, side, room) {
+  const lines = inLines(text, ctx.narrow ? room : room * 12 / 14, 600);
+  const width = Math.max(...lines.map((one) => textWidth(ctx, one)));
+  const box = { x: x + side * (width / 2 + (ctx.narrow ? 17 : 21)), y, width, height: 16 * lines.length };
+  return text && width <= room ? [{ lines, hue, box, side, kind }] : [];
 }
 
 // A stopwatch rides down the lifeline from the node's last message, and stays where it runs out.
-function drawTimer(g, { x, y, waited, remaining, hue }) {
-  setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-pl-watch ${hueClass(hue)}` });
+function drawTimer(g, { x, y, waited, remaining, hue, opacity }) {
+  setAttributes(g, { opacity, transform: `translate(${x} ${y})`, class: `fl-pl-watch ${hueClass(hue)}` });
   mark(g, "line", "wait", { y1: -waited, opacity: 0.25 });
   mark(g, "path", "case", { d: `${SHAPES.dot(0, 0, 14)}M0 -14v-5m-4 0h8` });
   mark(g, "circle", "left", { r: 5, pathLength: 1, "stroke-dasharray": `${remaining} 1`, transform: "rotate(-90)" });
@@ -64,7 +76,7 @@ function presetFor({ player, spec }, { from, to, number }) {
   return player.trace.faults.every(hits) && spec.presets.find(({ params }) => params.faults?.some(hits));
 }
 
-export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
+export function drawHistory(svg, { history, goal, finale }, ctx, { nodes, says }) {
   const { player: { trace, panel, words }, width, narrow } = ctx;
   const { hues, columns: names } = history;
   const level = levelOf(history.rows, ctx, goal);
@@ -78,7 +90,7 @@ export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
   const clash = history.violated && past[past.findLastIndex(({ leaders }) => leaders.length < 2) + 1];
   if (now >= bottom) past.at(-1).until += 24;
   const ticks = !trace.untimed && (!goal || names.length === 2);
-  const right = width * (names.length === 2 ? 0.26 : narrow ? 0.13 : 0.18);
+  const right = width * (names.length === 2 ? 0.26 : narrow && (goal || ticks) ? 0.13 : 0.18);
   const left = Math.max(right, ticks ? 66 : 0);
   const lane = (width - left - right) / (names.length - 1);
   const xOf = (name) => left + names.indexOf(name) * lane;
@@ -97,35 +109,44 @@ export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
     const end = arrived === null ? { x: between(start, target, reach).x, y: lost ? start.y + (blocked ? 0 : 18) : Math.max(start.y + 10, bottom - 40) } : target;
     const late = arrived !== null && (slow || (trace.untimed && arrived - sent > 4));
     const path = (part) => ({ x: between(start, end, late ? 0.28 * Math.sqrt(part) + 0.72 * part ** (2.5 * (arrived - sent)) : part ** (slow && narrow ? 0.7 : 1)).x, y: between(start, end, part).y });
-    const share = lost || level >= (arrived ?? Infinity) ? 1 : clamp((now - start.y) / (target.y - start.y || 1), 0.18, 0.99);
+    const headStart = sent && finale ? 0 : 0.18;  // the opening frame and generated captions show a message as it's sent
+    const flown = clamp((now - yOf(sent)) / (target.y - yOf(sent) || 1), 0, 0.99);
+    const share = lost || level >= (arrived ?? Infinity) ? 1 : headStart + (1 - headStart) * flown;
     const angle = Math.atan2(end.y - path(0.99).y, end.x - path(0.99).x) * 180 / Math.PI;
-    const trail = line(Array.from({ length: 61 }, (_, i) => path(share * i / 60)).map(({ x, y }) => [x, y]));
+    const trail = !late && !slow ? null : line(Array.from({ length: 61 }, (_, i) => path(share * i / 60)).map(({ x, y }) => [x, y]));
     const preset = goal && presetFor(ctx, arrow);
-    return { ...arrow, start, end, share, blocked, late, angle, head: path(share), trail, preset, text: preset && !lost && names.length === 2 ? preset.label : arrow.text };
+    return { ...arrow, start, end, share, blocked, late, angle, path, head: path(share), trail, preset };
   });
   // A message that has only just been sent belongs to the next step.
-  const begun = routes.filter(({ sent, share }) => sent < level || (sent === level && (share === 1 || !says)));
+  const begun = routes.filter(({ sent, share }) => sent < level || (sent === level && (share === 1 || (share > 0 && !says))));
   const timers = history.timers.filter(({ since, due }) => due >= first && since < level).map(({ node, since, due, text }) => {
     const [y, remaining] = [Math.min(now, yOf(due)), Math.max(0, (yOf(due) - now) / (yOf(due) - yOf(since) || 1))];
-    return { x: xOf(node), y, waited: ticks ? Math.max(1, y - yOf(since) - 8) : 1, remaining, text: remaining ? "" : text, hue: remaining ? 1 : "failed" };
+    const opacity = remaining ? clamp((y - yOf(since)) / 16 - 1, 0, 1) : 1;  // it mustn't cover the previous alarm
+    return { node, due, x: xOf(node), y, opacity, waited: ticks ? Math.max(1, y - yOf(since) - 8) : 1, remaining, text: remaining ? "" : text, hue: remaining ? 1 : "failed" };
   });
   const badges = past.flatMap(({ y, badges: all, owners }) => names.filter((name) => all[name]).map((name) => (
     { text: all[name], hue: hues[owners[name] ?? name], kind: "badge", box: { x: xOf(name), y, width: 26, height: 26 } })));
-  const remarks = history.notes.filter(({ due }) => due >= first && due <= level).map(({ node, due, text }) => ({ x: xOf(node), y: yOf(due), text, hue: hues[node] }));
-  // A note goes beside its lifeline if there's room. On a phone, one in the middle of a time scale goes on it.
-  const notes = [...remarks, ...timers].map(({ x, y, text, hue, waited }) => {
-    const side = narrow && ticks && (waited || names.length > 2) ? 0 : x > left ? 1 : -1;
-    return { text, hue, kind: side ? "note" : "message", box: { x: x + side * (textWidth(ctx, text) / 2 + 21), y: y - (waited ? (side ? 10 : 30) : 0), width: textWidth(ctx, text) + 8, height: 18 } };
-  }).filter(({ text, box }) => text && box.x - box.width / 2 > (ticks ? 44 : 0) && box.x + box.width / 2 < width);
-  const taken = [...[...badges, ...notes].map(({ box }) => box), ...begun.map(({ head }) => ({ ...head, width: 6, height: 6 }))];
+  const remarks = history.notes.filter(({ due }) => due >= first && due <= level).map((note) => ({ ...note, x: xOf(note.node), y: yOf(note.due), hue: hues[note.node] }));
+  // A callout stands in for the note at its own event. Notes keep clear of arriving arrows, the stopwatch, and the time scale.
+  const notes = [...remarks, ...timers].filter(({ node, due, waited }) => node !== says?.node || due !== level || (waited && !(narrow && ticks))).flatMap((note) => {
+    const { node, due, x, y, waited } = note;
+    const inner = names.slice(1, -1).includes(node);
+    if (inner && narrow && ticks) return !waited && now < Math.min(y + 28, bottom) ? [] : noteOf(ctx, { ...note, y: y + (waited ? 26 : 0), kind: "message" }, 0, lane);
+    const side = x === left || routes.some(({ to, arrived, start }) => to === node && arrived === due && start.x > x) ? -1 : 1;
+    const lowered = history.rows[due + 1]?.gap || (narrow && ticks && x === left);
+    return noteOf(ctx, { ...note, x: x + (waited ? 3 * side : 0), y: y + (lowered ? 25 : waited ? -7 : 0) }, side, inner ? lane * (goal ? 0.8 : 0.68) : right - (narrow ? 17 : 21));
+  });
+  const taken = [...badges, ...notes].map(({ box }) => box);
   const stuck = routes.filter(({ slow, late }) => slow && !late);
+  if (stuck[0]) notes.push(...noteOf(ctx, { ...stuck[0], text: history.slow, x: (xOf(stuck[0].from) + xOf(stuck[0].to)) / 2, y: top + 11 }, 0, lane * 0.68));
   const labels = begun.filter((route) => !route.blocked && (stuck.indexOf(route) < 1 || route.text !== stuck[0].text)).map((route) => labelOf(ctx, route, taken));
   const walls = barriersAt(past.at(-1)).map(([a, b]) => (a + b) / 2);
+  const silenceTop = shown.at(-1).gap ? Math.min(yOf(first + shown.length - 2) + 64, bottom - 16) : Infinity;
   const zones = [
     clash && { xs: [0, width], ys: [clash.y - 16, now < bottom ? now : ctx.height + 8], hue: goal ? "ok" : "failed" },
-    stuck[0] && { xs: [stuck[0].from, stuck[0].to].map(xOf), ys: [top - 8, bottom - 20], hue: stuck[0].hue, text: history.slow, y: top + 12 },
-    past.at(-1).gap && { xs: [left, width - right], ys: [Math.min(past.at(-2).y + 64, now - 16), now + 24], hue: 0, text: past.at(-1).gap },
-    walls[0] && { xs: walls, ys: [past.find((row) => barriersAt(row).length).y - 12, now + 12], hue: 0, text: narrow && says ? "" : words.partition, x: walls[0], y: now + 33 },
+    stuck[0] && { xs: [stuck[0].from, stuck[0].to].map(xOf), ys: [top - 8, Math.min(now + 64, bottom - 20)], hue: stuck[0].hue },
+    now + 24 > silenceTop && { xs: [left, width - right], ys: [silenceTop, now + 24], hue: 0, text: past.at(-1).gap },
+    walls[0] && { xs: walls, ys: [past.find((row) => barriersAt(row).length).y - 12, now + 12], hue: 0, text: words.partition, x: walls[0], y: Math.min(now + (narrow && says ? 38 : 0), bottom) + 33 },
   ];
 
   marks(svg, "zones", zones.filter(Boolean), (zone) => zones.indexOf(zone), (g, { xs, ys, hue, text = "", x = (xs[0] + xs[1]) / 2, y = (ys[0] + ys[1]) / 2 + 5 }) => {
@@ -140,14 +161,16 @@ export function drawHistory(svg, { history, goal }, ctx, { nodes, says }) {
     mark(g, "text", "tick", { y: y + 4, class: "fl-soft" }, ticks && y - above >= 13 ? tick : "");
     mark(g, "path", "break", { d: ticks && skips && i && y > above ? `M4 ${(y + above) / 2}l18 -5m0 5l-18 5` : "", class: "fl-pl-life" });
   });
-  marks(svg, "arrows", begun, (_route, i) => i, drawMessage);
+  marks(svg, "arrows", begun, (_route, i) => i, (g, route) => drawMessage(mark(g, "g", "flight", { "data-untimed": route.lost }), route));  // a loss takes no time, so CSS animates it
   marks(svg, "timers", timers, (_timer, i) => i, drawTimer);
-  marks(svg, "labels", [...labels, ...notes, ...badges], ({ kind }, i) => `${i} ${kind}`, (g, { box, text, preset, hue, kind }) => {
+  marks(svg, "labels", [...labels, ...notes, ...badges], ({ kind }, i) => `${i} ${kind}`, (g, { box, text, lines = [text], side = 0, preset, hue, kind }) => {
     const label = mark(g, "g", "label", { class: `fl-pl-label ${hueClass(hue)}`, "data-kind": kind, "data-abridged": true, transform: `translate(${box.x} ${box.y})` });
     const icon = kind === "badge" && ICONS[text];
     mark(label, "rect", "box", { x: -box.width / 2, y: -box.height / 2, width: box.width, height: box.height, rx: preset ? 6 : box.height / 2, display: kind === "note" ? "none" : null });
-    mark(label, "path", "icon", { d: icon || "" });
-    centered(label, "text", icon ? "" : text, 0, 4.5, "fl-pl-word");
+    const tool = FAULT_ICONS[preset?.params?.faults[0].kind];
+    mark(label, "path", "icon", { d: icon || tool || "", transform: tool ? `translate(${(narrow ? 11 : 14) - box.width / 2} 0)` : null });
+    marks(label, "lines", icon ? [] : lines, (_line, i) => i, (row, one, i) =>
+      centered(row, "text", one, tool ? 8 : side * (textWidth(ctx, one) - box.width) / 2, 4.5 + (narrow ? 15 : 17) * (i - (lines.length - 1) / 2), "fl-pl-word"));
     if (preset) makePressable(g, "fl-press", preset.label, () => panel.choosePreset(preset === panel.preset ? ctx.spec.presets[0] : preset));
   });
   mark(svg, "text", "time", { y: narrow ? bottom + 42 : top - 19, class: "fl-soft" }, narrow && (panel.guide.finished || ticks || goal) ? "" : words.time_down);

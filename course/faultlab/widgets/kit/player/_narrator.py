@@ -28,7 +28,7 @@ DROPPED = "dropped by hand"
 CALLS = {"request": 0, "reply": "ok", "refuse": "failed"}
 FLAGS = {"key", "failed"}
 # An example of each part of an author's story. A `listener` limits the diagram to that node's inbox and its wait.
-# A note on a timer event draws a stopwatch. One cued by a delivery is left out of runs that the steps don't describe.
+# A note on a timer event draws a stopwatch. One cued by a message is left out of runs that the steps don't describe.
 SCRIPT: dict[str, Any] = dict.fromkeys(("setup", "takeaway", "goal", "listener"), "text") | {
     "steps": [("<node> deliver 1", "callout", "caption", "key")],
     "labels": {"name": "label", "name on timer": "label"},
@@ -119,8 +119,10 @@ class Narrator:
             arrows = [one | {"hue": "ok"} for one in arrows if one["to"] == listener and one["sent"] >= since]
             arrows = [one for one in arrows if one["sent"] <= until or one["sent"] == arrows[-1]["sent"]]
             times.discard(0.0)
+            steps[0]["skip_ms"] = 0  # Nothing before it is drawn.
         cues = script.get("notes", {}) if scripted or "goal" in script else {}
-        notes = {i: text for cue, text in cues.items() for i in self.cued(cue) if scripted or "deliver" not in cue}
+        cues = {cue: text for cue, text in cues.items() if scripted or cue.split()[-2] not in ("send", "deliver")}
+        notes = {i: text for cue, text in cues.items() for i in self.cued(cue)}
         scene = cluster(trace, self.fields, notes) | (table(trace, *script["table"]) if "table" in script else {})
         sends = {n: self.sent.get(n, 0) for one in scripted for n in one["messages"] + one["pending"]}
         for n, i in sends.items():
@@ -129,12 +131,14 @@ class Narrator:
         if diagram := history(trace, self.fields, sorted(times), arrows, notes):
             unnamed = [name for name in diagram["columns"] if not scene["nodes"].get(name, {}).get("text")]
             diagram["titles"] = {name: in_words(name) for name in unnamed} | self.labels
+            for row in diagram["rows"] if notes else ():  # The notes say what a labeled node's state would.
+                row["states"] |= {name: [] for name in trace.nodes if name in self.labels}
             if listener:  # Its wait is drawn to scale.
                 diagram["hues"] = dict.fromkeys(diagram["columns"], "ok") | {listener: 1}
                 for row in diagram["rows"]:
                     row["depth"], row["skips"] = min(row["at"], until + (until - since) / 3), row["at"] > until
                     row["tick"] = _("{n} s", n=number(row["at"], 1))
-                    row["states"] |= {name: [_("running")] for name in trace.nodes if name != listener}
+                    row["states"] |= {name: [_("running")] for name in trace.nodes}
         view = {"cluster": scene, "history": diagram, "guide": steps, "reading": script.get("setup")}
         if "goal" in script:
             unmet = _("✗ Goal not met") if self.has_faults else _("Goal: {goal}", goal=script["goal"])

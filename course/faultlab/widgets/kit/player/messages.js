@@ -30,13 +30,10 @@ export function makeMessages() {
       host.append(log.node, verdicts.node);
       listen(player, space);
     },
-    draw(_view, ctx) {
-      space.layout(ctx.width, ctx.height);
-      for (const part of parts) part.draw?.();
-    },
+    draw: (_view, ctx) => space.layout(ctx.width, ctx.height),
     tick() {
       space.show();
-      for (const part of parts) part.show?.();
+      for (const part of parts) part.show();
     },
   };
 }

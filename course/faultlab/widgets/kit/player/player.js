@@ -87,6 +87,7 @@ class TracePlayer {
     const moment = first ? 0 : this.trace.untimed ? null : this.mode === "rows" ? this.trace.at[Math.max(0, this.index)] ?? 0 : this.pos;
     const index = this.index;
     this.trace = trace;
+    this.state = null;
     trace.roleField = roleField(trace, this.spec.roles);
     if (first || this.home) {
       this.mode = trace.untimed || this.view.goal || (first && isSparse(trace)) ? "rows" : this.mode;
@@ -123,11 +124,9 @@ class TracePlayer {
   // ---- the cursor
 
   place(pos, index) {
-    const changed = index !== this.index || !this.state || this.stateOf !== this.trace;
+    if (index !== this.index || !this.state) this.state = stateAt(this.trace, index);
     this.pos = pos;
     this.index = index;
-    if (changed) this.state = stateAt(this.trace, index);
-    this.stateOf = this.trace;
   }
 
   glide(pos) {

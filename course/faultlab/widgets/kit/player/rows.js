@@ -2,7 +2,7 @@
 // the topic is about. Left of a lane stands what the node is at the cursor.
 //
 //   makeRows({
-//     above(g, player, width)                 what is drawn above the rows, at the cursor: `head` px high, or `head(ctx)`
+//     head                                    the gap above the rows, in px
 //     across(g, player, places)               drawn once for a trace, under the lanes: what joins several of them
 //     side(player, who)                       { title, lines }: beside the node's sign
 //     told(player, who)                       the row as a sentence, for whoever does not see it
@@ -18,19 +18,18 @@ import { fitting, hatch, line, mark, marks, round, setAttributes, SHAPES, widthO
 import { nodeSign } from "./space.js";
 import { groupsOf, roleAt, statusAt } from "./trace.js";
 
-const ROWS = { height: 422, above: 66, row: 72 };
+const ROWS = { height: 422, row: 72 };
 const STRIP_PX = 22;
 
 export function makeRows({
-  head = ROWS.above, above = () => {}, across = () => {}, side, told, lane = () => {}, messages = () => [], over = () => {},
+  head, across = () => {}, side, told, lane = () => {}, messages = () => [], over = () => {},
   namesCuts = true, row: highest = ROWS.row, narrowRow = 64,
 }) {
   let drawn = "";
   function layoutOf(ctx) {
     const count = ctx.player.trace?.nodes.length ?? 1;
-    const top = typeof head === "function" ? head(ctx) : head;
-    const high = ctx.narrow ? narrowRow : Math.min(highest, (ROWS.height - top) / count);
-    const end = ctx.narrow ? top + high * count : ROWS.height;
+    const high = ctx.narrow ? narrowRow : Math.min(highest, (ROWS.height - head) / count);
+    const end = ctx.narrow ? head + high * count : ROWS.height;
     return { high, end, first: end - high * count };
   }
   const places = (ctx) => {
@@ -68,7 +67,6 @@ export function makeRows({
       drawn = key;
       const at = places(ctx);
       mark(svg, "rect", "chosen", { y: at[player.target]?.top ?? 0, height: at[player.target]?.high ?? 0 });
-      above(mark(svg, "g", "above"), player, ctx.width);
       marks(svg, "now", player.trace.nodes, (_, who) => who, (g, _name, who) => {
         showSide(g, player, who, at[who], side(player, who));
         setAttributes(g, { class: `fl-rows-node fl-rows-${statusAt(player.trace, who, player.index)}` });

@@ -134,7 +134,7 @@ class Words {
   constructor(trace, axis, columns, delayed, { width = Infinity, narrow = false } = {}) {
     Object.assign(this, { trace, axis, columns, delayed, width, narrow, own: new Map(), free: new Map() });
     this.gaps = columns.slice(1).map((x, i) => ({ middle: (x + columns[i]) / 2, room: x - columns[i] - 18 }));
-    this.bands = columns.slice(1, trace.nodes.length).flatMap((x, i) => cutSpans(trace, axis, i).map(([from, to]) => ({ x: (x + columns[i]) / 2, from, to })));
+    this.bands = columns.slice(1, trace.nodes.length).flatMap((x, i) => cutSpans(trace, axis, i).map(([from, to, pairs]) => ({ x: (x + columns[i]) / 2, from, to, pairs })));
   }
 
   // The words of the events from `first` to `last` (and some more), with their places.
@@ -355,9 +355,8 @@ export class SpaceDiagram {
   }
 
   drawCuts(content, from, to) {
-    const { trace, axis, ctx } = this.player;
-    const bands = this.columns.slice(1, trace.nodes.length).flatMap((x, i) => cutSpans(trace, axis, i)
-      .map(([a, b, pairs]) => ({ x: (x + this.columns[i]) / 2, from: Math.max(a, from), to: Math.min(b, to), pairs }))).filter((b) => b.to > b.from);
+    const { ctx } = this.player;
+    const bands = this.placed.bands.map((b) => ({ ...b, from: Math.max(b.from, from), to: Math.min(b.to, to) })).filter((b) => b.to > b.from);
     // One band of a cut says what is cut.
     for (const band of bands) band.named = bands.find((other) => other.pairs === band.pairs) === band;
     const fill_ = hatch(ctx, "cut", { gap: 7, angle: -45 });
@@ -479,7 +478,7 @@ export class SpaceDiagram {
     const shown = past ? near.filter((w) => [w.event, w.end].every((i) => past.has(i) || i === index)) : near;
     marks(content, "words", shown, (w) => `${w.event} ${w.note ?? ""}`, (g, w) => {
       mark(g, "rect", "ground", { x: round(w.x - w.wide / 2), y: round(w.y - from - 7), width: round(w.wide), height: 14, rx: 4, class: "fl-pl-ground" });
-      mark(g, "text", "word", { x: round(w.x), y: round(w.y - from + 4), "text-anchor": "middle", class: `fl-halo${w.note ? " fl-pl-note-word" : ""}` }, w.text);
+      mark(g, "text", "word", { x: round(w.x), y: round(w.y - from + 4), "text-anchor": "middle", class: `fl-halo${w.note ? " fl-strong" : ""}` }, w.text);
     });
   }
 
@@ -516,11 +515,9 @@ function scaleTicks(axis, from, to, ctx) {
 
 function rowTicks(trace, axis, first, last, ctx) {
   const found = [];
-  let shown = null;
   for (let i = first; i <= last; i++) {
     const text = trace.untimed ? String(trace.at[i]) : `${ctx.number(trace.at[i], 3, true)}\u00a0${ctx.spec.player.words.time_unit}`;
-    if (text !== shown) found.push({ y: axis.yOf(i), text });
-    shown = text;
+    if (text !== found.at(-1)?.text) found.push({ y: axis.yOf(i), text });
   }
   return found;
 }

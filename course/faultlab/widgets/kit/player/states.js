@@ -36,16 +36,13 @@ function makeStates(player) {
   const nodes = [html("div", { class: "fl-pl-table-frame", tabindex: 0, ...OWN_KEYS }, table), full];
   let cells = new Map();
   let order = [];
-  let form = "";
   let seen = "";
 
   function draw() {
     const { trace, spec } = player;
     const wanted = [...new Set([...spec.fields, ...trace.fields.filter((_, f) => f === trace.roleField), ...trace.fields])];
     order = wanted.map((name) => trace.fields.indexOf(name)).filter((f) => f >= 0);
-    const next = JSON.stringify([trace.nodes, order.map((f) => trace.fields[f]), trace.timer_event.length > 0]);
-    if (next !== form) rebuild(trace);
-    form = next;
+    rebuild(trace);
     seen = "";
   }
   function rebuild(trace) {
@@ -90,13 +87,11 @@ function makeStates(player) {
   }
   function showCell(cell, text, isNew, before, { node: name, field }) {
     const shown = (isNew ? "▸ " : "") + (text.length > 200 ? `${text.slice(0, 200)}…` : text);
-    if (cell.flText === shown && cell.flFullText === text) return;
     setText(cell, shown);
-    cell.flFullText = text;
     cell.classList.toggle("fl-pl-new", isNew);
     const was = isNew ? before() : null;
     cell.flFull = fill(words.full, { node: name, field, value: text || "–" });
-    cell.title = isNew ? `${text}\n${was === null ? words.nothing_before : fill(words.was, { value: was })}` : text;
+    setAttributes(cell, { title: isNew ? `${text}\n${was === null ? words.nothing_before : fill(words.was, { value: was })}` : text });
   }
   return { nodes, draw, show };
 }

@@ -133,7 +133,7 @@ function derive(trace) {
     } else if (k === K.start || k === K.resume) status(i, "up");
     else if (k === K.crash) status(i, "crashed");
     else if (k === K.pause) status(i, "paused");
-    else if (k === K.cut) trace.cuts.push([i, readPairs(trace.texts[detail[i]])]);
+    else if (k === K.cut) trace.cuts.push([i, JSON.parse(trace.texts[detail[i]] ?? "[]")]);
     if ((k === K.request || k === K["give up"]) && other[i] >= 0) trace.origin[i] = asked[other[i]];
     if (OF_CLIENTS.has(k) && other[i] >= 0) asked[other[i]] = i;
     if (AT_NODE.has(k)) last[who] = i;
@@ -142,10 +142,6 @@ function derive(trace) {
   deriveBlocks(trace);
   deriveStates(trace);
   return trace;
-}
-
-function readPairs(text) {
-  try { return JSON.parse(text ?? "[]"); } catch { return []; }
 }
 
 // For each block of 128 messages the latest event of any of them: what is visible, or in flight, is found without a look at all.
@@ -300,9 +296,9 @@ export const indexAt = (trace, moment) => below(trace.at, moment + 1e-9 * Math.m
 // A moment after event `index` and before whatever happens later: a fault there changes nothing of the past.
 export function momentAfter(trace, index, moment) {
   const now = Math.max(moment, index >= 0 ? trace.at[index] : 0);
-  const next = below(trace.at, now) < trace.n ? trace.at.subarray(below(trace.at, now)).find((t) => t > now) ?? Infinity : Infinity;
-  const taken = trace.at[below(trace.at, now)] === now;
-  return taken ? now + Math.min(1e-6, (next - now) / 2) : now;
+  const later = trace.at.subarray(below(trace.at, now));
+  const next = later.find((t) => t > now) ?? Infinity;
+  return later[0] === now ? now + Math.min(1e-6, (next - now) / 2) : now;
 }
 
 export const GROUPS = {
@@ -368,7 +364,7 @@ export function eventText(trace, i, words, short = false) {
   else if (kind === "start") key = { again: "start_again", "without its disk": "start_without" }[detail] ?? "start";
   else if (kind === "crash" && detail === "error") key = "crash_error";
   else if (kind === "cut") {
-    const pairs = readPairs(detail);
+    const pairs = cutsAt(trace, i);
     if (!pairs.length) key = "heal";
     values.groups = groupsOf(trace, pairs);
   }
