@@ -41,7 +41,7 @@ def test_a_value_that_no_control_offers_is_refused_in_one_line():
 def test_the_captions_follow_the_run():
     view = regions_panel().view
     assert view["guides"]["later"][2]["at"] == pytest.approx(1.2, abs=0.05)
-    assert view["answers"]["later"]["because"] == "Region 2 gets 120 requests/s and serves 83% of all traffic in time."
+    assert view["answers"]["later"]["because"] == "Region 2 gets 120 requests/s and serves 83% of all traffic."
     assert "serves 0% of all traffic" in regions_panel(sheds=False).view["answers"]["later"]["because"]
     assert all(step.get("says") != "Full" for step in regions_panel(ready_percent=100).view["guides"]["later"])
     assert regions_panel(start_min=16, ready_percent=80).view["guides"]["help"][1]["at"] == 8

@@ -42,6 +42,6 @@ def test_the_captions_follow_the_run():
     guides = strategies_panel(usd_hour=100_000, decide_min=60).view["guides"]
     assert "after 85 min" in guides["times"][0]["text"] and "after 74 min" in guides["times"][1]["text"]
     view = strategies_panel(usd_hour=100_000).view
-    assert view["ways"][2]["sum"] == "21 min × $100,000/h ÷ 60 mo ≈ $589"
-    assert "6.1 h × $100,000/h ÷ 60 mo ≈ $10,200" in view["guides"]["cheapest"][0]["text"]
+    assert (view["ways"][2]["missed"], view["ways"][2]["lost"]) == ("21 min", "$589")
+    assert "6.1 h × $100,000/h. Spread over 60 months, that's $10,200" in view["guides"]["cheapest"][0]["text"]
     assert [one["way"] for one in view["guides"]["cheapest"][:-1]] == [one["way"] for one in view["ways"]]

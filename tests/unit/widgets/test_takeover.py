@@ -73,6 +73,7 @@ def test_the_steps_show_a_lagging_replica_overwriting_a_longer_log():
     assert [[len(log) for at_s, log in view["logs"][name] if at_s <= behind["at"]][-1] for name in "AB"] == [8, 4]
     assert promoted["key"] and promoted["says"] == {"node": "B", "text": "Promoted with a short log"}
     assert [len(log) for at_s, log in view["logs"]["C"] if at_s <= copied["at"]][-2:] == [8, 4]
+    assert "delete any writes it lacks" in copied["text"]
 
 
 def test_a_crashed_controller_is_not_said_to_run_health_checks():

@@ -48,7 +48,7 @@ Ways = Mapping[str, Recovery | None]
 
 
 def unreadable(at_h: float, *where: str) -> Damage:
-    """The copy of this moment (or the half day of the log that begins then) is damaged in these rows."""
+    """Mark the backup or WAL segment that starts at `at_h` as corrupt in these rows."""
     return [{"in": one, "at": at_h} for one in where or STRATEGIES]
 
 
@@ -244,6 +244,7 @@ class BackupPanel(Panel):
             "restore": _("to restore"),
             "spans": {"restored": _("Restored"), "replayed": "WAL"},
             "gb": _("{n} GB"),
+            "zoom": _("Close-up: {day} 0:00"),
             "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
 

@@ -23,7 +23,7 @@ function pressable(g, i, name, where, { at, state }, ctx) {
 }
 
 // A backup's height is its size, and it fills up as it's written.
-function drawCopy(g, copy, i, { row, x, known, largest, ctx }) {
+function drawCopy(g, copy, i, { row, x, known, focused, largest, ctx }) {
   const { words, say } = ctx;
   const stacked = isStacked(ctx);
   const radius = Math.min(stacked ? 20 : 32, (x(DAY_H) - x(0)) * 0.4);
@@ -37,29 +37,30 @@ function drawCopy(g, copy, i, { row, x, known, largest, ctx }) {
   mark(icon, "path", "written", { d: cylinder(radius, height), class: "fl-backup-written", style: `clip-path: inset(${100 * (1 - done)}% 0 0)` });
   mark(icon, "path", "outline", { d: cylinder(radius, height), class: "fl-backup-outline", "stroke-dasharray": done < 1 && "4 3" });
   const inside = height > (stacked ? 16 : 28);
-  const size = (copy.base === null ? "" : "+") + (radius < 28 ? gb : say(words.gb, { n: gb }));
-  mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title" }, size);
+  let size = (copy.base === null ? "" : "+") + (radius < 28 ? gb : say(words.gb, { n: gb }));
+  if (hue === "failed") size = `${Math.floor(100 * done)}%`;
+  mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title" }, !ctx.step || (focused && hue) || copy.at + DAY_H > ctx.view.at_h ? size : "");
   marks(icon, "corrupt", copy.state === "damaged" ? [copy] : [], () => "loss", (one) => drawLoss(one, "loss", 0, 2, stacked ? 6 : 8));
   pressable(g, i, say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb }), row.kind, copy, ctx);
 }
 
 // A card's name and its result, each with a note below.
-function drawLabels(g, row, { known, focused, ctx }) {
+function drawLabels(g, row, { known, focused, racing, ctx }) {
   const { words, say, simple } = ctx;
   const stacked = isStacked(ctx);
   const [margin, top, below] = stacked ? [10, 18, 34] : [18, 49, 71];
   const timed = simple && ["fastest", "costs"].includes(ctx.asked());
   const hours = timed ? row.takes_h : row.lost_h;
   const result = say(timed ? words.hours : words.lost, { n: known && row.planned && hours !== null ? ctx.number(hours, 1) : "?" });
-  let note = ctx.revealed ? row.cause : "";
+  let note = ctx.revealed && !racing ? row.cause : "";
   if (timed) note = words.restore;
   if (known && !(simple && row.chain.length)) note = row.found.at(-1);
   const about = simple ? words.about[row.kind] : say(words.room, { gb: ctx.number(row.room_gb) });
   const right = { x: ctx.width - margin, "text-anchor": "end" };
   const tone = focused && !timed && ctx.view.rows.some((other) => other.lost_h < hours) ? "fl-wrong" : "";
   mark(g, "text", "title", { x: margin, y: top, class: stacked ? "fl-node-title" : "fl-big" }, words.titles[row.kind]);
-  mark(g, "text", "about", { x: margin, y: below, class: "fl-soft", style: !stacked && "font-size: 14px" }, widthOf(about + note) + 32 < ctx.width ? about : "");
-  mark(g, "text", "loss", { ...right, y: top, class: `fl-backup-loss ${stacked ? "fl-node-title" : "fl-huge"} ${focused ? tone : "fl-soft"}` }, result);
+  mark(g, "text", "about", { x: margin, y: below, class: "fl-soft", style: !stacked && "font-size: 14px" }, widthOf(about + note) + 32 < ctx.width && !(stacked && ctx.step) ? about : "");
+  mark(g, "text", "loss", { ...right, y: top, class: `fl-backup-loss ${stacked ? "fl-big" : "fl-huge"} ${focused ? tone : "fl-soft"}` }, result);
   mark(g, "text", "note", { ...right, y: below, class: tone || "fl-soft", style: !stacked && "font-size: 14px" }, note);
 }
 
@@ -67,8 +68,8 @@ function drawLabels(g, row, { known, focused, ctx }) {
 function drawRace(g, { at, gb, done }, { x, ctx }) {
   const hours = gb / ctx.params.speed;
   const bar = { x: x(at), y: isStacked(ctx) ? 48 : 26, width: x(hours) - x(0), height: 28, rx: 4 };
-  mark(g, "rect", "written", { ...bar, width: bar.width * done, fill: done < 1 ? "var(--fl-failed)" : "var(--fl-ok)" });
-  mark(g, "rect", "needed", { ...bar, fill: "none", stroke: done < 1 && "var(--fl-failed)", "stroke-dasharray": "4 3" });
+  mark(g, "rect", "written", { ...bar, width: bar.width * done, class: "fl-backup-race", style: `--takes: ${2 * hours * done / (ctx.view.at_h - at || 1)}s`, fill: done < 1 ? "var(--fl-failed)" : "var(--fl-ok)" });
+  mark(g, "rect", "needed", { ...bar, fill: "none", stroke: "var(--fl-line)", "stroke-dasharray": "4 3" });
   mark(g, "path", "failure", { d: `M${x(ctx.view.at_h)} ${isStacked(ctx) ? 42 : -28}V${ROW - 6}`, class: "fl-backup-failure" });
   mark(g, "text", "hours", { x: bar.x, y: bar.y + 47, class: "fl-node-title fl-halo" }, `${ctx.say(ctx.words.gb, { n: ctx.number(gb) })}: ${ctx.say(ctx.words.hours, { n: ctx.number(hours, 1) })}`);
 }
@@ -79,7 +80,7 @@ function drawRow(g, row, i, frame) {
   const known = ctx.revealed && !step?.waiting?.includes(row.kind);
   const subject = ["loses", "fastest"].includes(ctx.asked()) ? answers[ctx.asked()].answer : "incremental";
   const scene = { ...frame, row, known, focused: known && row.kind === (step?.kind ?? subject) };
-  setAttributes(g, { transform: `translate(0 ${TOP + i * ROW})` });
+  setAttributes(g, { transform: `translate(0 ${TOP + i * ROW})`, "data-restored": known });
   mark(g, "rect", "card", { width: ctx.width, height: ROW - 6, rx: 12, class: "fl-card" });
   drawLabels(g, row, scene);
   if (frame.racing) return drawRace(g, row.copies.findLast(({ at }) => at <= at_h), frame);
@@ -122,7 +123,7 @@ export const picture = {
     const week = [0, ctx.simple ? Math.max(view.at_h, 4 * DAY_H) : WEEK_H];
     const x = scale(...racing ? [midnight, midnight + largest / ctx.params.speed] : week, left, width - right);
     marks(svg, "days", words.days.slice(x.domain[0] / DAY_H, x.domain[racing ? 0 : 1] / DAY_H + 1), String, (g, day, i) =>
-      mark(g, "text", "day", { x: x(x.domain[0] + i * DAY_H), y: TOP - 7, "text-anchor": "middle", class: "fl-node-title fl-soft" }, racing ? ctx.say(words.moment, { day, hour: 0 }) : day));
+      mark(g, "text", "day", { x: x(x.domain[0] + i * DAY_H), y: TOP - 7, "text-anchor": racing ? isStacked(ctx) ? "start" : "end" : "middle", class: "fl-node-title fl-soft" }, racing ? ctx.say(words.zoom, { day }) : day));
     marks(svg, "rows", view.rows, (row) => `${row.kind} ${racing}`, (g, row, i) => drawRow(g, row, i, { x, largest, racing, ctx }));
     drawLog(view, { x, ctx });
     const text = ctx.say(words.moment, { day: words.days[Math.floor(ctx.params.at / DAY_H)], hour: ctx.params.at % DAY_H });

@@ -2,7 +2,7 @@
 
 import { callout } from "../kit/_callout.js";
 import { drawLoss, drawShape } from "../kit/_cluster/view.js";
-import { axisX, draggableStretch, fitting, hatch, inLines, legend, line, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
+import { axisX, draggableStretch, fitting, hatch, inLines, legend, logScale, makePressable, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 // `gap` holds the rules' axis and the fault. On a phone, names go above the marks, which move down by `drop`.
 const WIDE = { top: 24, step: 19, drop: 0, gap: 60, left: 170, right: 80 };
@@ -110,7 +110,7 @@ const STAGE = { top: 32, height: 340 };
 const TRAVEL_S = 0.25;
 const label = (g, key, text, x, y, look, anchor = "start") => mark(g, "text", key, { x: round(x), y: round(y + 5), "text-anchor": anchor, class: look }, text);
 
-function showWorker(g, view, ctx, { name, open, failed }, i, { time, source, x, barsX }) {
+function showWorker(g, view, ctx, { name, open, failed }, i, { stage, time, source, x, barsX }) {
   const { step, narrow } = ctx;
   const [from, to] = view.period;
   const y = STAGE.top + (i + 0.5) * STAGE.height / view.workers.length;
@@ -121,27 +121,29 @@ function showWorker(g, view, ctx, { name, open, failed }, i, { time, source, x, 
   const share = received / Math.max(1, ...view.workers.map((one) => one.got));
   // A point on the wire from the worker (0) to the balancer (1).
   const along = (t) => [x - 18 + (source.x - x + 18) * t, y + (source.y - y) * t * t * (3 - 2 * t)];
-  // At the key moment, only the balancer's next pick is shown.
-  const pick = step?.key && ctx.arrived && view.arrivals.find(([at]) => at > time);
+  // While playback rests on a step, only the balancer's next pick is shown.
+  const pick = step && !step.final && ctx.arrived && view.arrivals.find(([at]) => at > time);
   const flying = arrivals.filter((at) => at > time && at < time + TRAVEL_S && (at < to || !ctx.simple)).map((at) => (at - time) / TRAVEL_S);
-  const coming = pick ? [0.4].filter(() => pick[1] === name) : flying;
-  mark(g, "path", "wire", { d: line(Array.from({ length: 31 }, (_point, n) => along(n / 30))), "stroke-width": pick?.[1] === name ? 7 : Math.max(2, 7 * share), class: `fl-balancing-flow fl-hue-${hue}` });
+  const coming = pick ? [0.6].filter(() => pick[1] === name) : flying;
+  mark(g, "path", "wire", { d: `M${along(0)}C${along(1 / 3)[0]} ${y} ${along(2 / 3)[0]} ${source.y} ${along(1)}`, "stroke-width": pick?.[1] === name ? 7 : Math.max(2, 7 * share), class: `fl-balancing-flow fl-hue-${hue}` });
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
   const dots = Array.from({ length: count > (narrow ? 3 : 7) ? 1 : count }, (_dot, n) => [x + 36 + 17 * n, y]);
   mark(g, "path", "requests", { d: shapes("dot", [...dots, ...coming.map(along)], narrow ? 5 : 6.5), class: "fl-balancing-solid fl-hue-1" });
   drawShape(mark(g, "g", "node", { transform: `translate(${x} ${y})` }), { text: name, hue, lead: troubled }, 17);
-  const errors = failed.map((n) => (time - n * view.step_s) / (3 * TRAVEL_S)).filter((t) => t > 0.05 && t < 0.9 && !pick);
+  const errors = failed.map((n) => (time - n * view.step_s) / (3 * TRAVEL_S)).filter((t) => t > 0.05 && t < 0.9 && !(pick && step.key));
   marks(g, "errors", errors, (_t, n) => n, (one, t) => drawLoss(one, "loss", ...along(t)));
   const more = count > dots.length ? `×${count}` : "";
   label(g, "open", troubled && !count ? "0" : more, x + 31 + 17 * dots.length, y, troubled ? "fl-big fl-wrong" : "fl-big");
   const says = ctx.arrived && step?.worker === name ? step.says : "";
   const tip = x + 36 + 17 * Math.max(1, dots.length) + widthOf(more, 600, 15);
-  callout(ctx, g, "callout", !step?.final && ctx.width - tip > 110 && says, { x: tip, y, side: "right", width: ctx.width - tip - 7 });
-  const total = mark(g, "g", "total", { display: says && !step.final && tip + widthOf(says, 600, 14) + 32 > barsX ? "none" : null });
+  const under = narrow && y === source.y;  // a phone has room for the bubble under the straight wire
+  const place = under ? { x: x - 74, y: y + 17, side: "below", width: 104 } : { x: tip, y, side: "right", width: ctx.width - tip - 7 };
+  callout(ctx, stage, `callout ${name}`, (under || !step?.final) && place.width > 103 && says, place);
+  const total = mark(g, "g", "total", { display: says && !under && !step.final && tip + widthOf(says, 600, 14) + 32 > barsX ? "none" : null });
   const width = 3 + share * (ctx.width - barsX - (narrow ? 44 : 60));
   mark(total, "rect", "bar", { x: barsX, y: y - 14, width, height: 28, rx: 6, opacity: troubled ? 1 : 0.2, class: `fl-balancing-solid fl-hue-${hue}` });
   label(total, "count", received, barsX + width + 9, y, troubled ? "fl-big fl-wrong" : "fl-big fl-soft");
-  label(total, "share", step?.final && widthOf(says, 600, 15) + 20 < width ? says : "", barsX + 10, y, "fl-big fl-balancing-on");
+  label(total, "share", step?.final && !under && widthOf(says, 600, 15) + 20 < width ? says : "", barsX + 10, y, "fl-big fl-balancing-on");
 }
 
 function showCluster(g, view, ctx) {
@@ -151,10 +153,10 @@ function showCluster(g, view, ctx) {
   const x = width * (narrow ? 0.43 : 0.39);
   const [center, radius] = narrow ? [22, 20] : [72, 32];
   const source = { x: center + radius, y: STAGE.top + STAGE.height * (narrow ? 5 / 16 : 0.5) };
-  const frame = { time, source, x, barsX: x + (narrow ? 104 : 0.28 * width) };
+  const frame = { stage: g, time, source, x, barsX: x + (narrow ? 104 : 0.28 * width) };
   const heading = narrow ? "fl-strong" : "fl-big";
   label(g, "open", words.in_flight, x + (narrow ? 14 : 29), 12, heading);
-  const total = narrow || view.trouble[0] === "none" ? words.got[0] : words.got.join(" ");
+  const total = narrow || view.trouble[0] === "none" ? words.total : words.got.join(" ");
   label(g, "total", total, frame.barsX, 12, heading);
   marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, frame));
   drawShape(mark(g, "g", "balancer", { transform: `translate(${center} ${source.y})` }), { hue: 1 }, radius);
@@ -168,8 +170,8 @@ const workers = {
   height: STAGE.top + STAGE.height + 4,
   cursor: false,
   tick(view, ctx) {
-    const scene = ctx.step?.compare ? "rules" : "cluster";
-    marks(ctx.svg, "scene", [scene], String, (g) => (scene === "rules" ? drawRules(g, view, ctx) : showCluster(g, view, ctx)));
+    const scene = ctx.step?.compare && ctx.arrived ? "rules" : "cluster";
+    marks(ctx.svg, "scene", [`${scene} ${view.workers.length}`], String, (g) => (scene === "rules" ? drawRules(g, view, ctx) : showCluster(g, view, ctx)));
   },
 };
 

@@ -36,6 +36,7 @@ function drawStep(g, ctx, { x, yOf, bar, owners, left, lines, spareUntil }, row,
   const { step, narrow } = ctx;
   const y = yOf(n);
   const [from, to] = [x(row.begin), x(row.end)];
+  const planned = ctx.view.rows[n];
   const isCut = step?.cut === row.step;
   const focus = ctx.revealed ? isCut : isOffered(ctx, row);
   mark(g, "text", "owner", { x: 8, y: y + 4, class: "fl-strong", "data-abridged": true }, fitting(row.owner, owners - 6, 600));
@@ -43,17 +44,17 @@ function drawStep(g, ctx, { x, yOf, bar, owners, left, lines, spareUntil }, row,
   const beside = { x: owners + 8, y: y + (lines > 1 && widthOf(row.name, focus ? 600 : 400) > 112 ? -4 : 4), width: lines > 1 ? 112 : left - owners - (narrow || owners ? 12 : 30), count: lines };
   const place = lines > 1 && from < 140 ? { x: from, y: y - 15, width: 180, count: 1 } : beside;
   clipped(g, "name", row.name, { ...place, className: `fl-failover-name ${focus ? "fl-strong" : "fl-soft"}` });
-  const cut = isCut ? x(ctx.view.rows[n].end) - to : 0;
   const spare = spareUntil(n) - row.end;
   const slack = x(spareUntil(n)) - to;
   mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
-  const label = [ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) }), inMinutes(ctx, spare), ctx.number(spare, 1)].find((one) => widthOf(one) + 4 < slack - cut);
-  mark(g, "text", "spare", { x: to + (slack + cut) / 2, y: y + 4, "text-anchor": "middle", class: "fl-soft" }, label ?? "");
-  mark(g, "rect", "cut", { x: to, y: y - bar / 2, width: cut, height: bar, rx: 6, class: "fl-failover-cut" });
-  mark(g, "text", "less", { x: to + cut / 2, y: y + 4, "text-anchor": "middle", class: "fl-strong" }, cut > 14 ? "−1" : "");
+  const label = ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) });
+  mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle", class: "fl-soft" }, widthOf(label) + 4 < slack ? label : "");
+  mark(g, "text", "less", { x: x(planned.end) + 16, y: y + 5, class: "fl-node-title fl-good" }, isCut && !spare ? `−${inMinutes(ctx, planned.end - row.end)}` : "");
   const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-blue": ctx.revealed && row.critical, "data-focus": focus, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
-  const text = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)].find((one) => widthOf(one, 600) + 2 < to - from);
+  const lengths = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)];
+  const changes = isCut ? lengths.map((one) => `${ctx.number(planned.end - planned.begin, 1)} → ${one}`) : [];
+  const text = [...changes, ...lengths].find((one) => widthOf(one, 600) + 2 < to - from);
   mark(body, "text", "minutes", { x: round((to - from) / 2), y: 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
 }
 
@@ -68,12 +69,11 @@ function drawWaits(g, ctx, { x, yOf, bar, rows, spareUntil }, row, n) {
   });
 }
 
-// Labels the critical path, and shades the time that a shorter step saves.
-function drawGain(g, view, ctx, { x, yOf, rows, bottom, limit, charts }) {
+// Labels the critical path.
+function drawPathLabel(g, ctx, { x, yOf, rows, charts }) {
   const first = rows.findIndex((row) => row.critical && row.before === null);
   const label = ctx.narrow && charts.length ? "" : ctx.words.critical;
   mark(g, "text", "path", { x: Math.min(x(rows[first].end) + 10, ctx.width - widthOf(label, 600, 15)), y: yOf(first) + 5, class: `${ctx.narrow ? "fl-strong" : "fl-big"} fl-halo fl-failover-path` }, label);
-  mark(g, "rect", "saved", { x: x(limit.minutes), y: 10, width: ctx.step.cut ? x(view.whole_min) - x(limit.minutes) : 0, height: bottom - 10, fill: "var(--fl-ok)", opacity: 0.14 });
 }
 
 // The end of a bar: how long the step takes.
@@ -177,7 +177,7 @@ export const picture = {
     const rto = x(limit.minutes);
     axisX(svg, "axis", at, { y: bottom, values: ctx.narrow && !charts.length ? ticks(0, ctx.end, 3) : null, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
     const keyOf = (row) => `${row.step} ${ctx.simple} ${ctx.width}`;  // a new layout isn't animated
-    mark(svg, "path", "bands", { d: ctx.narrow ? "" : rows.map((_row, n) => `M0 ${places.yOf(n)}H${right}`).join(""), stroke: "var(--fl-card)", "stroke-width": places.bar + 4 });
+    mark(svg, "path", "bands", { d: rows.map((_row, n) => `M0 ${places.yOf(n) - (places.lines > 1 ? 7 : 0)}H${right}`).join(""), stroke: "var(--fl-card)", "stroke-width": places.high - 3 });
     marks(svg, "arrows", rows.toSorted((a, b) => a.critical - b.critical), keyOf, (g, row) => drawWaits(g, ctx, frame, row, rows.indexOf(row)));
     marks(svg, "steps", rows, keyOf, (g, row, n) => drawStep(g, ctx, frame, row, n));
     marks(svg, "limit", [ctx.simple], String, (g) => drawRto(g, ctx, frame, rto));
@@ -187,7 +187,7 @@ export const picture = {
       mark(g, "text", "title", { x: 14, y: top + 56, class: "fl-strong" }, title);
       drawChart(mark(g, "g", "answer", { class: "fl-answer" }), view, ctx, { ...frame, top }, rto);
     });
-    marks(svg, "gain", ctx.step ? [view] : [], () => "gain", (g) => drawGain(g, view, ctx, frame));
+    marks(svg, "path", ctx.step ? ["label"] : [], String, (g) => drawPathLabel(g, ctx, frame));
     marks(svg, "ends", ctx.simple ? [] : view.rows, (row) => row.step, (g, row, n) => drawEnd(g, ctx, frame, row, n));
   },
 };

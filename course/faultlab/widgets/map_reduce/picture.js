@@ -50,23 +50,22 @@ function drawBar(g, ctx, { bar, topOf }, [kind, task, worker, begin, end, how], 
   const status = words.ends[seen] ?? (repeated && words[first[4] > begin ? "copy" : "rerun"]);
   const length = ctx.say(words.seconds, { n: ctx.number(end - begin, 1) });
   const slower = ctx.say(words.slower, { n: ctx.number(100 / ctx.params.speed_percent, 1) });
-  const names = ctx.simple ? [worker === SLOW && !begin && end > 3 ? slower : `${kind} · ${length}`, length] : [`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`];
+  const names = ctx.simple ? [...(worker === SLOW && !begin && end > 3 ? [`${length} · ${slower}`, slower] : []), length] : [`${kind[0].toUpperCase()}${task + 1}`, `${task + 1}`];
   const texts = status ? [`${names[0]} ${status}`, status, seen === "done" ? "↻" : "✗"] : names;
   // Ordinary tasks are pale, so that the long and the repeated ones stand out.
   const routine = ctx.simple && !status && end - begin < 4;
-  const name = texts.find((text) => !(routine && begin) && (status || end < time + 1) && widthOf(text, 600, 13) + 8 <= to - from) ?? "";
+  const name = texts.find((text) => !(routine && begin) && (status || end < time + 1) && widthOf(text, 600, 13) + (routine ? 0 : 8) <= to - from) ?? "";
   mark(g, "rect", "rest", { x: from + 2, y: y + 1, width: ctx.revealed && time < end && !routine ? Math.max(0, x(end) - from - 4) : 0, height: bar - 2, rx: 6, fill: "none", stroke: "var(--fl-text-2)", "stroke-dasharray": "4 3" });
   mark(g, "rect", "bar", { x: round(from + 1), y, width: round(Math.max(1, to - from - 2)), height: bar, rx: 6, opacity: routine ? 0.22 : 1, class: `fl-map_reduce-task fl-hue-${{ done: HUES[kind], beaten: 0 }[seen] ?? "failed"}` });
-  centered(g, "name", name, (from + to) / 2, y + bar / 2 + 4, `fl-node-title ${routine ? "" : "fl-map_reduce-on"}`);
+  centered(g, "name", name, (from + to) / 2, y + bar / 2 + 4, routine ? null : "fl-node-title fl-map_reduce-on");
 }
 
 // Two bars under the axis: how long a healthy job takes, and how long this one has run.
-function drawTotal({ best_s, rest_s }, { svg, x, words, say, number }, time) {
+function drawTotal({ best_s, rest_s }, { svg, x, words, say, number, narrow }, time) {
   const jobs = [[words.best, best_s, "ok"], [time < rest_s ? words.running : words.actual, Math.min(time, rest_s), Math.min(time, rest_s) > best_s ? "failed" : 0]];
   marks(svg, "total", jobs, (_job, i) => i, (g, [text, seconds, hue], i) => {
     mark(g, "rect", "bar", { x: x(0), y: BOTTOM + 32 + 32 * i, width: x(seconds) - x(0), height: 27, rx: 6, opacity: 0.25, class: `fl-map_reduce-task fl-hue-${hue}` });
-    const label = say(text, { n: number(seconds, 1) });
-    mark(g, "text", "name", { x: (widthOf(label, 600, 15) + 16 < x(seconds) - x(0) ? x(0) : x(seconds)) + 8, y: BOTTOM + 51 + 32 * i, class: "fl-big" }, label);
+    mark(g, "text", "name", { x: x(0) + 8, y: BOTTOM + 51 + 32 * i, class: narrow ? "fl-strong" : "fl-big" }, say(text, { n: number(seconds, i && time < rest_s ? 0 : 1) }));
   });
 }
 

@@ -17,7 +17,7 @@ function drawWrites(view, ctx, x, { now, full, failed, judged }) {
     let state = judged ? "lost" : "written";
     if (ctx.revealed && hour + 0.5 < view.state_h) state = hour < view.copy_h ? "saved" : "replayed";
     if (hour >= now) state = failed && !full ? "never" : "later";
-    mark(g, "rect", "hour", { x: x(hour) + 1, y: WRITES.top, width: (x(1) - x(0)) * 0.84, height: WRITES.bottom - WRITES.top, rx: (x(1) - x(0)) / 5, class: "fl-objectives-hour", "data-state": state, style: `--delay: ${30 * (hour - from)}ms` });
+    mark(g, "rect", "hour", { x: x(hour) + 1, y: WRITES.top, width: (x(1) - x(0)) * 0.84, height: WRITES.bottom - WRITES.top, rx: (x(1) - x(0)) / 5, class: "fl-objectives-hour", "data-state": state, style: `--delay: ${state === "saved" ? 900 : 30 * (hour - from)}ms` });
     const ticked = full && hour % 12 === 0 && !(failed && Math.abs(x(hour) - x(view.at_h)) < 22);
     mark(g, "text", "tick", { x: x(hour), y: WRITES.top - 8, "text-anchor": "middle", class: "fl-soft" }, ticked ? hours(ctx, hour) : "");
   });
@@ -29,19 +29,19 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   // A backup that fails at its last moment still leaves a visible gap.
   const done = ctx.revealed ? clamp((now - begin) / (ready - begin), 0, unfinished ? 0.8 : 1) : 0;
   const bar = { x: x(begin), y: WRITES.bottom + 8, width: x(ready) - x(begin), height: 12, rx: 3 };
-  const before = x(begin) > ctx.width - 110;
+  const takes = x(begin) > ctx.width - 110 ? words.hours : words.takes;
   const roomy = x(ctx.params.every) - x(0) > (full ? 84 : 110);
   mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.top - 4}V${y - radius}`, class: "fl-objectives-bracket" });
   mark(g, "rect", "track", { ...bar, fill: "var(--fl-card)", stroke: "var(--fl-line)" });
-  mark(g, "rect", "saved", { ...bar, class: "fl-objectives-progress", fill: unfinished ? "var(--fl-failed)" : "var(--fl-ok-text)", width: bar.width * done });
-  mark(g, "text", "takes", { x: x(begin) + (before ? -8 : 8), y: bar.y + 34, "text-anchor": before && "end", class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, roomy && !full && x(ctx.params.every) - x(0) > 200 ? ctx.say(words.takes, { n: ctx.number(ready - begin, 1) }) : "");
+  mark(g, "rect", "saved", { ...bar, class: `fl-objectives-progress fl-hue-${unfinished ? "failed" : "ok"}`, fill: "var(--fl-hue)", width: bar.width * done });
+  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 34, class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, !full && x(ctx.params.every) - x(0) > 200 ? ctx.say(takes, { n: ctx.number(ready - begin, 1) }) : "");
   const icon = mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})`, "stroke-dasharray": done < 1 && "6 4" });
   drawShape(icon, { shape: "database" }, radius);
   const level = mark(icon, "g", "level", { class: "fl-objectives-progress", style: `clip-path: inset(${done < 1 ? 102 - 90 * done : -2}% -2px -2px)` });
   drawShape(level, { shape: "database", text: done === 1 && !full ? "✓" : "", hue: unfinished ? "failed" : "ok" }, radius);
   let name = done === 1 ? words.complete : words.backup;
   if (unfinished) name = words.unfinished;
-  mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + (full ? 19 : 24), "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-saved": done === 1 }, roomy ? name : "");
+  mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + (full ? 19 : 24), "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-ended": done === 1 || unfinished }, roomy ? name : "");
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
@@ -54,7 +54,7 @@ function drawSum(g, { copy_h, state_h, at_h, loss }, ctx, x, { judged }) {
   mark(g, "text", "between", { x: (left + right) / 2, y: y + 22, "text-anchor": "middle", class: "fl-big" }, between || "");
   const sum = ctx.say(ctx.words.lost, { span: late > 0 && state_h === copy_h ? `${every} + ${ctx.number(late, 1)} = ${loss.text}` : loss.text });
   mark(g, "path", "lost", { d: judged ? `M${x(state_h)} 62v-8H${x(at_h)}v8${late > 0 && state_h === copy_h ? `M${right + 2} 54v8` : ""}` : "", class: "fl-objectives-incident" });
-  mark(g, "text", "sum", { x: ctx.width / 2, y: 34, "text-anchor": "middle", class: "fl-wrong fl-huge", style: ctx.narrow && "font-size: 21px" }, judged ? sum : "");
+  mark(g, "text", "sum", { x: ctx.width / 2, y: 34, "text-anchor": "middle", class: "fl-wrong fl-huge", "data-ended": Boolean(judged), style: ctx.narrow && "font-size: 21px" }, judged ? sum : "");
 }
 
 function drawDowntime(g, view, ctx) {
@@ -97,7 +97,7 @@ export const picture = {
     marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(g, copy, ctx, x, scene));
     const replayed = scene.failed && x(Math.min(view.state_h, view.copy_h + params.every)) - x(view.copy_h) > 84;
     mark(svg, "text", "replay", { x: x((view.copy_h + view.state_h) / 2), y: WRITES.bottom + 18, "text-anchor": "middle" }, replayed ? words.replay : "");
-    const incident = mark(svg, "g", "incident", { display: !full && !scene.failed && "none", class: "fl-objectives-failure" });
+    const incident = mark(svg, "g", "incident", { display: !full && !scene.failed && "none", class: scene.failed && "fl-objectives-failure" });
     mark(incident, "path", "line", { d: `M${x(params.at)} ${full ? 38 : 62}V${WRITES.bottom + 24}`, class: "fl-objectives-incident" });
     drawLoss(incident, "loss", x(params.at) + 13, (WRITES.top + WRITES.bottom) / 2, 12);
     draggableMoment({ ...ctx, width: width - 10 }, mark(incident, "g", "handle", { display: !full && "none" }), "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });

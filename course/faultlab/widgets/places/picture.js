@@ -55,7 +55,7 @@ function drawRegion(parent, cards, second, view, ctx) {
   const { words, step, narrow, revealed } = ctx;
   const room = layout(ctx, second, cards.length);
   const [x, y] = room.database;
-  const g = mark(parent, "g", "region", { transform: `translate(${room.x} ${room.y})` });
+  const g = mark(parent, "g", "region", { transform: `translate(${room.x} ${room.y})`, style: !second && step?.remote && "filter: grayscale(1)" });
   const down = revealed && !second && view.lost.includes("zone");
   mark(g, "rect", "card", { width: room.width, height: room.height, rx: 12, class: down ? "fl-card fl-places-lost" : "fl-card" });
   mark(g, "text", "name", { x: 14, y: narrow ? 23 : 27, class: down ? "fl-big fl-wrong" : "fl-big" }, second ? words.places.region : words.region);
@@ -64,8 +64,9 @@ function drawRegion(parent, cards, second, view, ctx) {
   const database = mark(g, "g", "database", { transform: `translate(${x} ${y})`, class: second && !filled && "fl-places-off" });
   const radius = narrow ? 24 : 32;
   drawShape(database, { shape: "database", hue: filled ? 0 : 1, lead: !filled && !second, down: revealed && !second && !filled }, radius);
-  const level = mark(database, "g", "level", { display: !filled && "none", style: step?.waiting.length ? "clip-path: inset(42% -2px -2px)" : null });
-  drawShape(level, { shape: "database", hue: "ok", lead: true, text: filled && !step?.phases ? "✓" : "" }, radius);
+  const empty = step?.waiting.length ? 42 : -4;  // % of the height
+  const level = mark(database, "g", "level", { class: "fl-places-level", style: `clip-path: inset(${filled ? empty : 104}% -2px -2px)` });
+  drawShape(level, { shape: "database", hue: "ok", lead: true, text: filled && (!step || step.final) ? "✓" : "" }, radius);
   mark(database, "text", "name", { y: radius + 19, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, words.databases[second]);
   const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + (radius + 6) * (second ? 1 : -1), y: y - (x < 130 ? 14 : 0), side: second ? "right" : "left", width: x - radius - 22 };
   return { ...at, x: room.x + at.x, y: room.y + at.y };
@@ -82,7 +83,8 @@ function drawClock(g, view, ctx) {
   mark(g, "rect", "track", { x: left, y, width: width - 16 - left, height: 16, rx: 4, fill: "var(--fl-line-soft)" });
   const free = [0, 0];  // labels alternate above and below the bar
   marks(g, "phases", done, (_phase, i) => i, (one, { from, to, text }, i) => {
-    mark(one, "rect", "bar", { x: x(from), y, width: Math.max(1, x(to) - x(from) - 2), height: 16, rx: 4, class: "fl-places-phase", opacity: to - from > view.downtime.hours / 2 ? 1 : 0.3 });
+    const focused = step && !step.final ? i === done.length - 1 : to - from > view.downtime.hours / 2;
+    mark(one, "rect", "bar", { x: x(from), y, width: Math.max(1, x(to) - x(from) - 2), height: 16, rx: 4, class: "fl-places-phase", opacity: focused ? 1 : 0.35 });
     const room = widthOf(text, narrow ? 400 : 600, narrow ? 12 : 13);
     const middle = x((from + to) / 2) - 1;
     const start = clamp(middle - room * (narrow ? 0.8 : 0.5), left, width - 12 - room);
@@ -98,14 +100,16 @@ export const picture = {
   height: (_width, _view, ctx) => clockTop(ctx) + (ctx.narrow ? 114 : 83) + (ctx.simple ? 0 : 42) * (ctx.narrow ? 2 : 1),
 
   draw(view, ctx) {
-    const { svg, step } = ctx;
+    const { svg, step, width } = ctx;
     const [here, zone, remote] = view.places.map((cards) => cards.filter((card) => !ctx.simple || card.fate !== "off"));
     if (ctx.simple && ctx.params.disaster === "region") remote.sort((a, b) => (b.kind === "log") - (a.kind === "log"));
     const spots = [[...zone, ...here], remote].map((cards, i) => drawRegion(mark(svg, "g", `region${i}`), cards, i, view, ctx));
-    marks(svg, "shipping", ctx.simple && ctx.width > 700 && ctx.params.disaster === "region" && remote[0]?.kind === "log" ? [ctx.revealed] : [], String, (g, lost) => {
-      const [from, edge, to] = [0.2 * ctx.width + 42, 0.4 * ctx.width + 6, (0.4 + 0.3 / remote.length) * ctx.width - 8];
-      drawMessage(g, { trail: `M${from} 224H${edge}${lost ? "" : `Q${to} 224 ${to} 142`}`, head: lost ? { x: edge, y: 224 } : { x: to, y: 142 }, angle: -90, share: 1, lost, hue: 1 });
-      mark(g, "text", "name", { x: from, y: 212, class: "fl-node-title" }, ctx.words.shipping[Number(lost)]);
+    marks(svg, "shipping", ctx.simple && (ctx.narrow || ctx.width > 700) && ctx.params.disaster === "region" && remote[0]?.kind === "log" ? [ctx.revealed] : [], String, (g, lost) => {
+      const [from, edge] = ctx.narrow ? [`${width - 24} 105`, { x: width - 24, y: 142 }] : [`${0.2 * width + 42} 224`, { x: 0.4 * width + 6, y: 224 }];
+      const to = ctx.narrow ? { x: width - 128, y: 166 } : { x: (0.4 + 0.3 / remote.length) * width - 8, y: 142 };
+      const onward = ctx.narrow ? `v4q0 20 -20 20H${to.x}` : `Q${to.x} 224 ${to.x} ${to.y}`;
+      drawMessage(g, { trail: `M${from}L${edge.x} ${edge.y}${lost ? "" : onward}`, head: lost ? edge : to, angle: ctx.narrow ? 180 : -90, share: 1, lost, hue: 1 });
+      mark(g, "text", "name", { ...(ctx.narrow ? { x: width - 38, y: 147, "text-anchor": "end" } : { x: 0.2 * width + 42, y: 212 }), class: "fl-node-title" }, ctx.words.shipping[Number(lost)]);
     });
     drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})` }), view, ctx);
     callout(ctx, svg, "says", (step?.remote || !ctx.narrow) && step?.says, { ...spots[step?.remote ? 1 : 0], tone: step?.tone });

@@ -293,7 +293,7 @@ def _steps(run: Failover, moments: Sequence[float], end_s: float, part: str) -> 
             stalled | {"travel_ms": 700},
             step(alone, killed["at"] - 2e-4, key=True, says=says),
             killed | {"at": detected["at"]},
-            promoted,
+            promoted | {"travel_ms": 400},
             step("", end_s, travel_ms=300),
         ]
     return [killed, detected | {"key": True}, fenced, promoted, paid, step("", end_s)]

@@ -32,7 +32,7 @@ function drawServer(g, view, ctx, i, { payments, paid, passed, r, centers }) {
   mark(g, "path", "body", { d: `M${x - r} ${LID_Y}${arc(1)}V${floor}${arc(-1)}zm${2 * r} 0${arc(-1)}`, class: "fl-postgres-server", "data-primary": i ? changed : !down });
   marks(g, "killed", down ? [x] : [], String, (one) => drawLoss(one, "loss", x + r - 6, LID_Y - 6, 14));
   mark(g, "text", "name", { x, y: LID_Y + 5, class: "fl-big" }, view.servers[i]);
-  mark(g, "text", "role", { x, y: floor + 40, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${down ? "fl-wrong" : ""}` }, ctx.words.roles[i][Number(changed)]);
+  mark(g, "text", "role", { x, y: floor + 40, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${down ? "fl-soft" : ""}` }, ctx.words.roles[i][Number(changed)]);
   const columns = (ctx.narrow ? 7 : 10) * Math.ceil(Math.sqrt(payments.length / 130));
   const cell = Math.min((2 * r - 24) / columns, 152 / Math.ceil(payments.length / columns));
   marks(g, "payments", paid, (_payment, n) => n, (one, payment, n) => {
@@ -49,14 +49,13 @@ function drawSum(g, view, ctx, { paid, passed, r, centers: [primary, standby] })
   const way = passed(PROMOTED) ? -1 : 1;  // the side of the clients that has no pipe
   mark(g, "text", "told", { x: ctx.width / 2 + 26 * way, y: 31, "text-anchor": way > 0 ? "start" : "end", class: `fl-good ${ctx.narrow ? "fl-node-title" : "fl-big"}` }, ctx.say(ctx.words.told, { n: kept + lost }));
   mark(g, "text", "holds", { x: standby, y: floorOf(view) + 60, class: `fl-soft ${ctx.narrow ? "fl-strong" : "fl-big"}` }, ctx.say(ctx.words.holds, { n: kept }));
-  const place = ctx.narrow ? { x: primary, y: floorOf(view) + 48, side: "below" } : { x: primary + r - 8, y: LID_Y + 50, side: "right" };
-  callout(ctx, g, "says", ctx.arrived && ctx.step?.says, place);
+  callout(ctx, g, "says", ctx.arrived && ctx.step?.says, { x: primary + r - 8, y: LID_Y + 50, side: "right", width: ctx.narrow ? 100 : 220 });
   callout(ctx, g, "missing", judged && lost && ctx.simple && ctx.words.missing, { x: standby - r + 10, y: LID_Y + 56, side: "left", tone: "failed", width: ctx.narrow ? 80 : 160 });
   const at = ctx.simple ? { y: bottomOf(view) - 7, style: ctx.narrow && "font-size: 20px" } : { y: 66, style: "font-size: 14px" };
   mark(g, "text", "verdict", { ...at, x: ctx.width / 2, class: `fl-huge ${lost ? "fl-wrong" : "fl-good"}` }, judged ? ctx.say(ctx.words.lost, { n: `${kept + lost} − ${kept} = ${lost}` }) : "");
 }
 
-function drawWires(g, view, ctx, { now, passed, centers: [primary, standby] }) {
+function drawWires(g, view, ctx, { passed, centers: [primary, standby] }) {
   const { words } = ctx;
   const [middle, wireY] = [ctx.width / 2, LID_Y + 0.6 * (floorOf(view) - LID_Y)];
   const paying = !passed(KILLED) && !(view.synchronous && passed(STUCK));
@@ -67,9 +66,7 @@ function drawWires(g, view, ctx, { now, passed, centers: [primary, standby] }) {
     mark(one, "path", "payments", { d: flowing ? d : "", class: "fl-postgres-flow", "stroke-dashoffset": -600 * ctx.time });
   });
   mark(g, "path", "stall", { d: passed(STUCK) ? `M${middle - 5} ${wireY - 18}${"l10 6l-10 6".repeat(3)}` : "", class: "fl-barrier" });
-  mark(g, "text", "link", { x: middle, y: wireY + 38, class: `${ctx.narrow ? "" : "fl-big"} ${passed(STUCK) ? "fl-wrong" : ""}` }, passed(STUCK) ? words.stalled : words.replication);
-  const stall = `${ctx.number(Math.max(0, Math.min(now, view.events[KILLED]) - view.events[STUCK]), 1, true)} ${ctx.spec.labels.seconds}`;
-  mark(g, "text", "clock", { x: middle, y: wireY + 58, class: "fl-big fl-wrong" }, passed(STUCK) && isWhole(view) ? stall : "");
+  mark(g, "text", "link", { x: middle, y: wireY + 38, class: `${ctx.narrow ? "" : "fl-big"} ${passed(STUCK) && !passed(KILLED) ? "fl-wrong" : "fl-soft"}` }, passed(STUCK) ? words.stalled : words.replication);
   drawShape(mark(g, "g", "clients", { transform: `translate(${middle} 24)` }), { shape: "client", hue: 0 }, 30);
   mark(g, "text", "name", { x: middle, y: 62, class: "fl-big" }, ctx.simple ? words.clients : "");
 }
@@ -112,8 +109,9 @@ export const picture = {
     let now = ctx.revealed ? ctx.time : opening;
     if (ctx.simple) now = clamp(now, opening, isWhole(view) ? view.events[PROMOTED] : Infinity);
     const payments = view.payments.filter(([, end, server, kind]) => isWhole(view) && end >= view.from_s && end <= view.time_end_s && (!ctx.simple || (!server && kind < FAILED)));
-    // An acknowledgment can reach its client just after the kill.
-    const paid = payments.filter(([, end, , kind]) => (kind === LOST ? Math.min(end, view.events[KILLED] - 1e-3) : end) < now);
+    // An acknowledgment can arrive late: after the stall for a copied payment, or after the kill for a lost one.
+    const latest = { [KEPT]: opening - 1e-3, [LOST]: view.events[KILLED] - 1e-3 };
+    const paid = payments.filter(([, end, server, kind]) => end < now || (!server && latest[kind] < now));
     const [r, inset] = ctx.narrow ? [width / 4 - 24, width / 4 - 18] : [0.15 * width, 0.23 * width];
     const scene = { now, payments, paid, r, centers: [inset, width - inset], passed: (event) => now >= view.events[event] - 1e-4 };
     const g = mark(svg, "g", "scene", { "text-anchor": "middle" });

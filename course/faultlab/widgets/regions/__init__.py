@@ -224,7 +224,7 @@ def later(active: Outage) -> dict[str, str]:
     share = active.served(LATER_MIN)
     kind = "all" if share > 0.99 else "most" if share >= 0.7 else "some" if share >= 0.01 else "none"
     load = round(100 * active.reached(LATER_MIN) / active.capacity(0))
-    text = _("Region 2 gets {load} requests/s and serves {n}% of all traffic in time.", load=load, n=round(100 * share))
+    text = _("Region 2 gets {load} requests/s and serves {n}% of all traffic.", load=load, n=round(100 * share))
     return outcome(kind, text)
 
 

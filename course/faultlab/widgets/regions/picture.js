@@ -25,9 +25,8 @@ function timeline(panel) {
 }
 
 // A region is a tank that holds `limit` requests per second. `layers` are the loads in it, each as [from, to, hue].
-function drawTank(g, { words, say, narrow, step }, { half, y }, { x, limit, layers }, i) {
+function drawTank(g, { words, say, narrow }, { half, y }, { x, limit, layers }, i) {
   const down = layers.length === 0;
-  const halved = step?.final && layers.length > 1;
   mark(g, "path", "wall", { d: `M${x - half - 2} ${y(limit)}V${y(0) - 8}q0 10 10 10h${2 * half - 16}q10 0 10 -10V${y(limit)}`, class: "fl-regions-tank", opacity: down ? 0.3 : 1 });
   marks(g, "layers", layers.filter(([from, to]) => to > from), (_layer, n) => n, (layer, [from, to, hue]) => {
     const height = y(from) - y(to);
@@ -42,8 +41,7 @@ function drawTank(g, { words, say, narrow, step }, { half, y }, { x, limit, laye
   centered(g, "name", say(words.region, { n: i + 1 }), x, y(0) + 27, "fl-big");
   const place = narrow ? { x, y: y(0) + 47, "text-anchor": "middle" } : { x: x + half + 14, y: y(limit) + 5, "text-anchor": "start" };
   mark(g, "text", "limit", { ...place, class: "fl-big fl-soft" }, down ? "" : say(words.limit, { n: limit }));
-  mark(g, "path", "levels", { d: down ? "" : `M${x - half} ${y(limit) - 1}h${2 * half + 8}${halved ? `M${x - half} ${y(limit / 2) - 1}h${2 * half}` : ""}`, stroke: "var(--fl-text-2)", "stroke-dasharray": "4 4" });
-  mark(g, "text", "half", { x: x + half + (narrow ? 8 : 14), y: y(limit / 2) + 4, class: "fl-big fl-soft" }, halved ? narrow ? "½" : say(words.percent, { n: 50 }) : "");
+  mark(g, "path", "levels", { d: down ? "" : `M${x - half} ${y(limit) - 1}h${2 * half + 8}`, stroke: "var(--fl-text-2)", "stroke-dasharray": "4 4" });
 }
 
 function drawScene(g, { designs: [, active], step }, ctx) {
@@ -57,8 +55,9 @@ function drawScene(g, { designs: [, active], step }, ctx) {
   const [centers, half] = [[middle - 0.27 * room, middle + 0.27 * room], room / 7.4];
   const y = scale(0, Math.max(110, unit * active.capacity.at(-1)), 322, 156);
   const [load, limit] = [reached, active.capacity[now]].map((share) => Math.round(unit * share));
-  const own = Math.round(50 * unit * Math.min(1, limit / load));
-  const [moved, inlet] = [reached / 50 - 1, centers[1] - half / 2];
+  const normal = Math.round(50 * unit);
+  const own = Math.round(normal * Math.min(1, limit / load));
+  const [moved, inlet] = [Math.min(1, load / normal - 1), centers[1] - half / 2];
   const outlet = centers[0] - moved * (narrow ? 22 : half);
   const streams = [
     [`M${outlet} 120V${y(100) - 12}`, 1 - moved, time ? "failed" : 5, [outlet - 34, 148]],
@@ -66,8 +65,8 @@ function drawScene(g, { designs: [, active], step }, ctx) {
     [`M${centers[1]} 120V${y(limit) - 12}`, 1, 1, [centers[1] + 34, 148]],
     [`M${centers[1] - half - 8} ${y(limit)}Q${middle} ${y(limit) - 14} ${middle} ${y(60)}V${y(0) - 68}`, Math.min(1, 2 * (load / limit - 1)), "failed"],
   ];
-  marks(g, "streams", streams.filter(([, share]) => share > 0.02), (_stream, i) => i, (stream, [d, share, hue, place]) => {
-    centered(stream, "rate", place && time ? say(words.rate, { n: Math.round(50 * unit * share) }) : "", ...place ?? [0, 0], "fl-big");
+  marks(g, "streams", streams.filter(([, share]) => share > 0.01), (_stream, i) => i, (stream, [d, share, hue, place]) => {
+    centered(stream, "rate", place && time ? say(words.rate, { n: Math.round(normal * share) }) : "", ...place ?? [0, 0], "fl-big");
     mark(stream, "path", "pipe", { d, "stroke-width": 8 + 12 * share, class: `fl-regions-pipe fl-hue-${hue}` });
     mark(stream, "path", "flow", { d, "stroke-dashoffset": -FLOW_PX * time, class: `fl-regions-flow fl-hue-${hue}` });
   });

@@ -1,7 +1,7 @@
 // The cluster with the pages that Rob sees, and a timeline of when each write reaches each replica.
 
 import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, band, clamp, mark, marks, round, scale, setAttributes, shapes, ticks } from "../kit/drawing.js";
+import { arrowHead, axisX, band, clamp, mark, marks, scale, setAttributes, shapes, ticks } from "../kit/drawing.js";
 
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
 const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.24, 0.27] };
@@ -68,28 +68,27 @@ function drawRename(view, ctx) {
   const [saved] = view.writes[view.saved - 1];
   const time = ctx.revealed ? ctx.time : 0;
   const [client, from, to] = (narrow ? [0.06, 0.45, 0.89] : [1 / 6, 1 / 2, 5 / 6]).map((share) => share * ctx.width);
-  const [radius, tag, y] = narrow ? [30, 56, 74] : [44, 78, 74];
+  const [radius, y] = [narrow ? 30 : 44, 74];
   const copied = lengthAt(view.logs.C, time) >= view.saved;
   const lag = { n: ctx.number(ctx.params.way_s, 1) };
   const label = (g, key, text, x, level, look = "") => mark(g, "text", key, { x, y: level, "text-anchor": "middle", class: `${narrow ? "fl-strong" : "fl-big"} ${look}` }, text);
   drawShape(mark(svg, "g", "client", { transform: `translate(${client} ${y})` }), { shape: "client" }, 0.75 * radius);
   label(svg, "user", words.old_name, client, y - radius - 12);
   label(svg, "saved", time >= saved ? `✓ ${words.saved}` : "", (client + from - 0.3 * radius) / 2, y + 28, "fl-good");
-  const hops = [[client + 0.7 * radius, from, words.save], [from + radius + 6, to, ctx.say(words.copy, lag)]];
-  marks(svg, "hops", hops, (_hop, i) => i, (g, [start, end, text]) => {
+  const hops = [[client + 0.7 * radius, from, words.save, 1 + (time - saved) / view.step_s], [from + radius + 6, to, ctx.say(words.copy, lag), copied ? 1 : (time - saved) / ctx.params.way_s]];
+  marks(svg, "hops", hops, (_hop, i) => i, (g, [start, end, text, share]) => {
     drawMessage(mark(g, "g", "arrow"), { start: { x: start, y }, head: { x: end - radius - 8, y }, angle: 0, share: 1, dim: true });
     label(g, "text", text, (start + end - radius) / 2 - 6, y - (narrow ? 20 : 24), "fl-soft");
+    const head = { x: scale(0, 1, start + 10, end - radius - 20)(share), y };
+    marks(g, "write", share > 0 && share < 1 ? [{ start: { x: start, y }, head, share, hue: 1 }] : [], () => "write", drawMessage);
+    label(g, "value", share > 0 && share < 1 ? words.new_name : "", clamp(head.x, start + 26, end - radius - 30), y + 30);
   });
   marks(svg, "servers", [[from, time >= saved, words.primary], [to, copied, words.replica]], (_server, i) => i, (g, [x, fresh, title]) => {
     setAttributes(g, { transform: `translate(${x} ${y})` });
     drawShape(g, { shape: "database", hue: Number(fresh) }, radius);
     label(g, "title", title, 0, -radius - 12);
-    label(g, "name", fresh ? words.new_name : words.old_name, 0, radius * 0.42, narrow ? "" : "fl-replication-value");
+    label(g, "name", fresh ? words.new_name : words.old_name, 0, radius * 0.42);
   });
-  const moving = from + radius + tag / 2 + clamp((time - saved) / ctx.params.way_s, 0, 1) * (to - from - 2 * radius - tag - 12);
-  const copy = mark(svg, "g", "copy", { transform: `translate(${round(moving)} ${y})`, class: "fl-entry fl-hue-1", display: (time <= saved || copied) && "none" });
-  mark(copy, "rect", "tag", { x: -tag / 2, y: -13, width: tag, height: 26, rx: 13 });
-  mark(copy, "text", "name", { y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, words.new_name);
   const pitch = drawPages(view, ctx, view.reloads, 184, 98);
   const x = scale(view.reloads[0].at_s - saved, view.reloads[1].at_s - saved, pitch / 2, 1.5 * pitch);
   const end = x.invert(ctx.width - 14);
@@ -100,7 +99,7 @@ function drawRename(view, ctx) {
   // Each window is pinned to a time axis, which is shaded for as long as the replica is behind.
   const behind = x(clamp(time - saved, 0, ctx.params.way_s)) - x(0);
   mark(svg, "rect", "behind", { x: x(0), y: 296, width: behind, height: 28, class: "fl-replication-bar fl-wrong" });
-  label(svg, "stale", behind > 1.1 * pitch && pitch > 100 ? words.behind : "", pitch, 315, "fl-wrong");
+  label(svg, "stale", behind > 0 && (!copied || behind > pitch) && pitch > 100 ? words.behind : "", pitch, 315, "fl-wrong");
   axisX(svg, "axis", scale(0, end, x(0), x(end)), { y: 324, values: ticks(0, end, 6), format: (n) => ctx.say(words.seconds, { n }), label: words.since });
   mark(svg, "path", "pins", { d: view.reloads.map((page) => `M${x(page.at_s - saved)} 282V324`).join(""), class: "fl-replication-read" });
 }

@@ -104,11 +104,10 @@ class StrategiesPanel(Panel):
             bill, total = one["usd"][0], sum(one["usd"])
             one["bill"], one["lost"] = money(bill), money(total - bill)
             one["missed"] = duration(60 * (total - bill) * months / params["usd_hour"])
-            one["sum"] = _("{time} × {rate}/h ÷ {n} mo ≈ {usd}", time=one["missed"], rate=money(params["usd_hour"]),
-                           n=months, usd=one["lost"])  # fmt: skip
             one["costs"] = [[0, bill, _("to run")], [bill, total, _("outage losses")]]
+        spread = _("One outage costs {time} × {rate}/h. Spread over {n} months, that's {usd} a month.")
         captions = [
-            _("One outage, averaged per month: {sum}.", sum=ways[0]["sum"]),
+            spread.format(time=ways[0]["missed"], rate=money(params["usd_hour"]), n=months, usd=ways[0]["lost"]),
             _("Pilot light adds a live replica, so there's no old backup to load."),
             _("Warm standby also keeps servers running, which saves only their startup time."),
             _("Active-active has nothing to start, but you pay for a whole second region."),

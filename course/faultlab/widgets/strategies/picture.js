@@ -35,7 +35,7 @@ function drawBar(g, way, ctx, { x, isCost, shown, best }) {
   mark(g, "text", "total", { x: x(end) + 8, y: y + thick / 2 + (best ? 8 : 5), class: best ? `fl-good ${x(end) + 200 < ctx.width ? "fl-huge" : "fl-big"}` : "fl-big" }, shown ? total : "?");
   const sum = mark(g, "text", "sum", { x: x(0), y: y + thick + 20, style: "font-size: 14px" });
   mark(sum, "tspan", "bill", { fill: "var(--fl-accent-text)" }, isCost ? `${way.bill} ${parts[0][2]}` : "");
-  mark(sum, "tspan", "lost", { fill: "var(--fl-failed-text)" }, isCost ? ` + ${shown ? way.lost : "?"} ${parts[1][2]}` : "");
+  mark(sum, "tspan", "lost", { fill: "var(--fl-failed-text)" }, isCost && shown ? ` + ${way.lost} ${parts[1][2]}` : "");
 }
 
 function drawRows(view, ctx, isCost) {
@@ -43,9 +43,8 @@ function drawRows(view, ctx, isCost) {
   const [left, lossX] = isStacked(ctx) ? [12, width - 12] : [440, 410];
   const x = scale(0, Math.max(...view.ways.map((way) => (isCost ? way.costs : way.phases).at(-1)[1])), left, width - 140);
   const measure = isCost ? words.month : words.downtime;
-  const headings = [[12, isStacked(ctx) && !isCost ? measure : words.region], [lossX, isCost ? words.missed : words.loss], [left, isStacked(ctx) ? "" : measure]];
+  const headings = [[12, isStacked(ctx) ? measure : words.region], [lossX, isCost ? words.missed : words.loss], [left, isStacked(ctx) ? "" : measure]];
   headings.forEach(([at, text], i) => mark(svg, "text", `heading${i}`, { x: at, y: 16, "text-anchor": i === 1 && "end", class: "fl-node-title fl-soft" }, text));
-  const losses = view.ways.map(({ usd }) => usd[1] + usd[2]);
   const current = view.ways.findIndex(({ way }) => way === step?.way);
   marks(svg, "ways", view.ways, (way) => way.way, (parent, way, i) => {
     const best = isCost && revealed && current < 0 && way.best;
@@ -53,9 +52,7 @@ function drawRows(view, ctx, isCost) {
     const g = mark(parent, "g", "row", { transform: `translate(0 ${TOP + i * rowHeight(ctx)})`, "data-muted": isCost && revealed && !focused });
     mark(g, "rect", "card", { width, height: rowHeight(ctx) - 8, rx: 12, class: "fl-card", "data-best": best, opacity: focused || !step ? 1 : 0.45 });
     drawStandby(g, way, i > 0, ctx);
-    const missed = isCost && !isStacked(ctx) && (revealed || ctx.asked() === "cheapest") ? 2 + 96 * losses[i] / Math.max(...losses) : 0;
-    mark(g, "rect", "missed", { x: lossX - missed, y: 48, width: missed, height: 12, rx: 3, fill: "var(--fl-text-2)" });
-    mark(g, "text", "loss", { x: lossX, y: isStacked(ctx) ? 38 : 36, "text-anchor": "end", class: `fl-big ${i === current ? "fl-wrong" : "fl-soft"} ${ctx.asked() === "cheapest" ? "" : "fl-answer"}` }, isCost ? way.missed : way.loss_text);
+    mark(g, "text", "loss", { x: lossX, y: isStacked(ctx) ? 38 : 46, "text-anchor": "end", class: `fl-big ${i === current ? "fl-wrong" : "fl-soft"} ${ctx.asked() === "cheapest" ? "" : "fl-answer"}` }, isCost ? way.missed : way.loss_text);
     drawBar(g, way, ctx, { x, isCost, best, shown: revealed && (current < 0 || i <= current) });
   });
 }

@@ -329,7 +329,7 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
     else:
         promoted = _("The controller promotes {server}.", server=lead.server)
         own, full = (len(trace.at(from_s - 0.01)[name].get("log", ())) for name in (lead.server, FIRST))
-        says = _("New primary") if own == full else _("Promoted with a short log")
+        says = _("Promoted with a short log") if (short := own < full) else _("New primary")
         if params["decides"] == "hasty":
             promoted = _("The controller promotes the next server in its list without comparing logs.")
         elif params["decides"] == "seals":
@@ -338,7 +338,7 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
         if params["what"] == CUT_OFF and lead.at_s < back_s - 0.1:
             add(_("A hasn't heard about the failover and still takes writes."), back_s - 0.05)
         else:
-            add(_("{server} sends its own log to the other servers.", server=lead.server), lead.at_s + 0.1)
+            add(_("Replicas copy the new primary's log and delete any writes it lacks."), lead.at_s + 0.1, key=short)
     if back_s < END_S and (lead is None or any(write.fate == LOST and write.at_s > from_s for write in writes)):
         add("", back_s + 0.45)
     return steps if steps[-1]["key"] else [*steps[:-1], steps[-1] | {"text": ""}]

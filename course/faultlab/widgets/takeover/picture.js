@@ -1,12 +1,12 @@
 // The cluster during a failover, and a timeline of the servers' roles, the controller's decisions, and each write's outcome.
 
-import { clusterView, drawShape } from "../kit/_cluster/view.js";
+import { clusterView } from "../kit/_cluster/view.js";
 import { arrowHead, hatch, mark, marks, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 
 const ROW = { top: 10, step: 48, band: 22 };
 // In a wide panel, each server is level with its log. On a phone, the logs go underneath.
 const PLACES = { A: [0.87, 0.53], B: [0.52, 0.24], C: [0.52, 0.82], controller: [0.1, 0.24], clients: [0.1, 0.53] };
-const NARROW_PLACES = { A: [0.58, 0.34], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.34], clients: [0.9, 0.34] };
+const NARROW_PLACES = { A: [0.64, 0.34], B: [0.14, 0.76], C: [0.88, 0.76], controller: [0.09, 0.34], clients: [0.92, 0.34] };
 const STAGE_PX = 368;
 const HOP_S = 0.05;
 const FATES = ["acknowledged", "lost", "refused", "unanswered"];
@@ -124,7 +124,7 @@ function sceneOf(view, ctx) {
   return {
     nodes: [...servers, controller, { name: "clients", shape: "client", place: places.clients, title: words.clients }],
     links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })).filter(({ cut, press }) => cut || press || params.what === "cut"),
-    messages: messagesAt(time, view, ctx).filter(({ from, lost }) => !(from === "A" && servers[0].down) && !(lost && from in view.logs)),
+    messages: messagesAt(time, view, ctx).filter(({ from, to, lost }) => !(from in view.logs) || !(lost || cuts.includes(`${from} ${to}`) || (from === "A" && servers[0].down))),
     barrier: params.what === "cut" ? null : words.stalled,
     clock: ctx.simple && ctx.asked() !== "again" ? "" : say(words.seconds, { n: ctx.number(time, 1, true) }),
     hint: ctx.revealed && !ctx.simple ? words.hint : "",
@@ -137,7 +137,7 @@ function drawLogs(view, ctx, { x, y, width }) {
   const time = momentOf(ctx);
   const names = view.rows.map(({ name }) => name);
   const has = (name, write) => at(view.logs[name], time)[1].includes(write);
-  const had = (name, write, until) => view.logs[name].some(([from, log]) => from <= until && log.includes(write));
+  const had = (name, write, until = time) => view.logs[name].some(([from, log]) => from <= until && log.includes(write));
   const writes = [...view.writes.keys()].filter((write) => names.some((name) => had(name, write, Math.max(time, view.guide.at(-1).at))));
   writes.sort((a, b) => view.writes[a][1].localeCompare(view.writes[b][1]));
   const running = view.rows.filter(({ parts }) => at(parts, time)[1] === "up").map(({ name }) => name);
@@ -150,28 +150,29 @@ function drawLogs(view, ctx, { x, y, width }) {
   const rowY = (i) => (ctx.narrow ? y + 60 + 31 * i : PLACES[names[i]][1] * STAGE_PX);
   const [wide, tall] = [0.86 * cell - 2, ctx.narrow ? 26 : 40];
   mark(svg, "text", "title", { x: x + 4, y: y + 14, class: width < 300 ? "fl-node-title" : "fl-big" }, words.logs);
-  marks(svg, "acked", acked, String, (g, write) => mark(g, "path", "check", { d: `M${column(write) - wide / 4} ${ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39}l${wide / 6} 5l${wide / 3} -11`, class: `fl-timer fl-hue-${lost.includes(write) ? "failed" : "ok"}` }));
+  const check = (write) => `M${column(write) - wide / 4} ${ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39}l${wide / 6} 5l${wide / 3} -11`;
+  mark(svg, "path", "acked", { d: acked.map(check).join(""), class: "fl-timer fl-hue-ok" });
   marks(svg, "logs", names, String, (row, name, i) => {
     mark(row, "rect", "card", { x, y: rowY(i) - 27, width, height: 54, rx: 12, class: "fl-card", display: ctx.narrow && "none" });
     mark(row, "text", "name", { x: x + left / 2, y: rowY(i) + 5, "text-anchor": "middle", class: "fl-big" }, name);
-    marks(row, "writes", writes, String, (g, write, k) => {
-      const stored = had(name, write, time);
+    marks(row, "writes", writes, (_write, k) => k, (g, write, k) => {
+      const stored = had(name, write);
       const erased = stored && !has(name, write);
       const hue = running.includes(name) ? hueOf(view.writes[write][1], ctx) : 0;
       const pale = !hue || names.every((other) => has(other, write));
       const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${hue} ${pale ? "fl-takeover-pale" : ""}`;
-      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": !erased && !acked.includes(write) });
+      setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": erased || !acked.includes(write) });
       mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
-      const number = stored && cell > 20 ? String(k + 1) : "";
-      mark(g, "text", "number", { y: 5, "text-anchor": "middle", "text-decoration": erased && "line-through", class: cell > 30 ? "fl-big" : "fl-strong" }, number);
+      const number = cell > 20 ? String(k + 1) : "";
+      mark(g, "text", "number", { y: 5, "text-anchor": "middle", display: !stored && "none", class: cell > 30 ? "fl-big" : "fl-strong" }, number);
     });
   });
-  const missed = acked.filter((write) => ctx.params.behind && view.writes[write][1] === "A" && !had("B", write, time));
+  const missed = acked.filter((write) => ctx.params.behind && view.writes[write][1] === "A" && !had("B", write));
   marks(svg, "missed", missed.length ? [column(missed.at(-1)) - column(missed[0])] : [], () => "gap", (g, span) => {
     mark(g, "rect", "box", { x: column(missed[0]) - wide / 2, y: rowY(1) - tall / 2, width: span + wide, height: tall, rx: 7, class: "fl-takeover-missing" });
     mark(g, "text", "text", { x: column(missed[0]) + span / 2, y: rowY(1) + 5, "text-anchor": "middle", class: "fl-big" }, span > 96 ? words.missed : "");
   });
-  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 46 : 68), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length ? ctx.say(words.lost, { n: lost.length }) : "");
+  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 46 : 68), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length && (!ctx.step || ctx.step.final) ? ctx.say(words.lost, { n: lost.length }) : "");
 }
 
 const nodes = clusterView(sceneOf, { height: STAGE_PX, narrowHeight: 250 });
@@ -181,12 +182,7 @@ const cluster = {
   tick(view, ctx) {
     const width = ctx.narrow ? ctx.width : Math.round(0.54 * ctx.width);
     nodes.tick(view, Object.create(ctx, { width: { value: width } }));
-    const list = ctx.simple && ctx.params.decides === "hasty" ? view.rows.slice(1) : [];
-    mark(ctx.svg, "text", "order", { x: 4, y: 20, class: "fl-big fl-soft" }, list.length ? ctx.words.list : "");
-    marks(ctx.svg, "list", list, ({ name }) => name, (g, { name, parts }, i) => {
-      const [, , lead] = at(parts, momentOf(ctx));
-      drawShape(mark(g, "g", "chip", { transform: `translate(${widthOf(ctx.words.list, 600, 15) + 26 + 32 * i} 15)` }), { text: name, hue: lead ? hueOf(name, ctx) : 0, lead }, 12);
-    });
+    mark(ctx.svg, "text", "order", { x: 4, y: 16, class: "fl-big fl-soft" }, ctx.simple && ctx.params.decides === "hasty" ? `${ctx.words.list} B, C` : "");
     drawLogs(view, ctx, ctx.narrow ? { x: 0, y: 256, width } : { x: width + 8, y: 14, width: ctx.width - width - 9 });
   },
 };

@@ -1,4 +1,4 @@
-"""The task-queue panel: a controller hands mails to workers, and customers get none, one or two.
+"""The task-queue panel: a controller hands emails to workers, and customers get none, one or two.
 
 The rules are those of `faultlab.models.task_queue`.
 """
@@ -29,7 +29,7 @@ from faultlab.widgets.kit.panel import (
 __getattr__ = retired_names(__name__)
 CUSTOMERS, WORKERS = 9, "ABC"
 MORTAL = 2  # worker C
-SILENT = 1  # the task whose report is lost: the mail to customer 2
+SILENT = 1  # the task whose ack is lost: the email to customer 2
 AXIS_ENDS_S = (20, 40)
 _ACK_IN_FLIGHT_S = 0.435
 EARLY, LATE = "early", "late"
@@ -115,7 +115,7 @@ def attempts(found: Outcome, work: Work) -> Json:
 
 
 def arrivals(found: Outcome, work: Work, task: int) -> list[float]:
-    """When the customer of this task gets a mail."""
+    """When the customer of this task gets an email."""
     return sorted(one.end_s for one in found.attempts if one.task == task and one.end in (DONE, UNHEARD))
 
 
@@ -211,7 +211,7 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     taken = _("{name} takes task {n} and acknowledges (acks) it immediately.", name=WORKERS[own.worker], n=own.task + 1)
     deleted = _("The queue deletes task {n}, though its email hasn't been sent yet.", n=own.task + 1)
     steps = [
-        step(taken, own.begin_s + _ACK_IN_FLIGHT_S, travel_ms=5000),
+        step(taken, own.begin_s + _ACK_IN_FLIGHT_S, since=own.begin_s, skip_ms=2500),
         step(deleted, own.begin_s + 0.7, says=_("Deleted"), column=own.task),
     ]
     if work.late:
@@ -255,7 +255,6 @@ def told_mails(found: Outcome) -> str:
 
 def _words() -> Json:
     return {
-        "worker": _("Worker {name}"),
         "down": _("Worker C downtime"),
         "dies": _("Worker C crash time"),
         "back": _("Worker C restart time"),

@@ -39,7 +39,7 @@ function drawTask(g, ctx, mails, task, time) {
   const lost = !mails.length && time >= ctx.view.rest_s;
   drawEnvelope(g, ctx, "slot", slot, deleted ? { task, hue: null, text: mails.length ? "" : task + 1 } : { task, hue: hiddenFor ? 0 : 1 });
   mark(g, "path", "timeout", { d: hiddenFor ? `M${slot[0] - 13} ${slot[1] + 25}h${26 * hiddenFor}` : "", class: "fl-timer" });
-  label(g, "deleted", !mails.length && time >= end ? ctx.words.deleted : "", [Math.max(120, slot[0]), slot[1] - 44], "fl-big fl-soft");
+  label(g, "deleted", !mails.length && deleted && ctx.step?.says !== ctx.words.deleted ? ctx.words.deleted : "", [Math.max(120, slot[0]), slot[1] - 44], "fl-big fl-soft");
   drawEnvelope(g, ctx, "inbox", inbox, count > 1 ? { task, hue: "failed", text: `×${count}` } : { task, hue: count ? "ok" : null, text: lost ? "" : task + 1 });
   marks(g, "lost", lost ? [inbox] : [], String, (one, [x, y]) => drawLoss(one, "loss", x, y, 12));
 }
@@ -51,15 +51,14 @@ function drawWorker(g, ctx, name, i, time) {
   const down = i === MORTAL && time > 0 && time >= params.dies_s && time < params.dies_s + params.away_s;
   const [task = i, , begin = 0, end = 0, kind] = own.at(-1) ?? [];
   const [busy, lost] = [time < end, down && kind === "died"];
-  const [port, exit] = [[x, y - radius - 7], [x, y + radius + 5]];
+  const [port, slot] = [[x, y - radius - 7], [placeOf(ctx, "queue", task)[0], 90]];
   const [taken, sent] = [(time - begin) / TRAVEL_S, kind === "died" ? 0 : 1 - (end - time) / TRAVEL_S];
   const acked = params.acknowledged === "early" ? taken - 1 : sent;
-  const acking = acked > 0 && acked <= 1 && !down && (busy || kind === "unheard") && (!ctx.simple || task === view.guide.at(-1).column);
+  const acking = acked > 0 && acked <= 1 && !down && (busy || kind === "unheard");
   // An ack replaces the arrow from the queue. A lost one stops short.
-  const ack = { ...arrow(port, kind === "unheard" ? [x, 108] : [placeOf(ctx, "queue", task)[0], 90]), angle: -90, hue: 2, dim: false, lost: kind === "unheard" };
-  drawMessage(mark(g, "g", "in"), acking ? ack : arrow([ctx.width / 2 + 16 * (i - 1), 96], port));
-  marks(g, "out", busy ? [arrow(exit, [placeOf(ctx, "inboxes", task)[0], 265])] : [], () => "arrow", drawMessage);
-  label(g, "ack", acking ? "ack" : "", [x + 28, 122], "fl-big fl-halo");
+  const ack = { ...arrow(port, kind === "unheard" ? [x, 108] : slot), angle: -90, hue: 2, dim: ctx.simple && task !== view.guide.at(-1).column, lost: kind === "unheard" };
+  drawMessage(mark(g, "g", "in", { display: time > 0 && !busy && !lost && !acking && "none" }), acking ? ack : arrow(slot, port));
+  label(g, "ack", acking && !ack.dim ? "ack" : "", [x + 28, 122], "fl-big fl-halo");
   const node = mark(g, "g", "node", { transform: `translate(${x} ${y})` });
   drawShape(node, { text: busy || lost ? " " : name, down }, radius);
   mark(node, "circle", "progress", { r: radius, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
@@ -81,8 +80,8 @@ export const picture = {
     const card = { x: width / 2 - 4.5 * cellOf(ctx) - 5, width: 9 * cellOf(ctx) + 10, height: 60, rx: 12, class: "fl-card" };
     marks(svg, "cards", [LEVELS.queue, LEVELS.inboxes], String, (g, y) => mark(g, "rect", "card", { ...card, y: y - 30 }));
     const { says, tone, row = "queue", column = 0 } = ctx.step ?? {};
-    const covered = ctx.arrived && says && row === "queue" && column < 3;
-    marks(svg, "headings", Object.entries({ queue: 25, workers: ctx.narrow ? 116 : 181, inboxes: 338 }), String, (g, [part, y]) => mark(g, "text", "name", { x: card.x, y, class: ctx.narrow ? "fl-node-title" : "fl-big" }, covered && part === row ? "" : words[part]));
+    const covered = ctx.arrived && says && (row === "queue" || ctx.narrow) && placeOf(ctx, row, column)[0] < width / 2 - 1.5 * cellOf(ctx);
+    marks(svg, "headings", Object.entries({ queue: 25, workers: ctx.narrow ? 228 : 181, inboxes: 338 }), String, (g, [part, y]) => mark(g, "text", "name", { x: card.x, y, class: ctx.narrow ? "fl-node-title" : "fl-big" }, covered && part === (row === "queue" ? row : "workers") ? "" : words[part]));
     const sent = view.mails.flat().filter((at) => at <= time).length;
     const tally = ctx.asked() === "later" ? seconds(time) : ctx.say(words.sent, { n: sent });
     const verdict = `${ctx.narrow ? "fl-big" : "fl-huge"} ${sent === view.mails.length ? "" : "fl-wrong"}`;
