@@ -77,9 +77,9 @@ def test_a_violation_shows_at_its_event_and_not_before(paxos):
     show_view(panel, "findings")
     panel.locator('[data-finding="Agreement"]').click()
     show_view(panel, "cluster")
-    assert "x ≠ y" in texts(panel)
+    assert "x and y both chosen" in texts(panel)
     panel.locator('[data-action="back"]').click()
-    assert "≠" not in texts(panel)
+    assert "both chosen" not in texts(panel)
 
 
 def test_a_fault_by_hand_and_a_rule_left_out_break_agreement_together(paxos):

@@ -356,7 +356,10 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 def test_the_steps_show_what_a_duplicate_does():
     for kind, total in (("PNCounter", 8), ("SummedCounter", 11)):
-        assert crdt_panel(kind).view["guide"][-1]["text"] == f"B has 8, merges in 3, and gets {total}."
+        assert (
+            crdt_panel(kind).view["guide"][-1]["text"]
+            == f"The duplicate arrives. B has 8, merges in 3, and gets {total}."
+        )
 
 
 def test_a_summing_counter_is_compared_with_the_correct_totals():

@@ -131,3 +131,9 @@ def test_the_rings_are_explained_once_there_are_some_to_see():
     view = etcd_panel(RUN, part="whole").view
     (key,) = (one for one in view["guide"] if one["key"])
     assert any(applied and not ok and end <= key["at"] for _at, end, ok, applied in view["writes"])
+
+
+def test_playback_holds_on_the_candidate_before_it_wins():
+    view = etcd_panel(RUN).view
+    roles = {start: role for start, _end, role, _term in view["members"][2]["stretches"]}
+    assert [roles[one["at"]] for one in view["guide"][2:4]] == ["candidate", "leader"]

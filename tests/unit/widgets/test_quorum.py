@@ -223,10 +223,10 @@ def test_the_example_read_is_stale_only_without_overlap():
         assert wrote <= has and has.isdisjoint(asked) == bool(stale)
 
 
-def test_stale_reads_are_followed_by_majorities_that_overlap():
+def test_majorities_overlap_and_every_step_keeps_the_chosen_sizes():
     for n, size in ((3, 2), (4, 3)):
-        fixed = quorum_panel(n=n).view["guide"][-2]
+        fixed = quorum_panel(n=n, w=size, r=size).view["guide"][-1]
         wrote, asked = (set(call["quorum"]) for call in fixed["calls"])
-        assert len(wrote) == len(asked) == fixed["w"] == fixed["r"] == size
+        assert len(wrote) == len(asked) == size
         assert wrote & asked and not any(fixed["tried"])
-    assert all("w" not in step for step in quorum_panel(w=2, r=2).view["guide"])
+    assert {len(call["quorum"]) for step in quorum_panel().view["guide"] for call in step["calls"]} == {1}

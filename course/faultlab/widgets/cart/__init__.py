@@ -529,8 +529,6 @@ def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
     shown = {"name": name, "title": _(DEVICE_TITLES[name]), "online": frame.get("online", True)}
     if isinstance(cart := getattr(run.carts[name], "cart", None), LastWriterCart) and cart.stamp[1]:
         shown["stamp"] = cart.stamp
-    if any(gone_wrong(run, yardstick, name).values()):
-        shown["wrong"] = _("Should be {items}", items=meant_contents(yardstick, name))
     return {**shown, "rows": rows, "questions": questions, "unsent": unsent}
 
 

@@ -95,7 +95,7 @@ function drawLabeledCart(g, cart, { x, y, width, height }, ctx) {
   const beside = width > 2 * height;
   const em = width > 220 && height > 240 ? 17 : ctx.simple && ctx.width > 760 ? 14 : 12;
   const air = 2.5 * (em - 12);  // larger type gets more space around the cart
-  const size = beside ? Math.min(26, height / 4.4) : Math.min(38, width / (cart.removals ? 7.3 : 5.4), (height - 100 - 6 * air) / 2.6);
+  const size = beside ? Math.min(26, height / 4.4) : Math.min(38, width / 7.3, (height - 100 - 6 * air) / 2.6);
   const top = height / 2 - 1.3 * size + (beside ? 0 : air + 4);
   const write = (key, text, from, px, look) => marks(g, key, inLines(text, (width - 14 - beside * 6.8 * size) * 12 / px, key === "note" ? 400 : 600), (_line, i) => i, (row, line, i) =>
     mark(row, "text", "line", { x: beside ? 12 : width / 2, y: from + i * px * 1.25, "text-anchor": beside ? "start" : "middle", style: `font-size: ${px}px`, class: look }, line)).childElementCount;
@@ -116,7 +116,7 @@ function drawRegion(g, { name, title, clock }, box, merge, ctx) {
   const { slots } = ((cut ? own : after).at(-1) ?? root).cards.at(-1);
   const note = ((merge === "lww" || ctx.step?.final || !ctx.simple) && own.at(-1)?.saved) || clock;
   setAttributes(g, { class: `fl-cm-${name}` });
-  drawLabeledCart(g, { title, note, slots, footer: edits.join(", ") }, box, ctx);
+  drawLabeledCart(g, { title, note, slots, footer: edits.join(", "), removals: merge === "or_set" ? own : [] }, box, ctx);
 }
 
 function drawStrategy(g, { merge, title, slots, lines: [verdict] }, box, ctx) {

@@ -287,7 +287,7 @@ class HistoryPanel(Panel):
             "promises": {name: _(text) for name, text in (PROMISES | _DEFINITIONS).items()},
             "time": _("Real time"),
             "allows": {OK: _("Allows it"), VIOLATED: _("Forbids it")},
-            "delayed": _("{key} still empty"),
+            "effects": [_("in effect by now"), _("takes effect late")],
             "missed": _("empty"),
             "key": _("Register"),
             "value": _("Value"),
@@ -374,7 +374,7 @@ def complaints() -> list[dict[str, Any]]:
         preset(
             "comment",
             _("Missing comment"),
-            _("Ann's read went to a replica that didn't have her comment yet."),
+            _("Sending Ann's reads to the replica that took her write would prevent this."),
             asked(_("Ann posts a comment and reloads the page, but her comment isn't there.")),
             operations=written("A x=1 0-3", "A x>0 5-8", "B x>1 6-9"),
         ),

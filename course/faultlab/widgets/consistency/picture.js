@@ -1,7 +1,7 @@
 // A history as bars that are dragged, and below it the map of the models with the verdict of each. With `spec.plain` the clients are
 // people, and below stand the four promises to one of them.
 
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, widthOf } from "../kit/drawing.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
@@ -16,7 +16,6 @@ const STANDS = {
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
 const STORY = { screen: 152, replicas: 266, height: 384 };
-const MODEL = { height: 102, narrow: 140, gap: 8 };
 const BUBBLE = "M-16 -15h32q6 0 6 6v15q0 6 -6 6h-20l-9 8v-8h-3q-6 0 -6 -6v-15q0 -6 6 -6z";
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
@@ -147,7 +146,7 @@ function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
   const [y, places] = [STORY.replicas, [Math.max(50, x(0)), width - Math.max(50, x(0))]];
   const written = operations.slice(0, step.at + 1).filter(({ kind }) => kind === "write").map(({ key }) => key);
   mark(g, "path", "copy", { d: `M${places[0] + 52} ${y}H${places[1] - 52}`, class: "fl-history-dashed fl-hue-0", "marker-end": arrowHead(ctx, "plain") });
-  drawPost(g, "x", { x: scale(0, operations.length - 1, places[0] + 84, places[1] - 92)(step.at), y });
+  drawPost(g, "x", { x: scale(0, operations.length - 1, width * 0.44, width * 0.56)(step.at), y });
   mark(g, "text", "late", { x: width / 2, y: y + 42, class: ctx.narrow ? "fl-strong" : "fl-big" }, words.late);
   marks(g, "requests", active, String, (row, i) => {
     const ends = [[x(i), STORY.screen + 6], [places[guide[i].replica - 1], y - 50]];
@@ -247,74 +246,72 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-// An operation in its client's color, between two x coordinates. It's spelled out if there is room.
-function drawRequest(g, { client, kind, key, value, text }, ctx, { span: [from, to], y, height, sign = "" }) {
-  const [width, verb, result] = [to - from, ctx.words[kind], `${key} ${value ? `= ${value}` : ctx.words.missed}`];
-  const forms = [[`${sign}${verb}: ${result}`], height > 34 ? [verb, result] : [sign + result], [sign + (value || ctx.words.missed)].filter(() => kind === "read" && /[✓✗]/u.test(sign))];
-  const lines = forms.find((form) => form.length && form.every((one) => widthOf(one, 600, ctx.narrow ? 12 : 14) < width - 6)) ?? [fitting(text, width, 600)];
-  const blamed = sign.startsWith(SIGN.violated);
-  setAttributes(g, { transform: `translate(${round(from)} ${y})`, "text-anchor": "middle", class: `fl-node fl-hue-${blamed ? "failed" : hueOf(client, ctx)}`, "data-lead": blamed });
+// An operation, spelled out if there is room. `place` is its position in a valid order, counted from 1.
+function drawRequest(g, { kind, key, value, text }, { words }, { from, to, y, height, hue, place }) {
+  const [width, prefix, result] = [to - from, place ? `${place}. ` : "", `${key} ${value ? `= ${value}` : words.missed}`];
+  const forms = [[prefix + words[kind], result], [prefix, result], [prefix, text]].map((form) => form.filter(Boolean));
+  const fitsAt = (size) => (form) => form.every((one) => widthOf(one, 600, size) < width - 6);
+  const lines = forms.find(fitsAt(12)) ?? [fitting(text, width, 600)];
+  setAttributes(g, { transform: `translate(${round(from)} ${y})`, "text-anchor": "middle", class: `fl-node fl-hue-${hue}`, "data-lead": hue === "failed" });
   mark(g, "rect", "box", { y: -height / 2, width, height, rx: 8, class: "fl-node-shape" });
-  marks(g, "lines", lines, String, (row, one, i) => mark(row, "text", "line", { x: width / 2, y: 4.5 + (i - (lines.length - 1) / 2) * 16, class: "fl-strong fl-history-rule" }, one));
+  marks(g, "lines", lines, String, (row, one, i) => mark(row, "text", "line", { x: width / 2, y: 4.5 + (i - (lines.length - 1) / 2) * 16, class: `fl-strong ${fitsAt(14)(lines) ? "fl-history-rule" : ""}` }, one));
+  marks(g, "blame", hue === "failed" ? [hue] : [], String, (one) => drawLoss(one, "loss", width, -height / 2, 8));
 }
 
-// If the history is one write and then some reads: when the write takes effect under the model `name`, at the latest.
+// If A writes once and then B reads: when the write takes effect under the model `name`, at the latest.
 function effectOf(name, { operations: [write, ...reads], models }) {
   const late = name === "sequential" && models[name].status === "ok";
-  const at = Math.max(write.to, ...reads.filter(({ value }) => late && !value).map(({ to }) => to));
-  const apart = reads.every(({ kind, key, value, from }, i) => kind === "read" && key === write.key && from >= (reads[i - 1] ?? write).to + 2 && (!value || (value === write.value && from > at)));
-  return write.kind === "write" && apart && (late || name === "linearizable") ? at : null;
+  const at = Math.max(write.to, ...reads.filter(({ value }) => late && !value).map(({ to }) => to + 1));
+  const follows = ({ client, kind, key, from }, i) => client === "B" && kind === "read" && key === write.key && from >= (reads[i - 1] ?? write).to + 2;
+  const plain = reads.every(follows) && reads.at(-1)?.value && reads.every(({ value, from }) => !value || (value === write.value && from > at));
+  return write.client === "A" && write.kind === "write" && plain && (late || name === "linearizable") ? at : null;
 }
 
-// Why a model holds or fails: the reads against the register's value over time, or else a valid order, or the operations in conflict.
-function drawEvidence(g, name, { view, ctx, x, spanOf }) {
-  const { order, operations } = view.models[name];
-  const [[write, ...reads], at, [left, right]] = [view.operations, effectOf(name, view), x.range];
-  const gap = at > write.to && !ctx.narrow ? 24 : 9;
-  const before = at > write.to ? ctx.say(ctx.words.delayed, write) : `${write.key} ${ctx.words.missed}`;
-  marks(g, "values", at ? [[left - 6, x(at) + gap, before], [x(at) + gap, right + 12, `${write.key} = ${write.value}`]] : [], (_part, i) => i, (part, [from, to, text], i) => {
-    setAttributes(part, { class: `fl-hue-${i && hueOf(write.client, ctx)}` });
-    mark(part, "rect", "band", { x: from, y: -19, width: to - from, height: 38, rx: 4, class: "fl-history-tint" });
-    mark(part, "path", "effect", { d: i ? `M${from} -19v38` : "", class: "fl-history-link" });
-    mark(part, "text", "value", { x: from + (ctx.narrow ? 5 : 14), y: 4.5, class: "fl-strong fl-history-rule" }, text);
+// Between the two clients is the register's value over time. The write changes it at `at`, and each read samples it.
+function drawRegister(g, at, { view: { operations: [write, ...reads] }, ctx, x, yOf }) {
+  const [y, half, late] = [(yOf("A") + yOf("B")) / 2, ctx.narrow ? 10 : 16, at > write.to];
+  const turn = x(at) - (late ? 0 : 8);
+  marks(g, "values", [[x(0) - 5, turn, ctx.words.missed], [turn, x.range[1] + 5, `= ${write.value}`]], String, (part, [from, to, text], i) => {
+    mark(part, "rect", "band", { x: from, y: y - half, width: to - from, height: 2 * half, class: `fl-history-tint fl-hue-${i}` });
+    mark(part, "text", "value", { x: (from + to) / 2, y: y + 4.5, "text-anchor": "middle", class: "fl-strong fl-history-rule" }, `${write.key} ${text}`);
   });
-  const listed = at ? reads : order.length ? order.map((i) => view.operations[i]) : operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from);
-  const slot = scale(0, listed.length, left - 6, right + 12);
-  marks(g, "requests", listed, (_one, i) => i, (row, one, i) => {
-    const blamed = at ? !one.value && one.from > at : !order.length && one === listed.findLast(({ kind }) => kind === "read");
-    const sign = blamed ? `${SIGN.violated} ` : at ? `${SIGN.ok} ` : order.length ? `${i + 1}. ` : "";
-    drawRequest(row, one, ctx, { span: listed.slice(1).every(({ from }, k) => from > listed[k].to) ? spanOf(one) : [slot(i), slot(i + 1) - 4], y: 0, height: 28, sign });
-  });
+  mark(g, "path", "effect", { d: `M${x(write.to)} ${yOf("A")}H${turn}V${y - half}m-5 -6l5 6l5 -6`, class: "fl-history-link fl-hue-1" });
+  mark(g, "text", "when", { x: x(write.to) + 14, y: yOf("A") - 8, class: "fl-strong fl-history-rule" }, fitting(ctx.words.effects[Number(late)], x.range[1] - x(write.to), 600));
+  mark(g, "path", "reads", { d: reads.map(({ from, to }) => `M${x((from + to) / 2)} ${y + half}V${yOf("B")}`).join(""), class: "fl-history-dashed fl-hue-2" });
 }
 
-// The history, and below it a card for each model, on the same time axis.
+// The history as one model sees it: with the register's value over time, or else a valid order, or the operations in conflict.
+function drawModel(g, name, judged, { view, ctx, width, height }) {
+  const { words, narrow } = ctx;
+  const { status, order = [], operations = [] } = judged ? view.models[name] : {};
+  const clients = clientsOf(view, ctx);
+  const x = scale(0, Math.max(...view.operations.map(({ to }) => to)), 38, width - 24);
+  const lane = scale(0, Math.max(1, clients.length - 1), narrow ? 86 : 112, height - (narrow ? 48 : 96));
+  const yOf = (client) => lane(clients.length > 1 ? clients.indexOf(client) : 0.5);
+  const at = judged && effectOf(name, view);
+  const lastRead = operations.map((i) => view.operations[i]).sort((a, b) => a.from - b.from).findLast(({ kind }) => kind === "read");
+  mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
+  mark(g, "text", "name", { x: 14, y: narrow ? 22 : 28, class: widthOf(words.names[name], 600, 15) < width - 24 ? "fl-big" : "fl-node-title" }, words.names[name]);
+  paragraph(g, "rule", words.promises[name], { x: 14, y: narrow ? 39 : 48, width: (width - 28) * (narrow ? 1 : 0.86), className: "fl-history-rule" });
+  marks(g, "lanes", clients, String, (row, client) => {
+    mark(row, "path", "life", { d: `M${x(0)} ${yOf(client)}H${width - 6}`, class: "fl-history-life", "marker-end": arrowHead(ctx, "plain") });
+    mark(row, "text", "name", { x: 14, y: yOf(client) + 5, class: "fl-big" }, client);
+  });
+  mark(g, "text", "time", { x: width - 12, y: yOf(clients.at(-1)) + (narrow ? 38 : 42), "text-anchor": "end", class: "fl-soft" }, words.time);
+  marks(g, "register", at ? [at] : [], String, (row) => drawRegister(row, at, { view, ctx, x, yOf }));
+  marks(g, "requests", view.operations, (_one, i) => i, (row, one, i) => drawRequest(row, one, ctx, {
+    from: x(one.from) - 5, to: x(one.to) + 5, y: yOf(one.client), height: narrow ? 36 : 44, hue: one === lastRead ? "failed" : hueOf(one.client, ctx), place: (!at || ctx.step.final) && order.indexOf(i) + 1,
+  }));
+  const verdict = status ? `${SIGN[status]} ${words.allows[status] ?? words.status[status]}` : `${words.allows.ok}?`;
+  const look = { ok: "fl-good", violated: "fl-wrong" }[status];
+  mark(g, "text", "verdict", { x: 14, y: height - (narrow ? 10 : 20), "data-judged": judged, class: `${narrow || !look ? "fl-big" : "fl-huge"} ${look ?? "fl-soft"}` }, verdict);
+}
+
 function drawAttempts(parent, view, ctx) {
-  const { step, words, narrow, width } = ctx;
-  const height = (narrow ? MODEL.narrow : MODEL.height) - (step ? 0 : 40);
-  const [clients, bottom] = [clientsOf(view, ctx), ctx.height - 2 * (height + MODEL.gap) - 26];
-  const x = scale(0, Math.max(...view.operations.map(({ to }) => to)), narrow ? 24 : 66, width - (narrow ? 20 : 28));
-  const spanOf = ({ from, to }) => [x(from) - 5, x(to) + 5];
-  const yOf = (client) => (clients.indexOf(client) + 0.5) * bottom / clients.length;
-  marks(parent, "lanes", clients, String, (row, client) => {
-    mark(row, "path", "life", { d: `M${x(0)} ${yOf(client)}H${width - 2}`, class: "fl-history-life", "marker-end": arrowHead(ctx, "plain") });
-    drawShape(mark(row, "g", "user", { transform: `translate(16 ${yOf(client)})`, display: narrow && "none" }), { shape: "client", hue: hueOf(client, ctx) }, 20);
-    mark(row, "text", "name", { x: narrow ? 0 : 36, y: yOf(client) + 5, class: "fl-big" }, client);
-  });
-  mark(parent, "text", "time", { x: width - 2, y: Math.min(bottom + 14, yOf(clients.at(-1)) + 46), "text-anchor": "end", class: "fl-soft fl-history-rule" }, words.time);
-  marks(parent, "requests", view.operations, (_one, i) => i, (row, one) => drawRequest(row, one, ctx, { span: spanOf(one), y: yOf(one.client), height: Math.min(52, bottom / clients.length - 6) }));
+  const [width, height] = ctx.narrow ? [ctx.width, ctx.height / 2 - 4] : [ctx.width / 2 - 8, ctx.height];
   marks(parent, "models", modelsOf(view, ctx), String, (g, name, i) => {
-    const { status, order = [], operations = [] } = step?.final || i <= step?.index ? view.models[name] : {};
-    const explained = order.length + operations.length > 0;
-    const top = explained || !step ? 25 : 45;
-    setAttributes(g, { transform: `translate(0 ${bottom + 32 + i * (height + MODEL.gap)})`, "data-idle": Boolean(step) && !status });
-    mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
-    mark(g, "text", "name", { x: 16, y: top, class: "fl-big" }, words.names[name]);
-    paragraph(g, "rule", words.promises[name], { x: 16, y: top + 19, width: width - 32, className: "fl-history-rule" });
-    const verdict = status ? `${SIGN[status]} ${words.allows[status] ?? words.status[status]}` : `${words.allows.ok}?`;
-    const look = { ok: "fl-good", violated: "fl-wrong" }[status];
-    const place = narrow ? { x: 16, y: height + 13 - top } : { x: width - 16, y: top + (width < 760 ? 0 : 11) };
-    mark(g, "text", "verdict", { ...place, "text-anchor": !narrow && "end", class: `${width < 760 || !look ? "fl-big" : "fl-huge"} ${look ?? "fl-soft"}` }, verdict);
-    setAttributes(marks(g, "evidence", explained ? [name] : [], String, (row) => drawEvidence(row, name, { view, ctx, x, spanOf })), { transform: `translate(0 ${narrow ? 88 : 74})` });
+    setAttributes(g, { transform: `translate(${i * (ctx.width - width)} ${i * (ctx.height - height)})`, "data-idle": i > ctx.step?.index });
+    drawModel(g, name, i <= ctx.step?.index, { view, ctx, width, height });
   });
 }
 
@@ -355,7 +352,7 @@ export const picture = {
   },
   actions,
   prepare(view, ctx) {
-    if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ name, index: i, text: view.checks[name], key: i === 0 }));
+    if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ index: i, text: view.checks[name], key: i === 0 }));
   },
 
   draw(view, ctx) {

@@ -501,9 +501,8 @@ class CrdtPanel(StepsPanel):
             "copy": _("Second copy"),
             "origin": _("From {name}"),
             "local": _("Its own"),
-            "again": _("Again"),
+            "again": _("Counted again"),
             "safe": _("Safe merge: one count per replica"),
-            "twice": _("Counted twice"),
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
@@ -569,6 +568,8 @@ def _steps(run: Run) -> list[Step]:
             merge = step["merges"][0]
             values = {name: value_text(run.kind, run.states[merge[name]]) for name in ("before", "sent", "after")}
             texts[i] = _("{to} has {before}, merges in {sent}, and gets {after}.", to=merge["to"], **values)
+            if run.messages[step["message"] - 1].copy_of:
+                texts[i] = _("The duplicate arrives.") + " " + texts[i]
             pauses.append(i + 1)
     return _captions(texts, pauses)
 

@@ -120,17 +120,12 @@ function drawReplica(g, name, { view, ctx, now, width, leftOf }) {
   mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value ${excess ? "fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
   const rows = [...origins, [words.again, excess, "failed"]].filter(([, count]) => count);
-  // A counter that stores one number doesn't know where its likes came from, so they form one unlabeled pile.
-  const piled = isPlain(view, ctx) && ctx.params.kind === "SummedCounter";
-  const pitch = roomy ? Math.min(40, (width - 112) / 5) : Math.min(28, (width - 16) / 5);
-  const [middle, apart] = piled ? [rows[1] ? 108 : 124, roomy ? 33 : 27] : [roomy ? 134 : 144, Math.min(46, 138 / rows.length)];
+  const pitch = roomy ? Math.min(40, (width - 172) / 5) : Math.min(26, (width - 16) / 5);
   marks(card, "likes", rows, ([label]) => label, (row, [label, count, hue], k) => {
-    setAttributes(row, { transform: `translate(${pad} ${middle + (k - (rows.length - 1) / 2) * apart})`, class: `fl-hue-${hue}`, "data-earlier": isPlain(view, ctx) && k < rows.length - 1 });
-    mark(row, "text", "origin", { y: roomy ? 5 : -16, class: roomy ? "fl-big" : "fl-strong" }, piled ? "" : label);
-    drawLikes(row, count, { x: piled ? (width - count * pitch) / 2 - pad : 84 * roomy, width: width - (roomy ? 110 : 14), pitch });
+    setAttributes(row, { transform: `translate(${pad} ${(roomy ? 88 : 96) + k * Math.min(47, 141 / rows.length)})`, class: `fl-hue-${hue}` });
+    mark(row, "text", "origin", { y: roomy ? 5 : -16, class: `${roomy ? "fl-big" : "fl-strong"} ${hue === "failed" ? "fl-wrong" : ""}` }, label);
+    drawLikes(row, count, { x: 140 * roomy, width: width - (roomy ? 170 : 14), pitch });
   });
-  const sum = piled && rows[1] ? [`${rows.map(([, count]) => count).join(" + ")} = ${value}`, excess ? words.twice : ""] : [];
-  marks(card, "sum", sum, String, (row, text, k) => mark(row, "text", "line", { x: width / 2, y: 180 + 21 * k, "text-anchor": "middle", class: k ? "fl-big fl-wrong" : "fl-big" }, text));
   const parts = view.parts.length > 1 ? detail.replace(/^\+ /, "").split(/, [−†] |; /) : [detail];
   marks(card, "parts", view.likes ? [] : view.parts, String, (row, label, k) => {
     mark(row, "text", "label", { x: pad, y: 88 + k * 60, class: "fl-soft" }, label);

@@ -298,7 +298,9 @@ def _guide(rows: _Ranges, times: Mapping[Range, Sequence[float]], replays: Seque
         text = _("With {range}, the nodes sit idle until a timer fires, and one election is enough.", range=name)
         if contested:
             text = _("With {range}, timers fire again before a candidate has the 3 votes it needs.", range=name)
-        steps.append(step(text, run=i, key=contested and i == 0))
+            steps.append(step(text, run=i, key=i == 0, until=replays[i]["starts"][1]))
+            text = _("Each retry starts the count over, so the cluster stays leaderless for longer.")
+        steps.append(step(text, run=i))
     asked = {"same": range_text(SPREADS_S[0]), "five": range_text(SPREADS_S[2]), "slow": range_text(LEVELS_S[1])}
     return [*steps, step("", row=range_text(min(rows, key=lambda one: median(times[one]))), asked=asked)]
 
@@ -365,7 +367,8 @@ def elections_words() -> dict[str, Json]:
         "x": _("Time without a leader (ms, log scale)"),
         "crash": _("Leader crashes"),
         "parts": {"wait": _("waiting"), "failed": _("failed elections"), "ok": _("gets votes"), "voted": _("voted")},
-        "tally": _("{n}/3 votes"),
+        "tally": _("Ends with {n} of the 3 votes it needs"),
+        "quorum": _("3 of 5 votes: new leader"),
         "elected": _("New leader"),
         "over": _("> {limit} s", limit=round(UNTIL_S)),
         "y": _("Election timeout"),

@@ -2,14 +2,14 @@
 // how many had a leader by then. While Python has not run everything yet, the picture asks for more.
 
 import { callout } from "../kit/_callout.js";
-import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { axisX, clamp, draggable, logScale, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
 const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };
 const X_MS = [20, 10000];
 const LONGEST_MS = 1000;
 const CURSOR_STEP = 1.05;
-const SKETCH = { end: 100, sketch: true, lanes: [[[50, 100, "ok"]], [[70, 100, "voted"]], [[63, 100, "voted"]], [[56, 100, "voted"]]] };
+const SKETCH = { end: 100, sketch: true, lanes: [[[50, 100, "ok", 3]], [[66, 100, "voted"]], [[58, 100, "voted"]], []] };
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
 
@@ -30,34 +30,40 @@ function drawRuns(g, curve, view, ctx) {
   });
 }
 
-// A stretch of waiting, or an election. They appear from left to right.
-function drawPart(g, { left, right, kind, solid, n }, { words, say }) {
+// A stretch of waiting, or an election with a slot for each vote that it needs. They appear from left to right.
+function drawPart(g, { left, right, kind, solid, votes }, { words, narrow }) {
   const width = Math.max(1, right - left - 3);
-  const text = (n && kind !== "voted" ? [say(words.tally, { n }), `${n}/3`] : [words.parts[kind], { ok: "✓", voted: "+1" }[kind]]).find((one) => one && widthOf(one, 600, 15) + 4 < width);
+  const middle = left + width / 2;
+  const text = !votes && [words.parts[kind], { ok: "✓", failed: "✗", voted: "●" }[kind]].find((one) => one && widthOf(one, 600, narrow ? 12 : 15) < width);
   setAttributes(g, { class: `fl-el-part fl-hue-${{ wait: 1, voted: 0 }[kind] ?? kind} ${solid ? "fl-entry" : ""}`, style: `animation-delay: ${2 * left}ms; animation-duration: ${2 * width}ms` });
   mark(g, "rect", "box", { x: left, y: -16, width, height: 32, rx: 7 });
-  mark(g, "text", "text", { x: left + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, text ?? "");
-  if (kind === "failed" && !text && width > 14) drawLoss(g, "loss", left + width / 2, 0, 8);
+  mark(g, "text", "text", { x: middle, y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, text || "");
+  const slotAt = (k) => (width > 46 ? { cx: middle + 14 * k, cy: 0, r: 4.5 } : { cx: middle, cy: -9 * k, r: 2.7 });
+  marks(g, "votes", votes && width > 8 ? [-1, 0, 1] : [], String, (slot, k, i) => mark(slot, "circle", "vote", { ...slotAt(k), "fill-opacity": Number(i < votes) }));
 }
 
 // One run, with a lane for each survivor, the winner first. Until there's a run to show, it's a sketch of an ideal election.
 function drawCloseUp(view, ctx, svg) {
-  const { lanes, end, sketch } = view.replays[ctx.step?.run] ?? SKETCH;
+  const { words, step } = ctx;
+  const { lanes, end, sketch } = view.replays[step?.run] ?? SKETCH;
   const x = scale(0, end, 60, ctx.width - 24);
-  const y = (lane) => 100 + lane * (ctx.height - (sketch ? 138 : 176)) / 3;
-  const won = lanes[0].find(([, to, kind]) => kind === "ok" && to <= end);
-  drawShape(mark(svg, "g", "leader", { transform: "translate(24 25)" }), { down: true }, 21);
-  mark(svg, "text", "title", { x: x(0), y: 28, class: "fl-big" }, sketch ? ctx.words.crash : `${ctx.words.y}: ${view.graphs[ctx.params.shown][ctx.step.run].name}`);
-  marks(svg, "nodes", lanes, (_lane, i) => i, (g, elections, i) => {
-    const parts = [[0, elections[0]?.[0] ?? end, "wait"], ...elections].filter(([from]) => from < end);
-    setAttributes(g, { transform: `translate(0 ${y(i)})`, "data-playing": !sketch });
-    drawShape(mark(g, "g", "node", { transform: "translate(24 0)" }), { hue: won && !i ? "ok" : 0 }, 21);
-    marks(g, "parts", parts, String, (one, [from, to, kind, n]) => drawPart(one, { n, left: x(from), right: x(Math.min(to, end)), kind, solid: kind === "ok" }, ctx));
+  const y = (lane) => 104 + lane * (ctx.height - (sketch ? 148 : 180)) / 3;
+  const partsOf = (lane) => [[0, lane[0]?.[0] ?? end, "wait"], ...lane].filter(([from]) => from < Math.min(end, step?.until ?? end));
+  if (sketch) drawShape(mark(svg, "g", "leader", { transform: "translate(24 25)" }), { down: true }, 21);
+  else drawAxis(svg, x, ctx);
+  mark(svg, "text", "title", { x: sketch ? x(0) : 0, y: sketch ? 30 : 14, class: "fl-big" }, sketch ? words.crash : `${words.y}: ${view.graphs[ctx.params.shown][step.run].name}`);
+  marks(svg, "nodes", lanes, (_lane, i) => i, (g, lane, i) => {
+    setAttributes(g, { transform: `translate(0 ${y(i)})` });
+    drawShape(mark(g, "g", "node", { transform: "translate(24 0)" }), {}, 21);
+    marks(g, "parts", partsOf(lane), String, (one, [from, to, kind, votes]) => drawPart(one, { votes: kind !== "voted" && votes, left: x(from), right: x(Math.min(to, end)), kind }, ctx));
   });
-  marks(svg, "requests", sketch ? [1, 2, 3] : [], String, (g, lane) =>
+  marks(svg, "requests", sketch ? [1, 2] : [], String, (g, lane) =>
     drawMessage(g, { start: { x: x(lanes[lane][0][0]), y: y(0) + 16 }, head: { x: x(lanes[lane][0][0]), y: y(lane) - 16 }, share: 0.5, hue: "ok" }));
-  callout(ctx, svg, "elected", won && (sketch ? ctx.words.elected : `${ctx.words.elected}: ${ctx.say(ctx.words.ms, { ms: ctx.number(end) })}`), { x: x(end) - 14, y: y(0) - 20, tone: "ok" });
-  if (!sketch) drawAxis(svg, x, ctx);
+  const [, to, tone, n] = partsOf(lanes[0]).at(-1);
+  const elected = sketch ? words.quorum : `${words.elected}: ${ctx.say(words.ms, { ms: ctx.number(end) })}`;
+  const text = to <= end && { ok: elected, failed: ctx.say(words.tally, { n }) }[tone];
+  marks(svg, "outcome", [tone], String, (g) => callout(ctx, g, "says", text, { x: x(to) - 14, y: y(0) - 20, tone }));
+  setAttributes(svg, { "data-playing": !sketch, style: `--fl-el-end: ${2 * x(to)}ms` });
 }
 
 const drawAxis = (svg, x, ctx) => axisX(svg, "axis", x, { y: ctx.height - 38, label: ctx.words.stroke, format: (ms) => (ms ? ctx.say(ctx.words.ms, { ms }) : "0") });
@@ -73,7 +79,8 @@ function drawLane(g, { name, median }, starts, x, ctx) {
   const good = focus && name === ctx.step.row;
   const large = focus && [good && `${ctx.words.elected}: ${total}`, total].find((text) => text && end + widthOf(text, 700, 26) + 12 < ctx.width);
   mark(g, "text", "name", { y: ctx.narrow ? -23 : 5, class: focus ? "fl-big" : "fl-big fl-soft" }, name);
-  mark(g, "text", "total", { x: end + 10, y: large ? 8 : 5, class: large ? `fl-huge ${good ? "fl-good" : ""}` : "fl-big fl-soft" }, large || total);
+  mark(g, "text", "cause", { x: 100, y: -23, class: "fl-node-title fl-wrong" }, ctx.narrow && edges[1] < edges[2] ? `✗ ${ctx.words.parts.failed}` : "");
+  mark(g, "text", "total", { "data-total": true, x: end + 10, y: large ? 8 : 5, class: large ? `fl-huge ${good ? "fl-good" : ""}` : "fl-big fl-soft" }, large || total);
 }
 
 function drawRace(view, ctx, svg) {
@@ -81,10 +88,9 @@ function drawRace(view, ctx, svg) {
   const longest = Math.min(LONGEST_MS, Math.max(...curves.map(({ median }) => median ?? Infinity)));
   const [axis, pitch] = [scale(0, longest, ctx.narrow ? 6 : 120, ctx.width - 96), (ctx.height - 84) / curves.length];
   mark(svg, "text", "title", { y: 14, class: "fl-big" }, ctx.words.y);
-  ["failed", "ok"].forEach((kind, i) => mark(svg, "text", kind, { x: ctx.width - 8, y: 14 + 18 * i, "text-anchor": "end", class: `fl-big ${i ? "fl-good" : "fl-wrong"}` }, `${ctx.words.parts[kind]} ■`));
   drawAxis(svg, axis, ctx);
   marks(svg, "lanes", curves, ({ name }) => name, (g, curve, i) => {
-    setAttributes(g, { transform: `translate(0 ${round((ctx.narrow ? 46 : 32) + (i + 0.5) * pitch)})`, "data-playing": true });
+    setAttributes(g, { transform: `translate(0 ${round((ctx.narrow ? 46 : 32) + (i + 0.5) * pitch)})`, "data-playing": true, style: `--fl-el-end: ${2 * axis(Math.min(curve.median ?? longest, longest))}ms` });
     drawLane(g, curve, view.replays[i].starts, (ms) => round(axis(Math.min(ms, longest))), ctx);
   });
 }

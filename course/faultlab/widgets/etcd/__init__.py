@@ -249,7 +249,8 @@ def _words() -> dict[str, Any]:
             "down": _("killed"),
         },
         "heartbeats": _("heartbeats"),
-        "timer": _("timer running"),
+        "request": _("Vote for me"),
+        "timer": _("shortest timer"),
         "leader": _("Leader"),
         "nobody": _("Waiting: {n} s"),
         "writes": _("Client writes"),
@@ -272,10 +273,11 @@ def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
         if len(outage.killed) > 1:
             why, text = _("One node of three isn't a quorum, so it waits for a restart."), _("No quorum")
         steps.append(step(why, killed_s + 0.7 * (new.at_s - killed_s), key=True, says={"node": new.who, "text": text}))
-        won = _("{node} times out, starts an election, and wins it.", node=new.who)
+        asks = _("{node} times out and asks for votes.", node=new.who)
+        won = _("With its own vote and one more, {node} has a majority and takes over.", node=new.who)
         began_s = max((at for at, _term in lane(run, new.who)["candidacies"] if at <= new.at_s), default=new.at_s)
         vote = [new.at_s, _("Elected in {ms} ms", ms=round(1000 * (new.at_s - began_s)))]
-        return [*steps, step(won, new.at_s, vote=vote), step("", end_s, vote=vote)]
+        return [*steps, step(asks, began_s), step(won, new.at_s, vote=vote, travel_ms=400), step("", end_s, vote=vote)]
     is_last = not brief or outage != run.outages()[0]
     ringed = _("A cross is a write that timed out. A ring means that it was applied anyway.")
     return [*steps, step(ringed if brief else "", end_s, key=brief)] if is_last else steps

@@ -6,8 +6,6 @@ import { axisX, clamp, inLines, mark, marks, paragraph, round, setAttributes, sh
 import { secondsOf } from "../kit/time.js";
 
 const CLUSTER_PX = 228;
-// The log doesn't show a timer that never fired, so that one is drawn with the longest possible timeout.
-const TIMEOUT_MAX_S = 2;
 
 // Only the question about losing the quorum involves reads.
 const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
@@ -19,15 +17,18 @@ function sceneOf(view, ctx) {
   const now = nowOf(view, ctx);
   const inset = ctx.narrow ? 0.13 : 0.24;
   const places = [[0.5, 0.19], [inset, 0.66], [1 - inset, 0.66]];
-  const leader = view.members.find(({ stretches }) => stretches.findLast(([start]) => start <= now)?.[2] === "leader")?.name;
+  const withRole = (role) => view.members.find(({ stretches }) => stretches.findLast(([start]) => start <= now)?.[2] === role)?.name;
+  const leader = withRole("leader");
   const nodes = view.members.map(({ name, stretches, candidacies }, i) => {
     const [, , role, term] = stretches.findLast(([start]) => start <= now) ?? stretches[0];
     const [note, lead] = [ctx.say(ctx.words.roles[role], { n: term }), role === "leader"];
-    const due = Math.min(view.covered_s + TIMEOUT_MAX_S, ...candidacies.map(([at]) => at).filter((at) => at > view.covered_s));
-    const timer = !leader && role === "follower" && now > view.covered_s && ctx.params.part === "one" ? (due - now) / (due - view.covered_s) : undefined;
+    // The log shows only the timers that fired, so the others get no ring.
+    const due = ctx.params.part === "one" && candidacies.find(([at]) => at > view.covered_s && at < view.outages[0][1])?.[0];
+    const timer = now > view.covered_s && now < due ? (due - now) / (due - view.covered_s) : undefined;
     return { name, title: name, note: timer ? ctx.words.timer : ctx.simple ? note.split(",")[0] : note, place: places[i], above: false, hue: 1, lead, crown: lead, down: role === "down", timer };
   });
-  return { nodes, messages: nodes.filter(({ down }) => !down).map(({ name }) => ({ from: leader, to: name, share: 1, hue: 1, text: ctx.words.heartbeats })) };
+  const [from, text] = [leader ?? withRole("candidate"), leader ? ctx.words.heartbeats : ctx.words.request];
+  return { nodes, messages: nodes.filter(({ down }) => !down).map(({ name }) => ({ from, to: name, share: 1, hue: 1, text })) };
 }
 
 function drawTrack(g, name, y, ctx) {
@@ -91,7 +92,7 @@ export const picture = {
     });
     const gaps = view.outages.filter(([from, end]) => from >= view.from_s && end <= nowOf(view, ctx));
     const values = (ctx.revealed ? [0, 0.5, 1, 1.5] : [0]).map((s) => view.covered_s + s).filter((at) => at < view.to_s);
-    const format = (at) => (at > view.covered_s ? `${ctx.number(at - view.covered_s, 1)} ${ctx.spec.labels.seconds}` : words.roles.down);
+    const format = (at) => (at > view.covered_s ? `${ctx.number(at - view.covered_s, 1)} ${ctx.spec.labels.seconds}` : "0");
     marks(svg, "axis", ctx.simple && ctx.params.part === "one" && !gaps.length ? [x] : [], () => "axis", (g) => axisX(g, "axis", x, { y: bottomOf(ctx) - 46, values, format }));
     marks(svg, "gaps", gaps, String, (g, [from, to]) => {
       const n = ctx.number(to - from, 2, true);

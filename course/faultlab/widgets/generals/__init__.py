@@ -468,12 +468,10 @@ def log(s: Scenario, said: Iterable[Mapping[str, Any]]) -> list[str]:
             "word": word_of(message["says"]),
             "truth": word_of(message["truth"]),
         }
+        text = N_("Round {round}, {path}: {word}.")
         if message["lie"]:
-            lines.append(
-                _("Round {round}, {path}: {word}. This is a lie (a loyal general would send: {truth}).", **values)
-            )
-        else:
-            lines.append(_("Round {round}, {path}: {word}.", **values))
+            text = N_("Round {round}, {path}: {word}. This is a lie (a loyal general would send: {truth}).")
+        lines.append(_(text, **values))
     return lines + [_grounds(s, name) for name in s.names[1:]]
 
 

@@ -110,11 +110,11 @@ function campOf(view, ctx) {
   const { step, last, lieutenant } = looking(view, ctx);
   // In a large camp, the arrows follow one lieutenant. If a sender told him several things, the arrow shows a lie, or else the first.
   const followed = ({ path, to }) => (view.n > 4 ? step === 1 || to === lieutenant : path.length === 1 || ctx.step?.honest || !view.traitors.includes(to));
-  const current = ({ path, lie }) => !ctx.step?.round || (path.length === step && (lie || !ctx.step.lying));
+  const current = ({ path, lie, to }) => !ctx.step?.round || (path.length === 1 && view.traitors.includes(to)) || (path.length === step && (lie || !ctx.step.lying));
   const said = view.said.filter((m) => (m.says.length || m.lie) && followed(m) && hasArrived(m, step, ctx) && current(m));
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
   const decided = ctx.revealed && step === last;
-  const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, dim: decided && says[0] !== view.decisions[to], text: (decided && ctx.simple) || ctx.step?.lying ? "" : inWords(says, ctx), hue: HUES[says[0]] }));
+  const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, dim: decided && says[0] !== view.decisions[to], text: (decided && ctx.simple) || (ctx.step?.lying && path.length === step) ? "" : inWords(says, ctx), hue: HUES[says[0]] }));
   const verdict = ["ic2", "ic1"].find((name) => decided && !view[name]);
   const nodes = view.names.map((name) => generalOf(name, view, ctx, decided));
   return { nodes, messages, says: verdict ? { node: view.ic2 ? lieutenant : "C", text: `✗ ${words[verdict]}`, tone: "failed" } : ctx.step?.says };
@@ -141,7 +141,7 @@ function drawCard(g, name, view, ctx, { width, height }) {
   const won = votes.filter(([, order]) => order === view.decisions[name]).length;
   const decision = `${ctx.words.orders[view.decisions[name]]} ${tree ? `${won}:${votes.length - won}` : ""}`;
   const look = `${widthOf(decision, 700, 26) < width - 16 ? "fl-huge" : "fl-big"} fl-generals-${view.decisions[name]}`;
-  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, class: decided ? look : "fl-big fl-soft" }, decided ? decision : ctx.step?.lying && won < votes.length ? ctx.step.doubt : `${ctx.words.decision}: ?`);
+  mark(g, "text", "decision", { x: width / 2, y: height * 0.92, "data-doubt": ctx.step?.lying, class: decided ? look : "fl-big fl-soft" }, decided ? decision : ctx.step?.lying && won < votes.length ? ctx.step.doubt : `${ctx.words.decision}: ?`);
 }
 
 const camp = clusterView(campOf, { height: 368, narrowHeight: 264 });

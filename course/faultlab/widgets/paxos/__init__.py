@@ -569,14 +569,10 @@ def summary(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) 
         reported = b.reports[who[0]][1]
         values = {"ballot": name_of(b.ballot), "who": ", ".join(who), "value": shown(reported)}
         values |= {"lower": name_of(b.taken_from), "own": shown(b.value)}
-        if b.value == reported:
-            lines.append(
-                _("Ballot {ballot} adopted the value {value} from ballot {lower} (reported by {who}).", **values)
-            )
-        else:
-            lines.append(
-                _("Ballot {ballot} proposed {own} instead of the accepted value {value} (reported by {who}).", **values)
-            )
+        text = N_("Ballot {ballot} adopted the value {value} from ballot {lower} (reported by {who}).")
+        if b.value != reported:
+            text = N_("Ballot {ballot} proposed {own} instead of the accepted value {value} (reported by {who}).")
+        lines.append(_(text, **values))
     fallen = [told(finding) for finding in trace.findings if finding.status == "violated"]
     lines += [_("The invariant “{name}” was violated: {because}.", name=f.name, because=f.because) for f in fallen]
     return " ".join(lines)
@@ -616,13 +612,13 @@ def _words() -> dict[str, Json]:
         "locked": _("will reject"),
         "acceptors": _("acceptors").capitalize(),
         "conflict": _("Conflict"),
-        "goal": _("Goal: choose exactly one value"),
+        "goal": _("Goal: one value, accepted by {q} of {total}"),
         "broken": _("Broken promise"),
-        "floor": _("Nothing below {name}"),
-        "job": _("vote on values"),
+        "floor": _("Reject below {name}"),
+        "both": _("{first} and {second} both chosen"),
         "rejected": _("{name} is too low"),
         "ms": _("{ms} ms"),
-        "needs": _("needs {q} of {total}"),
+        "tally": _("accepted: {n}"),
         "chosen": _("{value} is chosen"),
     }
 

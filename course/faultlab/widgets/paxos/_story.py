@@ -55,8 +55,6 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
     labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
     cards = [_card(trace, one, names) | {"rank": list(names).index(one.ballot)} for one in ballots]
     steps = guide(trace, moments)
-    if steps and steps[-1]["messages"]:
-        steps[-1]["text"] = ""
     return {"cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": cards}, "guide": steps}
 
 
@@ -65,11 +63,8 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, first: int, count: int
     node, value, total = ballot.proposer, shown(ballot.value), len(acceptors_of(trace))
     facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": count, "total": total}
     before = trace.state(first - 1)
-    promised = max(_promise(before[name]) for name in acceptors_of(trace))
     if kind == "prepare":
-        if NO_BALLOT < promised < ballot.ballot and ballot.at.get("promise"):
-            return _("{node} opens ballot {ballot}, so acceptors promise to reject every lower ballot.", **facts), False
-        return _("{node} opens a vote, ballot {ballot}, and first asks for promises.", **facts), False
+        return _("{node} opens ballot {ballot} and asks the acceptors to promise to reject lower ones.", **facts), False
     if kind == "accepted":
         return _("{node} hears from {count} of {total} acceptors that they accepted {value}.", **facts), False
     if kind == "promise":
@@ -105,7 +100,7 @@ def _label(body: Any, names: Names) -> tuple[str, int | str]:
     if kind == "promise" and body[-1] is not None:
         return _("promise: I accepted {value}", value=value), HUES.get(value, 0)
     if kind == "promise":
-        return _("promise: no value yet"), HUES.get(ballot[1], 0)
+        return _("promise (nothing accepted)"), HUES.get(ballot[1], 0)
     return f"{kind} {names[ballot]}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
 
 

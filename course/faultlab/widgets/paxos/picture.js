@@ -59,8 +59,8 @@ function drawSlot(g, { ballot, hue, name, rank }, acceptor, { player: { index },
   const look = accepted ? "fl-entry" : promised ? "fl-px-pending" : "fl-px-empty";
   const texts = accepted ? [fill(words.accepts, ballot), ballot.value] : [locked ? words.locked : promised ? words.legs[1] : ""];
   const text = texts.find((one) => widthOf(one, 600) + 6 < box.width) ?? "";
-  drawChip(g, text, { ...box, ...(locked ? { hue: acceptor.promise.hue } : { hue, look }), font: box.width < 110 ? "fl-strong" : "fl-big" });
-  const lock = mark(g, "g", "lock", { transform: `translate(${box.width / 2 - 9} ${2 - box.height / 2}) scale(0.75)`, class: `fl-px-lock ${broken ? "fl-hue-failed" : ""}`, "data-broken": broken });
+  drawChip(g, text, { ...box, ...(locked ? { hue: 0 } : { hue, look }), font: box.width < 110 ? "fl-strong" : "fl-big" });
+  const lock = mark(g, "g", "lock", { transform: `translate(${box.width / 2 - 9} ${2 - box.height / 2}) scale(0.75)`, class: `fl-px-lock ${hueClass(broken ? "failed" : acceptor.promise?.hue)}`, "data-broken": broken });
   mark(lock, "circle", "disc", { r: broken || locked ? 16 : 0 });
   mark(lock, "path", "lock", { d: broken ? OPEN_LOCK : locked ? LOCK : "" });
 }
@@ -84,62 +84,63 @@ function drawBallots(view, ctx) {
   const label = (g, key, text, y, look) => mark(g, "text", key, { x: narrow ? 0 : left - 8, y, "text-anchor": narrow ? null : "end", class: `${narrow ? "fl-node-title" : "fl-big"} ${look}` }, text);
   label(svg, "proposers", words.proposers, narrow ? 65 : 61, "fl-soft");
   label(svg, "acceptors", words.acceptors, top - (narrow ? 33 : 41), "fl-soft");
-  const slot = (i) => ({ x: column(i, acceptors), y: 0, width: Math.min(124, room / acceptors.length - 6) });
+  const slot = (i) => ({ x: column(i, acceptors), y: 0, width: Math.min(124, room / acceptors.length - 8) });
   const states = acceptors.map((name) => acceptorAt(view, name, index));
   const all = view.cluster.ballots.map((row, place) => ({ ...row, ballot: view.flow.ballots[place], over: row.ended !== null && row.ended <= index }));
   const opened = all.filter(({ ballot }) => ballot.order[0] === 1 || doneBy(ballot, "promise", index).length);
   const ended = all.filter(({ over }) => over);
   const rows = (ctx.step?.final && ctx.arrived && ended.length ? ended : opened).slice(-3);
-  const values = new Set(ended.filter(({ ballot }) => ballot.chosen >= 0).map(({ ballot }) => ballot.value));
+  const [first, second] = new Set(ended.filter(({ ballot }) => ballot.chosen >= 0).map(({ ballot }) => ballot.value));
   const cause = states.some(({ broken }) => broken.length) ? words.broken : "";
-  const trouble = values.size > 1 ? `${cause || words.conflict}: ${[...values].join(" ≠ ")}` : cause;
-  const pitch = (ctx.height - (narrow ? 76 : 62) - top) / Math.max(2, rows.length);
+  const trouble = second ? `${cause || words.conflict}: ${fill(words.both, { first, second })}` : cause;
+  const pitch = (ctx.height - (narrow ? 76 : 68) - top) / Math.max(2, rows.length);
   marks(svg, "ballots", rows, ({ name }) => name, (g, row, i) => {
     const look = `${narrow ? "" : "fl-big"} ${row.over && row.ballot.chosen >= 0 ? (trouble ? "fl-wrong" : "fl-good") : "fl-soft"}`;
     setAttributes(g, { transform: `translate(0 ${top + (i + 0.5) * pitch})` });
     label(g, "name", ctx.simple ? fill(words.ballot, row) : `${row.name} (${row.ballot.name})`, narrow ? -3 : 5, `fl-px-name fl-hue-${row.hue}`);
-    mark(g, "text", "fate", { x: narrow ? 0 : left + room, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : fill(words.needs, { q: majority, total: acceptors.length }));
+    mark(g, "text", "fate", { x: narrow ? 0 : left + room, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : fill(words.tally, { n: doneBy(row.ballot, "accepted", index).length }));
     marks(g, "slots", states, ({ name }) => name, (one, acceptor, k) => drawSlot(one, row, acceptor, ctx, { ...slot(k), height: pitch - 10 }));
   });
-  const verdict = { x: width / 2, y: ctx.height - (narrow ? 36 : 26), "text-anchor": "middle", style: trouble && narrow && "font-size: 20px" };
-  mark(svg, "text", "verdict", { ...verdict, class: trouble ? "fl-huge fl-wrong" : "fl-big fl-soft" }, trouble || words.goal);
+  const verdict = { x: width / 2, y: ctx.height - (narrow ? 36 : 26), "text-anchor": "middle" };
+  mark(svg, "text", "verdict", { ...verdict, class: trouble ? `${narrow ? "fl-big" : "fl-huge"} fl-wrong` : "fl-big fl-soft" }, trouble || fill(words.goal, { q: majority, total: acceptors.length }));
 }
 
 // Time runs down. Between the two proposers, the acceptors' promise rises just before each value arrives.
 function drawDuel(view, ctx) {
   const { words, width, height, narrow } = ctx;
   const svg = mark(ctx.svg, "g", "duel", { transform: `translate(${width / 2} 0)`, "text-anchor": "middle" });
-  const [reach, edge, font] = narrow ? [width / 2 - 20, 58, "fl-strong"] : [width / 2 - 100, 84, "fl-big"];
+  const [reach, edge, font] = narrow ? [width / 2 - 20, 58, "fl-strong"] : [width / 2 - 60, 88, "fl-big"];
   const end = view.guide.at(-1).at;
-  const [y, now] = [scale(0, end, 92, height - 30), Math.min(end, nowOf(ctx.player)) + 1e-9];
+  const [y, now] = [scale(0, end, 92, height - 34), Math.min(end, nowOf(ctx.player)) + 1e-9];
   const when = (place, what) => view.trace.at[Object.values(view.flow.ballots[place]?.at[what] ?? {})[0]] ?? Infinity;
   mark(svg, "path", "lanes", { d: `M${-reach} 60V${height}M${reach} 60V${height}`, class: "fl-wire" });
   mark(svg, "rect", "band", { x: -edge, y: 24, width: 2 * edge, height: height - 25, rx: 9, class: "fl-card" });
   mark(svg, "text", "acceptors", { y: 15, class: font }, words.acceptors);
+  const promised = view.cluster.ballots.findLast((_one, place) => when(place, "promise") <= now);
   marks(svg, "servers", view.flow.acceptors, String, (g, _name, i) => {
     const pitch = (2 * edge - 12) / view.flow.acceptors.length;
-    drawShape(mark(g, "g", "server", { transform: `translate(${6 - edge + (i + 0.5) * pitch} 54)` }), {}, 0.4 * pitch);
+    drawShape(mark(g, "g", "server", { transform: `translate(${6 - edge + (i + 0.5) * pitch} 60)` }), { hue: promised?.hue }, 0.4 * pitch);
   });
-  mark(svg, "text", "job", { y: 98, class: `${font} fl-soft` }, words.job);
   [-1, 1].forEach((side, i) => {
     drawShape(mark(svg, "g", side, { transform: `translate(${side * reach} 48)` }), { text: `p${i + 1}`, hue: i + 1 }, narrow ? 18 : 22);
     mark(svg, "text", `wants${i}`, { x: side * (reach - (narrow ? 14 : 0)), y: 15, class: `fl-px-name fl-hue-${i + 1} ${font}` }, view.cluster.nodes[`p${i + 1}`].title);
   });
-  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "promise") < end), ({ name }) => name, (g, { name, hue }, place) => {
+  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "prepare") < end + 1e-9), ({ name }) => name, (g, { name, hue }, place) => {
     const side = hue === 1 ? -1 : 1;
     const times = ["prepare", "promise", "accept", "refused in 2"].map((what) => when(place, what));
     const points = [reach, edge + 2, reach, edge + 11].map((dx, i) => ({ x: side * dx, y: y(times[i]) }));
     const shareOf = (i) => Math.min(1, (now - times[i]) / (times[i + 1] - times[i]));
     marks(g, "legs", [0, 1, 2].filter((i) => shareOf(i) > 0.01), String, (leg, i) => {
-      const [start, to, share, text] = [points[i], points[i + 1], shareOf(i), fill(words.legs[i], view.flow.ballots[place]) + (i === 2 && !narrow ? ` (${name})` : "")];
+      const [start, to, share, past] = [points[i], points[i + 1], shareOf(i), now > times[i + 1] + 1e-6];
+      const text = fill(i < 2 ? words.legs[i] : `${narrow ? "{value}" : words.legs[i]} (${name})`, view.flow.ballots[place]);
       const angle = Math.atan2(to.y - start.y, to.x - start.x) * 180 / Math.PI;
-      drawMessage(mark(leg, "g", "flight"), { start, head: between(start, to, share), angle, share, hue, lost: i === 2, dim: i < 2 && now > times[i + 1] + 1e-6 });
+      drawMessage(mark(leg, "g", "flight"), { start, head: between(start, to, share), angle, share, hue, lost: i === 2, dim: i < 2 && past });
       const box = { ...between(start, to, 0.5), width: widthOf(text, 600, narrow ? 12 : 15) + 12, height: narrow ? 20 : 24 };
-      marks(leg, "label", share > 0.49 && (i === 2 || place < 2) ? [text] : [], String, (one) => drawChip(one, text, { ...box, hue, font, look: i === 2 ? "fl-entry" : "fl-tag" }));
+      marks(leg, "label", share > 0.49 && (i === 2 || place === 0) ? [text] : [], String, (one) => drawChip(one, text, { ...box, hue, font, look: i === 2 && !past ? "fl-entry" : "fl-tag" }));
     });
     drawChip(mark(g, "g", "start"), narrow ? name : fill(words.ballot, { name }), { ...points[0], width: narrow ? 38 : 92, height: 26, hue, font, look: now < times[0] && "fl-px-pending" });
-    mark(g, "text", "time", { x: side * (reach + 74), y: points[0].y + 4, class: "fl-soft" }, narrow ? "" : fill(words.ms, { ms: Math.round(1000 * times[0]) }));
-    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => drawChip(one, fill(words.floor, { name }), { x: 0, y: points[1].y - 3, width: 2 * edge - 4, height: 28, hue, font }));
+    mark(g, "text", "time", { x: side * reach, y: points[0].y + 28, class: "fl-soft fl-halo" }, narrow && !place ? "" : fill(words.ms, { ms: Math.round(1000 * times[0]) }));
+    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => drawChip(one, fill(words.floor, { name }), { x: 0, y: points[1].y - 3, width: 2 * edge - (narrow ? 10 : 24), height: 26, hue, font }));
     marks(g, "rejected", now < times[3] ? [] : [name], String, (one) => mark(one, "text", "why", { y: points[3].y + 5, class: `fl-wrong ${font}` }, fill(words.rejected, { name })));
   });
 }

@@ -330,7 +330,7 @@ class QuorumPanel(StepsPanel):
                            node=THREE), held, name="third")  # fmt: skip
         return [
             preset("one_one", _("Consistency level ONE"),
-                   _("To rule this out, make both wait for 2 of 3, so that they always share a replica.")),
+                   _("If both wait for 2 of 3, as in the QUORUM scenario, they always share a replica.")),
             preset("overlap", _("Consistency level QUORUM"),
                    _("The two quorums always share a replica."),
                    self._how_old(), w=2, r=2),
@@ -369,7 +369,6 @@ class QuorumPanel(StepsPanel):
             "write_set": _("Write waits for {w} of {n}"),
             "read_set": _("Read waits for {r} of {n}"),
             "sets": [_("acked"), _("replied")],
-            "attempt": _("Try"),
             "both": _("overlap"),
             "stale": _("Stale reads"),
             "tally": _("{n} of {all}"),
@@ -399,11 +398,6 @@ class QuorumPanel(StepsPanel):
         pairs = _sample(n, r, w, params["t"], params["seed"]) if steps == plain() else []
         if pairs:
             guide = _sample_steps(replicas, pairs)
-            if chart["old"]:
-                size = n // 2 + 1
-                fixed = _sample_steps(replicas, _sample(n, size, size, 0, params["seed"]))[-1]
-                text = _("If both waited for {size} of {n} instead, they would always share a replica.", size=size, n=n)
-                guide.insert(-1, fixed | {"text": text, "w": size, "r": size})
         else:
             # A call can outlast its own step, and its caption has to wait for the response.
             pauses = [max(call["step"], bisect_left(times_s(steps), call["at_s"] or 0)) for call in calls]
@@ -433,11 +427,13 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         nodes = [{"name": name, "place": 1, "sent": True, "value": name in early or None} for name in replicas]
         calls: list[Step] = [{"do": WRITE, "answered": True, "quorum": wrote, "result": _("✓ acknowledged")}]
         text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
-        steps = steps or [_guide.step(text, nodes=nodes, calls=calls, shown=[None])]
+        shown = [pair[0] for pair in examples[:count]]
+        again = _("On another try, the write is acknowledged while it's still on its way to some replicas.")
+        steps.append(_guide.step(again if steps else text, nodes=nodes, calls=calls, shown=[*shown[:-1], None]))
         shared = [name for name in asked if name in wrote]
         text, says = _("The read hears first from {names} and returns the newest value there."), _("Shared replica")
         if stale:
-            text, says = _("On another try, the read reaches {names} before the write does."), _("Write not here yet")
+            text, says = _("This time, the read reaches {names} before the write does."), _("Write not here yet")
         elif not shared:
             text, says = _("The write has a head start, so it usually gets there before the read."), _("First to reply")
             nodes = [one | {"value": one["name"] in late or None} for one in nodes]
@@ -445,9 +441,7 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         result = _("✗ stale value") if stale else _("✓ new value")
         calls = [*calls, {"do": READ, "answered": not stale, "quorum": asked, "result": result}]
         told = _guide.step(text.format(names=", ".join(asked)), key=count == len(examples), nodes=nodes, calls=calls)
-        steps.append(
-            told | {"node": (shared or asked)[0], "says": says, "shown": [pair[0] for pair in examples[:count]]}
-        )
+        steps.append(told | {"node": (shared or asked)[0], "says": says, "shown": shown})
     tried = [*examples, *(pair for pair in pairs if all(pair is not one for one in examples))]
     return [*steps, steps[-1] | {"text": "", "key": False, "tried": [pair[0] for pair in tried]}]
 

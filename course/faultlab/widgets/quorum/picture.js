@@ -30,13 +30,13 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   // The two quorums are frames, which overlap on a shared replica.
   marks(g, "sets", [0, 1].filter((i) => [wrote, asked][i]?.includes(node.name)), String, (set, i) => {
     const label = radius < 28 ? "WR"[i] : words.sets[i];
-    const [top, height, half] = [ROWS.nodes - radius - 14 + 5 * i, 2 * radius + 36 + 8 * i, widthOf(label, 600) / 2 + 7];
-    mark(set, "rect", "frame", { x: x - radius * (1.2 + 0.12 * i), y: top, width: radius * (2.4 + 0.24 * i), height, rx: 14, class: `fl-quorum-set fl-hue-${i + 1}` });
-    const tag = mark(set, "g", "tag", { transform: `translate(${x} ${i ? top + height : top - 4})`, class: `fl-tag fl-hue-${i + 1}` });
+    const [top, height, half] = [ROWS.nodes - radius - 14, 2 * radius + 49, widthOf(label, 600) / 2 + 7];
+    mark(set, "rect", "frame", { x: x - radius * 1.32, y: top, width: radius * 2.64, height, rx: 14, "stroke-dasharray": i > 0 && wrote?.includes(node.name) && "10", class: `fl-quorum-set fl-hue-${i + 1}` });
+    const tag = mark(set, "g", "tag", { transform: `translate(${x} ${i ? top + height : top - 9})`, class: `fl-tag fl-hue-${i + 1}` });
     mark(tag, "rect", "box", { x: -half, y: -9, width: 2 * half, height: 18, rx: 9 });
     mark(tag, "text", "name", { y: 4, "text-anchor": "middle", class: "fl-strong" }, label);
   });
-  const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})` });
+  const press = mark(g, "g", "press", { transform: `translate(${x} ${ROWS.nodes})`, "data-written": wrote?.includes(node.name) });
   const has = node.value !== null;
   const age = has ? words.new : words.old;
   const held = ctx.view.sample && simple ? age : String(node.value ?? "∅");
@@ -50,10 +50,10 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   mark(g, "text", "name", { x, y: below, "text-anchor": "middle", class: "fl-big" }, node.name);
   mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 42, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
   const port = middle + (x - middle) / 8;
-  const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - 32 }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
-  const reply = { start: { x, y: below + (note ? 50 : 32) }, end: { x: port, y: ROWS.read - 4 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
+  const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - (wrote?.includes(node.name) ? 35 : 5) }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
+  const reply = { start: { x, y: below + (note ? 50 : asked?.includes(node.name) ? 28 : 6) }, end: { x: port, y: ROWS.read - 4 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
   const request = { start: reply.end, end: reply.start, shown: true, share: 0.6, hue: 2 };
-  marks(g, "ways", [write, node.sent && asked && !node.in_read ? request : reply], ({ shown }, i) => `${i} ${shown} ${ctx.step?.calls?.[0]?.quorum}`, (way, { start, end, shown, share, hue }) => {
+  marks(g, "ways", [write, node.sent && asked && !node.in_read ? request : reply], ({ shown }, i) => `${i} ${shown}`, (way, { start, end, shown, share, hue }) => {
     mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
     const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
     if (shown) drawMessage(mark(way, "g", "message"), { start, head: between(start, end, share), angle, share, hue });
@@ -71,21 +71,24 @@ function drawClient(g, kind, scene, ctx) {
   const className = ctx.narrow ? "fl-strong" : "fl-big";
   drawShape(mark(g, "g", "person", { transform: "translate(0 30)" }), { shape: "client", hue: kind === "write" ? 1 : 2 }, ctx.narrow ? 32 : 40);
   paragraph(mark(g, "g", "title", { "text-anchor": "end" }), "text", ctx.say(ctx.words[`${kind}_set`], scene).replace(/(\d) (\S+) /, "$1\u00a0$2\u00a0"), { x: -32, y: 32, width: ctx.width < 760 ? 100 : 140, className });
-  mark(g, "text", "result", { x: 32, y: 32, class: `${className} ${good ? "fl-good" : "fl-wrong"}` }, call?.result ?? "");
+  marks(g, "result", call ? [call.result] : [], (text) => text + scene.shown?.length, (one, text) =>
+    mark(one, "text", "text", { x: 32, y: 32, "data-effect": true, class: `${className} ${good ? "fl-good" : "fl-wrong"}` }, text));
 }
 
 // A dot for each try. Until the tally, only the examples `shown` so far have a color.
-function drawSample(g, { tried, shown }, ctx) {
+function drawSample(g, { tried, shown = [] }, ctx) {
   const sample = tried ?? ctx.view.sample.map((_stale, i) => shown[i] ?? null);
+  const n = tried?.filter(Boolean).length;
   const [left, top, columns] = ctx.narrow ? [0, ROWS.foot + 10, 27] : [ctx.width - 208, 34, 8];
   const pitch = (ctx.width - left - 28) / columns;
   ctx.grow(top + 82);
-  mark(g, "text", "title", { x: left + 16, y: top + 25, class: ctx.narrow ? "fl-node-title" : "fl-big" }, tried ? ctx.words.stale : ctx.words.attempt);
-  mark(g, "text", "count", { x: ctx.narrow ? ctx.width - 16 : left + 16, "text-anchor": ctx.narrow && "end", y: top + (ctx.narrow ? 28 : 60), class: `fl-huge ${!tried ? "fl-soft" : sample.includes(true) ? "fl-wrong" : "fl-good"}` }, tried ? ctx.say(ctx.words.tally, { n: sample.filter(Boolean).length, all: sample.length }) : `#${shown.length}`);
+  mark(g, "text", "title", { x: left + 16, y: top + 25, class: ctx.narrow ? "fl-node-title" : "fl-big" }, ctx.words.stale);
+  const place = ctx.narrow ? { x: ctx.width - 16, y: top + 28, "text-anchor": "end" } : { x: left + 16, y: top + 60, "text-anchor": "start" };
+  mark(g, "text", "count", { ...place, class: `fl-huge ${!tried ? "fl-soft" : n ? "fl-wrong" : "fl-good"}` }, ctx.say(ctx.words.tally, { n: n ?? "?", all: sample.length }));
   marks(g, "reads", sample, (stale, i) => `${i} ${stale}`, (one, stale, i) => {
     const [x, y] = [left + 14 + (i % columns + 0.5) * pitch, top + (ctx.narrow ? 52 : 92) + Math.floor(i / columns) * (ctx.narrow ? 12 : pitch)];
-    if (stale) drawLoss(one, "stale", x, y, pitch * 0.46);
-    else mark(one, "circle", "fresh", { cx: x, cy: y, r: pitch * 0.29, class: `fl-quorum-try fl-hue-${stale === null ? 0 : "ok"}` });
+    if (stale) drawLoss(mark(one, "g", "stale", { "data-effect": !tried }), "loss", x, y, pitch * 0.46);
+    else mark(one, "circle", "fresh", { cx: x, cy: y, r: pitch * 0.29, "data-effect": stale === false && !tried, class: `fl-quorum-try fl-hue-${stale === null ? 0 : "ok"}` });
   });
 }
 
@@ -93,17 +96,17 @@ function drawQuorums(view, ctx) {
   const { svg, step, revealed } = ctx;
   const blank = { ...view, calls: [], nodes: view.nodes.map(({ name, place }) => ({ name, place, value: null })) };
   const scene = revealed ? { ...view, ...step } : blank;
-  const sample = step && view.sample;
+  const sample = (step || (ctx.simple && !ctx.narrow)) && view.sample;
   const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((one) => one.nodes[i]?.hints?.length)));
   const middle = (ctx.width - (sample && !ctx.narrow ? 208 : 0)) / 2;
   const pitch = Math.min(216, 2 * middle / nodes.length * (ctx.narrow || !sample ? 1 : 1.06));
   const placeOf = (i) => ({ x: round(middle + (i - (nodes.length - 1) / 2) * pitch), middle, radius: Math.min(ctx.narrow ? 34 : 40, pitch * 0.36) });
-  setAttributes(marks(svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple}`, (g, node, i) => drawNode(g, node, placeOf(i), scene.calls, ctx)), { "data-untimed": true });
+  setAttributes(marks(svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple} ${step?.shown?.length}`, (g, node, i) => drawNode(g, node, placeOf(i), scene.calls, ctx)), { "data-untimed": true });
   marks(svg, "clients", ["write", "read"], String, (g, kind) => {
     setAttributes(g, { transform: `translate(${middle} ${ROWS[kind]})` });
     drawClient(g, kind, scene, ctx);
   });
-  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, step, ctx));
+  marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, step ?? {}, ctx));
   mark(svg, "text", "verdict", { x: middle, y: ROWS.foot + 17, "text-anchor": "middle", class: "fl-node-title fl-answer" }, ctx.simple ? "" : ctx.words[view.linearizable]);
   const { x, radius } = placeOf(nodes.findIndex(({ name }) => name === step?.node));
   const side = x > middle + 1 ? -1 : 1;

@@ -13,9 +13,10 @@ const sceneHeight = (ctx) => (isStacked(ctx) ? 444 : 322);
 // The run starts at noon.
 const timeOf = (seconds) => new Date((12 * 3600 + seconds) * 1000).toISOString().slice(11, seconds % 1 ? 21 : 19);
 
-function drawReplica(g, name, { view, ctx, run, now, ended, middle }) {
+function drawReplica(g, name, { view, ctx, run, now, middle }) {
   const { values, held } = run.rows.findLast(({ at_s }) => at_s <= now);
   const skew = name === "B" ? ctx.params.skew : 0;
+  const stamped = ctx.simple && now > view.writes_s.B + 1e-6;
   const [dial, store, y] = isStacked(ctx) ? [20, 46, 162] : [34, 62, 205];
   setAttributes(g, { transform: `translate(${middle + SIDES[name].sign * (middle - (isStacked(ctx) ? 58 : 80))} 0)` });
   mark(g, "text", "name", { y: isStacked(ctx) ? 15 : y + store + 22, class: "fl-big" }, ctx.say(ctx.words.replica, { name }));
@@ -24,12 +25,10 @@ function drawReplica(g, name, { view, ctx, run, now, ended, middle }) {
   mark(clock, "circle", "face", { r: dial });
   mark(clock, "circle", "ticks", { r: dial - 6, pathLength: 60, "stroke-dasharray": "0.6 4.4" });
   mark(clock, "path", "hand", { d: `M0 4V${9 - dial}`, transform: `rotate(${round(6 * (now + skew))})` });
-  mark(time, "text", "time", { y: 2 * dial + 48, class: "fl-big fl-soft" }, ended ? "" : timeOf(Math.floor(now) + skew));
-  mark(time, "text", "skew", { y: 2 * dial + (ended ? 48 : 67), class: `fl-node-title ${skew ? "fl-wrong" : "fl-soft"}` }, ctx.say(ctx.words.clocks[Math.sign(skew) + 1], { n: ctx.number(Math.abs(skew), 1) }));
+  mark(time, "text", "time", { y: 2 * dial + 65, class: "fl-big fl-soft" }, stamped ? "" : timeOf(Math.floor(now) + skew));
+  mark(time, "text", "skew", { y: 2 * dial + 45, class: `fl-node-title ${skew ? "fl-wrong" : "fl-soft"}` }, ctx.say(ctx.words.clocks[Math.sign(skew) + 1], { n: ctx.number(Math.abs(skew), 1) }));
   const hue = held[name].length > 1 ? "ok" : SIDES[held[name][0]]?.hue ?? 0;
-  const stamp = run.method === "lww" && held[name].length ? timeOf(view.stamps_s[held[name].includes("B") ? "B" : "A"]) : "";
-  drawShape(mark(g, "g", "store", { transform: `translate(0 ${y})` }), { shape: "database", text: values[name], inner: stamp && " ", hue }, store);
-  mark(g, "text", "stamp", { y: y + 0.72 * store, class: "fl-big fl-resolution-stamp" }, stamp);
+  drawShape(mark(g, "g", "store", { transform: `translate(0 ${y})` }), { shape: "database", text: values[name], hue }, store);
 }
 
 // On a phone, the wires hang below the replicas.
@@ -45,8 +44,8 @@ function drawWrite(g, name, { view, ctx, run, now, ended, middle, step }) {
   mark(g, "path", "wire", { d: `M${middle + sign * reach} ${route}`, class: `fl-resolution-wire fl-hue-${hue}` });
   const letter = mark(g, "g", "letter", { transform: `translate(${round(x)} ${y})`, class: `fl-node fl-hue-${hue}`, "data-lead": sent && !lost && (ended || step.sender === name) });
   mark(letter, "rect", "box", { x: ctx.narrow ? -68 : -84, y: -28, width: ctx.narrow ? 136 : 168, height: 56, rx: 12, class: "fl-node-shape", "stroke-dasharray": !sent && "6 5" });
-  mark(letter, "text", "value", { y: -7, class: "fl-big", "text-decoration": lost && "line-through" }, `${before} + ${view.by[name]} = ${sent ? before + view.by[name] : "?"}`);
-  mark(letter, "text", "note", { y: 16, class: "fl-big fl-resolution-stamp" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name]);
+  mark(letter, "text", "value", { y: -7, class: "fl-big", "text-decoration": lost && "line-through" }, `${name}: ${before} + ${view.by[name]} = ${sent ? before + view.by[name] : "?"}`);
+  mark(letter, "text", "note", { y: 16, class: "fl-big" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name]);
   callout(ctx, g, "says", step.sender === name && ctx.arrived && step.says, { x, y: y + sign * 31, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
 }
 

@@ -230,7 +230,7 @@ def _guide(last: int, lost: int, loss: int, risk: str, attackers: list[str]) -> 
     doubt = step(f"{_loss(lost)} {text}", key=lost != last, sent=final, speaker=sender, thought=_("I've sent it"))
     if lost == last:
         dawn = step(_("Dawn comes, and each general acts on what he has heard.") + " " + _who(attackers))
-        seen = _("I got {got} and sent {sent}", got=last - 1, sent=last) if last > 1 else doubt["thought"]
+        seen = _("I got it and replied") if last > 1 else doubt["thought"]
         same = step("", blind=sender, speaker=sender, thought=seen)
         if last != 2 or attackers != [B]:
             return [doubt | {"key": True}, dawn, same]
@@ -283,11 +283,7 @@ def numbers(last: int, params: Mapping[str, Any], shares: Mapping[str, float]) -
 def summary(last: int, now: Mapping[str, Any], demands: Mapping[str, bool]) -> str:
     broken = [name for name, met in demands.items() if not met]
     length = ngettext("The protocol has {n} message.", "The protocol has {n} messages.", last)
-    verdict = (
-        _("Requirements not met: {names}.", names=", ".join(f"({n})" for n in broken))
-        if broken
-        else _("All requirements are met.")
-    )
+    verdict = _("Requirements not met: {names}.", names=", ".join(f"({n})" for n in broken) or "–")
     return " ".join([length, _loss(now["lost"]), _who(now["attackers"]), verdict])
 
 

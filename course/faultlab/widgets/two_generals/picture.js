@@ -68,16 +68,16 @@ function drawCase(parent, view, ctx) {
     const attacks = decided && view.attackers.includes(name);
     const look = { shape: "client", lead: true, hue: i + 1 };
     const [armyX, armyY] = attacks ? [middle + side * 64 * size, floor - 9 * size] : [x + side * 62 * size, summit - 9 * size];
-    const army = mark(g, "g", "army", { style: `transform: translate(${armyX}px, ${armyY}px) scale(${size})`, class: "fl-two-army" });
-    for (const dx of [-19, 0, 19]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0)` }), look, 13);
+    const army = mark(g, "g", "army", { style: `translate: ${armyX}px; transform: translateY(${armyY}px) scale(${size})`, class: "fl-two-army" });
+    for (const dx of [-19, 0, 19]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0) rotate(${attacks && step?.blind && view.attackers.length === 1 ? 80 * side : 0})` }), look, 13);
     drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
     mark(g, "text", "name", { x: x + side * 24 * size, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
     mark(g, "text", "decision", { x: x + side * 24 * size, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, attacks ? attack : decided ? words.stays : "");
     const waits = step && !step.blind && view.lost > 0 && view.lost % 2 === i && !view.attackers.includes(name);
     callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name ? step.thought : waits && words.waits, { x: x + side * (size < 1 ? 16 : 0), y: summit - 64 * size, width: Math.max(94, width / 4) });
   });
-  const pitch = Math.min(64, 62 * size, (floor - 52 * size - 48) / view.last);
-  const first = Math.max(44, summit + 8 - pitch * view.last);
+  const pitch = Math.min(64, 62 * size, (floor - 52 * size - 48) / (step?.longer ?? view).last);
+  const first = Math.max(44, summit + 8 - pitch * (step?.longer ?? view).last);
   const numbers = Array.from({ length: view.last }, (_unused, i) => i + 1);
   marks(parent, "messages", numbers, (n) => `${n} ${n === step?.sent}`, (g, n) => {
     setAttributes(g, { transform: `translate(${middle} ${round(first + (n - 0.5) * pitch)})` });
@@ -141,7 +141,7 @@ function drawEnds(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: (_width, _view, ctx) => (ctx.narrow ? 464 : 350), draw: drawValley },
+    run: { height: (_width, view, ctx) => (ctx.narrow && (ctx.revealed || view.last > 3) ? 464 : 350), draw: drawValley },
     ends: { height: (_width, view) => belowTop(view) + 78, draw: drawEnds },
   },
 

@@ -356,6 +356,7 @@ class VectorClockPanel(Panel):
             "process": _("Process {name}"),
             "clock": _("Clock at {name}"),
             "sent": _("Sent by {name}"),
+            "past": _("What {name} knows"),
             "only": _("Only {name} knows"),
             "lamport": _("Lamport"),
             "stopped": _("no result"),
@@ -481,7 +482,7 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
 
 
 def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
-    text = N_("At each of its events, {p} adds 1 to its own counter, so its clock now reads {stamp}.")
+    text = N_("Each process has a counter. {p} adds 1 to its own at every event, so its clock reads {stamp}.")
     sender = picture.source.get(place)
     if sender:
         text = N_("The message carries {sent}, so {p} catches up to it and adds 1 for this event: {stamp}.")
@@ -490,7 +491,7 @@ def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
         for one in (sender or place, place)
     )
     caption = _(text, p=place.p, sent=sent, stamp=stamp)
-    return _guide.step(caption, spot=picture.name(place), event=place.plain())
+    return _guide.step(caption, spot=picture.name(place), event=place.plain(), carried=str(sent))
 
 
 def mine_line(

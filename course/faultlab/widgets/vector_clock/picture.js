@@ -1,5 +1,6 @@
 // Processes as lanes, events as marks on them, messages as arrows: the picture is edited here and judged in Python.
 
+import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
@@ -152,11 +153,14 @@ function drawLanes(view, ctx, frame) {
 function shadePast(g, event, { view, ctx, frame: { x, y, radius } }) {
   const other = subjectsOf(view, ctx).find((one) => one !== event);
   const known = view.events.filter((one) => knows(event, one) && !(other && knows(other, one)));
+  if (!known.length) return;
   const paths = known.map((one) => line([known.find(({ p }) => p === one.p), one, eventAt(known, one.from) ?? one].map(({ p, at }) => [x(at), y(p)])));
   mark(g, "path", "band", { d: paths.join(""), "stroke-width": 3 * radius, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
-  const label = other && known.length ? ctx.say(ctx.words.only, { name: titleOf(event, view) }) : "";
-  const middle = clamp(x(((known.find(({ p }) => event.from && p === event.p) ?? event).at + event.at) / 2), 76, ctx.width - 76);
-  mark(g, "text", "label", { x: middle, y: y(event.p) - 1.5 * radius - 7, "text-anchor": "middle", class: `fl-clocks-label fl-clocks-stamp fl-strong fl-hue-${hueOf(event.p, view)}` }, label);
+  const label = ctx.say(other ? ctx.words.only : ctx.words.past, { name: titleOf(event, view) });
+  const lane = other ? event.p : view.names.find((name) => known.some(({ p }) => p === name));
+  const places = known.filter(({ p }) => p === lane).map(({ at }) => at);
+  const middle = clamp(x((places[0] + places.at(-1)) / 2), 76, ctx.width - 76);
+  mark(g, "text", "label", { x: middle, y: y(lane) - 1.5 * radius - 7, "text-anchor": "middle", class: `fl-clocks-label fl-clocks-stamp fl-strong fl-hue-${hueOf(event.p, view)}` }, label);
 }
 
 function drawMessages(view, ctx, { x, y, radius }) {
@@ -321,7 +325,7 @@ function drawCounter(g, { name, hue, of }, events, step) {
 }
 
 // A table of the marked events' clocks, or of the step's clock below the ones that it's computed from.
-function drawClocks(g, view, ctx) {
+function drawClocks(g, view, ctx, frame) {
   const { step, words } = ctx;
   const own = step?.spot && eventAt(view.events, step.event);
   const places = own ? [view.events.findLast(({ p, at }) => p === own.p && at < own.at), own.from, own] : view.pair.slice(0, step?.known);
@@ -335,6 +339,8 @@ function drawClocks(g, view, ctx) {
     setAttributes(column, { transform: `translate(${(k + 0.5) * pitch} 0)`, "text-anchor": "middle" });
     drawCounter(column, counter, events, step);
   });
+  const sent = own?.from && { x: frame.x((own.from.at + own.at) / 2) + 8, y: (frame.y(own.from.p) + frame.y(own.p)) / 2 - 4, side: "right" };
+  callout(ctx, g, "carried", sent && step.carried, sent);
   mark(g, "text", "title", { x: ctx.width / 2, y: ctx.height - 7, "text-anchor": "middle", class: "fl-huge" }, step?.says ?? "");
 }
 
@@ -350,11 +356,11 @@ export const picture = {
     const frame = frameOf(view, ctx);
     const hint = mark(ctx.svg, "g", "hint", { "aria-live": "polite" });
     paragraph(hint, "lines", ctx.simple ? "" : hintNow(view, ctx), { x: 0, y: 12, width: ctx.width, className: ctx.hint ? "fl-strong" : "fl-soft" });
-    marks(ctx.svg, "pasts", showsClocks(view, ctx) ? subjectsOf(view, ctx) : [], nameOf, (g, event) => shadePast(g, event, { view, ctx, frame }));
+    marks(ctx.svg, "pasts", showsClocks(view, ctx) ? subjectsOf(view, ctx) : [], (event) => nameOf(event) + subjectsOf(view, ctx).map(nameOf), (g, event) => shadePast(g, event, { view, ctx, frame }));
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["all"] : [], String, (g) => drawClocks(g, view, ctx));
+    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["all"] : [], String, (g) => drawClocks(g, view, ctx, frame));
     const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
     paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
   },
