@@ -163,8 +163,7 @@ function drawLogs(view, ctx, { x, y, width }) {
       const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${hue} ${pale ? "fl-takeover-pale" : ""}`;
       setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": erased || !acked.includes(write) });
       mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
-      const number = cell > 20 ? String(k + 1) : "";
-      mark(g, "text", "number", { y: 5, "text-anchor": "middle", display: !stored && "none", class: cell > 30 ? "fl-big" : "fl-strong" }, number);
+      mark(g, "text", "number", { y: 5, "text-anchor": "middle", display: !(stored && cell > 20) && "none", class: cell > 30 ? "fl-big" : "fl-strong" }, k + 1);
     });
   });
   const missed = acked.filter((write) => ctx.params.behind && view.writes[write][1] === "A" && !had("B", write));
