@@ -107,7 +107,9 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     for node in run.trace.nodes:
         stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last), 1) if entry not in kept]
         if stranded and not ending.spot:
-            text = _("{node}'s dashed entries were never committed, so the new leader can safely overwrite them.", node=node)
+            text = _(
+                "{node}'s dashed entries were never committed, so the new leader can safely overwrite them.", node=node
+            )
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
             run.verdict = _("Committed writes lost: {n}", n=len(run.commits.keys() - stored)), "plain"
     # After another election, an overwritten entry is no longer the news.
