@@ -21,7 +21,7 @@ def test_the_feedback_tells_the_prediction_from_the_result(stage, choice):
     panel.locator(f'[data-option="{choice}"]' if choice else '[data-action="show"]').click()
     expected = {
         "most": [["fl-pill-right", f"✓ You predicted: {most}"]],
-        "none": [["fl-pill-wrong", f"✗ You predicted: {none}"], ["fl-pill-right", f"Correct: {most}"]],
+        "none": [["fl-pill-wrong", f"✗ You predicted: {none}"], ["fl-pill-answer", f"Answer: {most}"]],
         None: [["fl-pill-plain", f"Result: {most}"]],
     }
     assert pills(panel) == expected[choice]

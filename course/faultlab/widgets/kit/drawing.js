@@ -304,11 +304,6 @@ export function cover(ctx, { x, y, width, height, key = "cover", parent = ctx.sv
   return group;
 }
 
-// Where the lid covers a run from some place on, its words there can neither be found nor read out before the bet.
-export function hideWordsFrom(group, x) {
-  for (const text of group.querySelectorAll("text")) text.classList.toggle("fl-answer", Number(text.getAttribute("x")) >= x);
-}
-
 // Where a pointer is, in the px of a drawing: in full screen, the panel is scaled.
 export function placeIn(svg, event) {
   const box = svg.getBoundingClientRect();

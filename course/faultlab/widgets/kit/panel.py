@@ -73,7 +73,7 @@ def shell_labels() -> dict[str, str]:
         "covered": _("Make a prediction first"),
         "right": _("Correct."),
         "predicted": _("You predicted: {option}"),
-        "correct": _("Correct: {option}"),
+        "correct": _("Answer: {option}"),
         "shown": _("Result: {option}"),
         "originally": _("Originally: {option}"),
         "now": _("With these settings: {option}"),

@@ -114,7 +114,7 @@ function showFinding(node, panel) {
   if (pending) return node.replaceChildren(verdict && pill("plain", "", labels.predicted, prediction));
   // The check mark and the cross only ever judge a prediction, so a result without one gets neither.
   const parts = verdict === "right" ? [pill("right", "✓ ", labels.predicted, prediction), html("strong", {}, labels.right)]
-    : verdict === "wrong" ? [pill("wrong", "✗ ", labels.predicted, prediction), pill("right", "", labels.correct, answer)]
+    : verdict === "wrong" ? [pill("wrong", "✗ ", labels.predicted, prediction), pill("answer", "", labels.correct, answer)]
     : labelOf(answer) ? [pill("plain", "", untouched ? labels.shown : labels.now, answer)] : [];
   // A learner who adds a fault before the last step still gets the verdict on the original run.
   if (!untouched && panel.simple && prediction !== null && labelOf(panel.firstAnswer)) parts.unshift(pill("plain", "", labels.originally, panel.firstAnswer));

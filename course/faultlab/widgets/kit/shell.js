@@ -314,6 +314,7 @@ class FaultlabPanel {
 
   askAgain() {
     this.root.classList.remove("fl-predicted");
+    delete this.guide.node.dataset.played;
     this.holdHeights(false);
     this.asked = this.preset?.question ?? this.spec.question;
     this.prediction = null;
@@ -428,9 +429,8 @@ class FaultlabPanel {
     this.arrange();
     if (!this.drawable) return;
     this.prepare();
-    this.timeBar.draw(this.width);
-    this.views.draw(this.width);
     this.guide.update();
+    this.views.draw(this.width);
     this.root.dataset.seq = this.view.seq;
   }
 

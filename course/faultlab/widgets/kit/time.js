@@ -51,7 +51,7 @@ export function secondsOf(panel) {
 
 export function makeTimeBar(panel, timeline) {
   const { labels, picture } = panel;
-  const margins = () => [picture.left ?? LEFT_PX, picture.right ?? RIGHT_PX].map((px) => (typeof px === "function" ? px(panel.width, panel.ctx) : px));
+  const margins = () => [picture.left ?? LEFT_PX, picture.right ?? RIGHT_PX].map((px) => (typeof px === "function" ? px(Math.round(panel.width / panel.views.zoom), panel.ctx) : px));
   const play = iconButton("play", labels.play, () => panel.player.toggle(), "play");
   const back = iconButton("back", labels.back, () => panel.player.step(-1), "back");
   const forward = iconButton("forward", labels.forward, () => panel.player.step(1), "forward");

@@ -1,7 +1,14 @@
 // What happens, beside the rail: the views of the picture, the numbers and the words as tabs, and above them what to watch for.
 
-import { html, measureIn, OWN_KEYS, setAttributes, setText, SVG_NAMESPACE } from "./drawing.js";
+import { clamp, html, measureIn, OWN_KEYS, setAttributes, setText, SVG_NAMESPACE } from "./drawing.js";
 import { button } from "./controls.js";
+
+// The opening view has the rail's room too, so it's magnified as far as these limits allow.
+const ZOOM_MAX = 1.2;
+const DRAWN_WIDTH_MIN_PX = 702;
+const PANEL_HEIGHT_MAX_PX = 718;
+// What the title and the result usually take. Reserving it from the start keeps the picture still when the text changes.
+const TEXT_HEIGHT_MIN_PX = 250;
 
 // A view of the picture; a picture with one view is that view itself. The head of shell.js says what it may have.
 export function makeViews(panel) {
@@ -14,6 +21,7 @@ export function makeViews(panel) {
   const tabs = html("div", { class: "fl-tabs", role: "tablist", "aria-label": labels.views });
   let now = own[0];
   let measuredAt = 0;
+  let zoom = 1;
 
   for (const one of all) {
     one.tab = button(spec.views?.[one.name] ?? labels[one.name] ?? one.name, () => show(one), { class: "fl-tab", role: "tab", "data-view": one.name, id: panel.id(`tab-${one.name}`) });
@@ -52,21 +60,32 @@ export function makeViews(panel) {
     measureIn(svg);
     return typeof view.height === "function" ? view.height(width, panel.view, panel.ctx) : view.height;
   }
+  // Within a scenario, the picture may have to shrink, but it doesn't grow back.
+  function zoomFor(width) {
+    const wanted = clamp(width / DRAWN_WIDTH_MIN_PX, 1, ZOOM_MAX);
+    if (!panel.simple || wanted === 1) return 1;
+    const text = Math.max(TEXT_HEIGHT_MIN_PX, panel.root.offsetHeight - node.offsetHeight);
+    return clamp((PANEL_HEIGHT_MAX_PX - text) / heightOf(own[0], width / wanted), 1, measuredAt === width ? zoom : wanted);
+  }
   // Views never shrink, so nothing below them jumps. They all get the height of the tallest, except in a narrow panel, where the
   // controls come next and have to stay close to the picture.
   function layout(width) {
     const { narrow } = panel.ctx;
-    const heights = own.map((one) => heightOf(one, width));
+    zoom = zoomFor(width);
+    panel.main.style.setProperty("--fl-zoom", zoom);
+    const heights = own.map((one) => heightOf(one, Math.round(width / zoom)));
     own.forEach((one, i) => {
       one.tallest = Math.max(measuredAt === width ? one.tallest : 0, heights[i] + (narrow ? 0 : one.view.around ?? 0));
       one.node.style.minHeight = narrow ? `${one.tallest}px` : "";
     });
     measuredAt = width;
-    node.style.height = narrow ? "" : `${Math.max(...(panel.simple ? [now] : own).map((one) => one.tallest))}px`;
+    node.style.height = narrow ? "" : `${Math.max(...(panel.simple ? [now] : own).map((one) => Math.round(one.tallest * zoom)))}px`;
     return heights;
   }
-  function draw(width) {
-    const heights = layout(width);
+  function draw(room) {
+    const heights = layout(room);
+    const width = Math.round(room / zoom);
+    panel.timeBar.draw(width);
     if (!now.view) return;
     const { ctx } = panel;
     ctx.svg = now.svg;
@@ -97,6 +116,7 @@ export function makeViews(panel) {
     // Lets the views shrink again.
     remeasure() { measuredAt = 0; },
     get now() { return now; },
+    get zoom() { return zoom; },
     open: (name) => show(all.find((one) => one.name === name)),
   };
 }

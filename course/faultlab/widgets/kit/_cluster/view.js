@@ -36,7 +36,7 @@ const ENVELOPE = "M-9 -8h18q2 0 2 2v12q0 2 -2 2h-18q-2 0 -2 -2v-12q0 -2 2 -2zM7 
 const OUTLINES = {
   server: (r) => SHAPES.dot(0, 0, r),
   database: (r) => `M${-r} ${-0.7 * r}a${r} ${0.3 * r} 0 0 1 ${2 * r} 0v${1.4 * r}a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} ${0.3 * r} 0 0 1 ${-2 * r} 0`,
-  client: (r) => `${SHAPES.dot(0, -0.42 * r, 0.3 * r)}M${-0.58 * r} ${0.62 * r}a${0.58 * r} ${0.62 * r} 0 0 1 ${1.16 * r} 0z`,
+  client: (r) => `${SHAPES.dot(0, -0.42 * r, 0.3 * r)}M${-0.56 * r} ${0.52 * r}c0 ${-0.66 * r} ${1.12 * r} ${-0.66 * r} ${1.12 * r} 0c0 ${0.16 * r} ${-1.12 * r} ${0.16 * r} ${-1.12 * r} 0z`,
 };
 
 // The mark for a crashed node or a lost message.
@@ -51,6 +51,7 @@ export function drawLoss(parent, key, x, y, radius = 9) {
 export function drawShape(g, { shape = "server", text = "", inner = "", hue, lead, down }, radius) {
   const body = mark(g, "g", "body", { class: `fl-node ${hueClass(down ? 0 : hue)}`, "data-shape": shape, "data-lead": Boolean(lead && !down), "data-down": Boolean(down) });
   mark(body, "path", "outline", { d: OUTLINES[shape](radius), class: "fl-node-shape" });
+  mark(body, "ellipse", "lid", { cy: -0.7 * radius, rx: shape === "database" ? radius - 1 : 0, ry: 0.3 * radius - 1, class: "fl-node-lid" });
   const size = clamp(12 * (2 * radius - 8) / widthOf(text, 600), 12, Math.max(12, radius * (inner ? 0.6 : 0.7)));
   const label = centered(body, "text", text, 0, size * 0.36 + (shape === "database" ? radius * 0.25 : 0) - (inner ? 8 : 0), "fl-strong");
   marks(body, "inner", inner ? [inner] : [], String, (one) => centered(one, "text", inner, 0, radius * 0.47));

@@ -11,7 +11,7 @@ const ICONS = { lock: "M-6 -1h12v8h-12zM-4.5 -1v-3a4.5 4.5 0 0 1 9 0v3h-2v-3a2.5
 const FAULT_ICONS = { delay: `${SHAPES.dot(0, 0, 6)}M0 -3v3h3`, drop: `${SHAPES.dot(-4, -4, 2)}${SHAPES.dot(-4, 4, 2)}M-2 -3L6 4M-2 3L6 -4` };
 const centered = (g, key, text, x, y, className) => mark(g, "text", key, { x, y, "text-anchor": "middle", class: className }, text);
 const textWidth = (ctx, text) => widthOf(text, 600, ctx.narrow ? 12 : 14);
-export const historyHeight = (ctx) => (ctx.spec.question ? 420 : 494);
+export const historyHeight = (ctx) => (ctx.spec.question || !ctx.narrow ? 420 : 494);
 
 // The cursor as a fractional row number. Without a time scale, all the rows of a step take equally long.
 function levelOf(rows, { player: { mode, pos, panel: { guide } }, step }, goal) {
