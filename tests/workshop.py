@@ -252,7 +252,7 @@ def photograph_all(workshop: Workshop, folder: Path, scenario: str, looks: list[
 
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium(), args=["--no-sandbox", "--disable-gpu"])
-        page = browser.new_page(viewport={"width": SHEET_PX, "height": 100})
+        page = browser.new_page(viewport={"width": SHEET_PX, "height": 800})
         page.set_default_timeout(120_000)
         try:
             results = [photograph(page, workshop, folder, scenario, *look) for look in looks]

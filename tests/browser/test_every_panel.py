@@ -68,7 +68,7 @@ def is_looked_at(language: str, name: str) -> bool:
 def inspect(browser) -> Iterator[Callable]:
     """`inspected`, in one page without JupyterLab. The page is low, so that it paints little."""
     workshop = Workshop(PANELS[0])
-    with served(workshop, still=True) as address, browser.new_page(viewport={"width": 900, "height": 100}) as page:
+    with served(workshop, still=True) as address, browser.new_page(viewport={"width": 900, "height": 800}) as page:
         page.set_default_timeout(120_000)
 
         def inspect_(name: str, language: str, widths: list[int]):

@@ -61,12 +61,30 @@ def test_a_panel_opens_on_the_situation_in_the_question_and_explore_has_the_rest
     actions = panel.locator("[data-action]:visible").evaluate_all("(all) => all.map((one) => one.dataset.action)")
     assert actions == ["preset", "explore", "full-screen", "show", "guide"]
     assert panel.locator(".fl-scenarios option:checked").text_content() == "Isolated leader"
-    assert caption(panel).startswith("Bob sends A a write.")
+    assert panel.locator(".fl-caption").is_hidden(), "the question tells the story so far"
     assert panel.locator(".fl-node[data-lead] > text").all_text_contents() == ["A", "B"]
     assert panel.locator(".fl-barrier").get_attribute("d").count("M") == 1
     panel.get_by_role("button", name="Explore").click()
     assert panel.get_by_role("tab").all_inner_texts()[:2] == ["Cluster", "Timeline"]
     assert panel.get_by_label("Pre-vote").is_visible()
+
+
+def magnification(panel):
+    return panel.locator(".fl-view:visible svg").evaluate("(svg) => svg.getScreenCTM().a")
+
+
+def test_the_opening_view_is_magnified_unless_the_window_is_too_short(raft):
+    panel = raft('preset="stale_leader", reveal=True')
+    assert magnification(panel) > 1.1
+    assert panel.bounding_box()["height"] <= 720
+    panel.get_by_role("button", name="Explore").click()
+    assert magnification(panel) == 1
+    window = panel.page.viewport_size
+    panel.page.set_viewport_size(window | {"height": 600})
+    try:
+        assert magnification(raft()) == 1
+    finally:
+        panel.page.set_viewport_size(window)
 
 
 def test_before_the_prediction_playback_stops_at_the_question(raft):

@@ -7,6 +7,7 @@ import { button } from "./controls.js";
 const ZOOM_MAX = 1.2;
 const DRAWN_WIDTH_MIN_PX = 702;
 const PANEL_HEIGHT_MAX_PX = 718;
+const PAGE_MARGINS_PX = 40;
 // What the title and the result usually take. Reserving it from the start keeps the picture still when the text changes.
 const TEXT_HEIGHT_MIN_PX = 250;
 
@@ -65,7 +66,8 @@ export function makeViews(panel) {
     const wanted = clamp(width / DRAWN_WIDTH_MIN_PX, 1, ZOOM_MAX);
     if (!panel.simple || wanted === 1) return 1;
     const text = Math.max(TEXT_HEIGHT_MIN_PX, panel.root.offsetHeight - node.offsetHeight);
-    return clamp((PANEL_HEIGHT_MAX_PX - text) / heightOf(own[0], width / wanted), 1, measuredAt === width ? zoom : wanted);
+    const room = Math.min(PANEL_HEIGHT_MAX_PX, window.innerHeight - PAGE_MARGINS_PX) - text;
+    return clamp(room / heightOf(own[0], width / wanted), 1, measuredAt === width ? zoom : wanted);
   }
   // Views never shrink, so nothing below them jumps. They all get the height of the tallest, except in a narrow panel, where the
   // controls come next and have to stay close to the picture.
