@@ -31,13 +31,13 @@ def test_both_sides_change_a_cut_cart_and_the_link_is_healed(stage):
     assert "Version vector: US\xa03, EU\xa01" in card(panel, "Union"), "nothing is merged: the last version is shown"
     do(panel, "Reconnect")
     assert "Union (Dynamo): A B C D. Back after deletion: B." in summary(panel)
-    assert "OR-Set: A C D. The cart is correct." in summary(panel)
+    assert "OR-Set: A C D. Every edit is kept." in summary(panel)
     assert "Last writer wins: A C. Lost items: D." in summary(panel)
     assert panel.locator(".fl-cm-back").count() == 1 and panel.locator(".fl-cm-lost").count() == 1
     do(panel, "EU-West: B")
     assert panel.locator(".fl-cm-back").count() == 0
     do(panel, "Resend messages")
-    assert "Union (Dynamo): A C D. The cart is correct." in summary(panel) and not stage.complaints
+    assert "Union (Dynamo): A C D. Every edit is kept." in summary(panel) and not stage.complaints
 
 
 def test_before_the_bet_the_buttons_do_not_tell_what_is_in_the_carts(stage):

@@ -105,7 +105,7 @@ def test_the_clock_decides_whose_cart_wins_and_with_a_right_one_the_later_does()
 def test_with_a_clock_that_is_behind_the_last_writer_loses_a_write_without_any_cut():
     view = cart_merge_panel(skew=-5, steps=[start("A"), add(EU, "B")]).view
     assert "Last writer wins: A. Lost items: B. LWW discards a write whose timestamp is lower" in view["summary"]
-    assert "OR-Set: A\u00a0B. The cart is correct." in view["summary"]
+    assert "OR-Set: A\u00a0B. Every edit is kept." in view["summary"]
 
 
 def test_the_last_writer_says_each_reason_for_which_something_is_lost():
@@ -117,7 +117,7 @@ def test_the_last_writer_says_each_reason_for_which_something_is_lost():
 
 def test_a_cart_that_was_never_written_has_no_timestamp_to_lose_by():
     view = cart_merge_panel(skew=-9, steps=[cut(), add(EU, "A"), heal()]).view
-    assert {one["lines"][0]["text"] for one in view["results"]} == {"The cart is correct."}
+    assert {one["lines"][0]["text"] for one in view["results"]} == {"Every edit is kept."}
 
 
 @pytest.mark.parametrize("skew", [-4, 0, 7])

@@ -194,9 +194,9 @@ def test_the_comparison_runs_first_and_shows_nothing_until_it_is_final(monkeypat
     monkeypatch.setattr(elections, "_TIMES", {})
     panel = elections_panel(slice_s=0.0, **FEW)
     while panel.view["percent"] < 100:
-        assert panel.view["guide"] == panel.view["replays"] == [] and "will appear" in panel.view["takeaway"]
+        assert panel.view["replays"] == [] and "simulating" in panel.view["guide"][0]["text"]
         panel._answer(panel.params)
-    assert panel.view["guide"] == whole.view["guide"] and not panel.view["takeaway"]
+    assert panel.view["guide"] == whole.view["guide"]
     assert curves(panel, "spreads")["150–150 ms"]["runs"] == 0
 
 

@@ -303,9 +303,9 @@ def test_a_picture_may_be_full():
 def test_the_steps_follow_the_clock_and_the_marked_events():
     steps = vector_clock_panel().view["guide"]
     assert steps[1]["text"].startswith("The message carries [2,0,0]") and steps[1]["text"].endswith("[2,2,0].")
-    assert steps[3]["says"] == "Y never heard of X" and steps[3]["text"].endswith("2 on A, 3 on B, 3 on C.")
+    assert steps[3]["text"].endswith("2 on A, 3 on B, 3 on C. X isn't one of them.")
     steps = vector_clock_panel(clocks="lamport", pair=[at("A", 0), at("C", 6)]).view["guide"]
-    assert steps[1]["text"].endswith(": 3.") and steps[3]["says"] == "Y knows about X"
+    assert steps[1]["text"].endswith(": 3.") and steps[3]["text"].endswith("That includes X.")
 
 
 def test_no_step_describes_a_clock_that_is_hidden():

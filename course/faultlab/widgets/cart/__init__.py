@@ -472,7 +472,7 @@ class CartPanel(StepsPanel):
             "unsent": _("Not synced: {listed}"),
             "stamp": _("Saved {clock}"),
             "overwritten": _("Edit overwritten"),
-            "verdict": _("Expected {item} ×{expected}, got ×{quantity}"),
+            "verdict": _("The shopper wanted {item} ×{expected}"),
             "newer": _("{newer} beats {older}"),
         }
 

@@ -9,7 +9,7 @@ const ICONS = {
   tea: "M-20 -8h30v4h4a8 9 0 0 1 0 18h-4q-1 14 -15 14t-15 -16zM-8 -8v12h-4v9h8v-9h-4M10 1v8h3a3 4 0 0 0 0 -8z",
   bread: "M-16 28v-27c-10 -8 -2 -19 16 -19s26 11 16 19v27zM-7 6l10 -8M-5 16l11 -9",
 };
-const inOneRow = (width) => width > 720;
+const inOneRow = (width) => width > 680;
 // The run starts at noon.
 const timeOf = ({ stamp }) => new Date((12 * 3600 + stamp[0]) * 1000).toISOString().slice(11, 19);
 
@@ -153,7 +153,7 @@ function drawMerge(view, ctx) {
   });
   const devices = sent.devices.map((cart) => (cart.name === replaced?.name ? { ...replaced, says: ctx.words.overwritten } : cart));
   const compared = loser && merged.stamp[0] > loser.stamp[0] ? ctx.say(ctx.words.newer, { newer: timeOf(merged), older: timeOf(loser) }) : "";
-  const verdict = wrong ? ctx.say(ctx.words.verdict, { ...wrong, item: wrong.title, expected: wrong.expected.join(" / ×") }) : view.server;
+  const verdict = wrong ? ctx.say(ctx.words.verdict, { item: wrong.title, expected: wrong.expected.join(" / ×") }) : view.server;
   const [headline, tone] = (step.final || (ctx.revealed && !ctx.simple && wrong)) && !merged.questions.length ? [verdict, wrong ? "fl-wrong" : ""] : [compared, ""];
   mark(g, "text", "headline", { x: boxes[2].x + boxes[2].width / 2, y: ctx.height - 8, "text-anchor": "middle", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${tone}` }, headline);
   marks(g, "carts", [...devices, { ...merged, footer: step.final && compared }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));

@@ -288,7 +288,7 @@ class CartMergePanel(StepsPanel):
             "controls": [slider("skew", _("EU-West clock skew"), 0, -SKEW_MAX_S, SKEW_MAX_S, 1, _("s"))],
             "presets": self._presets(),
             "words": self._words(),
-            "reading": _("When the partition heals, we compare three ways to merge the two carts."),
+            "reading": _("Each region has a copy of the cart, and there are three ways to merge them."),
         }
 
     @staticmethod
@@ -375,7 +375,7 @@ class CartMergePanel(StepsPanel):
             "picture": picture(run),
             "results": found,
             "guide": _steps(found or []),
-            "goal": _("Expected: {items}", items=spaced([item for item in ITEMS if run.meant[item] == IN])),
+            "goal": _("Shopper wants: {items}", items=spaced([item for item in ITEMS if run.meant[item] == IN])),
             "meant": meant_text(run) if run.connected else "",
             "answers": answers(run),
             "columns": [_(MERGE_TITLES[merge]) for merge in MERGES],
@@ -518,7 +518,7 @@ def verdict(run: Run, merge: str) -> dict[str, Any]:
     by = {kind: [item for item, one in found.items() if one == kind] for kind in (LOST, BACK, KEPT, GONE)}
     lines = [{"kind": kind, "text": _(SAYS[kind], items=listed(items))} for kind, items in by.items() if items]
     if not lines:
-        lines.append({"kind": "good", "text": _("The cart is correct.")})
+        lines.append({"kind": "good", "text": _("Every edit is kept.")})
     reason = why(run, merge, by)
     if reason:
         lines.append({"kind": "why", "text": reason})

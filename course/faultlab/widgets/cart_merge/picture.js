@@ -4,6 +4,15 @@ import { drawLoss, zigzag } from "../kit/_cluster/view.js";
 import { inLines, makePressable, mark, marks, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const SIGNS = { lost: "✕", back: "↩", kept: "?", gone: "?", good: "✓" };
+// An apple, a bottle, a carton, a loaf, a jar, and a bag, each in a square of 30 px.
+const GOODS = {
+  A: "M0 8C-20 0 -17 33 0 29C17 33 20 0 0 8q-1 -8 8 -8q0 6 -8 8z",
+  B: "M-4 -2h8v6q7 3 7 9v14q0 3 -3 3h-16q-3 0 -3 -3v-14q0 -6 7 -9z",
+  C: "M-12 30v-21l4 -6v-4h16v4l4 6v21z",
+  D: "M-12 30v-16c-7 -6 -1 -13 12 -13s19 7 12 13v16z",
+  E: "M-11 1h22v5h-3q5 2 5 6v18h-26v-18q0 -4 5 -6h-3z",
+  F: "M-14 30l4 -22l-3 -7h26l-3 7l4 22z",
+};
 
 // ---- what can be done next
 
@@ -59,7 +68,7 @@ function drawVersions(view, ctx, y) {
 
 const askedMerge = (ctx) => ({ union: "union", twice: "union", or_set: "or_set" })[ctx.asked()] ?? "lww";
 const askedFirst = (ctx) => (a, b) => (b.merge === askedMerge(ctx)) - (a.merge === askedMerge(ctx));
-const sceneHeight = (ctx) => (ctx.narrow ? 430 : 310 + 24 * ctx.simple);
+const sceneHeight = (ctx) => (ctx.narrow ? 430 : 310 + 84 * ctx.simple);
 
 function notesOf(width, view, ctx) {
   const now = selected(view, ctx);
@@ -78,14 +87,14 @@ function drawCart(parent, { slots, removals = [] }, { x, y, size }, { view, word
   mark(g, "path", "wheels", { d: [-pitch, pitch].map((at) => SHAPES.dot(at, floor + size / 3, size / 8)).join(""), class: "fl-cm-basket" });
   const removal = ({ item, state }) => removals.find(({ label }) => state === "absent" && label === `−${item}`);
   const outside = slots.filter((one) => removal(one) || ["lost", "gone"].includes(one.state));
-  mark(g, "text", "removed", { x: 2.45 * pitch, y: floor + 11, "text-anchor": "middle", class: "fl-soft" }, size > 31 && slots.some(removal) ? words.removed : "");
+  mark(g, "text", "removed", { x: 2.3 * pitch, y: floor + 13, "text-anchor": "middle", class: "fl-soft" }, size > 29 && slots.some(removal) ? words.removed : "");
   marks(g, "slots", slots.filter((one) => one.state !== "absent" || removal(one)), ({ item }) => item, (slot, one) => {
     const i = slots.indexOf(one);
     const owner = (removal(one) || view.picture.apart.findLast(({ label }) => label === `+${one.item}`))?.at ?? "shared";
     const [column, row] = outside.includes(one) ? [2.45, 1 - outside.indexOf(one) * Math.min(1, 1.5 / (outside.length - 1))] : [i % 3 - 1, Number(i < 3)];
     setAttributes(slot, { transform: `translate(${column * pitch} ${row * pitch})`, class: `fl-cm-slot fl-cm-${owner} fl-cm-${one.state}` });
-    mark(slot, "rect", "box", { x: -size / 2, width: size, height: size, rx: size / 5 });
-    mark(slot, "text", "letter", { y: size / 2 + (size > 34 ? 9 : 5.5), "text-anchor": "middle", class: size > 34 ? "fl-huge" : "fl-big" }, one.item);
+    mark(slot, "path", "shape", { d: GOODS[one.item], transform: `scale(${size / 30})`, class: "fl-cm-goods" });
+    mark(slot, "text", "letter", { y: size * 0.64 + 5, "text-anchor": "middle", class: size > 24 ? "fl-big" : "fl-strong" }, one.item);
     marks(slot, "lost", ["lost", "gone"].includes(one.state) ? [one.item] : [], String, (lost) => drawLoss(lost, "loss", size / 2, 1, 4 + size / 7));
   });
 }
@@ -93,16 +102,16 @@ function drawCart(parent, { slots, removals = [] }, { x, y, size }, { view, word
 // A cart between its title and its footer. In a low, wide box, the text is to the left of the cart.
 function drawLabeledCart(g, cart, { x, y, width, height }, ctx) {
   const beside = width > 2 * height;
-  const em = width > 220 && height > 240 ? 17 : ctx.simple && ctx.width > 760 ? 14 : 12;
+  const em = ctx.simple && ctx.width > 680 ? 13 : 12;
   const air = 2.5 * (em - 12);  // larger type gets more space around the cart
-  const size = beside ? Math.min(26, height / 4.4) : Math.min(38, width / 7.3, (height - 100 - 6 * air) / 2.6);
+  const size = beside ? Math.min(28, height / 4.4, width / 12.4) : Math.min(38, width / 7.3, (height - 100 - 6 * air) / 2.6);
   const top = height / 2 - 1.3 * size + (beside ? 0 : air + 4);
   const write = (key, text, from, px, look) => marks(g, key, inLines(text, (width - 14 - beside * 6.8 * size) * 12 / px, key === "note" ? 400 : 600), (_line, i) => i, (row, line, i) =>
     mark(row, "text", "line", { x: beside ? 12 : width / 2, y: from + i * px * 1.25, "text-anchor": beside ? "start" : "middle", style: `font-size: ${px}px`, class: look }, line)).childElementCount;
   setAttributes(g, { transform: `translate(${x} ${y})` });
   const titleLines = write("title", cart.title, beside ? height / 2 - 20 : top - 34 - 2 * air, em + !(beside && ctx.narrow), "fl-strong fl-cm-name");
-  write("note", titleLines > 1 ? "" : cart.note, beside ? height / 2 - 3 : top - 17 - 1.5 * air, Math.min(em, 15), null);
-  write("footer", cart.footer, beside ? height / 2 + 23 : top + 2.5 * size + 28 + air, em + ctx.simple, `fl-strong ${cart.look || ""}`);
+  write("note", titleLines > 1 ? "" : cart.note, beside ? height / 2 - 3 : top - 17 - 1.5 * air, 12, null);
+  write("footer", cart.footer, beside ? height / 2 + (height > 110 ? 29 : 23) : top + 2.5 * size + 28 + air, em + ctx.simple, `fl-strong ${cart.look || ""}`);
   drawCart(g, cart, { x: beside ? width - 4 * size : width / 2, y: top, size }, ctx);
 }
 
@@ -123,21 +132,29 @@ function drawStrategy(g, { merge, title, slots, lines: [verdict] }, box, ctx) {
   const footer = ctx.revealed && verdict.kind !== "why" ? `${SIGNS[verdict.kind]} ${verdict.text.replace(/\.$/, "")}` : ctx.revealed ? "" : "?";
   const look = ctx.revealed && { good: "fl-good", lost: "fl-wrong", back: "fl-wrong" }[verdict.kind];
   mark(g, "rect", "card", { width: box.width, height: box.height, rx: 12, class: "fl-card fl-cm-card" });
-  drawLabeledCart(g, { title, note: ctx.words[merge], slots: ctx.revealed ? slots : [], footer, look, removals: merge === "or_set" && ctx.simple ? ctx.view.picture.apart : [] }, box, ctx);
+  drawLabeledCart(g, { title, note: ctx.words[merge], slots: ctx.revealed ? slots : [], footer, look, removals: merge === "or_set" && ctx.simple && ctx.revealed ? ctx.view.picture.apart : [] }, box, ctx);
 }
 
-// The boxes of the regions and of `count` strategies. A single strategy goes between the regions if there's room.
+// The boxes of the regions, and below them, of `count` strategies.
 function layoutOf(count, ctx) {
   const height = sceneHeight(ctx);
   const row = (n, y, tall, gap) => Array.from({ length: n }, (_box, i) => ({ x: 1 + i * (ctx.width - 2 + gap) / n, y, width: (ctx.width - 2 + gap) / n - gap, height: tall }));
-  const head = 28 * ctx.simple;
-  const thirds = row(3, head + 8, height - head - 10, 30);
-  if (count < 2 && !ctx.narrow) return { regions: [thirds[0], thirds[2]], merges: [{ ...thirds[1], x: thirds[1].x - 10, width: thirds[1].width + 20 }] };
-  const bottom = ctx.narrow ? 172 : 100 + head;
-  const top = bottom + (count === 1 ? 36 : 4);
+  const head = 24 * ctx.simple;
+  const roomy = ctx.simple && ctx.width > 680;
+  const bottom = ctx.narrow ? 172 : 100 + 2 * head;
+  const top = bottom + (count === 1 || (ctx.simple && !ctx.narrow) ? 36 : 4);
   const pitch = (height + 4 - top) / count;
   const merges = ctx.narrow ? [0, 1, 2].flatMap((i) => row(1, top + i * pitch, pitch - 5, 0)) : row(3, top, height - top - 1, 14);
-  return { regions: row(2, head - 4 * ctx.simple, bottom - head + 4, 24).map((box) => (ctx.narrow ? box : { ...box, x: box.x + box.width / 2 - 140, width: 290 })), merges };
+  return { regions: row(2, head, bottom - head + 4, 24).map((box) => (ctx.narrow ? box : { ...box, x: box.x + box.width / 2 - 140 - 24 * roomy, width: 290 + 44 * roomy })), merges };
+}
+
+// An arrow from a region to the card of the strategy in play. Last writer wins discards one of the two.
+function drawInput(g, name, from, to, discarded) {
+  const side = name === "us" ? -1 : 1;
+  const [x1, x2] = [from.x + from.width * 0.55, to.x + to.width / 2 + side * 24];
+  const turn = to.y - 22 + (x1 < x2 ? -4 : 4) * side;
+  mark(g, "path", "arrow", { d: `M${x1} ${to.y - 36}V${turn}H${x2}V${to.y - 4}m-6 -6l6 6l6 -6`, class: `fl-cm-way fl-cm-${name}`, opacity: discarded ? 0.3 : 1 });
+  marks(g, "discarded", discarded ? [name] : [], String, (one) => drawLoss(one, "loss", (x1 + x2) / 2, turn));
 }
 
 export const picture = {
@@ -148,8 +165,9 @@ export const picture = {
   draw(view, ctx) {
     const { svg, width, step, narrow } = ctx;
     const merge = !step?.final && step?.merge;
-    const compares = !ctx.simple || (view.connected && (step ? step.final : ctx.asked() === "keep"));
-    const cards = (selected(view, ctx)?.cards ?? view.results).filter((one) => compares || one.merge === (merge || (narrow && askedMerge(ctx))));
+    const compares = !ctx.simple || !narrow || (view.connected && (step ? step.final : ctx.asked() === "keep"));
+    const cards = (selected(view, ctx)?.cards ?? view.results).filter((one) => compares || one.merge === (merge || askedMerge(ctx)));
+    if (ctx.simple) cards.sort(askedFirst(ctx));
     const { regions, merges } = layoutOf(cards.length, ctx);
     const cut = view.picture.cut && !(view.connected && (ctx.simple ? step : ctx.revealed));
     const initial = view.picture.root.cards.at(-1).slots.filter(({ state }) => ["present", "kept"].includes(state)).map(({ item }) => item);
@@ -157,13 +175,11 @@ export const picture = {
     mark(svg, "text", "goal", { x: width / 2, y: 15, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, ctx.simple ? goal : "");
     marks(svg, "regions", regions, (_box, i) => i, (g, box, i) => drawRegion(g, view.regions[i], box, merge, ctx));
     mark(svg, "path", "barrier", { d: cut ? zigzag([0.2, 0.9].map((share) => ({ x: width / 2, y: regions[0].y + share * regions[0].height }))) : "", class: "fl-barrier" });
-    mark(svg, "text", "link", { x: width / 2, y: narrow ? 192 : 82, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && !compares ? ctx.words.no_link : "");
-    marks(svg, "cards", ctx.simple ? cards.toSorted(askedFirst(ctx)) : cards, (one) => one.merge, (g, card, i) => drawStrategy(g, card, merges[i], ctx));
-    marks(svg, "inputs", merge ? view.regions : [], ({ name }) => name, (g, { name }, i) => {
-      const place = narrow ? `translate(${regions[i].x + regions[i].width / 2} 190) rotate(90) scale(0.6)` : `translate(${merges[0].x + i * merges[0].width + (2 * i - 1) * 25} 190) scale(0.8) rotate(${180 * i})`;
-      const discarded = merge === "lww" && (view.picture.after[0]?.winner ?? name) !== name;
-      mark(g, "path", "arrow", { d: discarded ? SHAPES.cross(0, 0, 10) : "M-18 0h36m-10 -10l10 10l-10 10", transform: place, class: discarded ? "fl-barrier" : `fl-cm-way fl-cm-${name}` });
-    });
+    mark(svg, "text", "link", { x: width / 2, y: regions[0].y + regions[0].height + 16, "text-anchor": "middle", class: "fl-big fl-wrong" }, cut && ctx.simple && !(narrow && compares) ? ctx.words.no_link : "");
+    const current = cards.findIndex((one) => one.merge === merge);
+    marks(svg, "cards", cards, (one) => one.merge, (g, card, i) => drawStrategy(g, card, merges[i], { ...ctx, revealed: ctx.revealed && (!merge || i <= current) }));
+    marks(svg, "inputs", merge ? view.regions : [], ({ name }) => name, (g, { name }, i) =>
+      drawInput(g, name, regions[i], merges[current], merge === "lww" && (view.picture.after[0]?.winner ?? name) !== name));
     drawVersions(view, ctx, sceneHeight(ctx) + 8);
     marks(svg, "notes", notesOf(width, view, ctx), (_text, i) => i, (g, text, i) => mark(g, "text", "line", { y: sceneHeight(ctx) + (narrow ? 78 : 52) + 16 * i, class: "fl-answer" }, text));
   },

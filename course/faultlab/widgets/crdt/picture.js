@@ -90,16 +90,18 @@ function drawLikes(g, count, { x, width, pitch }) {
   mark(g, "text", "count", { x: x + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, fits ? "" : fitting(String(count), width * 0.8, 600));
 }
 
-// What a safe merge makes of the same two messages.
+// What a safe merge makes of the same two messages: the second copy fills no new place.
 function drawSafeMerge(g, { A, B }, { words, say, width, narrow }) {
-  const terms = [[-128, B, 2, words.local], [-94, "+", 0], [-10, `max(${A}, ${A})`, 1, say(words.origin, { name: "A" })], [76, "=", 0], [116, A + B, "ok"]];
+  const groups = [[B, 2, words.local], [A, 1, say(words.origin, { name: "A" })], [A, "0 fl-crdt-ignored", words.ignored]];
+  const room = (width - 16) / groups.length;
+  const pitch = Math.min(narrow ? 20 : 32, room / Math.max(A, B));
   setAttributes(g, { transform: `translate(0 ${SCENE.card + SCENE.gap})`, "text-anchor": "middle" });
   mark(g, "rect", "box", { x: 1, width: width - 2, height: 95, rx: 12, class: "fl-card" });
-  mark(g, "text", "title", { x: width / (narrow ? 2 : 4), y: narrow ? 25 : 53, class: "fl-big fl-good" }, words.safe);
-  marks(g, "terms", terms, ([x]) => x, (term, [x, text, hue, label = ""]) => {
-    setAttributes(term, { transform: `translate(${width * (narrow ? 0.5 : 0.75) + x + 6} ${narrow ? 60 : 47})`, class: `fl-crdt-term fl-hue-${hue}` });
-    mark(term, "text", "value", { class: "fl-huge" }, String(text));
-    mark(term, "text", "label", { y: 23, class: "fl-big" }, label);
+  mark(g, "text", "title", { x: width / 2, y: 23, class: narrow ? "fl-node-title" : "fl-big" }, words.safe);
+  marks(g, "groups", groups, ([, hue]) => hue, (group, [count, hue, label], i) => {
+    setAttributes(group, { transform: `translate(${8 + (i + 0.5) * room} 51)`, class: `fl-hue-${hue}` });
+    drawLikes(group, count, { x: -count * pitch / 2, width: count * pitch, pitch });
+    mark(group, "text", "label", { y: 33, class: "fl-node-title" }, label);
   });
 }
 
@@ -115,14 +117,16 @@ function drawReplica(g, name, { view, ctx, now, width, leftOf }) {
   mark(card, "rect", "box", { width, height: SCENE.card, rx: 12, class: "fl-card" });
   mark(card, "title", "stored", {}, `${name}: ${value} (${detail})`);
   drawShape(mark(card, "g", "node", { transform: `translate(${pad + 20} 34)` }), { shape: "database", text: name, hue: i + 1 }, 20);
-  mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 340 ? say(words.at, { name }) : "");
+  mark(card, "text", "name", { x: 72, y: 40, class: "fl-big" }, width > 300 ? say(words.at, { name }) : "");
   const size = widthOf(value, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
   mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value ${excess ? "fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
   const rows = [...origins, [words.again, excess, "failed"]].filter(([, count]) => count);
   const pitch = roomy ? Math.min(40, (width - 172) / 5) : Math.min(26, (width - 16) / 5);
-  marks(card, "likes", rows, ([label]) => label, (row, [label, count, hue], k) => {
-    setAttributes(row, { transform: `translate(${pad} ${(roomy ? 88 : 96) + k * Math.min(47, 141 / rows.length)})`, class: `fl-hue-${hue}` });
+  const alone = roomy && rows.length === 1;
+  marks(card, "likes", rows, ([label]) => `${label} ${alone}`, (row, [label, count, hue], k) => {
+    setAttributes(row, { transform: `translate(${pad} ${alone ? 130 : (roomy ? 88 : 96) + k * Math.min(47, 141 / rows.length)})`, class: `fl-hue-${hue}` });
+    if (alone) return drawLikes(row, count, { x: 0, width: width - 2 * pad, pitch: Math.floor((width - 2 * pad) / 5) });
     mark(row, "text", "origin", { y: roomy ? 5 : -16, class: `${roomy ? "fl-big" : "fl-strong"} ${hue === "failed" ? "fl-wrong" : ""}` }, label);
     drawLikes(row, count, { x: 140 * roomy, width: width - (roomy ? 170 : 14), pitch });
   });

@@ -117,7 +117,8 @@ def _replay(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> dict[str
             arrivals = [one.at_s for one, its in votes if (one.kind, one.node, its) == ("deliver", node, term)]
             tally = 3 if kind == "ok" else 1 + sum(round(1000 * (at - crash_s), 1) < until for at in arrivals)
             lanes[node].append([ms, until, kind, tally])
-    return {"starts": starts, "lanes": list(lanes.values()), "end": 1000 * min(length_s, 5.5 * range_s[1])}
+    end_ms = 1000 * min(length_s, 5.5 * range_s[1])
+    return {"starts": starts, "lanes": list(lanes.values()), "names": list(lanes), "end": end_ms}
 
 
 def wanted(range_s: Range, broadcast_ms: int, seed: int, runs: int) -> int:
@@ -238,8 +239,7 @@ class ElectionsPanel(Panel):
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
             "conclusion": _("Simulating: {percent}%", percent=percent),
-            "takeaway": "" if replays else _("The comparison will appear when its runs are done."),
-            "guide": _guide(rows, times, replays) if replays else [],
+            "guide": _guide(rows, times, replays),
             "answers": self._answers({r: t for r, t in times.items() if len(t) == needed[r]}),
             "columns": [_("Median (ms)"), _("Worst case (ms)")],
             "numbers": [shell.number(range_text(r), *_ms(times[r])) for r in every],
@@ -291,7 +291,9 @@ class ElectionsPanel(Panel):
 
 
 def _guide(rows: _Ranges, times: Mapping[Range, Sequence[float]], replays: Sequence[Json]) -> list[Step]:
-    """Close-ups of the safest and the riskiest timeouts, then the comparison."""
+    """Close-ups of the safest and the riskiest timeouts, then the comparison. Until they've run, the sketch."""
+    if not replays:
+        return [step(_("The first node to time out asks for votes. We're now simulating each range."), key=True)]
     steps = []
     for i in (len(rows) - 1, 0):
         name, contested = range_text(rows[i]), len(replays[i]["starts"]) > 1

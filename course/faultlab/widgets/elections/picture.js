@@ -9,7 +9,7 @@ const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };
 const X_MS = [20, 10000];
 const LONGEST_MS = 1000;
 const CURSOR_STEP = 1.05;
-const SKETCH = { end: 100, sketch: true, lanes: [[[50, 100, "ok", 3]], [[66, 100, "voted"]], [[58, 100, "voted"]], []] };
+const SKETCH = { end: 100, sketch: true, names: "DBCE", lanes: [[[46, 100, "ok", 3]], [[68, 100, "voted"]], [[60, 100, "voted"]], []] };
 
 const xOf = (ctx) => logScale(...X_MS, PLOT.left, ctx.width - PLOT.right);
 
@@ -45,20 +45,23 @@ function drawPart(g, { left, right, kind, solid, votes }, { words, narrow }) {
 // One run, with a lane for each survivor, the winner first. Until there's a run to show, it's a sketch of an ideal election.
 function drawCloseUp(view, ctx, svg) {
   const { words, step } = ctx;
-  const { lanes, end, sketch } = view.replays[step?.run] ?? SKETCH;
+  const { lanes, names, end, sketch } = view.replays[step?.run] ?? SKETCH;
   const x = scale(0, end, 60, ctx.width - 24);
-  const y = (lane) => 104 + lane * (ctx.height - (sketch ? 148 : 180)) / 3;
+  const y = (lane) => 104 + lane * (ctx.height - 180) / 3;
   const partsOf = (lane) => [[0, lane[0]?.[0] ?? end, "wait"], ...lane].filter(([from]) => from < Math.min(end, step?.until ?? end));
-  if (sketch) drawShape(mark(svg, "g", "leader", { transform: "translate(24 25)" }), { down: true }, 21);
-  else drawAxis(svg, x, ctx);
+  if (sketch) drawShape(mark(svg, "g", "leader", { transform: "translate(24 25)" }), { text: "A", down: true }, 21);
+  drawAxis(svg, x, ctx, sketch ? [0] : null);
   mark(svg, "text", "title", { x: sketch ? x(0) : 0, y: sketch ? 30 : 14, class: "fl-big" }, sketch ? words.crash : `${words.y}: ${view.graphs[ctx.params.shown][step.run].name}`);
   marks(svg, "nodes", lanes, (_lane, i) => i, (g, lane, i) => {
     setAttributes(g, { transform: `translate(0 ${y(i)})` });
-    drawShape(mark(g, "g", "node", { transform: "translate(24 0)" }), {}, 21);
+    drawShape(mark(g, "g", "node", { transform: "translate(24 0)" }), { text: names[i] }, 21);
     marks(g, "parts", partsOf(lane), String, (one, [from, to, kind, votes]) => drawPart(one, { votes: kind !== "voted" && votes, left: x(from), right: x(Math.min(to, end)), kind }, ctx));
   });
-  marks(svg, "requests", sketch ? [1, 2] : [], String, (g, lane) =>
-    drawMessage(g, { start: { x: x(lanes[lane][0][0]), y: y(0) + 16 }, head: { x: x(lanes[lane][0][0]), y: y(lane) - 16 }, share: 0.5, hue: "ok" }));
+  marks(svg, "requests", sketch ? [1, 2] : [], String, (g, lane) => {
+    const start = { x: x(lanes[0][0][0]), y: y(0) + 16 };
+    const head = { x: x(lanes[lane][0][0]), y: y(lane) - 18 };
+    drawMessage(g, { start, head, angle: Math.atan2(head.y - start.y, head.x - start.x) * 180 / Math.PI, share: 1, hue: 0 });
+  });
   const [, to, tone, n] = partsOf(lanes[0]).at(-1);
   const elected = sketch ? words.quorum : `${words.elected}: ${ctx.say(words.ms, { ms: ctx.number(end) })}`;
   const text = to <= end && { ok: elected, failed: ctx.say(words.tally, { n }) }[tone];
@@ -66,7 +69,7 @@ function drawCloseUp(view, ctx, svg) {
   setAttributes(svg, { "data-playing": !sketch, style: `--fl-el-end: ${2 * x(to)}ms` });
 }
 
-const drawAxis = (svg, x, ctx) => axisX(svg, "axis", x, { y: ctx.height - 38, label: ctx.words.stroke, format: (ms) => (ms ? ctx.say(ctx.words.ms, { ms }) : "0") });
+const drawAxis = (svg, x, ctx, values) => axisX(svg, "axis", x, { y: ctx.height - 38, values, label: ctx.words.stroke, format: (ms) => (ms ? ctx.say(ctx.words.ms, { ms }) : "0") });
 
 // The wait for the first timeout, then all the failed elections, then the one that succeeds.
 function drawLane(g, { name, median }, starts, x, ctx) {

@@ -10,7 +10,7 @@ const CLUSTER_PX = 228;
 // Only the question about losing the quorum involves reads.
 const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
 const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 106 + 52 * index : 80 + 28 * index);
-const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 68;
+const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + (ctx.simple ? 78 : 70);
 const nowOf = (view, ctx) => Math.max(ctx.revealed ? ctx.time + 1e-9 : 0, ctx.revealed && !ctx.simple ? 0 : view.covered_s - 1e-3);
 
 function sceneOf(view, ctx) {
@@ -27,8 +27,13 @@ function sceneOf(view, ctx) {
     const timer = now > view.covered_s && now < due ? (due - now) / (due - view.covered_s) : undefined;
     return { name, title: name, note: timer ? ctx.words.timer : ctx.simple ? note.split(",")[0] : note, place: places[i], above: false, hue: 1, lead, crown: lead, down: role === "down", timer };
   });
+  const others = nodes.filter(({ name, down }) => !down && name !== leader);
+  // A lone follower must have cast the deciding vote.
+  if (leader && others.length === 1 && ctx.step?.vote && !ctx.step.final) {
+    return { nodes, messages: [{ from: others[0].name, to: leader, share: 1, hue: "ok", text: ctx.words.vote }] };
+  }
   const [from, text] = [leader ?? withRole("candidate"), leader ? ctx.words.heartbeats : ctx.words.request];
-  return { nodes, messages: nodes.filter(({ down }) => !down).map(({ name }) => ({ from, to: name, share: 1, hue: 1, text })) };
+  return { nodes, messages: others.map(({ name }) => ({ from, to: name, share: 1, hue: 1, text })) };
 }
 
 function drawTrack(g, name, y, ctx) {
@@ -93,12 +98,12 @@ export const picture = {
     const gaps = view.outages.filter(([from, end]) => from >= view.from_s && end <= nowOf(view, ctx));
     const values = (ctx.revealed ? [0, 0.5, 1, 1.5] : [0]).map((s) => view.covered_s + s).filter((at) => at < view.to_s);
     const format = (at) => (at > view.covered_s ? `${ctx.number(at - view.covered_s, 1)} ${ctx.spec.labels.seconds}` : "0");
-    marks(svg, "axis", ctx.simple && ctx.params.part === "one" && !gaps.length ? [x] : [], () => "axis", (g) => axisX(g, "axis", x, { y: bottomOf(ctx) - 46, values, format }));
+    marks(svg, "axis", ctx.simple && ctx.params.part === "one" ? [x] : [], () => "axis", (g) => axisX(g, "axis", x, { y: bottomOf(ctx) - 54, values, format }));
     marks(svg, "gaps", gaps, String, (g, [from, to]) => {
       const n = ctx.number(to - from, 2, true);
       const text = ctx.params.part === "whole" ? `${n} ${ctx.spec.labels.seconds}` : ctx.say(words.gap, { n });
-      mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 49}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });
-      mark(g, "text", "length", { x: round(ctx.narrow && ctx.params.part !== "whole" ? ctx.width / 2 : x((from + to) / 2)), y: bottomOf(ctx) - 8, "text-anchor": "middle", class: ctx.params.part === "whole" ? "fl-wrong fl-big" : "fl-wrong fl-huge" }, text);
+      mark(g, "path", "bracket", { d: `M${round(x(from))} ${bottomOf(ctx) - 60}v6H${round(x(to))}v-6`, class: "fl-shape-failed" });
+      mark(g, "text", "length", { x: round(ctx.narrow && ctx.params.part !== "whole" ? ctx.width / 2 : x((from + to) / 2)), y: bottomOf(ctx) - 6, "text-anchor": "middle", class: ctx.params.part === "whole" ? "fl-wrong fl-big" : "fl-wrong fl-huge" }, text);
     });
     paragraph(svg, "source", ctx.simple ? "" : view.source, { x: 0, y: bottomOf(ctx) + 18, width: ctx.width, className: "fl-soft" });
   },

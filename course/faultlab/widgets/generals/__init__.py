@@ -374,8 +374,8 @@ def _guide(s: Scenario) -> list[Step]:
         rule = _("A lieutenant with exactly one signed order obeys it. Otherwise, he retreats.")
     steps = [step(text, round=n, honest=n == 2) for n, text in enumerate(rounds[: s.m], 2)]
     if liars := [one for one in s.said() if one["lie"] and one["says"] and len(one["path"]) == 2]:
-        name, order = liars[0]["path"][-1], word_of(liars[0]["says"][:1])
-        says = {"node": name, "text": _("C said “{order}”", order=order), "tone": "failed"}
+        name = liars[0]["path"][-1]
+        says = {"node": name, "text": _("Relays a lie"), "tone": "failed"}
         text = _("{name} lies. For all the others know, the commander may have lied to {name}.", name=name)
         steps.insert(1, step(text, round=2, key=True, lying=True, says=says, doubt=_("Who is lying?")))
     if s.kind == SIGNED or not liars:

@@ -114,7 +114,7 @@ function campOf(view, ctx) {
   const said = view.said.filter((m) => (m.says.length || m.lie) && followed(m) && hasArrived(m, step, ctx) && current(m));
   const byLink = new Map(said.sort((a, b) => a.lie - b.lie || b.path.length - a.path.length).map((m) => [`${m.path.at(-1)} ${m.to}`, m]));
   const decided = ctx.revealed && step === last;
-  const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, dim: decided && says[0] !== view.decisions[to], text: (decided && ctx.simple) || (ctx.step?.lying && path.length === step) ? "" : inWords(says, ctx), hue: HUES[says[0]] }));
+  const messages = [...byLink.values()].map(({ path, to, says }) => ({ from: path.at(-1), to, share: 1, dim: decided && says[0] !== view.decisions[to], text: decided && ctx.simple ? "" : inWords(says, ctx), hue: HUES[says[0]] }));
   const verdict = ["ic2", "ic1"].find((name) => decided && !view[name]);
   const nodes = view.names.map((name) => generalOf(name, view, ctx, decided));
   return { nodes, messages, says: verdict ? { node: view.ic2 ? lieutenant : "C", text: `✗ ${words[verdict]}`, tone: "failed" } : ctx.step?.says };

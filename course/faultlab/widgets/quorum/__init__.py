@@ -330,7 +330,7 @@ class QuorumPanel(StepsPanel):
                            node=THREE), held, name="third")  # fmt: skip
         return [
             preset("one_one", _("Consistency level ONE"),
-                   _("If both wait for 2 of 3, as in the QUORUM scenario, they always share a replica.")),
+                   _("With W = R = 1, the write and read quorums don't have to share a replica.")),
             preset("overlap", _("Consistency level QUORUM"),
                    _("The two quorums always share a replica."),
                    self._how_old(), w=2, r=2),

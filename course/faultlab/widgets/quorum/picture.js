@@ -1,6 +1,5 @@
 // N, W, and R: the nodes that a write and a read waited for. The second view charts how often reads are fresh.
 
-import { callout } from "../kit/_callout.js";
 import { between } from "../kit/_cluster/layout.js";
 import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { axisX, axisY, clamp, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
@@ -45,14 +44,14 @@ function drawNode(g, node, { x, middle, radius }, calls, ctx) {
   let note = node.place || ctx.narrow ? "" : role;
   if (node.in_write && node.in_read) note = words.both;
   if (node.hints?.length) note = `${ctx.narrow ? "✉" : words.hint} ${node.hints.join(", ")}`;
-  if (ctx.narrow && ctx.step?.node === node.name) note = ctx.step.says;
+  if (ctx.step?.node === node.name) note = ctx.step.says;
   const below = ROWS.nodes + radius + 17;
   mark(g, "text", "name", { x, y: below, "text-anchor": "middle", class: "fl-big" }, node.name);
   mark(g, "text", "note", { x: clamp(x, widthOf(note, 600) / 2, ctx.width - widthOf(note, 600) / 2), y: below + 42, "text-anchor": "middle", class: ctx.step?.node && "fl-strong" }, note);
   const port = middle + (x - middle) / 8;
   const write = { start: { x: port, y: ROWS.client + 6 }, end: { x, y: ROWS.nodes - radius - (wrote?.includes(node.name) ? 35 : 5) }, shown: node.in_write || node.sent, share: node.sent && !has ? 0.6 : 1, hue: 1 };
   const reply = { start: { x, y: below + (note ? 50 : asked?.includes(node.name) ? 28 : 6) }, end: { x: port, y: ROWS.read - 4 }, shown: node.in_read, share: 1, hue: node.stale ? "failed" : 2 };
-  const request = { start: reply.end, end: reply.start, shown: true, share: 0.6, hue: 2 };
+  const request = { start: reply.end, end: reply.start, shown: true, share: 0.6, hue: 0 };
   marks(g, "ways", [write, node.sent && asked && !node.in_read ? request : reply], ({ shown }, i) => `${i} ${shown}`, (way, { start, end, shown, share, hue }) => {
     mark(way, "path", "wire", { d: node.place ? line([[start.x, start.y], [end.x, end.y]]) : "", class: "fl-quorum-slow" });
     const angle = Math.atan2(end.y - start.y, end.x - start.x) * 180 / Math.PI;
@@ -70,7 +69,7 @@ function drawClient(g, kind, scene, ctx) {
   const good = call?.answered && (kind === "write" || call.value !== null);
   const className = ctx.narrow ? "fl-strong" : "fl-big";
   drawShape(mark(g, "g", "person", { transform: "translate(0 30)" }), { shape: "client", hue: kind === "write" ? 1 : 2 }, ctx.narrow ? 32 : 40);
-  paragraph(mark(g, "g", "title", { "text-anchor": "end" }), "text", ctx.say(ctx.words[`${kind}_set`], scene).replace(/(\d) (\S+) /, "$1\u00a0$2\u00a0"), { x: -32, y: 32, width: ctx.width < 760 ? 100 : 140, className });
+  paragraph(mark(g, "g", "title", { "text-anchor": "end" }), "text", ctx.say(ctx.words[`${kind}_set`], scene).replace(/(\d) (\S+) /, "$1\u00a0$2\u00a0"), { x: -32, y: 32, width: ctx.width < 680 ? 100 : 140, className });
   marks(g, "result", call ? [call.result] : [], (text) => text + scene.shown?.length, (one, text) =>
     mark(one, "text", "text", { x: 32, y: 32, "data-effect": true, class: `${className} ${good ? "fl-good" : "fl-wrong"}` }, text));
 }
@@ -108,9 +107,6 @@ function drawQuorums(view, ctx) {
   });
   marks(svg, "sample", sample ? [sample] : [], () => "sample", (g) => drawSample(g, step ?? {}, ctx));
   mark(svg, "text", "verdict", { x: middle, y: ROWS.foot + 17, "text-anchor": "middle", class: "fl-node-title fl-answer" }, ctx.simple ? "" : ctx.words[view.linearizable]);
-  const { x, radius } = placeOf(nodes.findIndex(({ name }) => name === step?.node));
-  const side = x > middle + 1 ? -1 : 1;
-  marks(svg, "says", pitch > 180 && step?.says ? [step.says] : [], String, (g, text) => callout(ctx, g, "says", text, { x: x + side * (1.32 * radius), y: ROWS.nodes, side: side > 0 ? "right" : "left", width: 100 }));
 }
 
 // ---- how old reads are

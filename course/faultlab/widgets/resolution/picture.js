@@ -13,10 +13,9 @@ const sceneHeight = (ctx) => (isStacked(ctx) ? 444 : 322);
 // The run starts at noon.
 const timeOf = (seconds) => new Date((12 * 3600 + seconds) * 1000).toISOString().slice(11, seconds % 1 ? 21 : 19);
 
-function drawReplica(g, name, { view, ctx, run, now, middle }) {
+function drawReplica(g, name, { ctx, run, now, middle }) {
   const { values, held } = run.rows.findLast(({ at_s }) => at_s <= now);
   const skew = name === "B" ? ctx.params.skew : 0;
-  const stamped = ctx.simple && now > view.writes_s.B + 1e-6;
   const [dial, store, y] = isStacked(ctx) ? [20, 46, 162] : [34, 62, 205];
   setAttributes(g, { transform: `translate(${middle + SIDES[name].sign * (middle - (isStacked(ctx) ? 58 : 80))} 0)` });
   mark(g, "text", "name", { y: isStacked(ctx) ? 15 : y + store + 22, class: "fl-big" }, ctx.say(ctx.words.replica, { name }));
@@ -25,7 +24,7 @@ function drawReplica(g, name, { view, ctx, run, now, middle }) {
   mark(clock, "circle", "face", { r: dial });
   mark(clock, "circle", "ticks", { r: dial - 6, pathLength: 60, "stroke-dasharray": "0.6 4.4" });
   mark(clock, "path", "hand", { d: `M0 4V${9 - dial}`, transform: `rotate(${round(6 * (now + skew))})` });
-  mark(time, "text", "time", { y: 2 * dial + 65, class: "fl-big fl-soft" }, stamped ? "" : timeOf(Math.floor(now) + skew));
+  mark(time, "text", "time", { y: 2 * dial + 65, class: "fl-big fl-soft" }, timeOf(Math.floor(now) + skew));
   mark(time, "text", "skew", { y: 2 * dial + 45, class: `fl-node-title ${skew ? "fl-wrong" : "fl-soft"}` }, ctx.say(ctx.words.clocks[Math.sign(skew) + 1], { n: ctx.number(Math.abs(skew), 1) }));
   const hue = held[name].length > 1 ? "ok" : SIDES[held[name][0]]?.hue ?? 0;
   drawShape(mark(g, "g", "store", { transform: `translate(0 ${y})` }), { shape: "database", text: values[name], hue }, store);
@@ -46,7 +45,8 @@ function drawWrite(g, name, { view, ctx, run, now, ended, middle, step }) {
   mark(letter, "rect", "box", { x: ctx.narrow ? -68 : -84, y: -28, width: ctx.narrow ? 136 : 168, height: 56, rx: 12, class: "fl-node-shape", "stroke-dasharray": !sent && "6 5" });
   mark(letter, "text", "value", { y: -7, class: "fl-big", "text-decoration": lost && "line-through" }, `${name}: ${before} + ${view.by[name]} = ${sent ? before + view.by[name] : "?"}`);
   mark(letter, "text", "note", { y: 16, class: "fl-big" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name]);
-  callout(ctx, g, "says", step.sender === name && ctx.arrived && step.says, { x, y: y + sign * 31, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
+  const rival = timeOf(view.stamps_s[name === "A" ? "B" : "A"]);
+  callout(ctx, g, "says", step.sender === name && ctx.arrived && ctx.say(step.says, { rival }), { x, y: y + sign * 31, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
 }
 
 function drawStrategy(g, { rows }, i, { view, ctx, now }) {
@@ -67,10 +67,8 @@ export const picture = {
     const scene = { view, ctx, run, now, ended, middle, step: ctx.step ?? (ended && run.guide.at(-1)) };
     const stage = mark(ctx.svg, "g", "stage", { "text-anchor": "middle" });
     marks(stage, "replicas", ["A", "B"], String, (g, name) => drawReplica(g, name, scene));
-    const { A, B } = view.stamps_s;
-    const compared = run.method === "lww" && now >= Math.max(view.heard_s, view.writes_s.B) ? `${timeOf(A)} ${"<=>"[Math.sign(A - B) + 1]} ${timeOf(B)}` : "";
-    const verdict = ended && !run.open ? ctx.say(ctx.words.result, { all: view.expected, value: run.value }) : compared;
-    mark(stage, "text", "verdict", { x: middle, y: isStacked(ctx) ? 440 : 60, class: `fl-huge ${!ended ? "" : run.lost.length ? "fl-wrong" : "fl-good"}` }, verdict);
+    const verdict = ended && !run.open ? ctx.say(ctx.words.result, { all: view.expected, value: run.value }) : "";
+    mark(stage, "text", "verdict", { x: middle, y: isStacked(ctx) ? 440 : 66, class: `fl-huge ${run.lost.length ? "fl-wrong" : "fl-good"}` }, verdict);
     marks(stage, "writes", ["A", "B"], String, (g, name) => drawWrite(g, name, scene));
     marks(stage, "strategies", ctx.simple ? [] : view.runs, ({ method }) => method, (g, run, i) => drawStrategy(g, run, i, scene));
     paragraph(ctx.svg, "relation", ctx.simple ? "" : ctx.words[view.relation], { x: 0, y: ctx.height - 42, width: ctx.width, className: "fl-soft" });

@@ -1,7 +1,7 @@
 // The two generals: the messages between them, and a second view with every way that the protocol can end.
 
 import { callout } from "../kit/_callout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { clamp, html, makePressable, mark, marks, paragraph, round, setAttributes } from "../kit/drawing.js";
 
 const CASTLE = "M-34 0v-52h7v6h6v-6h7v20h7v-6h14v6h7v-20h7v6h6v-6h7v52h-26v-12a8 8 0 0 0 -16 0v12z";
@@ -54,7 +54,7 @@ function drawValley(view, ctx) {
 function drawCase(parent, view, ctx) {
   const { words, step, width, height } = ctx;
   const size = clamp(width / 510, 0.62, view.last > 3 ? 1.2 : 1.6);
-  const floor = height - (view.last > 3 ? 30 : Math.max(30, (height - 70 * size - 140) / 2));
+  const floor = height - (height > 400 && view.last <= 3 ? 140 : 32);
   const [middle, reach, summit] = [width / 2, width * 0.3, floor - 52 * size];
   const decided = ctx.revealed && (step ? !step.sent : !ctx.simple);
   const [className, attack] = view.attackers.length === 1 ? ["fl-wrong", words.alone] : ["fl-good", words.attacks];
@@ -69,19 +69,21 @@ function drawCase(parent, view, ctx) {
     const look = { shape: "client", lead: true, hue: i + 1 };
     const [armyX, armyY] = attacks ? [middle + side * 64 * size, floor - 9 * size] : [x + side * 62 * size, summit - 9 * size];
     const army = mark(g, "g", "army", { style: `translate: ${armyX}px; transform: translateY(${armyY}px) scale(${size})`, class: "fl-two-army" });
-    for (const dx of [-19, 0, 19]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0) rotate(${attacks && step?.blind && view.attackers.length === 1 ? 80 * side : 0})` }), look, 13);
+    const beaten = attacks && step?.blind && view.attackers.length === 1;
+    for (const dx of [-19, 0, 19]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0)`, opacity: beaten ? 0.45 : 1 }), look, 13);
+    marks(army, "beaten", beaten ? [name] : [], String, (one) => drawLoss(one, "loss", 0, -25, 12));
     drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
     mark(g, "text", "name", { x: x + side * 24 * size, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
     mark(g, "text", "decision", { x: x + side * 24 * size, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, attacks ? attack : decided ? words.stays : "");
     const waits = step && !step.blind && view.lost > 0 && view.lost % 2 === i && !view.attackers.includes(name);
     callout({ ...ctx, width: width - 6 }, g, "says", step?.speaker === name ? step.thought : waits && words.waits, { x: x + side * (size < 1 ? 16 : 0), y: summit - 64 * size, width: Math.max(94, width / 4) });
   });
-  const pitch = Math.min(64, 62 * size, (floor - 52 * size - 48) / (step?.longer ?? view).last);
+  const pitch = Math.min(60, (floor - 52 * size - 48) / (step?.longer ?? view).last);
   const first = Math.max(44, summit + 8 - pitch * (step?.longer ?? view).last);
   const numbers = Array.from({ length: view.last }, (_unused, i) => i + 1);
   marks(parent, "messages", numbers, (n) => `${n} ${n === step?.sent}`, (g, n) => {
     setAttributes(g, { transform: `translate(${middle} ${round(first + (n - 0.5) * pitch)})` });
-    drawMessenger(g, n, { view, ctx, reach: reach - Math.max(36, 34 * size), size: Math.min(Math.max(size, 0.7), pitch / 58) });
+    drawMessenger(g, n, { view, ctx, reach: reach - Math.max(36, 58 * size), size: Math.min(1, pitch / 58) });
   });
 }
 
@@ -141,7 +143,7 @@ function drawEnds(view, ctx) {
 export const picture = {
   actions,
   views: {
-    run: { height: (_width, view, ctx) => (ctx.narrow && (ctx.revealed || view.last > 3) ? 464 : 350), draw: drawValley },
+    run: { height: (_width, view, ctx) => (ctx.narrow && (ctx.revealed || view.last > 3) ? 464 : view.last > 3 ? 350 : 296), draw: drawValley },
     ends: { height: (_width, view) => belowTop(view) + 78, draw: drawEnds },
   },
 

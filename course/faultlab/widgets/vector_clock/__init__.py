@@ -244,7 +244,7 @@ class VectorClockPanel(Panel):
             "presets": self._presets(),
             "words": self._words(),
             "views": {"run": _("Events")},
-            "reading": _("Each dot is an event, each arrow is a message, and time runs to the right."),
+            "reading": _("Rows are processes, dots are events, and arrows are messages. Time runs to the right."),
         }
 
     def _controls(self) -> list[dict[str, Any]]:
@@ -273,7 +273,7 @@ class VectorClockPanel(Panel):
             preset(
                 "figure",
                 _("Three processes"),
-                _("Without a path between them, even an earlier event can't affect a later one."),
+                _("With no path between them, two events are concurrent, even if one happens earlier."),
             ),
             preset(
                 "wrong",
@@ -354,11 +354,9 @@ class VectorClockPanel(Panel):
             "after": _("After event Y"),
             "concurrent": _("Concurrent with event Y"),
             "process": _("Process {name}"),
-            "clock": _("Clock at {name}"),
-            "sent": _("Sent by {name}"),
+            "clock": _("Vector clock"),
             "past": _("What {name} knows"),
             "only": _("Only {name} knows"),
-            "lamport": _("Lamport"),
             "stopped": _("no result"),
         }
 
@@ -473,12 +471,11 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
     steps = [_clock_step(picture, place, clocks) for place in examples if clocks != NEITHER]
     for i, (place, other, names) in enumerate(((*pair, "XY"), (*pair[::-1], "YX")), 1):
         knows = picture.relation(other, place) == BEFORE
-        says = N_("{a} knows about {b}") if knows else N_("{a} never heard of {b}")
         counts = ", ".join(_("{n} on {p}", n=n, p=p) for p, n in zip(picture.names, picture.row(place), strict=True))
-        text = _("{name} knows only the events on the paths that lead to it: {counts}.", name=names[0], counts=counts)
-        steps.append(_guide.step(text, key=i == 1, event=place.plain(), says=_(says, a=names[0], b=names[1]), known=i))
-    verdicts = {BEFORE: _("Y knows about X"), AFTER: _("X knows about Y"), CONCURRENT: _("X and Y are concurrent")}
-    return [*steps, _guide.step("", says=verdicts[picture.relation(*pair)])]
+        text = _("{name} knows the events that lead to it: {counts}.", name=names[0], counts=counts)
+        text += " " + _(N_("That includes {name}.") if knows else N_("{name} isn't one of them."), name=names[1])
+        steps.append(_guide.step(text, key=i == 1, event=place.plain(), known=i))
+    return [*steps, _guide.step("")]
 
 
 def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:

@@ -4,9 +4,9 @@ import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
-const FRAME = { top: 40, margin: 48, mark: 17 };
+const FRAME = { top: 40, margin: 54, mark: 17 };
 const NARROW = { top: 76, margin: 72, mark: 13, stagger: 16 };
-const TABLE = { height: 136, row: 34, column: 56 };
+const TABLE = { width: 140, card: 128, column: 68 };
 
 const nameOf = (place) => `${place.p}${place.at}`;
 const stands = (one, other) => Boolean(one && other) && one.p === other.p && one.at === other.at;
@@ -117,18 +117,14 @@ const knows = (event, other) => other.row.every((count, k) => count <= event.row
 // Vectors that may be wrong are written at every event instead.
 const showsClocks = (view, ctx) => ctx.simple && !view.labelled && !view.mine;
 
-// The columns of the table of clocks. Vectors would give the answer away, so they wait for the prediction.
-function countersOf(view, ctx) {
-  const shows = (kind) => showsClocks(view, ctx) && [kind, "both"].includes(ctx.params.clocks);
-  const vector = ctx.step && shows("vector") ? view.names.map((name, k) => ({ name, hue: k + 1, of: ({ row }) => row[k] })) : [];
-  return shows("lamport") ? [...vector, { name: vector.length ? "L" : ctx.words.lamport, hue: 0, of: ({ lamport }) => lamport }] : vector;
-}
+const showsVectors = (view, ctx) => showsClocks(view, ctx) && ["vector", "both"].includes(ctx.params.clocks);
+const tableWidth = (view, ctx) => (showsVectors(view, ctx) && ctx.width > 680 ? TABLE.width : 0);
 
 function frameOf(view, ctx) {
   const { top, margin, mark: radius } = ctx.narrow ? NARROW : FRAME;
-  const [first, last] = countersOf(view, ctx).length ? [46, TABLE.height + 54] : ctx.simple ? [margin, showsClocks(view, ctx) ? 72 : margin] : [top + 44, 56];
-  const left = ctx.width < 520 || !ctx.simple ? 26 : 104;
-  const step = (ctx.width - left - 8) / view.places;
+  const [first, last] = ctx.simple ? [showsClocks(view, ctx) ? 88 : margin, margin] : [top + 44, 56];
+  const left = ctx.width < 520 || !ctx.simple || tableWidth(view, ctx) ? 26 : 104;
+  const step = (ctx.width - tableWidth(view, ctx) - left - 8) / view.places;
   const pitch = (ctx.height - first - last - footOf(view)) / (view.names.length - 1);
   return { left, step, radius, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(first + view.names.indexOf(p) * pitch) };
 }
@@ -142,7 +138,7 @@ function subjectsOf(view, ctx) {
 function drawLanes(view, ctx, frame) {
   marks(ctx.svg, "lanes", view.names, (name) => name, (g, name, k) => {
     setAttributes(g, { transform: `translate(0 ${frame.y(name)})`, class: `fl-hue-${k + 1}` });
-    mark(g, "line", "life", { x1: frame.x(0), x2: ctx.width - 10, class: "fl-clocks-life" });
+    mark(g, "line", "life", { x1: frame.x(0), x2: ctx.width - tableWidth(view, ctx) - 10, class: "fl-clocks-life" });
     mark(g, "text", "name", { x: frame.left / 2 + 2, y: 5, "text-anchor": "middle", class: "fl-big" }, frame.left < 100 ? name : ctx.say(ctx.words.process, { name }));
     const known = view.events.filter((event) => event.p === name && subjectsOf(view, ctx).some((one) => knows(one, event)));
     marks(g, "past", known.slice(1), nameOf, (edge, { at }, i) => mark(edge, "line", "line", { x1: frame.x(known[i].at), x2: frame.x(at), class: "fl-clocks-past" }));
@@ -155,12 +151,14 @@ function shadePast(g, event, { view, ctx, frame: { x, y, radius } }) {
   const known = view.events.filter((one) => knows(event, one) && !(other && knows(other, one)));
   if (!known.length) return;
   const paths = known.map((one) => line([known.find(({ p }) => p === one.p), one, eventAt(known, one.from) ?? one].map(({ p, at }) => [x(at), y(p)])));
-  mark(g, "path", "band", { d: paths.join(""), "stroke-width": 3 * radius, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
+  mark(g, "path", "band", { d: paths.join(""), "stroke-width": 2 * radius + 10, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
   const label = ctx.say(other ? ctx.words.only : ctx.words.past, { name: titleOf(event, view) });
   const lane = other ? event.p : view.names.find((name) => known.some(({ p }) => p === name));
   const places = known.filter(({ p }) => p === lane).map(({ at }) => at);
-  const middle = clamp(x((places[0] + places.at(-1)) / 2), 76, ctx.width - 76);
-  mark(g, "text", "label", { x: middle, y: y(lane) - 1.5 * radius - 7, "text-anchor": "middle", class: `fl-clocks-label fl-clocks-stamp fl-strong fl-hue-${hueOf(event.p, view)}` }, label);
+  const middle = clamp(x((places[0] + places.at(-1)) / 2), 76, ctx.width - tableWidth(view, ctx) - 64);
+  const clearOfClocks = !showsVectors(view, ctx) || (ctx.step?.final && x(event.at) - middle > 100);
+  const lift = clearOfClocks ? radius + 13 : ctx.narrow && ctx.params.clocks === "vector" ? 72 : 56;
+  mark(g, "text", "label", { x: middle, y: y(lane) - lift, "text-anchor": "middle", class: `fl-clocks-label fl-clocks-stamp fl-strong fl-halo fl-hue-${hueOf(event.p, view)}` }, label);
 }
 
 function drawMessages(view, ctx, { x, y, radius }) {
@@ -230,8 +228,8 @@ function rowText(row, sign = "", room = Infinity) {
 // What stands above and below an event.
 function textsOf(event, view, ctx, room) {
   const { clocks } = ctx.params;
-  if (showsClocks(view, ctx) || (ctx.simple && !ctx.revealed && clocks === "vector" && !event.given)) return ["", ""];
-  const vector = event.given || clocks === "vector" || clocks === "both" || view.mine;
+  if (ctx.simple && !ctx.revealed && clocks === "vector" && !event.given) return ["", ""];
+  const vector = !showsClocks(view, ctx) && (event.given || clocks === "vector" || clocks === "both" || view.mine);
   const sign = view.mine && event.wrong && !event.given ? "✗ " : "";
   const lamport = !event.given && (clocks === "lamport" || clocks === "both");
   return [!vector ? "" : event.label === null ? `${sign}${ctx.words.stopped}` : rowText(event.label, sign, room), lamport ? `L ${event.lamport}` : ""];
@@ -251,7 +249,11 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const wrong = event.wrong && above && (view.mine || ctx.revealed);
   // What stands alone goes to the side on which there is no arrow.
   const down = !event.given && !below && arrowAt(event, -1, view) && !arrowAt(event, 1, view) ? 1 : -1;
-  const label = mark(g, "g", "above", { transform: `translate(${besideArrows(event, down, above, { view, ctx, frame })} ${down > 0 ? 58 + out : -2 - out})` });
+  const stamped = ctx.step?.final || ctx.narrow ? subjects.includes(event) : subjects.length && lit;
+  const vectors = stamped && showsVectors(view, ctx) ? [event] : [];
+  const shift = besideArrows(event, down, vectors.length ? rowText(event.row) : above, { view, ctx, frame });
+  const label = mark(g, "g", "above", { transform: `translate(${shift} ${down > 0 ? 58 + out + 16 * vectors.length : -2 - out})` });
+  marks(label, "vector", vectors, nameOf, (row) => drawVector(row, event, room, { view, ctx }));
   const width = round(widthOf(above, 600) + 6);
   mark(label, "rect", "frame", { x: -width / 2, y: -36, width, height: 17, rx: 3, class: "fl-clocks-doubt", display: doubted ? null : "none" });
   mark(label, "text", "label", { y: -23, "text-anchor": "middle", class: `fl-strong fl-clocks-stamp ${wrong ? "fl-clocks-wrong" : "fl-halo"}` }, above);
@@ -259,7 +261,7 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const right = rowText(event.row, doubted ? "✓ " : "");
   const verdict = !event.given || !ctx.revealed ? "" : event.wrong ? (widthOf(right, 600) <= room ? right : rowText(event.row, "", room)) : doubted ? "✗" : "";
   const under = verdict || below;
-  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: 36 + out, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong fl-good" : "fl-soft"}` }, under);
+  mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: verdict ? 36 + out : 36, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong fl-good" : "fl-soft"}` }, under);
 }
 
 // Whether an arrow arrives at an event from above (`down` is -1) or below (1), or leaves there: 1, -1, or 0 for none.
@@ -306,48 +308,66 @@ function listen(ctx, group) {
   for (const end of ["pointercancel", "pointerleave"]) svg.addEventListener(end, () => { from = null; show(""); });
 }
 
-// ---- below the lanes
+// ---- the vector clocks
 
-// One counter of each event's clock. It's filled if it just changed, or if it's ahead of the other clock in the comparison.
-function drawCounter(g, { name, hue, of }, events, step) {
-  const [counts, event] = [events.map(of), events.at(-1)];
-  const own = !hue || name === event.p;
-  const operation = [event.from && !(own && hue) && "max", own && "+1"].filter(Boolean).join(" ");
-  const note = step?.final ? counts.join(` ${"<=>"[Math.sign(counts[0] - counts[1]) + 1]} `) : step?.spot ? operation : "";
-  mark(g, "text", "name", { class: "fl-big fl-soft" }, name);
-  marks(g, "counts", counts, (_count, i) => i, (cell, count, i) => {
-    const changed = events[i] === event && (own || count > (events[0].p === event.p ? counts[0] : 0));
-    setAttributes(cell, { class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": step?.final ? count > counts[1 - i] : Boolean(step?.spot) && changed });
-    mark(cell, "rect", "box", { x: -20, y: 8 + i * TABLE.row, width: 40, height: 30, rx: 7, class: "fl-node-shape" });
-    mark(cell, "text", "count", { y: 29 + i * TABLE.row, class: "fl-big" }, String(count));
-  });
-  mark(g, "text", "note", { y: 23 + counts.length * TABLE.row, class: "fl-strong fl-clocks-stamp" }, note);
+const previousOf = (event, view) => view.events.findLast(({ p, at }) => p === event.p && at < event.at);
+
+// Whether counter `k` is the point of this step: it just advanced, or it's ahead of the other marked event's.
+function standsOut(event, k, view, ctx) {
+  const subjects = subjectsOf(view, ctx);
+  if (!subjects.includes(event) || ctx.step?.known) return false;
+  const other = ctx.step?.spot ? previousOf(event, view) : subjects.find((one) => one !== event);
+  return event.row[k] > (other?.row[k] ?? 0);
 }
 
-// A table of the marked events' clocks, or of the step's clock below the ones that it's computed from.
-function drawClocks(g, view, ctx, frame) {
-  const { step, words } = ctx;
-  const own = step?.spot && eventAt(view.events, step.event);
-  const places = own ? [view.events.findLast(({ p, at }) => p === own.p && at < own.at), own.from, own] : view.pair.slice(0, step?.known);
-  const [events, counters] = [places.filter(Boolean).map((place) => eventAt(view.events, place)), countersOf(view, ctx)];
-  const pitch = Math.min(TABLE.column, (ctx.width - 126) / counters.length);
-  const table = mark(g, "g", "table", { transform: `translate(${(ctx.width + 124 - counters.length * pitch) / 2} ${ctx.height - TABLE.height})` });
-  marks(table, "names", counters.length ? events : [], nameOf, (row, event, i) => mark(row, "text", "name", {
-    x: -8, y: 28 + i * TABLE.row, "text-anchor": "end", class: `fl-big fl-clocks-label fl-hue-${subjectsOf(view, ctx).includes(event) ? hueOf(event.p, view) : 0}`,
-  }, ctx.say(stands(own?.from, event) ? words.sent : words.clock, { name: titleOf(event, view) })));
-  marks(table, "counters", counters, ({ name }) => name, (column, counter, k) => {
-    setAttributes(column, { transform: `translate(${(k + 0.5) * pitch} 0)`, "text-anchor": "middle" });
-    drawCounter(column, counter, events, step);
+function drawCounter(g, count, { x, y, width, height, hue, lead }) {
+  setAttributes(g, { transform: `translate(${round(x)} ${y})`, class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": lead, "data-unknown": count === "?" });
+  mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: width / 5, class: "fl-node-shape" });
+  mark(g, "text", "count", { y: height / 5, "text-anchor": "middle", class: width > 30 ? "fl-huge" : "fl-strong" }, String(count));
+}
+
+// The clock of an event, as a row of counters in the hues of their processes.
+function drawVector(g, event, room, { view, ctx }) {
+  const width = Math.min(18, room / event.row.length);
+  marks(g, "counters", event.row, (_count, k) => k, (cell, count, k) => {
+    const x = (k - (event.row.length - 1) / 2) * width;
+    drawCounter(cell, count, { x, y: -37, width, height: 20, hue: k + 1, lead: standsOut(event, k, view, ctx) });
   });
-  const sent = own?.from && { x: frame.x((own.from.at + own.at) / 2) + 8, y: (frame.y(own.from.p) + frame.y(own.p)) / 2 - 4, side: "right" };
-  callout(ctx, g, "carried", sent && step.carried, sent);
-  mark(g, "text", "title", { x: ctx.width / 2, y: ctx.height - 7, "text-anchor": "middle", class: "fl-huge" }, step?.says ?? "");
+}
+
+// Two clocks side by side, with each counter on the lane whose events it counts. They wait for the prediction.
+function drawTable(g, view, ctx, frame) {
+  const { step } = ctx;
+  const own = step?.spot && eventAt(view.events, step.event);
+  const events = own ? [previousOf(own, view), own] : view.pair.map((place) => eventAt(view.events, place));
+  const known = step ? step.known ?? 2 : 0;
+  setAttributes(g, { transform: `translate(${ctx.width - TABLE.card / 2 - 1} 0)`, "text-anchor": "middle" });
+  mark(g, "rect", "card", { x: -TABLE.card / 2, y: 1, width: TABLE.card, height: ctx.height - 2, rx: 12, class: "fl-card" });
+  mark(g, "text", "title", { y: 24, class: "fl-node-title fl-soft" }, ctx.words.clock);
+  marks(g, "clocks", events, (_event, i) => i, (column, event, i) => {
+    const x = (i - 0.5) * TABLE.column;
+    mark(column, "text", "name", { x, y: 50, class: "fl-big" }, event ? titleOf(event, view) : "");
+    marks(column, "counters", view.names, String, (cell, name, k) => {
+      const count = i < known ? event?.row[k] ?? 0 : "?";
+      drawCounter(cell, count, { x, y: frame.y(name), width: 40, height: 44, hue: k + 1, lead: standsOut(event, k, view, ctx) });
+    });
+  });
+  marks(g, "signs", own || step?.final ? view.names : [], String, (row, name, k) => {
+    const order = Math.sign((events[0]?.row[k] ?? 0) - events[1].row[k]);
+    mark(row, "text", "sign", { y: frame.y(name) + 5, class: "fl-big" }, own && order ? "→" : "<=>"[order + 1]);
+  });
+}
+
+// The clock that the step's message carries.
+function drawCarried(view, ctx, { x, y }) {
+  const event = ctx.step?.spot && showsClocks(view, ctx) && eventAt(view.events, ctx.step.event);
+  const at = event?.from && { x: x((event.from.at + event.at) / 2) + 8, y: (y(event.from.p) + y(event.p)) / 2 - 4, side: "right" };
+  callout(ctx, ctx.svg, "carried", at && ctx.step.carried, at);
 }
 
 export const picture = {
   height(_width, view, ctx) {
-    if (showsClocks(view, ctx)) return view.names.length > 3 ? 422 : 380;
-    if (ctx.simple) return ctx.narrow ? Math.max(384, 58 + view.names.length * 87) : 420;
+    if (ctx.simple) return ctx.narrow ? Math.max(384, 58 + view.names.length * 87) : view.names.length > 3 ? 420 : 376;
     return ctx.narrow ? 96 + view.names.length * 110 + footOf(view) : 464;
   },
   actions,
@@ -360,7 +380,8 @@ export const picture = {
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    marks(ctx.svg, "clocks", showsClocks(view, ctx) ? ["all"] : [], String, (g) => drawClocks(g, view, ctx, frame));
+    marks(ctx.svg, "table", tableWidth(view, ctx) ? ["table"] : [], String, (g) => drawTable(g, view, ctx, frame));
+    drawCarried(view, ctx, frame);
     const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
     paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
   },
