@@ -26,10 +26,7 @@ def predict_pongs() -> dict[str, Json]:
         ("half", _("About 25 pongs")),
         ("all but one", _("About 49 pongs")),
     ]
-    text = _(
-        "A sends the next ping on each pong. A round trip averages 20 ms. If only its second ping is lost, how many "
-        "pongs will it get in one second?"
-    )
+    text = _("If only its second ping is lost, how many pongs will A get in one second?")
     steps = [
         ("B deliver 1", _("Replies with a pong"), _("The first ping gets through.")),
         ("B lose 1", "", _("The network drops the second ping and tells no one."), "key"),
@@ -37,6 +34,7 @@ def predict_pongs() -> dict[str, Json]:
     ]
     notes = {"A send 2": _("waits for a pong"), "B lose 1": _("waits for a ping")}
     story = {"steps": steps, "notes": notes, "takeaway": _("Without a timeout, one lost message stops everything.")}
+    story["setup"] = _("A sends the next ping on each pong. A round trip averages 20 ms.")
     return {"question": question(text, options), "answers": _pongs, "hide_after_s": BEFORE_THE_LOSS_S, "story": story}
 
 
@@ -62,13 +60,12 @@ def predict_suspects() -> dict[str, Json]:
     )
     steps = [
         ("C deliver 20", _("Hears from A and B"), _("Like every node, C gets a heartbeat from each peer every 0.1 s.")),
-        ("C timer 12", _("Nothing arrives"), _("The partition blocks heartbeats, so C's timer runs down.")),
-        ("C suspects 2", _("Over 0.35 s of silence"), _("To C, this looks just like two crashes."), "key"),
+        ("C timer 12", _("0.35 s timer"), _("The partition blocks heartbeats, so C's timer runs down.")),
+        ("C suspects 2", "", _("After 0.35 s of silence, the partition looks just like two crashes to C."), "key"),
         ("C end 1", _("False alarm: no one crashed"), "", "failed"),
     ]
-    notes = {"C send 21": _("0.35 s timer"), "C suspects 2": _("suspects {value}", value="A, B")}
     story: Json = {"steps": steps, "takeaway": _("A timeout can't tell a partition from a crash."), "listener": "C"}
-    story |= {"labels": {"alive": _("I'm alive")}, "notes": notes}
+    story |= {"labels": {"alive": _("I'm alive")}, "notes": {"C suspects 2": _("suspects {value}", value="A, B")}}
     return {"question": question(text, options), "answers": _suspicion, "hide_after_s": 0.95, "story": story}
 
 

@@ -329,7 +329,8 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
         ("lost", 1, "p1 gets promises from 2 of 3 acceptors."),
         ("adopted", 5, "so it must propose x"),
         ("stubborn", 5, "x was already accepted, but proposes y anyway"),
-        ("duel", 3, "3 of 3 acceptors reject x: they promised a higher ballot"),
+        ("duel", 3, "Ballot #1 has been outbid, so 3 of 3 acceptors reject x"),
+        ("duel", 4, "p1 tries again with a higher ballot, #3"),
         ("hasty", 3, "They report none, so it keeps y"),
         ("hasty", 4, "promised to reject ballot #1, but accept its x anyway"),
         ("forgetful", 5, "a2 restarts. It has forgotten"),
@@ -340,11 +341,8 @@ def test_the_captions_tell_what_the_nodes_did(preset, index, words):
     assert words in paxos_panel(preset=preset).view["guide"][index]["text"]
 
 
-def test_every_acceptor_that_breaks_its_promise_is_marked():
-    promises = [
-        look["promise"] for *_, look in paxos_panel(preset="hasty").view["cluster"]["looks"] if "promise" in look
-    ]
-    assert [(promised, accepted) for promised, accepted in promises if accepted] == [("#2", "#1")] * 3
+def test_the_result_captions_the_step_that_chooses_a_second_value():
+    assert paxos_panel(preset="hasty").view["guide"][-1]["text"] == ""
     assert paxos_panel(preset="hasty", rule="none").view["answers"]["main"]["because"].startswith("Only y")
 
 

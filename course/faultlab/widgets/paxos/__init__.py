@@ -202,8 +202,8 @@ def acceptors_of(trace: Trace) -> list[str]:
 # ---------------------------------------------------------------- questions, controls, presets
 
 
-def main_question(text: str = "") -> Json:
-    options = [("first", _("Only x")), ("other", _("Only a rival value")), ("none", _("No value at all"))]
+def main_question(text: str = "", *more: tuple[str, str]) -> Json:
+    options = [("first", _("Only x")), ("other", _("Only y")), *more, ("none", _("No value at all"))]
     return question(text or _("The first client wants x. Which value is chosen?"), [*options, ("two", _("Two values"))])
 
 
@@ -343,7 +343,7 @@ def _broken() -> Iterator[dict[str, Json]]:
         "yours",
         _("Try to break it"),
         _("Crashes and lost messages can't break agreement. Add some, then disable a rule under Explore."),
-        main_question(_("Proposers start 25 ms apart with x, then y, then z. Which value is chosen?")),
+        main_question(_("Proposers start 25 ms apart with x, y, and z. Which is chosen?"), ("third", _("Only z"))),
         proposers="3",
         apart_ms=25,
     )
@@ -359,8 +359,8 @@ def _broken() -> Iterator[dict[str, Json]]:
     yield preset(
         "hasty",
         _("Bug: broken promise"),
-        _("Had the acceptors kept their promise, only y would have been chosen."),
-        main_question(_("A value needs 2 of 3 votes in one ballot. These acceptors break promises. What is chosen?")),
+        _("If acceptors break their promises, two ballots can choose different values."),
+        main_question(_("The acceptors promised p2 to reject ballot #1, but they break promises. What is chosen?")),
         apart_ms=DUEL_APART_MS,
         until_ms=SHORT_MS,
         rule="comparison",
@@ -401,7 +401,7 @@ def main_answer(trace: Trace, opened: Sequence[BallotView]) -> dict[str, str]:
         return outcome("none", _("No ballot gets a majority to accept its value."))
     ((value, ballot),) = winners.items()
     because = _("Only {value} is chosen, in ballot {ballot}.", value=value, ballot=ballot)
-    return outcome("first" if value == VALUES[0] else "other", because)
+    return outcome({"x": "first", "y": "other"}.get(value, "third"), because)
 
 
 def _numbered(opened: Sequence[BallotView]) -> dict[Ballot, str]:
@@ -506,18 +506,12 @@ def flow(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) -> 
 
 
 def ballot_json(view: BallotView) -> dict[str, Json]:
-    reports = {
-        who: ["" if ballot == model.NO_BALLOT else name_of(ballot), shown(value)]
-        for who, (ballot, value) in view.reports.items()
-    }
     return {
         "name": name_of(view.ballot),
         "order": list(view.ballot),
         "proposer": view.proposer,
         "at": view.at,
-        "reports": reports,
         "value": shown(view.value),
-        "from": "" if view.taken_from == model.NO_BALLOT else name_of(view.taken_from),
         "chosen": view.chosen_at,
     }
 
@@ -609,16 +603,14 @@ def _words() -> dict[str, Json]:
         "proposers": _("proposers").capitalize(),
         "legs": [_("promise?"), _("promised"), _("accept {value}")],
         "accepts": _("accepts {value}"),
-        "locked": _("will reject"),
+        "locked": _("must reject"),
         "acceptors": _("acceptors").capitalize(),
-        "conflict": _("Conflict"),
         "goal": _("Goal: one value, accepted by {q} of {total}"),
-        "broken": _("Broken promise"),
         "floor": _("Reject below {name}"),
         "both": _("{first} and {second} both chosen"),
-        "rejected": _("{name} is too low"),
+        "rejected": _("{value} rejected: {name} < {by}"),
         "ms": _("{ms} ms"),
-        "tally": _("accepted: {n}"),
+        "sent": _("{value} is on its way"),
         "chosen": _("{value} is chosen"),
     }
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from faultlab.i18n import _
@@ -54,8 +54,10 @@ def paxos_story(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
                     moments[-1].last, moments[-1].linger_s = left, 0.7 * (trace[min(votes)].at_s - trace[left].at_s)
     labels = {str(number): _label(trace.rows[event][5], names) for number, event in sent.items()}
     cards = [_card(trace, one, names) | {"rank": list(names).index(one.ballot)} for one in ballots]
-    steps = guide(trace, moments)
-    return {"cluster": _cluster(trace, ballots) | {"messages": labels, "ballots": cards}, "guide": steps}
+    steps, cluster = guide(trace, moments), _cluster(trace, ballots)
+    if cluster["duel"] or len(winners) > 1:
+        steps[-1]["text"] = ""  # The result describes this picture.
+    return {"cluster": cluster | {"messages": labels, "ballots": cards}, "guide": steps}
 
 
 def _caption(trace: Trace, ballot: BallotView, kind: str, first: int, count: int, names: Names) -> tuple[str, bool]:
@@ -63,6 +65,8 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, first: int, count: int
     node, value, total = ballot.proposer, shown(ballot.value), len(acceptors_of(trace))
     facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": count, "total": total}
     before = trace.state(first - 1)
+    if kind == "prepare" and ballot.ballot[0] > 1:
+        return _("{node} tries again with a higher ballot, {ballot}.", **facts), False
     if kind == "prepare":
         return _("{node} opens ballot {ballot} and asks the acceptors to promise to reject lower ones.", **facts), False
     if kind == "accepted":
@@ -72,7 +76,7 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, first: int, count: int
     refused = len(ballot.at.get("refused in 2", ()))
     facts |= {"count": len(ballot.accepted_by), "refused": refused}
     if refused and not ballot.is_chosen:
-        return _("{refused} of {total} acceptors reject {value}: they promised a higher ballot.", **facts), True
+        return _("Ballot {ballot} has been outbid, so {refused} of {total} acceptors reject {value}.", **facts), True
     if any(_promise(before[name]) > ballot.ballot for name in ballot.accepted_by):
         return _("The acceptors promised to reject ballot {ballot}, but accept its {value} anyway.", **facts), True
     return _("{count} of {total} acceptors accept {value}.", **facts), False
@@ -104,21 +108,6 @@ def _label(body: Any, names: Names) -> tuple[str, int | str]:
     return f"{kind} {names[ballot]}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
 
 
-def _looks(trace: Trace, ballots: Sequence[BallotView], name: str) -> Iterator[tuple[int, dict[str, Any]]]:
-    names = _numbered(ballots)
-    state: dict[str, Any] = {}
-    for event in (event for event, row in enumerate(trace.rows) if row[2] == name):
-        changed = trace.changes.get(event, {})
-        state |= changed
-        if changed.keys() & {"promised", "accepted_ballot"}:
-            ballot, accepted = _promise(state), ballot_spoken_of(("prepare", changed.get("accepted_ballot")))
-            broken = names[accepted] if accepted and NO_BALLOT < accepted < ballot else ""
-            yield event, {"promise": [names[ballot], broken]} if ballot != NO_BALLOT else {}
-        elif "chosen" in changed:
-            learned = {"title": _("learned {value}", value=shown(changed["chosen"]))}
-            yield event, learned if changed["chosen"] is not None else {}
-
-
 def _card(trace: Trace, ballot: BallotView, names: Names) -> dict[str, Any]:
     """A ballot's name and hue, its fate, and the event that settled it."""
     card = {"name": names[ballot.ballot], "hue": HUES.get(ballot.proposer), "ended": None}
@@ -126,18 +115,22 @@ def _card(trace: Trace, ballot: BallotView, names: Names) -> dict[str, Any]:
         return card | {"ended": ballot.chosen_at, "fate": _("{value} is chosen", value=shown(ballot.value))}
     for name, event in (ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {})).items():
         by = names[_promise(trace.state(event)[name])]
-        card |= {"ended": event, "fate": _("Outbid by {ballot}", ballot=by)}
+        card |= {"ended": event, "by": by, "fate": _("Outbid by {ballot}", ballot=by)}
     return card
 
 
 def _cluster(trace: Trace, ballots: Sequence[BallotView]) -> dict[str, Any]:
     acceptors = acceptors_of(trace)
     proposers = [name for name in trace.nodes if name not in acceptors]
-    nodes: dict[str, Any] = {name: {"above": False} for name in acceptors}
+    nodes: dict[str, Any] = {name: {"above": False, "shape": "database"} for name in acceptors}
     for i, name in enumerate(proposers):
         nodes[name] = {"title": _("wants {value}", value=VALUES[i]), "hue": i + 1}
     # A duel is drawn with one lane for all the acceptors, so they must act alike.
     refusals = [len(one.at.get("refused in 2", ())) for one in ballots[:3]]
     duel = len(proposers) == 2 and refusals == [len(acceptors)] * 3 and not any(one.accepted_by for one in ballots)
-    looks = [[at, who, look] for who, name in enumerate(trace.nodes) for at, look in _looks(trace, ballots, name)]
+    looks = []
+    for event, changed in trace.changes.items():
+        if "chosen" in changed:
+            learned = {"title": _("learned {value}", value=shown(changed["chosen"]))}
+            looks.append([event, trace.nodes.index(trace[event].node), {} if changed["chosen"] is None else learned])
     return {"nodes": nodes, "links": [[p, a] for p in proposers for a in acceptors], "looks": looks, "duel": duel}

@@ -7,7 +7,7 @@ import { makeCluster } from "../kit/player/_cluster.js";
 import { nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { firstThatFits } from "../kit/player/space.js";
-import { statusAt } from "../kit/player/trace.js";
+import { inFlight } from "../kit/player/trace.js";
 
 const PHASES = { "1a": "1a prepare", "1b": "1b promise", "2a": "2a accept", "2b": "2b accepted", refusal: "nack" };
 const LOCK = "M-7 -2h14v11h-14zM-5 -2v-3a5 5 0 0 1 10 0v3h-2v-3a3 3 0 0 0 -6 0v3z";
@@ -18,6 +18,9 @@ const hueOf = (place) => `fl-px-hue ${hueClass(place + 1)}`;
 const happened = (ballot, what, who) => ballot.at[what]?.[who] ?? -1;
 // The nodes that had done it by event `index`.
 const doneBy = (ballot, what, index) => Object.keys(ballot.at[what] ?? {}).filter((who) => ballot.at[what][who] <= index);
+
+// Whether a ballot's value is in flight.
+const travels = ({ trace, flow }, ballot, index) => inFlight(trace, index).some(({ number }) => flow.messages[number]?.[0] === "2a" && flow.ballots[flow.messages[number][1]] === ballot);
 
 // Phases, ballots and values, as `space.js` wants them.
 function lookOf(trace, flow, words) {
@@ -46,102 +49,105 @@ function lookOf(trace, flow, words) {
 const cluster = makeCluster();
 
 // A box with a text, centered on (x, y).
-function drawChip(g, text, { x, y, width, height, hue, look = "", font }) {
+function drawChip(g, text, { x, y, width, height, hue, look = "", font, indent = 0 }) {
   setAttributes(g, { transform: `translate(${x} ${y})`, class: `fl-hue-${hue} ${look || "fl-px-promise"}` });
   mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: 9 });
-  mark(g, "text", "text", { y: 5, "text-anchor": "middle", class: font }, text);
+  mark(g, "text", "text", { x: indent, y: 5, "text-anchor": "middle", class: font }, text);
 }
 
 // A promise locks the acceptor's slots in all lower ballots. If it accepts a value there anyway, the lock is broken.
-function drawSlot(g, { ballot, hue, name, rank }, acceptor, { player: { index }, words }, box) {
-  const [accepted, promised] = ["accepted", "promise"].map((what) => doneBy(ballot, what, index).includes(acceptor.name));
-  const [locked, broken] = [!accepted && acceptor.promise?.rank > rank, acceptor.broken.includes(name)];
-  const look = accepted ? "fl-entry" : promised ? "fl-px-pending" : "fl-px-empty";
-  const texts = accepted ? [fill(words.accepts, ballot), ballot.value] : [locked ? words.locked : promised ? words.legs[1] : ""];
-  const text = texts.find((one) => widthOf(one, 600) + 6 < box.width) ?? "";
-  drawChip(g, text, { ...box, ...(locked ? { hue: 0 } : { hue, look }), font: box.width < 110 ? "fl-strong" : "fl-big" });
-  const lock = mark(g, "g", "lock", { transform: `translate(${box.width / 2 - 9} ${2 - box.height / 2}) scale(0.75)`, class: `fl-px-lock ${hueClass(broken ? "failed" : acceptor.promise?.hue)}`, "data-broken": broken });
-  mark(lock, "circle", "disc", { r: broken || locked ? 16 : 0 });
-  mark(lock, "path", "lock", { d: broken ? OPEN_LOCK : locked ? LOCK : "" });
-}
-
-// The ballot that an acceptor has promised by event `index`, and the names of those it accepted despite a promise.
-function acceptorAt({ cluster: { looks, ballots }, trace }, name, index) {
-  const promises = looks.filter(([event, who]) => event <= index && trace.nodes[who] === name).map(([, , look]) => look.promise ?? []);
-  const up = statusAt(trace, trace.nodes.indexOf(name), index) === "up";
-  return { name, promise: ballots.find((one) => up && one.name === promises.at(-1)?.[0]), broken: promises.map((one) => one[1]).filter(Boolean) };
+function drawSlot(g, { ballot, hue, higher }, acceptor, { player: { index }, words }, box) {
+  const [accepted, promised] = ["accepted", "promise"].map((what) => doneBy(ballot, what, index).includes(acceptor));
+  const lockedBy = higher.find((one) => doneBy(one.ballot, "promise", accepted ? happened(ballot, "accepted", acceptor) : index).includes(acceptor));
+  const look = accepted ? "fl-entry" : lockedBy ? "fl-px-promise" : promised ? "fl-px-pending" : "fl-px-empty";
+  const texts = accepted ? [fill(words.accepts, ballot), ballot.value] : [lockedBy ? words.locked : promised ? words.legs[1] : ""];
+  const [radius, wide] = [Math.min(17, box.height / 2 - 3), box.width > 110];
+  const indent = lockedBy ? radius + 2 : 0;
+  const text = texts.find((one) => widthOf(one, 600, wide ? 15 : 12) + 2 * indent + 6 < box.width) ?? "";
+  drawChip(g, text, { ...box, hue: lockedBy && !accepted ? lockedBy.hue : hue, look, indent, font: wide ? "fl-big" : "fl-strong" });
+  marks(g, "lock", lockedBy ? [lockedBy] : [], () => "lock", (lock) => {
+    setAttributes(lock, { transform: `translate(${text ? radius + 5 - box.width / 2 : 0} 0) scale(${radius / 15})`, class: `fl-px-lock ${hueClass(accepted ? "failed" : lockedBy.hue)}`, "data-broken": accepted });
+    mark(lock, "circle", "disc", { r: 15 });
+    mark(lock, "path", "lock", { d: accepted ? OPEN_LOCK : LOCK });
+  });
 }
 
 // Under each acceptor is a slot for each of the latest ballots. Each proposer's first ballot is there from the start.
 function drawBallots(view, ctx) {
   const { svg, words, width, narrow, player: { index } } = ctx;
   const { acceptors, majority } = view.flow;
-  const [left, room, top] = narrow ? [86, width - 86, 248] : [width * 0.2, width * 0.6, 236];
+  const [left, room, top] = narrow ? [86, width - 86, 248] : [120, width - 256, 240];
   const column = (i, { length }) => left + (i + 0.5) * room / length;
   view.trace.nodes.filter((name) => !acceptors.includes(name)).forEach((name, i, all) => { view.cluster.nodes[name].place = [column(i, all) / width, narrow ? 0.2 : 0.15]; });
   acceptors.forEach((name, i) => { view.cluster.nodes[name].place = [column(i, acceptors) / width, narrow ? 0.7 : 0.51]; });
+  setAttributes(svg, { class: "fl-px-ballots" });
   cluster.tick(view, ctx);
   const label = (g, key, text, y, look) => mark(g, "text", key, { x: narrow ? 0 : left - 8, y, "text-anchor": narrow ? null : "end", class: `${narrow ? "fl-node-title" : "fl-big"} ${look}` }, text);
   label(svg, "proposers", words.proposers, narrow ? 65 : 61, "fl-soft");
   label(svg, "acceptors", words.acceptors, top - (narrow ? 33 : 41), "fl-soft");
-  const slot = (i) => ({ x: column(i, acceptors), y: 0, width: Math.min(124, room / acceptors.length - 8) });
-  const states = acceptors.map((name) => acceptorAt(view, name, index));
+  const slot = (i) => ({ x: column(i, acceptors), y: 0, width: Math.min(150, room / acceptors.length - 8) });
   const all = view.cluster.ballots.map((row, place) => ({ ...row, ballot: view.flow.ballots[place], over: row.ended !== null && row.ended <= index }));
   const opened = all.filter(({ ballot }) => ballot.order[0] === 1 || doneBy(ballot, "promise", index).length);
   const ended = all.filter(({ over }) => over);
   const rows = (ctx.step?.final && ctx.arrived && ended.length ? ended : opened).slice(-3);
   const [first, second] = new Set(ended.filter(({ ballot }) => ballot.chosen >= 0).map(({ ballot }) => ballot.value));
-  const cause = states.some(({ broken }) => broken.length) ? words.broken : "";
-  const trouble = second ? `${cause || words.conflict}: ${fill(words.both, { first, second })}` : cause;
-  const pitch = (ctx.height - (narrow ? 76 : 68) - top) / Math.max(2, rows.length);
+  const pitch = (ctx.height - (narrow ? 76 : 54) - top) / Math.max(2, rows.length);
   marks(svg, "ballots", rows, ({ name }) => name, (g, row, i) => {
-    const look = `${narrow ? "" : "fl-big"} ${row.over && row.ballot.chosen >= 0 ? (trouble ? "fl-wrong" : "fl-good") : "fl-soft"}`;
+    const look = `${narrow ? "" : "fl-big"} ${second && row.ballot.chosen >= 0 ? "fl-wrong" : `fl-px-name fl-hue-${row.hue}`}`;
     setAttributes(g, { transform: `translate(0 ${top + (i + 0.5) * pitch})` });
     label(g, "name", ctx.simple ? fill(words.ballot, row) : `${row.name} (${row.ballot.name})`, narrow ? -3 : 5, `fl-px-name fl-hue-${row.hue}`);
-    mark(g, "text", "fate", { x: narrow ? 0 : left + room, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : fill(words.tally, { n: doneBy(row.ballot, "accepted", index).length }));
-    marks(g, "slots", states, ({ name }) => name, (one, acceptor, k) => drawSlot(one, row, acceptor, ctx, { ...slot(k), height: pitch - 10 }));
+    const sent = travels(view, row.ballot, index) ? fill(words.sent, row.ballot) : "";
+    mark(g, "text", "fate", { x: narrow ? 0 : left + room + 4, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : sent);
+    const higher = all.filter(({ rank }) => rank > row.rank);
+    marks(g, "slots", acceptors, String, (one, acceptor, k) => drawSlot(one, { ...row, higher }, acceptor, ctx, { ...slot(k), height: pitch - 8 }));
   });
-  const verdict = { x: width / 2, y: ctx.height - (narrow ? 36 : 26), "text-anchor": "middle" };
-  mark(svg, "text", "verdict", { ...verdict, class: trouble ? `${narrow ? "fl-big" : "fl-huge"} fl-wrong` : "fl-big fl-soft" }, trouble || fill(words.goal, { q: majority, total: acceptors.length }));
+  const verdict = second ? fill(words.both, { first, second }) : fill(words.goal, { q: majority, total: acceptors.length });
+  mark(svg, "text", "verdict", { x: narrow ? width / 2 : left + room / 2, y: ctx.height - (narrow ? 36 : 22), "text-anchor": "middle", class: second ? "fl-huge fl-wrong" : "fl-big fl-soft" }, verdict);
 }
 
 // Time runs down. Between the two proposers, the acceptors' promise rises just before each value arrives.
 function drawDuel(view, ctx) {
   const { words, width, height, narrow } = ctx;
-  const svg = mark(ctx.svg, "g", "duel", { transform: `translate(${width / 2} 0)`, "text-anchor": "middle" });
-  const [reach, edge, font] = narrow ? [width / 2 - 20, 58, "fl-strong"] : [width / 2 - 60, 88, "fl-big"];
+  const svg = mark(ctx.svg, "g", "duel", { transform: `translate(${width / 2} 0)`, "text-anchor": "middle", class: "fl-pl-history" });
+  const [reach, edge, font] = narrow ? [width / 2 - 42, 42, "fl-strong"] : [width / 2 - 104, 78, "fl-big"];
   const end = view.guide.at(-1).at;
-  const [y, now] = [scale(0, end, 92, height - 34), Math.min(end, nowOf(ctx.player)) + 1e-9];
+  const [y, now] = [scale(0, end, 100, height - 22), Math.min(end, nowOf(ctx.player)) + 1e-9];
   const when = (place, what) => view.trace.at[Object.values(view.flow.ballots[place]?.at[what] ?? {})[0]] ?? Infinity;
   mark(svg, "path", "lanes", { d: `M${-reach} 60V${height}M${reach} 60V${height}`, class: "fl-wire" });
   mark(svg, "rect", "band", { x: -edge, y: 24, width: 2 * edge, height: height - 25, rx: 9, class: "fl-card" });
   mark(svg, "text", "acceptors", { y: 15, class: font }, words.acceptors);
-  const promised = view.cluster.ballots.findLast((_one, place) => when(place, "promise") <= now);
   marks(svg, "servers", view.flow.acceptors, String, (g, _name, i) => {
     const pitch = (2 * edge - 12) / view.flow.acceptors.length;
-    drawShape(mark(g, "g", "server", { transform: `translate(${6 - edge + (i + 0.5) * pitch} 60)` }), { hue: promised?.hue }, 0.4 * pitch);
+    drawShape(mark(g, "g", "server", { transform: `translate(${6 - edge + (i + 0.5) * pitch} 60)` }), { shape: "database" }, 0.4 * pitch);
   });
   [-1, 1].forEach((side, i) => {
-    drawShape(mark(svg, "g", side, { transform: `translate(${side * reach} 48)` }), { text: `p${i + 1}`, hue: i + 1 }, narrow ? 18 : 22);
-    mark(svg, "text", `wants${i}`, { x: side * (reach - (narrow ? 14 : 0)), y: 15, class: `fl-px-name fl-hue-${i + 1} ${font}` }, view.cluster.nodes[`p${i + 1}`].title);
+    drawShape(mark(svg, "g", side, { transform: `translate(${side * reach} 52)` }), { text: `p${i + 1}`, hue: i + 1 }, narrow ? 22 : 28);
+    mark(svg, "text", `wants${i}`, { x: side * reach, y: 15, class: `fl-px-name fl-hue-${i + 1} ${font}` }, view.cluster.nodes[`p${i + 1}`].title);
   });
-  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "prepare") < end + 1e-9), ({ name }) => name, (g, { name, hue }, place) => {
+  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "prepare") < end + 1e-9), ({ name }) => name, (g, { name, hue, by }, place) => {
     const side = hue === 1 ? -1 : 1;
     const times = ["prepare", "promise", "accept", "refused in 2"].map((what) => when(place, what));
-    const points = [reach, edge + 2, reach, edge + 11].map((dx, i) => ({ x: side * dx, y: y(times[i]) }));
+    const points = [reach, edge + 4, reach, edge + 9].map((dx, i) => ({ x: side * dx, y: y(times[i]) }));
     const shareOf = (i) => Math.min(1, (now - times[i]) / (times[i + 1] - times[i]));
+    const rejected = now >= times[3];
+    const texts = rejected ? [...words.legs.slice(0, 2), narrow ? "{name} < {by}" : words.rejected] : words.legs;
+    mark(g, "path", "wall", { d: rejected ? `M${side * (edge + 2)} ${points[3].y - 14}v28` : "", class: "fl-px-wall" });
     marks(g, "legs", [0, 1, 2].filter((i) => shareOf(i) > 0.01), String, (leg, i) => {
-      const [start, to, share, past] = [points[i], points[i + 1], shareOf(i), now > times[i + 1] + 1e-6];
-      const text = fill(i < 2 ? words.legs[i] : `${narrow ? "{value}" : words.legs[i]} (${name})`, view.flow.ballots[place]);
+      const [start, to, share] = [points[i], points[i + 1], shareOf(i)];
+      const text = fill(texts[i], { value: view.flow.ballots[place].value, name, by });
       const angle = Math.atan2(to.y - start.y, to.x - start.x) * 180 / Math.PI;
-      drawMessage(mark(leg, "g", "flight"), { start, head: between(start, to, share), angle, share, hue, lost: i === 2, dim: i < 2 && past });
-      const box = { ...between(start, to, 0.5), width: widthOf(text, 600, narrow ? 12 : 15) + 12, height: narrow ? 20 : 24 };
-      marks(leg, "label", share > 0.49 && (i === 2 || place === 0) ? [text] : [], String, (one) => drawChip(one, text, { ...box, hue, font, look: i === 2 && !past ? "fl-entry" : "fl-tag" }));
+      drawMessage(mark(leg, "g", "flight"), { start, head: between(start, to, share), angle, share, hue, dim: i < 2 && now > times[i + 1] + 1e-6 });
+      const { x, y: middle } = between(start, to, 0.5);
+      const box = { x, y: middle + (share < 0.8 ? 23 : 0), width: widthOf(text, 600, narrow ? 12 : 13) + 14, height: 22, hue: i === 2 && rejected ? "failed" : hue };
+      marks(leg, "label", share > 0.49 && (i === 2 || place < 2) ? [text] : [], String, (one) => drawChip(one, text, { ...box, font: narrow ? font : "fl-node-title", look: i === 2 ? "fl-entry" : "fl-tag" }));
     });
-    drawChip(mark(g, "g", "start"), narrow ? name : fill(words.ballot, { name }), { ...points[0], width: narrow ? 38 : 92, height: 26, hue, font, look: now < times[0] && "fl-px-pending" });
-    mark(g, "text", "time", { x: side * reach, y: points[0].y + 28, class: "fl-soft fl-halo" }, narrow && !place ? "" : fill(words.ms, { ms: Math.round(1000 * times[0]) }));
-    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => drawChip(one, fill(words.floor, { name }), { x: 0, y: points[1].y - 3, width: 2 * edge - (narrow ? 10 : 24), height: 26, hue, font }));
-    marks(g, "rejected", now < times[3] ? [] : [name], String, (one) => mark(one, "text", "why", { y: points[3].y + 5, class: `fl-wrong ${font}` }, fill(words.rejected, { name })));
+    drawChip(mark(g, "g", "start"), "", { ...points[0], width: 16, height: 16, hue, look: now < times[0] ? "fl-px-pending" : "fl-entry" });
+    const outside = { x: side * (reach + (narrow ? 24 : 57)), y: points[0].y };
+    mark(g, "text", "name", { ...outside, class: `fl-px-name fl-hue-${hue} ${font}` }, narrow ? name : fill(words.ballot, { name }));
+    mark(g, "text", "time", { ...outside, dy: 17, class: "fl-soft" }, fill(words.ms, { ms: Math.round(1000 * times[0]) }));
+    // A promise holds until the next one replaces it.
+    const held = Math.max(20, Math.min(y(when(place + 1, "promise")), height) - points[1].y - 5);
+    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => drawChip(one, narrow ? `≥ ${name}` : fill(words.floor, { name }), { x: 0, y: points[1].y - 8 + held / 2, width: 2 * edge - 8, height: held, hue, font }));
   });
 }
 

@@ -145,6 +145,21 @@ def test_a_note_on_a_delivery_is_no_timer_and_applies_only_to_the_authors_run():
     assert [one["text"] for one in narrate(trace, script=script)["history"]["notes"]] == ["serves"]
 
 
+def test_a_noted_event_that_restarts_a_timer_shows_how_much_was_left():
+    class Retrying(Echo):
+        def on_start(self, ctx):
+            super().on_start(ctx)
+            ctx.set_timer("retry", 0.1)
+
+        def on_message(self, ctx, sender, message):
+            ctx.set_timer("retry", 0.1)
+
+    trace = simulate({"A": Retrying, "B": Echo}, 0.05)
+    story = narrate(trace, script={"notes": {"A deliver 1": "in time"}, "steps": [("A deliver 1", "", "")]})
+    (timer,) = story["history"]["timers"]
+    assert timer["spare"] == pytest.approx(1 - trace.of("deliver")[1].at_s / 0.1)
+
+
 def test_a_note_on_a_send_is_left_out_of_an_attempt_because_faults_renumber_messages():
     script = {"goal": "win", "notes": {"A send 2": "again"}}
     assert not narrate(simulate(NODES, 1, faults=[drop("A", "B", 2)]), script=script)["history"]["notes"]

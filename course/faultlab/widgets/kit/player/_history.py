@@ -13,7 +13,7 @@ from faultlab.widgets.kit.player._looks import ROLE_FIELDS, leads, phrases
 
 COLUMNS_MAX = 5
 # For a pair of nodes, time is to scale between these multiples of the median gap between rows.
-GAP_MIN, GAP_MAX = 0.5, 3.5
+GAP_MIN, GAP_MAX = 0.5, 4
 
 
 def history(
@@ -54,9 +54,18 @@ def history(
     for event, text in notes.items():
         if (node := trace[event].node) in columns and (due := row_at.get(trace[event].at_s)) is not None:
             since = max((i for name, i in ends if name == node and i < due), default=0)
-            kind = "timers" if trace[event].kind == "timer" else "notes"
-            view[kind].append({"node": node, "text": text, "since": since, "due": due})
+            spare = 0 if trace[event].kind == "timer" else _spare(trace, event)
+            kind = "notes" if spare is None else "timers"
+            view[kind].append({"node": node, "text": text, "since": since, "due": due, "spare": spare})
     return view | {"columns": columns, "hues": hues, "rows": rows, "arrows": arrows}
+
+
+def _spare(trace: Trace, event: int) -> float | None:
+    """The fraction of a running timer that's left when this event restarts it, or None if it restarts none."""
+    now = trace[event]
+    last = max((i for i in trace.timers if i < event and trace[i].node == now.node), default=-1)
+    due_s = max((trace.timers.get(last, {}).get(name) or 0 for name in trace.timers.get(event, ())), default=0)
+    return (due_s - now.at_s) / (due_s - trace[last].at_s) if due_s > now.at_s and not trace.untimed else None
 
 
 def _badge(state: Mapping[str, Any], fields: Sequence[str]) -> str:
