@@ -79,8 +79,7 @@ def test_a_class_that_fails_or_names_nobody_gets_one_line(own, told):
     assert [one["seconds"] == [] for one in view["rules"]] == [True] + [False] * 6
 
 
-def test_the_result_compares_the_failing_worker_with_the_others():
-    assert balancing_panel().view["guide"][-1]["says"] == "3.2× the others' average"
+def test_the_last_step_is_at_the_end_of_the_fault():
     assert balancing_panel(from_s=25, lasts_s=1).view["guide"][-1]["at"] == 26
 
 

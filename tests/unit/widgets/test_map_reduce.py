@@ -68,3 +68,9 @@ def test_the_key_step_names_the_cause_and_no_healthy_worker_is_called_slow(param
     guide = map_reduce_panel(**params).view["guide"]
     assert [cause in step["text"] for step in guide if step["key"]] == [True]
     assert not any("however slow" in step["text"] for step in guide)
+
+
+def test_a_reduce_task_is_called_long_only_after_the_others_have_finished():
+    view = map_reduce_panel().view
+    (long,) = (step for step in view["guide"] if "runs long" in step["text"])
+    assert sum(end_s > long["at"] for _kind, _task, _worker, _begin_s, end_s, _how in view["bars"]) == 1

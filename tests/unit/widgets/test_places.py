@@ -57,7 +57,7 @@ def test_a_log_without_a_backup_brings_nothing_back_and_fewer_copies_cost_less()
 
 def test_the_captions_follow_the_run():
     view = places_panel().view
-    struck, backup, wal, _verified, _result = view["guide"]
+    struck, backup, wal, _result = view["guide"]
     assert "2 of its backups" in struck["text"] and "5 s" in wal["says"]
     assert [view["steps"][one["phases"] - 1]["total"] for one in (struck, backup, wal)] == ["1 min", "34 min", "36 min"]
     load = view["steps"][1]
@@ -68,6 +68,7 @@ def test_the_incident_is_not_blamed_for_untested_backups():
     assert "you can't use 6 of" in places_panel(disaster="mistake", practised=False, off=[]).view["guide"][0]["text"]
 
 
-def test_the_takeaway_compares_with_the_hot_and_the_cold_backup():
-    hot, cold = (places_panel(off=off).view["downtime"]["text"] for off in ([], [{"copy": i} for i in range(5)]))
-    assert f"take {hot}, and the cold one {cold}" in places_panel().spec["presets"][0]["watch"]
+def test_loading_is_most_of_the_downtime_as_the_takeaway_says():
+    view = places_panel().view
+    (load,) = (phase for phase in view["steps"] if phase["text"].startswith("Data load"))
+    assert load["to"] - load["from"] > view["downtime"]["hours"] / 2

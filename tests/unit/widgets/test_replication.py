@@ -72,7 +72,7 @@ def test_a_reader_that_chooses_no_server_is_told_so_in_one_line_and_its_pages_en
 def test_the_steps_show_the_stale_reads_and_the_blocked_writes():
     reloads = [(one["after"], one["name"]) for one in shown("same")["reloads"]]
     assert reloads == [("0.3", "Rob"), ("1.8", "Rob"), ("3.3", "Robert")]
-    assert [round(one["at"], 1) for one in shown("same")["guide"]] == [2.5, 2.8, 4.3, 4.5, 5.8]
+    assert [round(one["at"], 1) for one in shown("same")["guide"]] == [2.5, 2.8, 4.5, 5.8]
     assert "9 received by the primary, 3 acknowledged, and 3 copied to C" in shown("stuck")["guide"][-1]["text"]
 
 
@@ -80,4 +80,4 @@ def test_the_steps_show_the_stale_reads_and_the_blocked_writes():
 def test_only_stale_reloads_are_captioned_as_early(way_s, windows, stale):
     view = shown("same", way_s=way_s)
     assert len(view["reloads"]) == windows
-    assert sum("still on its way" in step["text"] for step in view["guide"]) == stale
+    assert sum("still on its way" in step["text"] for step in view["guide"]) == min(1, stale)

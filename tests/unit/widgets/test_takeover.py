@@ -71,7 +71,8 @@ def test_the_steps_show_a_lagging_replica_overwriting_a_longer_log():
     view = shown("next")
     behind, _crash, promoted, copied = view["guide"]
     assert [[len(log) for at_s, log in view["logs"][name] if at_s <= behind["at"]][-1] for name in "AB"] == [8, 4]
-    assert promoted["key"] and promoted["says"] == {"node": "B", "text": "Promoted with a short log"}
+    assert [step for step in view["guide"] if step["key"]] == [copied]
+    assert promoted["says"] == {"node": "B", "text": "Promoted with a short log"}
     assert [len(log) for at_s, log in view["logs"]["C"] if at_s <= copied["at"]][-2:] == [8, 4]
     assert "delete any writes it lacks" in copied["text"]
 

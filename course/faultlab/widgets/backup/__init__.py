@@ -244,7 +244,6 @@ class BackupPanel(Panel):
             "restore": _("to restore"),
             "spans": {"restored": _("Restored"), "replayed": "WAL"},
             "gb": _("{n} GB"),
-            "zoom": _("Close-up: {day} 0:00"),
             "about": {FULL: _("Everything"), INCREMENTAL: _("One day's changes"), DIFFERENTIAL: _("Changes since Mon")},
         }
 
@@ -296,7 +295,7 @@ def _steps(case: Case, ways: Ways) -> list[Step]:
     """The last night's backups, then a restore per strategy, ending with the one that loses the most."""
     order = sorted(ways, key=lambda kind: (case.lost_h(way := ways[kind]), way.replayed_h if way else 0))
     race = _("All three start a backup at midnight, and the disk fails {n} h later.", n=written(case.at_h % DAY_H))
-    steps = [step(race, waiting=order, race=True)]
+    steps = [step(race, waiting=order)]
     for n, kind in enumerate(order, 1):
         steps.append(step(_cause(case, kind, ways[kind])[1], key=n == len(order), kind=kind, waiting=order[n:]))
     return [*steps, step("")]

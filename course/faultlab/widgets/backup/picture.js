@@ -8,7 +8,7 @@ const WEEK_H = 7 * DAY_H;
 const [TOP, ROW, TRACK] = [52, 112, 78];
 
 // Without room at the sides, a card has its name and its result above the backups.
-const isStacked = (ctx) => ctx.width < 760 || !ctx.simple;
+const isStacked = (ctx) => ctx.width < 680 || !ctx.simple;
 const cylinder = (r, height) => `M${-r} ${-height}a${r} ${r / 5} 0 0 1 ${2 * r} 0V0a${r} ${r / 5} 0 0 1 ${-2 * r} 0zm${2 * r} 0a${r} ${r / 5} 0 0 1 ${-2 * r} 0`;
 
 // A click damages a backup or a WAL segment, or repairs it. Tab reaches the first in a row, and arrow keys the others.
@@ -37,7 +37,7 @@ function drawCopy(g, copy, i, { row, x, known, focused, largest, ctx }) {
   mark(icon, "path", "written", { d: cylinder(radius, height), class: "fl-backup-written", style: `clip-path: inset(${100 * (1 - done)}% 0 0)` });
   mark(icon, "path", "outline", { d: cylinder(radius, height), class: "fl-backup-outline", "stroke-dasharray": done < 1 && "4 3" });
   const inside = height > (stacked ? 16 : 28);
-  let size = (copy.base === null ? "" : "+") + (radius < 28 ? gb : say(words.gb, { n: gb }));
+  let size = (copy.base === null ? "" : "+") + (radius < 26 ? gb : say(words.gb, { n: gb }));
   if (hue === "failed") size = `${Math.floor(100 * done)}%`;
   mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title" }, !ctx.step || (focused && hue) || copy.at + DAY_H > ctx.view.at_h ? size : "");
   marks(icon, "corrupt", copy.state === "damaged" ? [copy] : [], () => "loss", (one) => drawLoss(one, "loss", 0, 2, stacked ? 6 : 8));
@@ -45,33 +45,23 @@ function drawCopy(g, copy, i, { row, x, known, focused, largest, ctx }) {
 }
 
 // A card's name and its result, each with a note below.
-function drawLabels(g, row, { known, focused, racing, ctx }) {
+function drawLabels(g, row, { known, judged, focused, ctx }) {
   const { words, say, simple } = ctx;
   const stacked = isStacked(ctx);
-  const [margin, top, below] = stacked ? [10, 18, 34] : [18, 49, 71];
+  const [margin, top, below] = stacked ? [10, 18, 34] : [14, 49, 71];
   const timed = simple && ["fastest", "costs"].includes(ctx.asked());
   const hours = timed ? row.takes_h : row.lost_h;
-  const result = say(timed ? words.hours : words.lost, { n: known && row.planned && hours !== null ? ctx.number(hours, 1) : "?" });
-  let note = ctx.revealed && !racing ? row.cause : "";
+  const result = say(timed ? words.hours : words.lost, { n: judged && row.planned && hours !== null ? ctx.number(hours, 1) : "?" });
+  let note = ctx.revealed ? row.cause : "";
   if (timed) note = words.restore;
   if (known && !(simple && row.chain.length)) note = row.found.at(-1);
   const about = simple ? words.about[row.kind] : say(words.room, { gb: ctx.number(row.room_gb) });
   const right = { x: ctx.width - margin, "text-anchor": "end" };
-  const tone = focused && !timed && ctx.view.rows.some((other) => other.lost_h < hours) ? "fl-wrong" : "";
+  const tone = judged && focused && !timed && ctx.view.rows.some((other) => other.lost_h < hours) ? "fl-wrong" : "";
   mark(g, "text", "title", { x: margin, y: top, class: stacked ? "fl-node-title" : "fl-big" }, words.titles[row.kind]);
-  mark(g, "text", "about", { x: margin, y: below, class: "fl-soft", style: !stacked && "font-size: 14px" }, widthOf(about + note) + 32 < ctx.width && !(stacked && ctx.step) ? about : "");
-  mark(g, "text", "loss", { ...right, y: top, class: `fl-backup-loss ${stacked ? "fl-big" : "fl-huge"} ${focused ? tone : "fl-soft"}` }, result);
-  mark(g, "text", "note", { ...right, y: below, class: tone || "fl-soft", style: !stacked && "font-size: 14px" }, note);
-}
-
-// A close-up of the last night: how long the backup takes, and how much of it is written when the disk fails.
-function drawRace(g, { at, gb, done }, { x, ctx }) {
-  const hours = gb / ctx.params.speed;
-  const bar = { x: x(at), y: isStacked(ctx) ? 48 : 26, width: x(hours) - x(0), height: 28, rx: 4 };
-  mark(g, "rect", "written", { ...bar, width: bar.width * done, class: "fl-backup-race", style: `--takes: ${2 * hours * done / (ctx.view.at_h - at || 1)}s`, fill: done < 1 ? "var(--fl-failed)" : "var(--fl-ok)" });
-  mark(g, "rect", "needed", { ...bar, fill: "none", stroke: "var(--fl-line)", "stroke-dasharray": "4 3" });
-  mark(g, "path", "failure", { d: `M${x(ctx.view.at_h)} ${isStacked(ctx) ? 42 : -28}V${ROW - 6}`, class: "fl-backup-failure" });
-  mark(g, "text", "hours", { x: bar.x, y: bar.y + 47, class: "fl-node-title fl-halo" }, `${ctx.say(ctx.words.gb, { n: ctx.number(gb) })}: ${ctx.say(ctx.words.hours, { n: ctx.number(hours, 1) })}`);
+  mark(g, "text", "about", { x: margin, y: below, class: "fl-soft" }, widthOf(about + note) + 32 < ctx.width && !(stacked && ctx.step) ? about : "");
+  mark(g, "text", "loss", { ...right, y: top, class: `fl-backup-loss ${stacked ? "fl-big" : "fl-huge"} ${judged ? tone : "fl-soft"}` }, result);
+  mark(g, "text", "note", { ...right, y: below, class: tone || "fl-soft" }, note);
 }
 
 function drawRow(g, row, i, frame) {
@@ -79,17 +69,19 @@ function drawRow(g, row, i, frame) {
   const { words, step, view: { at_h, answers } } = ctx;
   const known = ctx.revealed && !step?.waiting?.includes(row.kind);
   const subject = ["loses", "fastest"].includes(ctx.asked()) ? answers[ctx.asked()].answer : "incremental";
-  const scene = { ...frame, row, known, focused: known && row.kind === (step?.kind ?? subject) };
+  // The key step shows how far the restore gets, and leaves the loss for the last one.
+  const judged = known && !(step?.key && step.kind === row.kind);
+  const scene = { ...frame, row, known, judged, focused: known && row.kind === (step?.kind ?? subject) };
   setAttributes(g, { transform: `translate(0 ${TOP + i * ROW})`, "data-restored": known });
   mark(g, "rect", "card", { width: ctx.width, height: ROW - 6, rx: 12, class: "fl-card" });
   drawLabels(g, row, scene);
-  if (frame.racing) return drawRace(g, row.copies.findLast(({ at }) => at <= at_h), frame);
   marks(g, "copies", row.copies.filter((copy) => !ctx.simple || copy.at <= at_h), (copy) => copy.at, (one, copy, n) => drawCopy(one, copy, n, scene));
   mark(g, "path", "track", { d: `M${x(0)} ${TRACK + 10}H${x(at_h)}${row.copies.filter(({ at }) => at < at_h).map(({ at }) => `M${x(at)} ${TRACK + 5}v10`).join("")}`, stroke: "var(--fl-line)" });
   const restored = row.chain.at(-1) ?? 0;
   const spans = { restored: [0, restored], replayed: [restored, row.reached_h], lost: [row.reached_h, at_h] };
   marks(g, "spans", Object.entries(spans), ([name]) => name, (one, [name, [from, to]]) => {
-    const width = known && row.planned ? x(to) - x(from) : 0;
+    const shown = name === "lost" ? judged : known;
+    const width = shown && row.planned ? x(to) - x(from) : 0;
     const text = name === "lost" ? ctx.say(words.hours, { n: to - from > DAY_H && to % DAY_H ? `${to - from - to % DAY_H} + ${to % DAY_H}` : to - from }) : words.spans[name];
     mark(one, "rect", "span", { x: x(from), y: TRACK, width, height: 20, rx: 4, class: `fl-backup-span fl-backup-${name}` });
     mark(one, "text", "name", { x: x((from + to) / 2), y: TRACK + 14.5, "text-anchor": "middle", class: "fl-node-title" }, widthOf(text, 600, 14) + 6 < width ? text : "");
@@ -116,15 +108,12 @@ export const picture = {
   draw(view, ctx) {
     const { svg, words, width } = ctx;
     const names = Math.max(...Object.values(words.titles).map((title) => widthOf(title, 600, 15)));
-    const [left, right] = isStacked(ctx) ? [30, 28] : [names + 70, 204];
+    const [left, right] = isStacked(ctx) ? [30, 28] : [names + 62, Math.max(166, widthOf(ctx.say(words.lost, { n: 28 }), 700, 24) + 52)];
     const largest = Math.max(...view.rows.flatMap((row) => row.copies.map((copy) => copy.gb)));
-    const midnight = view.at_h - view.at_h % DAY_H;
-    const racing = Boolean(ctx.step?.race && !view.pieces.length && view.rows[0].copies[midnight / DAY_H].state === "unfinished");
-    const week = [0, ctx.simple ? Math.max(view.at_h, 4 * DAY_H) : WEEK_H];
-    const x = scale(...racing ? [midnight, midnight + largest / ctx.params.speed] : week, left, width - right);
-    marks(svg, "days", words.days.slice(x.domain[0] / DAY_H, x.domain[racing ? 0 : 1] / DAY_H + 1), String, (g, day, i) =>
-      mark(g, "text", "day", { x: x(x.domain[0] + i * DAY_H), y: TOP - 7, "text-anchor": racing ? isStacked(ctx) ? "start" : "end" : "middle", class: "fl-node-title fl-soft" }, racing ? ctx.say(words.zoom, { day }) : day));
-    marks(svg, "rows", view.rows, (row) => `${row.kind} ${racing}`, (g, row, i) => drawRow(g, row, i, { x, largest, racing, ctx }));
+    const x = scale(0, ctx.simple ? Math.max(view.at_h, 4 * DAY_H) : WEEK_H, left, width - right);
+    marks(svg, "days", words.days.slice(0, x.domain[1] / DAY_H + 1), String, (g, day, i) =>
+      mark(g, "text", "day", { x: x(i * DAY_H), y: TOP - 7, "text-anchor": "middle", class: "fl-node-title fl-soft" }, day));
+    marks(svg, "rows", view.rows, (row) => row.kind, (g, row, i) => drawRow(g, row, i, { x, largest, ctx }));
     drawLog(view, { x, ctx });
     const text = ctx.say(words.moment, { day: words.days[Math.floor(ctx.params.at / DAY_H)], hour: ctx.params.at % DAY_H });
     // The opening view zooms to the failure, so its axis would run away from a pointer that drags it.

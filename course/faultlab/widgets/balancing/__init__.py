@@ -359,13 +359,9 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     own = queues.pop(name)
     mean = text_number(sum(queues.values()) / len(queues), 1)
     text = _("Requests in flight: {n} on {name}, and {mean} on average on the others.", n=own, name=name, mean=mean)
-    got = {one["name"]: one["got"] for one in workers}
-    received = got.pop(name)
-    average = sum(got.values()) / len(got)
-    share = _("{n}× the others' average", n=text_number(received / average, 1)) if average else ""
     says = _("Busier than the rest") if own > max(queues.values()) else ""
     if setting.trouble == "fails" and not own:
-        text, says = _("An error takes almost no time, so C is almost never busy."), _("Looks least busy")
+        text, says = _("Real work takes time and an error doesn't, so C is almost never busy."), _("Looks least busy")
         if penalty_s:
             text, says = _("C is idle, but its recent errors count as requests in flight."), _("Looks busy")
     start = _("The balancer runs no health checks, so every worker stays in rotation.")
@@ -377,7 +373,7 @@ def _guide(workers: Sequence[Json], setting: Setting, penalty_s: float) -> list[
     return [
         step(start, from_s + STEP_S, since=from_s - 1, skip_ms=0, worker=name, says=fault),
         step(text, busiest * STEP_S, worker=name, says=says, key=True, travel_ms=7000),
-        step("", to_s, worker=name, says=share, compare=compare, travel_ms=1000 if compare else 5000),
+        step("", to_s, compare=compare, travel_ms=1000 if compare else 5000),
     ]
 
 

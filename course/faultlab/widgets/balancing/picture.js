@@ -110,7 +110,7 @@ const STAGE = { top: 32, height: 340 };
 const TRAVEL_S = 0.25;
 const label = (g, key, text, x, y, look, anchor = "start") => mark(g, "text", key, { x: round(x), y: round(y + 5), "text-anchor": anchor, class: look }, text);
 
-function showWorker(g, view, ctx, { name, open, failed }, i, { stage, time, source, x, barsX }) {
+function showWorker(g, view, ctx, { name, open, failed }, i, { stage, time, pick, source, x, barsX }) {
   const { step, narrow } = ctx;
   const [from, to] = view.period;
   const y = STAGE.top + (i + 0.5) * STAGE.height / view.workers.length;
@@ -121,49 +121,53 @@ function showWorker(g, view, ctx, { name, open, failed }, i, { stage, time, sour
   const share = received / Math.max(1, ...view.workers.map((one) => one.got));
   // A point on the wire from the worker (0) to the balancer (1).
   const along = (t) => [x - 18 + (source.x - x + 18) * t, y + (source.y - y) * t * t * (3 - 2 * t)];
-  // While playback rests on a step, only the balancer's next pick is shown.
-  const pick = step && !step.final && ctx.arrived && view.arrivals.find(([at]) => at > time);
   const flying = arrivals.filter((at) => at > time && at < time + TRAVEL_S && (at < to || !ctx.simple)).map((at) => (at - time) / TRAVEL_S);
-  const coming = pick ? [0.6].filter(() => pick[1] === name) : flying;
-  mark(g, "path", "wire", { d: `M${along(0)}C${along(1 / 3)[0]} ${y} ${along(2 / 3)[0]} ${source.y} ${along(1)}`, "stroke-width": pick?.[1] === name ? 7 : Math.max(2, 7 * share), class: `fl-balancing-flow fl-hue-${hue}` });
+  const coming = pick ? [0.6].filter(() => pick === name) : flying;
+  mark(g, "path", "wire", { d: `M${along(0)}C${along(1 / 3)[0]} ${y} ${along(2 / 3)[0]} ${source.y} ${along(1)}`, "stroke-width": pick === name ? 7 : Math.max(2, 7 * share), class: `fl-balancing-flow fl-hue-${pick === name ? 1 : hue}` });
   const count = open[Math.min(open.length - 1, Math.floor(time / view.step_s))];
-  const dots = Array.from({ length: count > (narrow ? 3 : 7) ? 1 : count }, (_dot, n) => [x + 36 + 17 * n, y]);
-  mark(g, "path", "requests", { d: shapes("dot", [...dots, ...coming.map(along)], narrow ? 5 : 6.5), class: "fl-balancing-solid fl-hue-1" });
+  mark(g, "rect", "tray", { x: x - 19, y: y - 19, width: barsX - x + (narrow ? 13 : 3), height: 38, rx: 19, class: "fl-balancing-tray", "data-picked": pick === name });
+  const pitch = narrow ? 17 : 22;
+  const dots = Array.from({ length: count > (narrow ? 3 : 7) ? 1 : count }, (_dot, n) => [x + 36 + pitch * n, y]);
+  mark(g, "path", "requests", { d: shapes("dot", [...dots, ...coming.map(along)], narrow ? 5 : 9), class: "fl-balancing-solid fl-hue-1" });
   drawShape(mark(g, "g", "node", { transform: `translate(${x} ${y})` }), { text: name, hue, lead: troubled }, 17);
   const errors = failed.map((n) => (time - n * view.step_s) / (3 * TRAVEL_S)).filter((t) => t > 0.05 && t < 0.9 && !(pick && step.key));
   marks(g, "errors", errors, (_t, n) => n, (one, t) => drawLoss(one, "loss", ...along(t)));
   const more = count > dots.length ? `×${count}` : "";
-  label(g, "open", troubled && !count ? "0" : more, x + 31 + 17 * dots.length, y, troubled ? "fl-big fl-wrong" : "fl-big");
+  label(g, "open", more, x + 31 + pitch * dots.length, y, "fl-big");
   const says = ctx.arrived && step?.worker === name ? step.says : "";
-  const tip = x + 36 + 17 * Math.max(1, dots.length) + widthOf(more, 600, 15);
+  const tip = x + 27 + pitch * dots.length + widthOf(more, 600, 15);
   const under = narrow && y === source.y;  // a phone has room for the bubble under the straight wire
   const place = under ? { x: x - 74, y: y + 17, side: "below", width: 104 } : { x: tip, y, side: "right", width: ctx.width - tip - 7 };
-  callout(ctx, stage, `callout ${name}`, (under || !step?.final) && place.width > 103 && says, place);
-  const total = mark(g, "g", "total", { display: says && !under && !step.final && tip + widthOf(says, 600, 14) + 32 > barsX ? "none" : null });
-  const width = 3 + share * (ctx.width - barsX - (narrow ? 44 : 60));
-  mark(total, "rect", "bar", { x: barsX, y: y - 14, width, height: 28, rx: 6, opacity: troubled ? 1 : 0.2, class: `fl-balancing-solid fl-hue-${hue}` });
-  label(total, "count", received, barsX + width + 9, y, troubled ? "fl-big fl-wrong" : "fl-big fl-soft");
-  label(total, "share", step?.final && !under && widthOf(says, 600, 15) + 20 < width ? says : "", barsX + 10, y, "fl-big fl-balancing-on");
+  callout(ctx, stage, `callout ${name}`, place.width > 103 && says, place);
+  const total = mark(g, "g", "total", { display: says && !under && tip + widthOf(says, 600, 14) + 29 > barsX ? "none" : null });
+  const room = ctx.width - barsX - 44;
+  const width = share * room;
+  mark(total, "rect", "track", { x: barsX, y: y - 14, width: room, height: 28, rx: 6, fill: "var(--fl-line-soft)", opacity: 0.4 });
+  mark(total, "rect", "bar", { x: barsX, y: y - 14, width, height: 28, rx: 6, opacity: troubled ? 1 : 0.35, class: `fl-balancing-solid fl-hue-${hue}` });
+  label(total, "count", time > from ? received : "", barsX + room + 8, y, troubled ? "fl-big fl-wrong" : "fl-big fl-soft");
 }
 
 function showCluster(g, view, ctx) {
   const { width, words, narrow } = ctx;
   const opening = Math.max(0, view.period[0] - 1);
   const time = ctx.revealed ? Math.max(ctx.time, ctx.simple ? opening : 0) : opening;
-  const x = width * (narrow ? 0.43 : 0.39);
-  const [center, radius] = narrow ? [22, 20] : [72, 32];
+  const x = width * (narrow ? 0.43 : 0.37);
+  const [center, radius] = narrow ? [22, 20] : [72, 42];
   const source = { x: center + radius, y: STAGE.top + STAGE.height * (narrow ? 5 / 16 : 0.5) };
-  const frame = { stage: g, time, source, x, barsX: x + (narrow ? 104 : 0.28 * width) };
+  // While playback rests on a step, only the balancer's next pick is shown.
+  const next = ctx.step && !ctx.step.final && ctx.arrived && view.arrivals.find(([at]) => at > time);
+  const pick = next ? next[1] : null;
+  const frame = { stage: g, time, pick, source, x, barsX: x + (narrow ? 104 : 0.32 * width) };
   const heading = narrow ? "fl-strong" : "fl-big";
   label(g, "open", words.in_flight, x + (narrow ? 14 : 29), 12, heading);
   const total = narrow || view.trouble[0] === "none" ? words.total : words.got.join(" ");
   label(g, "total", total, frame.barsX, 12, heading);
   marks(g, "workers", view.workers, (worker) => worker.name, (one, worker, i) => showWorker(one, view, ctx, worker, i, frame));
-  drawShape(mark(g, "g", "balancer", { transform: `translate(${center} ${source.y})` }), { hue: 1 }, radius);
-  const [left, top, anchor] = narrow ? [0, 42, "start"] : [center, source.y - 50, "middle"];
+  drawShape(mark(g, "g", "balancer", { transform: `translate(${center} ${source.y})` }), { hue: 1, text: pick ? `→ ${pick}` : "" }, radius);
+  const [left, top, anchor] = narrow ? [0, 42, "start"] : [center, source.y - 60, "middle"];
   label(g, "name", words.balancer, left, top, heading, anchor);
   const { name } = view.rules.find(({ rule }) => rule === ctx.params.rule);
-  marks(g, "rule", inLines(name, narrow ? 76 : 110), String, (row, text, i) => label(row, "text", text, left, top + (narrow ? 18 : 100) + 17 * i, narrow ? "fl-soft" : "fl-node-title fl-soft", anchor));
+  marks(g, "rule", inLines(name, narrow ? 76 : 110), String, (row, text, i) => label(row, "text", text, left, top + (narrow ? 18 : 120) + 17 * i, narrow ? "fl-soft" : "fl-node-title fl-soft", anchor));
 }
 
 const workers = {

@@ -18,7 +18,7 @@ export const mapLayout = ({ narrow, width }) => (narrow
 export const at = (list, second) => list.findLast((_value, i) => i % 2 && list[i - 1] <= second) ?? list[1];
 
 const compact = new Map();
-export function short(ctx, n) {
+function short(ctx, n) {
   const { language } = ctx.spec;
   if (!compact.has(language)) compact.set(language, new Intl.NumberFormat(language, { notation: "compact", maximumSignificantDigits: 2 }));
   return compact.get(language).format(n);

@@ -5,7 +5,7 @@ import { between, distance } from "../kit/_cluster/layout.js";
 import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, line, makePressable, mark, marks, paragraph, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
-import { addFault, at, drawMap, mapLayout, short } from "./map.js";
+import { addFault, at, drawMap, mapLayout } from "./map.js";
 
 const HELD = { height: 50, money: 130 };
 const LINE_ROW = 15;
@@ -162,24 +162,26 @@ function drawAnswered(ctx) {
     mark(one, "text", "name", { y: lines + (i + 0.5) * pitch + 4, class: ctx.simple ? "fl-node-title" : "fl-soft" }, words.lines[name] ?? words.requests));
 }
 
-// The phases add up to the downtime. A short one is widened to fit its label, and all look alike before the prediction.
+// The phases add up to the downtime. A short one is widened to fit its label. The engineer's phases are the unknowns.
 function drawDowntime(phases, manual, ctx) {
   const { svg, words, narrow, width } = ctx;
   const { second } = momentOf(ctx);
   const [start, end] = [phases[0][2], phases.at(-1)[3]];
-  const edges = phases.reduce((sums, [, , from, to]) => [...sums, sums.at(-1) + (ctx.revealed ? clamp((to - from) / (end - start), width < 700 ? 0.24 : 1 / 6, 0.4) : 1)], [0]);
+  const edges = phases.reduce((sums, [, , from, to]) => [...sums, sums.at(-1) + clamp((to - from) / (end - start), width < 680 ? 0.24 : 1 / 6, 0.4)], [0]);
   const x = (i) => (narrow ? 96 : 2) + edges[i] / edges.at(-1) * (width - (narrow ? 92 : 150));
   const bar = mark(svg, "g", "downtime", { transform: `translate(0 ${narrow ? 288 : 304})`, "text-anchor": "middle" });
   const span = (s) => (s % 60 ? ctx.say(words.seconds, { n: s }) : `${s / 60} ${words.minutes}`);
   marks(bar, "phases", phases, ([, name]) => name, (g, [, name, from, to], i) => {
     const box = { x: x(i), y: narrow ? 24 * i : 0, width: x(i + 1) - x(i) - 5, height: narrow ? 20 : 36, rx: 6 };
     const [middle, half] = [box.x + box.width / 2, widthOf(capitalized(words.steps[name]), 600, 13) / 2 + 1];
-    const part = mark(g, "g", "part", { class: `fl-entry fl-hue-${manual && ["decide", "promote"].includes(name) ? 2 : 0}`, "data-open": second < to });
+    const byHand = manual && ["decide", "promote"].includes(name);
+    const known = second >= to || (manual && !byHand);
+    const part = mark(g, "g", "part", { class: `fl-entry fl-hue-${byHand ? 3 : 0}`, "data-open": second < to });
     mark(part, "rect", "box", box);
-    mark(part, "text", "length", { x: middle, y: box.y + box.height / 2 + 5, class: narrow ? "fl-strong" : "fl-big" }, second >= to ? span(to - from) : "?");
-    mark(g, "text", "name", { ...narrow ? { x: 0, y: box.y + 15, "text-anchor": "start" } : { x: clamp(middle, half, width - half), "text-anchor": null, y: !manual && i % 2 === 0 ? -8 : 55 }, class: width < 700 ? null : "fl-node-title" }, capitalized(words.steps[name]));
+    mark(part, "text", "length", { x: middle, y: box.y + box.height / 2 + 5, class: narrow ? "fl-strong" : "fl-big" }, known ? span(to - from) : "?");
+    mark(g, "text", "name", { ...narrow ? { x: 0, y: box.y + 15, "text-anchor": "start" } : { x: clamp(middle, half, width - half), "text-anchor": null, y: !manual && i % 2 === 0 ? -8 : 55 }, class: width < 680 ? null : "fl-node-title" }, capitalized(words.steps[name]));
   });
-  mark(bar, "path", "bracket", { d: manual ? `M${x(1)} -6v-4H${x(phases.length - 1) - 5}v4` : "", fill: "none", stroke: "var(--fl-purple-text)" });
+  mark(bar, "path", "bracket", { d: manual ? `M${x(1)} -6v-4H${x(phases.length - 1) - 5}v4` : "", fill: "none", stroke: "var(--fl-orange-text)" });
   mark(bar, "text", "manual", { x: (x(1) + x(phases.length - 1)) / 2, y: -17, class: "fl-node-title" }, manual ? words.manual : "");
   mark(bar, "text", "total", { x: width - 72, y: narrow ? 123 : 27, class: "fl-huge fl-wrong" }, ctx.revealed ? span(clamp(second, start, end) - start) : `? ${words.minutes}`);
   mark(bar, "text", "name", { x: width - (narrow ? 186 : 72), y: narrow ? 120 : 55, class: "fl-big" }, words.downtime);
@@ -210,7 +212,7 @@ function drawFailover({ phases }, ctx) {
     here: { x: middle, y: top, shape: "database", title: words.servers[crashed ? "dead" : "leads"], hue: 1, lead: true, down: crashed },
     zone: { x: middle, y: bottom, shape: "database", title: words.servers[promoted ? "leads" : "follows"], hue: 1, lead: promoted },
     monitor: { x: 0.88 * width, y: top, icon: MONITOR_ICON, title: words.monitoring, hue: done.notice === 1 && done.promote < 0.01 ? "failed" : 0 },
-    operator: { x: 0.88 * width, y: bottom, ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 2 },
+    operator: { x: 0.88 * width, y: bottom, ...(manual ? { shape: "client", title: words.engineer } : { text: "⚙", title: words.controller }), hue: 0 },
   };
   const arrows = [
     { ...(down ? { from: "bank", to: "clients", text: narrow ? "" : words.errors.toLowerCase() } : { from: "clients", to: "bank" }), share: 1, hue },
@@ -218,7 +220,7 @@ function drawFailover({ phases }, ctx) {
     { from: "here", to: "zone", share: Number(!crashed), hue: 0, text: words.replication },
     { from: "monitor", to: "here", share: Number(done.notice < 1), hue: 0, lost: crashed, text: narrow ? "" : words.checks },
     { from: "monitor", to: "operator", share: Number(done.notice === 1 && done.promote < 0.01), hue: 0, text: words.actions.notice },
-    { from: "operator", to: "zone", share: down && done.promote, hue: 2, text: words.actions.promote },
+    { from: "operator", to: "zone", share: down && done.promote, hue: 0, text: words.actions.promote },
   ];
   marks(svg, "arrows", arrows.filter(({ share }) => share > 0.01), ({ from, to }) => from + to, (g, arrow) => {
     const [a, b] = [nodes[arrow.from], nodes[arrow.to]];
@@ -237,9 +239,6 @@ function drawFailover({ phases }, ctx) {
   const { x, y } = nodes[step?.says?.node ?? "bank"];
   const tip = !narrow && x > middle ? { x: x - radius, y, side: "left", width: x - middle - 2 * radius - 8 } : { x, y: y + radius + 25, side: "below" };
   callout(ctx, svg, "says", ctx.arrived && step?.says?.text, { ...tip, tone: step?.says?.tone });
-  const rate = rateAt(ctx.view, ctx.view.calm_s);
-  const cost = crashed ? ctx.say(words.cost, { n: short(ctx, rate * (Math.min(second, phases.at(-1)[3]) - phases[0][2])) }) : ctx.say(words.rate, { n: short(ctx, rate) });
-  mark(svg, "text", "cost", { x: (narrow ? 0.5 : 0.22) * width, y: narrow ? 14 : 62, "text-anchor": "middle", class: `fl-big ${crashed ? "fl-wrong" : "fl-soft"}` }, cost);
   drawDowntime(phases, manual, ctx);
 }
 

@@ -181,8 +181,6 @@ def words() -> Json:
         "failed": _("failing"),
         "errors": _("Errors"),
         "manual": _("Waiting for the engineer"),
-        "rate": _("{n} requests/s"),
-        "cost": _("Failed requests: {n}"),
         "engineer": _("Engineer"),
         "monitoring": _("Monitoring"),
         "checks": _("health checks"),

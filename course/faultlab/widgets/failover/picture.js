@@ -44,17 +44,18 @@ function drawStep(g, ctx, { x, yOf, bar, owners, left, lines, spareUntil }, row,
   const beside = { x: owners + 8, y: y + (lines > 1 && widthOf(row.name, focus ? 600 : 400) > 112 ? -4 : 4), width: lines > 1 ? 112 : left - owners - (narrow || owners ? 12 : 30), count: lines };
   const place = lines > 1 && from < 140 ? { x: from, y: y - 15, width: 180, count: 1 } : beside;
   clipped(g, "name", row.name, { ...place, className: `fl-failover-name ${focus ? "fl-strong" : "fl-soft"}` });
+  const moved = row.critical && planned.end !== row.end;
   const spare = spareUntil(n) - row.end;
   const slack = x(spareUntil(n)) - to;
   mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
   const label = ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) });
   mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle", class: "fl-soft" }, widthOf(label) + 4 < slack ? label : "");
-  mark(g, "text", "less", { x: x(planned.end) + 16, y: y + 5, class: "fl-node-title fl-good" }, isCut && !spare ? `−${inMinutes(ctx, planned.end - row.end)}` : "");
+  mark(g, "rect", "ghost", { x: x(planned.begin), y: y - bar / 2, width: moved ? x(planned.end) - x(planned.begin) : 0, height: bar, rx: 6, class: "fl-failover-ghost" });
   const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-blue": ctx.revealed && row.critical, "data-focus": focus, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
   const lengths = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)];
   const changes = isCut ? lengths.map((one) => `${ctx.number(planned.end - planned.begin, 1)} → ${one}`) : [];
-  const text = [...changes, ...lengths].find((one) => widthOf(one, 600) + 2 < to - from);
+  const text = [...changes, ...lengths].find((one) => widthOf(one, 600) + 6 < to - from);
   mark(body, "text", "minutes", { x: round((to - from) / 2), y: 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
 }
 
@@ -133,7 +134,7 @@ function besideRto(parent, key, rto, y, text, ctx, look = "fl-node-title fl-halo
 
 // The line that runs are measured against: the RTO, unless the question is about the runbook's own length.
 function limitOf(view, { simple, asked, words, params, say, number, step }) {
-  const own = simple && { shorter: step?.cut ? words.still : words.finish, sum: words.plan }[asked()];
+  const own = simple && { shorter: step?.saved_min === 0 ? words.still : words.finish, sum: words.plan }[asked()];
   const minutes = own ? view.whole_min - (step?.saved_min ?? 0) : params.rto_min;
   return { minutes, text: say(own || words.rto, { n: number(minutes, 1) }), met: own ? words.on_time : words.kept };
 }
@@ -142,8 +143,8 @@ function drawRto(group, ctx, { x, bottom, limit: { text, minutes } }, rto) {
   const { words, params, spec } = ctx;
   const { min, max, step } = spec.controls.find((control) => control.name === "rto_min");
   mark(group, "path", "line", { d: `M${round(rto)} 10V${bottom}`, class: "fl-failover-rto" });
-  if (ctx.step?.saved_min) besideRto(group, "word", rto, 24, `${ctx.number(ctx.view.whole_min, 1)} → ${inMinutes(ctx, minutes)}`, ctx, "fl-huge fl-good");
-  else besideRto(group, "word", rto, 24, text, ctx, ctx.step?.cut ? "fl-huge" : "fl-big");
+  if (ctx.step?.final && ctx.step.saved_min) besideRto(group, "word", rto, 24, `${ctx.number(ctx.view.whole_min, 1)} → ${inMinutes(ctx, minutes)}`, ctx, "fl-huge fl-good");
+  else besideRto(group, "word", rto, 24, text, ctx, "fl-big");
   if (ctx.simple) return;
   draggable(grip(group, "handle", rto, 18, 16), {
     label: words.rto_label, value: params.rto_min, min, max, step, text, at: (px) => x.invert(px), set: (v) => ctx.set("rto_min", v),
@@ -177,7 +178,9 @@ export const picture = {
     const rto = x(limit.minutes);
     axisX(svg, "axis", at, { y: bottom, values: ctx.narrow && !charts.length ? ticks(0, ctx.end, 3) : null, format: (v) => (v === 0 ? "0" : inMinutes(ctx, v)) });
     const keyOf = (row) => `${row.step} ${ctx.simple} ${ctx.width}`;  // a new layout isn't animated
-    mark(svg, "path", "bands", { d: rows.map((_row, n) => `M0 ${places.yOf(n) - (places.lines > 1 ? 7 : 0)}H${right}`).join(""), stroke: "var(--fl-card)", "stroke-width": places.high - 3 });
+    mark(svg, "path", "guides", { d: rows.map((_row, n) => `M${left} ${places.yOf(n)}H${right}`).join(""), stroke: "var(--fl-line-soft)", opacity: 0.6 });
+    const saved = ctx.step?.final && ctx.step.saved_min ? x(view.whole_min) - rto : 0;
+    mark(svg, "rect", "saved", { x: rto, y: 10, width: saved, height: bottom - 10, fill: "var(--fl-ok)", opacity: 0.3 });
     marks(svg, "arrows", rows.toSorted((a, b) => a.critical - b.critical), keyOf, (g, row) => drawWaits(g, ctx, frame, row, rows.indexOf(row)));
     marks(svg, "steps", rows, keyOf, (g, row, n) => drawStep(g, ctx, frame, row, n));
     marks(svg, "limit", [ctx.simple], String, (g) => drawRto(g, ctx, frame, rto));

@@ -116,7 +116,7 @@ def _steps(bars: Sequence[Bar], dies_s: float) -> list[Json]:
     final = finished[-1]
     if final.end_s - final.begin_s > 2 * TASK_S:
         text = _("{name}'s reduce task runs long, and the job can't end without it.")
-        add(final, final.begin_s + TASK_S, text, key=not straggles)
+        add(final, (finished[-2].end_s + final.end_s) / 2, text, key=not straggles)
     beaten = {(bar.kind, bar.task): bar.begin_s for bar in bars if bar.end == BEATEN and bar.worker == SLOW}
     for copy in [bar for bar in finished if bar.begin_s >= beaten.get((bar.kind, bar.task), bar.end_s)][:1]:
         add(copy, copy.end_s, _("{name} finishes a duplicate of B's task first, so B's attempt is canceled."), key=True)

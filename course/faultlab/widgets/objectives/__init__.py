@@ -142,7 +142,7 @@ class ObjectivesPanel(Panel):
                 slider("people", _("Time to detect and decide"), 18, 0, 240, 6, _("min"), more=True),
             ],
             "presets": self._presets(),
-            "reading": _("The database can fail at any moment."),
+            "reading": _("The database (DB) can fail at any moment."),
             "featured": "every",
             "words": self._words(),
         }  # fmt: skip
@@ -190,7 +190,7 @@ class ObjectivesPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "incident": _("Incident"),
-            "failure": _("Failure"),
+            "database": _("DB"),
             "hour": _("just before hour {n}"),
             "hours": _("{n} h"),
             "writes": _("1 block = 1 h of writes"),

@@ -1,7 +1,7 @@
 // A database's writes, hour by hour, and the backups that save them. Below them, the phases of the downtime.
 
 import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, draggableMoment, mark, marks, scale, widthOf } from "../kit/drawing.js";
 
 const WRITES = { top: 70, bottom: 110 };
@@ -34,7 +34,7 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   mark(g, "path", "snapshot", { d: `M${x(begin)} ${WRITES.top - 4}V${y - radius}`, class: "fl-objectives-bracket" });
   mark(g, "rect", "track", { ...bar, fill: "var(--fl-card)", stroke: "var(--fl-line)" });
   mark(g, "rect", "saved", { ...bar, class: `fl-objectives-progress fl-hue-${unfinished ? "failed" : "ok"}`, fill: "var(--fl-hue)", width: bar.width * done });
-  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 34, class: full || ctx.width < 760 ? "fl-node-title" : "fl-big" }, !full && x(ctx.params.every) - x(0) > 200 ? ctx.say(takes, { n: ctx.number(ready - begin, 1) }) : "");
+  mark(g, "text", "takes", { x: x(begin) + 8, y: bar.y + 34, class: full || ctx.width < 680 ? "fl-node-title" : "fl-big" }, !full && x(ctx.params.every) - x(0) > 200 ? ctx.say(takes, { n: ctx.number(ready - begin, 1) }) : "");
   const icon = mark(g, "g", "icon", { transform: `translate(${x(begin)} ${y})`, "stroke-dasharray": done < 1 && "6 4" });
   drawShape(icon, { shape: "database" }, radius);
   const level = mark(icon, "g", "level", { class: "fl-objectives-progress", style: `clip-path: inset(${done < 1 ? 102 - 90 * done : -2}% -2px -2px)` });
@@ -42,6 +42,14 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   let name = done === 1 ? words.complete : words.backup;
   if (unfinished) name = words.unfinished;
   mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + (full ? 19 : 24), "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-ended": done === 1 || unfinished }, roomy ? name : "");
+}
+
+// The database moves along with its latest write.
+function drawDatabase(g, ctx, x, { now, failed }) {
+  const radius = Math.min(27, ctx.width / 22);
+  const center = Math.min(x(now) + radius + 5, ctx.width - radius - 4);
+  const icon = mark(g, "g", "icon", { class: "fl-objectives-database", style: `translate: ${center}px ${WRITES.top + 15}px` });
+  drawShape(icon, { shape: "database", text: ctx.words.database, hue: 1, lead: true, down: failed }, radius);
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
@@ -97,14 +105,12 @@ export const picture = {
     marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(g, copy, ctx, x, scene));
     const replayed = scene.failed && x(Math.min(view.state_h, view.copy_h + params.every)) - x(view.copy_h) > 84;
     mark(svg, "text", "replay", { x: x((view.copy_h + view.state_h) / 2), y: WRITES.bottom + 18, "text-anchor": "middle" }, replayed ? words.replay : "");
-    const incident = mark(svg, "g", "incident", { display: !full && !scene.failed && "none", class: scene.failed && "fl-objectives-failure" });
-    mark(incident, "path", "line", { d: `M${x(params.at)} ${full ? 38 : 62}V${WRITES.bottom + 24}`, class: "fl-objectives-incident" });
-    drawLoss(incident, "loss", x(params.at) + 13, (WRITES.top + WRITES.bottom) / 2, 12);
-    draggableMoment({ ...ctx, width: width - 10 }, mark(incident, "g", "handle", { display: !full && "none" }), "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
-    const roomy = !full && !step?.says && width - x(params.at) > widthOf(words.failure, 600, 14) + 30;
-    mark(incident, "text", "name", { x: x(params.at) + 29, y: WRITES.top + 25, class: "fl-node-title fl-wrong" }, roomy ? words.failure : "");
+    const incident = mark(svg, "g", "incident", { display: !full && "none" });
+    mark(incident, "path", "line", { d: `M${x(params.at)} 38V${WRITES.bottom + 24}`, class: "fl-objectives-incident" });
+    draggableMoment({ ...ctx, width: width - 10 }, mark(incident, "g", "handle"), "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
+    marks(svg, "database", full ? [] : [scene], () => "live", (g) => drawDatabase(g, ctx, x, scene));
     marks(svg, "result", [full], String, (g) => (full ? drawDowntime(g, view, ctx) : drawSum(g, view, ctx, x, scene)));
     marks(svg, "says", !full && step?.says ? [step] : [], ({ says }) => says, (g, { says, hour, tone }) =>
-      callout({ ...ctx, width: width - 8 }, g, "says", says, { x: clamp(x(hour), 20, width - 20), y: WRITES.top - 10, tone }));
+      callout({ ...ctx, width: width - 8 }, g, "says", says, { x: clamp(x(hour), 20, width - 20), y: WRITES.top - 15, tone }));
   },
 };

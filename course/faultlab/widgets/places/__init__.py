@@ -205,18 +205,13 @@ def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaste
         text, says = actions[card["kind"]]
         phases = len(found.steps) - 1 - len(waiting[n:])
         steps.append(step(text, key=n == 1, waiting=waiting[n:], phases=phases, says=says, source=card["i"]))
-    if used and found.steps[-1][0] == "check":
-        steps.append(step(_("The team checks the data before clients return."), waiting=[], says=_("Verification")))
     steps.append(step("", waiting=[], says=_("Back online") if used and used[0]["kind"] != HOT else "", tone="ok"))
     return [steps[0], *(one | {"remote": remote} for one in steps[1:])]
 
 
 def presets(asked: Mapping[str, Any]) -> list[dict[str, Any]]:
-    plans = (plan_of(on, True, REGION_LOST) for on in (COPIES, COPIES[-1:]))
-    hot, cold = (duration(suffer(plan, TRANSACTIONS, REGION_LOST).downtime_h) for plan in plans)
     return [
-        preset("region", _("Region outage"),
-               _("A hot backup in the second region would take {hot}, and the cold one {cold}.", hot=hot, cold=cold)),
+        preset("region", _("Region outage"), _("A warm backup survives, but loading it takes most of the downtime.")),
         preset("damage", _("Data corruption"), _("WAL replay recovers every write up to the corruption."),
                asked["damage"], disaster=DAMAGE.name, off=[]),
         preset("ransom", _("Ransomware attack"),

@@ -18,7 +18,7 @@ const clockTop = (ctx) => (ctx.narrow ? 332 : 292);
 function layout({ width, narrow, simple }, second, count) {
   const rows = (i) => [width - 150, 50 + (second ? 160 / count : 40) * i];
   if (narrow) return { x: 0, y: second ? 124 : 0, width, height: second ? 200 : 116, database: [width - 58, second ? 132 : 56], at: rows };
-  const first = width * (simple && width > 700 ? 0.4 : 0.33);
+  const first = width * (simple && width > 680 ? 0.4 : 0.33);
   const [x, room] = second ? [first + 12, width - first - 12] : [0, first];
   return { x, y: 0, width: room, height: 280, column: room / count, database: [room / 2, 214], at: (i) => [(i + 0.5) * room / count, 120] };
 }
@@ -40,7 +40,7 @@ function drawBackup(g, card, [x, y], { column, filled, database: [toX, toY] }, c
   const [title, place] = [words.titles[card.kind], words.places[card.place]];
   const about = simple && params.disaster === "region" ? words.about[card.kind] : card.how;
   const note = { used: card.kind === "hot" ? words.promoted : words.about[card.kind], struck: words.why[card.why], spare: about, off: words.off }[fate];
-  const [left, top, width] = narrow ? [-24, -3, ctx.width] : [0, simple && column > 140 ? -56 : -64, column - 12];
+  const [left, top, width] = narrow ? [-24, -3, ctx.width] : [0, simple && column > 130 ? -56 : -64, column - 12];
   const below = paragraph(press, "title", title, { x: left, y: top, width, className: simple ? "fl-node-title" : "fl-strong" });
   paragraph(press, "note", params.disaster === "zone" && card.place !== "region" ? place : note, { x: left, y: below, width, className: fate === "struck" ? "fl-wrong" : "fl-soft" });
   if (simple) return;
@@ -68,7 +68,7 @@ function drawRegion(parent, cards, second, view, ctx) {
   const level = mark(database, "g", "level", { class: "fl-places-level", style: `clip-path: inset(${filled ? empty : 104}% -2px -2px)` });
   drawShape(level, { shape: "database", hue: "ok", lead: true, text: filled && (!step || step.final) ? "✓" : "" }, radius);
   mark(database, "text", "name", { y: radius + 19, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, words.databases[second]);
-  const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + (radius + 6) * (second ? 1 : -1), y: y - (x < 130 ? 14 : 0), side: second ? "right" : "left", width: x - radius - 22 };
+  const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + (radius + 6) * (second ? 1 : -1), y: y - (x < 130 ? 14 : 0), side: second ? "right" : "left", width: x - radius - (second ? 6 : 22) };
   return { ...at, x: room.x + at.x, y: room.y + at.y };
 }
 
@@ -104,12 +104,12 @@ export const picture = {
     const [here, zone, remote] = view.places.map((cards) => cards.filter((card) => !ctx.simple || card.fate !== "off"));
     if (ctx.simple && ctx.params.disaster === "region") remote.sort((a, b) => (b.kind === "log") - (a.kind === "log"));
     const spots = [[...zone, ...here], remote].map((cards, i) => drawRegion(mark(svg, "g", `region${i}`), cards, i, view, ctx));
-    marks(svg, "shipping", ctx.simple && (ctx.narrow || ctx.width > 700) && ctx.params.disaster === "region" && remote[0]?.kind === "log" ? [ctx.revealed] : [], String, (g, lost) => {
+    marks(svg, "shipping", ctx.simple && (ctx.narrow || ctx.width > 680) && ctx.params.disaster === "region" && remote[0]?.kind === "log" ? [ctx.revealed] : [], String, (g, lost) => {
       const [from, edge] = ctx.narrow ? [`${width - 24} 105`, { x: width - 24, y: 142 }] : [`${0.2 * width + 42} 224`, { x: 0.4 * width + 6, y: 224 }];
       const to = ctx.narrow ? { x: width - 128, y: 166 } : { x: (0.4 + 0.3 / remote.length) * width - 8, y: 142 };
       const onward = ctx.narrow ? `v4q0 20 -20 20H${to.x}` : `Q${to.x} 224 ${to.x} ${to.y}`;
       drawMessage(g, { trail: `M${from}L${edge.x} ${edge.y}${lost ? "" : onward}`, head: lost ? edge : to, angle: ctx.narrow ? 180 : -90, share: 1, lost, hue: 1 });
-      mark(g, "text", "name", { ...(ctx.narrow ? { x: width - 38, y: 147, "text-anchor": "end" } : { x: 0.2 * width + 42, y: 212 }), class: "fl-node-title" }, ctx.words.shipping[Number(lost)]);
+      mark(g, "text", "name", { ...(ctx.narrow ? { x: width - 38, y: 147, "text-anchor": "end" } : { x: 0.2 * width + 39, y: 212 }), class: "fl-strong" }, ctx.words.shipping[Number(lost)]);
     });
     drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})` }), view, ctx);
     callout(ctx, svg, "says", (step?.remote || !ctx.narrow) && step?.says, { ...spots[step?.remote ? 1 : 0], tone: step?.tone });

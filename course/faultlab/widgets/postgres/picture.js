@@ -29,16 +29,16 @@ function drawServer(g, view, ctx, i, { payments, paid, passed, r, centers }) {
   const changed = passed(i ? PROMOTED : KILLED);
   const down = !i && changed;
   const arc = (way) => `a${r} 18 0 0 1 ${2 * r * way} 0`;
-  mark(g, "path", "body", { d: `M${x - r} ${LID_Y}${arc(1)}V${floor}${arc(-1)}zm${2 * r} 0${arc(-1)}`, class: "fl-postgres-server", "data-primary": i ? changed : !down });
+  mark(g, "path", "body", { d: `M${x - r} ${LID_Y}${arc(1)}V${floor}${arc(-1)}zm${2 * r} 0${arc(-1)}`, class: "fl-postgres-server", "data-primary": i ? changed : !down, "data-down": down });
   marks(g, "killed", down ? [x] : [], String, (one) => drawLoss(one, "loss", x + r - 6, LID_Y - 6, 14));
   mark(g, "text", "name", { x, y: LID_Y + 5, class: "fl-big" }, view.servers[i]);
-  mark(g, "text", "role", { x, y: floor + 40, class: `${ctx.narrow ? "fl-strong" : "fl-big"} ${down ? "fl-soft" : ""}` }, ctx.words.roles[i][Number(changed)]);
+  mark(g, "text", "role", { x, y: floor + 40, class: `fl-soft ${ctx.narrow ? "fl-strong" : "fl-big"}` }, ctx.words.roles[i][Number(changed)]);
   const columns = (ctx.narrow ? 7 : 10) * Math.ceil(Math.sqrt(payments.length / 130));
   const cell = Math.min((2 * r - 24) / columns, 152 / Math.ceil(payments.length / columns));
   marks(g, "payments", paid, (_payment, n) => n, (one, payment, n) => {
     const look = lookOf(payment, i, passed(PROMOTED) && (!ctx.step || ctx.step.final));
     const d = SHAPES.dot(x + (n % columns + 0.5 - columns / 2) * (2 * r - 24) / columns, floor - (Math.floor(n / columns) + 0.5) * cell, cell * 0.38);
-    mark(one, "path", "payment", { d: look === "none" ? "" : d, class: `fl-postgres-${look}`, opacity: down && 0.3 });
+    mark(one, "path", "payment", { d: look === "none" ? "" : d, class: `fl-postgres-${look}` });
   });
 }
 
@@ -46,9 +46,9 @@ function drawServer(g, view, ctx, i, { payments, paid, passed, r, centers }) {
 function drawSum(g, view, ctx, { paid, passed, r, centers: [primary, standby] }) {
   const [kept, lost] = [KEPT, LOST].map((wanted) => paid.filter(([, , server, kind]) => !server && kind === wanted).length);
   const judged = passed(PROMOTED) && (!ctx.step || ctx.step.final);
-  const way = passed(PROMOTED) ? -1 : 1;  // the side of the clients that has no pipe
-  mark(g, "text", "told", { x: ctx.width / 2 + 26 * way, y: 31, "text-anchor": way > 0 ? "start" : "end", class: `fl-good ${ctx.narrow ? "fl-node-title" : "fl-big"}` }, ctx.say(ctx.words.told, { n: kept + lost }));
-  mark(g, "text", "holds", { x: standby, y: floorOf(view) + 60, class: `fl-soft ${ctx.narrow ? "fl-strong" : "fl-big"}` }, ctx.say(ctx.words.holds, { n: kept }));
+  const count = { y: floorOf(view) + (ctx.simple ? 69 : 60), class: ctx.simple && !ctx.narrow ? "fl-huge" : "fl-strong" };
+  mark(g, "text", "told", { ...count, x: primary }, ctx.say(ctx.words.told, { n: kept + lost }));
+  mark(g, "text", "holds", { ...count, x: standby }, ctx.say(ctx.words.holds, { n: kept }));
   callout(ctx, g, "says", ctx.arrived && ctx.step?.says, { x: primary + r - 8, y: LID_Y + 50, side: "right", width: ctx.narrow ? 100 : 220 });
   callout(ctx, g, "missing", judged && lost && ctx.simple && ctx.words.missing, { x: standby - r + 10, y: LID_Y + 56, side: "left", tone: "failed", width: ctx.narrow ? 80 : 160 });
   const at = ctx.simple ? { y: bottomOf(view) - 7, style: ctx.narrow && "font-size: 20px" } : { y: 66, style: "font-size: 14px" };

@@ -208,7 +208,7 @@ def _guides(passive: Outage, active: Outage, faster: Outage) -> Json:
     moving = step(text, min(LATER_MIN / 2, active.back_min + active.preparation.ttl_min * 0.357))
     minutes = (n / 500 for n in range(500 * LATER_MIN))
     full_min = next((at for at in minutes if active.reached(at) > active.capacity(at)), None)
-    text = _("Region 2 is at its limit, so any more traffic hurts its own users too.")
+    text = _("Region 2 is already full, and more users are still on their way.")
     full = [step(text, full_min, key=True)] if full_min else []
     waits = _("Active-passive serves no one until the failover, {n} min in.", n=text_number(passive.back_min))
     queues = _("Faster scaling only helps once the new servers are up, {n} min in.", n=text_number(faster.scaled_min))

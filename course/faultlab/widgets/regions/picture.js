@@ -39,7 +39,7 @@ function drawTank(g, { words, say, narrow }, { half, y }, { x, limit, layers }, 
     centered(one, "text", text, x, y(50) + 28, "fl-big fl-soft");
   });
   centered(g, "name", say(words.region, { n: i + 1 }), x, y(0) + 27, "fl-big");
-  const place = narrow ? { x, y: y(0) + 47, "text-anchor": "middle" } : { x: x + half + 14, y: y(limit) + 5, "text-anchor": "start" };
+  const place = narrow ? { x, y: y(0) + 47, "text-anchor": "middle" } : { x: x + half + 12, y: y(limit) + 5, "text-anchor": "start" };
   mark(g, "text", "limit", { ...place, class: "fl-big fl-soft" }, down ? "" : say(words.limit, { n: limit }));
   mark(g, "path", "levels", { d: down ? "" : `M${x - half} ${y(limit) - 1}h${2 * half + 8}`, stroke: "var(--fl-text-2)", "stroke-dasharray": "4 4" });
 }
@@ -63,12 +63,12 @@ function drawScene(g, { designs: [, active], step }, ctx) {
     [`M${outlet} 120V${y(100) - 12}`, 1 - moved, time ? "failed" : 5, [outlet - 34, 148]],
     [`M${centers[0] + room / 6} 120q0 18 18 18H${inlet - 14}q14 0 14 14V${y(limit) - 12}`, moved, 5, [middle + 8, 121]],
     [`M${centers[1]} 120V${y(limit) - 12}`, 1, 1, [centers[1] + 34, 148]],
-    [`M${centers[1] - half - 8} ${y(limit)}Q${middle} ${y(limit) - 14} ${middle} ${y(60)}V${y(0) - 68}`, Math.min(1, 2 * (load / limit - 1)), "failed"],
+    [`M${centers[1] - half - 8} ${y(limit)}Q${middle} ${y(limit) - 14} ${middle} ${y(60)}V${y(0) - 68}`, Math.min(1, (load - limit) / normal), "failed"],
   ];
   marks(g, "streams", streams.filter(([, share]) => share > 0.01), (_stream, i) => i, (stream, [d, share, hue, place]) => {
     centered(stream, "rate", place && time ? say(words.rate, { n: Math.round(normal * share) }) : "", ...place ?? [0, 0], "fl-big");
-    mark(stream, "path", "pipe", { d, "stroke-width": 8 + 12 * share, class: `fl-regions-pipe fl-hue-${hue}` });
-    mark(stream, "path", "flow", { d, "stroke-dashoffset": -FLOW_PX * time, class: `fl-regions-flow fl-hue-${hue}` });
+    mark(stream, "path", "pipe", { d, "stroke-width": 6 + 16 * share, class: `fl-regions-pipe fl-hue-${hue}` });
+    mark(stream, "path", "flow", { d, "stroke-width": 4 + 6 * share, "stroke-dasharray": `0 ${13 / share}`, "stroke-dashoffset": -FLOW_PX * time, class: `fl-regions-flow fl-hue-${hue}` });
   });
   const success = time ? [moved * served / reached, served / reached] : [1, 1];
   marks(g, "users", [...Array(2 * USERS).keys()], String, (user, n) => {
@@ -77,8 +77,9 @@ function drawScene(g, { designs: [, active], step }, ctx) {
     drawShape(person, { shape: "client", hue: home ? 1 : 5, down: seat < Math.round(USERS * (1 - success[home])) }, Math.min(20, room / 22));
   });
   const clock = `${Math.floor(time)}:${String(Math.floor(time * 60) % 60).padStart(2, "0")}`;
-  centered(g, "clock", time ? say(words.after, { n: clock }) : "", middle, 12, "fl-node-title fl-soft");
-  centered(g, "success", time ? say(words.served, { n: ctx.number(served), served: Math.round(unit * served), all: Math.round(100 * unit) }) : words.before, middle, 46, ctx.step?.final && ctx.arrived && !narrow ? "fl-huge" : "fl-big");
+  centered(g, "clock", time ? say(words.after, { n: clock }) : words.before, middle, 20, "fl-big fl-soft");
+  const rate = say(words.served, { n: ctx.number(served), served: Math.round(unit * served), all: Math.round(100 * unit) });
+  centered(g, "success", ctx.step?.final && ctx.arrived ? rate : "", middle, 52, narrow ? "fl-big" : "fl-huge");
   const excess = load > limit ? [say(words.rate, { n: load - limit }), words[ctx.params.sheds ? "rejected" : "queued"]] : [];
   marks(g, "excess", excess, (_text, i) => i, (row, text, i) => centered(row, "text", text, middle, y(0) - 38 + 22 * i, `fl-wrong ${narrow ? "fl-strong" : "fl-big"}`));
   const layers = served ? [[0, own, 1], [own, Math.min(load, limit), 5]] : [[0, limit, "failed"]];

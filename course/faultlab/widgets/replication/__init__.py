@@ -324,7 +324,7 @@ def _in_words(page: Read) -> str:
 
 def _reload_steps(run: Replay, reloads: Sequence[Json]) -> list[Step]:
     early = _("Rob reloads {after} s after saving, while “Robert” is still on its way to the replica.")
-    steps = [step(early.format(**one), one["at_s"], key=one is reloads[0]) for one in reloads if one["broken"]]
+    steps = [step(early.format(**one), one["at_s"], key=True) for one in reloads[:1] if one["broken"]]
     arrival_s = next(at_s for at_s, length in run.lengths[FAR] if length >= SAVED)
     steps += [
         step(_("The primary saves “Robert” and tells Rob, without waiting for the replica."), CHANGES_S[SAVED - 1]),
@@ -393,8 +393,8 @@ def _words() -> Json:
         "reads": _("Reads"),
         "reloads": _("Rob's reloads"),
         "saved": _("saved"),
+        "returned": _("reload returns “{name}”"),
         "behind": _("replica is stale"),
-        "since": _("Time since saving"),
     }
 
 

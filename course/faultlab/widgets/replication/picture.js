@@ -1,7 +1,7 @@
 // The cluster with the pages that Rob sees, and a timeline of when each write reaches each replica.
 
 import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, band, clamp, mark, marks, scale, setAttributes, shapes, ticks } from "../kit/drawing.js";
+import { arrowHead, band, clamp, mark, marks, scale, setAttributes, shapes } from "../kit/drawing.js";
 
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen
 const PLACES = { A: [0.76, 0.27], B: [0.76, 0.72], C: [0.24, 0.72], client: [0.24, 0.27] };
@@ -67,8 +67,8 @@ function drawRename(view, ctx) {
   const { svg, words, narrow } = ctx;
   const [saved] = view.writes[view.saved - 1];
   const time = ctx.revealed ? ctx.time : 0;
-  const [client, from, to] = (narrow ? [0.06, 0.45, 0.89] : [1 / 6, 1 / 2, 5 / 6]).map((share) => share * ctx.width);
-  const [radius, y] = [narrow ? 30 : 44, 74];
+  const [client, from, to] = (narrow ? [0.06, 0.45, 0.89] : [0.08, 0.42, 0.89]).map((share) => share * ctx.width);
+  const [radius, y] = [narrow ? 30 : 56, 96];
   const copied = lengthAt(view.logs.C, time) >= view.saved;
   const lag = { n: ctx.number(ctx.params.way_s, 1) };
   const label = (g, key, text, x, level, look = "") => mark(g, "text", key, { x, y: level, "text-anchor": "middle", class: `${narrow ? "fl-strong" : "fl-big"} ${look}` }, text);
@@ -89,22 +89,16 @@ function drawRename(view, ctx) {
     label(g, "title", title, 0, -radius - 12);
     label(g, "name", fresh ? words.new_name : words.old_name, 0, radius * 0.42);
   });
-  const pitch = drawPages(view, ctx, view.reloads, 184, 98);
-  const x = scale(view.reloads[0].at_s - saved, view.reloads[1].at_s - saved, pitch / 2, 1.5 * pitch);
-  const end = x.invert(ctx.width - 14);
-  const { at_s } = view.reloads.find((page) => page.at_s > time - 0.15) ?? view.reloads.at(-1);
-  const head = { x: x(at_s - saved), y: 178 };
-  drawMessage(mark(svg, "g", "read"), { trail: `M${to} ${y + radius + 6}V156H${head.x}V178`, head, angle: 90, share: 1, dim: Math.abs(time - at_s) > 0.15 });
-  label(svg, "reading", words.reloads, to - (narrow ? 56 : 64), 147, "fl-soft");
-  // Each window is pinned to a time axis, which is shaded for as long as the replica is behind.
-  const behind = x(clamp(time - saved, 0, ctx.params.way_s)) - x(0);
-  mark(svg, "rect", "behind", { x: x(0), y: 296, width: behind, height: 28, class: "fl-replication-bar fl-wrong" });
-  label(svg, "stale", behind > 0 && (!copied || behind > pitch) && pitch > 100 ? words.behind : "", pitch, 315, "fl-wrong");
-  axisX(svg, "axis", scale(0, end, x(0), x(end)), { y: 324, values: ticks(0, end, 6), format: (n) => ctx.say(words.seconds, { n }), label: words.since });
-  mark(svg, "path", "pins", { d: view.reloads.map((page) => `M${x(page.at_s - saved)} 282V324`).join(""), class: "fl-replication-read" });
+  drawPages(view, ctx, view.reloads, 246, 108);
+  const reload = view.reloads.find((page) => Math.abs(time - page.at_s) < 0.15);
+  const head = { x: client, y: y + 0.5 * radius + 8 };
+  const hue = reload && (reload.broken ? "failed" : "ok");
+  const trail = `M${to} ${y + radius + 6}V198q0 16 -16 16H${client + 16}q-16 0 -16 -16V${head.y}`;
+  drawMessage(mark(svg, "g", "read"), { trail, head, angle: -90, share: 1, hue, dim: !reload });
+  label(svg, "reading", reload ? ctx.say(words.returned, reload) : words.reloads, ctx.width / 2, 203, reload ? "" : "fl-soft");
 }
 
-// Each reload is a small browser window. Returns the distance between two windows.
+// Each reload is a small browser window.
 function drawPages(view, ctx, pages, top, height) {
   const { words, say, narrow } = ctx;
   const brief = aboutName(view, ctx);
@@ -122,10 +116,10 @@ function drawPages(view, ctx, pages, top, height) {
     mark(g, "path", "bar", { d: `M0 26v-16q0 -10 10 -10h${width - 20}q10 0 10 10v16z`, class: `fl-replication-bar ${seen ? look : ""}` });
     centered("address", `↻ ${brief ? address : server}`, 18, narrow ? null : "fl-node-title");
     centered("name", seen ? page.name : "?", middle, `${brief && width > 95 ? "fl-huge" : ""} ${seen ? look : "fl-soft"}`);
-    const detail = brief ? words[page.broken ? "stale" : "fresh"] : `♥${page.likes}`;
+    const stale = width > 180 ? words.behind : words.stale;
+    const detail = brief ? (page.broken ? stale : words.fresh) : `♥${page.likes}`;
     centered("detail", seen ? `${sign} ${detail}` : "", middle + (brief ? 25 : 21), `${narrow ? "" : "fl-big"} ${look}`);
   });
-  return pitch;
 }
 
 const servers = clusterView(sceneOf, { height: 280, narrowHeight: 228 });

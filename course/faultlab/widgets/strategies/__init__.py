@@ -103,7 +103,8 @@ class StrategiesPanel(Panel):
         for one in ways:
             bill, total = one["usd"][0], sum(one["usd"])
             one["bill"], one["lost"] = money(bill), money(total - bill)
-            one["missed"] = duration(60 * (total - bill) * months / params["usd_hour"])
+            one["missed_min"] = 60 * (total - bill) * months / params["usd_hour"]
+            one["missed"] = duration(one["missed_min"])
             one["costs"] = [[0, bill, _("to run")], [bill, total, _("outage losses")]]
         spread = _("One outage costs {time} × {rate}/h. Spread over {n} months, that's {usd} a month.")
         captions = [

@@ -334,9 +334,9 @@ def _steps(trace: Trace, params: Mapping[str, Any], writes: Sequence[Write]) -> 
             promoted = _("The controller promotes the next server in its list without comparing logs.")
         elif params["decides"] == "seals":
             promoted = _("The controller promotes {server} because no replica has a longer log.", server=lead.server)
-        add(promoted, lead.at_s + 0.001, lead.server, says, key=True)
+        add(promoted, lead.at_s + 0.001, lead.server, says, key=not short)
         if params["what"] == CUT_OFF and lead.at_s < back_s - 0.1:
-            add(_("A hasn't heard about the failover and still takes writes."), back_s - 0.05)
+            add(_("A hasn't heard about the failover and still takes writes."), back_s - 0.05, key=short)
         else:
             add(_("Replicas copy the new primary's log and delete any writes it lacks."), lead.at_s + 0.1, key=short)
     if back_s < END_S and (lead is None or any(write.fate == LOST and write.at_s > from_s for write in writes)):
@@ -379,7 +379,6 @@ def _words() -> Json:
         "logs": _("Logs (✓ = acknowledged write)"),
         "lost": plural_forms("{n} write lost", "{n} writes lost"),
         "list": _("Next in line:"),
-        "missed": _("B missed these"),
         "stalled": _("link stalled"),
         "overwrite": _("copy my log"),
         "orders": {"ask": _("health check"), "seal": _("seal"), "lead": _("promote")},

@@ -121,9 +121,11 @@ function sceneOf(view, ctx) {
     { from: "B", to: "C" },
     ...servers.map(({ name }) => ({ from: name, to: "controller" })),
   ];
+  const drawn = links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })).filter(({ cut, press }) => cut || press || params.what === "cut");
+  const primary = servers.findLast(({ lead }) => lead) ?? servers[0];
   return {
     nodes: [...servers, controller, { name: "clients", shape: "client", place: places.clients, title: words.clients }],
-    links: links.map((link) => ({ ...link, cut: cuts.includes(`${link.from} ${link.to}`) })).filter(({ cut, press }) => cut || press || params.what === "cut"),
+    links: [...drawn, { from: "clients", to: primary.name }],
     messages: messagesAt(time, view, ctx).filter(({ from, to, lost }) => !(from in view.logs) || !(lost || cuts.includes(`${from} ${to}`) || (from === "A" && servers[0].down))),
     barrier: params.what === "cut" ? null : words.stalled,
     clock: ctx.simple && ctx.asked() !== "again" ? "" : say(words.seconds, { n: ctx.number(time, 1, true) }),
@@ -150,8 +152,11 @@ function drawLogs(view, ctx, { x, y, width }) {
   const rowY = (i) => (ctx.narrow ? y + 60 + 31 * i : PLACES[names[i]][1] * STAGE_PX);
   const [wide, tall] = [0.86 * cell - 2, ctx.narrow ? 26 : 40];
   mark(svg, "text", "title", { x: x + 4, y: y + 14, class: width < 300 ? "fl-node-title" : "fl-big" }, words.logs);
-  const check = (write) => `M${column(write) - wide / 4} ${ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39}l${wide / 6} 5l${wide / 3} -11`;
-  mark(svg, "path", "acked", { d: acked.map(check).join(""), class: "fl-timer fl-hue-ok" });
+  const judged = !ctx.step || ctx.step.final ? lost : [];
+  const signY = (write) => (ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39);
+  const check = (write) => `M${column(write) - wide / 4} ${signY(write)}l${wide / 6} 5l${wide / 3} -11`;
+  mark(svg, "path", "acked", { d: acked.filter((write) => !judged.includes(write)).map(check).join(""), class: "fl-timer fl-hue-ok" });
+  mark(svg, "path", "broken", { d: shapes("cross", judged.map((write) => [column(write), signY(write)]), wide / 5), class: "fl-timer fl-hue-failed" });
   marks(svg, "logs", names, String, (row, name, i) => {
     mark(row, "rect", "card", { x, y: rowY(i) - 27, width, height: 54, rx: 12, class: "fl-card", display: ctx.narrow && "none" });
     mark(row, "text", "name", { x: x + left / 2, y: rowY(i) + 5, "text-anchor": "middle", class: "fl-big" }, name);
@@ -163,15 +168,10 @@ function drawLogs(view, ctx, { x, y, width }) {
       const look = erased ? "fl-entry fl-hue-failed" : `fl-entry fl-hue-${hue} ${pale ? "fl-takeover-pale" : ""}`;
       setAttributes(g, { transform: `translate(${column(write)} ${rowY(i)})`, class: stored ? look : "fl-log-slot", "data-open": erased || !acked.includes(write) });
       mark(g, "rect", "box", { x: -wide / 2, y: -tall / 2, width: wide, height: tall, rx: wide / 5 });
-      mark(g, "text", "number", { y: 5, "text-anchor": "middle", display: !(stored && cell > 20) && "none", class: cell > 30 ? "fl-big" : "fl-strong" }, k + 1);
+      mark(g, "text", "number", { y: 5, "text-anchor": "middle", display: !(stored && cell > 20) && "none", class: cell > 30 ? "fl-big" : "fl-strong" }, erased ? "✕" : k + 1);
     });
   });
-  const missed = acked.filter((write) => ctx.params.behind && view.writes[write][1] === "A" && !had("B", write));
-  marks(svg, "missed", missed.length ? [column(missed.at(-1)) - column(missed[0])] : [], () => "gap", (g, span) => {
-    mark(g, "rect", "box", { x: column(missed[0]) - wide / 2, y: rowY(1) - tall / 2, width: span + wide, height: tall, rx: 7, class: "fl-takeover-missing" });
-    mark(g, "text", "text", { x: column(missed[0]) + span / 2, y: rowY(1) + 5, "text-anchor": "middle", class: "fl-big" }, span > 96 ? words.missed : "");
-  });
-  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 46 : 68), "text-anchor": "end", class: "fl-huge fl-wrong" }, lost.length && (!ctx.step || ctx.step.final) ? ctx.say(words.lost, { n: lost.length }) : "");
+  mark(svg, "text", "loss", { x: x + width - 8, y: rowY(2) + (ctx.narrow ? 46 : 68), "text-anchor": "end", class: "fl-huge fl-wrong" }, judged.length ? ctx.say(words.lost, { n: judged.length }) : "");
 }
 
 const nodes = clusterView(sceneOf, { height: STAGE_PX, narrowHeight: 250 });

@@ -209,10 +209,10 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     # Follow the task that the crash interrupts, if there's time to show its ack first.
     own = next((one for one in found.attempts if one.end == DIED and one.end_s - one.begin_s >= 1), found.attempts[0])
     taken = _("{name} takes task {n} and acknowledges (acks) it immediately.", name=WORKERS[own.worker], n=own.task + 1)
-    deleted = _("The queue deletes task {n}, though its email hasn't been sent yet.", n=own.task + 1)
+    deleted = _("The queue deletes every acked task, even though its email hasn't been sent.")
     steps = [
         step(taken, own.begin_s + _ACK_IN_FLIGHT_S, since=own.begin_s, skip_ms=2500),
-        step(deleted, own.begin_s + 0.7, says=_("Deleted"), column=own.task),
+        step(deleted, own.begin_s + 0.7, says=_("The only copy"), row="workers", column=own.worker),
     ]
     if work.late:
         text = _("The queue keeps each task until a worker finishes it and sends an ack.")
@@ -259,7 +259,6 @@ def _words() -> Json:
         "dies": _("Worker C crash time"),
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
-        "crashed": _("Crashed once"),
         "deleted": _("Deleted"),
         "inboxes": _("Recipients"),
         "workers": _("Workers"),

@@ -37,9 +37,9 @@ function drawTask(g, ctx, mails, task, time) {
   const hiddenFor = early || deleted || begin === undefined ? 0 : Math.max(0, 1 - (time - begin) / ctx.params.patience_s);
   const count = mails.filter((at) => at <= time).length;
   const lost = !mails.length && time >= ctx.view.rest_s;
-  drawEnvelope(g, ctx, "slot", slot, deleted ? { task, hue: null, text: mails.length ? "" : task + 1 } : { task, hue: hiddenFor ? 0 : 1 });
+  drawEnvelope(g, ctx, "slot", slot, deleted ? { task, hue: null, text: "" } : { task, hue: hiddenFor ? 0 : 1 });
   mark(g, "path", "timeout", { d: hiddenFor ? `M${slot[0] - 13} ${slot[1] + 25}h${26 * hiddenFor}` : "", class: "fl-timer" });
-  label(g, "deleted", !mails.length && deleted && ctx.step?.says !== ctx.words.deleted ? ctx.words.deleted : "", [Math.max(120, slot[0]), slot[1] - 44], "fl-big fl-soft");
+  label(g, "deleted", deleted && !count ? (cellOf(ctx) > 70 ? ctx.words.deleted : "✕") : "", slot, "fl-strong fl-soft");
   drawEnvelope(g, ctx, "inbox", inbox, count > 1 ? { task, hue: "failed", text: `×${count}` } : { task, hue: count ? "ok" : null, text: lost ? "" : task + 1 });
   marks(g, "lost", lost ? [inbox] : [], String, (one, [x, y]) => drawLoss(one, "loss", x, y, 12));
 }
@@ -63,7 +63,6 @@ function drawWorker(g, ctx, name, i, time) {
   drawShape(node, { text: busy || lost ? " " : name, down }, radius);
   mark(node, "circle", "progress", { r: radius, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
   label(node, "name", busy || lost ? name : "", [0, -0.6 * radius], "fl-big");
-  label(node, "crashed", ctx.step?.final && own.some((one) => !view.mails[one[0]].length) ? ctx.words.crashed : "", [0, radius + 13], "fl-node-title fl-soft");
   const held = between(between(placeOf(ctx, "queue", task), [x, y + 7], taken), placeOf(ctx, "inboxes", task), sent);
   drawEnvelope(mark(g, "g", "held", { display: !busy && !lost && "none" }), ctx, "held", held, { task, hue: lost ? "failed" : 1 });
 }
@@ -85,7 +84,8 @@ export const picture = {
     const sent = view.mails.flat().filter((at) => at <= time).length;
     const tally = ctx.asked() === "later" ? seconds(time) : ctx.say(words.sent, { n: sent });
     const verdict = `${ctx.narrow ? "fl-big" : "fl-huge"} ${sent === view.mails.length ? "" : "fl-wrong"}`;
-    label(svg, "tally", tally, [width / 2, HEIGHT - 11], ctx.step?.final && ctx.arrived ? verdict : "fl-big fl-soft");
+    const ended = ctx.step?.final && ctx.arrived;
+    label(svg, "tally", ended || !ctx.simple || ctx.asked() === "later" ? tally : "", [width / 2, HEIGHT - 11], ended ? verdict : "fl-big fl-soft");
     marks(svg, "tasks", view.mails, (_mails, i) => i, (g, mails, i) => drawTask(g, ctx, mails, i, time));
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, name, i, time));
     const [tipX, tipY] = placeOf(ctx, row, column);
