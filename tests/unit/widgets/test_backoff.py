@@ -8,7 +8,7 @@ import pytest
 
 from faultlab.models import backoff
 from faultlab.widgets import backoff_panel
-from faultlab.widgets.backoff import CLIENTS, COSTS, LOAD_BINS, PUBLISHED_BASE_S, PUBLISHED_CAP_S, WAITS, make_strategy
+from faultlab.widgets.backoff import CLIENTS, COSTS, PUBLISHED_BASE_S, PUBLISHED_CAP_S, WAITS, make_strategy
 
 SPEC = backoff_panel().spec
 PRESETS = {preset["name"]: preset for preset in SPEC["presets"]}
@@ -47,12 +47,11 @@ def test_every_scenario_has_an_answer_that_does_not_hang_on_the_seed(preset, cam
     assert came_true in [option["value"] for option in chosen["question"]["options"]]
 
 
-def test_the_picture_has_every_write_of_the_time_shown_and_counts_it_in_the_load():
+def test_the_picture_has_every_write_of_the_time_shown():
     view = backoff_panel(span="0").view
     for side in view["sides"]:
         assert len(side["writes"]) == view["clients"]
-        assert sum(map(len, side["writes"])) == sum(side["load"]) == side["calls"]
-        assert len(side["load"]) == LOAD_BINS
+        assert sum(map(len, side["writes"])) == side["calls"]
     assert len(json.dumps(view, allow_nan=False)) < 60_000
 
 

@@ -437,7 +437,11 @@ def test_the_steps_end_with_the_write_that_is_lost():
         "The link comes back, and the replicas must agree on one value.",
         "Both writes have the same version number, so the node later in the alphabet wins.",
     ]
-    assert view["guide"][-1]["says"] == {"node": "E", "text": "Tiebreak: E beats B"}
+    assert view["guide"][-1]["rivals"] == {
+        "writes": ["version 2, from B", "version 2, from E"],
+        "winner": 1,
+        "rule": "Tiebreak: E beats B",
+    }
     assert [one["asked"] for one in view["requests"] if one["lost"]] == ["writes 2 to B"]
 
 

@@ -61,3 +61,9 @@ def test_the_key_caption_explains_a_lost_approval():
     lost = cash_machine_panel(limit=0, opening=14_000, dead_from_s=13.2, dead_s=30).view["guide"][0]
     assert "never reached the ATM" in lost["text"]
     assert "never reached" not in cash_machine_panel(limit=0).view["guide"][0]["text"]
+
+
+def test_the_steps_pause_at_an_empty_account_before_the_overdraft():
+    view = cash_machine_panel().view
+    (empty,) = (step for step in view["guide"] if "account is empty" in step["text"])
+    assert [n for since, n in view["balance"] if since <= empty["at"]][-1] == 0

@@ -160,18 +160,20 @@ def test_every_word_of_the_picture_is_in_its_words():
 
 def test_the_captions_give_each_replicas_value():
     first, *_others, last = convergence_panel().view["guide"]
-    assert "A = 3, B = 2, C = 1" in first["text"] and first["says"]["node"] == "A" and last["at"] > 5.2
+    assert "A = 3, B = 2, C = 1" in first["text"] and last["at"] > 5.2
 
 
 def test_every_message_leaves_on_a_marked_turn():
     view = convergence_panel().view
     phases = dict(zip(view["names"], view["phases"], strict=True))
     assert [one["sent_s"] % 1 for one in view["tells"]] == pytest.approx([phases[one["from"]] for one in view["tells"]])
-    assert [step["at"] for step in view["guide"] if step["key"]] == pytest.approx([5.08], abs=0.01)
+    assert [step["at"] for step in view["guide"] if step["key"]] == pytest.approx([5.63], abs=0.01)
 
 
 def test_the_key_caption_names_the_last_hop():
     (key,) = (step for step in convergence_panel().view["guide"] if step["key"])
+    assert key["text"] == "On its turn, B sends only its latest value, so C never sees 2."
+    (key,) = (step for step in convergence_panel(writes=[{"at": "A", "s": 1, "value": 1}]).view["guide"] if step["key"])
     assert key["text"] == "C hears the news only when it's B's turn to send."
     assert "A write" not in convergence_panel(writes=[]).view["guide"][0]["text"]
 

@@ -140,4 +140,4 @@ def test_the_steps_follow_a_write_to_its_quorum():
     local, _readers, quorum, _result = pacelc_panel().view["guide"]
     assert [lane["text"] for lane in local["lanes"]] == ["new", "old", "old", "old"]
     assert (quorum["awaited"], quorum["lanes"][2]["name"], quorum["latency"]) == (3, "asia", "186 ms")
-    assert "2 × 80 ms at best, and 186 ms" in quorum["text"]
+    assert "2 × 80 ms plus network jitter, or about 186 ms" in quorum["text"]

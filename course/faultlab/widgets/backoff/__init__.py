@@ -1,7 +1,7 @@
 """The backoff panel: many clients want to write the same row, and wait in different ways after each lost race.
 
-Two strategies run on the same clients and the same network, one above the other on one time axis. Bars count the writes
-that succeed and those that conflict. A second view says how long each strategy
+Two strategies run on the same clients and the same network, one above the other on one time axis. Arcs show the waits
+between writes. A second view says how long each strategy
 waits, and what it costs as the number of clients grows. The rules of the contention are those of
 `faultlab.models.backoff`.
 
@@ -50,7 +50,7 @@ COSTS: dict[str, tuple[tuple[float, ...], tuple[float, ...]]] = {
     "full": ((14, 39.5, 104, 246.5, 514, 799), (0.26, 0.42, 1.22, 2.6, 4.18, 5)),
     "decorrelated": ((14, 40.5, 105.5, 276, 610, 993), (0.31, 0.6, 0.96, 1.41, 3.59, 3.9)),
 }
-LOAD_BINS = 50
+LOAD_BINS = 50  # unused here, but part of an earlier release's API
 WAITS, WAIT_RUNS = 10, 6  # so many waits in a row are shown, of so many clients
 WRITES_SHOWN_MAX = 4_000  # unused here, but part of an earlier release's API
 ATTEMPTS_OF_A_RETRY_MAX = 400
@@ -183,7 +183,7 @@ class BackoffPanel(Panel):
         return {
             "title": _("Backoff and jitter"),
             "question": _who_is_sooner(),
-            "reading": _("Each dot is one client's delay. With jitter, it's picked at random from the blue range."),
+            "reading": _("Each arc is one client's wait, which jitter picks at random from the blue range."),
             "featured": "a",
             "views": {"curves": _("Strategy comparison")},
             "controls": [
@@ -234,7 +234,7 @@ class BackoffPanel(Panel):
         end_s = float(params["span"]) or max(0.1, *(result.finish_s for _name, result in sides))
         answers = _answers(*(result for _name, result in sides))
         return {
-            "sides": [_side(name, result, end_s) for name, result in sides],
+            "sides": [_side(name, result) for name, result in sides],
             "guide": _guide(sides[0][1], sides[1][1], end_s),
             "waits": waits,
             "clients": params["clients"],
@@ -328,11 +328,8 @@ def _words() -> dict[str, Any]:
     return {
         "groups": [_("Group A"), _("Group B")],
         "crowd": plural_forms("{n} client", "{n} clients"),
-        "delay": _("Retry {n}"),
+        "delay": _("Wait before retry {n}: {seconds} s"),
         "row": _("1 row"),
-        "ms": _("ms"),
-        "writes": _("Writes:"),
-        "success": _("success"),
         "conflict": _("conflict"),
         "seconds": _("{n} s"),
         "won": _("Clients done"),
@@ -367,15 +364,13 @@ def _waits(strategy: Delays) -> dict[str, Any]:
     return {"bounds": [strategy.bounds(attempt) for attempt in range(1, WAITS + 1)], "runs": runs}
 
 
-def _side(name: str, result: backoff.Contention, end_s: float) -> dict[str, Any]:
-    """What the picture needs of one run: each client's writes, and the load in `LOAD_BINS` intervals up to `end_s`."""
+def _side(name: str, result: backoff.Contention) -> dict[str, Any]:
+    """What the picture needs of one run: the times of each client's writes."""
     writes: dict[int, list[float]] = {}
-    load = [0] * LOAD_BINS
     for client, at_s, _won in result.writes:
         writes.setdefault(client, []).append(round(at_s, 4))
-        load[min(LOAD_BINS - 1, int(at_s / end_s * LOAD_BINS))] += at_s <= end_s
     finish_s = round(result.finish_s, 3)
-    return {"name": name, "writes": list(writes.values()), "load": load, "calls": result.calls, "finish_s": finish_s}
+    return {"name": name, "writes": list(writes.values()), "calls": result.calls, "finish_s": finish_s}
 
 
 def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[Step]:
@@ -387,11 +382,11 @@ def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[S
     times = [at_s for _client, at_s, _won in slower.writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
-        text = _("The bars count writes over time. Each conflict makes a client wait and try again.")
-        steps.append(step(text, max(0.05, 0.7 * from_s)))
+        text = _("After each conflict (red), a client waits (an arc) and tries again until it succeeds (green).")
+        steps.append(step(text, max(0.05, 0.9 * from_s)))
         text = _("Group {name}'s delays are now long and similar, so the database idles while all wait.", name=name)
-        steps.append(step(text, to_s - 0.002, key=True, group=name, says=_("All waiting")))
-        if (later_s := 1.4 * to_s) < end_s:
+        steps.append(step(text, 0.15 * from_s + 0.85 * to_s, key=True, group=name, says=_("All waiting")))
+        if (later_s := 1.27 * to_s) < end_s:
             text = _("Then they come back in a wave, so many of them collide again.")
             steps.append(step(text, later_s, group=name, says=_("Retry wave")))
     else:

@@ -1,17 +1,21 @@
-// Two groups of clients write to a database. Each group shows who is done, beside its retry delay or a chart of its writes.
+// Two groups of clients write to a database. Each group shows who is done, beside a timeline of its waits and writes.
 // The second view has the waits, and what they cost when more clients contend.
 
 import { callout } from "../kit/_callout.js";
 import { drawLoss, drawShape } from "../kit/_cluster/view.js";
-import { axisX, axisY, legend, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
+import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks, widthOf } from "../kit/drawing.js";
 
 const FIRST_S = 0.045;  // every client has made its first write by now
+const IDLE_SHARE = 0.05;  // of the time axis: a shorter pause doesn't count as idle
+const STRIP_PX = 26;
 const CURVES = { waits: 156, cost: [246, 372], height: 408 };
 const STACKED = { calls: 62, finish: 264 };  // how far the cost charts move down on a phone
 const NAMES_PX = 112;  // room for a strategy's name at the end of its curve
 // On a phone, headings take a second line.
 const extraLine = (ctx) => (ctx.narrow ? 18 : 0);
-const cardHeight = (ctx) => (ctx.narrow ? 224 : ctx.simple ? 212 : 198);
+const cardHeight = (ctx) => (ctx.narrow ? 236 : 196);
+const chartTop = (ctx) => (ctx.narrow ? 122 : 44);
+const stripTop = (ctx) => cardHeight(ctx) - 28 - STRIP_PX;
 const DASHES = [null, "8 3", "7 3 2 3", "2 3", "5 2 1 2 1 2", "1 2", "12 4"];
 const FIGURE = "m-7 -8a7 7 0 1 0 14 0a7 7 0 1 0 -14 0m-5 21a12 13 0 0 1 24 0z";
 const FIGURE_PX = 34;
@@ -33,73 +37,75 @@ function drawCrowd(g, ctx, count, done, others) {
 
 // The contested row. `state` names its label: "row", "conflict", or "idle".
 function drawRow(g, { words, narrow, width }, state) {
-  const row = moved(g, "row", narrow ? width - 46 : 228, narrow ? 58 : 108);
-  const arrow = narrow ? "M-46 0h24m-6 -5l6 5l-6 5" : "M-70 -40L-48 0L-70 40M-70 0h36m-6 -5l6 5l-6 5";
-  drawShape(row, { shape: "database", hue: state === "idle" ? 3 : 1 }, narrow ? 16 : 28);
+  const row = moved(g, "row", narrow ? width - 46 : 206, narrow ? 58 : 104);
+  const arrow = narrow ? "M-46 0h24m-6 -5l6 5l-6 5" : "M-66 -40L-48 0L-66 40M-66 0h34m-6 -5l6 5l-6 5";
+  drawShape(row, { shape: "database", hue: state === "idle" ? 3 : 1 }, narrow ? 16 : 26);
   mark(row, "path", "writes", { d: state === "idle" ? "" : arrow, class: "fl-backoff-curve" });
   drawLoss(mark(row, "g", "clash", { display: state !== "conflict" && "none" }), "loss", narrow ? -38 : -52, 0, narrow ? 8 : 11);
   label(row, "name", words[state], 0, narrow ? 33 : 50, `fl-backoff-label ${state === "conflict" ? "fl-wrong" : ""}`);
 }
 
-// The ranges from which clients pick their first three delays. Both groups share a scale.
-function drawDelay(g, view, ctx, i) {
-  const { words, narrow, width } = ctx;
-  const [left, top, pitch] = narrow ? [16, 122, 27] : [310, 68, 40];
-  const delays = view.waits.filter(Boolean).flatMap(({ bounds, runs }) => [bounds, ...runs].flatMap((all) => all.slice(0, 3).flat()));
-  const x = scale(0, Math.max(0.001, ...delays), left + 76, width - 32);
-  marks(g, "retries", view.waits[i].bounds.slice(0, 3), (_range, n) => n, (one, [low, high], n) => {
-    const y = top + n * pitch;
-    label(one, "name", ctx.say(words.delay, { n: n + 1 }), left, y + 5, "fl-backoff-label", "start");
-    mark(one, "path", "wait", { d: `M${x(0)} ${y}H${x(low)}`, class: "fl-backoff-most" });
-    mark(one, "rect", "range", { x: x(low) - 6, y: y - 0.4 * pitch, width: x(high) - x(low) + 12, height: 0.8 * pitch, rx: 6, class: "fl-backoff-range" });
-    mark(one, "path", "draws", { d: shapes("dot", view.waits[i].runs.map((waits, k) => [x(waits[n]), y + (k % 3 - 1) * pitch / 5]), pitch / 10), fill: "var(--fl-accent-text)" });
-  });
-  axisX(g, "axis", x, { y: cardHeight(ctx) - 32, format: (s) => `${ctx.number(1000 * s, 1)} ${words.ms}` });
-}
-
-// What doesn't depend on the cursor: each group's writes and successes, and the gaps of at least two bars between them.
+// What doesn't depend on the cursor: a group's writes, each client's waits between them, and the database's idle periods.
 function historyOf(side, end) {
-  const bin = end / side.load.length;
-  const busy = [...side.load.keys()].filter((k) => side.load[k]);
-  const gaps = busy.map((k, n) => [(k + 1) * bin, busy[n + 1] * bin]).filter(([from, to]) => to - from > 1.5 * bin);
-  return { bin, gaps, writes: side.writes.flat(), wins: side.writes.map((times) => times.at(-1)) };
+  const pairs = (times) => times.slice(1).map((to, n) => [times[n], to]);
+  const writes = side.writes.flat().sort((a, b) => a - b);
+  const waits = side.writes.flatMap(pairs);
+  const gaps = pairs(writes).filter(([from, to]) => to - from > IDLE_SHARE * end);
+  return { writes, waits, gaps, wins: side.writes.map((times) => times.at(-1)) };
 }
 
-// The writes up to `time`, and the gaps between them. The opening rush would dwarf the rest, so the scale ends at "n+".
+// An arc for each wait, as far as it has come at `time`. Longer waits rise higher, and a dot is a client that's still waiting.
+function drawArcs(g, view, ctx, waits, time) {
+  const { x } = ctx;
+  const floor = stripTop(ctx);
+  const longest = [waits, ...view.sides.map((side) => side.flHistory.waits)].flat().reduce((most, [from, to]) => Math.max(most, to - from), 0);
+  const rise = scale(0, longest, 0, floor - chartTop(ctx));
+  const arcs = waits.filter(([from, to]) => from < time && x(to) - x(from) > 3).map(([from, to]) => {
+    const share = Math.min(1, (time - from) / (to - from));
+    const [start, length, height] = [x(from), (x(to) - x(from)) * share, rise(to - from) * share];
+    const head = [round(start + length), round(floor - 4 * height * (1 - share))];
+    return { head, waiting: share < 1, d: `M${round(start)} ${floor}Q${round(start + length / 2)} ${round(floor - 2 * height)} ${head.join(" ")}` };
+  });
+  mark(g, "path", "arcs", { d: arcs.map(({ d }) => d).join(""), class: "fl-backoff-arcs", "data-few": waits.length < 20 });
+  mark(g, "path", "waiting", { d: shapes("dot", arcs.filter(({ waiting }) => waiting).map(({ head }) => head), 2.6), fill: "var(--fl-accent-text)" });
+}
+
+// Before the run: the range of a late retry's delay, and what a few clients pick from it.
+function drawDelay(g, view, ctx, { bounds, runs }) {
+  const { x, words } = ctx;
+  const range = bounds.at(-1);
+  const [left, right] = range.map((s) => x(Math.min(s, x.domain[1])));
+  const seconds = [...new Set(range.map((s) => ctx.number(s, 2)))].join("–");
+  const text = ctx.say(words.delay, { n: bounds.length, seconds });
+  mark(g, "rect", "range", { x: left, y: stripTop(ctx), width: Math.max(3, right - left), height: STRIP_PX, class: "fl-backoff-range" });
+  drawArcs(g, view, ctx, runs.map((waits) => [0, waits.at(-1)]), x.domain[1]);
+  label(g, "name", text, Math.min(right + 16, x.range[1] - widthOf(text, 600, 13)), stripTop(ctx) - 10, "fl-node-title fl-halo", "start");
+}
+
+// The run up to `time`: the waits above a strip with the database's conflicts, successes, and idle periods.
 function drawWrites(g, view, ctx, side, time) {
   const { x, words } = ctx;
-  const [top, floor] = [ctx.narrow ? 122 : 66, cardHeight(ctx) - 32];
-  const { bin, gaps, writes, wins } = side.flHistory;
-  const most = 5 * Math.ceil(Math.max(4, ...view.sides.flatMap((one) => one.load.slice(one.load.length / 5))) / 5);
-  const [y, thick] = [scale(0, most, floor, top + 6), 0.86 * (x(bin) - x(0))];
-  const bars = (times) => {
-    const counts = side.load.map(() => 0);
-    for (const t of times.filter((at) => at <= time + 1e-3)) counts[Math.min(counts.length - 1, Math.floor(t / bin))] += 1;
-    return counts.map((n, k) => `M${round(x(k * bin))} ${floor}V${round(y(Math.min(n, most)))}h${thick}V${floor}z`).join("");
-  };
+  const { gaps, waits, wins } = side.flHistory;
+  const y = stripTop(ctx);
+  const stripes = (times, top) => times.filter((t) => t <= time + 1e-3).map((t) => `M${round(x(t))} ${top}v${STRIP_PX / 2}`).join("");
   marks(g, "gaps", gaps.filter(([from]) => from < time), ([from]) => from, (one, [from, to]) => {
-    const width = Math.max(0, x(Math.min(to, time)) - x(from) - 1);
-    mark(one, "rect", "gap", { x: x(from), y: top - 2, width, height: floor - top + 2, class: "fl-backoff-gap" });
-    label(one, "word", widthOf(words.idle, 600, 14) + 4 < width ? words.idle : "", x(from) + width / 2, top + 26, "fl-backoff-label");
+    const width = x(Math.min(to, time)) - x(from);
+    mark(one, "rect", "gap", { x: x(from), y, width, height: STRIP_PX, class: "fl-backoff-gap" });
+    label(one, "word", widthOf(words.idle, 600, 13) + 4 < width ? words.idle : "", x(from) + width / 2, y + 18);
   });
-  mark(g, "path", "writes", { d: bars(writes), class: "fl-backoff-conflicts" });
-  mark(g, "path", "successes", { d: bars(wins), fill: "var(--fl-ok)" });
-  axisX(g, "axis", x, { y: floor, values: ticks(...x.domain, ctx.narrow ? 5 : 8), format: (n) => ctx.say(words.seconds, { n: ctx.number(n, 2) }) });
-  axisY(g, "scale", y, { x: x(0), values: [0, most], format: (n) => (n ? `${n}+` : "0") });
-  label(g, "unit", words.writes, x(0) - 28, top - 12, "fl-soft", "start");
-  const keys = [[null, words.success, "var(--fl-ok)"], ["fl-backoff-conflicts", words.conflict], ["fl-backoff-gap", words.idle]];
-  legend(moved(g, "legend", x(0) + 26, top - 25), "keys", keys, { y: 0, width: ctx.width });
-  mark(g, "path", "now", { d: `M${x(Math.min(time, side.finish_s))} ${top}V${floor}`, class: "fl-backoff-most" });
+  drawArcs(g, view, ctx, waits, time);
+  mark(g, "path", "conflicts", { d: stripes(waits.map(([from]) => from), y), stroke: "var(--fl-failed)" });
+  mark(g, "path", "successes", { d: stripes(wins, y + STRIP_PX / 2), stroke: "var(--fl-ok)", "stroke-width": 1.6 });
   const says = ctx.arrived && view.sides["AB".indexOf(ctx.step?.group)] === side && ctx.width - x(time) > 130 && ctx.step.says;
-  callout(ctx, g, "callout", says, { x: x(time) + 4, y: floor - 20, side: "right" });
+  callout(ctx, g, "callout", says, { x: x(time) + 8, y: y - 26, side: "right" });
 }
 
 function showGroup(g, view, ctx, side, i) {
   const { words, width, narrow } = ctx;
   const time = ctx.revealed ? ctx.time : 0;
-  const { gaps, writes, wins } = (side.flHistory ??= historyOf(side, ctx.x.domain[1]));
+  const { gaps, writes, wins } = side.flHistory;
   const done = wins.filter((at) => at <= time + 1e-3).length;
-  const idle = gaps.some(([from]) => from < time && !writes.some((at) => at >= from && at <= time));
+  const idle = gaps.some(([from, to]) => from < time && time < to);
   const opening = time <= FIRST_S && view.waits[i];
   const clash = opening && done > 0 && done < view.clients;
   mark(g, "rect", "card", { width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
@@ -108,7 +114,9 @@ function showGroup(g, view, ctx, side, i) {
   drawCrowd(moved(g, "crowd", 16, 44), ctx, view.clients, done, clash ? "var(--fl-failed)" : "var(--fl-text-2)");
   drawRow(g, ctx, clash ? "conflict" : idle ? "idle" : "row");
   label(g, "clients", narrow ? "" : ctx.say(words.crowd, { n: view.clients }), 16, cardHeight(ctx) - 15, "fl-backoff-label fl-soft", "start");
-  marks(g, "stage", [Boolean(opening)], String, (one) => (opening ? drawDelay(one, view, ctx, i) : drawWrites(one, view, ctx, side, time)));
+  mark(g, "rect", "strip", { x: ctx.x(0), y: stripTop(ctx), width: ctx.x.range[1] - ctx.x(0), height: STRIP_PX, fill: "var(--fl-ground-2)", opacity: 0.6 });
+  axisX(g, "axis", ctx.x, { y: stripTop(ctx) + STRIP_PX, values: ticks(...ctx.x.domain, narrow ? 5 : 8), format: (n) => ctx.say(words.seconds, { n: ctx.number(n, 2) }) });
+  marks(g, "stage", [Boolean(opening)], String, (one) => (opening ? drawDelay(one, view, ctx, view.waits[i]) : drawWrites(one, view, ctx, side, time)));
   // The headline is the quantity that the question asks about.
   let [unit, value] = [words.won, `${done}`];
   if (["twenty", "each"].includes(ctx.asked())) [unit, value] = [words.made, ctx.number(writes.filter((t) => t <= time).length)];
@@ -120,8 +128,10 @@ function showGroup(g, view, ctx, side, i) {
 const run = {
   height: (_width, _view, ctx) => 2 * cardHeight(ctx) + 11,
   cursor: () => [0, 0],
-  tick: (view, ctx) => view.sides.forEach((side, i) =>
-    showGroup(moved(ctx.svg, `group-${i}`, 0, i * (cardHeight(ctx) + 10)), view, ctx, side, i)),
+  tick(view, ctx) {
+    for (const side of view.sides) side.flHistory ??= historyOf(side, view.time_end_s);
+    view.sides.forEach((side, i) => showGroup(moved(ctx.svg, `group-${i}`, 0, i * (cardHeight(ctx) + 10)), view, ctx, side, i));
+  },
 };
 
 // ---- how long each strategy waits: the interval from which it chooses, and what some clients drew
@@ -182,4 +192,4 @@ const curves = {
   },
 };
 
-export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 44 : 310), right: 26 };
+export const picture = { views: { run, curves }, left: (_width, ctx) => (ctx.narrow ? 20 : 262), right: 26 };

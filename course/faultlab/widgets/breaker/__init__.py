@@ -240,14 +240,11 @@ class BreakerPanel(Panel):
 
     def _presets(self) -> list[dict[str, Any]]:
         reach = _(
-            "A client makes one call per second through a circuit breaker. The service goes down for 20 s. How "
-            "many of those 20 calls reach it?"
+            "The client makes one call per second, and the service goes down for 20 s. How many of those 20 calls "
+            "reach it?"
         )
         counts = [("none", _("None of them")), ("few", "1–10"), ("most", "11–19"), ("all", _("All of them"))]
-        serves = _(
-            "A service goes down. Each breaker opens, waits for the time shown, and then tries one call. "
-            "Which breaker lets more calls succeed overall?"
-        )
+        serves = _("Once open, it waits and then tries one call. Which breaker lets more calls succeed overall?")
         winners = [("A", _("Breaker A")), ("B", _("Breaker B")), ("same", _("It's a tie"))]
         return [
             preset(
@@ -327,10 +324,9 @@ class BreakerPanel(Panel):
             "calls": _("Calls"),
             "direct": _("Direct"),
             "via": _("Via {name}"),
-            "legend": {"s": _("success"), "f": _("error"), "c": "404", "r": _("rejected"), "probe": _("probe")},
-            "breaker": _("Breaker is {state}"),
+            "legend": {"s": _("success"), "f": _("error"), "c": "404", "r": _("rejected")},
             "totals": {"s": _("{n} succeeded"), "f": _("{n} failed"), "c": "{n} × 404", "r": _("{n} rejected")},
-            "results": {"opens": _("Breaker trips"), "serves": _("calls succeeded"), "reach": _("reached the service")},
+            "results": {"opens": _("Breaker trips"), "reach": _("reached the service")},
             "reached": _("{n} of {all}"),
             "waits": _("waits {recovery_s} s"),
             "up": _("Healthy"),
@@ -462,25 +458,24 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s
     """The steps for one breaker or both, starting from `calm_s`. A learner's class gets them to itself."""
     other, down_s, back_s = params["other"], params["outage_start_s"], params["outage_start_s"] + params["outage_s"]
     opens = _("The failures reach the threshold, so {name} opens and cuts off the calls.")
-    probes = _("After its wait, {name} goes half-open and lets one call through to test the service.")
     closes = _("As soon as a probe (◆) succeeds, {name} closes.")
     stories = {
-        model.THRESHOLD_REACHED: (opens, _("Too many failures")),
-        model.RECOVERY_ELAPSED: (probes, _("Lets one probe through")),
-        model.PROBE_FAILED: (_("The service returns an error, so {name} opens again."), _("The probe failed")),
-        model.PROBE_SUCCEEDED: (closes, _("Calls flow again")),
+        model.THRESHOLD_REACHED: opens,
+        model.RECOVERY_ELAPSED: _("After its wait, {name} goes half-open and lets one call through as a probe (◆)."),
+        model.PROBE_FAILED: _("The service returns an error, so {name} opens again."),
+        model.PROBE_SUCCEEDED: closes,
     }
     if other == "mine":
         # The class may be wrong, so report what it did without claiming why.
-        stories = dict.fromkeys([*EVENT_WORDS, ""], (_("At {t} s, your breaker is {state}."), ""))
+        stories = dict.fromkeys([*EVENT_WORDS, ""], _("At {t} s, your breaker is {state}."))
     steps: list[Step] = []
     for index in {"none": [0], "mine": [1]}.get(other, [0, 1]):
         lane, rival = lanes[index], lanes[1 - index]["ribbon"]
         for before, (start_s, end_s, state) in pairwise(lane["ribbon"]):
-            caption, says = stories.pop(EVENT_OF.get((before[2], state), ""), ("", ""))
+            caption = stories.pop(EVENT_OF.get((before[2], state), ""), "")
             name = _("the breaker") if other == "none" else lane["name"]
             if caption == opens and any(at_s == start_s for at_s, _to, _state in rival):
-                name, says = _("each breaker"), ""
+                name = _("each breaker")
             text = caption.format(name=name, t=text_number(start_s, 1), state=_(STATE_WORDS[state]))
             later_s = min(start_s + 12.3, (start_s + end_s) / 2)
             key = caption == (closes if other == "numbers" else opens)
@@ -488,23 +483,23 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any], calm_s
             if caption == closes and waiting:
                 early = [b for a, b, now in rival if down_s <= a < back_s and now == model.HALF_OPEN]
                 why = _("{name} probed too early and waits again.", name="BA"[index])
-                steps += [step(why, at_s + 0.3, lane=1 - index, says=_("The probe failed")) for at_s in early[-1:]]
+                steps += [step(why, at_s + 0.3) for at_s in early[-1:]]
                 text += " " + _("{name} is still waiting to probe.", name="BA"[index])
             if text:
                 at_s = later_s if caption == closes and waiting else start_s + 0.3 * (before[2] == model.HALF_OPEN)
-                steps.append(step(text, at_s, key=key, lane=index, says=says))
+                steps.append(step(text, at_s, key=key))
             if key and other == "none":
                 if not params["failing"] and start_s - 1.3 > down_s + 1:
                     text = _("The service goes down, and the breaker counts each error that comes back.")
-                    steps.append(step(text, start_s - 1.3, lane=index))
+                    steps.append(step(text, start_s - 1.3))
                 text = _("While the breaker is open, calls fail fast and never reach the service.")
-                steps.append(step(text, later_s, lane=index, says=_("Calls are rejected here")))
+                steps.append(step(text, later_s))
                 if params["outage_s"] and later_s < back_s < end_s - 3:
                     text = _("The service is back, but the breaker can't know that until its wait is over.")
-                    steps.append(step(text, end_s - 2, lane=index, says=_("Still rejecting calls")))
+                    steps.append(step(text, end_s - 2))
         if lane["broken"] or not lane["counts"]["opened"]:
             at_s = lane["end_s"] if lane["broken"] else (0.7 + 0.15 * index) * DURATION_S
-            steps.append(step(_notice(lane) or _openings(lane), at_s, lane=index))
+            steps.append(step(_notice(lane) or _openings(lane), at_s))
     steps.sort(key=lambda one: one["at"])
     return [one | {"since": calm_s, "skip_ms": 0, "travel_ms": 4000} for one in [*steps, step("", DURATION_S)]]
 
@@ -537,7 +532,10 @@ def window_rule(threshold: int, window_s: float, recovery_s: float) -> dict[str,
         window=window_s,
         recovery=recovery_s,
     )
-    return {"kind": "window", "threshold": threshold, "window_s": window_s, "recovery_s": recovery_s, "label": label}
+    trips = ngettext("{n} failure in {window} s", "{n} failures in {window} s", threshold, window=window_s)
+    edges = {model.THRESHOLD_REACHED: trips, model.RECOVERY_ELAPSED: _("after {n} s", n=recovery_s)}
+    rule = {"kind": "window", "threshold": threshold, "window_s": window_s, "recovery_s": recovery_s}
+    return rule | {"label": label, "edges": edges}
 
 
 def count(lane: Mapping[str, Any], fates: str) -> dict[str, int]:

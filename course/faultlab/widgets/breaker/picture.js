@@ -5,24 +5,32 @@ import { drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { arrowHead, clamp, draggableStretch, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
 
 const GAP_PX = 10;
+const ROOMY_PX = 680;  // from this width on, a transition's label fits between its states
 const GLYPHS = { s: "m-3.5 0l2.5 3l4.5 -6", f: "m-3 -3l6 6m0 -6l-6 6", r: "m-3.5 0h7" };
+const SIGNS = { s: "✓", f: "✕", c: "404", r: "" };
 const STATES = { CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -28 }, HALF_OPEN: { column: 1, hue: 3, angle: -12 } };
 
 const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x: round(x), y, "text-anchor": "middle", class: look }, text);
 const lanesOf = (view, ctx) => (ctx.simple ? view.lanes.filter(hasBreaker) : view.lanes);
+const isPaired = (view, ctx) => ctx.simple && view.lanes.every(hasBreaker);
 const lastAnswered = (view, time) => view.calls.findLastIndex((at) => at + view.latency_s <= time + 1e-6);
 const probesOf = (lane, time) => lane.ribbon.filter(([start, , state]) => state === "HALF_OPEN" && start <= time);
 const isDown = ({ outage: [start, length] }, time) => time >= start && time < start + length;
 
-// One or two cards, side by side or stacked, above the history. `zoom` scales the scene on a card.
+// One or two cards, side by side or stacked, above the history. A card has a circuit, scaled by `zoom`, above its state machine.
 function layoutOf(view, ctx) {
-  const count = lanesOf(view, ctx).length;
-  const compact = ctx.narrow && ctx.simple && count === 2;
+  const count = isPaired(view, ctx) ? 2 : 1;
+  const compact = ctx.narrow && count === 2;
   const width = ctx.narrow ? ctx.width : (ctx.width + GAP_PX) / count - GAP_PX;
-  const zoom = compact ? 0.72 : clamp(width / 400, 0.85, 1.5);
-  const [height, row] = [compact ? 156 : Math.round(158 + 86 * zoom), ctx.narrow ? 28 : 36];
-  const history = (height + GAP_PX) * (ctx.narrow ? count : 1);
-  return { compact, width, height, row, history, zoom, bottom: history + (count + 1) * row + 32 };
+  const zoom = compact ? 0.72 : clamp(width / 400, 0.85, ctx.simple ? 1.35 : 1);
+  const circuit = (count === 2 || !ctx.simple ? 38 : 14) + 44 * zoom;
+  const status = circuit + 42 * zoom + 21;
+  const machine = status + (compact ? 26 : width > ROOMY_PX ? 36 : 52);
+  const height = Math.round(machine + (compact ? 24 : 72));
+  const history = ctx.narrow ? (height + GAP_PX) * count : height + GAP_PX;
+  const top = history + (count === 1 && ctx.simple ? 34 : 4);
+  const row = ctx.narrow ? 28 : 36;
+  return { compact, width, height, zoom, circuit, status, machine, top, row, bottom: top + (lanesOf(view, ctx).length + 1) * row + 2 };
 }
 
 // ---- where a lane stands at a moment
@@ -66,7 +74,7 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   const [since, , state] = segmentAt(lane, time);
   const [, slots, filled] = standing(view, ctx, lane, time);
   // Calls are evenly spaced, and far slower than real ones, so that the eye can follow them.
-  const places = reach > 220 ? [0, 1, 2] : [0];
+  const places = reach > 190 ? [0, 1, 2] : [0];
   const pitch = (reach - 104) / places.length;
   const last = lastAnswered(view, time);
   const [previous, next] = [view.calls[last] ?? -1, view.calls[last + 1]];
@@ -100,56 +108,63 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   drawShape(mark(g, "g", "service", { transform: `translate(${reach} 10)` }), { hue: 1, down: isDown(view, time) }, 29);
 }
 
-function showScene(g, view, ctx, lane, time) {
-  const { compact, width, height, zoom } = layoutOf(view, ctx);
-  const { words, step } = ctx;
-  const [middle, y, reach] = [width / 2, (compact ? 33 : 76) + 44 * zoom, width / 2 - Math.max(36, 42 * zoom)];
-  const [state, [status]] = [words.states[segmentAt(lane, time)[2]], standing(view, ctx, lane, time)];
-  const rule = ctx.params.other === "numbers" && ctx.params.threshold === ctx.params.threshold_b ? ctx.say(words.waits, lane.rule) : lane.rule.label;
-  const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${rule}` : rule;
-  centered(g, "title", title, middle, compact ? 21 : 26, widthOf(title, 600, 15) < width - 24 ? "fl-big" : "fl-strong");
-  centered(g, "client", words.client, middle - reach, y - 22 * zoom - 6, "fl-node-title");
-  centered(g, "service", words.service, middle + reach, y - 22 * zoom - 6, "fl-node-title");
+// The count that answers the question, once the last step is reached.
+function resultOf(view, ctx, lane) {
+  if (!ctx.step?.final || !ctx.arrived) return "";
+  const { words, say } = ctx;
+  if (ctx.asked() === "opens") return `${words.results.opens}: ${lane.counts.opened}`;
+  if (ctx.asked() === "serves") return say(words.totals.s, { n: lane.counts.succeeded });
   const during = [...lane.outcomes].filter((_letter, i) => isDown(view, view.calls[i]));
-  const reached = ctx.say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length });
-  const result = step?.final && ctx.arrived && { opens: `${lane.counts.opened}`, serves: `${lane.counts.succeeded}`, reach: reached }[ctx.asked()];
-  const wins = ctx.asked() === "serves" && view.lanes.some(({ counts }) => counts.succeeded < lane.counts.succeeded);
-  drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${y}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
-  const lines = result ? [result, words.results[ctx.asked()]] : [ctx.say(words.breaker, { state }), status];
-  // A result about the outage appears above it.
-  const [from, to] = [view.outage[0], view.outage[0] + view.outage[1]].map((t) => Math.min(ctx.x(t), ctx.x.range[1]));
-  const above = result === reached && width === ctx.width && !ctx.narrow && to < width - 400;
-  const [at, foot] = above ? [Math.max(90, (from + to) / 2), height + 38] : [middle, height];
-  mark(g, "path", "bracket", { d: above ? `M${from} ${foot}v-8H${to}v8` : "", class: "fl-breaker-edge", "data-taken": true });
-  centered(g, "state", lines[0], at, foot - (compact ? 29 : 38), result ? `fl-huge ${wins ? "fl-good" : ""}` : "fl-big");
-  centered(g, "status", lines[1], at, foot - (compact ? 10 : 18), "fl-soft fl-breaker-note");
-  callout(ctx, g, "callout", !compact && ctx.arrived && view.lanes[step?.lane] === lane && step.says, { x: middle, y: y - 44 * zoom - 2, width });
+  return `${say(words.reached, { n: during.filter((letter) => letter !== "r").length, all: during.length })} ${words.results.reach}`;
 }
 
-function showMachine(card, view, ctx, lane, time) {
-  const { width, height } = layoutOf(view, ctx);
-  const g = mark(card, "g", "machine", { transform: `translate(${width / 2} ${height / 2 - 8})` });
-  const half = 45;
-  const pitch = width / 2 - half - 10;
+function drawCard(g, view, ctx, lane, time) {
+  const { width, zoom, ...at } = layoutOf(view, ctx);
+  const { words, params } = ctx;
+  const middle = width / 2;
+  const reach = middle - Math.max(36, 44 * zoom);
+  const rule = params.other === "numbers" && params.threshold === params.threshold_b ? ctx.say(words.waits, lane.rule) : lane.rule.label;
+  const title = lanesOf(view, ctx).length > 1 ? `${lane.name}: ${rule}` : "";
+  mark(g, "rect", "ground", { width, height: at.height, rx: 12, class: "fl-card" });
+  centered(g, "title", title, middle, 25, widthOf(title, 600, 15) < width - 24 ? "fl-big" : "fl-strong");
+  centered(g, "client", words.client, middle - reach, at.circuit - 22 * zoom - 6, "fl-node-title");
+  centered(g, "service", words.service, middle + reach, at.circuit - 22 * zoom - 6, "fl-node-title");
+  drawCircuit(mark(g, "g", "circuit", { transform: `translate(${middle} ${at.circuit}) scale(${zoom})` }), view, ctx, lane, time, reach / zoom);
+  const result = isPaired(view, ctx) && resultOf(view, ctx, lane);
+  const large = !at.compact && widthOf(result || "", 700, 24) < width - 24;
+  if (result) centered(g, "status", result, middle, at.status + (large ? 8 : 0), large ? "fl-huge" : "fl-big");
+  else centered(g, "status", standing(view, ctx, lane, time)[0], middle, at.status, "fl-soft fl-breaker-note");
+  drawMachine(mark(g, "g", "machine", { transform: `translate(${middle} ${at.machine})` }), view, ctx, lane, time);
+}
+
+// The three states. The current one is filled, and the transition that led to it is bold.
+function drawMachine(g, view, ctx, lane, time) {
+  const { width, compact } = layoutOf(view, ctx);
+  const roomy = width > ROOMY_PX;
+  const half = roomy ? 54 : 45;
+  const pitch = width / 2 - half - (roomy ? 40 : 10);
   const segment = segmentAt(lane, time);
   const previous = lane.ribbon[lane.ribbon.indexOf(segment) - 1]?.[2];
+  const above = roomy ? { x: pitch / 2, y: -9 } : { x: pitch / 2 + 20, y: -24 };
   // Each transition's path, and the position of its label.
   const edges = {
-    "CLOSED>OPEN": [`M${14 - pitch} -21Q${-pitch / 2} -38 -14 -23`, -pitch / 2 - 24, -38],
-    "OPEN>HALF_OPEN": [`M14 -21Q${pitch / 2} -38 ${pitch - 14} -23`, pitch / 2 + 18, -38],
-    "HALF_OPEN>OPEN": [`M${pitch - 14} 21Q${pitch / 2} 38 14 23`, pitch / 2 + 4, 43],
-    "HALF_OPEN>CLOSED": [`M${pitch + 24} 19V42q0 14 -14 14H${-pitch - 10}q-14 0 -14 -14V22`, 0, 73],
+    "CLOSED>OPEN": [`M${half - pitch + 3} 0H${-half - 4}`, -above.x, above.y],
+    "OPEN>HALF_OPEN": [`M${half + 3} 0H${pitch - half - 4}`, above.x, above.y],
+    "HALF_OPEN>OPEN": [`M${pitch - 20} 19v7q0 8 -8 8H8q-8 0 -8 -8v-6`, pitch / 2 - 2, 50],
+    "HALF_OPEN>CLOSED": [`M${pitch + 20} 19V47q0 12 -12 12H${-pitch - 8}q-12 0 -12 -12V20`, -pitch / 2 - 8, 50],
   };
-  marks(g, "edges", view.transitions, ([, event]) => event, (edge, [from, event, to]) => {
+  const names = { ...ctx.words.events, ...lane.rule.edges };
+  marks(g, "edges", compact ? [] : view.transitions, ([, event]) => event, (edge, [from, event, to]) => {
     const [d, x, y] = edges[`${from}>${to}`];
     const taken = from === previous && to === segment[2];
+    const named = !isPaired(view, ctx) || (taken && !ctx.step?.final);
     mark(edge, "path", "line", { d, class: "fl-breaker-edge", "data-taken": taken, "marker-end": arrowHead(ctx, "plain") });
-    centered(edge, "label", ctx.words.events[event], x, y, taken ? "fl-strong" : "fl-soft");
+    centered(edge, "label", named ? names[event] : "", x, y, `${taken ? "fl-strong" : "fl-soft"} ${roomy ? "fl-breaker-note" : ""}`);
   });
   for (const [state, { column, hue }] of Object.entries(STATES)) {
-    const pill = mark(g, "g", state, { class: `fl-node fl-hue-${hue}`, "data-lead": state === segment[2], "data-spot": state });
+    const pill = mark(g, "g", state, { class: `fl-node fl-breaker-state fl-hue-${hue}`, "data-lead": state === segment[2], "data-spot": state });
     mark(pill, "rect", "shape", { x: column * pitch - half, y: -16, width: 2 * half, height: 32, rx: 16, class: "fl-node-shape" });
-    centered(pill, "name", ctx.words.states[state], column * pitch, 5, "fl-strong");
+    centered(pill, "name", ctx.words.states[state], column * pitch, 5, roomy ? "fl-big" : "fl-strong");
   }
 }
 
@@ -161,7 +176,7 @@ function drawRow(g, ctx, name, blocks, y, height) {
   marks(g, "blocks", blocks.filter(({ from, to }) => from < to), (_block, i) => i, (one, { from, to, look, texts, focus }) => {
     const width = Math.max(1, x(to) - x(from) - 1);
     mark(one, "rect", "block", { x: round(x(from)), y, width: round(width), height, rx: Math.min(5, width / 3), "fill-opacity": look.length > 1 ? 1 : 0.3, stroke: focus ? "var(--fl-text)" : null, "stroke-width": 2, class: `fl-breaker-${look}` });
-    centered(one, "text", texts.find((text) => widthOf(text, 600, 13) + 4 < width) ?? "", x(from) + width / 2, y + height / 2 + 4.5, "fl-node-title");
+    centered(one, "text", texts.find((text) => widthOf(text, 600, 13) + 6 < width) ?? "", x(from) + width / 2, y + height / 2 + 4.5, "fl-node-title");
   });
 }
 
@@ -172,73 +187,61 @@ function blocksOf(view, ctx, lane, time) {
   const starts = [...calls.keys()].filter((i) => looks[i] !== looks[i - 1] || isDown(view, calls[i]) !== isDown(view, calls[i - 1]));
   return starts.map((first, i) => {
     const [n, look] = [(starts[i + 1] ?? calls.length) - first, looks[first]];
+    const alike = lane.outcomes.slice(first, first + n).split(look).length - 1;
     const down = isDown(view, calls[first]);
     const needless = look === "r" && !ctx.params.failing && !down;
-    // The opening view outlines the calls that the question is about.
+    // The opening view outlines and counts the calls that the question is about.
     const focus = ctx.simple && { reach: down, serves: needless, opens: look === "r" }[ctx.asked()];
-    const texts = [...needless ? [ctx.words.lost] : [], ctx.words.totals[look], "×{n}"].map((text) => ctx.say(text, { n }));
-    const counted = (focus || look === "r" || !ctx.simple) && n > 3 * ctx.params.rate && lane.outcomes.startsWith(look.repeat(n), first);
-    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, focus, texts: counted ? texts : [] };
-  });
-}
-
-// The key to the history. An entry appears with the first call of its kind.
-function drawLegend(ctx, lanes, time, y) {
-  const seen = lanes.flatMap((lane) => [...lane.outcomes].slice(0, lastAnswered(ctx.view, time) + 1));
-  if (lanes.some((lane) => probesOf(lane, time).length)) seen.push("probe");
-  let x = ctx.narrow ? 6 : ctx.width - (ctx.params.error === "404" ? 450 : 390);
-  marks(ctx.svg, "legend", [...new Set(seen)], String, (g, look) => {
-    mark(g, "path", "sign", { d: shapes(look === "probe" ? "diamond" : "box", [[x, y - 5]], 6), "fill-opacity": look === "probe" ? 1 : 0.3, class: `fl-breaker-${look}` });
-    mark(g, "text", "name", { x: x + 10, y, class: ctx.narrow ? "fl-soft" : "fl-soft fl-breaker-note" }, ctx.words.legend[look]);
-    x += ctx.narrow ? widthOf(ctx.words.legend[look]) + 24 : widthOf(ctx.words.legend[look], 400, 14) + 36;
+    const counts = [needless ? ctx.words.lost : ctx.words.totals[look], ctx.words.totals[look], "{n}"].map((text) => ctx.say(text, { n: alike }));
+    const names = focus || !ctx.simple ? counts : [ctx.words.legend[look], SIGNS[look]];
+    const probed = lane.outcomes.slice(first, first + n - 3).includes("rf");  // a label would be under the diamonds
+    const texts = probed ? [] : names;
+    return { from: first / ctx.params.rate, to: (first + n) / ctx.params.rate, look, focus, texts };
   });
 }
 
 function showHistory(view, ctx, time) {
   const { x, words, svg } = ctx;
-  const { history, row } = layoutOf(view, ctx);
-  const [top, height, lanes] = [history + 32, row - 5, lanesOf(view, ctx)];
+  const { top, row } = layoutOf(view, ctx);
+  const lanes = lanesOf(view, ctx);
+  const height = row - 5;
+  const serviceY = top + lanes.length * row;
   const [from, to] = [view.outage[0], Math.min(view.outage[0] + view.outage[1], x.domain[1])];
   const until = ctx.simple || !ctx.revealed ? time : x.domain[1];
   const up = { from: 0, to: x.domain[1], look: "up", texts: [ctx.params.failing ? ctx.say(words.error_rate, { share: ctx.params.failing }) : words.up] };
-  drawRow(mark(svg, "g", "service"), ctx, words.service, from < to ? [{ ...up, to: from }, { from, to, look: "down", texts: [words.outage] }, { ...up, from: to }] : [up], top, height);
+  drawRow(mark(svg, "g", "service"), ctx, words.service, from < to ? [{ ...up, to: from }, { from, to, look: "down", texts: [words.outage] }, { ...up, from: to }] : [up], serviceY, height);
   marks(svg, "lanes", lanes, (lane) => lane.name, (g, lane, i) => {
-    const y = top + (i + 1) * row;
+    const y = top + i * row;
     const blocks = blocksOf(view, ctx, lane, until);
     if (lane.broken && ctx.revealed) blocks.push({ from: lane.end_s, to: x.domain[1], look: "down", texts: [words.stopped] });
     const route = hasBreaker(lane) ? ctx.say(words.via, lane) : words.direct;
     drawRow(g, ctx, lanes.length > 1 ? route : words.calls, blocks, y, height);
     marks(g, "probes", probesOf(lane, until), String, (one, [start, end]) =>
       mark(one, "path", "probe", { d: shapes("diamond", [[x(start), y + height / 2]], ctx.narrow ? 4 : 7), class: `fl-breaker-probe fl-breaker-${end <= until ? lane.outcomes[lastAnswered(view, end + 0.01)] : "sent"}` }));
-    // Explore underlines the time spent open, and outlines the window in which failures count.
-    const detailed = ctx.revealed && !ctx.simple;
-    const open = lane.ribbon.filter(([, , state]) => detailed && state === "OPEN");
+    // Explore outlines the window in which failures count.
     const oldest = x(Math.max(0, time - (lane.rule.window_s ?? 0)));
-    mark(g, "path", "open", { d: open.map(([start, end]) => `M${x(start)} ${y + height - 3}H${x(end)}v3H${x(start)}z`).join(""), class: "fl-breaker-f" });
-    mark(g, "rect", "window", { x: oldest, y: y - 2, width: detailed ? x(time) - oldest : 0, height: height + 4, rx: 5, class: "fl-breaker-edge" });
+    mark(g, "rect", "window", { x: oldest, y: y - 2, width: ctx.revealed && !ctx.simple ? x(time) - oldest : 0, height: height + 4, rx: 5, class: "fl-breaker-edge" });
   });
   mark(svg, "path", "now", { d: ctx.simple && time < x.domain[1] ? shapes("triangle", [[x(time), ctx.height]], 4.5) : "", fill: "var(--fl-text)" });
-  drawLegend(ctx, lanes, until, top - 10);
+  callout(ctx, svg, "result", lanes.length === 1 && resultOf(view, ctx, lanes[0]), { x: x(from) + 12, y: top - 2 });
   draggableStretch(ctx, "handles", {
-    from: "outage_start_s", length: "outage_s", y: top + height / 2, height, labels: [words.outage_start, words.outage_end], text: (n) => ctx.say(words.seconds, { n }),
+    from: "outage_start_s", length: "outage_s", y: serviceY + height / 2, height, labels: [words.outage_start, words.outage_end], text: (n) => ctx.say(words.seconds, { n }),
   });
   mark(svg, "g", "handles", { display: ctx.simple ? "none" : null });
 }
 
-// The panel opens with a scene for each breaker. Explore shows the scene and the state machine of one.
+// The panel opens with a card for each breaker. Explore has a tab for each.
 const viewOf = (index) => ({
   height: (width, view, { narrow, simple }) => layoutOf(view, { width, narrow, simple }).bottom,
-  cursor: (view, ctx) => (ctx.simple ? [0, 0] : [layoutOf(view, ctx).history, ctx.height]),
+  cursor: (view, ctx) => (ctx.simple ? [0, 0] : [layoutOf(view, ctx).top, ctx.height]),
   empty: (view) => !hasBreaker(view.lanes[index]),
 
   tick(view, ctx) {
     const { width, height } = layoutOf(view, ctx);
     const time = ctx.revealed ? Math.max(ctx.time, ctx.simple ? view.calm_s : 0) : view.calm_s;
-    const cards = ctx.simple ? lanesOf(view, ctx).map((lane) => [showScene, lane]) : [showScene, showMachine].map((show) => [show, view.lanes[index]]);
-    marks(ctx.svg, "cards", cards, (_card, i) => `${ctx.simple} ${i}`, (g, [show, lane], i) => {
-      const card = mark(g, "g", "card", { transform: ctx.narrow ? `translate(0 ${i * (height + GAP_PX)})` : `translate(${i * (width + GAP_PX)} 0)` });
-      mark(card, "rect", "ground", { width, height, rx: 12, class: "fl-card", display: cards.length > 1 ? null : "none" });
-      show(card, view, ctx, lane, time);
+    marks(ctx.svg, "cards", ctx.simple ? lanesOf(view, ctx) : [view.lanes[index]], (lane) => lane.name, (g, lane, i) => {
+      const transform = ctx.narrow ? `translate(0 ${i * (height + GAP_PX)})` : `translate(${i * (width + GAP_PX)} 0)`;
+      drawCard(mark(g, "g", "card", { transform }), view, ctx, lane, time);
     });
     showHistory(view, ctx, time);
   },

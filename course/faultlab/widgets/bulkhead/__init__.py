@@ -321,7 +321,7 @@ class BulkheadPanel(Panel):
             "title": _("Bulkheads: dedicated vs. shared pools"),
             "question": question(
                 _(
-                    "Each request holds a thread. Reports arrive at 8 per second, and their database hangs. "
+                    "Reports arrive at 8 per second, and their database hangs. "
                     "In the shared pool, how soon does the first API request fail?"
                 ),
                 [
@@ -752,6 +752,7 @@ def _words() -> dict[str, Json]:
         "hang_end": _("Hang end"),
         "seconds": _("{n} s"),
         "waiting": _("Queue"),
+        "clock": _("{elapsed} into the hang"),
         "full": _("Queue full"),
         "size": plural_forms("{n} thread", "{n} threads"),
         "rate": "{n}" + _("/s"),

@@ -8,7 +8,7 @@ import {
 
 const CHART_PX = 414;
 const BAND_PX = 44;
-const POOL_X = 132;
+const POOL_X = 122;
 const HOURGLASS = "M-6 -8h12l-12 16h12z";
 const KINDS = ["api", "reports", "admin"];
 const HUES = [1, 2, 0].map((hue) => `fl-bulkhead-solid fl-hue-${hue}`);  // in the order of KINDS
@@ -37,11 +37,11 @@ function cardsOf(room, view, { narrow, simple }) {
   const lanes = view.lanes.filter((lane) => view.shown.includes(lane.key)).reverse();
   const width = narrow ? room - 2 : room / 2 - 8;
   const columns = Math.max(10, Math.ceil(Math.sqrt(view.lanes.at(-1).pools[0].threads)));
-  const cell = Math.min(narrow ? 14 : simple ? 25 : 21, (width - POOL_X - 24) / columns);
+  const cell = Math.min(narrow ? 11 : simple ? 25 : 21, (width - POOL_X - 20) / columns);
   let bottom = -61;
   return lanes.map((lane, i) => {
     const top = narrow ? bottom + 62 : 1;
-    bottom = top + (narrow ? 58 : 64);
+    bottom = top + (narrow || !simple ? 54 : 96);
     const boxes = lane.pools.toSorted((a, b) => a.classes.includes(1) - b.classes.includes(1)).map((pool) => {
       const box = { pool, y: bottom, height: Math.max(32 * pool.classes.length - 8, Math.ceil(pool.threads / columns) * cell + 6) };
       bottom += box.height + 8;
@@ -51,35 +51,41 @@ function cardsOf(room, view, { narrow, simple }) {
   });
 }
 
-// A pool: its workloads, its queue, and its threads.
-function showThreads(g, ctx, { lane, columns, cell, left }, { pool, y, height }, { at, down }) {
+function showThreads(g, { columns, cell, left }, { pool, y, height }, at) {
   const [api, reports, admin] = HUES.map((hue, kind) => Array(pool.busy[pool.classes.indexOf(kind)]?.[at] ?? 0).fill(hue));
   const free = Array(Math.max(0, pool.threads - api.length - reports.length - admin.length)).fill("fl-bulkhead-free");
   const x = left + POOL_X;
   const top = y + (height - Math.ceil(pool.threads / columns) * cell) / 2;
-  const rate = (kind) => ctx.params[`${KINDS[kind]}_rate`];
   mark(g, "rect", "wall", { x, y, width: columns * cell + 6, height, rx: 7, class: "fl-bulkhead-wall" });
   marks(g, "threads", [...api, ...admin, ...free, ...reports], (_look, n) => n, (one, look, n) => {
     const square = { x: round(x + 3 + (n % columns + 0.08) * cell), y: round(top + (Math.floor(n / columns) + 0.08) * cell), width: 0.84 * cell, height: 0.84 * cell, rx: cell / 5 };
     mark(one, "rect", "thread", { ...square, class: look });
-    const center = `translate(${square.x + 0.42 * cell} ${square.y + 0.42 * cell}) scale(${cell / (ctx.narrow ? 32 : 44)})`;
-    mark(one, "path", "stuck", { d: down && look === HUES[1] ? HOURGLASS : "", transform: center, fill: "var(--fl-card)", opacity: 0.7 });
-  });
-  marks(g, "inlets", [0, 2, 1].filter((kind) => pool.classes.includes(kind)), String, (inlet, kind, i) => {
-    const level = y + (i + 0.5) * height / pool.classes.length;
-    const count = ctx.simple ? ctx.say(ctx.words.rate, { n: ctx.number(rate(kind), 1) }) : pool.busy[pool.classes.indexOf(kind)][at];
-    const rejected = lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean);
-    // Six dots are a full queue, which the workloads share in proportion to their rates.
-    const queued = Math.round(pool.waiting[at] * rate(kind) / sum(pool.classes.map(rate)));
-    const dots = Array.from({ length: Math.ceil(6 * queued / (pool.queue || 1)) }, (_, n) => [x - 20 - 12 * n, level + 8]);
-    mark(inlet, "text", "name", { x: left + 16, y: level - 5, class: `fl-node-title ${HUES[kind]}` }, `${ctx.words.classes[kind]} ${count}`);
-    mark(inlet, "path", "arrow", { d: `M${left + 16} ${level + 8}H${x - 4}m-6 -5l6 5l-6 5`, class: "fl-bulkhead-wall" });
-    mark(inlet, "path", "queue", { d: shapes("dot", dots, 5), class: HUES[kind] });
-    marks(inlet, "rejected", rejected ? [kind] : [], String, (one) => drawLoss(one, "loss", left + 24, level + 8, 8));
   });
 }
 
-const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + (ctx.narrow ? 57 : 80);
+// A pool's workloads, above the one queue that they share. Six dots are a full queue, divided in proportion to the rates.
+function showQueue(g, ctx, { lane, left }, { pool, y, height }, at) {
+  const { words, say } = ctx;
+  const kinds = [0, 2, 1].filter((kind) => pool.classes.includes(kind));
+  const rate = (kind) => ctx.params[`${KINDS[kind]}_rate`];
+  const level = y + height / 2 + 8 * kinds.length;
+  const end = left + POOL_X;
+  marks(g, "names", kinds, String, (one, kind, i) => {
+    const count = ctx.simple ? say(words.rate, { n: ctx.number(rate(kind), 1) }) : pool.busy[pool.classes.indexOf(kind)][at];
+    mark(one, "text", "name", { x: left + 14, y: level - 13 - 17 * (kinds.length - 1 - i), class: `fl-node-title ${HUES[kind]}` }, `${words.classes[kind]} ${count}`);
+  });
+  const length = Math.ceil(6 * pool.waiting[at] / (pool.queue || 1));
+  const dots = kinds.flatMap((kind) => Array(Math.round(length * rate(kind) / (sum(kinds.map(rate)) || 1))).fill(kind));
+  const rejected = kinds.some((kind) => lane.lost[kind].slice(Math.max(0, at - 10), at).some(Boolean));
+  mark(g, "path", "lane", { d: `M${left + 14} ${level - 8}H${end - 12}l9 8l-9 8H${left + 14}z`, class: "fl-bulkhead-free" });
+  marks(g, "dots", dots, (_kind, n) => n, (one, kind, n) => mark(one, "circle", "dot", { cx: end - 17 - 12 * n, cy: level, r: 5, class: HUES[kind] }));
+  marks(g, "rejected", rejected ? [pool] : [], () => "loss", (one) => drawLoss(one, "loss", left + 22, level, 8));
+  const state = rejected ? words.full : words.waiting;
+  const named = ctx.simple && kinds.length > 1;
+  mark(g, "text", "state", { x: left + 14, y: level + 24, class: rejected ? "fl-wrong" : "fl-soft" }, named ? state : "");
+}
+
+const sceneHeight = (width, view, ctx) => Math.max(...cardsOf(width, view, ctx).map((card) => Math.ceil(card.bottom))) + (ctx.narrow ? 57 : 72);
 
 const snapshot = {
   height: (width, view, ctx) => sceneHeight(width, view, ctx) + (ctx.simple ? 0 : 2 * BAND_PX),
@@ -94,11 +100,12 @@ const snapshot = {
     const at = Math.floor(time / view.step_s + 1e-9);
     const down = time >= params.hang_start_s && time < params.hang_start_s + params.hang_s;
     const cards = cardsOf(ctx.width, view, ctx);
-    const state = down ? `${words.hang}: ${ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) })}` : words.database;
+    const elapsed = ctx.say(words.seconds, { n: ctx.number(time - params.hang_start_s) });
+    const large = ctx.simple && !narrow;
+    const state = down ? `${words.hang}${large ? "" : `: ${elapsed}`}` : words.database;
     marks(svg, "designs", cards.toReversed(), ({ lane }) => lane.key, (g, card) => {
       const { lane, left, top, width, bottom, boxes } = card;
       const [lost, x] = [sum(lane.lost[0].slice(0, at)), left + POOL_X + card.columns * card.cell / 2];
-      const roomy = Math.max(...cards.map((one) => widthOf(one.lane.name, 600, 15))) + widthOf(ctx.say(words.so_far, { lost: "000" }), 700, 24) + 56 < width && !narrow;
       const heading = width < 320 ? "fl-strong" : width < 360 ? "fl-node-title" : "fl-big";
       const [edge, floor] = [left + POOL_X + card.columns * card.cell + 6, narrow ? bottom + 56 : height - 1];
       const hub = narrow ? left + width - 28 : edge - 18;
@@ -109,14 +116,18 @@ const snapshot = {
       drawShape(database, { shape: "database", hue: 2 }, 18);
       mark(database, "path", "hourglass", { d: down ? HOURGLASS : "", transform: "translate(0 5)", class: "fl-bulkhead-solid fl-hue-2" });
       mark(database, "text", "state", { x: -29, y: narrow ? 17 : 8, "text-anchor": "end", class: width < 360 ? "fl-node-title" : "fl-big" }, state);
-      mark(g, "text", "errors", { x: left + width - 16, y: top + 28, "text-anchor": "end", class: `${ctx.step?.final && roomy ? "fl-huge" : heading} fl-answer ${lost ? "fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
-      const full = boxes.every(({ pool }) => pool.queue && pool.waiting[at] >= pool.queue);
-      const queue = ctx.simple ? words[full ? "full" : "waiting"] : `${words.waiting}: ${sum(lane.pools.map((pool) => pool.waiting[at]))}`;
+      const corner = { x: left + width - 16, y: top + 28, "text-anchor": "end" };
+      const headline = large ? { x: left + 16, y: top + 60, "text-anchor": null } : corner;
+      mark(g, "text", "clock", { ...corner, class: heading }, large && down ? ctx.say(words.clock, { elapsed }) : "");
+      mark(g, "text", "errors", { ...headline, class: `${large ? "fl-huge" : heading} ${lost ? "fl-answer fl-wrong" : "fl-good"}` }, ctx.say(words.so_far, { lost: ctx.number(lost) }));
       const sizes = boxes.map(({ pool }) => pool.threads);
-      const terms = width < 300 && sizes.length > 1 ? sizes : sizes.with(-1, ctx.say(words.size, { n: sizes.at(-1) }));
-      mark(g, "text", "queue", { x: left + POOL_X - 6, y: boxes[0].y - 8, "text-anchor": "end", class: `fl-node-title ${full ? "fl-wrong" : "fl-soft"}` }, queue);
+      const terms = sizes.with(-1, ctx.say(words.size, { n: sizes.at(-1) }));
+      mark(g, "text", "queue", { x: left + 14, y: boxes[0].y - 8, class: "fl-soft" }, ctx.simple ? "" : `${words.waiting}: ${sum(lane.pools.map((pool) => pool.waiting[at]))}`);
       mark(g, "text", "size", { x: x + 6, y: boxes[0].y - 8, "text-anchor": "middle", class: "fl-node-title fl-soft" }, terms.join(width < 380 ? "+" : " + "));
-      marks(g, "pools", boxes, (_box, i) => i, (one, box) => showThreads(one, ctx, card, box, { at, down }));
+      marks(g, "pools", boxes, (_box, i) => i, (one, box) => {
+        showThreads(one, card, box, at);
+        showQueue(one, ctx, card, box, at);
+      });
       callout(ctx, g, "callout", ctx.arrived && ctx.step?.lane === lane.key && ctx.step.says, { x: narrow ? width / 2 - 6 : x - 24, y: bottom - 8, side: "below" });
     });
   },

@@ -10,7 +10,7 @@ from faultlab.widgets.cap.account import ANSWERED, NOTHING, WRITE, Account, Seen
 from faultlab.widgets.kit.player._looks import in_words
 from faultlab.widgets.kit.player._story import Moment, faults, guide
 
-SIDE_PLACES = {"A": (0.33, 0.27), "B": (0.1, 0.5), "C": (0.33, 0.76), "D": (0.67, 0.27), "E": (0.9, 0.5)}
+SIDE_PLACES = {"A": (0.3, 0.25), "B": (0.1, 0.5), "C": (0.3, 0.7), "D": (0.7, 0.25), "E": (0.9, 0.5)}
 FAN_PLACES = {"A": (0.13, 0.5), "B": (0.6, 0.18), "C": (0.88, 0.32), "D": (0.88, 0.68), "E": (0.6, 0.82)}
 # A preset's steps stop at the request that its question is about, so the final frame shows the answer.
 LAST_REQUEST_S = {"majority": 3.0, "moved": 4.0, "begun": 2.4, "naive": 0.34, "crashes": 3.0, "reader": 36.0}
@@ -36,20 +36,21 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
     looks |= {one.number: ["OK", "ok"] for one in trace.of("send") if register == "cp" and one.detail[0] == "stored"}
     for told, moment in zip(steps.copy(), moments, strict=True):
         if moment.kind == "blocked":
-            told |= {"blocked": [moment.node, ""], "since": 0}
-            looks |= {number: [_("OKs lost"), 0] for number in moment.messages}
+            told |= {"blocked": [moment.node, ""], "since": 0, "dropped": _("OKs lost") if preset == "begun" else ""}
+            looks |= {number: ["", "ok"] for number in moment.messages}
         elif lost_s and moment.last == account.heal_event and register == "ap" and preset:
             healed = told | {"text": _("The link comes back, and the replicas must agree on one value.")}
             steps.insert(steps.index(told), healed | {"healed": _("Link restored")})
             told |= _conflict(account, moment.last)
-            steps[-1]["says"] = told["says"]
+            steps[-1]["rivals"] = told["rivals"]
     if preset and len(steps) > 1:
         steps[-2]["key"] = True
         if preset == "begun" and "blocked" in steps[-2] and requests[-1]["result"] == _("sees {value}", value=2):
             steps[0]["text"] = _("Ann writes 2 to A, which asks for the latest version and then sends out the write.")
             steps[1]["text"] = _("The other nodes store the write. A needs OKs from a majority, counting its own.")
             steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
-            steps.append(steps[-1] | {"messages": steps[-2]["messages"], "blocked": ["A", _("No response")]})
+            lost = {"messages": steps[-2]["messages"], "dropped": steps[-2]["dropped"]}
+            steps.append(steps[-1] | lost | {"blocked": ["A", _("No response")]})
             steps[-2]["text"] = _("Bob reads Ann's value from a majority, so reporting a failure would be wrong.")
         steps[-1]["text"] = ""
     labels = {str(number): looks[number] for moment in moments for number in moment.messages}
@@ -59,13 +60,15 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
 def _conflict(account: Account, event: int) -> dict[str, Any]:
     """What the AP register compares when the two sides meet: the version, and then the writer's name."""
     tags = {name: tag.split() for at, name, (_x, tag) in account.held if at <= event}
-    (low, loser), (high, winner) = sorted((int(n), node) for n, node in (tags[min(tags)], tags[max(tags)]))
+    sides = [(int(n), node) for n, node in (tags[min(tags)], tags[max(tags)])]
+    (low, loser), (high, winner) = sorted(sides)
     text = _("Each write raised its side's version by one, and only the highest version stays.")
     rule = _("Version {high} beats {low}", high=high, low=low)
     if low == high:
         text = _("Both writes have the same version number, so the node later in the alphabet wins.")
         rule = _("Tiebreak: {b} beats {a}", a=loser, b=winner)
-    return {"text": text, "says": {"node": winner, "text": rule}}
+    writes = [_("version {n}, from {node}", n=n, node=node) for n, node in sides]
+    return {"text": text, "rivals": {"writes": writes, "winner": sides.index((high, winner)), "rule": rule}}
 
 
 def _overwrite(account: Account, event: int) -> Moment:
@@ -142,9 +145,8 @@ def _cluster(account: Account) -> dict[str, Any]:
     nodes = {name: {"shape": "database", "title": name, "text": empty, "place": places[name]} for name in names}
     writes = [one for one in account.seen[1:] if one.operation.call[0] == WRITE]
     hues = {str(one.operation.call[2]): {"hue": 1 + (one.node > "C"), "lead": len(writes) > 1} for one in writes}
-    versioned = {one.node for one in writes if account.lost}
-    looks = []
-    for at, name, (x, tag) in account.held:
-        note = _("version {tag}", tag=tag.split()[0]) if tag and name in versioned else ""
-        looks.append([at, names.index(name), {"text": x[:6] if x[2:] else f"x={x}", "note": note} | hues.get(x, {})])
+    looks = [
+        [at, names.index(name), {"text": x[:6] if x[2:] else f"x={x}"} | hues.get(x, {})]
+        for at, name, (x, _tag) in account.held
+    ]
     return {"nodes": nodes, "looks": looks}

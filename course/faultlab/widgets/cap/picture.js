@@ -66,8 +66,8 @@ const planned = (ctx) => ctx.params.ops.map((op, i) => ({
   remove: () => ctx.set("ops", ctx.params.ops.filter((_, k) => k !== i)),
 }));
 
-// A client: its latest request, the result, and a slot for each required acknowledgment, `shift` px to the side.
-function drawClient(g, side, request, width, shift, { words, narrow, player: { index, trace }, ...ctx }) {
+// A client: its latest request, the result, and a slot for each required acknowledgment.
+function drawClient(g, side, request, width, { words, narrow, player: { index, trace }, ...ctx }) {
   const text = (key, y, content, look, more) => mark(g, "text", key, { x: width / 2, y, "text-anchor": "middle", class: look, ...more }, content || "");
   const done = request?.end >= 0 && request.end <= index;
   // While one client is blocked, only its own confirmations matter.
@@ -82,18 +82,33 @@ function drawClient(g, side, request, width, shift, { words, narrow, player: { i
   const result = done ? request.result : ctx.revealed && request && words.card.waiting;
   const tone = request?.good ? "fl-good" : "fl-wrong";
   text("result", top + 2 * pitch, !(acks && verdict) && result, `fl-node-title ${done && !lost ? tone : "fl-soft"}`);
-  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.length, all: trace.nodes.length }), narrow ? null : "fl-node-title", { dx: shift, dy: shift && -44 });
+  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.length, all: trace.nodes.length }), narrow ? null : "fl-node-title");
   text("verdict", top + (acks ? 2.1 : 3.4) * pitch, verdict, "fl-wrong fl-huge", { style: `font-size: ${verdict?.length > 12 || (narrow && acks) ? 15 : 19}px` });
   marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
-    setAttributes(slot, { transform: `translate(${width / 2 + shift + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205 - (shift && 44)})`, "stroke-dasharray": !name && "4 3" });
+    setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205})`, "stroke-dasharray": !name && "4 3" });
     drawShape(slot, { text: name ?? "?", hue: name && "ok" }, narrow ? 11 : 16);
   });
+}
+
+// The two writes that the replicas choose between, side by side under their coasts. A phone has room only for the rule.
+function drawRivals(g, ctx, { writes, winner, rule }, high) {
+  const middle = ctx.width / 2;
+  marks(g, "writes", ctx.narrow ? [] : writes, String, (one, text, side) => {
+    const x = middle + (side ? 138 : -138);
+    const lost = side !== winner && Boolean(ctx.step.final);
+    setAttributes(one, { class: `fl-entry fl-hue-${side + 1}`, "data-gone": lost, "data-open": lost });
+    mark(one, "rect", "box", { x: x - 90, y: high - 46, width: 180, height: 32, rx: 8 });
+    mark(one, "text", "text", { x, y: high - 25, "text-anchor": "middle", class: "fl-big", "text-decoration": lost && "line-through" }, text);
+  });
+  mark(g, "text", "sign", { x: middle, y: high - 22, "text-anchor": "middle", class: "fl-huge" }, ctx.narrow ? "" : "><"[winner]);
+  const at = ctx.narrow ? { x: 0.76 * ctx.width, y: high - 32, width: 160 } : { x: middle + (winner ? 138 : -138), y: high - 48 };
+  callout(ctx, g, "rule", rule, at);
 }
 
 function withClients(cluster) {
   function tick(view, ctx) {
     const { svg, narrow, width, words } = ctx;
-    const [margin, card, high] = [narrow ? 0 : 168, narrow ? width / 2 - 12 : 148, cluster.height(width, view, ctx) - 18];
+    const [margin, card, high] = [narrow ? 0 : 152, narrow ? width / 2 - 12 : 148, cluster.height(width, view, ctx) - 18];
     marks(svg, "coasts", ctx.spec.plain ? [words.sides[0], words.sides.at(-1)] : [], String, (g, name, i) => {
       mark(g, "rect", "region", { x: i * (width / 2 + (narrow ? 10 : 38)), width: width / 2 - (narrow ? 10 : 38), height: high + (narrow ? 120 : -4), rx: 12, class: "fl-card" });
       mark(g, "text", "name", { x: i ? width - 16 : 16, y: 26, "text-anchor": i ? "end" : null, class: "fl-big" }, name);
@@ -102,9 +117,8 @@ function withClients(cluster) {
       const request = view.requests.findLast((one) => one.side === side && one.event <= ctx.player.index);
       const place = view.cluster.nodes[request?.node]?.place;
       const home = side * (width - card) + card / 2;
-      const shift = width > 760 && place?.[1] === 0.5 ? margin + place[0] * (width - 2 * margin) - home : 0;
-      drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 52})` }), side, request, card, shift, ctx);
-      marks(g, "arrow", place && !ctx.step?.says && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
+      drawClient(mark(g, "g", "card", { transform: `translate(${side * (width - card)} ${narrow ? high + 8 : high / 2 - 52})` }), side, request, card, ctx);
+      marks(g, "arrow", place && !ctx.step?.rivals && !(narrow && place[1] < 0.5) ? [place] : [], () => "arrow", (arrow, [x, y]) => {
         const client = narrow ? { x: home, y: high - 20 } : { x: home + (side ? -38 : 38), y: high / 2 };
         const node = narrow ? { x: x * width + (x > 0.5 ? -27 : 27), y: y * high + 18 } : { x: margin + x * (width - 2 * margin) + (side ? 36 : -36), y: y * high };
         const returned = request.good && request.end <= ctx.player.index && view.cap.ops.some((op) => op.event === request.event && op.do === "read");
@@ -114,6 +128,8 @@ function withClients(cluster) {
     });
     cluster.tick(view, Object.create(ctx, { svg: { value: mark(svg, "g", "cluster", { transform: `translate(${margin} 0)` }) }, width: { value: width - 2 * margin }, simple: { value: false } }));
     callout(ctx, svg, "healed", ctx.arrived && ctx.step?.healed, { x: width / 2, y: high / 2, tone: "ok" });
+    callout(ctx, svg, "dropped", ctx.arrived && ctx.step?.dropped, { x: margin + 0.36 * (width - 2 * margin), y: 0.75 * high, side: "below", width: 104, tone: "failed" });
+    marks(svg, "rivals", ctx.arrived && ctx.step?.rivals ? [ctx.step.rivals] : [], () => "rivals", (g, rivals) => drawRivals(g, ctx, rivals, high));
   }
   return { ...cluster, tick, height: (width, view, ctx) => cluster.height(width, view, ctx) + (ctx.narrow ? 134 : 0) };
 }

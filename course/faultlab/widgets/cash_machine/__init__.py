@@ -216,6 +216,8 @@ def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
         if online := [at_s for at_s, _alone in paid if at_s and at_s < min(offline)]:
             steps.append(step(_("The online ATM asks the bank first, so both balances drop."), max(online) + 0.9))
         steps.append(step(_("An offline ATM can't ask, so only the actual balance drops."), min(offline) + 0.9))
+        if empty := [since for since, n in found.balance if min(offline) < since < end_s and n <= 0]:
+            steps.append(step(_("The ATMs keep paying until the account is empty."), empty[0] + 0.01))
         text = _("The bank hasn't heard of that cash, so the online ATM relies on an inflated balance.")
     # Stop at the first withdrawal that the bank approves although the money is gone.
     wrong = [one.told_s + 0.9 for one in found.withdrawals if one.told_s and one.paid and not (one.alone or one.had)]

@@ -112,18 +112,20 @@ function drawNote(g, kind, x, y, width) {
   mark(g, "path", "print", { d: kind === "denied" ? SHAPES.cross(0, 0, 7) : `${SHAPES.dot(0, 0, 7)}M-17 -5v10M17 -5v10` });
 }
 
-// The balance that the bank has recorded and, outside the bank, the actual one, with a banknote for each withdrawal it covers or lacks.
+// The balance that the bank has recorded and, outside the bank, the actual one, as banknotes. Debt is to the left of zero.
 function drawBank({ svg, width, narrow, ...ctx }, balances, opening, amount) {
-  const start = narrow ? 38 : 330;
-  const pitch = Math.min(narrow ? 34 : 56, (width - start - 20) * amount / Math.max(opening, ...balances.map(Math.abs)));
+  const start = narrow ? 34 : 308;
+  const zero = (start + width - 12) / 2;
+  const pitch = Math.min(narrow ? 34 : 48, (zero - start - 3) * amount / Math.max(opening, ...balances.map(Math.abs)));
   mark(svg, "rect", "card", { y: narrow ? 58 : 42, width, height: narrow ? 66 : 50, rx: 12, class: "fl-card" });
-  mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", transform: narrow ? "translate(4 62) scale(0.45)" : "translate(10 39) scale(0.74)", class: "fl-cash_machine-case" });
+  mark(svg, "path", "bank", { d: "M16 30l24 -15l24 15zm5 3h8v20h-8zm15 0h8v20h-8zm15 0h8v20h-8zM16 56h48v5h-48z", transform: narrow ? "translate(4 62) scale(0.45)" : "translate(4 39) scale(0.74)", class: "fl-cash_machine-case" });
   marks(svg, "balances", balances, (_sum, i) => i, (g, sum, i) => {
     const [y, notesY] = narrow ? [84 - 64 * i, 104 - 64 * i] : [72 - 49 * i, 67 - 49 * i];
-    mark(g, "text", "name", { x: narrow ? 42 : 80, y, class: "fl-node-title" }, i ? ctx.words.left : ctx.words.known);
-    mark(g, "text", "sum", { x: narrow ? width - 12 : 314, y: y + 3, "text-anchor": "end", class: sum < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, sum));
+    mark(g, "text", "name", { x: narrow ? 42 : 68, y, class: "fl-node-title" }, i ? ctx.words.left : ctx.words.known);
+    mark(g, "text", "sum", { x: narrow ? width - 12 : 304, y: y + 3, "text-anchor": "end", class: sum < 0 ? "fl-huge fl-wrong" : "fl-huge" }, signed(ctx, sum));
     marks(g, "notes", Array.from({ length: Math.abs(sum) / amount }), (_note, n) => n, (note, _note, n) =>
-      drawNote(note, sum < 0 ? "owed" : "paid", start + pitch * (n + 0.5), notesY, pitch * 0.9));
+      drawNote(note, sum < 0 ? "owed" : "paid", zero + Math.sign(sum) * (3 + pitch * (n + 0.5)), notesY, pitch * 0.92));
+    mark(g, "path", "zero", { d: `M${zero} ${notesY - 14}v28`, class: "fl-cash_machine-zero" });
   });
 }
 
@@ -132,7 +134,7 @@ function drawAtm(g, name, served, declined, offline, ctx) {
   const cash = ctx.view.amount * served.filter(({ kind }) => kind === "alone").length;
   const screen = offline ? [words.scene.limit, limit === "none" ? "∞" : signed(ctx, limit - cash)] : [words.online, "✓"];
   mark(g, "path", "wire", { d: "M0 0V-60", class: "fl-cash_machine-wire", "data-cut": offline });
-  marks(g, "report", cash && !offline ? [cash] : [], String, (one) => {
+  marks(g, "report", cash && !offline && !ctx.step?.final ? [cash] : [], String, (one) => {
     drawMessage(one, { start: { x: 0, y: 0 }, head: { x: 0, y: -57 }, angle: -90, share: 1, hue: 2 });
     mark(one, "text", "sum", { x: -8, y: -24, "text-anchor": "end", class: "fl-node-title" }, `${narrow ? "" : words.scene.report} ${signed(ctx, -cash)}`);
   });
@@ -147,7 +149,7 @@ function drawAtm(g, name, served, declined, offline, ctx) {
   mark(g, "text", "name", { y: narrow ? 114 : 136, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, narrow && widthOf(name, 600) > ctx.width / ctx.view.machines.length ? "" : name);
   mark(g, "text", "declined", { y: narrow ? 139 + 19 * Math.ceil(served.length / 2) : 154, "text-anchor": "middle", class: "fl-soft" }, declined ? ctx.say(words.scene.declined, { n: declined }) : "");
   marks(g, "cash", served, (_one, i) => i, (note, { kind, age }, i) => {
-    const [dx, dy] = narrow ? [30 * (i % 2) - 15, 44 + 19 * Math.floor(i / 2)] : [66, 18 - 23 * i];
+    const [dx, dy] = narrow ? [30 * (i % 2) - 15, 44 + 19 * Math.floor(i / 2)] : [62, 18 - 23 * i];
     const moved = (ctx.step && ctx.arrived) || kind === "denied" ? 1 : clamp(age / 0.9, 0, 1);
     drawNote(note, kind, dx * moved, 87 + dy * moved, narrow ? 29 : 37);
   });
@@ -171,8 +173,11 @@ function drawScene(view, ctx) {
   mark(svg, "text", "cut", { x: width - (view.machines.length > 2 ? pitch : pitch / 3), y: top - 36, "text-anchor": "middle", class: "fl-node-title fl-wrong fl-halo" }, cut ? words.scene.cut : "");
   marks(svg, "totals", kinds, String, (g, kind, i) => {
     const [x, y] = narrow ? [50, 395 + 23 * i] : [i ? (width + pitch) / 2 - 74 : 20, 332];
+    const total = view.amount * served.filter((one) => one.kind === kind).length;
+    const offline = view.machines.length - 1;
+    const atLimit = ctx.step?.final && kind === "alone" && offline > 1 && total === offline * ctx.params.limit;
     drawNote(mark(g, "g", "note"), kind, x, y, 32);
-    mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${ctx.number(view.amount * served.filter((one) => one.kind === kind).length)}`);
+    mark(g, "text", "sum", { x: x + 24, y: y + 5, class: "fl-big" }, `${words.totals[kind]}: ${atLimit ? `${offline} × ${ctx.number(total / offline)}` : ctx.number(total)}`);
   });
 }
 

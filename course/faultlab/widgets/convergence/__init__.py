@@ -224,7 +224,6 @@ class ConvergencePanel(Panel):
             "cut": _("Partition"),
             "no_cut": _("Drag the handle to add a partition"),
             "turn": _("● turn to send"),
-            "waits": _("waits"),
             "wrote": _("write {value}"),
             "converged": _("until all agree"),
             "not_converged": _("no agreement"),
@@ -296,6 +295,17 @@ class Seen:
 _accepts_run = old_parameter("run", lambda given: Seen.of(given) if isinstance(given, Run) else given)
 
 
+def _last_hop(run: Run, hop: Json) -> Step:
+    """The last replica to get the news, and a value that it never saw, if there is one."""
+    a, b = hop["from"], hop["to"]
+    held = {look.shown for look in run.looks[b]}
+    skipped = [look.shown for look in run.looks[a] if look.shown not in held]
+    if skipped and run.setup.rule == LWW:
+        text = _("On its turn, {a} sends only its latest value, so {b} never sees {old}.", a=a, b=b, old=skipped[-1])
+        return step(text, hop["at_s"] + 0.45)
+    return step(_("{b} hears the news only when it's {a}'s turn to send.", a=a, b=b), (hop["sent_s"] + hop["at_s"]) / 2)
+
+
 def _guide(seen: Seen) -> list[Step]:
     run = seen.run
 
@@ -304,17 +314,15 @@ def _guide(seen: Seen) -> list[Step]:
 
     last_s, hops = run.last_write_s(), sorted(tells(run), key=lambda one: one["at_s"])
     wrote_s = min([last_s + 0.45, *(one["sent_s"] for one in hops if one["sent_s"] >= last_s)])
-    says = {"node": max(run.updates, key=lambda one: one.at_s).at, "text": _("Last write")} if run.updates else None
     text = _("A write changes only one replica at first, so {values}.", values=values(wrote_s))
-    steps = [step(text if says else values(wrote_s), wrote_s, says=says, travel_ms=3500)]
+    steps = [step(text if run.updates else values(wrote_s), wrote_s, travel_ms=3500)]
     if hops:
         text = _("On its turn, each replica passes on what it holds. This is called gossip.")
         if run.setup.rule == LWW:
             text = _("On its turn, each replica passes on its value. The receiver keeps the newer one.")
         steps.append(step(text, hops[0]["at_s"] + 0.6, travel_ms=4500))
     if hops and not seen.pair:
-        text = _("{b} hears the news only when it's {a}'s turn to send.", a=hops[-1]["from"], b=hops[-1]["to"])
-        steps.append(step(text, (hops[-1]["sent_s"] + hops[-1]["at_s"]) / 2, key=True, travel_ms=4000))
+        steps.append(_last_hop(run, hops[-1]) | {"key": True, "travel_ms": 4000})
     if cut := cut_of(run.setup):
         steps.append(step(_("When the partition ends, {values}.", values=values(cut["to_s"])), cut["to_s"]))
     if seen.pair:

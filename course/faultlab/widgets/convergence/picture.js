@@ -1,6 +1,6 @@
 // Convergence: the replicas, and a band for each that shows its value over time, with the messages that brought something new.
 
-import { clusterView, zigzag } from "../kit/_cluster/view.js";
+import { drawShape, zigzag } from "../kit/_cluster/view.js";
 import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale, setAttributes, SHAPES, ticks, widthOf } from "../kit/drawing.js";
 
 const HEIGHT = 340;
@@ -113,10 +113,6 @@ function drawRows(svg, view, ctx, until = view.end_s) {
   marks(answer, "tells", view.tells.filter((one) => one.sent_s < until), (_one, i) => i, (g, one) => {
     const [a, b] = [rowOf(view, one.from), rowOf(view, one.to)];
     const [y1, y2] = b > a ? [a + ROWS.height, b] : [a, b + ROWS.height];
-    const since = view.bands[one.from].findLast((part) => part.from_s <= one.sent_s).from_s;
-    const waits = ctx.simple && view.names.length === 3 && ctx.params.topology === "ring" && b > a && since >= view.last_write_s && one.sent_s - since > 0.3;
-    mark(g, "path", "wait", { d: waits ? `M${x(since)} ${y1 + 5}H${x(one.sent_s)}` : "", stroke: "var(--fl-text)", "stroke-width": 3 });
-    mark(g, "text", "waits", { x: x(one.sent_s) - 2, y: y1 + (ctx.narrow ? 18 : 21), "text-anchor": "end", class: !ctx.narrow && "fl-node-title" }, waits ? ctx.words.waits : "");
     mark(g, "line", "line", { x1: round(x(one.sent_s)), y1, x2: round(x(Math.min(until, one.at_s))), y2: Math.min(1, (until - one.sent_s) / (one.at_s - one.sent_s)) * (y2 - y1) + y1, class: "fl-convergence-tells", "marker-end": arrowHead(ctx, "plain") });
   });
   drawPair(answer, { ...view, pair: view.pair?.at_s <= until && view.pair }, ctx);
@@ -152,37 +148,26 @@ function drawVerdict(g, view, ctx, until) {
   mark(g, "text", "name", { ...look, y: y + 47, class: "fl-node-title" }, text);
 }
 
-// The replicas at one moment, with the gossip that carries news.
-const ring = clusterView((view, { time, params }) => {
-  const { names } = view;
-  const nodes = names.map((name, i) => {
-    const shown = shownAt(view, name, time);
-    const angle = 2 * Math.PI * i / names.length;
-    const place = [0.5 + 0.38 * Math.sin(angle), 0.56 - 0.3 * Math.cos(angle)];
-    return { name, place, shape: "database", title: name, text: shown.length > 7 ? "" : shown, note: shown.length > 7 && shown.length < 16 && shown, lead: shown === view.states.at(-1), hue: hueOf(view, shown) };
-  });
-  const news = view.tells.filter((one) => one.sent_s < time && time < one.at_s).map((one) => ({ ...one, share: (time - one.sent_s) / (one.at_s - one.sent_s), hue: hueOf(view, shownAt(view, one.from, one.sent_s)) }));
-  const split = time >= params.cut_from && time < params.cut_to;
-  const links = names.flatMap((from, i) => names.slice(i + 1).map((to) => ({ from, to, cut: split && view.cut?.one.includes(from) !== view.cut?.one.includes(to) })));
-  if (params.topology !== "ring" || split) return { nodes, links, messages: news };
-  return { nodes, messages: [...names.map((to, i) => ({ from: names.at(i - 1), to, share: 1, dim: true })), ...news] };
-}, { height: HEIGHT, narrowHeight: 176 });
-
-// The replicas and their rows up to the cursor, without the idle time after convergence. A phone has room for a ring of three only.
+// The replicas and their rows up to the cursor, without the idle time after convergence.
 function drawCloseUp(g, view, ctx) {
   const settled = ctx.revealed ? view.converged_s ?? Infinity : 0;
-  const end = Math.min(view.end_s, Math.ceil(Math.max(settled, view.last_write_s + 2.5, view.cut?.to_s ?? 0) + 0.7));
+  const end = Math.min(view.end_s, Math.ceil(Math.max(settled, view.last_write_s + 1.5, view.cut?.to_s ?? 0) + 0.7));
   const opening = Math.min(end, ...view.writes.map(({ s }) => s + 0.5), ...view.tells.map((one) => one.sent_s), view.guide[0].at);
   const asked = ctx.asked() === "when" ? view.guide[0].at : 0;
   const time = clamp(ctx.revealed ? ctx.time : asked, ctx.revealed && ctx.step ? 0 : opening, end);
-  const [left, top] = ctx.narrow ? [0, view.names.length > 3 ? 0 : view.cut ? 164 : 152] : [ctx.width * 0.35, 0];
-  const x = scale(0, end, left + 38, ctx.width - 20);
-  marks(g, "ring", left || top ? [view] : [], () => "ring", (svg) => ring.tick(view, { ...ctx, svg, time, width: left ? left - 12 : ctx.width }));
+  const x = scale(0, end, ctx.narrow ? 38 : 96, ctx.width - 20);
+  const rows = { ...view, bottom: ctx.height - 140 };
+  marks(g, "replicas", ctx.narrow ? [] : view.names, String, (one, name, i) => {
+    const shown = shownAt(view, name, time);
+    const look = { shape: "database", text: shown.length > 5 ? "" : shown, lead: shown === view.states.at(-1), hue: hueOf(view, shown) };
+    setAttributes(one, { transform: `translate(36 ${rowY(rows, i) + ROWS.height / 2})` });
+    drawShape(one, look, Math.min(28, 84 / view.names.length));
+  });
   // The key goes under the axis if the verdict leaves room for it.
-  const key = view.last_write_s > end / 2 ? { x: left + 16, y: ctx.height - 44, "text-anchor": null } : { x: ctx.width - 20, y: top + (view.cut ? 32 : 22), "text-anchor": "end" };
+  const key = view.last_write_s > end / 2 ? { x: 16, y: ctx.height - 44, "text-anchor": null } : { x: ctx.width - 20, y: view.cut ? 32 : 22, "text-anchor": "end" };
   mark(g, "text", "turn", { ...key, class: "fl-node-title fl-soft" }, ctx.words.turn);
   axisX(mark(g, "g", "axis"), "x", x, { y: ctx.height - 90, values: ticks(0, end, 5), format: (s) => `${ctx.number(s, s % 1 && 1)} ${ctx.spec.labels.seconds}` });
-  drawRows(mark(g, "g", "rows", { transform: `translate(0 ${top})` }), { ...view, bottom: ctx.height - top - 140 }, { ...ctx, x }, time);
+  drawRows(mark(g, "g", "rows"), rows, { ...ctx, x }, time);
 }
 
 // Under Explore: each replica's value at the cursor, which a short band has no room for.
@@ -196,7 +181,7 @@ function drawValues(view, ctx) {
 export function picture() {
   let context;
   const run = {
-    height: (_width, view, ctx) => HEIGHT + (ctx.simple ? 28 + 110 * ctx.narrow : extraHeight(view)),
+    height: (_width, view, ctx) => HEIGHT + (ctx.simple ? 28 : extraHeight(view)),
     // The close-up has its own time axis.
     get cursor() { return !context?.simple && (() => [ROWS.top - 1, context.height]); },
     draw: (view, ctx) => marks(ctx.svg, "whole", ctx.simple ? [] : [view], () => "rows", (svg) => drawRows(svg, view, ctx)),

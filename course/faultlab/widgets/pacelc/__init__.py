@@ -198,7 +198,6 @@ class PacelcPanel(Panel):
     def _words() -> Json:
         return {
             "stale_share": _("Stale reads:"),
-            "behind": _("{n} stale until the next sync"),
             "read": _("reads"),
             "write": _("writes"),
             "ms": _("ms"),
@@ -279,7 +278,7 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
 def _comparison(one: Step, three: Step) -> list[Step]:
     """W = 1 and W = 3, each followed by what local readers see."""
     reads = _("The other replicas get the write later, in the background, so reads there are stale.")
-    text = _("The third reply comes from Asia: 2 × {far} ms at best, and {typical} for a typical write.")
+    text = _("The third reply comes from Asia. That's 2 × {far} ms plus network jitter, or about {typical}.")
     text = text.format(far=three["lanes"][2]["ms"], typical=three["latency"])
     readers = {"readers": True}
     return [one, one | readers | {"text": reads}, three | {"text": text, "key": True}, three | readers | {"text": ""}]

@@ -1,10 +1,10 @@
 // PACELC in three views: a request's round trips to the regions, every design tried as a point, and the four classes.
 
 import { drawMessage, drawShape, zigzag } from "../kit/_cluster/view.js";
-import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
+import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES } from "../kit/drawing.js";
 
 const TRADE = { right: 20, top: 28, bottom: 300, least: 0.8, most: 1000 };
-const RACE = { ground: 132, farthestMs: 140, slowdown: 12 };
+const RACE = { farthestMs: 140, slowdown: 12 };
 const tripMs = (ms = 0) => 300 + 2 * ms * RACE.slowdown;
 
 // What the browser alone keeps: the designs tried, for each set of conditions under which they can be compared.
@@ -16,68 +16,73 @@ function triedOf(view, ctx) {
   return tried;
 }
 
+// Where a card has its client, its first replica, and the feet of its arcs. Replicas are `pitch` apart, plus their distance.
+const cardOf = ({ narrow }) => (narrow
+  ? { height: 236, from: 34, first: 82, pitch: 68, margin: 38, ground: 108, radius: 18, names: 165, trips: 196 }
+  : { height: 196, from: 140, first: 216, pitch: 96, margin: 60, ground: 76, radius: 21, names: 137, trips: 153 });
+const centered = (g, key, text, x, y, look) => mark(g, "text", key, { x, y, "text-anchor": "middle", class: look }, text);
+
 // The round trip from the client to one replica. The farther the replica, the higher the arc.
-function drawLane(g, { name, ms, cut, fresh, leads }, { from, to, rise, awaited, slowest }, ctx) {
-  const { narrow, words } = ctx;
-  const half = (to - from) / 2;
-  const d = `M${from} 0A${half} ${rise} 0 0 1 ${to} 0`;
-  setAttributes(g, { "data-awaited": awaited, "data-slowest": slowest, style: `--trip: ${tripMs(ms)}ms`, "text-anchor": "middle" });
+function drawTrip(g, { ms, cut, fresh }, { to, rise, awaited, slowest, late }, ctx) {
+  const { from, ground } = cardOf(ctx);
+  const d = `M${from} ${ground + 10}C${from + 20} ${ground - rise} ${to - 20} ${ground - rise} ${to} ${ground}`;
+  setAttributes(g, { "data-awaited": awaited, "data-slowest": slowest, style: `--trip: ${tripMs(ms)}ms` });
   mark(g, "path", "track", { d, class: "fl-pacelc-track" });
-  const carrier = mark(g, "g", "dot", { style: `offset-path: path("${d}")`, class: "fl-pacelc-dot", "data-late": Boolean(ctx.step?.readers && !fresh) });
+  const carrier = mark(g, "g", "dot", { style: `offset-path: path("${d}")`, class: "fl-pacelc-dot", "data-late": late && !fresh });
   drawMessage(mark(carrier, "g", "message"), { head: { x: 0, y: 0 }, trail: "", share: 0, hue: 1 });
-  mark(g, "path", "wall", { d: cut ? zigzag([{ x: to - 24, y: -12 }, { x: to + 24, y: -12 }]) : "", class: "fl-barrier" });
-  mark(g, "circle", "end", { cx: to, r: 5, fill: awaited ? "var(--fl-accent)" : "var(--fl-line)" });
-  paragraph(g, "name", words.regions[name], { x: to, y: narrow ? 21 : 26, width: narrow ? 64 : 88, className: narrow ? "fl-strong" : "fl-big" });
-  marks(g, "far", ms || leads ? [ms ? `2 × ${ms} ${words.ms}` : words.leads] : [], String, (tag, trip) => {
-    const width = widthOf(trip, 600, narrow ? 12 : 15) + 16;
-    setAttributes(tag, { transform: `translate(${round(from + 1.35 * half)} ${round(-0.94 * rise)})`, class: `fl-tag fl-hue-${Number(slowest)}` });
-    mark(tag, "rect", "box", { x: -width / 2, y: -12, width, height: 24, rx: 12 });
-    mark(tag, "text", "trip", { y: 5, class: narrow ? "fl-strong" : "fl-big" }, trip);
-  });
+  mark(g, "path", "wall", { d: cut ? zigzag([{ x: to - 28, y: ground - 10 }, { x: to + 20, y: ground - 10 }]) : "", class: "fl-barrier" });
 }
 
-// A request's latency, each replica's state when it returns, and a band under those it waits for. `xs` is empty if they're drawn in another order.
-function drawWait(g, request, xs, ctx) {
-  const { narrow, step, view: { guide } } = ctx;
-  const played = ctx.revealed && (!step || request === guide[0] || step.label === request.label);
-  const awaited = played || guide.at(-1).readers ? xs.slice(0, request.awaited) : [];
-  const reads = played && guide.at(-1).readers && (step?.readers || step?.label !== request.label);
-  setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(request.lanes[request.awaited - 1]?.ms)}ms` });
-  mark(g, "rect", "card", { y: narrow ? -66 : -44, width: ctx.width, height: narrow ? 116 : 104, rx: 12, class: "fl-card" });
-  mark(g, "text", "label", { x: 14, y: narrow ? -39 : -8, class: "fl-node-title fl-soft" }, request.label);
-  const place = narrow ? { x: ctx.width - 14, y: -37, "text-anchor": "end" } : { x: 14, y: 23, "text-anchor": null };
-  mark(g, "text", "latency", { ...place, class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${ctx.words.ms}`);
-  mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 10} 0H${awaited.at(-1) + 10}` : "", "stroke-width": narrow ? 46 : 54, class: "fl-pacelc-band" });
-  marks(g, "replicas", xs, (_x, i) => i, (one, x, i) => {
-    const { ms, fresh = i < request.awaited, text = fresh ? "✓" : "" } = request.lanes[i];
-    const look = { shape: "database", text: played ? text.replace(/^(.{4}).{2,}$/u, "$1.") : "" };
-    setAttributes(one, { transform: `translate(${x} 0)`, style: `--trip: ${tripMs(ms) / 2}ms` });
-    drawShape(one, { ...look, text: fresh ? "" : look.text, hue: reads && !fresh && "failed" }, narrow ? 19 : 22);
-    marks(one, "fresh", played && fresh ? [look] : [], () => "copy", (copy) =>
-      drawShape(mark(copy, "g", "arrival", { class: "fl-pacelc-timed" }), { ...look, hue: 1, lead: true }, narrow ? 19 : 22));
+// A replica as it is when the request returns, with its region and round-trip time.
+function drawReplica(g, { name, ms, leads, fresh, text }, { played, slowest }, ctx) {
+  const { words, narrow } = ctx;
+  const { ground, radius, names, trips } = cardOf(ctx);
+  const look = { shape: "database", text: played ? text.replace(/^(.{4}).{2,}$/u, "$1.") : "" };
+  const body = mark(g, "g", "body", { transform: `translate(0 ${ground + radius + 2})`, style: `--trip: ${tripMs(ms) / 2}ms` });
+  drawShape(body, { ...look, text: fresh ? "" : look.text, hue: look.text && !fresh ? 3 : 0 }, radius);
+  marks(body, "fresh", played && fresh ? [look] : [], () => "copy", (copy) =>
+    drawShape(mark(copy, "g", "arrival", { class: "fl-pacelc-timed" }), { ...look, hue: 1, lead: true }, radius));
+  paragraph(mark(g, "g", "region", { "text-anchor": "middle" }), "name", words.regions[name], { x: 0, y: names, width: narrow ? 64 : 110, className: "fl-strong" });
+  const local = leads ? words.leads : "";
+  centered(g, "trip", ms ? `2 × ${ms} ${words.ms}` : local, 0, trips, slowest ? "fl-strong" : "fl-soft");
+}
+
+// One request: the replicas that it waits for, and its latency as a bar. `longest` is the latency that fills the bar.
+function drawRequest(g, request, played, longest, ctx) {
+  const { narrow, width, step, words } = ctx;
+  const { height, from, first, pitch, margin, ground, radius } = cardOf(ctx);
+  const compared = ctx.view.guide.at(-1).readers;
+  const lanes = request.lanes.map((lane, i) => ({ fresh: i < request.awaited, text: i < request.awaited ? "✓" : "", ...lane }));
+  const xs = lanes.map(({ ms }, i) => round(first + i * pitch + (width - margin - first - 3 * pitch) * ms / RACE.farthestMs));
+  const awaited = played || compared ? xs.slice(0, request.awaited) : [];
+  const slowest = played ? request.awaited - 1 : -1;
+  const late = Boolean(step?.readers) && step.label === request.label;
+  setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(lanes[slowest]?.ms)}ms` });
+  mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
+  mark(g, "text", "label", { x: 14, y: 25, class: "fl-big" }, request.label);
+  drawShape(mark(g, "g", "client", { transform: `translate(${from - radius} ${ground + radius})` }), { shape: "client" }, radius + 6);
+  paragraph(g, "who", request.client, narrow ? { x: 14, y: 43, width: width - 28, className: "fl-soft" } : { x: 14, y: 90, width: 82, className: "fl-soft" });
+  mark(g, "path", "band", { d: awaited.length ? `M${xs[0] - 8} ${ground + radius + 2}H${awaited.at(-1) + 8}` : "", "stroke-width": 2 * radius + 8, class: "fl-pacelc-band" });
+  marks(g, "lanes", lanes, ({ name }) => name, (one, lane, i) => {
+    const trip = { to: xs[i], rise: 18 + (narrow ? 14 : 22) * i, awaited: i <= slowest, slowest: i === slowest, late };
+    drawTrip(mark(one, "g", "trip"), lane, trip, ctx);
+    drawReplica(mark(one, "g", "replica", { transform: `translate(${xs[i]} 0)` }), lane, { played, slowest: i === slowest }, ctx);
   });
-  const stale = xs.filter((_x, i) => reads && !request.lanes[i].fresh);
-  const middle = Math.min((stale[0] + stale.at(-1)) / 2 || 0, ctx.width - 14 - widthOf(ctx.words.behind, 600, 13) / 2);
-  mark(g, "text", "behind", { x: middle, y: narrow ? 39 : 46, "text-anchor": "middle", class: "fl-node-title fl-wrong" }, stale.length ? ctx.say(ctx.words.behind, { n: stale.length }) : "");
+  const bar = played && request.ms ? Math.max(3, (width - 140) * request.ms / longest) : 0;
+  mark(g, "rect", "bar", { x: 14, y: height - 26, width: bar, height: 14, rx: 3, class: "fl-pacelc-bar" });
+  mark(g, "text", "latency", { x: bar ? bar + 22 : 14, y: height - 11, class: "fl-huge fl-pacelc-timed" }, played ? request.latency : `? ${words.ms}`);
 }
 
 function drawRace({ guide, leader }, ctx) {
-  const { svg, narrow, width, step } = ctx;
-  const { lanes, awaited, client, label, stale } = step ?? guide[0];
-  const [from, first, pitch, margin] = narrow ? [30, 78, 68, 36] : [66, 196, 84, 66];
-  const xs = lanes.map(({ ms }, i) => round(first + i * pitch + (width - margin - first - 3 * pitch) * ms / RACE.farthestMs));
-  const ground = RACE.ground + 14 * narrow;
-  const scene = mark(svg, "g", "scene", { transform: `translate(0 ${ground})` });
-  drawShape(mark(scene, "g", "client", { transform: `translate(${from - (narrow ? 15 : 24)} -10)` }), { shape: "client" }, narrow ? 20 : 30);
-  paragraph(svg, "who", narrow && widthOf(client) < 150 ? client.split(":")[0] : client, { x: 0, ...(widthOf(client) > 150 ? { y: 14, width: narrow ? width - 70 : 104 } : { y: ground + (narrow ? 21 : 26), width: 120 }), className: narrow ? "fl-strong" : "fl-node-title" });
-  marks(scene, "lanes", lanes, ({ name }) => `${label} ${name}`, (g, lane, i) =>
-    drawLane(g, lane, { from, to: xs[i], rise: 22 + 31 * i, awaited: ctx.revealed && i < awaited, slowest: ctx.revealed && i === awaited - 1 }, ctx));
-  marks(svg, "waits", [guide[0], guide.at(-1)].slice(0, ctx.revealed || !leader ? 2 : 1), (_one, i) => i, (g, request, i) => {
-    setAttributes(g, { transform: `translate(0 ${narrow ? 260 + 123 * i : 216 + 113 * i})` });
-    drawWait(g, request, request.lanes[0].name === lanes[0].name ? xs : [], ctx);
+  const { svg, step } = ctx;
+  const requests = [guide[0], guide.at(-1)].slice(0, ctx.revealed || !leader ? 2 : 1);
+  const longest = Math.max(...requests.map(({ ms }) => ms ?? 0));
+  marks(svg, "requests", requests, (_request, i) => i, (g, request, i) => {
+    setAttributes(g, { transform: `translate(0 ${i * (cardOf(ctx).height + 10)})` });
+    drawRequest(g, request, ctx.revealed && (!step || i === 0 || step.label === request.label), longest, ctx);
   });
   const told = ctx.revealed && (!step || (step.final && !step.readers));
-  mark(svg, "text", "stale", { x: width, y: narrow ? 450 : 14, "text-anchor": "end", class: "fl-big" }, told ? `${ctx.words.stale_share} ${stale}` : "");
+  mark(svg, "text", "stale", { x: ctx.width, y: ctx.height - 2, "text-anchor": "end", class: "fl-node-title" }, told ? `${ctx.words.stale_share} ${(step ?? guide[0]).stale}` : "");
 }
 
 // ---- every design a point
@@ -166,7 +171,7 @@ function drawBoxes(view, ctx) {
 export const picture = {
   prepare: triedOf,
   views: {
-    cluster: { height: (_width, _view, ctx) => (ctx.narrow ? 454 : 390), draw: drawRace },
+    cluster: { height: (_width, view, ctx) => 2 * cardOf(ctx).height + (ctx.simple && view.guide.at(-1).readers ? 11 : 28), draw: drawRace },
     run: { height: (_width, _view, ctx) => TRADE.bottom + (ctx.narrow ? 160 : 50), draw: drawTrade },
     boxes: { height: (_width, _view, ctx) => (ctx.narrow ? 458 : 320), draw: drawBoxes },
   },

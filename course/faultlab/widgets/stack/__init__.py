@@ -213,7 +213,6 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
             "factor": round(run.load_factor(), 2),
             "after_demand": run.total("demand", after_s),
             "after_good": run.total("good", after_s),
-            "after_sent": run.total("sent", after_s),
             "wasted": sum(run.wasted),
             "refused": sum(run.refused) if "breaker" in case.order else None,
             "full": sum(run.full) if "bulkhead" in case.order else None,
@@ -249,8 +248,7 @@ class StackPanel(Panel):
     def _parts(self) -> dict[str, Any]:
         """`retries` is for readers who have met no pattern yet. In `cures`, B adds one thing to end the storm."""
         asked = _(
-            "A service slows down for 10 s and then returns to full speed. In system B, clients retry whenever a "
-            "request times out. How soon after the slowdown ends does B recover?"
+            "The service slows down for 10 s, and only B retries. How soon after the slowdown ends does B recover?"
         )
         retries = part(
             ["storm"],
@@ -354,10 +352,8 @@ class StackPanel(Panel):
             preset(
                 "jitter",
                 _("Retries with jitter"),
-                _("Jitter only moves the retries around. A retry budget would limit their number."),
-                question=self._which_back(
-                    _("Both systems retry, but only B uses jitter, which shortens each pause by a random amount.")
-                ),
+                _("Jitter changes when retries arrive but not how many, so the overload continues."),
+                question=self._which_back(_("Both systems retry, but B's pauses are random (jitter).")),
                 order_a="retry",
                 jitter_b=True,
             ),
@@ -451,6 +447,7 @@ class StackPanel(Panel):
             "good": _("succeed"),
             "expired": _("timed out"),
             "queue": _("Queue"),
+            "spills": _("Full: ≈{n}/s overflow"),
             "overload": _("≈{n}/s in, {capacity}/s out"),
             "open": _("Open breakers: {n} of {all}"),
             "breakers": _("{name} open"),
@@ -520,7 +517,7 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
         if params["budget_b"]:
             text = _("B's clients retry only within their budget, which adds {n} req/s.", n=retries)
         elif params["jitter_b"]:
-            text = _("Jitter spreads out B's retries, but they still add about {n} req/s.", n=retries)
+            text = _("Jitter shifts B's retries in time, but they still add about {n} req/s.", n=retries)
         steps.append(step(text, shown))
     if a["facts"]["back_s"] and end + 5 < DURATION_S and a["queue"][end] - a["queue"][end + 4] >= 10:
         steps.append(step(_("A now gets fewer requests than it can serve, so its queue drains."), end + 5))

@@ -8,7 +8,7 @@ const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };
 const TROUBLE_PX = 65;
 const BREAKERS_PX = 14;
 const DOT_RATE = 5;  // requests per second that one moving dot stands for
-const SCATTER = [0.9, 0.3, 0.7, 0.35, 0.95, 0.2, 0.6, 0.55, 0.85, 0.4];  // offsets that make jittered retries look irregular
+const SCATTER = [0, 0.45, 0.9, 0, 0.4, 0, 0.5, 0.95, 0.1, 0.55];  // how far jitter moves each retry, in gaps between retries
 
 const cardHeight = (ctx) => (ctx.narrow ? 166 : ctx.simple ? 152 : 147);
 const troubleTop = (ctx) => 2 * (cardHeight(ctx) + 10);
@@ -72,17 +72,17 @@ function drawBreakers(g, view, ctx, lane, top) {
 
 // New requests take the upper arrow and retries the lower one. The higher the rate, the thicker the arrow.
 function drawTraffic(g, ctx, { first, retries, jitter }, { left, gate, half, size }) {
-  const scattered = (n) => 2 * SCATTER.at((n - Math.floor(ctx.time + 0.3)) % SCATTER.length) - 1.1;
+  const delayOf = (n) => (jitter ? SCATTER.at((n - Math.floor(ctx.time + 0.3)) % SCATTER.length) : 0);
   const shown = [{ name: "first", rate: first, hue: 1, shape: "dot", side: -1 }];
   if (retries) shown.push({ name: "retries", rate: retries, hue: 3, shape: "diamond", side: 1 });
   marks(g, "flows", shown, ({ name }) => name, (one, { name, rate, hue, shape, side }) => {
     const r = half * clamp(rate / 56, 0.22, side < 0 ? 0.26 : 0.7);
     const y = shown.length > 1 ? side * (r + 2) - 0.3 * half : 0;
     const count = Math.min(ctx.narrow ? 5 : 9, rate / DOT_RATE);
-    const shares = Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1) / count).filter((share) => share <= 1);
+    const shares = Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1 - (side > 0 && count > 2 ? delayOf(n) : 0)) / count).filter((share) => share >= 0 && share <= 1);
     const flow = mark(one, "g", "flow", { class: `fl-hue-${hue}` });
     mark(flow, "path", "pipe", { d: `M${left} ${y - r}H${gate - 18}l12 ${r}l-12 ${r}H${left}z`, class: "fl-stack-pipe" });
-    mark(flow, "path", "requests", { d: shapes(shape, shares.map((share, n) => [left + 8 + share * (gate - left - 30), y + (jitter && side > 0 ? scattered(n) * (r - size) : 0)]), size), class: "fl-stack-request" });
+    mark(flow, "path", "requests", { d: shapes(shape, shares.map((share) => [left + 8 + share * (gate - left - 30), y]), size), class: "fl-stack-request" });
     label(flow, "rate", ctx.say(ctx.words[name], { n: rate }), ctx.narrow ? 14 : left, side > 0 ? half + 22 : ctx.narrow ? -half - 11 : y - r - 7, "fl-stack-label fl-stack-tinted", "start");
   });
   drawShape(mark(g, "g", "clients", { transform: `translate(${left * 0.54} 0)` }), { shape: "client", hue: 1 }, left * 0.38);
@@ -105,7 +105,7 @@ function showScene(g, view, ctx, lane, time, jitter) {
   mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V${half - 4}q0 8 -8 8H${gate}`, class: "fl-stack-queue" });
   mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request" });
   mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size), class: "fl-hue-3 fl-stack-request" });
-  mark(g, "path", "expired", { d: shapes("cross", slotsOf("x"), 0.65 * size), class: "fl-stack-failure" });
+  mark(g, "path", "expired", { d: shapes("dot", slotsOf("x"), size), class: "fl-stack-expired" });
   label(g, "late", queued.includes("x") ? words.expired : "", front - (narrow ? 8 : 36), half + 22, "fl-stack-label fl-wrong", "end");
   // The feedback loop: timeouts come back as retries.
   const [tail, tip] = [front - (narrow ? 14 : 46) - widthOf(words.expired, 600, 14), (narrow ? 20 : left + 10) + widthOf(ctx.say(words.retries, { n: retries }), 600, 14)];
@@ -114,8 +114,13 @@ function showScene(g, view, ctx, lane, time, jitter) {
   mark(g, "path", "outlet", { d: `M${front} ${-capacity / 2}H${service}v${capacity}H${front}z`, class: "fl-hue-1 fl-stack-pipe" });
   drawShape(mark(g, "g", "service", { transform: `translate(${service} 0)` }), { hue: slow ? "failed" : 1, down: !capacity }, radius);
   const overload = first + retries > capacity ? ctx.say(words.overload, { n: first + retries, capacity }) : "";
-  const name = overload && width > 720 ? `${words.queue}: ${overload}` : (!narrow && overload) || words.queue;
-  label(g, "queue-name", name, narrow ? gate + 32 : Math.min((gate + front) / 2, front - 8 - widthOf(name, 600, 14) / 2), -half - 11, `fl-stack-label ${overload ? "" : "fl-soft"}`);
+  const spilled = queued.length >= 0.95 * view.queue_max ? Math.max(0, first + retries - capacity) : 0;
+  const load = spilled ? ctx.say(words.spills, { n: spilled }) : overload;
+  const name = (!narrow && load) || words.queue;
+  // What doesn't fit spills over the queue's edge, in a stream as wide as its rate.
+  const stream = Math.min(16, 3 + spilled / 4);
+  mark(g, "path", "spill", { d: spilled && !narrow ? `M${gate + 14 - stream / 2} ${-half - 5}v-8h-4l${stream / 2 + 4} -9l${stream / 2 + 4} 9h-4v8z` : "", fill: "var(--fl-failed)" });
+  label(g, "queue-name", name, narrow ? gate + 32 : Math.min((gate + front) / 2, front - 8 - widthOf(name, 600, 14) / 2), -half - 11, `fl-stack-label ${spilled && !narrow ? "fl-wrong" : "fl-soft"}`);
   const title = `${words.service}: ${ctx.say(words.rate, { n: capacity })}`;
   label(g, "service-name", title, Math.min(service, width - 12 - widthOf(title, 600, 14) / 2), -half - 11, `fl-stack-label ${slow ? "fl-wrong" : ""}`);
   const says = ctx.arrived && !narrow && !step?.final && step?.says?.[view.lanes.indexOf(lane)];

@@ -593,26 +593,21 @@ def _finding(finding: Finding) -> str:
         "inner_s": seconds(finding.inner_takes_s),
         "orphan": seconds(finding.orphan_s),
     }
-    if finding.kind == model.FITS:
-        return _(
-            "“{inner}” takes at most {inner_s} s, which fits within the {outer_s} s timeout on “{outer}”.", **values
-        )
-    if finding.kind == model.RACE:
-        return _(
-            "“{inner}” can take {inner_s} s and “{outer}” waits {outer_s} s, so either one may time out first.",
-            **values,
-        )
-    if finding.kind == model.TOO_LONG:
-        return _(
+    texts = {
+        model.FITS: _("“{inner}” takes at most {inner_s} s, which fits within the {outer_s} s timeout on “{outer}”."),
+        model.RACE: _(
+            "“{inner}” can take {inner_s} s and “{outer}” waits {outer_s} s, so either one may time out first."
+        ),
+        model.TOO_LONG: _(
             "“{inner}” can take {inner_s} s, but “{outer}” gives up after {outer_s} s, before the inner timeout can "
-            "fire.",
-            **values,
-        )
-    return _(
+            "fire."
+        ),
+    }
+    retried = _(
         "With retries, “{inner}” can take {inner_s} s, but “{outer}” gives up after {outer_s} s. Up to {orphan} s "
-        "of work is wasted.",
-        **values,
+        "of work is wasted."
     )
+    return texts.get(finding.kind, retried).format(**values)
 
 
 def _told_of_span(level: Level, span: Span) -> str:

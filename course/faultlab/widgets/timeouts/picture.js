@@ -105,8 +105,12 @@ function drawSpans(parent, view, ctx, { x, right, bar, barOf }) {
     const box = (left, look) => ({ x: round(left), y, width: round(Math.max(1, to - left - 1)), height: tall, class: `fl-timeouts-${look}` });
     bars.push(box(from, innermost || !ctx.simple ? "bar" : "waiting"));
     if (heard < to) bars.push(box(heard, innermost || !ctx.simple ? "orphan" : "abandoned"));
-    const text = [label, view.levels[depth].attempts > 1 || ctx.asked() === "calls" ? `${tries}` : ""].find((one) => widthOf(one, 600, 13) + 9 < heard - from);
-    if (tall > 14 && text) labels.push([text, from + 5, y + tall / 2 + 4]);
+    const fits = (text, room) => widthOf(text, 600, 13) + 9 < room;
+    const number = view.levels[depth].attempts > 1 || ctx.asked() === "calls" ? `${tries}` : "";
+    // A label that doesn't fit before the caller gives up goes after that, unless the bar is dark there.
+    const moved = ctx.simple && !innermost && !fits(label, heard - from) && fits(label, to - heard);
+    const text = moved ? label : [label, number].find((one) => fits(one, heard - from));
+    if (tall > 14 && text) labels.push([text, (moved ? heard : from) + 5, y + tall / 2 + 4]);
     if (!ctx.simple && height >= TREE.marked && x(end) <= right) ends[outcome].push([to, y + tall / 2, clamp(tall / 2.6, 2, 4)]);
   });
   marks(parent, "bars", bars, (_bar, i) => i, (g, box) => mark(g, "rect", "box", { ...box, rx: 4 }));
@@ -196,12 +200,16 @@ function drawLayer(g, ctx, { x, right, bar, barOf }, level, depth, until) {
 
 // The chain has no time bar, so it moves its own clock forward to each step.
 function playTo(ctx, to) {
-  if (ctx.leg?.to !== to) ctx.leg = { from: ctx.leg?.to ?? to, to, began: performance.now() };
-  const share = (performance.now() - ctx.leg.began) / STEP_MS;
-  if (ctx.reduced || !ctx.step || ctx.step.final || share >= 1 || ctx.leg.from >= to) return to;
-  cancelAnimationFrame(ctx.leg.frame);
-  ctx.leg.frame = requestAnimationFrame(() => ctx.redraw());
-  return ctx.leg.from + share * (to - ctx.leg.from);
+  if (ctx.leg?.to !== to) ctx.leg = { from: ctx.leg?.to ?? to, to, share: 0 };
+  const { leg } = ctx;
+  if (ctx.reduced || !ctx.step || ctx.step.final || leg.share >= 1 || leg.from >= to) return to;
+  cancelAnimationFrame(leg.frame);
+  leg.frame = requestAnimationFrame((now) => {
+    leg.began ??= now;
+    leg.share = (now - leg.began) / STEP_MS;
+    ctx.redraw();
+  });
+  return leg.from + leg.share * (to - leg.from);
 }
 
 // A row for each layer, on one time axis.
