@@ -18,13 +18,18 @@ def key_moments(panel):
     return [step["text"] for step in panel.view["guide"] if step["key"]]
 
 
-def test_figure_8_pauses_at_the_commit_rule_the_election_and_the_overwrite():
+def test_figure_8_compares_the_last_entries_with_and_without_one_from_term_4():
     panel = raft_panel(preset="figure_8")
-    rule, election, overwrite = key_moments(panel)
-    assert "an entry from A's own term on a majority" in rule
-    assert all(step["at"] > panel.view["hide_after_s"] for step in panel.view["guide"] if step["key"])
-    assert election.endswith("E's has the higher term, so even B and C vote for E.")
-    assert "Cid's entry replaces Bob's" in overwrite
+    (election,) = key_moments(panel)
+    assert election.endswith("so even B and C vote for E.")
+    comparisons = [step for step in panel.view["guide"] if (step["says"] or {}).get("compared")]
+    assert [[side[1] for side in step["says"]["compared"]] for step in comparisons] == [[3, 4], [3, 2]]
+    assert all(step["at"] > panel.view["hide_after_s"] for step in comparisons)
+
+
+def test_only_a_wrong_vote_is_introduced_as_one():
+    view = raft_story(search_from(figure_8, FLAWS["5.4.2"], "ABCDE", timers=1).trace())
+    assert "never vote" not in view["reading"]
 
 
 @pytest.mark.parametrize("seed", [1, 7])
@@ -58,8 +63,9 @@ def test_a_forgotten_vote_is_the_key_moment():
 
     panel = trace_panel(search_from(rivals, VoteInMemory, crashes=1).trace())
     assert key_moments(panel)[0] == "C crashes. Its vote doesn't survive the crash."
-    votes = {who: added for _event, who, _kept, added in panel.view["cluster"]["logs"]}
-    assert [(one["text"], "gone" in one) for one in votes[2]] == [("voted for A", True), ("voted for B", False)]
+    memory, disk = zip(*(added for _event, who, _kept, added in panel.view["cluster"]["logs"] if who == 2), strict=True)
+    assert [(one["text"], "gone" in one) for one in memory[-2:]] == [("for A", True), ("for B", False)]
+    assert {one["text"] for one in disk} == {"no vote"}
     assert panel.view["cluster"]["table"]["rack"]["verdict"][0] == "Two leaders in term 1"
     assert panel.view["takeaway"].endswith("It forgot its first vote when it crashed.")
 
@@ -75,7 +81,7 @@ def test_a_takeover_by_b_is_not_reported_as_one_by_c():
 
 def test_the_last_picture_says_that_bob_got_no_reply_only_if_he_did_not():
     ending = raft_panel(preset="stale_leader").view["guide"][-1]
-    assert ending["says"] == {"node": "Bob", "text": "Never got an OK", "tone": "plain"}
+    assert ending["says"] == {"node": "Bob", "text": "Never got an OK", "tone": "plain", "erased": True}
     healthy = raft_panel(preset="stale_leader", faults=[]).view
     assert healthy["guide"][-1]["says"] is None
     assert healthy["cluster"]["table"]["rack"]["verdict"][0] == "A is the leader in term 1"

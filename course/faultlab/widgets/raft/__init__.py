@@ -50,8 +50,6 @@ OWN_TIMEOUT_S = 1.0
 # Less than this and a client hardly notices that nobody leads.
 MOMENT_S = 0.1
 
-# ---------------------------------------------------------------- rules left out
-
 
 class CommitsOldTerms(Raft):
     """Without 5.4.2: whatever stands on a majority counts as committed."""
@@ -89,8 +87,6 @@ FLAWS: dict[str, type[Raft]] = {
     "disk": KeepsNoDisk,
 }
 
-# ---------------------------------------------------------------- situations
-
 
 @dataclass(frozen=True)
 class Story:
@@ -115,9 +111,6 @@ FREE = raft_stages.Preset(
         clients=[Client("ann", [("write", "x", i) for i in range(9)], to="A B C D E", start_s=0.5, retry=True)],
     ),
 )
-
-
-# ---------------------------------------------------------------- what came true
 
 
 def _at(trace: Trace, at_s: float) -> Mapping[str, Mapping[str, Plain]]:
@@ -335,7 +328,7 @@ STORIES: dict[str, Story] = {
         _does_a_majority_last,
         N_("Earlier-term entry (Figure 8)"),
         N_("A majority commits an entry only if it's from the leader's own term."),
-        N_("Bob's entry reaches three of five nodes. Then A crashes and E rejoins. Is the entry safe?"),
+        N_("Bob's entry is on 3 of 5 nodes, but E has a newer one. A crashes, and E rejoins. Is Bob's entry safe?"),
         {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it can be erased")},
     ),
     "minority": Story(
@@ -398,8 +391,6 @@ STORIES: dict[str, Story] = {
     ),
 }
 
-# ---------------------------------------------------------------- words
-
 ROLE_WORDS = {
     FOLLOWER: N_("follower"),
     CANDIDATE: N_("candidate"),
@@ -450,9 +441,6 @@ NEEDS = {
 
 def role_word(role: Plain) -> str:
     return _(ROLE_WORDS[role]) if isinstance(role, str) and role in ROLE_WORDS else str(role)
-
-
-# ---------------------------------------------------------------- what the picture needs of a trace
 
 
 def log_changes(trace: Trace) -> list[list[Json]]:
@@ -532,9 +520,6 @@ def with_defaults(trace: Trace) -> tuple[Trace, set[str]]:
     return replace(trace, changes=changes), missing
 
 
-# ---------------------------------------------------------------- the panel
-
-
 def _takes(kind: Callable[..., Any]) -> set[str]:
     """The names of the arguments with which a class can be made; "*" if any."""
     try:
@@ -571,8 +556,6 @@ class RaftPanel(PlayerPanel):
 
     def _can_stage(self) -> bool:
         return self._can("election_timeout_s") or hasattr(self.node, "election_timeout_s")
-
-    # -------- what it consists of
 
     def describe(self) -> dict[str, Json]:
         first = set(ELECTIONS) - {"split_vote", self.first}  # the whole panel need not repeat them
@@ -631,8 +614,6 @@ class RaftPanel(PlayerPanel):
         more = {"timeouts": "random"} if name == "free" and self._can_stage() else {}
         faults = list(story.run.scenario.faults)
         return preset(name, _(story.label), _(story.watch), question=asked, story=name, faults=faults, **more)
-
-    # -------- what happens
 
     def scenario(self, params: Mapping[str, Json]) -> Setup:
         staged = STORIES[params["story"]].run
@@ -733,7 +714,7 @@ def _failure(trace: Trace) -> str | None:
 
 
 def in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
-    """Who led, what was committed, and what was broken: the summary, and the table of numbers."""
+    """Who led, what was committed, and what was broken."""
     leaders, seen = _leaders(trace), [now for _at_s, _name, now in steps(trace)]
     committed = max((now.get("commit_index", 0) for now in seen), default=0)
     told = [_elected(*election) for election in leaders] or [_("No leader was elected in this run.")]
@@ -745,13 +726,7 @@ def in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
         told.append(_("{promise} was violated at {t} s: {why}.", t=at_s, promise=_(PROMISES[f.name][0]), why=f.because))
     if trace.findings and not broken and logs:
         told.append(_("All safety properties hold."))
-    rows = [
-        shell.number(_("Highest term"), max((now.get("term", 0) for now in seen), default=0)),
-        shell.number(_("Leaders elected"), len(leaders)),
-        shell.number(_("Entries committed"), committed),
-        shell.number(_("Messages sent"), sum(row[1] == "send" for row in trace.rows)),
-    ]
-    return {"summary": " ".join(told), "numbers": rows}
+    return {"summary": " ".join(told)}
 
 
 def flaw_words() -> dict[str, str]:

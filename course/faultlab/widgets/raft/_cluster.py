@@ -13,12 +13,14 @@ from faultlab.widgets.raft import role_word
 from faultlab.widgets.raft._moments import Run, client_name
 
 LABELED_ENTRIES_MAX = 4
-LOG_SLOTS_MIN = 3
 
 
 def _label(message: Any) -> str:
     kind = message[0]
     if kind == "append_entries":
+        match message[4]:
+            case [(_term, (str(request), ("write", *_rest)))]:
+                return _("{client}'s write", client=client_name(request.split(".")[0]))
         return _("log entries") if message[4] else _("heartbeat")
     if kind == "appended":
         return _("ack") if message[2] else _("rejected: term {term}", term=message[1])
@@ -27,21 +29,29 @@ def _label(message: Any) -> str:
     return _("vote for me?") if kind == "request_vote" else _("would you vote for me?")
 
 
+def _hue(run: Run, term: int, candidate: str | None) -> int:
+    """Hues stand for terms, or for the rivals in a counterexample that's only about votes."""
+    if run.log_changes or not run.trace.untimed:
+        return int(term)
+    return run.trace.nodes.index(candidate) + 1 if candidate else 0
+
+
 def cluster_of(run: Run, slots_max: int) -> dict[str, Any]:
-    """Hues stand for terms."""
     looks = []
     firsts = {node: (-1, node, role, term) for _event, node, role, term in reversed(run.roles)}
     for event, node, role, term in [*firsts.values(), *run.roles]:
-        look = {"inner": _("term {n}", n=term), "hue": term, "lead": role == LEADER, "crown": role == LEADER}
+        hue = _hue(run, term, None if role == FOLLOWER else node)
+        look = {"inner": _("term {n}", n=term), "hue": hue, "lead": role == LEADER, "crown": role == LEADER}
         look["note" if role == FOLLOWER else "title"] = role_word(role)
         looks.append([event, run.trace.nodes.index(node), look])
-    messages = {str(one.number): [_label(one.body), int(one.body[1])] for one in run.messages}
-    logs = list(_logs(run) if run.log_changes else _votes(run))
-    table: dict[str, Any] = {"title": _("Each server's vote"), "empty": _("no vote yet")}
-    if run.log_changes:
-        table = {"title": _("Each server's log"), "empty": _("no writes"), "legend": [_("committed"), _("uncommitted")]}
-    slots_min = LOG_SLOTS_MIN if run.log_changes else 1
-    table["slots"] = min(slots_max, max([slots_min, *(kept + len(added) for _event, _who, kept, added in logs)]))
+    messages = {}
+    for one in run.messages:
+        candidate = one.receiver if one.body[0] in ("vote", "pre_vote", "appended") else one.sender
+        messages[str(one.number)] = [_label(one.body), _hue(run, one.body[1], candidate)]
+    logs = list(_logs(run) if run.log_changes else _votes(run, slots_max))
+    table: dict[str, Any] = {"empty": _("no writes"), "earlier": _("entries {range}")}
+    table["legend"] = _("✓ committed; dashed: not yet") if run.log_changes else ""
+    table["slots"] = min(slots_max, max([2, *(kept + len(added) for _event, _who, kept, added in logs)]))
     timers = {"timers": [ELECTION], "timer_label": _("election timer")}
     return {"looks": looks, "messages": messages, "logs": logs, "table": table, "tidy": True, **timers}
 
@@ -55,7 +65,7 @@ def _logs(run: Run) -> Iterator[list[Any]]:
     compact = max(kept + len(added) for _event, _who, kept, added in run.log_changes) > LABELED_ENTRIES_MAX
     logs: dict[int, list[Any]] = defaultdict(list)
     for event, who, kept, added in run.log_changes:
-        gone = [entry | {"gone": True, "replaced": None} for entry in logs[who][kept : kept + 1]]
+        gone = [entry | {"gone": True, "replaced": None, "note": _("erased")} for entry in logs[who][kept : kept + 1]]
         logs[who][kept:] = [
             {
                 "text": str(index) if compact else client_name(client),
@@ -70,21 +80,29 @@ def _logs(run: Run) -> Iterator[list[Any]]:
         yield [run.since(event), who, kept, logs[who][kept:] or gone]
 
 
-def _votes(run: Run) -> Iterator[list[Any]]:
-    """Each node's vote in its current term, after any that it forgot."""
-    cast: dict[str, list[Any]] = defaultdict(list)
-    voting = [event for event, changed in run.trace.changes.items() if {"voted_for", "term"} & changed.keys()]
+def _vote(run: Run, candidate: str | None, term: int, icon: str) -> dict[str, Any]:
+    place = {"icon": icon, "note": _("on disk") if icon == "disk" else _("in memory")}
+    if not candidate:
+        return place | {"text": _("no vote"), "blank": True}
+    texts = {"text": _("for {node}", node=candidate), "long": _("voted for {name}", name=candidate)}
+    return place | texts | {"hue": _hue(run, term, candidate), "committed": -1}
+
+
+def _votes(run: Run, slots: int) -> Iterator[list[Any]]:
+    """Each node's vote in memory, and then on disk. A vote that only the memory had is struck out after a crash."""
+    fields = {"voted_for", "term", "disk.voted_for"}
+    voting = [event for event, changed in run.trace.changes.items() if fields & changed.keys()]
+    memory: dict[str, dict[str, Any]] = {}
     for event in sorted(voting + run.crashes):
         node = run.trace.rows[event][2]
         state: Any = run.trace.state(event)[node]
         saved, term = state.get("disk.voted_for"), state.get("term", state.get("disk.term", 0))
-        vote = state.get("voted_for", saved)
-        text = _("for {node}", node=vote) if len(run.trace.nodes) > 3 else _("voted for {name}", name=vote)
-        cast[node] = [one | {"gone": True} for one in cast[node][-1:] if one["hue"] >= term and one["text"] != text]
-        if vote:
-            note = _("term {n}", n=term) if saved else _("not on disk")
-            cast[node].append({"text": text, "note": note, "hue": term, "committed": event if saved else None})
-        yield [event, run.trace.nodes.index(node), 0, cast[node]]
+        if event in run.crashes and not saved and "hue" in memory[node]:
+            memory[node] = memory[node] | {"gone": True}
+        elif state.get("voted_for") or run.cause(event) or "gone" not in memory.get(node, ()):
+            memory[node] = _vote(run, state.get("voted_for"), term, "memory")
+        entries = [memory[node], _vote(run, saved, term, "disk")]
+        yield [run.since(event), run.trace.nodes.index(node), 0, entries[:slots]]
 
 
 def reigns(run: Run) -> Iterator[dict[str, Any]]:

@@ -29,8 +29,13 @@ class Message:
     delivered: int = -1
 
 
-def callout(node: str, text: str, tone: str = "plain") -> dict[str, str]:
-    return {"node": node, "text": text, "tone": tone}
+def callout(node: str, text: str, tone: str = "plain", **more: Any) -> dict[str, Any]:
+    return {"node": node, "text": text, "tone": tone, **more}
+
+
+def last_entry(node: str, terms: list[int]) -> list[Any]:
+    """One side of a voter's comparison."""
+    return [node, terms[-1], _("term {n}", n=terms[-1]), _("last of {n} entries", n=len(terms))]
 
 
 class Run:
@@ -89,7 +94,7 @@ class Run:
 
 
 def client_name(client: str) -> str:
-    names = {"ann": _("Ann"), "bob": _("Bob"), "cid": _("Cid"), "dan": _("Dan"), "cat": _("Kate"), "probe": _("Client")}
+    names = {"ann": _("Ann"), "bob": _("Bob"), "cid": _("Cid"), "dan": _("Dan"), "cat": _("Kate"), "probe": _("Probe")}
     return names.get(client, client.capitalize())
 
 
@@ -139,7 +144,7 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
     text = _("{node} times out waiting for a leader's heartbeat, so it asks for votes in term {term}.", **values)
-    says = callout(node, _("Calls an election") if run.trace.untimed else _("Calls an election, restarts its timer"))
+    says = callout(node, _("Calls an election"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
     reason, remark = _log_comparison(
         run, node, [one for one in replies if bool(one.body[2]) == bool(won) and one.sent <= last]
@@ -159,7 +164,7 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
         reason = _("{node} hasn't heard, and still acts as a leader.", node=stale[0])
         if run.leaders(won)[stale[0]] == term:
             reason = _("But {node} already leads the same term.", node=stale[0])
-    if term == 1 and not reason:
+    if term == 1 and not (reason or run.trace.untimed):
         reason = _("Terms number the elections.")
     text = f"{text} {reason}".strip()
     yield _moment("won", text, requests + replies, won, node, key=bool(remark), says=says, spot=spot)
@@ -171,23 +176,23 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
         yield _moment("heartbeat", text, beats, max(one.delivered for one in beats), node, says=says)
 
 
-def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str, dict[str, str] | None]:
+def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str, dict[str, Any] | None]:
     """Explains a vote by a node that has an entry that the candidate lacks, in a sentence and a callout."""
     for vote in votes:
         ours, theirs = run.terms_in_log(candidate, vote.sent), run.terms_in_log(vote.sender, vote.sent)
         behind = (ours[-1:], len(ours)) < (theirs[-1:], len(theirs))
         values = {"voter": vote.sender, "node": candidate, "term": max([0, *ours]), "other": max([0, *theirs])}
+        compared = [last_entry(candidate, ours), last_entry(vote.sender, theirs)] if ours and theirs else None
         if behind and vote.body[2]:
             run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
             text = _("{voter} should have voted no: its own last entry is newer.", **values)
-            remark = _("Votes for a longer but older log")
-            return text, callout(vote.sender, remark if len(ours) > len(theirs) else _("Its log is newer"), "failed")
+            return text, callout(vote.sender, _("Its log is newer"), "failed", compared=compared)
         if behind:
             text = _("{voter} adopts the new term but refuses to vote for {node}, which missed a write.", **values)
             return text, callout(vote.sender, _("{node} is out of date", **values))
         if vote.body[2] and ours[: len(theirs)] != theirs:
             text = _("Its log ends in term {term}, so it counts as more up to date than {voter}'s.", **values)
-            return text, callout(candidate, _("Last entry: term {term} > term {other}", **values))
+            return text, callout(candidate, _("Last entry: term {term} > term {other}", **values), compared=compared)
     return "", None
 
 
@@ -237,7 +242,7 @@ def replication(run: Run) -> Iterator[Moment]:
             values = {"node": leader, "client": client_name(client) or "no-op", "names": listed(names)}
             text = _("{node} overwrites {client}'s entry on {names}.", **values)
             spot = " ".join(f"entry-{name}-{index}" for name in names)
-            says = callout(names[0], _("{client}'s entry is erased", **values), "failed")
+            says = callout(names[0], _("{client}'s entry is erased", **values), "failed", erased=True)
             last = max(event for event, row in enumerate(rows) if row[0] == rows[events[-1]][0])
             yield _moment("overwrite", text, causes, last, client, spot=spot, says=says, key=leader not in overwriters)
             overwriters.add(leader)

@@ -16,7 +16,7 @@ from faultlab.widgets.kit.panel import text_number
 from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
 from faultlab.widgets.raft import in_contract_form
 from faultlab.widgets.raft._cluster import cluster_of, reigns
-from faultlab.widgets.raft._moments import Run, callout, client_name, elections, replication
+from faultlab.widgets.raft._moments import Run, callout, client_name, elections, last_entry, replication
 from faultlab.wording import said
 
 STEPS_MAX = 8
@@ -30,10 +30,10 @@ FIGURE_8 = {
     15: N_("E puts Cid's write in the same slot, but is cut off before it can copy it."),
     22: N_("E crashes too, and the partition shifts. A comes back and wins term 4 with B and C."),
     23: N_("A copies Bob's old entry to C, making a majority. Crashed E has a newer entry in that slot."),
-    26: N_("Here's why. A crashes again, and E rejoins with its term 3 entry."),
-    30: N_("Voters compare only the last entries. E's has the higher term, so even B and C vote for E."),
+    26: N_("Here's why. A crashes, and E rejoins. If B and C had that term 4 entry, they'd refuse to vote for E."),
+    30: N_("But they don't have it. E's last entry has the higher term, so even B and C vote for E."),
     31: N_("Followers must match the leader's log, so Cid's entry replaces Bob's."),
-    34: N_("A restarts and loses it too. With a term 4 entry, B and C would have voted against E."),
+    34: N_("A restarts, follows E, and loses the last copy of Bob's entry."),
 }
 BEFORE_CRASH_S = 2.09  # in Figure 8, between the question and A's last crash
 _figure_8_run = cache(raft_stages.FIGURE_8.run)
@@ -43,12 +43,18 @@ def _is_figure_8(trace: Trace) -> bool:
     return trace.end_s == raft_stages.FIGURE_8.scenario.until_s and trace.rows == _figure_8_run().rows
 
 
-def _commit_rule(event: int) -> Moment:
-    """What would have saved the entry in Figure 8."""
+def _figure_8(moments: list[Moment], before_crash: int) -> list[Moment]:
+    """The paper's story, with the term 4 entry that would have saved Bob's write."""
+    told = {place: replace(moments[place], text=_(text), key=place == 30) for place, text in FIGURE_8.items()}
+    missing = {"text": _("not written"), "note": _("term {n}", n=4), "hue": 4, "open": True, "blank": True}
+    ghosts = dict.fromkeys("ABC", missing)
+    compared = [last_entry("E", [1, 3]), [*last_entry("C", [4])[:3], _("if it had one")]]
+    told[26].says = callout("C", "", ghosts=ghosts, compared=compared)
     text = _("Yet A can't tell Bob “Saved”. Raft first requires an entry from A's own term on a majority.")
-    says = callout("B", _("No term 4 entry yet"))
-    spot = "entry-A-3 entry-B-3 entry-C-3"
-    return Moment("rule", text, event, event, spot=spot, says=says, key=True)
+    says = callout("B", _("No term 4 entry yet"), ghosts=ghosts)
+    return sorted(
+        [*told.values(), Moment("rule", text, before_crash, before_crash, says=says)], key=lambda one: one.last
+    )
 
 
 def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
@@ -62,22 +68,25 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
     except (KeyError, TypeError, AttributeError, IndexError, ValueError):
         return None
     if _is_figure_8(trace) and len(moments) > max(FIGURE_8):
-        moments = [replace(moments[place], text=_(text)) for place, text in FIGURE_8.items()]
-        moments.insert(5, _commit_rule(trace.index_at(BEFORE_CRASH_S)))
+        moments = _figure_8(moments, trace.index_at(BEFORE_CRASH_S))
+        cluster["table"]["slots"] = 3
     else:
         # The introductory panel gets one more step, to explain heartbeats.
         moments = _shortened(_combined(trace, _without_repeats(moments)), STEPS_MAX if logs else STEPS_MAX + 1)
-    conclusion, rack = "", {"title": _("Leader over time"), "reigns": None if logs else list(reigns(run)) or None}
+    conclusion, spans = "", [] if logs else list(reigns(run))
     if broken := violations(trace):
         moments = [replace(one, key=one.key and one.kind != "deposed") for one in moments]
         moments.append(_in_plain_words(run, broken[0]))
     elif moments:
-        conclusion, ending = _ending(run, moments, [] if logs else list(reigns(run)))
+        conclusion, ending = _ending(run, moments, spans)
         moments.append(ending)
-    cluster["table"]["rack"] = rack | {"verdict": run.verdict}
+    rack = cluster["table"]["rack"] = {"verdict": run.verdict, "clients": any(one.calls for one in moments)}
+    if spans:
+        seconds = [(n, _("{n} s", n=n)) for n in range(1, int(trace.end_s) + 1)]
+        rack |= {"title": _("Leader over time"), "reigns": spans, "seconds": seconds}
     reading = _("Each circle is a server. To lead a term, it needs votes from a majority.")
-    if broken and said(LEADER_COMPLETENESS) in broken[0].text:
-        reading = _("To protect committed writes, a server never votes for a log older than its own. What if it does?")
+    if any(one.kind == "won" and one.says and one.says["tone"] == "failed" for one in moments):
+        reading = _("A server must never vote for a log that ends in an earlier term than its own. What if it does?")
     elif logs and run.log_changes:
         reading = _("Each server's log is below it. Which writes will survive a change of leader?")
     elif broken:
@@ -107,9 +116,7 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     for node in run.trace.nodes:
         stranded = [entry[0] for entry in enumerate(run.terms_in_log(node, last), 1) if entry not in kept]
         if stranded and not ending.spot:
-            text = _(
-                "{node}'s dashed entries were never committed, so the new leader can safely overwrite them.", node=node
-            )
+            text = _("Only {node}'s dashed entries are left behind, and they were never committed.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
             run.verdict = _("Committed writes lost: {n}", n=len(run.commits.keys() - stored)), "plain"
     # After another election, an overwritten entry is no longer the news.
@@ -118,7 +125,7 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     if request := next((one for one in run.trace.of("request") if one.other in unanswered), None):
         client = client_name(request.other)
         ending.calls = [{"event": last, "client": client, "node": request.node, "silent": True}]
-        ending.says = callout(client, _("Never got an OK"))
+        ending.says = callout(client, _("Never got an OK"), erased=True)
         run.verdict = _("{client}'s entry is erased", client=client), "failed"
     return text, ending
 
@@ -130,19 +137,16 @@ def _in_plain_words(run: Run, violation: Moment) -> Moment:
         client = client_name(entry[1])
         text = _("{node} leads without {client}'s committed write. This violates Leader Completeness.")
         run.verdict = _("The leader lacks {client}'s write", client=client), "failed"
-        calls = [{"event": violation.last, "client": client, "node": node, "silent": True}]
-        says = callout(client, _("Where's my write?"), "failed")
-        ours = set(enumerate(run.terms_in_log(node, violation.last), 1))
-        spot = " ".join(f"entry-{name}-{i}" for name in run.trace.nodes for i, _term in sorted({*run.commits} - ours))
-        return replace(violation, text=text.format(node=node, client=client), spot=spot, says=says, calls=calls)
+        return replace(violation, text=text.format(node=node, client=client), spot="")
     if list(leaders.values()).count(leaders.get(node, -1)) > 1:
         run.verdict = _("Two leaders in term {term}", term=leaders[node]), "failed"
+        violation.messages = [one.number for one in run.by_term["vote", leaders[node]] if one.body[2]]
     text = ENTRY.sub(lambda found: _("“{name}”", name=client_name(found[1])), violation.text)
     return replace(violation, text=text, spot="")
 
 
 def _without_repeats(moments: list[Moment]) -> list[Moment]:
-    """Between two faults, tell each thing once, and let the last of several elections stand for the rest."""
+    """Between two faults, tell each thing once, and let one repetition stand for the rest."""
     kept = []
     for is_fault, group in groupby(moments, lambda one: one.kind == "fault"):
         stretch = list(group)
@@ -153,14 +157,13 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
             continue
         firsts = {(one.kind, one.node): one for one in reversed(stretch)}
         kept += firsts.values()
-        repeats = [one for one in stretch if one.kind in ("won", "lost") and firsts[one.kind, one.node] is not one]
+        repeats = [one for one in stretch if firsts[one.kind, one.node] is not one]
         wins = [one for one in repeats if one.kind == "won"]
-        if len(repeats) > 1:
-            last = (wins or repeats)[-1]
-            luck = _("Any up-to-date node could win; this time it's {node}.", node=last.node) if wins else last.text
-            kept.append(replace(last, kind="repeat", text=_("The elections keep coming.") + " " + luck))
+        if again := next((one for one in repeats if one.kind == "deposed"), None):
+            text = _("The cycle repeats: another election raises the term, and {node} has to step down again.")
+            kept.append(replace(again, kind="repeat", text=text.format(node=again.node), key=False))
         else:
-            kept += wins
+            kept += wins[-1:]
     return sorted(kept, key=lambda one: (one.last, one.kind != "deposed", one.kind == "lost"))
 
 

@@ -29,8 +29,6 @@ function messageLook(trace, words) {
   return { label: say, hue: (m) => hueClass(Number(kindOf(m)[1].term)) };
 }
 
-// ------------------------------------------------------------------------------------------------ writes by hand
-
 function writes(_view, ctx) {
   if (ctx.spec.logs === false) return [];
   const { player, words, params } = ctx;

@@ -10,7 +10,7 @@ export function placeNodes(nodes, { width, height, radius }) {
   const angles = ring.map((_node, i) => 2 * Math.PI * (i - (ring.length % 2 ? 0 : 0.5)) / ring.length);
   const levels = angles.map((angle) => -Math.cos(angle));
   const [top, bottom] = [Math.min(...levels), Math.max(...levels)];
-  const margin = radius + (ring.every((node) => node.inner) ? 28 : 46);
+  const margin = radius + 46;
   const placed = new Map();
   for (const node of nodes.filter((one) => !one.near)) {
     const i = ring.indexOf(node);
@@ -81,18 +81,21 @@ export function placeBarriers(links, radius) {
 }
 
 // In a row of servers, a link is an arc. Returns the point at each share of the way. Arcs nest, and land steeply to keep arrowheads apart.
-export function arc(a, b, radius, count) {
+export function arc(a, b, radius, count, lane = 0) {
   const hops = Math.abs(a.column - b.column);
-  const inset = Math.sign(b.x - a.x) * Math.min(13, distance(a, b) / hops / 8.5) * (Math.max(3, count - 1) - hops);
-  return (share) => ({ x: a.x + inset + (b.x - a.x - 2 * inset) * (1 - Math.cos(Math.PI * share)) / 2, y: a.y - radius - 7 - 4 * share * (1 - share) * (13 + (radius > 30 ? 51 : 46) * (hops / (count - 1)) ** 1.6) });
+  const scale = Math.min(1, distance(a, b) / hops / 140);
+  const inset = Math.sign(b.x - a.x) * scale * (17 + (count > 3 ? 9 : 11) * (count - 1 - hops + lane));
+  const foot = Math.sqrt(Math.max(0.7 * radius ** 2, (radius + 10) ** 2 - inset ** 2));
+  const rise = radius + 22 + 30 * ((hops - 1) / Math.max(1, count - 2)) ** 0.8 - 14 * lane - foot;
+  return (share) => ({ x: a.x + inset + (b.x - a.x - 2 * inset) * (1 - Math.cos(Math.PI * share)) / 2, y: a.y - foot - 4 * share * (1 - share) * rise });
 }
 
 // `placeBarriers` for a row: a wall stands between two neighbors if no working link passes over it.
-export function placeWalls(links, bottom) {
+export function placeWalls(links, { server, bottom }) {
   const over = (x) => links.filter(({ a, b, cut }) => (a.x < x) !== (b.x < x) && (cut || !(a.down || b.down)));
   const walls = links.filter(({ a, b, cut }) => cut && b.column === a.column + 1).map(({ a, b }) => (a.x + b.x) / 2).filter((x) => over(x).every(({ cut }) => cut));
   const single = links.filter((link) => link.cut && !walls.some((x) => over(x).includes(link))).map(({ path }) => path(0.5));
-  return [...walls.map((x) => [{ x, y: 52 }, { x, y: bottom }]), ...single.map(({ x, y }) => [{ x, y: y - 17 }, { x, y: y + 18 }])];
+  return [...walls.map((x) => [{ x, y: server - 78 }, { x, y: bottom }]), ...single.map(({ x, y }) => [{ x, y: y - 17 }, { x, y: y + 18 }])];
 }
 
 // The area shared by two boxes, each given by its center and size.

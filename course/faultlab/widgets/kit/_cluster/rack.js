@@ -1,73 +1,123 @@
-// The cluster as a row of servers. Messages arc above them, and each one's entries are stacked below it. A table's `rack` has
-// the `verdict` of the last step, [text, tone], and optionally `reigns`, a timeline of leaders: [{ from, to, text, hue }] in seconds.
+// The cluster as a row of servers. Messages arc above them, and each one's entries are stacked below it. A table's `rack` has the
+// `verdict` of the last step, [text, tone], and may have `clients` (true to leave room for them), a `heading` for each stack, and
+// `reigns`, a timeline of leaders: [{ from, to, text, hue }] in seconds. A callout may add `ghosts`, `compared`, or `erased`.
 
 import { callout } from "../_callout.js";
-import { clamp, fitting, hueClass, mark, marks, setAttributes, widthOf } from "../drawing.js";
-import { drawEntry, drawLegend, firstShown } from "./table.js";
+import { clamp, fill, fitting, hueClass, mark, marks, setAttributes, widthOf } from "../drawing.js";
+import { drawEntry } from "./table.js";
 
-export const RACK = { client: 40, server: 136, stack: 202, height: 388 };
-export const rackBottom = ({ slots }) => RACK.stack + Math.min(132, 56 * slots) + 3;
+const CLIENT_Y = 36;
+const ICONS = {
+  memory: "M-7 -7h14v14h-14zM-3 -7v-4M3 -7v-4M-3 7v4M3 7v4M-7 -3h-4M-7 3h-4M7 -3h4M7 3h4",
+  disk: "M-10 -7a10 4 0 0 1 20 0v14a10 4 0 0 1 -20 0zm0 0a10 4 0 0 0 20 0m-20 7a10 4 0 0 0 20 0",
+};
+const centered = (g, key, text, at) => mark(g, "text", key, { "text-anchor": "middle", ...at }, text);
+
+// The vertical layout.
+export function levelsOf({ slots, rack }) {
+  const server = rack.clients ? 142 : 116;
+  const stack = server + (rack.heading ? 86 : 68);
+  const bottom = stack + Math.min(rack.reigns ? 48 : 126, 60 * slots) + 3;
+  return { server, stack, bottom, height: bottom + (rack.reigns ? 128 : 65) };
+}
 
 // A client is drawn above its server.
-export function placeRow(nodes, pitch) {
+export function placeRow(nodes, pitch, table) {
   return new Map(nodes.map((node) => {
     const column = nodes.findIndex(({ name }) => name === (node.near ?? node.name));
     const smaller = !node.near && widthOf(node.title ?? node.note ?? "", 600, 13) > pitch - 2 && { title: "", note: fitting(node.title ?? "", pitch - 2) };
-    return [node.name, { ...node, ...smaller, column, x: (column + 0.5) * pitch, y: node.near ? RACK.client : RACK.server, above: Boolean(node.near) }];
+    const covered = table.rack.heading && table.names.includes(node.name) && { note: "" };
+    return [node.name, { ...node, ...covered, ...smaller, column, x: (column + 0.5) * pitch, y: node.near ? CLIENT_Y : levelsOf(table).server, above: Boolean(node.near) }];
   }));
 }
 
-export function drawRack(g, { rows, slots, legend = "", empty, rack }, nodes, says, ctx) {
-  const bottom = rackBottom({ slots });
-  const pitch = (bottom - 3 - RACK.stack) / slots;
-  const width = Math.min(ctx.width / rows.length - (ctx.narrow ? 8 : ctx.width / 24), 170);
-  const cell = width - (ctx.narrow ? 9 : 20);
-  const first = firstShown(rows, slots, ctx);
-  const slot = (k) => ({ x: -cell / 2, y: RACK.stack + k * pitch, width: cell, height: pitch - 6, rx: 7 });
+function drawServer(g, { name, entries }, node, table, says, ctx) {
+  const { slots, legend, empty = "", rack } = table;
+  const { server, stack, bottom } = levelsOf(table);
+  const pitch = (bottom - 3 - stack) / slots;
+  const width = Math.min(ctx.width / table.columns - (ctx.width < 640 ? 8 : ctx.width / 32), 186);
+  const cell = width - (ctx.width < 640 ? 9 : 18);
+  const size = cell > 140 ? 14 : cell > 100 && pitch > 38 ? 13 : 12;
+  const slot = (k) => ({ x: -cell / 2, y: stack + k * pitch, width: cell, height: pitch - 5, rx: 7 });
   const spots = ctx.step?.spot?.split(" ") ?? [];
-  const nameOf = ({ text, long }) => (long && cell > 80 && widthOf(`✓ ${long}`, 600, cell > 100 ? 13 : 12) < cell - 4 ? long : text);
-  function draw(parent, entry, k, spot) {
+  const highlighted = Number(ctx.step?.spot?.match(/entry-\S+-(\d+)/)?.[1] ?? Infinity);
+  const longest = Math.max(...table.rows.map((row) => row.entries.length));
+  const first = Math.max(0, Math.min(longest - slots, highlighted - Math.min(2, slots)));
+  const shown = entries.slice(first, first + slots);
+  // In a long log, the top entry also stands for those before it.
+  const range = `1–${Math.min(first + 1, entries.length)}`;
+  if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: fill(table.earlier ?? "", { range }), text: range };
+  if (says?.ghosts?.[name]) shown.push(says.ghosts[name]);
+  function draw(parent, entry, box) {
     const check = legend && !entry.open && !entry.gone ? "✓ " : "";
-    drawEntry(parent, entry, [check + nameOf(entry), pitch > 40 && (!check || spots.includes(spot)) && entry.note].filter(Boolean), null, slot(k), cell > 100 ? 13 : 12);
-    setAttributes(parent, { "data-focus": !legend || spots.includes(spot) });
+    const isTall = box.height > 33;
+    const long = entry.note && !isTall ? `${entry.text}, ${entry.note}` : entry.long;
+    const text = long && widthOf(`✓ ${long}`, 600, size) < cell - 4 ? long : entry.text;
+    drawEntry(parent, entry, [check + text, isTall && entry.note].filter(Boolean), box, size);
+    mark(parent, "path", "icon", { d: cell > 140 ? ICONS[entry.icon] : null, transform: `translate(${box.x + 20} ${box.y + box.height / 2})`, class: "fl-entry-icon" });
   }
-  marks(g, "servers", rows, ({ name }) => name, (server, { name, entries }) => {
-    setAttributes(server, { transform: `translate(${nodes.get(name).x} 0)`, class: "fl-log-row fl-rack", "data-down": Boolean(nodes.get(name).down) });
-    const shown = entries.slice(first, first + slots);
-    // In a long log, the top entry also stands for those before it.
-    if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: "", text: `1–${Math.min(first + 1, entries.length)}` };
-    // An overwritten entry drops out of the card.
-    const erased = shown.length < slots && shown.find(({ replaced }) => replaced);
-    const room = erased ? shown.length : slots;
-    mark(server, "rect", "card", { x: -width / 2, y: RACK.server, width, height: slot(room).y + 3 - RACK.server, rx: 14, class: "fl-card" });
-    marks(server, "slots", [...Array(room).keys()], String, (one, k) =>
-      mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot", "data-focus": ctx.arrived && k >= shown.length && spots.includes(`entry-${name}-${first + k + 1}`) }));
-    mark(server, "text", "empty", { y: RACK.stack + pitch / 2 + 1, "text-anchor": "middle", class: "fl-soft" }, entries.length || widthOf(empty) > cell ? "" : empty);
-    marks(server, "entries", shown, (_entry, k) => first + k, (one, entry, k) => draw(one, entry, k, `entry-${name}-${first + k + 1}`));
-    marks(server, "erased", erased ? [erased.replaced] : [], () => "entry", (one, entry) =>
-      drawEntry(one, entry, [nameOf(entry)], null, { ...slot(room), y: slot(room).y + 10, height: Math.min(pitch - 9, 28), rx: 14 }, 13));
+  setAttributes(g, { transform: `translate(${node.x} 0)`, class: `fl-log-row fl-rack ${hueClass(node.down ? 0 : node.hue)}`, "data-down": Boolean(node.down), "data-lead": Boolean(node.lead && !node.down) });
+  mark(g, "rect", "card", { x: -width / 2, y: server, width, height: bottom + 1 - server, rx: 14, class: "fl-rack-case" });
+  centered(g, "heading", fitting(rack.heading ?? "", width), { y: stack - 8, class: "fl-soft" });
+  marks(g, "slots", [...Array(slots).keys()], String, (one, k) => mark(one, "rect", "slot", { ...slot(k), class: "fl-log-slot" }));
+  centered(g, "empty", entries.length || widthOf(empty) > cell ? "" : empty, { y: stack + pitch / 2 + 2, class: "fl-soft" });
+  marks(g, "entries", shown, (entry, k) => `${first + k} ${entry.text}`, (one, entry, k) => {
+    draw(one, entry, slot(k));
+    setAttributes(one, { "data-focus": spots.includes(`entry-${name}-${first + k + 1}`), "data-blank": Boolean(entry.blank) });
   });
-  const [verdict, tone] = ctx.arrived && ctx.step?.final ? rack.verdict : [""];
-  const style = `font-size: ${Math.min(22, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
-  mark(g, "text", "verdict", { x: ctx.width / 2, y: bottom + 35, "text-anchor": "middle", class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style }, verdict);
-  // A remark about the last entries points at them, across the empty slots.
-  const used = Math.max(...rows.map(({ entries }) => entries.length + entries.filter(({ replaced }) => replaced).length));
-  const y = used < slots && spots.includes(`entry-${says?.node}-${used}`) ? slot(used).y - 3 : bottom;
-  callout(ctx, g, "says", !verdict && says?.text, { x: nodes.get(says?.node)?.x, y, side: "below", tone: says?.tone });
-  drawLegend(g, rack.reigns ? "" : legend, RACK.height + (ctx.narrow ? 14 : 16), ctx.width, "✓");
-  if (rack.reigns) drawReigns(g, rack, ctx);
+  // An overwritten entry drops out of the server.
+  const erased = says?.erased ? shown.filter(({ replaced }) => replaced).slice(0, 1) : [];
+  marks(g, "erased", erased, () => "entry", (one, { replaced }) => draw(one, replaced, { ...slot(0), y: bottom + 8, height: 35 }));
 }
 
-function drawReigns(g, { reigns, title }, { width, player: { trace, index, mode, pos } }) {
+// What a voter compares, under each server: [name, term, text, note], with the candidate first.
+function drawComparison(g, compared, nodes, y, pitch, ctx) {
+  const columns = compared.map(([name, term, text, note]) => ({ x: nodes.get(name).x, term, text, note }));
+  const size = ctx.narrow ? 14 : 20;
+  marks(g, "compared", columns, ({ x }) => x, (one, { x, term, text, note }) => {
+    centered(one, "term", text, { x, y, class: `fl-huge fl-compared ${hueClass(term)}`, style: `font-size: ${size}px` });
+    centered(one, "note", widthOf(note) > pitch ? "" : note, { x, y: y + 16, class: "fl-soft" });
+  });
+  const [left, right] = [columns[0], columns.at(-1)].sort((a, b) => a?.x - b?.x);
+  const sign = left ? "<=>"[Math.sign(left.term - right.term) + 1] : "";
+  centered(g, "sign", sign, { x: left && (left.x + right.x) / 2, y: y + 2, class: "fl-huge", style: `font-size: ${size + 8}px` });
+}
+
+// A client speaks toward the middle, and a server below itself.
+function tipOf({ name, near, x, y }, table, { width, narrow }) {
+  const { stack, bottom } = levelsOf(table);
+  if (!near) return { x, y: narrow || table.rows.some((row) => row.name === name) ? bottom + 2 : stack + 6, side: "below" };
+  const isRight = x > width * 0.6;
+  return { x: x + (isRight ? -20 : 20), y: y - 12, side: isRight ? "left" : "right", width: narrow ? width : width / table.columns - 46 };
+}
+
+export function drawRack(g, table, nodes, says, ctx) {
+  const { rows, legend = "", rack } = table;
+  const { bottom, height } = levelsOf(table);
+  marks(g, "servers", rows, ({ name }) => name, (server, row) => drawServer(server, row, nodes.get(row.name), table, says, ctx));
+  const [verdict, tone] = ctx.arrived && ctx.step?.final && !says?.erased ? rack.verdict ?? [""] : [""];
+  const style = `font-size: ${Math.min(22, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
+  centered(g, "verdict", verdict, { x: ctx.width / 2, y: bottom + 33, class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style });
+  drawComparison(g, says?.compared ?? [], nodes, bottom + 25, ctx.width / table.columns, ctx);
+  const node = nodes.get(says?.node);
+  const speaks = node && (node.near || !(verdict || says.erased || says.compared));
+  callout(ctx, g, "says", speaks && says.text, speaks && { ...tipOf(node, table, ctx), tone: says.tone });
+  mark(g, "text", "legend", { y: height - 3, class: "fl-soft" }, rack.reigns ? "" : legend);
+  if (rack.reigns) drawReigns(g, rack, bottom + 58, ctx);
+}
+
+function drawReigns(g, { reigns, title, seconds }, y, { width, player: { trace, index, mode, pos } }) {
   const now = mode === "rows" ? trace.at[index] ?? 0 : pos;
-  const x = (at) => width * clamp((Math.min(at, now) - reigns[0].from) / (trace.end - reigns[0].from), 0, 1);
-  const track = { y: RACK.height - 48, width, height: 38, rx: 7 };
-  mark(g, "text", "title", { y: track.y - 8, class: "fl-node-title" }, title);
+  const scale = (at) => width * clamp((at - reigns[0].from) / (trace.end - reigns[0].from), 0, 1);
+  const x = (at) => scale(Math.min(at, now));
+  const track = { y, width, height: 32, rx: 7 };
+  mark(g, "text", "title", { y: y - 7, class: "fl-node-title" }, title);
   mark(g, "rect", "track", { ...track, class: "fl-card" });
+  marks(g, "seconds", seconds.filter(([at]) => scale(at) > 12 && scale(at) < width - 16), String, (one, [at, text]) => centered(one, "text", text, { x: scale(at), y: y + 46, class: "fl-soft" }));
   marks(g, "reigns", reigns.filter(({ from, to }) => from < Math.min(to, now + 1e-5)), ({ from }) => from, (bar, { from, to, text, short, hue }) => {
     const length = Math.max(2, x(to) - x(from) - 4);
     setAttributes(bar, { class: `${hue === "failed" ? "fl-entry" : "fl-reign"} ${hueClass(hue)}` });
     mark(bar, "rect", "bar", { ...track, x: x(from) + 2, width: length });
-    mark(bar, "text", "name", { x: x(from) + 2 + length / 2, y: track.y + 24, "text-anchor": "middle", class: "fl-node-title" }, [text, short].find((one) => widthOf(one, 600, 13) < length - 2) ?? "");
+    centered(bar, "name", [text, short].find((one) => widthOf(one, 600, 13) < length - 2) ?? "", { x: x(from) + 2 + length / 2, y: y + 21, class: "fl-node-title" });
   });
 }

@@ -7,19 +7,18 @@
 //              `timer` is the fraction of time left. Nodes form a ring, unless they have a `place`, [x, y] from 0 to 1, or stand `near` another.
 //   links      [{ from, to, cut, press }], where `press` is { label, act }
 //   messages   [{ from, to, share, text, hue, lost, dim }], where `share` is how far it has traveled. At 1, it's a plain arrow.
-//   table      optional: { title, legend, slots, rows: [{ name, entries: [{ text, note, hue, open, gone }], text, tone }] }.
-//              An `open` entry is dashed, a `gone` one is struck out, and `slots` is how many empty places to draw in each row.
-//              With `rack`, the opening view is a row of servers instead (rack.js).
+//   table      optional: { title, legend, rows: [{ name, entries: [{ text, hue, open, gone }], text }] }. An `open` entry is dashed,
+//              and a `gone` one is struck out. With `rack` and a number of `slots`, the view is a row of servers instead (rack.js).
 //   says       optional: { node, text, tone }, a callout that points at a node. By default, it's the `says` of the current step.
 //   barrier    optional: what to call a cut link, if not a partition
 //   clock, hint, timer   optional: a line above, a line below, and what the rings around the nodes measure
 //
-// A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, or `entry-NAME-INDEX` (from 1).
+// A `hue` is a number, "ok", or "failed". A step can highlight `node-NAME`, `row-NAME`, or, in a rack, `entry-NAME-INDEX` (from 1).
 
 import { callout, calloutBox } from "../_callout.js";
 import { clamp, hueClass, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { arc, between, distance, overlap, placeBarriers, placeLabel, placeNodes, placeWalls } from "./layout.js";
-import { drawRack, placeRow, RACK, rackBottom } from "./rack.js";
+import { drawRack, levelsOf, placeRow } from "./rack.js";
 import { drawTable, tableHeight } from "./table.js";
 
 const HINT_PX = 18;
@@ -61,13 +60,14 @@ export function drawShape(g, { shape = "server", text = "", inner = "", hue, lea
 }
 
 function drawNode(g, node, area, taken) {
-  const { radius } = area;
-  setAttributes(g, { transform: moveTo(node), "data-spot": `node-${node.name}`, "data-timed": node.timer !== undefined });
+  const inRow = node.column !== undefined;
+  const radius = inRow && node.near ? Math.min(area.radius, 27) : area.radius;
+  setAttributes(g, { transform: moveTo(node), "data-idle": Boolean(node.idle), "data-spot": `node-${node.name}`, "data-timed": node.timer !== undefined });
   drawShape(g, node, radius);
   const ring = { r: radius + 3.5, pathLength: 1, display: node.timer === undefined ? "none" : null };
   mark(g, "circle", "track", { ...ring, class: "fl-timer-track" });
-  mark(g, "circle", "timer", { ...ring, class: `fl-timer ${hueClass(node.hue)}`, "stroke-dasharray": `${clamp(node.timer ?? 0, 0, 1).toFixed(3)} 1`, transform: "rotate(-90)" });
-  mark(g, "path", "crown", { d: node.crown && !node.down ? CROWN : "", transform: `rotate(-40) translate(0 ${1 - radius})`, class: "fl-crown" });
+  mark(g, "circle", "timer", { ...ring, class: `fl-timer ${hueClass(inRow ? 0 : node.hue)}`, "stroke-dasharray": `${clamp(node.timer ?? 0, 0, 1).toFixed(3)} 1`, transform: "rotate(-90)" });
+  mark(g, "path", "crown", { d: node.crown && !node.down ? CROWN : "", transform: `rotate(${inRow ? 0 : -40}) translate(0 ${1 - radius})`, class: "fl-crown" });
   const lines = [node.title, node.note].filter(Boolean);
   const reach = node.shape === "client" ? radius * 0.7 : radius + 8;
   taken.push({ ...node, width: 2 * reach, height: 2 * reach });
@@ -99,7 +99,7 @@ export function zigzag([from, to]) {
 // A message runs from the edge of its sender to the edge of its receiver, or to where it's lost. Opposite messages keep to the right.
 function route(message, all, nodes, links, radius) {
   const [a, b] = [nodes.get(message.from), nodes.get(message.to)];
-  const edge = (node, other) => between(node, other, (node.shape === "client" ? radius * 0.7 : radius + 10) / distance(a, b));
+  const edge = (node, other) => between(node, other, (node.shape === "client" ? radius * 0.7 : radius + (node.crown && other.y < node.y && other.x === node.x ? 19 : 10)) / distance(a, b));
   const link = links.find((one) => [one.a, one.b].includes(a) && [one.a, one.b].includes(b));
   let start = edge(a, b);
   let end = edge(b, a);
@@ -110,13 +110,13 @@ function route(message, all, nodes, links, radius) {
 }
 
 // Bends a route along `path`. A lost message stops at the first wall.
-function bend(message, path, walls) {
+function bend(message, path, walls, side) {
   const [start, end] = [path(0), path(1)];
   const stops = walls.map(([{ x }]) => (x - start.x) / (end.x - start.x)).filter((share) => share > 0);
   const reach = message.lost ? Math.acos(1 - 2 * Math.max(0.05, Math.min(0.8, ...stops) - 16 / distance(start, end))) / Math.PI : 1;
   const share = reach * clamp(message.share, 0, 1);
-  // The label rides above the envelope as far as the middle, then settles on the arrow, unless it would hide a short one.
-  const lift = Math.max(distance(start, end) < 150 ? 16 : 0, 21 * clamp(4 * (1 - message.share), 0, 1));
+  // The label rides on one `side` of the envelope as far as the middle, then settles on the arrow, unless it would hide a short one.
+  const lift = side * Math.max(distance(start, end) < 120 ? 16 : 0, 21 * clamp(4 * (1 - message.share), 0, 1));
   const points = [0.5, 0.35, 0.65].map((at) => path(Math.min(at * reach, share))).map(({ x, y }) => ({ x, y: y - lift }));
   return { ...message, start, end, points, head: path(share), angle: angleOf(path(share - 0.06), path(share)), trail: curve(path, share) };
 }
@@ -153,7 +153,6 @@ function drawLabels(ctx, routes, barriers, barrier, taken, area) {
 // The bubble takes the side of its node where it covers the least. It's left out if it would hide a label.
 function placeCallout(ctx, { text, tone }, node, routes, taken, area) {
   const reach = node.shape === "client" ? area.radius * 0.7 + 6 : area.radius + 9;
-  if (node.column !== undefined) return { x: node.x + (node.x > area.width * 0.6 ? -reach : reach), y: node.y - 20, side: node.x > area.width * 0.6 ? "left" : "right", tone };
   const labels = 16 * [node.title, node.note].filter(Boolean).length + 3;
   const tips = [["right", reach, 0], ["left", -reach, 0], ["below", 0, reach + (node.above ? 0 : labels)], ["above", 0, -reach - (node.above ? labels : 0)]];
   const arrows = routes.flatMap(({ start, end }) => [0, 0.15, 0.3, 0.45, 0.65, 0.85, 1].map((share) => ({ ...between(start, end, share), width: 14, height: 14 })));
@@ -173,35 +172,35 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
   return {
     cursor: false,
     height(_width, view, ctx) {
-      if (ctx.simple && view.cluster?.table?.rack) return RACK.height + HINT_PX * (ctx.narrow ? 2 : 1);
+      if (view.cluster?.table?.rack) return levelsOf(view.cluster.table).height + (ctx.narrow ? HINT_PX : 0);
       return HINT_PX + (ctx.narrow ? narrowHeight + tableHeight(sceneOf(view, ctx).table, rowHeight(ctx)) : height);
     },
     tick(view, ctx) {
       const { svg, narrow } = ctx;
       const { table, clock = "", hint = "", timer = "", says = ctx.arrived && ctx.step?.says, ...scene } = sceneOf(view, ctx);
-      const columns = ctx.simple && table?.rack ? table.rows.length : 0;
+      const columns = table?.rack ? scene.nodes.filter(({ near }) => !near).length : 0;
+      const levels = columns && levelsOf(table);
       const tableWidth = table && !narrow && !columns ? clamp(Math.round(ctx.width * 0.33), 226, 300) : 0;
       const area = { width: ctx.width - (tableWidth && tableWidth + 16), height: narrow ? narrowHeight - (table ? 6 : 0) : height, radius: narrow || scene.nodes.length > 8 ? 20 : 28 };
       if (scene.nodes.some((node) => node.inner)) area.radius += narrow && columns > 3 ? 5 : narrow ? 7 : 5;
-      const nodes = columns ? placeRow(scene.nodes, ctx.width / columns) : placeNodes(scene.nodes, area);
-      const arcOf = ({ from, to }) => columns && !nodes.get(from).near && !nodes.get(to).near && arc(nodes.get(from), nodes.get(to), area.radius, columns);
+      const nodes = columns ? placeRow(scene.nodes, ctx.width / columns, table) : placeNodes(scene.nodes, area);
+      const arcOf = ({ from, to }, lane) => columns && !nodes.get(from).near && !nodes.get(to).near && arc(nodes.get(from), nodes.get(to), area.radius, columns, lane);
+      const laneOf = ({ from, to }) => Number(from > to && ctx.step?.both_ways === true && scene.messages.some((other) => other.from === to && other.to === from));
       const links = (scene.links ?? []).map((link) => ({ ...link, a: nodes.get(link.from), b: nodes.get(link.to), path: arcOf(link) }));
-      const barriers = columns ? placeWalls(links, rackBottom(table)) : placeBarriers(links, area.radius);
+      const barriers = columns ? placeWalls(links, levels) : placeBarriers(links, area.radius);
       // Of a node's lost messages, a row shows only the one with the shortest route, which stays clear of the client.
       const lengthOf = ({ from, to }) => distance(nodes.get(from), nodes.get(to));
       const routes = (scene.messages ?? []).filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to))
         .filter((one, _i, all) => !(columns && one.lost) || one === all.filter(({ from, lost }) => lost && from === one.from).sort((a, b) => lengthOf(a) - lengthOf(b))[0])
-        .map((one) => (arcOf(one) ? bend(one, arcOf(one), barriers) : route(one, scene.messages, nodes, links, area.radius)));
+        .map((one) => (arcOf(one) ? bend(one, arcOf(one, laneOf(one)), barriers, !narrow && columns < 5 && lengthOf(one) < 1.5 * ctx.width / columns ? -1 : 1) : route(one, scene.messages, nodes, links, area.radius)));
       const taken = [{ x: 0, y: 10, width: clock ? 170 : 0, height: 20 }, { x: area.width, y: 10, width: timer && narrow && !columns ? 2 * widthOf(timer) + 40 : 0, height: 20 }];
-      // Until it's hovered, a long row shows only a leader's working links. They make way for a client, unless the hint is about them.
-      const covered = !hint && scene.nodes.some(({ near }) => near);
-      const isIdle = (a, b, cut) => (columns > 3 ? cut || covered || a.down || b.down || !(a.lead || b.lead) : covered && !cut);
-      const saysBelow = columns && table.rows.some(({ name }) => name === says?.node);
-      marks(svg, "rack", columns ? [table] : [], ({ rack }) => Boolean(rack.reigns), (g) => drawRack(g, table, nodes, saysBelow ? says : null, ctx));
+      // Until it's hovered, a long row shows no links, except for a leader's when the hint is about them.
+      const isIdle = (a, b, cut) => columns > 3 && (cut || a.down || b.down || !(hint && (a.lead || b.lead)));
+      marks(svg, "rack", columns ? [table] : [], ({ rack }) => Boolean(rack.reigns), (g) => drawRack(g, { ...table, columns }, nodes, says || null, ctx));
       marks(svg, "links", links, ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`, (g, { a, b, cut, press, path }) => {
         const d = path ? curve(path) : line([[a.x, a.y], [b.x, b.y]]);
         mark(g, "path", "target", { d, class: "fl-wire-target" });
-        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && (a.down || b.down))), "data-idle": columns > 0 && isIdle(a, b, cut) });
+        mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && (a.down || b.down))), "data-idle": isIdle(a, b, cut) });
         if (press) pressable(g, press);
       });
       mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });
@@ -209,25 +208,29 @@ export function clusterView(sceneOf, { height = 372, narrowHeight = 300 } = {}) 
       setAttributes(marks(svg, "messages", routes, ({ from, to }, i) => `${i} ${from} ${to}`, drawMessage), { "data-untimed": !ctx.x });
       marks(svg, "nodes", [...nodes.values()], ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawNode(g, node, area, taken));
       for (const ends of barriers) for (let share = 0; share <= 1; share += 0.125) taken.push({ ...between(...ends, share), width: 14, height: 14 });
-      const bubble = !saysBelow && nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
+      const bubble = !columns && nodes.has(says?.node) && placeCallout(ctx, says, nodes.get(says.node), routes, taken, area);
       if (bubble) taken.push(calloutBox(ctx, says.text, bubble));
-      // Below a single cut link, its label would sit on the healthy ones.
-      const labelPoints = ([top, foot]) => (foot.y < RACK.server ? [{ x: top.x - 14, y: top.y + 17 }] : [{ ...top, y: top.y - 18 }, { ...foot, y: foot.y + 18 }]);
+      // A barrier's label makes way for a client's callout.
+      const clientSpeaks = nodes.get(says?.node)?.near;
+      function labelPoints([top, foot]) {
+        if (foot.y > levels.server) return [{ ...top, y: clientSpeaks && !ctx.step.final ? foot.y + 18 : top.y - 18 }];
+        return [narrow && !clientSpeaks ? { ...top, y: top.y - 14 } : { x: top.x + (narrow ? 14 : -14), y: top.y + 17 }];
+      }
       const beyond = columns ? barriers.map(labelPoints) : barriers;
-      drawLabels(ctx, routes, beyond, scene.barrier ?? ctx.spec.labels.partition, taken, columns ? { ...area, height: RACK.height } : area);
+      drawLabels(ctx, routes, beyond, scene.barrier ?? ctx.spec.labels.partition, taken, columns ? { ...area, height: levels.height } : area);
       callout(ctx, svg, "says", bubble && says.text, bubble);
       marks(svg, "table", table && !columns ? [table] : [], () => "table", (g) => {
         const pitch = narrow ? rowHeight(ctx) : Math.min(rowHeight(ctx), (height - 64) / table.rows.length);
         setAttributes(g, { transform: moveTo(narrow ? { x: 0, y: narrowHeight } : { x: ctx.width - tableWidth, y: (height - tableHeight(table, pitch)) / 2 }) });
-        drawTable(g, table, ctx, tableWidth || ctx.width, pitch);
+        drawTable(g, table, tableWidth || ctx.width, pitch);
       });
-      mark(svg, "text", "clock", { y: 14, class: "fl-soft" }, clock);
+      mark(svg, "text", "clock", { x: columns && ctx.width, y: 14, "text-anchor": columns ? "end" : null, class: "fl-soft" }, clock);
       marks(svg, "key", timer && !(columns && hint) && scene.nodes.some((node) => node.timer !== undefined) ? [timer] : [], () => "timer", (g) => {
         setAttributes(g, { transform: narrow && !columns ? null : moveTo({ x: ctx.width - area.width, y: ctx.height - 16 }) });
         mark(g, "path", "ring", { d: SHAPES.dot(area.width - widthOf(timer) - 13, 10, 6), class: "fl-timer fl-hue-0", "stroke-dasharray": "27 20" });
         mark(g, "text", "name", { x: area.width, y: 14, "text-anchor": "end", class: "fl-soft" }, timer);
       });
-      mark(svg, "text", "hint", { y: ctx.height - 2, class: "fl-soft", x: columns && !narrow && ctx.width, "text-anchor": columns && !narrow ? "end" : null }, hint);
+      mark(svg, "text", "hint", { y: ctx.height - 3, class: "fl-soft", x: columns && !narrow && ctx.width, "text-anchor": columns && !narrow ? "end" : null }, hint);
     },
   };
 }

@@ -82,7 +82,8 @@ function messagesAt(player) {
     const [from, to] = [trace.names[message.from], trace.names[message.to]];
     const over = own && guide.arrived && message.end >= 0 && message.end <= index;
     const share = over ? 1 : shareOf(player, message);
-    let [text, hue] = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
+    const look = player.view.cluster.messages?.[message.number] ?? [trace.texts[message.name], 1];
+    let [text, hue] = over && look[2] ? [look[2], "failed"] : look;
     if (message.lost && trace.nodes.length > 3 && player.view.cluster.tidy) text = "";
     if (trace.untimed && message.end < 0 && guide.arrived) [text, hue] = [player.panel.labels.in_transit, 0];
     if (share > 0) shown.set(own && !ctx.step.both_ways ? [from, to].sort().join("\n") : message, { from, to, share, text, hue, lost: message.lost });
@@ -92,15 +93,28 @@ function messagesAt(player) {
   return own && guide.arrived && delivered.length && player.view.cluster.tidy ? delivered : [...shown.values()];
 }
 
-function sceneOf(view, { player, step, arrived }) {
+// Each server's latest client stays on stage. A leader's first client is there from the start.
+function bystanders({ index, view }, nodes) {
+  const calls = view.guide.flatMap((step) => step.calls ?? []).filter(({ silent }) => !silent);
+  const present = [...nodes];
+  for (const { name, lead } of nodes.filter((node) => !nodes.some(({ near }) => near === node.name))) {
+    const own = calls.filter(({ node, client }) => node === name && !present.some((other) => other.name === client));
+    const call = own.findLast(({ event }) => event <= index) ?? (lead && own[0]);
+    if (call) present.push({ name: call.client, note: call.client, shape: "client", near: name, idle: true });
+  }
+  return present.slice(nodes.length);
+}
+
+function sceneOf(view, ctx) {
+  const { player, step, arrived } = ctx;
   const { trace, index, words } = player;
   const { table, timer_label: timer } = view.cluster;
   const histories = (view.histories ??= historiesOf(view));
   const nodes = trace.nodes.map((name, who) => nodeAt(player, name, who, histories[who]));
-  const rows = nodes.map(({ name, row }, who) => {
+  const rows = nodes.map(({ name }, who) => {
     const { entries } = valueAt(histories[who].log, index);
     const shown = entries.map((entry) => ({ ...entry, open: index < (entry.committed ?? Infinity) }));
-    return { name, text: row, entries: shown };
+    return { name, entries: shown };
   }).filter(({ name }) => table?.names?.includes(name) ?? true);
   const messages = messagesAt(player);
   for (const message of step?.pending?.map((number) => trace.messageOf.get(number)) ?? []) {
@@ -108,19 +122,21 @@ function sceneOf(view, { player, step, arrived }) {
     const [from, to] = [trace.names[message.from], trace.names[message.to]];
     const ahead = messages.filter((one) => one.from === from && one.to === to).length;
     const share = (trace.untimed ? shareOf(player, message) : WAITING_SHARE * (message.send <= index)) * (1 + 0.45 * Math.min(ahead, 2));
-    const dim = !step.messages?.includes(message.number);
-    if (share > 0) messages.push({ from, to, share, text: view.finale && dim && !ahead && !step.final ? "" : text, hue, dim, waiting: true });
+    const dim = !step.messages?.map((number) => trace.messageOf.get(number)).some((one) => one.from === message.from && one.to === message.to);
+    const crossed = view.finale && arrived && messages.some((one) => one.share >= 1 && one.from === to && one.to === from);
+    if (share > 0 && !crossed) messages.push({ from, to, share, text: (dim && view.cluster.delayed) || text, hue, dim, waiting: true });
   }
   // An author's last callout is drawn as the verdict instead.
   const says = arrived && !(view.finale && player.panel.guide.finished) && step?.says;
   const call = step?.calls?.findLast(({ event }) => event <= index);
   if (call) {
-    nodes.push({ name: call.client, title: call.client, note: call.text, shape: "client", near: call.node, hue: view.finale && step.says.tone === "failed" ? "failed" : call.hue });
+    nodes.push({ name: call.client, title: [call.client, call.text].filter(Boolean).join(" "), shape: "client", near: call.node, hue: view.finale && step.says.tone === "failed" ? "failed" : call.hue });
     if (!call.silent) messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
   }
+  if (table && !(ctx.narrow && call)) nodes.push(...bystanders(player, nodes));
   const clock = !trace.untimed && (view.cluster.clock || player.panel.guide.skipping) ? player.clock() : "";
   const links = linksAt(player);
-  const barrier = table?.rack && links.filter(({ cut }) => cut).length === 1 ? words.why_cut : null;
+  const barrier = table && links.filter(({ cut }) => cut).length === 1 ? words.why_cut : null;
   return { nodes, messages, says, clock, timer, links, barrier, table: table && { ...table, rows }, hint: canEdit(player) && (!step || step.final) ? words.click_hint : "" };
 }
 
@@ -130,11 +146,11 @@ export function makeCluster() {
   const showsHistory = (view, ctx) => Boolean(view.history && ctx.simple);
   return {
     ...cluster,
-    height: (width, view, ctx) => (showsHistory(view, ctx) ? historyHeight(ctx) : cluster.height(width, view, ctx) + (view.finale && ctx.simple ? 24 : 0)),
+    height: (width, view, ctx) => (showsHistory(view, ctx) ? historyHeight(ctx) : cluster.height(width, view, ctx) + (view.finale && ctx.simple && !view.cluster.table ? 24 : 0)),
     tick: (view, ctx) => marks(ctx.svg, "stage", [showsHistory(view, ctx)], String, (g, history) => {
       if (history) drawHistory(g, view, ctx, sceneOf(view, ctx));
       else cluster.tick(view, Object.create(ctx, { svg: { value: g } }));
-      const { text = "", tone } = (ctx.simple && (view.goal ? { text: view.goal, tone: { "✓": "ok", "✗": "failed" }[view.goal[0]] } : ctx.revealed && ctx.player.panel.guide.finished && view.finale)) || {};
+      const { text = "", tone } = (ctx.simple && (view.goal ? { text: view.goal, tone: { "✓": "ok", "✗": "failed" }[view.goal[0]] } : ctx.revealed && ctx.player.panel.guide.finished && !(view.cluster.table && !history) && view.finale)) || {};
       const style = `font-size: ${Math.min(22, Math.floor(11 * ctx.width / widthOf(text, 700)))}px`;
       mark(g, "text", "verdict", { x: ctx.width / 2, y: ctx.height - 8, "text-anchor": "middle", style, class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}` }, text);
     }),

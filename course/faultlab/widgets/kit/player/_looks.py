@@ -110,7 +110,7 @@ def cluster(trace: Trace, fields: Mapping[str, Sequence[str]], notes: Mapping[in
 
 
 def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[str, Any]:
-    """Each node's items in a field, padded with empty slots."""
+    """Each node's items in a field."""
     hues = {name: i for i, name in enumerate(trace.nodes, 1)}
     logs: list[list[Any]] = []
     for event, changed in trace.changes.items():
@@ -119,6 +119,7 @@ def table(trace: Trace, field: str, title: str, entry: str, slots: int) -> dict[
             entries = [{"text": entry.replace("{}", n), "hue": hues.get(n, 1), "committed": -1} for n in names]
             if erased := not items and trace[event].at_s and trace.state(event - 1)[trace[event].node].get(field):
                 entries = [{"text": entry.replace("{}", in_words(erased)), "hue": "failed", "gone": True}]
-            entries = entries or [{"text": _("empty"), "hue": 0}] * (slots == 1)
             logs.append([event if trace[event].at_s else -1, trace.nodes.index(trace[event].node), 0, entries])
-    return {"logs": logs, "table": {"title": title, "slots": slots, "names": [trace.nodes[log[1]] for log in logs]}}
+    names = [trace.nodes[log[1]] for log in logs]
+    rack = {"heading": title, "clients": bool(trace.of("request"))}
+    return {"logs": logs, "table": {"rack": rack, "slots": slots, "names": names, "empty": _("empty")}}

@@ -127,7 +127,8 @@ class Narrator:
         sends = {n: self.sent.get(n, 0) for one in scripted for n in one["messages"] + one["pending"]}
         for n, i in sends.items():
             looks = [look for event, who, look in scene["looks"] if event <= i and trace.nodes[who] == trace[i].node]
-            scene.setdefault("messages", {})[n] = [self.subject(i), looks[-1]["hue"] if looks else 1]
+            fate = _("ignored") if self.ends.get(n) in self.ignored else ""
+            scene.setdefault("messages", {})[n] = [self.subject(i), looks[-1]["hue"] if looks else 1, fate]
         if diagram := history(trace, self.fields, sorted(times), arrows, notes):
             unnamed = [name for name in diagram["columns"] if not scene["nodes"].get(name, {}).get("text")]
             diagram["titles"] = {name: in_words(name) for name in unnamed} | self.labels
@@ -145,6 +146,9 @@ class Narrator:
             view["goal"] = _("✓ Goal met: {goal}", goal=script["goal"]) if trace.violated else unmet
         if scripted:
             scene |= {"clock": True, "links": sorted({tuple(sorted(self.rows[i][2:4])) for i in self.sent.values()})}
+            scene |= {"delayed": _("delayed"), "timer_label": _("time until timeout")}
+            if "table" in scene:
+                scene["table"]["rack"]["verdict"] = [steps[-1]["says"][key] for key in ("text", "tone")]
             return view | {"conclusion": "", "takeaway": script.get("takeaway"), "finale": steps[-1]["says"]}
         return view | {"conclusion": self.conclusion()}
 
@@ -171,9 +175,10 @@ class Narrator:
             latest = {link: n for link, n in latest.items() if cued and (what != "deliver" or node in link)}
             callout = {"node": node, "text": says, "tone": "failed" if "failed" in flags else "plain"}
             shown = {"events": [first, last], "messages": [*latest.values()], "says": callout, "both_ways": True}
-            told = [self.rows[self.sent.get(n, 0)][5] for one in (*steps, shown) for n in one["messages"]]
+            told = [self.rows[self.sent.get(n, 0)][5] for one in (*steps[-1:], shown) for n in one["messages"]]
             waiting = [n for n, i in self.sent.items() if i <= last < self.ends.get(n, len(trace))]
-            shown["pending"] = [n for n in waiting if self.rows[self.sent[n]][5] in told]
+            awaited = {n for one in steps[-1:] for n in one["pending"] if n in self.ends}
+            shown["pending"] = [n for n in waiting if self.rows[self.sent[n]][5] in told or n in awaited]
             shown["calls"] = [self.call(i, i < first) for i in range(last + 1) if self.rows[i][1] in CALLS]
             since = min((trace[self.sent.get(message, 0)].at_s for message in latest.values()), default=None)
             steps.append(step(text, at_s, key="key" in flags, since=since) | shown)

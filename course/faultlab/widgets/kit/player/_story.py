@@ -1,12 +1,11 @@
 """What the player's cluster view shows of a trace: `guide`, its captioned steps, and `cluster`, how things look.
 
-    looks      [event, node index, look] for each change. A look is part of a node in `_cluster/view.js`, plus `row`,
-               its text in the table.
+    looks      [event, node index, look] for each change. A look is part of a node in `_cluster/view.js`.
     nodes      by name, the part of a look that never changes, such as `shape` and `place`
     logs       [event, node index, entries kept, entries added]. An entry turns solid at its `committed` event.
-    messages   by number, [label, hue]
+    messages   by number, [label, hue], and optionally its label once it has been ignored
     links      the pairs of nodes to connect; all of them by default
-    table      `title`, `legend`, and optionally the `names` of the nodes to list
+    table      `slots`, `rack`, and optionally a `legend` and the `names` of the nodes to list
     tidy       true to keep only the delivered messages once a step is over
     timers     the names of the timers to draw as rings, which `timer_label` explains
 
@@ -42,7 +41,7 @@ class Moment:
     calls: list[dict[str, Any]] = field(default_factory=list)
     # How long to keep playing after the last event, so that the messages it sent are visibly on their way.
     linger_s: float = 0.0
-    says: dict[str, str] | None = None  # a callout
+    says: dict[str, Any] | None = None  # a callout
 
 
 def listed(names: Iterable[str]) -> str:
