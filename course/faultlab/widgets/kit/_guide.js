@@ -30,8 +30,8 @@ export class Guide {
     this.numbers = html("div", { class: "fl-guide-steps", role: "group", "aria-label": panel.labels.guide });
     this.featured = html("div", { class: "fl-featured", "data-prompt": panel.labels.try_it });
     this.answer = html("div", { class: "fl-guide-answer" });
-    this.node = html("div", { class: "fl-guide" }, html("div", { class: "fl-guide-text" }, this.caption, this.answer),
-      html("div", { class: "fl-guide-bar" }, this.button, this.numbers, this.featured));
+    const bar = html("div", { class: "fl-guide-bar" }, this.button, this.numbers, this.featured);
+    this.node = html("div", { class: "fl-guide" }, html("div", {}, this.caption, this.answer), bar);
   }
 
   get step() { return this.steps[this.index] ?? null; }
@@ -93,6 +93,7 @@ export class Guide {
     this.stop();
     if (this.finished) this.index = -1;
     if (this.index < 0) this.seek(timeline?.start);
+    // The setup's last caption repeats the question, so it's shown only to a learner who has played the setup.
     this.node.dataset.played = "";
     if (this.arrived) this.index += 1;
     if (ctx.reduced || !this.step) return this.show(Math.min(this.index, this.steps.length - 1));
