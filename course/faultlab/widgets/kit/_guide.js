@@ -136,7 +136,7 @@ export class Guide {
     const captioned = this.step?.final && !this.arrived ? this.steps[this.index - 1] : this.step;
     const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = captioned ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
-    if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(...unbroken(text), html("strong", {}, ...unbroken(lesson)));
+    if (this.caption.textContent !== text + lesson) this.caption.replaceChildren(...unbroken(text), lesson && " ", html("strong", {}, ...unbroken(takeaway || "")));
     setAttributes(this.caption, { "data-key": Boolean(key && ctx.revealed) && labels.key_moment, "data-lesson": Boolean(lesson) });
     setAttributes(this.numbers, { "data-position": this.step && this.steps.length > 1 && `${this.index + 1}/${this.steps.length}` });
     if (ctx.simple) this.panel.head.update();
