@@ -98,6 +98,16 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
     assert page.locator(".hero .button").get_attribute("href").startswith("3.2-resilience.html")
 
 
+def test_a_links_target_stays_in_view_while_the_panels_above_it_load(page, site):
+    # Not every browser anchors the scroll position.
+    page.add_init_script("""const sheet = new CSSStyleSheet();
+      sheet.replaceSync("* { overflow-anchor: none }");
+      document.adoptedStyleSheets = [sheet];""")
+    page.goto(f"{site}/en/3.1-cap.html#explanation-3-0")
+    until(page, "!document.querySelector('.fl-recording:not(:has(.fl-panel))')")
+    assert 0 <= page.locator(":target").bounding_box()["y"] < 100
+
+
 def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site):
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{site}/en/index.html")

@@ -99,7 +99,13 @@ for (const cell of cells) {
   cell.section.querySelectorAll(".fl-recording").forEach((host, i) => panels.push(new PagePanel(host, cell, i)));
 }
 if (cells.length && !small && !demo) python.start();
-for (const panel of panels) await panel.mount();
+// A panel is taller than its placeholder and would push a link's target off the screen, so follow it until the reader takes over.
+let following = true;
+for (const input of ["wheel", "pointerdown", "keydown"]) addEventListener(input, () => { following = false; }, { once: true });
+for (const panel of panels) {
+  await panel.mount();
+  if (following) document.querySelector(":target")?.scrollIntoView();
+}
 fitToPaper();
 if (demo) playDemo(demo.querySelector(".fl-panel").faultlab);
 else if (!["index", "glossary", "reading-list", "grading", "troubleshooting"].includes(chapter)) keepBookmark(chapter);
