@@ -42,33 +42,19 @@ def breaker(panel: Any, rate: float) -> None:
 
 
 def bulkhead(panel: Any, hang_s: int) -> None:
-    """A bar for each stretch in which a thread is busy, the queues below, and Erlang's curves."""
+    """The busy threads of each workload, the queues below, and Erlang's curves."""
     view = view_of(panel, hang_s=hang_s)
-    step_s, colours = view["step_s"], ["#0072B2", "#E69F00", "#CC79A7", "#F0E442"]
+    step_s, colours = view["step_s"], ["#0072B2", "#E69F00", "#CC79A7"]
     _figure, axes = plt.subplots(len(view["lanes"]) * 2 + 1, 1, figsize=(10, 9))
-    for lane, gantt, queue in zip(view["lanes"], axes[::2], axes[1::2], strict=False):
-        first_row = 0
+    for lane, threads, queue in zip(view["lanes"], axes[::2], axes[1::2], strict=False):
         for pool in lane["pools"]:
-            for kind, lines in pool["bars"].items():
-                for row, *stretches in _gantt_rows(lines):
-                    gantt.broken_barh(stretches, (first_row + row, 0.9), color=colours[int(kind)])
-            first_row += pool["threads"]
-            queue.fill_between([step_s * i for i in range(len(pool["waiting"]))], pool["waiting"])
+            times = [step_s * i for i in range(len(pool["waiting"]))]
+            for kind, busy in zip(pool["classes"], pool["busy"], strict=True):
+                threads.plot(times, busy, color=colours[kind])
+            queue.fill_between(times, pool["waiting"])
     for curve in view["erlang"]["curves"]:
         axes[-1].plot(view["erlang"]["loads"], curve["blocked"])
     plt.show()
-
-
-def _gantt_rows(lines: list[list[int]]) -> list[list[Any]]:
-    """[row, (from_s, length_s), ...] from the panel's [row, gap, length, ...] in hundredths of a second."""
-    rows = []
-    for row, *steps in lines:
-        at, stretches = 0, []
-        for gap, length in zip(steps[::2], steps[1::2], strict=True):
-            stretches.append(((at + gap) / 100, length / 100))
-            at += gap + length
-        rows.append([row, *stretches])
-    return rows
 
 
 def timeouts(panel: Any, attempts: int) -> None:

@@ -15,6 +15,7 @@ from faultlab.widgets.bulkhead import (
     at_steps,
     bulkhead_panel,
     measured_blocking,
+    run,
 )
 
 DESIGN = {
@@ -36,9 +37,14 @@ def lane(view, key):
     return next(one for one in view["lanes"] if one["key"] == key)
 
 
-def bar_seconds(pool):
+def bars(design, **day):
+    """The bars of each pool, which the released `run` still returns."""
+    return run("own", "Own", design, office_day(**day), 1).bars
+
+
+def bar_seconds(kinds):
     """The length of all bars; each slot is [slot, gap, length, gap, length, ...] in hundredths of a second."""
-    return sum(sum(line[2::2]) for lines in pool["bars"].values() for line in lines) / 100
+    return sum(sum(line[2::2]) for lines in kinds.values() for line in lines) / 100
 
 
 def test_the_default_run_is_the_office_day_of_the_chapter(view):
@@ -49,28 +55,27 @@ def test_the_default_run_is_the_office_day_of_the_chapter(view):
 
 
 def test_the_bars_are_as_long_as_the_threads_were_busy(view):
-    for one in view["lanes"]:
-        for pool in one["pools"]:
+    for one, design in zip(view["lanes"], (three_pools(), one_pool()), strict=True):
+        for pool, kinds in zip(one["pools"], bars(design).values(), strict=True):
             busy_s = pool["busy_mean"] * DURATION_S
-            assert bar_seconds(pool) == pytest.approx(busy_s, rel=0.25, abs=1)
+            assert bar_seconds(kinds) == pytest.approx(busy_s, rel=0.25, abs=1)
             assert pool["idle_thread_s"] == pytest.approx(pool["threads"] * DURATION_S - busy_s, abs=3)
 
 
-def test_bars_of_one_thread_do_not_overlap(view):
-    for one in view["lanes"]:
-        for pool in one["pools"]:
-            for line in (line for lines in pool["bars"].values() for line in lines):
-                assert 0 <= line[0] < pool["threads"]
+def test_bars_of_one_thread_do_not_overlap():
+    for design in (three_pools(), one_pool()):
+        for pool, kinds in zip(design.pools, bars(design).values(), strict=True):
+            for line in (line for lines in kinds.values() for line in lines):
+                assert 0 <= line[0] < pool.threads
                 assert min(line[1:]) >= 0
 
 
-def test_hanging_reports_are_shown_as_such_only_during_the_hang(view):
-    reports = lane(view, "own")["pools"][1]
-    for line in reports["bars"][HUNG]:
+def test_hanging_reports_are_shown_as_such_only_during_the_hang():
+    for line in bars(three_pools())["reports"][HUNG]:
         start = line[1] / 100
         assert start >= 10
         assert sum(line[1:]) / 100 == pytest.approx(30, abs=0.02)
-    assert HUNG not in bulkhead_panel(hang_s=0).view["lanes"][0]["pools"][1]["bars"]
+    assert HUNG not in bars(three_pools(), reports_hang=None)["reports"]
 
 
 def test_counts_at_the_cursor_are_those_of_that_moment():

@@ -453,7 +453,8 @@ def test_an_isolated_writer_can_confirm_only_its_own_copy():
     view = cap_panel(preset="begun").view
     last = view["guide"][-1]
     ann, bob = ([name for event, name in one["acks"] if event <= last["events"][1]] for one in view["requests"])
-    assert ann == ["A"] and len(bob) == 3 and last["blocked"][0] == "A" and len(last["messages"]) == 4
+    assert ann == ["A"] and len(bob) == 3 and last["blocked"][0] == "A" and last["messages"] == []
+    assert [len(step["messages"]) for step in view["guide"] if step.get("dropped")] == [4], "the OKs are lost once"
 
 
 @pytest.mark.parametrize(

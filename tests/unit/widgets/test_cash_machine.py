@@ -57,6 +57,13 @@ def test_playback_stops_at_the_first_approval_without_funds():
     assert [[n for since, n in view[name] if since <= at_s][-1] for name in ("books", "balance")] == [3_000, -3_000]
 
 
+def test_the_steps_account_for_every_change_in_the_recorded_balance():
+    view = cash_machine_panel().view
+    key, approved, reported = view["guide"][-4:-1]
+    books = [[n for since, n in view["books"] if since <= step["at"]][-1] for step in (key, approved, reported)]
+    assert books == [3_000, 1_000, -5_000] and "another 2,000" in approved["text"]
+
+
 def test_the_key_caption_explains_a_lost_approval():
     lost = cash_machine_panel(limit=0, opening=14_000, dead_from_s=13.2, dead_s=30).view["guide"][0]
     assert "never reached the ATM" in lost["text"]

@@ -18,11 +18,12 @@ from faultlab import widgets
         ("stack", {"jitter_b": True, "budget_b": True}, ["only within their budget"]),
         ("stack", {"order_b": "retry-breaker"}, ["An open breaker rejects"]),
         ("stack", {"trouble": "down"}, ["The service goes down"]),
-        ("stack", {}, ["only 4 req/s", "adds about 40 req/s", "already gave up"]),
-        ("stack", {"order_a": "retry", "jitter_b": True}, ["After 1 s, a client gives up", "Jitter changes when"]),
+        ("stack", {}, ["only 4 req/s", "adds about 40 req/s", "A can serve 20 req/s", "already gave up"]),
+        ("stack", {"order_a": "retry", "jitter_b": True}, ["After 1 s, a client gives up", "Jitter shifts B's"]),
         ("stack", {"attempts": 1}, ["short enough to beat the timeout"]),
         ("bulkhead", {}, ["“Reports” pool runs out", "In the shared pool, API requests now have to queue"]),
         ("timeouts", {}, ["nothing cancels the work"]),
+        ("timeouts", {}, ["after the client has left"]),
         ("timeouts", {"propagate": True}, ["every layer stops"]),
         ("balancing", {}, ["no health checks", "C is almost never busy"]),
     ],
@@ -54,7 +55,7 @@ def test_the_failing_worker_is_reported_with_its_share_of_requests():
 
 def test_a_broken_breaker_gets_its_error_as_the_caption():
     view = widgets.breaker_panel(lambda clock, **settings: 1 / 0).view
-    assert [(step["text"], step["lane"]) for step in view["guide"][:-1]] == [(view["notice"], 1)]
+    assert [step["text"] for step in view["guide"][:-1]] == [view["notice"]]
 
 
 def test_the_breaker_steps_stop_at_its_changes_of_state():

@@ -73,7 +73,7 @@ def test_without_trouble_everything_is_normal_at_once():
 def test_each_control_of_the_retries_part_can_end_the_storm_or_keep_it_going():
     part = stack_panel(part="retries")
     assert answer(part.view, "back") == "never"
-    assert [lane["plain"][1] for lane in part.view["lanes"]] == ["No retries", "Up to 4 attempts"]
+    assert [lane["patterns"] for lane in part.view["lanes"]] == ["no retries", "up to 4 attempts"]
     for milder in ({"attempts": 1}, {"rate": 4}, {"queue": 10}, {"length_s": 0}):
         assert answer(stack_panel(part="retries", **milder).view, "back") != "never", milder
     assert answer(stack_panel(part="retries", length_s=1).view, "back") == "never"

@@ -15,10 +15,11 @@ import math
 import random
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from functools import cache, lru_cache
+from functools import lru_cache
 from itertools import pairwise
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import backoff
 from faultlab.models.retry import STRATEGIES, Delays, Fixed
@@ -36,6 +37,7 @@ from faultlab.widgets.kit.panel import (
 )
 from faultlab.widgets.kit.panel import number as row
 
+__getattr__ = retired_names(__name__)
 OWN = "yours"
 CLIENTS = (5, 10, 20, 40, 70, 100)
 PUBLISHED_BASE_S, PUBLISHED_CAP_S = 0.005, 2.0
@@ -50,9 +52,7 @@ COSTS: dict[str, tuple[tuple[float, ...], tuple[float, ...]]] = {
     "full": ((14, 39.5, 104, 246.5, 514, 799), (0.26, 0.42, 1.22, 2.6, 4.18, 5)),
     "decorrelated": ((14, 40.5, 105.5, 276, 610, 993), (0.31, 0.6, 0.96, 1.41, 3.59, 3.9)),
 }
-LOAD_BINS = 50  # unused here, but part of an earlier release's API
 WAITS, WAIT_RUNS = 10, 6  # so many waits in a row are shown, of so many clients
-WRITES_SHOWN_MAX = 4_000  # unused here, but part of an earlier release's API
 ATTEMPTS_OF_A_RETRY_MAX = 400
 # What the questions offer: a share in percent after so many seconds, calls in all, calls of one client.
 THROUGH_S, SHARES_GUESSED = 5, (25, 50, 100)
@@ -78,12 +78,6 @@ def make_strategy(key: str, base_s: float, cap_s: float) -> Delays:
     if key == "none":
         return Fixed(0.0)
     return STRATEGIES[key](base_s if key in ("decorrelated", "fixed") else 2 * base_s, cap_s)
-
-
-@cache
-def cost(key: str) -> tuple[backoff.Averages, ...]:
-    """Simulate the curve that `COSTS` stores for this strategy: mean calls and time for each number of clients."""
-    return tuple(backoff.curve(make_strategy(key, PUBLISHED_BASE_S, PUBLISHED_CAP_S), CLIENTS, runs=2))
 
 
 class WaitsOf:
@@ -328,7 +322,8 @@ def _words() -> dict[str, Any]:
     return {
         "groups": [_("Group A"), _("Group B")],
         "crowd": plural_forms("{n} client", "{n} clients"),
-        "delay": _("Wait before retry {n}: {seconds} s"),
+        "delay": _("Retry {n} would wait {seconds} s"),
+        "capped": _("Retry {n} would wait {seconds} s (cap: {cap} s)"),
         "row": _("1 row"),
         "conflict": _("conflict"),
         "seconds": _("{n} s"),

@@ -76,7 +76,8 @@ function drawDelay(g, view, ctx, { bounds, runs }) {
   const range = bounds.at(-1);
   const [left, right] = range.map((s) => x(Math.min(s, x.domain[1])));
   const seconds = [...new Set(range.map((s) => ctx.number(s, 2)))].join("–");
-  const text = ctx.say(words.delay, { n: bounds.length, seconds });
+  const cap = ctx.params.cap_ms / 1000;
+  const text = ctx.say(range[1] === cap ? words.capped : words.delay, { n: bounds.length, seconds, cap: ctx.number(cap, 2) });
   mark(g, "rect", "range", { x: left, y: stripTop(ctx), width: Math.max(3, right - left), height: STRIP_PX, class: "fl-backoff-range" });
   drawArcs(g, view, ctx, runs.map((waits) => [0, waits.at(-1)]), x.domain[1]);
   label(g, "name", text, Math.min(right + 16, x.range[1] - widthOf(text, 600, 13)), stripTop(ctx) - 10, "fl-node-title fl-halo", "start");
@@ -106,8 +107,8 @@ function showGroup(g, view, ctx, side, i) {
   const { gaps, writes, wins } = side.flHistory;
   const done = wins.filter((at) => at <= time + 1e-3).length;
   const idle = gaps.some(([from, to]) => from < time && time < to);
-  const opening = time <= FIRST_S && view.waits[i];
-  const clash = opening && done > 0 && done < view.clients;
+  const opening = time === 0 && view.waits[i];
+  const clash = time <= FIRST_S && done > 0 && done < view.clients;
   mark(g, "rect", "card", { width, height: cardHeight(ctx), rx: 12, class: "fl-card" });
   const name = widthOf(side.name, 600, 13) < width - 170 ? side.name : ctx.spec.costs[ctx.params["ab"[i]]]?.[0] ?? side.name;
   label(g, "name", `${"AB"[i]}: ${name}`, 16, 28, narrow ? "fl-node-title" : "fl-big", "start");

@@ -18,6 +18,7 @@ const probesOf = (lane, time) => lane.ribbon.filter(([start, , state]) => state 
 const isDown = ({ outage: [start, length] }, time) => time >= start && time < start + length;
 
 // One or two cards, side by side or stacked, above the history. A card has a circuit, scaled by `zoom`, above its state machine.
+// Two cards show only their current states.
 function layoutOf(view, ctx) {
   const count = isPaired(view, ctx) ? 2 : 1;
   const compact = ctx.narrow && count === 2;
@@ -25,8 +26,8 @@ function layoutOf(view, ctx) {
   const zoom = compact ? 0.72 : clamp(width / 400, 0.85, ctx.simple ? 1.35 : 1);
   const circuit = (count === 2 || !ctx.simple ? 38 : 14) + 44 * zoom;
   const status = circuit + 42 * zoom + 21;
-  const machine = status + (compact ? 26 : width > ROOMY_PX ? 36 : 52);
-  const height = Math.round(machine + (compact ? 24 : 72));
+  const machine = status + (compact ? 26 : count === 2 ? 34 : width > ROOMY_PX ? 36 : 52);
+  const height = Math.round(machine + (compact ? 24 : count === 2 ? 30 : 72));
   const history = ctx.narrow ? (height + GAP_PX) * count : height + GAP_PX;
   const top = history + (count === 1 && ctx.simple ? 34 : 4);
   const row = ctx.narrow ? 28 : 36;
@@ -134,12 +135,22 @@ function drawCard(g, view, ctx, lane, time) {
   const large = !at.compact && widthOf(result || "", 700, 24) < width - 24;
   if (result) centered(g, "status", result, middle, at.status + (large ? 8 : 0), large ? "fl-huge" : "fl-big");
   else centered(g, "status", standing(view, ctx, lane, time)[0], middle, at.status, "fl-soft fl-breaker-note");
-  drawMachine(mark(g, "g", "machine", { transform: `translate(${middle} ${at.machine})` }), view, ctx, lane, time);
+  marks(g, "machine", [isPaired(view, ctx)], String, (one, paired) => {
+    const below = mark(one, "g", "below", { transform: `translate(${middle} ${at.machine})` });
+    if (paired) drawState(below, ctx, segmentAt(lane, time)[2], { x: 0, half: 54, current: true });
+    else drawMachine(below, view, ctx, lane, time);
+  });
+}
+
+function drawState(g, ctx, state, { x, half, current }) {
+  const pill = mark(g, "g", "pill", { class: `fl-node fl-breaker-state fl-hue-${STATES[state].hue}`, "data-lead": current, "data-spot": state });
+  mark(pill, "rect", "shape", { x: x - half, y: -16, width: 2 * half, height: 32, rx: 16, class: "fl-node-shape" });
+  centered(pill, "name", ctx.words.states[state], x, 5, half > 50 ? "fl-big" : "fl-strong");
 }
 
 // The three states. The current one is filled, and the transition that led to it is bold.
 function drawMachine(g, view, ctx, lane, time) {
-  const { width, compact } = layoutOf(view, ctx);
+  const { width } = layoutOf(view, ctx);
   const roomy = width > ROOMY_PX;
   const half = roomy ? 54 : 45;
   const pitch = width / 2 - half - (roomy ? 40 : 10);
@@ -154,17 +165,14 @@ function drawMachine(g, view, ctx, lane, time) {
     "HALF_OPEN>CLOSED": [`M${pitch + 20} 19V47q0 12 -12 12H${-pitch - 8}q-12 0 -12 -12V20`, -pitch / 2 - 8, 50],
   };
   const names = { ...ctx.words.events, ...lane.rule.edges };
-  marks(g, "edges", compact ? [] : view.transitions, ([, event]) => event, (edge, [from, event, to]) => {
+  marks(g, "edges", view.transitions, ([, event]) => event, (edge, [from, event, to]) => {
     const [d, x, y] = edges[`${from}>${to}`];
     const taken = from === previous && to === segment[2];
-    const named = !isPaired(view, ctx) || (taken && !ctx.step?.final);
     mark(edge, "path", "line", { d, class: "fl-breaker-edge", "data-taken": taken, "marker-end": arrowHead(ctx, "plain") });
-    centered(edge, "label", named ? names[event] : "", x, y, `${taken ? "fl-strong" : "fl-soft"} ${roomy ? "fl-breaker-note" : ""}`);
+    centered(edge, "label", names[event], x, y, `${taken ? "fl-strong" : "fl-soft"} ${roomy ? "fl-breaker-note" : ""}`);
   });
-  for (const [state, { column, hue }] of Object.entries(STATES)) {
-    const pill = mark(g, "g", state, { class: `fl-node fl-breaker-state fl-hue-${hue}`, "data-lead": state === segment[2], "data-spot": state });
-    mark(pill, "rect", "shape", { x: column * pitch - half, y: -16, width: 2 * half, height: 32, rx: 16, class: "fl-node-shape" });
-    centered(pill, "name", ctx.words.states[state], column * pitch, 5, roomy ? "fl-big" : "fl-strong");
+  for (const [state, { column }] of Object.entries(STATES)) {
+    drawState(mark(g, "g", state), ctx, state, { x: column * pitch, half, current: state === segment[2] });
   }
 }
 
@@ -181,17 +189,19 @@ function drawRow(g, ctx, name, blocks, y, height) {
 }
 
 // The calls up to `time`. Neighbors with the same outcome share a block, unless the outage starts or ends between them.
+// The opening view divides rejections in this way only if it asks about the needless ones.
 function blocksOf(view, ctx, lane, time) {
   const calls = view.calls.filter((at, i) => at + view.latency_s <= time + 1e-6 && lane.outcomes[i]);
   const looks = lane.outcomes.replace(/rf(?=r)/g, "rr");  // a failed probe gets a diamond instead of a block
-  const starts = [...calls.keys()].filter((i) => looks[i] !== looks[i - 1] || isDown(view, calls[i]) !== isDown(view, calls[i - 1]));
+  const divided = (look) => look !== "r" || !ctx.simple || ctx.asked() === "serves";
+  const starts = [...calls.keys()].filter((i) => looks[i] !== looks[i - 1] || (divided(looks[i]) && isDown(view, calls[i]) !== isDown(view, calls[i - 1])));
   return starts.map((first, i) => {
     const [n, look] = [(starts[i + 1] ?? calls.length) - first, looks[first]];
     const alike = lane.outcomes.slice(first, first + n).split(look).length - 1;
     const down = isDown(view, calls[first]);
     const needless = look === "r" && !ctx.params.failing && !down;
     // The opening view outlines and counts the calls that the question is about.
-    const focus = ctx.simple && { reach: down, serves: needless, opens: look === "r" }[ctx.asked()];
+    const focus = ctx.simple && { reach: down && look !== "r", serves: needless, opens: look === "r" }[ctx.asked()];
     const counts = [needless ? ctx.words.lost : ctx.words.totals[look], ctx.words.totals[look], "{n}"].map((text) => ctx.say(text, { n: alike }));
     const names = focus || !ctx.simple ? counts : [ctx.words.legend[look], SIGNS[look]];
     const probed = lane.outcomes.slice(first, first + n - 3).includes("rf");  // a label would be under the diamonds

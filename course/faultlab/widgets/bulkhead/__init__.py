@@ -4,9 +4,7 @@ Three kinds of work (API, reports, administration) come to 80 threads, which are
 The runs come from `faultlab.models.bulkhead`. Then the price: how many threads stand idle, and what Erlang's formula
 says of pools of these sizes, beside what a pool without a queue really rejected.
 
-1. A bar of `bars_of` may be several requests: gaps in a thread shorter than `GAP_S` are closed.
-2. Lost means rejected, given up by the client, or lost with a killed pool, and counts at the moment of arrival.
-3. A hanging report counts as such from the end of its computing to the end of the hang (rule 8 of the model).
+Lost means rejected, given up by the client, or lost with a killed pool, and counts at the moment of arrival.
 
 A learner's design (the BULKHEAD of the exercise) takes the place of the three pools. The shared pool then has as many
 threads as that design.
@@ -46,11 +44,9 @@ from faultlab.widgets.kit.panel import number as row
 
 __getattr__ = retired_names(__name__)
 API, REPORTS, ADMIN = CLASSES = ("api", "reports", "admin")
-HUNG = len(CLASSES)  # the fourth kind of bar: a report that only waits for its database to come back
 DURATION_S = 40.0
 STEP_S = 0.25
 STEPS = int(DURATION_S / STEP_S)
-GAP_S = 0.04
 SURGE_S = (12.0, 20.0)
 CPU_SHARES = {API: 0.6, REPORTS: 0.3, ADMIN: 0.1}
 BLOCKING_MAX = 0.01
@@ -108,7 +104,7 @@ class Run:
     """A design, what came of it, and what the picture shows of that.
 
     `result` is without its single requests, of which the rest was made: `busy` and `waiting` at each step, by pool and
-    kind and by pool; `lost` as (kind, when it came).
+    kind and by pool; `lost` as (kind, when it came). The panel leaves `bars` empty.
     """
 
     key: str
@@ -132,10 +128,10 @@ def _run_without_busy_and_lost(
 Run.__init__ = old_signature(_run_without_busy_and_lost)(Run.__init__)  # type: ignore[method-assign]
 
 
-def run(key: str, name: str, design: Design, scenario: Scenario, seed: int) -> Run:
+def _run(key: str, name: str, design: Design, scenario: Scenario, seed: int) -> Run:
     """One run. What was computed is kept: a control that does not concern it costs nothing."""
     kept = _computed(design.pools, tuple(sorted(design.routes.items())), scenario, seed)
-    return Run(key, name, design, scenario, **kept)
+    return Run(key, name, design, scenario, bars={}, **kept)
 
 
 @lru_cache(maxsize=16)
@@ -146,7 +142,6 @@ def _computed(
     waits = _waits(result)
     return {
         "result": replace(result, slots=[], requests=[], waits=[]),
-        "bars": bars_of(result, scenario),
         "busy": _busy(result),
         "waiting": {pool: at_steps(stays) for pool, stays in waits.items()},
         "lost": _lost(result),
@@ -169,11 +164,6 @@ def _waits(result: Result) -> dict[str, list[tuple[float, float]]]:
 
 def _lost(result: Result) -> list[tuple[str, float]]:
     return [(kind, at_s) for kind, at_s, fate, _latency in result.requests if fate != SERVED]
-
-
-def waiting_of(result: Result, design: Design, scenario: Scenario) -> dict[str, list[tuple[float, float]]]:
-    """For each pool, when each queued request entered and left the queue. Only `result` is needed."""
-    return {pool: sorted(stay for stay in stays if stay[1] > stay[0]) for pool, stays in _waits(result).items()}
 
 
 _requests = lru_cache(maxsize=4)(arrivals_of)  # both designs get the same
@@ -205,50 +195,6 @@ def blocking_curve(servers: int) -> list[float]:
 # ---------------------------------------------------------------- what is shown of a run
 
 
-def bars_of(result: Result, scenario: Scenario) -> dict[str, dict[int, list[list[int]]]]:
-    """Per pool and kind of bar: for each slot [slot, from, length, gap, length, gap, ...] in hundredths of a second."""
-    reports = next(kind for kind in scenario.classes if kind.name == REPORTS)
-    number_of = {kind: i for i, kind in enumerate(CLASSES)}
-    duration_s = scenario.duration_s
-    rows: dict[tuple[str, int], list[list[float]]] = defaultdict(list)
-    for pool, slot, from_s, to_s, kind, _fate in result.slots:
-        pieces = _pieces(from_s, to_s, reports) if kind == REPORTS else ((number_of[kind], from_s, to_s),)
-        known = rows[pool, slot]
-        for piece, start_s, end_s in pieces:
-            if start_s >= duration_s:
-                continue
-            if end_s > duration_s:
-                end_s = duration_s
-            if known and known[-1][0] == piece and start_s - known[-1][2] <= GAP_S:
-                known[-1][2] = end_s
-            elif end_s > start_s:
-                known.append([piece, start_s, end_s])
-    shown: dict[str, dict[int, list[list[int]]]] = {name: {} for name in result.pools}
-    for (pool, slot), bars in sorted(rows.items()):
-        lines: dict[int, list[int]] = {}
-        at: dict[int, int] = {}
-        for kind_of_bar, start_s, end_s in bars:
-            piece = int(kind_of_bar)  # stands in one list with its moments
-            start, end = round(100 * start_s), round(100 * end_s)
-            if end == start:
-                end += 1  # short, but there
-            lines.setdefault(piece, [slot]).extend((start - at.get(piece, 0), end - start))
-            at[piece] = end
-        for piece, numbers in lines.items():
-            shown[pool].setdefault(piece, []).append(numbers)
-    return shown
-
-
-def _pieces(from_s: float, to_s: float, kind: RequestClass) -> list[tuple[int, float, float]]:
-    """A report's bar, cut where it does nothing but wait for the end of the hang."""
-    asked_s = from_s + kind.cpu_s
-    for hang_from_s, hang_to_s in kind.hangs:
-        if hang_from_s <= asked_s < hang_to_s <= to_s:
-            work = CLASSES.index(REPORTS)
-            return [(work, from_s, asked_s), (HUNG, asked_s, hang_to_s), (work, hang_to_s, to_s)]
-    return [(CLASSES.index(REPORTS), from_s, to_s)]
-
-
 def at_steps(intervals: Collection[tuple[float, float]]) -> list[int]:
     """How many of the intervals [from, to) hold each multiple of `STEP_S`: those that began, less those that ended."""
     starts, ends = sorted(from_s for from_s, _ in intervals), sorted(to_s for _, to_s in intervals)
@@ -270,7 +216,6 @@ def lane(one: Run) -> dict[str, Json]:
                 "threads": spec.threads,
                 "queue": spec.queue,
                 "classes": [CLASSES.index(kind) for kind in served],
-                "bars": one.bars[spec.name],
                 "busy": [one.busy.get((spec.name, kind), [0] * (STEPS + 1)) for kind in served],
                 "waiting": one.waiting[spec.name],
                 "busy_mean": round(used.busy_slot_s / DURATION_S, 1),
@@ -388,17 +333,17 @@ class BulkheadPanel(Panel):
         scenario = scenario_of(params)
         seed, notice, runs, own = params["seed"], None, [], own_pools(params)
         if self.design is None:
-            runs.append(run("own", _("Dedicated pools"), own, scenario, seed))
+            runs.append(_run("own", _("Dedicated pools"), own, scenario, seed))
         else:
             try:
                 given = self.design if isinstance(self.design, Design) else Design.from_data(self.design)
-                runs.append(run("yours", _("Your design"), given, scenario, seed))
+                runs.append(_run("yours", _("Your design"), given, scenario, seed))
                 own = given
             except Exception as error:
                 what = str(error) if isinstance(error, ValueError) else explain(error)
                 notice = _("Can't simulate your design: {what}", what=what)
         shared = one_pool(threads_of(own), max(p.queue for p in own.pools))
-        runs.append(run("shared", _("Shared pool"), shared, scenario, seed))
+        runs.append(_run("shared", _("Shared pool"), shared, scenario, seed))
         return _view(params, runs) | {"notice": notice}
 
 

@@ -66,7 +66,7 @@ function showThreads(g, { columns, cell, left }, { pool, y, height }, at) {
 // A pool's workloads, above the one queue that they share. Six dots are a full queue, divided in proportion to the rates.
 function showQueue(g, ctx, { lane, left }, { pool, y, height }, at) {
   const { words, say } = ctx;
-  const kinds = [0, 2, 1].filter((kind) => pool.classes.includes(kind));
+  const kinds = [1, 2, 0].filter((kind) => pool.classes.includes(kind));  // the API, which fills most of a shared queue, is next to it
   const rate = (kind) => ctx.params[`${KINDS[kind]}_rate`];
   const level = y + height / 2 + 8 * kinds.length;
   const end = left + POOL_X;

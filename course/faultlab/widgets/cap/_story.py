@@ -49,8 +49,7 @@ def cap_story(account: Account, preset: str, register: str) -> dict[str, Any]:
             steps[0]["text"] = _("Ann writes 2 to A, which asks for the latest version and then sends out the write.")
             steps[1]["text"] = _("The other nodes store the write. A needs OKs from a majority, counting its own.")
             steps[1] |= {"messages": steps[0]["messages"], "since": steps[0]["at"], "at": steps[1]["at"] - 0.001}
-            lost = {"messages": steps[-2]["messages"], "dropped": steps[-2]["dropped"]}
-            steps.append(steps[-1] | lost | {"blocked": ["A", _("No response")]})
+            steps.append(steps[-1] | {"messages": [], "blocked": ["A", _("No response")]})
             steps[-2]["text"] = _("Bob reads Ann's value from a majority, so reporting a failure would be wrong.")
         steps[-1]["text"] = ""
     labels = {str(number): looks[number] for moment in moments for number in moment.messages}

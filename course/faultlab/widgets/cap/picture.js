@@ -82,10 +82,10 @@ function drawClient(g, side, request, width, { words, narrow, player: { index, t
   const result = done ? request.result : ctx.revealed && request && words.card.waiting;
   const tone = request?.good ? "fl-good" : "fl-wrong";
   text("result", top + 2 * pitch, !(acks && verdict) && result, `fl-node-title ${done && !lost ? tone : "fl-soft"}`);
-  text("count", top + 3.2 * pitch, acks && fill(words.acks, { node: request.node, n: slots.length, all: trace.nodes.length }), narrow ? null : "fl-node-title");
+  text("count", narrow ? top + 3.2 * pitch : -44, acks && fill(words.acks, { node: request.node, n: slots.length, all: trace.nodes.length }), narrow ? null : "fl-node-title");
   text("verdict", top + (acks ? 2.1 : 3.4) * pitch, verdict, "fl-wrong fl-huge", { style: `font-size: ${verdict?.length > 12 || (narrow && acks) ? 15 : 19}px` });
   marks(g, "slots", slots, (_name, i) => i, (slot, name, i) => {
-    setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : 205})`, "stroke-dasharray": !name && "4 3" });
+    setAttributes(slot, { transform: `translate(${width / 2 + (i - (slots.length - 1) / 2) * 40} ${narrow ? 102 : -16})`, "stroke-dasharray": !name && "4 3" });
     drawShape(slot, { text: name ?? "?", hue: name && "ok" }, narrow ? 11 : 16);
   });
 }

@@ -223,6 +223,9 @@ def _guide(found: Day, start_s: float, end_s: float) -> list[Step]:
     wrong = [one.told_s + 0.9 for one in found.withdrawals if one.told_s and one.paid and not (one.alone or one.had)]
     key_s = min([end_s - 0.01, *wrong])
     steps = [*(one for one in steps if one["at"] < key_s), step(text, key_s, key=True, travel_ms=6000)]
+    if more := sum(not alone and (at_s or 0) > key_s for at_s, alone in paid):
+        text = _("The bank approves another {amount} before the link returns.", amount=grouped(more * AMOUNT))
+        steps.append(step(text, end_s - 0.01))
     if offline and end_s + 3 < UNTIL_S:
         text = _("When the link returns, the bank learns what the ATMs paid while they were offline.")
         steps.append(step(text, end_s + 3, travel_ms=4000))

@@ -13,7 +13,7 @@ from itertools import pairwise
 from statistics import median
 from typing import Any
 
-from faultlab._compat import old_parameter
+from faultlab._compat import old_parameter, retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.convergence import (
     ALL,
@@ -55,6 +55,7 @@ from faultlab.widgets.kit.panel import (
     text_number,
 )
 
+__getattr__ = retired_names(__name__)
 RUNS, FASTER = 20, 4
 WRITES_MAX, VALUE_MAX = 12, 99
 STEP_S = 0.25
@@ -329,16 +330,6 @@ def _guide(seen: Seen) -> list[Step]:
         steps.append(step(pair_text(seen.pair), seen.pair.at_s, spot="pair", key=True))
     end_s = min(END_S, max(seen.converged_s or END_S, *(one["at"] for one in steps)) + 2)
     return [*steps, step("", end_s, spot="pair" if seen.unequal else "")]
-
-
-def spans(run: Run) -> list[list[float]]:
-    """The intervals during which two replicas had received the same updates but showed different values."""
-    return [list(span) for span in unequal_spans(run)]
-
-
-def took_s(run: Run) -> float | None:
-    """Seconds from the last write to convergence, or None if the replicas never converge."""
-    return Seen.of(run).took_s
 
 
 def bands(run: Run) -> dict[str, list[Json]]:

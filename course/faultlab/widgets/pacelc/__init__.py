@@ -276,12 +276,12 @@ def _guide(design: Design, conditions: Conditions) -> list[Step]:
 
 
 def _comparison(one: Step, three: Step) -> list[Step]:
-    """W = 1 and W = 3, each followed by what local readers see."""
+    """W = 1 and W = 3, with the writes that are still on their way to local readers."""
     reads = _("The other replicas get the write later, in the background, so reads there are stale.")
     text = _("The third reply comes from Asia. That's 2 × {far} ms plus network jitter, or about {typical}.")
     text = text.format(far=three["lanes"][2]["ms"], typical=three["latency"])
-    readers = {"readers": True}
-    return [one, one | readers | {"text": reads}, three | {"text": text, "key": True}, three | readers | {"text": ""}]
+    later = [one | {"text": reads}, three | {"text": text, "key": True}, three | {"text": ""}]
+    return [one, *(told | {"readers": True} for told in later)]
 
 
 def _request(design: Design, conditions: Conditions, kind: str) -> Step:

@@ -56,7 +56,7 @@ function drawRequest(g, request, played, longest, ctx) {
   const xs = lanes.map(({ ms }, i) => round(first + i * pitch + (width - margin - first - 3 * pitch) * ms / RACE.farthestMs));
   const awaited = played || compared ? xs.slice(0, request.awaited) : [];
   const slowest = played ? request.awaited - 1 : -1;
-  const late = Boolean(step?.readers) && step.label === request.label;
+  const late = played && Boolean(step ? step.readers : compared);
   setAttributes(g, { "data-awaited": played, style: `--trip: ${tripMs(lanes[slowest]?.ms)}ms` });
   mark(g, "rect", "card", { width, height, rx: 12, class: "fl-card" });
   mark(g, "text", "label", { x: 14, y: 25, class: "fl-big" }, request.label);

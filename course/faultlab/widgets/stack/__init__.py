@@ -19,6 +19,7 @@ from functools import lru_cache
 from statistics import fmean
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext, plural_forms
 from faultlab.models.breaker import CLOSED, OPEN, BreakerConfig
 from faultlab.models.retry import Exponential, FullJitter, RetryPolicy
@@ -38,6 +39,7 @@ from faultlab.widgets.kit.panel import (
     toggle,
 )
 
+__getattr__ = retired_names(__name__)
 DURATION_S = 60
 WORKERS, SERVICE_S = 4, 0.2
 BASE_S, CAP_S = 0.5, 8.0
@@ -190,7 +192,6 @@ def lane_of(params: Mapping[str, Any], lane: str) -> dict[str, Any]:
         "name": lane.upper(),
         "frames": nested(case, params, lane),
         "patterns": " + ".join([order, *extras]),
-        "plain": in_plain_words(case, params),
         "breaker": "breaker" in case.order,
         "first": first,
         "retries": run.retries,
@@ -520,7 +521,8 @@ def _guide(lanes: Sequence[Mapping[str, Any]], params: Mapping[str, Any]) -> lis
             text = _("Jitter shifts B's retries in time, but they still add about {n} req/s.", n=retries)
         steps.append(step(text, shown))
     if a["facts"]["back_s"] and end + 5 < DURATION_S and a["queue"][end] - a["queue"][end + 4] >= 10:
-        steps.append(step(_("A now gets fewer requests than it can serve, so its queue drains."), end + 5))
+        text = _("With the fault over, A can serve {n} req/s, so its queue drains.", n=round(WORKERS / SERVICE_S))
+        steps.append(step(text, end + 5))
     if (later := end + 12) < DURATION_S and any("x" in queued for queued in b["queued"]):
         says = [_("Replies too late") if lane["queued"][later - 1].startswith("x") else "" for lane in lanes]
         text = _("After the fault, B's queue is short enough to beat the timeout.")
@@ -663,7 +665,3 @@ def stack_panel(**params: Any) -> StackPanel:
     it does not have. `reveal=True` shows the outcome without asking for a prediction.
     """
     return StackPanel(**params)
-
-
-# Unused here, but part of an earlier release's API.
-KNOWN_FOR = {"retry-breaker": "resilience4j, .NET"}

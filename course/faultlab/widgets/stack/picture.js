@@ -8,7 +8,6 @@ const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };
 const TROUBLE_PX = 65;
 const BREAKERS_PX = 14;
 const DOT_RATE = 5;  // requests per second that one moving dot stands for
-const SCATTER = [0, 0.45, 0.9, 0, 0.4, 0, 0.5, 0.95, 0.1, 0.55];  // how far jitter moves each retry, in gaps between retries
 
 const cardHeight = (ctx) => (ctx.narrow ? 166 : ctx.simple ? 152 : 147);
 const troubleTop = (ctx) => 2 * (cardHeight(ctx) + 10);
@@ -71,15 +70,14 @@ function drawBreakers(g, view, ctx, lane, top) {
 // ---- one system
 
 // New requests take the upper arrow and retries the lower one. The higher the rate, the thicker the arrow.
-function drawTraffic(g, ctx, { first, retries, jitter }, { left, gate, half, size }) {
-  const delayOf = (n) => (jitter ? SCATTER.at((n - Math.floor(ctx.time + 0.3)) % SCATTER.length) : 0);
+function drawTraffic(g, ctx, { first, retries }, { left, gate, half, size }) {
   const shown = [{ name: "first", rate: first, hue: 1, shape: "dot", side: -1 }];
   if (retries) shown.push({ name: "retries", rate: retries, hue: 3, shape: "diamond", side: 1 });
   marks(g, "flows", shown, ({ name }) => name, (one, { name, rate, hue, shape, side }) => {
     const r = half * clamp(rate / 56, 0.22, side < 0 ? 0.26 : 0.7);
     const y = shown.length > 1 ? side * (r + 2) - 0.3 * half : 0;
     const count = Math.min(ctx.narrow ? 5 : 9, rate / DOT_RATE);
-    const shares = Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1 - (side > 0 && count > 2 ? delayOf(n) : 0)) / count).filter((share) => share >= 0 && share <= 1);
+    const shares = Array.from({ length: Math.ceil(count) }, (_, n) => (n + (ctx.time + 0.3) % 1) / count).filter((share) => share <= 1);
     const flow = mark(one, "g", "flow", { class: `fl-hue-${hue}` });
     mark(flow, "path", "pipe", { d: `M${left} ${y - r}H${gate - 18}l12 ${r}l-12 ${r}H${left}z`, class: "fl-stack-pipe" });
     mark(flow, "path", "requests", { d: shapes(shape, shares.map((share) => [left + 8 + share * (gate - left - 30), y]), size), class: "fl-stack-request" });
@@ -88,7 +86,7 @@ function drawTraffic(g, ctx, { first, retries, jitter }, { left, gate, half, siz
   drawShape(mark(g, "g", "clients", { transform: `translate(${left * 0.54} 0)` }), { shape: "client", hue: 1 }, left * 0.38);
 }
 
-function showScene(g, view, ctx, lane, time, jitter) {
+function showScene(g, view, ctx, lane, time) {
   const { words, width, narrow, step } = ctx;
   const [left, gate, front, service] = narrow ? [46, 122, width - 66, width - 34] : [92, width * 0.33, width - 222, width - 168];
   const [half, radius] = [28, 24];
@@ -101,7 +99,7 @@ function showScene(g, view, ctx, lane, time, jitter) {
   const slot = (n) => [front - 4 - (Math.floor(n / rows) + 0.5) * pitch, ((n % rows + 0.5) * 2 / rows - 1) * half];
   const slotsOf = (letter) => [...Array(view.queue_max).keys()].filter((n) => queued[n] === letter).map(slot);
   const [first, retries] = [lane.first_rate[seconds], lane.retry_rate[seconds]];
-  drawTraffic(mark(g, "g", "traffic"), ctx, { first, retries, jitter }, { left, gate, half, size });
+  drawTraffic(mark(g, "g", "traffic"), ctx, { first, retries }, { left, gate, half, size });
   mark(g, "path", "queue", { d: `M${gate} ${-half - 4}H${front - 8}q8 0 8 8V${half - 4}q0 8 -8 8H${gate}`, class: "fl-stack-queue" });
   mark(g, "path", "first", { d: shapes("dot", slotsOf("n"), size), class: "fl-hue-1 fl-stack-request" });
   mark(g, "path", "retries", { d: shapes("diamond", slotsOf("r"), size), class: "fl-hue-3 fl-stack-request" });
@@ -180,8 +178,7 @@ const run = {
       const g = mark(one, "g", "card", { transform: `translate(0 ${i * (height + 10)})` });
       mark(g, "rect", "ground", { width: ctx.width, height, rx: 12, class: "fl-card" });
       label(g, "name", `${lane.name}: ${lane.patterns}`, 14, ctx.narrow ? 22 : 25, ctx.narrow ? "fl-node-title" : "fl-big", "start");
-      const jitter = ctx.params[`jitter_${"ab"[i]}`];
-      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow ? 81 : 83})` }), view, ctx, lane, time, jitter);
+      showScene(mark(g, "g", "scene", { transform: `translate(0 ${ctx.narrow ? 81 : 83})` }), view, ctx, lane, time);
     });
     showTrouble(view, ctx, time);
   },

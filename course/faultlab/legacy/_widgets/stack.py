@@ -1,0 +1,3 @@
+"""Released names of `faultlab.widgets.stack`."""
+
+KNOWN_FOR = {"retry-breaker": "resilience4j, .NET"}
