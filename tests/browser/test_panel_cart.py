@@ -77,3 +77,10 @@ def test_many_changes_fit(stage, language):
     steps = "[offline('phone'), *[add('phone', item, 3) for item in ITEMS * 7]]"
     panel = opened(stage, "cart_panel", f"reveal=True, merge='every', skew=-20, steps={steps}", language=language)
     assert flaws(panel) == [] and not stage.complaints
+
+
+def test_the_story_ends_with_as_many_cartons_as_each_cart_holds(stage):
+    panel = opened(stage, "cart_panel", "reveal=True", simple=True)
+    panel.evaluate("(p) => p.faultlab.guide.show()")
+    assert panel.locator(".fl-cart-server .fl-cart-item").count() == 2
+    assert panel.get_by_text("Wanted milk ×3, got ×2").is_visible()

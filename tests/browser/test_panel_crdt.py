@@ -140,3 +140,10 @@ def test_many_steps_and_many_waiting_messages_fit(stage, language, width):
                 assert flaws(panel) == [], (kind, view)
                 stage.screenshot(f"crdt-many-{language}-{width}-{kind}-{view}", panel)
         assert not stage.complaints
+
+
+def test_a_summing_counter_is_one_pile_and_the_safe_merge_takes_a_maximum(stage):
+    panel = opened(stage, "crdt_panel", "'SummedCounter', reveal=True", simple=True)
+    panel.evaluate("(p) => p.faultlab.guide.show()")
+    assert panel.get_by_text("Counted again: 3").is_visible()
+    assert panel.locator("svg").get_by_text("From A").all_text_contents() == ["From A: max(3, 3) = 3"]

@@ -82,3 +82,9 @@ def test_many_calls_fit(stage, language):
     many = "n=5, w=5, r=3, steps=[write('A'), read('B')] * 8"
     panel = opened(stage, "quorum_panel", f"reveal=True, {many}", language=language)
     assert flaws(panel) == [] and not stage.complaints
+
+
+def test_the_story_names_both_quorums(stage):
+    panel = opened(stage, "quorum_panel", "reveal=True", simple=True)
+    panel.evaluate("(p) => p.faultlab.guide.show()")
+    assert sorted(panel.locator(".fl-tag text").all_text_contents()) == ["Read quorum", "Write quorum"]

@@ -181,10 +181,12 @@ def test_two_events_always_stay(stage):
     assert "needs at least two" in told(panel) and len(labels(panel)) == 2
 
 
-def test_the_story_ends_with_both_clocks_on_their_events_and_side_by_side(stage):
+def test_the_story_ends_with_both_clocks_on_their_events(stage):
     panel = opened(stage, "vector_clock_panel", "reveal=True", simple=True)
     panel.evaluate("(p) => p.faultlab.guide.show()")
     assert cell(panel, "A9").locator(".fl-clocks-counter text").all_text_contents() == ["4", "3", "0"]
     assert cell(panel, "C7").locator(".fl-clocks-counter text").all_text_contents() == ["2", "3", "3"]
-    assert panel.locator(".fl-clocks-counter[data-lead] .fl-huge").all_text_contents() == ["4", "3"]
+    assert panel.locator(".fl-clocks-counter[data-lead] text").all_text_contents() == ["4", "3"]
+    label, event = panel.get_by_text("Only Y knows").bounding_box(), cell(panel, "C7").bounding_box()
+    assert label["x"] < event["x"] + event["width"] / 2 < label["x"] + label["width"]
     assert not stage.complaints

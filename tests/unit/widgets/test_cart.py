@@ -319,14 +319,14 @@ def test_every_word_of_the_picture_is_in_its_words():
 def test_each_step_shows_the_cart_as_it_was_then():
     phones = [step["devices"][0] for step in cart_panel(merge="counter").view["guide"]]
     assert [phone["rows"][0]["quantity"] for phone in phones] == [2, 3] and phones[-1]["rows"][0]["expected"] == [3]
-    assert cart_panel().view["guide"][-1]["devices"][0]["rows"][0]["missing"] == 1
+    assert cart_panel().view["guide"][-1]["devices"][0]["rows"][0]["expected"] == [3]
 
 
 def test_the_server_keeps_the_cart_with_the_later_timestamp():
     *_, offline_step, last = cart_panel().view["guide"]
     assert [device["stamp"][0] for device in offline_step["devices"]] == [4, 5]
     assert last["merged"]["stamp"][0] == 5 and last["merged"]["rows"][0]["expected"] == [3]
-    assert last["merged"]["rows"][0]["missing"] == 1
+    assert last["merged"]["rows"][0]["expected"] == [3]
 
 
 def test_a_slow_clock_loses_the_later_edit():

@@ -191,10 +191,18 @@ def test_steps_that_change_nothing_are_said_and_are_not_in_the_diagram():
     assert [one["do"] for one in view["picture"]["after"]] == [HEAL]
 
 
+def held(version):
+    return ["".join(slot["item"] for slot in one["slots"] if slot["state"] == "present") for one in version["cards"]]
+
+
+def test_the_result_is_a_sentence():
+    because = view_of("comes_back")["answers"]["union"]["because"]
+    assert because == "After a union merge, the cart is A\u00a0B\u00a0C\u00a0D."
+
+
 def test_the_diagram_has_the_version_before_both_branches_and_what_came_after():
     picture = view_of("twice")["picture"]
-    assert picture["cut"] and picture["healed"]
-    assert picture["root"]["carts"] == [{"merges": [0, 1, 2], "items": "A\u00a0B\u00a0C"}]
+    assert picture["cut"] and held(picture["root"]) == ["ABC"] * 3
     assert [(one["at"], one["label"]) for one in picture["apart"]] == [(US, "+D"), (EU, "−B")]
     assert [one["do"] for one in picture["after"]] == [HEAL, REMOVE, "again"]
 
@@ -202,16 +210,15 @@ def test_the_diagram_has_the_version_before_both_branches_and_what_came_after():
 def test_the_diagram_is_of_the_last_cut_and_without_one_it_is_a_line():
     steps = [*module.comes_back(), cut(), add(EU, "F")]
     picture = cart_merge_panel(steps=steps).view["picture"]
-    assert [one["label"] for one in picture["apart"]] == ["+F"] and not picture["healed"]
-    assert [group["merges"] for group in picture["root"]["carts"]] == [[0], [1], [2]]
+    assert [one["label"] for one in picture["apart"]] == ["+F"]
+    assert held(picture["root"]) == ["AC", "ABCD", "ACD"]
     line = cart_merge_panel(steps=[start("A"), add(EU, "F")]).view["picture"]
     assert not line["cut"] and [one["label"] for one in line["after"]] == ["+F"]
 
 
 def test_a_version_says_what_each_cart_carries_with_it():
     last = view_of("comes_back")["picture"]["after"][-1]
-    held = ["".join(slot["item"] for slot in one["slots"] if slot["state"] == "present") for one in last["cards"]]
-    assert held == ["AC", "ABCD", "ACD"]
+    assert held(last) == ["AC", "ABCD", "ACD"]
     assert [one["lines"][0]["text"] for one in last["cards"]] == [
         "Timestamp: 4 s (EU-West)", "Version vector: US\u00a04, EU\u00a01",
         "Dots: A·US1, C·US3, D·US4. Version vector: US\u00a04, EU\u00a00",
@@ -226,7 +233,8 @@ def test_a_region_has_what_any_of_its_carts_has():
 def test_a_wrong_clock_is_said_on_the_card_and_at_each_change():
     view = view_of("clock")
     assert [one["clock"] for one in view["regions"]] == ["", "clock 5 s slow"]
-    assert [one["times"] for one in view["picture"]["apart"]] == [["3 s"], ["4 s", "timestamp −1 s"]]
+    assert [one["saved"] for one in view["picture"]["apart"]] == ["Saved at 3 s", "Saved at −1 s"]
+    assert module.moments({"at_s": 4, "clock_s": -1}) == ["4 s", "timestamp −1 s"]
 
 
 @pytest.mark.parametrize(

@@ -472,7 +472,7 @@ class CartPanel(StepsPanel):
             "unsent": _("Not synced: {listed}"),
             "stamp": _("Saved {clock}"),
             "overwritten": _("Edit overwritten"),
-            "verdict": _("The shopper wanted {item} ×{expected}"),
+            "verdict": _("Wanted {item} ×{expected}, got ×{got}"),
             "newer": _("{newer} beats {older}"),
         }
 
@@ -517,8 +517,7 @@ def screen(run: Run, yardstick: Run, name: str) -> dict[str, Any]:
     frame = run.last[name]
     rows = [{"item": item, "title": _(ITEM_TITLES[item]), "quantity": run.shown(name, item)} for item in ITEMS]
     for item, row in zip(ITEMS, rows, strict=True):
-        allowed, has = wanted(yardstick, name).get(item, [0]), run.shown(name, item)
-        row.update(missing=max(0, min(allowed) - has), expected=sorted(allowed))
+        row["expected"] = sorted(wanted(yardstick, name).get(item, [0]))
     questions = []
     for item, quantities in sorted(frame["conflicts"].items()):
         settings = yardstick.carts[name].settings(item)

@@ -71,7 +71,7 @@ function drawCart(g, cart, { x, y, width, height }, unitsOf, ctx) {
   mark(g, "path", "trim", { d: trim, class: "fl-cart-case" });
   if (!isDevice) drawShape(mark(g, "g", "icon", { transform: `translate(${width / 2 - 50} ${22 + inset})` }), {}, 15);
   centered("name", cart.title, (isDevice ? 30 : 27) + inset, "fl-big fl-cart-name");
-  centered("stamp", cart.footer || (cart.stamp ? ctx.say(words.stamp, { clock: timeOf(cart) }) : ""), height - 14 - inset / 2, inset && ctx.simple ? "fl-big fl-cart-name" : "fl-cart-name");
+  centered("stamp", cart.stamp ? ctx.say(words.stamp, { clock: timeOf(cart) }) : "", height - 14 - inset / 2, inset && ctx.simple ? "fl-big fl-cart-name" : "fl-cart-name");
   const unsent = cart.unsent.join(", ");
   const status = cart.says || (unsent && !ctx.simple ? ctx.say(words.unsent, { listed: unsent }) : (!cart.stamp && unsent) || "");
   clipped(g, "status", isDevice ? status : view.strategy, { x: width / 2, y: (isDevice ? 49 : 53) + 1.3 * inset, width: width - 30, count: 1, className: `fl-cart-label ${cart.says ? "fl-strong fl-wrong" : ""}` });
@@ -132,13 +132,12 @@ function drawMerge(view, ctx) {
   const wrong = merged.rows.find(({ quantity, expected }) => !expected.includes(quantity));
   const loser = winners.length === 1 && wrong ? sent.devices.find((cart) => cart.stamp && cart !== winners[0]) : null;
   const replaced = step.final && step.devices.find(({ name, online }) => online && name === loser?.name);
-  function unitsOf(cart, { item, quantity, missing }) {
+  function unitsOf(cart, { item, quantity }) {
     const count = ({ rows }) => rows.find((row) => row.item === item).quantity;
     const sources = (["server", replaced?.name].includes(cart.name) ? winners : [cart]).filter(({ unsent }) => unsent.length && !cart.questions.length);
     const added = sources.flatMap((one) => Array(Math.max(0, count(one) - count(sent.merged))).fill(one.name)).slice(0, quantity);
-    const showsLoss = ctx.revealed && (!ctx.simple || (cart.name === "server" && (loser || step.final)));
-    const lost = Array(showsLoss ? missing : 0).fill(`${loser?.name ?? "shared"} fl-cart-lost`);
-    return [...Array(quantity - added.length).fill("shared"), ...added, ...lost].slice(0, 12);
+    const looks = added.map((name) => (cart === loser ? `${name} fl-cart-lost` : name));
+    return [...Array(quantity - added.length).fill("shared"), ...looks].slice(0, 12);
   }
   const { boxes, links } = layoutOf(ctx);
   const g = mark(ctx.svg, "g", "carts", { class: !apart && "fl-answer" });
@@ -153,10 +152,10 @@ function drawMerge(view, ctx) {
   });
   const devices = sent.devices.map((cart) => (cart.name === replaced?.name ? { ...replaced, says: ctx.words.overwritten } : cart));
   const compared = loser && merged.stamp[0] > loser.stamp[0] ? ctx.say(ctx.words.newer, { newer: timeOf(merged), older: timeOf(loser) }) : "";
-  const verdict = wrong ? ctx.say(ctx.words.verdict, { item: wrong.title, expected: wrong.expected.join(" / ×") }) : view.server;
+  const verdict = wrong ? ctx.say(ctx.words.verdict, { item: wrong.title, expected: wrong.expected.join(" / ×"), got: wrong.quantity }) : view.server;
   const [headline, tone] = (step.final || (ctx.revealed && !ctx.simple && wrong)) && !merged.questions.length ? [verdict, wrong ? "fl-wrong" : ""] : [compared, ""];
   mark(g, "text", "headline", { x: boxes[2].x + boxes[2].width / 2, y: ctx.height - 8, "text-anchor": "middle", class: `${ctx.narrow ? "fl-big" : "fl-huge"} ${tone}` }, headline);
-  marks(g, "carts", [...devices, { ...merged, footer: step.final && compared }], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
+  marks(g, "carts", [...devices, merged], ({ name }) => name, (one, cart, i) => drawCart(one, cart, boxes[i], unitsOf, ctx));
 }
 
 export const picture = {

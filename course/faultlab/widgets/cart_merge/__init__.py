@@ -29,6 +29,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _
 from faultlab.models.cart import LastWriterCart, UnionCart
 from faultlab.models.crdt import ORSet
@@ -37,11 +38,17 @@ from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import number, outcome, preset, question, slider, text_number
 from faultlab.widgets.kit.steps import Step, StepsPanel
 
+__getattr__ = retired_names(__name__)
 US, EU = REGIONS = ("us", "eu")
 TITLES = {US: "US-East", EU: "EU-West"}
 ITEMS = "ABCDEF"
 LWW, UNION, OR_SET = MERGES = ("lww", "union", "or_set")
 MERGE_TITLES = {LWW: N_("Last writer wins"), UNION: N_("Union (Dynamo)"), OR_SET: "OR-Set"}
+_RESULTS = {
+    LWW: N_("Under last writer wins, the merged cart is {items}."),
+    UNION: N_("After a union merge, the cart is {items}."),
+    OR_SET: N_("With an OR-Set, the merged cart is {items}."),
+}
 STEPS_MAX, SKEW_MAX_S = 18, 20
 START, ADD, REMOVE, CUT, HEAL, AGAIN = "start", "add", "remove", "cut", "heal", "again"
 # What the customer wants of an item: that it is in the cart, that it is not, or both, said on two sides of a cut.
@@ -442,22 +449,21 @@ def picture(run: Run) -> dict[str, Any]:
     first, *both = parted(run)
     apart, after = ([version(run, i, run.done[i - 1]) for i in steps] for steps in both)
     cut = any(step["do"] == CUT for step in run.done)
-    return {"root": version(run, first, None), "cut": cut, "healed": cut and run.connected, "apart": apart,
-            "after": after}  # fmt: skip
+    return {"root": version(run, first, None), "cut": cut, "apart": apart, "after": after}
 
 
 def version(run: Run, i: int, step: Mapping[str, Any] | None) -> dict[str, Any]:
     """A version of the cart for the diagram: what made it, what is in it, what each of the three carries with it."""
     at = US if step is None else step.get("at", US)
     frame = run.frames[i]
-    found = {"n": i, "do": None if step is None else step["do"], "at": at, "label": "", "title": "", "times": []}
+    found = {"n": i, "do": None if step is None else step["do"], "at": at, "label": "", "title": ""}
     if step is not None and step["do"] in (ADD, REMOVE):
         label = change_label(step)
-        found |= {"label": label, "title": f"{TITLES[at]}, {label}", "times": moments(step)}
+        found |= {"label": label, "title": f"{TITLES[at]}, {label}"}
         found["action"] = (_("Adds {item}") if step["do"] == ADD else _("Removes {item}")).format(**step)
         found["saved"] = _("Saved at {clock} s", clock=signed(step["clock_s"]))
     found["winner"] = step and step.get("winner")
-    return {**found, "carts": groups(frame["carts"][at]), "cards": [carrying(frame, at, merge) for merge in MERGES]}
+    return {**found, "cards": [carrying(frame, at, merge) for merge in MERGES]}
 
 
 def card(merge: str, states: Mapping[str, str], lines: list[dict[str, str]]) -> dict[str, Any]:
@@ -470,13 +476,6 @@ def carrying(frame: Mapping[str, Any], at: str, merge: str) -> dict[str, Any]:
     there = frame["carts"][at][merge]
     states = {item: PRESENT if item in there else ABSENT for item in ITEMS}
     return card(merge, states, [{"kind": "why", "text": carried(merge, frame["states"][at][merge])}])
-
-
-def moments(step: Mapping[str, Any]) -> list[str]:
-    """When a change was made, and of a wrong clock what it said."""
-    wrong = step["clock_s"] != step["at_s"]
-    at_s = _("{n} s", n=text_number(step["at_s"]))
-    return [at_s, _("timestamp {clock} s", clock=signed(step["clock_s"]))] if wrong else [at_s]
 
 
 def signed(value: float) -> str:
@@ -584,7 +583,7 @@ def answers(run: Run) -> dict[str, Any]:
         return dict.fromkeys(("keep", "union", "lost", "or_set", "twice"), pending)
     carts = run.last["carts"][US]
     gone = {merge: [i for i, state in standings(run.last, merge).items() if state == LOST] for merge in MERGES}
-    shown = {merge: f"{_(MERGE_TITLES[merge])}: {listed(carts[merge]) or _('empty')}." for merge in MERGES}
+    shown = {merge: _(_RESULTS[merge], items=spaced(carts[merge])) for merge in MERGES}
     lossy = _("Last writer wins keeps only one of the carts, so it loses {items}.", items=listed(gone[LWW]))
     keep = "one" if gone[UNION] else "two" if gone[LWW] else "all"
     lost = {"": "none", "D": "us", "E": "eu"}.get("".join(gone[LWW]), "other")

@@ -125,6 +125,7 @@ function drawRegion(g, { name, title, clock }, box, merge, ctx) {
   const { slots } = ((cut ? own : after).at(-1) ?? root).cards.at(-1);
   const note = ((merge === "lww" || ctx.step?.final || !ctx.simple) && own.at(-1)?.saved) || clock;
   setAttributes(g, { class: `fl-cm-${name}` });
+  mark(g, "rect", "card", { width: box.width, height: box.height, rx: 12, class: "fl-card" });
   drawLabeledCart(g, { title, note, slots, footer: edits.join(", "), removals: merge === "or_set" ? own : [] }, box, ctx);
 }
 
@@ -140,12 +141,11 @@ function layoutOf(count, ctx) {
   const height = sceneHeight(ctx);
   const row = (n, y, tall, gap) => Array.from({ length: n }, (_box, i) => ({ x: 1 + i * (ctx.width - 2 + gap) / n, y, width: (ctx.width - 2 + gap) / n - gap, height: tall }));
   const head = 24 * ctx.simple;
-  const roomy = ctx.simple && ctx.width > 680;
   const bottom = ctx.narrow ? 172 : 100 + 2 * head;
   const top = bottom + (count === 1 || (ctx.simple && !ctx.narrow) ? 36 : 4);
   const pitch = (height + 4 - top) / count;
   const merges = ctx.narrow ? [0, 1, 2].flatMap((i) => row(1, top + i * pitch, pitch - 5, 0)) : row(3, top, height - top - 1, 14);
-  return { regions: row(2, head, bottom - head + 4, 24).map((box) => (ctx.narrow ? box : { ...box, x: box.x + box.width / 2 - 140 - 24 * roomy, width: 290 + 44 * roomy })), merges };
+  return { regions: row(2, head + 1, bottom - head - 1, 24), merges };
 }
 
 // An arrow from a region to the card of the strategy in play. Last writer wins discards one of the two.

@@ -15,7 +15,7 @@ const STANDS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_SHARES = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const STORY = { left: 124, top: 78, screen: 110, replicas: [23, 243], height: 276 };
+const STORY = { screen: 152, replicas: 266, height: 384 };
 const BUBBLE = "M-16 -15h32q6 0 6 6v15q0 6 -6 6h-20l-9 8v-8h-3q-6 0 -6 -6v-15q0 -6 6 -6z";
 const SIGN = { ok: "✓", violated: "✗", unknown: "?" };
 
@@ -122,66 +122,60 @@ function drawHistory(parent, view, ctx) {
   });
 }
 
-// ---- a user's story: each request is a screen between two replicas. The first write is slow to reach the second.
+// ---- a user's story: each request is a screen, served by one of two replicas. The first write is slow to reach the second.
 
 // What a user wrote, in the hue of its data item.
 function drawPost(parent, key, { x, y, size = 1, missing = false }) {
   mark(parent, "path", "post", { d: BUBBLE + (missing ? "" : "M-12 -6h24M-12 2h15"), style: `translate: ${x}px ${y}px; scale: ${size}`, class: `fl-history-post fl-hue-${key === "x" ? 1 : 3}`, "data-missing": missing });
 }
 
-function drawScreen(g, { client, key, verb, noun, value }, i, { ctx, width, active }) {
+function drawScreen(g, { client, key, verb, noun, value }, i, { ctx, x, width, active }) {
   const size = width > 130 ? "fl-big" : "fl-strong";
-  const lines = widthOf(`${verb} ${noun}`, 600, 15) < width - 12 ? [`${verb} ${noun}`] : [verb, noun];
-  setAttributes(g, { transform: `translate(0 ${STORY.top})`, class: "fl-hue-0", "data-idle": Boolean(ctx.step) && !active.includes(i) });
+  setAttributes(g, { transform: `translate(${x(i)} 1)`, class: "fl-hue-0", "data-idle": Boolean(ctx.step) && !active.includes(i) });
   mark(g, "rect", "card", { x: -width / 2, width, height: STORY.screen, rx: 12, class: "fl-card" });
-  drawShape(mark(g, "g", "user", { transform: `translate(${18 - width / 2} 19)`, display: width < 110 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 14);
-  mark(g, "text", "name", { y: 22, class: size }, `${i + 1}. ${nameOf(ctx, client)}`);
-  drawPost(g, key, { x: 0, y: lines.length > 1 ? 50 : 58, size: lines.length > 1 ? 1 : 1.4, missing: !value });
-  marks(g, "lines", lines, String, (row, text, k) =>
-    mark(row, "text", "line", { y: STORY.screen - 10 - (lines.length - 1 - k) * 16, class: `${size}${!value && active.includes(i) ? " fl-wrong" : ""}` }, text));
+  mark(g, "path", "bar", { d: `M${-width / 2} 36v-24q0 -12 12 -12h${width - 24}q12 0 12 12v24z`, class: "fl-history-tint" });
+  drawShape(mark(g, "g", "user", { transform: `translate(${(width < 130 ? 16 : 22) - width / 2} 19)`, display: width < 100 && "none" }), { shape: "client", hue: hueOf(client, ctx), lead: true }, 14);
+  mark(g, "text", "name", { y: 23, class: size }, `${i + 1}. ${nameOf(ctx, client)}`);
+  drawPost(g, key, { x: 0, y: 73, size: Math.min(1.6, width / 60), missing: !value });
+  marks(g, "lines", width > 200 ? [`${verb} ${noun}`] : [verb, noun], String, (row, text, k) =>
+    mark(row, "text", "line", { y: (width > 200 ? 135 : 122) + k * 18, class: `${size}${!value && active.includes(i) ? " fl-wrong" : ""}` }, text));
 }
 
-// The arrow between request `i` and its replica, and what that replica holds at the time.
-function drawServed(g, i, { operations, guide }, ctx) {
-  const { kind, value } = operations[i];
-  const second = guide[i].replica === 2;
-  const ends = second ? [STORY.top + STORY.screen + 4, STORY.replicas[1] - 26] : [STORY.top - 4, STORY.replicas[0] + 26];
-  const [from, to] = kind === "write" ? ends : ends.toReversed();
-  const back = 7 * Math.sign(from - to);
-  const written = operations.slice(0, i + 1).filter((one) => one.kind === "write").map(({ key }) => key);
-  mark(g, "path", "arrow", { d: `M0 ${from}V${to}m-7 ${back}l7 ${-back}l7 ${back}`, class: `fl-history-link fl-hue-${value ? 0 : "failed"}` });
-  mark(g, "text", "kind", { x: -14, y: (from + to) / 2 + 4, "text-anchor": "end", class: "fl-node-title" }, ctx.narrow ? "" : ctx.words[kind]);
-  marks(g, "posts", written, String, (one, key, k) =>
-    drawPost(one, key, { x: (k - (written.length - 1) / 2) * 40, y: STORY.replicas[Number(second)] - 1, size: 0.85, missing: second && key === "x" }));
-}
-
-function drawReplicas(g, ctx) {
-  marks(g, "replicas", STORY.replicas, String, (row, y, i) => {
-    setAttributes(row, { transform: `translate(${ctx.narrow ? 15 : 24} ${y})`, class: "fl-hue-0" });
-    mark(row, "rect", "band", { x: ctx.narrow ? -14 : -23, y: -22, width: ctx.width - 2, height: 44, rx: 12, class: "fl-history-tint" });
-    drawShape(row, { shape: "database", text: ctx.narrow ? String(i + 1) : "" }, ctx.narrow ? 12 : 15);
-    mark(row, "text", "name", { x: 22, y: 5, "text-anchor": "start", class: "fl-big" }, ctx.narrow ? "" : ctx.say(ctx.words.replica, { name: i + 1 }));
+function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
+  const { words, step, width } = ctx;
+  const [y, places] = [STORY.replicas, [Math.max(50, x(0)), width - Math.max(50, x(0))]];
+  const written = operations.slice(0, step.at + 1).filter(({ kind }) => kind === "write").map(({ key }) => key);
+  mark(g, "path", "copy", { d: `M${places[0] + 52} ${y}H${places[1] - 52}`, class: "fl-history-dashed fl-hue-0", "marker-end": arrowHead(ctx, "plain") });
+  drawPost(g, "x", { x: scale(0, operations.length - 1, width * 0.44, width * 0.56)(step.at), y });
+  mark(g, "text", "late", { x: width / 2, y: y + 42, class: ctx.narrow ? "fl-strong" : "fl-big" }, words.late);
+  marks(g, "requests", active, String, (row, i) => {
+    const ends = [[x(i), STORY.screen + 6], [places[guide[i].replica - 1], y - 50]];
+    const [[x1, y1], [x2, y2], back] = operations[i].kind === "write" ? [...ends, -7] : [...ends.toReversed(), 7];
+    mark(row, "path", "arrow", { d: `M${x1} ${y1}V${(y1 + y2) / 2}H${x2}V${y2}m-7 ${back}l7 ${-back}l7 ${back}`, class: `fl-history-link fl-hue-${operations[i].value ? 0 : "failed"}` });
+    const inward = ends[1][0] < width / 2 ? 1 : -1;
+    mark(row, "text", "kind", { x: ends[1][0] + 16 * inward, y: y - 58, "text-anchor": inward > 0 ? "start" : "end", class: "fl-big" }, i === active.findLast((k) => guide[k].replica === guide[i].replica) ? words[operations[i].kind] : "");
   });
-  const link = mark(g, "g", "link", { display: ctx.narrow && "none" });
-  mark(link, "path", "copy", { d: `M24 ${STORY.replicas[0] + 26}V${STORY.replicas[1] - 26}`, class: "fl-history-dashed fl-hue-0", "marker-end": arrowHead(ctx, "plain") });
-  marks(link, "post", ctx.step ? [ctx.step.at] : [], () => "post", (one, at) => drawPost(one, "x", { x: 24, y: 76 + 8 * at, size: 0.8 }));
-  paragraph(mark(link, "g", "late", { "text-anchor": "start" }), "text", ctx.step && ctx.words.late, { x: 34, y: 146, width: 80, className: "fl-strong" });
+  marks(g, "replicas", places, (_x, i) => i, (row, at, i) => {
+    setAttributes(row, { transform: `translate(${at} ${y})` });
+    drawShape(row, { shape: "database" }, 44);
+    marks(row, "posts", written, String, (one, key, k) => drawPost(one, key, { x: (k - (written.length - 1) / 2) * 40, y: 10, size: 1.6 - 0.4 * written.length, missing: i > 0 && key === "x" }));
+    mark(row, "text", "name", { y: 65, class: "fl-big" }, ctx.say(words.replica, { name: i + 1 }));
+  });
+  const broken = step.final && Object.keys(models).find((name) => models[name].status === "violated");
+  mark(g, "text", "verdict", { x: width / 2, y: y + 110, class: "fl-huge fl-wrong", style: ctx.narrow && "font-size: 17px" }, broken ? ctx.say(words.broken, { name: words.names[broken] }) : "");
 }
 
 // The last step shows the read that missed the write, and the request before it that it contradicts.
 function drawStory(g, view, ctx) {
-  const [left, gap] = ctx.narrow ? [0, 4] : [STORY.left, 14];
-  const pitch = (ctx.width - left - 2 + gap) / view.operations.length;
+  const gap = ctx.narrow ? 4 : 16;
+  const pitch = (ctx.width - 2 + gap) / view.operations.length;
   const missed = view.guide.findIndex(({ key }) => key);
   const earlier = view.operations.findLastIndex(({ client }, i) => i < missed && client === view.operations[missed].client);
   const active = ctx.step?.final ? [Math.max(0, earlier), missed] : [ctx.step?.at];
+  const scene = { ctx, active, width: pitch - gap, x: (i) => round((i + 0.5) * pitch + 1 - gap / 2) };
   setAttributes(g, { "text-anchor": "middle" });
-  drawReplicas(g, ctx);
-  marks(g, "requests", view.operations, (_one, i) => i, (column, one, i) => {
-    setAttributes(column, { transform: `translate(${round(left + (i + 0.5) * pitch + 1 - gap / 2)} 0)` });
-    drawScreen(mark(column, "g", "screen"), one, i, { ctx, active, width: pitch - gap });
-    marks(column, "served", i <= ctx.step?.at ? [i] : [], String, (row) => drawServed(row, i, view, ctx));
-  });
+  marks(g, "screens", view.operations, (_one, i) => i, (row, one, i) => drawScreen(row, one, i, scene));
+  marks(g, "replicas", ctx.step ? ["both"] : [], String, (row) => drawReplicas(row, view, scene));
 }
 
 // ---- the map
@@ -252,23 +246,16 @@ function drawMap(parent, view, ctx) {
 
 // ---- the models in question, and whether each one holds
 
-// An operation, spelled out if there is room.
-function drawRequest(g, { kind, key, value, text }, { words }, { from, to, y, height, hue }) {
-  const [width, result] = [to - from, `${key} ${value ? `= ${value}` : words.missed}`];
-  const forms = [[words[kind], result], [result], [text]];
-  const fitsAt = (size) => (form) => form.every((one) => widthOf(one, 600, size) < width - 6);
-  const lines = forms.find(fitsAt(12)) ?? [fitting(text, width, 600)];
-  setAttributes(g, { style: `translate: ${round(from)}px ${y}px`, "text-anchor": "middle", class: `fl-node fl-history-request fl-hue-${hue}`, "data-lead": hue === "failed" });
+// An operation, spelled out if there is room. `place` is its position in a valid order, counted from 1.
+function drawRequest(g, { kind, key, value, text }, { words }, { from, to, y, height, hue, place }) {
+  const [width, prefix, result] = [to - from, place ? `${place}. ` : "", `${key} ${value ? `= ${value}` : words.missed}`];
+  const forms = [[prefix + words[kind], result], [prefix, result], [prefix, text]].map((form) => form.filter(Boolean));
+  const fits = (form) => form.every((one) => widthOf(one, 600) < width - 6);
+  const lines = forms.find(fits) ?? [fitting(text, width, 600)];
+  setAttributes(g, { transform: `translate(${round(from)} ${y})`, "text-anchor": "middle", class: `fl-node fl-hue-${hue}`, "data-lead": hue === "failed" });
   mark(g, "rect", "box", { y: -height / 2, width, height, rx: 8, class: "fl-node-shape" });
-  marks(g, "lines", lines, String, (row, one, i) => mark(row, "text", "line", { x: width / 2, y: 4.5 + (i - (lines.length - 1) / 2) * 16, class: `fl-strong ${fitsAt(14)(lines) ? "fl-history-rule" : ""}` }, one));
+  marks(g, "lines", lines, String, (row, one, i) => mark(row, "text", "line", { x: width / 2, y: 4.5 + (i - (lines.length - 1) / 2) * 16, class: "fl-strong" }, one));
   marks(g, "blame", hue === "failed" ? [hue] : [], String, (one) => drawLoss(one, "loss", width, -height / 2, 8));
-}
-
-// When an operation really happened, and a line to its place in the shared order.
-function drawOrigin(g, span, slot, hue) {
-  const middleOf = ({ from, to, y }) => [(from + to) / 2, y];
-  mark(g, "path", "span", { d: `M${span.from + 5} ${span.y}H${span.to - 5}`, class: `fl-history-link fl-hue-${hue}` });
-  mark(g, "path", "move", { d: line([middleOf(span), middleOf(slot)]), class: `fl-history-dashed fl-hue-${hue}` });
 }
 
 // If A writes once and then B reads: when the write takes effect under the model `name`, at the latest.
@@ -310,19 +297,11 @@ function drawModel(g, name, judged, { view, ctx, width, height }) {
     mark(row, "path", "life", { d: `M${x(0)} ${yOf(client)}H${width - 6}`, class: "fl-history-life", "marker-end": arrowHead(ctx, "plain") });
     mark(row, "text", "name", { x: 14, y: yOf(client) + 5, class: "fl-big" }, client);
   });
-  const ordered = order.length > 0 && (!at || ctx.step.final);
-  const slot = scale(0, order.length, 34, width - 10);
-  const inRow = ordered && clients.length === 2 && order.length <= 5;
-  const spanOf = (one) => ({ from: x(one.from) - 5, to: x(one.to) + 5, y: yOf(one.client) });
-  const slotOf = (one, place) => ({ from: slot(place) + 3, to: slot(place + 1) - 3, y: inRow ? lane(0.5) : yOf(one.client) });
-  mark(g, "text", "time", { x: width - 12, y: yOf(clients.at(-1)) + (narrow ? 38 : 42), "text-anchor": "end", class: "fl-soft" }, ordered && !inRow ? words.order : words.time);
-  mark(g, "text", "order", { x: width - 14, y: lane(0.5) - (narrow ? 22 : 29), "text-anchor": "end", class: "fl-node-title fl-halo" }, inRow ? words.order : "");
-  marks(g, "register", at && !ordered ? [at] : [], String, (row) => drawRegister(row, at, { view, ctx, x, yOf }));
-  marks(mark(g, "g", "origins"), "all", inRow ? order.map((i) => view.operations[i]) : [], (_one, i) => i, (row, one, i) => drawOrigin(row, spanOf(one), slotOf(one, i), hueOf(one.client, ctx)));
-  marks(g, "requests", view.operations, (_one, i) => i, (row, one, i) => {
-    const box = ordered && order.includes(i) ? slotOf(one, order.indexOf(i)) : spanOf(one);
-    drawRequest(row, one, ctx, { ...box, height: narrow ? 36 : 44, hue: one === lastRead ? "failed" : hueOf(one.client, ctx) });
-  });
+  mark(g, "text", "time", { x: width - 12, y: yOf(clients.at(-1)) + (narrow ? 38 : 42), "text-anchor": "end", class: "fl-soft" }, words.time);
+  marks(g, "register", at ? [at] : [], String, (row) => drawRegister(row, at, { view, ctx, x, yOf }));
+  marks(g, "requests", view.operations, (_one, i) => i, (row, one, i) => drawRequest(row, one, ctx, {
+    from: x(one.from) - 5, to: x(one.to) + 5, y: yOf(one.client), height: narrow ? 36 : 44, hue: one === lastRead ? "failed" : hueOf(one.client, ctx), place: (!at || ctx.step.final) && order.indexOf(i) + 1,
+  }));
   const verdict = status ? `${SIGN[status]} ${words.allows[status] ?? words.status[status]}` : `${words.allows.ok}?`;
   const look = { ok: "fl-good", violated: "fl-wrong" }[status];
   mark(g, "text", "verdict", { x: 14, y: height - (narrow ? 10 : 20), "data-judged": judged, class: `${narrow || !look ? "fl-big" : "fl-huge"} ${look ?? "fl-soft"}` }, verdict);
@@ -336,22 +315,18 @@ function drawAttempts(parent, view, ctx) {
   });
 }
 
-const promisePitch = (view, ctx) => (!isStory(view, ctx) ? 46 : ctx.width > 680 ? 28 : 34);
-
-// The session guarantees, listed at the bottom of the picture. A story ends by marking the violated one.
+// The session guarantees, listed at the bottom of the picture.
 function drawPromise(g, name, rowsBelow, view, ctx) {
   const { words, width } = ctx;
   const { status } = view.models[name];
-  const result = isJudged(ctx) || (ctx.step?.final && status === "violated") ? words.status[status] : "";
-  const [wide, height] = [width > 680, promisePitch(view, ctx)];
-  const [first, second] = wide ? [height / 2 + 5, height / 2 + 5] : [height / 2 - 2, height / 2 + 13];
-  const tone = !result ? "" : status === "ok" ? "fl-good" : "fl-wrong";
-  setAttributes(g, { transform: `translate(0 ${ctx.height - (rowsBelow + 1) * height})` });
-  mark(g, "rect", "target", { width, height: height - 2, fill: "transparent" });
+  const result = isJudged(ctx) ? words.status[status] : "";
+  const wide = width > 680;
+  setAttributes(g, { transform: `translate(0 ${ctx.height - (rowsBelow + 1) * 46})` });
+  mark(g, "rect", "target", { width, height: 44, fill: "transparent" });
   mark(g, "line", "rule", { x2: width, class: "fl-wire" });
-  mark(g, "text", "name", { x: 4, y: first, class: `${wide ? "fl-big" : "fl-strong"} ${tone}` }, words.names[name]);
-  mark(g, "text", "text", { x: wide ? 240 : 4, y: second, class: wide && "fl-history-rule" }, words.promises[name]);
-  mark(g, "text", "result", { x: width - 4, y: first, "text-anchor": "end", class: `fl-strong ${tone}` }, result && `${SIGN[status]} ${result}`);
+  mark(g, "text", "name", { x: 4, y: wide ? 28 : 19, class: wide ? "fl-big" : "fl-strong" }, words.names[name]);
+  mark(g, "text", "text", wide ? { x: 240, y: 28, style: "font-size: 15px" } : { x: 4, y: 36, style: null }, words.promises[name]);
+  mark(g, "text", "result", { x: width - 4, y: 19, "text-anchor": "end", class: `fl-strong ${status === "ok" ? "fl-good" : "fl-wrong"}` }, result && `${SIGN[status]} ${result}`);
   makePressable(g, "fl-press fl-told", `${words.names[name]}: ${result}`, () => look(ctx, { model: name }), { pressed: name === ctx.model, disabled: !ctx.revealed });
 }
 
@@ -370,7 +345,7 @@ function arrowsFrom(strong, weaker, view, width) {
 
 export const picture = {
   height(width, view, ctx) {
-    if (ctx.spec.plain) return isStory(view, ctx) ? STORY.height + 4 * promisePitch(view, { ...ctx, width }) : MAP.height - 20;
+    if (ctx.spec.plain) return isStory(view, ctx) ? STORY.height : MAP.height - 20;
     if (ctx.simple) return ctx.narrow ? 290 + 64 * Math.max(2, clientsOf(view, ctx).length) : 350;
     if (!ctx.narrow) return MAP.height;
     return ctx.revealed ? NARROW.height + reasonHeight(width, view) : NARROW.covered;
@@ -383,7 +358,7 @@ export const picture = {
   draw(view, ctx) {
     const opening = ctx.simple && !ctx.spec.plain ? drawAttempts : isStory(view, ctx) && drawStory;
     marks(ctx.svg, "scene", [opening || drawHistory], ({ name }) => name, (g, drawScene) => drawScene(g, view, ctx));
-    const names = ctx.spec.plain ? modelsOf(view, ctx) : [];
+    const names = ctx.spec.plain && !(opening && ctx.step) ? modelsOf(view, ctx) : [];
     marks(ctx.svg, "promises", names, String, (g, name, i) => drawPromise(g, name, names.length - 1 - i, view, ctx));
     drawReason(view, ctx);
     marks(ctx.svg, "map", ctx.simple || ctx.spec.plain ? [] : ["map"], String, (parent) => {

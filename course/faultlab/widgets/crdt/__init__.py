@@ -19,12 +19,13 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab._compat import old_signature
+from faultlab._compat import old_signature, retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.crdt import TYPES
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
 from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
 
+__getattr__ = retired_names(__name__)
 NAMES = ("A", "B", "C")
 STEPS_MAX, WAITING_MAX, BY_MAX, ITEM_MAX, SKEW_MAX_S, AGAIN = 30, 6, 100, 6, 10, 3
 AXIS_MIN = 8  # steps: a short story is not drawn anew with each step
@@ -502,8 +503,7 @@ class CrdtPanel(StepsPanel):
             "origin": _("From {name}"),
             "local": _("Its own"),
             "again": _("Counted again"),
-            "ignored": _("Copy ignored"),
-            "safe": _("What a safe merge would count instead"),
+            "safe": _("Safe merge"),
             "different": _("Divergence"),
             "states": _("States"),
             "values": _("Values"),
@@ -582,12 +582,6 @@ def sizes_of(run: Run, steps: Sequence[Step], skew_s: float) -> dict[str, list[i
     if run.kind in both.values():
         runs = {name: run if k == run.kind else Run(k, TYPES[k], skew_s).play(steps) for name, k in both.items()}
     return {name: [frame["size"] for frame in one.frames] for name, one in runs.items()}
-
-
-def shown(run: Run) -> list[str]:
-    """What replicas show, in the order in which it appears: each has a look of its own. The start has none."""
-    values = [value_text(run.kind, run.states[i]) for frame in run.frames for i in frame["at"]]
-    return [value for value in dict.fromkeys(values) if value != values[0]]
 
 
 def buttons(kind: str) -> list[dict[str, Any]]:

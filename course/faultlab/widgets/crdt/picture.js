@@ -6,6 +6,7 @@ import { arrowHead, clamp, clipped, fitting, line, mark, marks, paragraph, round
 
 const SCENE = { card: 214, network: 290, bottom: 324, gap: 14 };
 const HEART = "M0 10C-17 -2 -8 -16 0 -6C8 -16 17 -2 0 10z";
+const PILE = { columns: 6, most: 12 };
 const STRIPS = { pitch: 180, height: 110 };
 const HEIGHT = 372;
 const LATTICE = { top: 42, bottom: HEIGHT - 54, pitch: 64, text: 24, ghost: 24, badge: 17 };
@@ -90,19 +91,30 @@ function drawLikes(g, count, { x, width, pitch }) {
   mark(g, "text", "count", { x: x + width / 2, y: 5, "text-anchor": "middle", class: "fl-big" }, fits ? "" : fitting(String(count), width * 0.8, 600));
 }
 
-// What a safe merge makes of the same two messages: the second copy fills no new place.
+// What a safe merge makes of the same two messages: a count for each replica, and the larger of A's two.
 function drawSafeMerge(g, { A, B }, { words, say, width, narrow }) {
-  const groups = [[B, 2, words.local], [A, 1, say(words.origin, { name: "A" })], [A, "0 fl-crdt-ignored", words.ignored]];
+  const groups = [[B, 2, `${words.local}: ${B}`], [A, 1, `${say(words.origin, { name: "A" })}: max(${A}, ${A}) = ${A}`]];
   const room = (width - 16) / groups.length;
   const pitch = Math.min(narrow ? 20 : 32, room / Math.max(A, B));
   setAttributes(g, { transform: `translate(0 ${SCENE.card + SCENE.gap})`, "text-anchor": "middle" });
   mark(g, "rect", "box", { x: 1, width: width - 2, height: 95, rx: 12, class: "fl-card" });
-  mark(g, "text", "title", { x: width / 2, y: 23, class: narrow ? "fl-node-title" : "fl-big" }, words.safe);
+  mark(g, "text", "title", { x: width / 2, y: 23, class: narrow ? "fl-node-title" : "fl-big" }, `${words.safe}: ${B} + ${A} = ${A + B}`);
   marks(g, "groups", groups, ([, hue]) => hue, (group, [count, hue, label], i) => {
     setAttributes(group, { transform: `translate(${8 + (i + 0.5) * room} 51)`, class: `fl-hue-${hue}` });
     drawLikes(group, count, { x: -count * pitch / 2, width: count * pitch, pitch });
     mark(group, "text", "label", { y: 33, class: "fl-node-title" }, label);
   });
+}
+
+// A summing counter doesn't know where its likes came from, so they form one pile. The last `excess` of them are duplicates.
+function drawPile(g, { value, excess, hue }, width, words) {
+  const pitch = Math.min(52, width / PILE.columns);
+  const count = value <= PILE.most ? value : 0;
+  marks(g, "hearts", Array.from({ length: count }), (_like, k) => k, (like, _like, k) => {
+    setAttributes(like, { transform: `translate(0 ${Math.floor(k / PILE.columns) * pitch})`, class: `fl-hue-${k < value - excess ? hue : "failed"}` });
+    drawLikes(like, 1, { x: (k % PILE.columns) * pitch, width: pitch, pitch });
+  });
+  mark(g, "text", "again", { x: width / 2, y: 1.5 * pitch + 20, "text-anchor": "middle", class: "fl-node-title fl-wrong" }, excess > 0 ? `${words.again}: ${excess}` : "");
 }
 
 function drawReplica(g, name, { view, ctx, now, width, leftOf }) {
@@ -121,14 +133,19 @@ function drawReplica(g, name, { view, ctx, now, width, leftOf }) {
   const size = widthOf(value, 700, 26) < width - 2 * pad - 50 ? "fl-huge" : "fl-big";
   mark(card, "text", "value", { x: width - pad - 4, y: 43, "text-anchor": "end", class: `${size} fl-crdt-value ${excess ? "fl-wrong" : ""}` }, fitting(value, (width - 56) * 0.8, 600));
   const origins = [...new Set([name, ...view.names])].map((one) => [say(one === name ? words.local : words.origin, { name: one }), likes[one], view.names.indexOf(one) + 1]);
-  const rows = [...origins, [words.again, excess, "failed"]].filter(([, count]) => count);
+  const summed = view.likes && ctx.params.kind === "SummedCounter";
+  const rows = summed ? [] : origins.filter(([, count]) => count);
   const pitch = roomy ? Math.min(40, (width - 172) / 5) : Math.min(26, (width - 16) / 5);
   const alone = roomy && rows.length === 1;
   marks(card, "likes", rows, ([label]) => `${label} ${alone}`, (row, [label, count, hue], k) => {
     setAttributes(row, { transform: `translate(${pad} ${alone ? 130 : (roomy ? 88 : 96) + k * Math.min(47, 141 / rows.length)})`, class: `fl-hue-${hue}` });
     if (alone) return drawLikes(row, count, { x: 0, width: width - 2 * pad, pitch: Math.floor((width - 2 * pad) / 5) });
-    mark(row, "text", "origin", { y: roomy ? 5 : -16, class: `${roomy ? "fl-big" : "fl-strong"} ${hue === "failed" ? "fl-wrong" : ""}` }, label);
+    mark(row, "text", "origin", { y: roomy ? 5 : -16, class: roomy ? "fl-big" : "fl-strong" }, label);
     drawLikes(row, count, { x: 140 * roomy, width: width - (roomy ? 170 : 14), pitch });
+  });
+  marks(card, "pile", summed ? [name] : [], String, (pile) => {
+    setAttributes(pile, { transform: `translate(${pad} 98)` });
+    drawPile(pile, { value: Number(value), excess, hue: i + 1 }, width - 2 * pad, words);
   });
   const parts = view.parts.length > 1 ? detail.replace(/^\+ /, "").split(/, [−†] |; /) : [detail];
   marks(card, "parts", view.likes ? [] : view.parts, String, (row, label, k) => {

@@ -308,7 +308,7 @@ class QuorumPanel(StepsPanel):
                        [("strict", _("Strict")), ("sloppy", _("Sloppy"))]),
                 toggle("repair", _("Read repair"), True),
             ],
-            "reading": _("A stale read returns the old value. Each message takes a random 1–200 ms."),
+            "reading": _("Requests go to all replicas, and each message is delayed at random."),
             "views": {"chart": _("Fresh reads")},
             "presets": self._presets(),
             "words": self._words(),
@@ -317,7 +317,7 @@ class QuorumPanel(StepsPanel):
     @staticmethod
     def _how_old() -> dict[str, Any]:
         options = [("none", _("Never")), ("some", _("Sometimes")), ("many", _("Most of the time"))]
-        text = _("A read follows a write. Each waits only for the fastest replicas. How often is the read stale?")
+        text = _("A read follows a write. Each waits only for the fastest replicas. How often is the old value read?")
         return question(text, options, name="old")
 
     def _presets(self) -> list[dict[str, Any]]:
@@ -369,6 +369,7 @@ class QuorumPanel(StepsPanel):
             "write_set": _("Write waits for {w} of {n}"),
             "read_set": _("Read waits for {r} of {n}"),
             "sets": [_("acked"), _("replied")],
+            "quorums": [_("Write quorum"), _("Read quorum")],
             "both": _("overlap"),
             "stale": _("Stale reads"),
             "tally": _("{n} of {all}"),

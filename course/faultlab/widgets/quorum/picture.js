@@ -23,12 +23,13 @@ function actions(view, ctx) {
 
 // ---- the quorums
 
-function drawNode(g, node, { x, middle, radius }, calls, ctx) {
+function drawNode(g, node, { x, middle, radius, pitch }, calls, ctx) {
   const { words, say, simple } = ctx;
   const [wrote, asked] = ["write", "read"].map((kind) => calls.findLast((call) => call.do === kind)?.quorum);
   // The two quorums are frames, which overlap on a shared replica.
   marks(g, "sets", [0, 1].filter((i) => [wrote, asked][i]?.includes(node.name)), String, (set, i) => {
-    const label = radius < 28 ? "WR"[i] : words.sets[i];
+    const isComplete = [wrote, asked][i].length >= [ctx.view.w, ctx.view.r][i];
+    const label = [isComplete && words.quorums[i], words.sets[i]].find((text) => text && widthOf(text, 600) + 14 < pitch) ?? "WR"[i];
     const [top, height, half] = [ROWS.nodes - radius - 14, 2 * radius + 49, widthOf(label, 600) / 2 + 7];
     mark(set, "rect", "frame", { x: x - radius * 1.32, y: top, width: radius * 2.64, height, rx: 14, "stroke-dasharray": i > 0 && wrote?.includes(node.name) && "10", class: `fl-quorum-set fl-hue-${i + 1}` });
     const tag = mark(set, "g", "tag", { transform: `translate(${x} ${i ? top + height : top - 9})`, class: `fl-tag fl-hue-${i + 1}` });
@@ -99,7 +100,7 @@ function drawQuorums(view, ctx) {
   const nodes = scene.nodes.filter((node, i) => node.place || !ctx.simple || (revealed && view.guide.some((one) => one.nodes[i]?.hints?.length)));
   const middle = (ctx.width - (sample && !ctx.narrow ? 208 : 0)) / 2;
   const pitch = Math.min(216, 2 * middle / nodes.length * (ctx.narrow || !sample ? 1 : 1.06));
-  const placeOf = (i) => ({ x: round(middle + (i - (nodes.length - 1) / 2) * pitch), middle, radius: Math.min(ctx.narrow ? 34 : 40, pitch * 0.36) });
+  const placeOf = (i) => ({ x: round(middle + (i - (nodes.length - 1) / 2) * pitch), middle, pitch, radius: Math.min(ctx.narrow ? 34 : 40, pitch * 0.36) });
   setAttributes(marks(svg, "nodes", nodes, ({ name }) => `${name} ${ctx.simple} ${step?.shown?.length}`, (g, node, i) => drawNode(g, node, placeOf(i), scene.calls, ctx)), { "data-untimed": true });
   marks(svg, "clients", ["write", "read"], String, (g, kind) => {
     setAttributes(g, { transform: `translate(${middle} ${ROWS[kind]})` });

@@ -324,7 +324,7 @@ HAPPENS = {
 
 
 def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
-    """`says` is a callout at the message from `sender`. The picture fills in `rival`, the other write's stamp."""
+    """`says` is a callout at the message from `sender`."""
     steps = []
     for previous, row in pairwise(rows[: 6 if method == SIBLINGS else 5]):
         what, at_s = row["what"], row["at_s"]
@@ -341,9 +341,9 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
         elif method == LWW and case.clock_s(B, B_WRITES_S) == A_WRITES_S and at_s > B_WRITES_S:
             text = N_("The stamps are equal, so the replica name breaks the tie in B's favor.")
         elif method == LWW and row["idle"]:
-            text, says = N_("The incoming stamp loses, so {name} keeps {value}."), N_("Loses to {rival}")
+            text, says = N_("The incoming stamp loses, so {name} keeps {value}."), N_("Lower stamp loses")
         elif method == LWW:
-            text, says = N_("The incoming stamp wins, so {name} replaces {old} with {value}."), N_("Beats {rival}")
+            text, says = N_("The incoming stamp wins, so {name} replaces {old} with {value}."), N_("Higher stamp wins")
         elif name != sender:
             text = N_("{name} receives the write, and keeps both values if they conflict.")
         values = {"name": name, "n": case.by[name], "value": row["values"][name], "old": previous["values"][name]}

@@ -45,8 +45,7 @@ function drawWrite(g, name, { view, ctx, run, now, ended, middle, step }) {
   mark(letter, "rect", "box", { x: ctx.narrow ? -68 : -84, y: -28, width: ctx.narrow ? 136 : 168, height: 56, rx: 12, class: "fl-node-shape", "stroke-dasharray": !sent && "6 5" });
   mark(letter, "text", "value", { y: -7, class: "fl-big", "text-decoration": lost && "line-through" }, `${name}: ${before} + ${view.by[name]} = ${sent ? before + view.by[name] : "?"}`);
   mark(letter, "text", "note", { y: 16, class: "fl-big" }, sent && run.method === "lww" ? ctx.say(ctx.words.stamp, { time: timeOf(view.stamps_s[name]) }) : ctx.words.turns[name]);
-  const rival = timeOf(view.stamps_s[name === "A" ? "B" : "A"]);
-  callout(ctx, g, "says", step.sender === name && ctx.arrived && ctx.say(step.says, { rival }), { x, y: y + sign * 31, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
+  callout(ctx, g, "says", step.sender === name && ctx.arrived && step.says, { x, y: y + sign * 31, side: sign < 0 ? "above" : "below", tone: lost ? "failed" : "plain" });
 }
 
 function drawStrategy(g, { rows }, i, { view, ctx, now }) {

@@ -1,7 +1,7 @@
 // The two generals: the messages between them, and a second view with every way that the protocol can end.
 
 import { callout } from "../kit/_callout.js";
-import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { drawMessage, drawShape } from "../kit/_cluster/view.js";
 import { clamp, html, makePressable, mark, marks, paragraph, round, setAttributes } from "../kit/drawing.js";
 
 const CASTLE = "M-34 0v-52h7v6h6v-6h7v20h7v-6h14v6h7v-20h7v6h6v-6h7v52h-26v-12a8 8 0 0 0 -16 0v12z";
@@ -71,7 +71,6 @@ function drawCase(parent, view, ctx) {
     const army = mark(g, "g", "army", { style: `translate: ${armyX}px; transform: translateY(${armyY}px) scale(${size})`, class: "fl-two-army" });
     const beaten = attacks && step?.blind && view.attackers.length === 1;
     for (const dx of [-19, 0, 19]) drawShape(mark(army, "g", dx, { transform: `translate(${dx} 0)`, opacity: beaten ? 0.45 : 1 }), look, 13);
-    marks(army, "beaten", beaten ? [name] : [], String, (one) => drawLoss(one, "loss", 0, -25, 12));
     drawShape(mark(g, "g", "general", { transform: `translate(${x} ${summit - 26 * size})` }), look, 44 * size);
     mark(g, "text", "name", { x: x + side * 24 * size, y: summit + 28, class: size < 1 ? "fl-node-title" : "fl-big" }, ctx.say(words.general, { name }));
     mark(g, "text", "decision", { x: x + side * 24 * size, y: summit + 48, class: `${size < 1 ? "fl-strong" : "fl-big"} ${attacks ? className : ""}` }, attacks ? attack : decided ? words.stays : "");

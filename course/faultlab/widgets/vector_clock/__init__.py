@@ -354,7 +354,6 @@ class VectorClockPanel(Panel):
             "after": _("After event Y"),
             "concurrent": _("Concurrent with event Y"),
             "process": _("Process {name}"),
-            "clock": _("Vector clock"),
             "past": _("What {name} knows"),
             "only": _("Only {name} knows"),
             "stopped": _("no result"),
@@ -474,7 +473,7 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
         counts = ", ".join(_("{n} on {p}", n=n, p=p) for p, n in zip(picture.names, picture.row(place), strict=True))
         text = _("{name} knows the events that lead to it: {counts}.", name=names[0], counts=counts)
         text += " " + _(N_("That includes {name}.") if knows else N_("{name} isn't one of them."), name=names[1])
-        steps.append(_guide.step(text, key=i == 1, event=place.plain(), known=i))
+        steps.append(_guide.step(text, key=i == 1, event=place.plain(), known=True))
     return [*steps, _guide.step("")]
 
 
@@ -488,7 +487,7 @@ def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
         for one in (sender or place, place)
     )
     caption = _(text, p=place.p, sent=sent, stamp=stamp)
-    return _guide.step(caption, spot=picture.name(place), event=place.plain(), carried=str(sent))
+    return _guide.step(caption, spot=picture.name(place), event=place.plain())
 
 
 def mine_line(

@@ -1,12 +1,10 @@
 // Processes as lanes, events as marks on them, messages as arrows: the picture is edited here and judged in Python.
 
-import { callout } from "../kit/_callout.js";
 import { drawShape } from "../kit/_cluster/view.js";
 import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const FRAME = { top: 40, margin: 54, mark: 17 };
 const NARROW = { top: 76, margin: 72, mark: 13, stagger: 16 };
-const TABLE = { width: 140, card: 128, column: 68 };
 
 const nameOf = (place) => `${place.p}${place.at}`;
 const stands = (one, other) => Boolean(one && other) && one.p === other.p && one.at === other.at;
@@ -118,13 +116,12 @@ const knows = (event, other) => other.row.every((count, k) => count <= event.row
 const showsClocks = (view, ctx) => ctx.simple && !view.labelled && !view.mine;
 
 const showsVectors = (view, ctx) => showsClocks(view, ctx) && ["vector", "both"].includes(ctx.params.clocks);
-const tableWidth = (view, ctx) => (showsVectors(view, ctx) && ctx.width > 680 ? TABLE.width : 0);
 
 function frameOf(view, ctx) {
   const { top, margin, mark: radius } = ctx.narrow ? NARROW : FRAME;
-  const [first, last] = ctx.simple ? [showsClocks(view, ctx) ? 88 : margin, margin] : [top + 44, 56];
-  const left = ctx.width < 520 || !ctx.simple || tableWidth(view, ctx) ? 26 : 104;
-  const step = (ctx.width - tableWidth(view, ctx) - left - 8) / view.places;
+  const [first, last] = ctx.simple ? Array(2).fill(margin + 22 * showsClocks(view, ctx)) : [top + 44, 56];
+  const left = ctx.width < 520 || !ctx.simple ? 26 : 104;
+  const step = (ctx.width - left - 8) / view.places;
   const pitch = (ctx.height - first - last - footOf(view)) / (view.names.length - 1);
   return { left, step, radius, x: (at) => round(left + (at + 0.5) * step), y: (p) => round(first + view.names.indexOf(p) * pitch) };
 }
@@ -138,7 +135,7 @@ function subjectsOf(view, ctx) {
 function drawLanes(view, ctx, frame) {
   marks(ctx.svg, "lanes", view.names, (name) => name, (g, name, k) => {
     setAttributes(g, { transform: `translate(0 ${frame.y(name)})`, class: `fl-hue-${k + 1}` });
-    mark(g, "line", "life", { x1: frame.x(0), x2: ctx.width - tableWidth(view, ctx) - 10, class: "fl-clocks-life" });
+    mark(g, "line", "life", { x1: frame.x(0), x2: ctx.width - 10, class: "fl-clocks-life" });
     mark(g, "text", "name", { x: frame.left / 2 + 2, y: 5, "text-anchor": "middle", class: "fl-big" }, frame.left < 100 ? name : ctx.say(ctx.words.process, { name }));
     const known = view.events.filter((event) => event.p === name && subjectsOf(view, ctx).some((one) => knows(one, event)));
     marks(g, "past", known.slice(1), nameOf, (edge, { at }, i) => mark(edge, "line", "line", { x1: frame.x(known[i].at), x2: frame.x(at), class: "fl-clocks-past" }));
@@ -153,12 +150,11 @@ function shadePast(g, event, { view, ctx, frame: { x, y, radius } }) {
   const paths = known.map((one) => line([known.find(({ p }) => p === one.p), one, eventAt(known, one.from) ?? one].map(({ p, at }) => [x(at), y(p)])));
   mark(g, "path", "band", { d: paths.join(""), "stroke-width": 2 * radius + 10, class: `fl-clocks-band fl-hue-${hueOf(event.p, view)}` });
   const label = ctx.say(other ? ctx.words.only : ctx.words.past, { name: titleOf(event, view) });
-  const lane = other ? event.p : view.names.find((name) => known.some(({ p }) => p === name));
-  const places = known.filter(({ p }) => p === lane).map(({ at }) => at);
-  const middle = clamp(x((places[0] + places.at(-1)) / 2), 76, ctx.width - tableWidth(view, ctx) - 64);
-  const clearOfClocks = !showsVectors(view, ctx) || (ctx.step?.final && x(event.at) - middle > 100);
-  const lift = clearOfClocks ? radius + 13 : ctx.narrow && ctx.params.clocks === "vector" ? 72 : 56;
-  mark(g, "text", "label", { x: middle, y: y(lane) - lift, "text-anchor": "middle", class: `fl-clocks-label fl-clocks-stamp fl-strong fl-halo fl-hue-${hueOf(event.p, view)}` }, label);
+  const { down, out } = sideOf(event, view, ctx);
+  const reach = showsVectors(view, ctx) ? 59 + out : radius + 19;
+  const half = widthOf(label, 600, 14) / 2 + 2;
+  const at = { x: clamp(x(event.at), half, ctx.width - half), y: y(event.p) + down * reach + 5 };
+  mark(g, "text", "label", { ...at, "text-anchor": "middle", class: `fl-clocks-label fl-clocks-stamp fl-strong fl-halo fl-hue-${hueOf(event.p, view)}` }, label);
 }
 
 function drawMessages(view, ctx, { x, y, radius }) {
@@ -241,14 +237,11 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const lit = !subjects.length || subjects.some((one) => knows(one, event));
   mark(g, "circle", "ring", { r: which < 0 ? 0 : frame.radius + (ctx.narrow ? 2 : 5), class: "fl-clocks-ring" });
   drawShape(g, { text: "XY"[which] ?? event.name, hue: lit ? hueOf(event.p, view) : 0, lead: subjects.length ? subjects.includes(event) : which >= 0 }, frame.radius);
-  // On a phone, neighbors put their labels at alternating heights, which gives each label two places of room.
   const room = ctx.narrow ? 2 * frame.step - 8 : frame.step - 4;
-  const out = ctx.narrow && event.at % 2 ? NARROW.stagger : 0;
+  const { down, out } = sideOf(event, view, ctx);
   const [above, below] = textsOf(event, view, ctx, room);
   const doubted = event.given && ctx.doubted.has(nameOf(event));
   const wrong = event.wrong && above && (view.mine || ctx.revealed);
-  // What stands alone goes to the side on which there is no arrow.
-  const down = !event.given && !below && arrowAt(event, -1, view) && !arrowAt(event, 1, view) ? 1 : -1;
   const stamped = ctx.step?.final || ctx.narrow ? subjects.includes(event) : subjects.length && lit;
   const vectors = stamped && showsVectors(view, ctx) ? [event] : [];
   const shift = besideArrows(event, down, vectors.length ? rowText(event.row) : above, { view, ctx, frame });
@@ -262,6 +255,14 @@ function drawEvent(g, event, { view, ctx, frame }) {
   const verdict = !event.given || !ctx.revealed ? "" : event.wrong ? (widthOf(right, 600) <= room ? right : rowText(event.row, "", room)) : doubted ? "✗" : "";
   const under = verdict || below;
   mark(g, "text", "below", { x: besideArrows(event, 1, under, { view, ctx, frame }), y: verdict ? 36 + out : 36, "text-anchor": "middle", class: `fl-halo ${verdict ? "fl-strong fl-good" : "fl-soft"}` }, under);
+}
+
+// Where an event's clock goes: above it (`down` is -1) or below (1), and how much further `out`. A lone clock avoids the arrows.
+// On a phone, neighbors alternate between two heights, which gives each clock two places of room.
+function sideOf(event, view, ctx) {
+  const alone = !event.given && !textsOf(event, view, ctx)[1];
+  const down = alone && arrowAt(event, -1, view) && !arrowAt(event, 1, view) ? 1 : -1;
+  return { down, out: ctx.narrow && event.at % 2 ? NARROW.stagger : 0 };
 }
 
 // Whether an arrow arrives at an event from above (`down` is -1) or below (1), or leaves there: 1, -1, or 0 for none.
@@ -320,54 +321,20 @@ function standsOut(event, k, view, ctx) {
   return event.row[k] > (other?.row[k] ?? 0);
 }
 
-function drawCounter(g, count, { x, y, width, height, hue, lead }) {
-  setAttributes(g, { transform: `translate(${round(x)} ${y})`, class: `fl-node fl-clocks-counter fl-hue-${hue}`, "data-lead": lead, "data-unknown": count === "?" });
-  mark(g, "rect", "box", { x: -width / 2, y: -height / 2, width, height, rx: width / 5, class: "fl-node-shape" });
-  mark(g, "text", "count", { y: height / 5, "text-anchor": "middle", class: width > 30 ? "fl-huge" : "fl-strong" }, String(count));
-}
-
 // The clock of an event, as a row of counters in the hues of their processes.
 function drawVector(g, event, room, { view, ctx }) {
-  const width = Math.min(18, room / event.row.length);
+  const width = Math.min(ctx.narrow ? 18 : 22, room / event.row.length);
   marks(g, "counters", event.row, (_count, k) => k, (cell, count, k) => {
-    const x = (k - (event.row.length - 1) / 2) * width;
-    drawCounter(cell, count, { x, y: -37, width, height: 20, hue: k + 1, lead: standsOut(event, k, view, ctx) });
+    const x = round((k - (event.row.length - 1) / 2) * width);
+    setAttributes(cell, { transform: `translate(${x} -37)`, class: `fl-node fl-clocks-counter fl-hue-${k + 1}`, "data-lead": standsOut(event, k, view, ctx) });
+    mark(cell, "rect", "box", { x: -width / 2, y: -11, width, height: 22, rx: 4, class: "fl-node-shape" });
+    mark(cell, "text", "count", { y: 5, "text-anchor": "middle", class: "fl-strong fl-clocks-stamp" }, String(count));
   });
-}
-
-// Two clocks side by side, with each counter on the lane whose events it counts. They wait for the prediction.
-function drawTable(g, view, ctx, frame) {
-  const { step } = ctx;
-  const own = step?.spot && eventAt(view.events, step.event);
-  const events = own ? [previousOf(own, view), own] : view.pair.map((place) => eventAt(view.events, place));
-  const known = step ? step.known ?? 2 : 0;
-  setAttributes(g, { transform: `translate(${ctx.width - TABLE.card / 2 - 1} 0)`, "text-anchor": "middle" });
-  mark(g, "rect", "card", { x: -TABLE.card / 2, y: 1, width: TABLE.card, height: ctx.height - 2, rx: 12, class: "fl-card" });
-  mark(g, "text", "title", { y: 24, class: "fl-node-title fl-soft" }, ctx.words.clock);
-  marks(g, "clocks", events, (_event, i) => i, (column, event, i) => {
-    const x = (i - 0.5) * TABLE.column;
-    mark(column, "text", "name", { x, y: 50, class: "fl-big" }, event ? titleOf(event, view) : "");
-    marks(column, "counters", view.names, String, (cell, name, k) => {
-      const count = i < known ? event?.row[k] ?? 0 : "?";
-      drawCounter(cell, count, { x, y: frame.y(name), width: 40, height: 44, hue: k + 1, lead: standsOut(event, k, view, ctx) });
-    });
-  });
-  marks(g, "signs", own || step?.final ? view.names : [], String, (row, name, k) => {
-    const order = Math.sign((events[0]?.row[k] ?? 0) - events[1].row[k]);
-    mark(row, "text", "sign", { y: frame.y(name) + 5, class: "fl-big" }, own && order ? "→" : "<=>"[order + 1]);
-  });
-}
-
-// The clock that the step's message carries.
-function drawCarried(view, ctx, { x, y }) {
-  const event = ctx.step?.spot && showsClocks(view, ctx) && eventAt(view.events, ctx.step.event);
-  const at = event?.from && { x: x((event.from.at + event.at) / 2) + 8, y: (y(event.from.p) + y(event.p)) / 2 - 4, side: "right" };
-  callout(ctx, ctx.svg, "carried", at && ctx.step.carried, at);
 }
 
 export const picture = {
   height(_width, view, ctx) {
-    if (ctx.simple) return ctx.narrow ? Math.max(384, 58 + view.names.length * 87) : view.names.length > 3 ? 420 : 376;
+    if (ctx.simple) return ctx.narrow ? Math.max(400, 70 + view.names.length * 87) : view.names.length > 3 ? 420 : 384;
     return ctx.narrow ? 96 + view.names.length * 110 + footOf(view) : 464;
   },
   actions,
@@ -380,8 +347,6 @@ export const picture = {
     drawLanes(view, ctx, frame);
     drawMessages(view, ctx, frame);
     drawCells(view, ctx, frame);
-    marks(ctx.svg, "table", tableWidth(view, ctx) ? ["table"] : [], String, (g) => drawTable(g, view, ctx, frame));
-    drawCarried(view, ctx, frame);
     const result = view.mine && `${view.mine.good ? "✓" : "✗"} ${view.mine.text}`;
     paragraph(ctx.svg, "mine", result, { x: 2, y: ctx.height - 20, width: ctx.width - 2, className: "fl-strong fl-answer" });
   },
