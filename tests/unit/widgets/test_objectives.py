@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from faultlab.models.objectives import RENAMED_KEYS
+from faultlab.widgets import objectives
 from faultlab.widgets.kit.panel import defaults_of
 from faultlab.widgets.objectives import objectives_panel
 
@@ -60,3 +62,16 @@ def test_the_result_says_when_the_picture_is_not_the_worst_case():
     assert "luckier" in objectives_panel(every=44).view["answers"]["most"]["because"]
     assert "luckier" not in objectives_panel().view["answers"]["most"]["because"]
     assert "all but the last 1 h" in objectives_panel(log="hour").view["steps"][2]["text"]
+
+
+@pytest.mark.parametrize("key", ["every", "backup_interval"])
+def test_the_learners_function_gets_each_value_under_its_key(key):
+    seen = []
+
+    def worst(given):
+        seen.append(given)
+        return given[key], 100
+
+    panel = objectives_panel(worst, every=12, log="hour", speed=200)
+    old = objectives.as_in_the_exercise(objectives.policy(panel.params))
+    assert seen[-1] == (old if key in old else {RENAMED_KEYS[name]: value for name, value in old.items()})

@@ -57,11 +57,17 @@ def test_a_log_without_a_backup_brings_nothing_back_and_fewer_copies_cost_less()
 
 def test_the_captions_follow_the_run():
     view = places_panel().view
-    struck, backup, wal, _result = view["guide"]
+    struck, backup, wal, verified, _result = view["guide"]
     assert "2 of its backups" in struck["text"] and "5 s" in wal["says"]
     assert [view["steps"][one["phases"] - 1]["total"] for one in (struck, backup, wal)] == ["1 min", "34 min", "36 min"]
     load = view["steps"][1]
-    assert backup["says"] == "500 GB at 15 GB/min" and 60 * (load["to"] - load["from"]) == pytest.approx(500 / 15)
+    assert backup["says"] == "500 GB at 15\u00a0GB/min"
+    assert 60 * (load["to"] - load["from"]) == pytest.approx(500 / 15)
+    assert "verifies" in verified["text"] and view["steps"][-1]["text"] == "Verification: 10 min"
+
+
+def test_a_failover_has_no_step_for_verification():
+    assert not any("verifies" in one["text"] for one in places_panel(off=[]).view["guide"])
 
 
 def test_the_incident_is_not_blamed_for_untested_backups():

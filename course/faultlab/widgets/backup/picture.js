@@ -23,14 +23,14 @@ function pressable(g, i, name, where, { at, state }, ctx) {
 }
 
 // A backup's height is its size, and it fills up as it's written.
-function drawCopy(g, copy, i, { row, x, known, focused, largest, ctx }) {
+function drawCopy(g, copy, i, { row, x, known, largest, ctx }) {
   const { words, say } = ctx;
   const stacked = isStacked(ctx);
   const radius = Math.min(stacked ? 20 : 32, (x(DAY_H) - x(0)) * 0.4);
   const height = 2 + (stacked ? 21 : 44) * copy.gb / largest;
   const gb = ctx.number(copy.gb, copy.gb < 10 ? 1 : 0);
   const done = ctx.revealed || copy.at + DAY_H / 2 < ctx.view.at_h ? copy.done : 0;
-  let hue = known && row.chain.includes(copy.at) ? "ok" : Number(!ctx.revealed && copy.state !== "damaged");
+  let hue = known && row.chain.includes(copy.at) ? "ok" : Number(copy.state !== "damaged");
   if (ctx.revealed && copy.state === "unfinished") hue = "failed";
   const icon = mark(g, "g", "icon", { transform: `translate(${round(x(copy.at))} ${TRACK - (stacked ? 8 : 13)})`, class: `fl-backup-copy fl-hue-${hue}` });
   mark(icon, "rect", "target", { x: -radius, y: -32, width: 2 * radius, height: 38, class: "fl-target" });
@@ -39,7 +39,7 @@ function drawCopy(g, copy, i, { row, x, known, focused, largest, ctx }) {
   const inside = height > (stacked ? 16 : 28);
   let size = (copy.base === null ? "" : "+") + (radius < 26 ? gb : say(words.gb, { n: gb }));
   if (hue === "failed") size = `${Math.floor(100 * done)}%`;
-  mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title" }, !ctx.step || (focused && hue) || copy.at + DAY_H > ctx.view.at_h ? size : "");
+  mark(icon, "text", "gb", { y: inside ? 18 + radius / 6 - height - 4 * stacked : -height - radius / 5 - 5, "text-anchor": "middle", class: stacked ? "fl-strong" : "fl-node-title" }, size);
   marks(icon, "corrupt", copy.state === "damaged" ? [copy] : [], () => "loss", (one) => drawLoss(one, "loss", 0, 2, stacked ? 6 : 8));
   pressable(g, i, say(words.copy, { title: words.titles[row.kind], day: words.days[copy.at / DAY_H], gb }), row.kind, copy, ctx);
 }

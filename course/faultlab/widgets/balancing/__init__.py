@@ -403,9 +403,8 @@ def rows(tally: Tally, setting: Setting) -> list[Json]:
 
 def meanwhile(tally: Tally, setting: Setting) -> list[Served]:
     """The requests that came during the trouble; all of them, if there is none."""
-    if setting.trouble == "none":
-        return tally.served
-    return [one for one in tally.served if setting.from_s <= one.at_s < setting.from_s + setting.lasts_s]
+    from_s, to_s = _period(setting)
+    return [one for one in tally.served if from_s <= one.at_s < to_s]
 
 
 def answers(tallies: Mapping[str, Tally], rules: Mapping[str, Json], setting: Setting) -> Json:

@@ -132,10 +132,11 @@ function showWorker(g, view, ctx, { name, open, failed }, i, { stage, time, pick
   drawShape(mark(g, "g", "node", { transform: `translate(${x} ${y})` }), { text: name, hue, lead: troubled }, 17);
   const errors = failed.map((n) => (time - n * view.step_s) / (3 * TRAVEL_S)).filter((t) => t > 0.05 && t < 0.9 && !(pick && step.key));
   marks(g, "errors", errors, (_t, n) => n, (one, t) => drawLoss(one, "loss", ...along(t)));
-  const more = count > dots.length ? `×${count}` : "";
-  label(g, "open", more, x + 31 + pitch * dots.length, y, "fl-big");
   const says = ctx.arrived && step?.worker === name ? step.says : "";
-  const tip = x + 27 + pitch * dots.length + widthOf(more, 600, 15);
+  const tally = count ? `×${count}` : "0";
+  const shown = count > dots.length || (says && !count) ? tally : "";
+  label(g, "open", shown, x + 31 + pitch * dots.length, y, "fl-big");
+  const tip = x + (shown ? 37 : 27) + pitch * dots.length + widthOf(shown, 600, 15);
   const under = narrow && y === source.y;  // a phone has room for the bubble under the straight wire
   const place = under ? { x: x - 74, y: y + 17, side: "below", width: 104 } : { x: tip, y, side: "right", width: ctx.width - tip - 7 };
   callout(ctx, stage, `callout ${name}`, place.width > 103 && says, place);

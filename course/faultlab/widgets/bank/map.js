@@ -16,13 +16,7 @@ export const mapLayout = ({ narrow, width }) => (narrow
 
 // What a list of changes, [second, value, second, value, ...], says at a moment.
 export const at = (list, second) => list.findLast((_value, i) => i % 2 && list[i - 1] <= second) ?? list[1];
-
-const compact = new Map();
-function short(ctx, n) {
-  const { language } = ctx.spec;
-  if (!compact.has(language)) compact.set(language, new Intl.NumberFormat(language, { notation: "compact", maximumSignificantDigits: 2 }));
-  return compact.get(language).format(n);
-}
+const short = (ctx, n) => n.toLocaleString(ctx.spec.language, { notation: "compact", maximumSignificantDigits: 2 });
 
 // Whatever is pressed fails at the cursor, or is repaired if that was pressed before.
 function failsWhenPressed(node, kind, ctx, now) {

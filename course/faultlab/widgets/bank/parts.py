@@ -6,7 +6,7 @@ Whatever happens in a part is put down to it, in one line. The bank is then play
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import fields, replace
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -62,8 +62,7 @@ def with_parts(design: Design, replaced: Iterable[str]) -> Design:
 
 def replaced_in(design: Design) -> set[str]:
     """The parts that are not the first ones."""
-    changed = {field.name for field in fields(design) if getattr(design, field.name) != getattr(NAIVE, field.name)}
-    return {part for part, names in PARTS.items() if changed.intersection(names)}
+    return {part for part in PARTS if with_parts(design, [part]) != NAIVE}
 
 
 class Watched:

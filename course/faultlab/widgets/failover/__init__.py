@@ -19,7 +19,9 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _, plural_forms
+from faultlab.i18n import number as written
 from faultlab.models import dr_plan
 from faultlab.models import failover as model
 from faultlab.models.dr_plan import ACTIONS, OLD_STEP_KEYS, REDIRECT, STEP_NAMES
@@ -34,13 +36,12 @@ from faultlab.widgets.kit.panel import (
     preset,
     question,
     slider,
-    text_number,
     toggle,
 )
 
+__getattr__ = retired_names(__name__)
 RUNS = 200
 STEPS_MAX = 12
-MINUTES_MAX = 60.0
 FAIR = 0.5  # of an estimate: how far a step is off at most where it is met half of the time
 IN_TURN, TOGETHER, MINE = "in_turn", "together", "mine"
 FAIR_ESTIMATES, HOPEFUL, EXACT = "fair", "hopeful", "exact"
@@ -182,11 +183,6 @@ def saved_min(steps: Sequence[Step], name: str, until: str = "") -> float:
     return model.total(model.schedule(steps, minutes), until) - model.total(model.schedule(steps, shorter), until)
 
 
-def minutes_text(value: float) -> str:
-    """Minutes for a sentence, with a decimal only where there is one."""
-    return text_number(value, 0 if abs(value - round(value)) < 0.05 else 1)
-
-
 def axis_end_min(latest_min: float) -> float:
     """A round number not before the latest moment."""
     power = 10 ** math.floor(math.log10(max(latest_min, 1)))
@@ -316,15 +312,15 @@ class FailoverPanel(Panel):
             runs = tuple(run + added for run in totals(drawn, params["seed"], until))
         redirect = next((timed[name].end + penalties for name in REDIRECTS if name in timed), whole_min)
         curve = [[after, model.moved_share(after, ttl)] for after in (0.0, ttl, ttl * model.STRETCH)]
-        values = {"whole": minutes_text(whole_min), "path": " → ".join(map(self._named, path))}
+        values = {"whole": written(whole_min, 1), "path": " → ".join(map(self._named, path))}
         told = _("The runbook takes {whole} min. Its critical path is {path}.", **values)
         if until:
             told = _("The failover takes {whole} min, including penalties and the DNS TTL. Its critical path is "
                      "{path}.", **values)  # fmt: skip
         chain = _guide.step(_("The blue steps form the longest chain, with no time to spare."))
-        low, high = minutes_text(runs[0]), minutes_text(runs[-1])
+        low, high = written(runs[0], 1), written(runs[-1], 1)
         spread = _("Step durations vary, so a run takes {low} to {high} min.", low=low, high=high)
-        moving = _("Clients start moving at {n} min, as their DNS caches expire.", n=minutes_text(redirect))
+        moving = _("Clients start moving at {n} min, as their DNS caches expire.", n=written(redirect, 1))
         if low == high:
             spread = _("Every run takes {n} min.", n=low)
         details = {"sum": spread, "kept": spread, "clients": moving}
@@ -339,13 +335,13 @@ class FailoverPanel(Panel):
             "answers": self._answers(steps, whole_min, runs, params, model.moved_share(rto - redirect, ttl)),
             "columns": [_("Duration (min)"), _("Total if the step is 1 min shorter (min)")],
             "numbers": [
-                number(self._named(step.name), minutes_text(step.minutes),
-                       minutes_text(whole_min - saved_min(steps, step.name, until)))
+                number(self._named(step.name), written(step.minutes, 1),
+                       written(whole_min - saved_min(steps, step.name, until), 1))
                 for step in steps
             ],
             "summary": f"{told} {_told_kept(bisect_right(runs, rto) / len(runs), rto)}",
             "log": [
-                _("{begin}–{end} min: {step} ({owner})", begin=minutes_text(one.begin), end=minutes_text(one.end),
+                _("{begin}–{end} min: {step} ({owner})", begin=written(one.begin, 1), end=written(one.end, 1),
                   step=self._named(one.step.name), owner=self._owner(one.step))
                 for one in timed.values()
             ],
@@ -406,7 +402,7 @@ class FailoverPanel(Panel):
     ) -> dict[str, dict[str, str]]:
         saved = {step.name: saved_min(steps, step.name) for step in steps if step.name in ASKED}
         shorter = [name for name, less in saved.items() if less > 0]
-        whole = minutes_text(whole_min)
+        whole = written(whole_min, 1)
         if len(shorter) == 1:
             because = _("“{step}” is on the longest chain, the critical path.", step=self._named(shorter[0]))
         elif saved and not shorter:
@@ -438,9 +434,7 @@ class FailoverPanel(Panel):
 
 
 def _told_kept(kept: float, rto_min: float) -> str:
-    return _(
-        "The runbook met the {rto} min RTO in {share}% of runs.", rto=minutes_text(rto_min), share=round(100 * kept)
-    )
+    return _("The runbook met the {rto} min RTO in {share}% of runs.", rto=written(rto_min, 1), share=round(100 * kept))
 
 
 def _kept_question(is_plan: bool = False) -> dict[str, Any]:

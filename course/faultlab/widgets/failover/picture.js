@@ -44,19 +44,19 @@ function drawStep(g, ctx, { x, yOf, bar, owners, left, lines, spareUntil }, row,
   const beside = { x: owners + 8, y: y + (lines > 1 && widthOf(row.name, focus ? 600 : 400) > 112 ? -4 : 4), width: lines > 1 ? 112 : left - owners - (narrow || owners ? 12 : 30), count: lines };
   const place = lines > 1 && from < 140 ? { x: from, y: y - 15, width: 180, count: 1 } : beside;
   clipped(g, "name", row.name, { ...place, className: `fl-failover-name ${focus ? "fl-strong" : "fl-soft"}` });
-  const moved = row.critical && planned.end !== row.end;
   const spare = spareUntil(n) - row.end;
   const slack = x(spareUntil(n)) - to;
   mark(g, "rect", "slack", { x: to, y: y - bar / 2, width: slack, height: bar, rx: 6, class: "fl-failover-slack" });
   const label = ctx.say(ctx.words.spare, { n: ctx.number(spare, 1) });
   mark(g, "text", "spare", { x: to + slack / 2, y: y + 4, "text-anchor": "middle", class: "fl-soft" }, widthOf(label) + 4 < slack ? label : "");
-  mark(g, "rect", "ghost", { x: x(planned.begin), y: y - bar / 2, width: moved ? x(planned.end) - x(planned.begin) : 0, height: bar, rx: 6, class: "fl-failover-ghost" });
   const body = mark(g, "g", "body", { class: "fl-failover-bar", "data-blue": ctx.revealed && row.critical, "data-focus": focus, style: `translate: ${round(from)}px ${y}px` });
   mark(body, "rect", "bar", { y: -bar / 2, width: round(Math.max(1, to - from)), height: bar, rx: 6 });
   const lengths = [inMinutes(ctx, row.end - row.begin), ctx.number(row.end - row.begin, 1)];
   const changes = isCut ? lengths.map((one) => `${ctx.number(planned.end - planned.begin, 1)} → ${one}`) : [];
   const text = [...changes, ...lengths].find((one) => widthOf(one, 600) + 6 < to - from);
   mark(body, "text", "minutes", { x: round((to - from) / 2), y: 4, "text-anchor": "middle", class: "fl-strong" }, text ?? "");
+  const outside = isCut && row.critical && !changes.includes(text) ? changes[0] : "";
+  mark(g, "text", "change", { x: Math.min(to + 14, ctx.width - widthOf(outside, 600, 14)), y: y + 4, class: "fl-node-title fl-halo" }, outside);
 }
 
 // An arrow drops into a step that starts right away, and runs along its own row when there's time to spare.

@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Mapping
-from dataclasses import replace
+from dataclasses import astuple, replace
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _
+from faultlab.i18n import number as written
 from faultlab.models.objectives import (
     CHECK,
     DECIDE,
@@ -38,9 +40,9 @@ from faultlab.widgets.kit.panel import (
     preset,
     question,
     slider,
-    text_number,
 )
 
+__getattr__ = retired_names(__name__)
 END_H, FIRST_H, LAST_H, STEP_H = 72.0, 12, 60, 0.5
 JUST_BEFORE_H = 1 / 120
 LOGS_H = {"none": None, "hour": 1.0, "quarter": 0.25, "minute": 1 / 60}
@@ -69,23 +71,14 @@ def incident(how: Policy, at_h: float) -> Incident:
     return replace(happen(how, at_h - JUST_BEFORE_H), at_h=at_h)
 
 
-def as_in_the_exercise(how: Policy) -> dict[str, Any]:
-    """The policy as a dict, with the keys of earlier releases."""
-    return {
-        "every": how.every_h, "takes": how.takes_h, "log_every": how.log_every_h,
-        "size": how.size_gb, "speed": how.restore_gb_h, "log_size": how.log_gb_h, "replay": how.replay_gb_h,
-        "notice": how.notice_h, "decide": how.decide_h, "check": how.check_h,
-    }  # fmt: skip
-
-
 def _call(worst: WorstCase, how: Policy) -> Any:
     """Call the learner's function with the current keys, and with the old ones if that fails."""
-    old = as_in_the_exercise(how)
+    values = astuple(how)  # in the same order as RENAMED_KEYS
     try:
-        return worst({RENAMED_KEYS[key]: value for key, value in old.items()})
+        return worst(dict(zip(RENAMED_KEYS.values(), values, strict=True)))
     except (KeyError, AttributeError, TypeError) as error:
         try:
-            return worst(old)
+            return worst(dict(zip(RENAMED_KEYS, values, strict=True)))
         except Exception as old_error:
             raise (error if is_about_a_key(str(old_error)) else old_error) from None
 
@@ -99,16 +92,10 @@ def two_lengths(answer: Any) -> tuple[float, float] | None:
     return (loss_h, downtime_h) if 0 <= loss_h < math.inf and 0 <= downtime_h < math.inf else None
 
 
-def plain(value: float) -> str:
-    """A number with one digit after the point, if it is not 0."""
-    tenths = round(value * 10)
-    return text_number(tenths / 10, 1 if tenths % 10 else 0)
-
-
 def span(hours: float) -> str:
     """A length of time as one says it."""
     minutes = round(hours * 60)
-    return _("{n} min", n=minutes) if minutes < 60 else _("{n} h", n=plain(hours))
+    return _("{n} min", n=minutes) if minutes < 60 else _("{n} h", n=written(hours, 1))
 
 
 class ObjectivesPanel(Panel):
@@ -142,7 +129,7 @@ class ObjectivesPanel(Panel):
                 slider("people", _("Time to detect and decide"), 18, 0, 240, 6, _("min"), more=True),
             ],
             "presets": self._presets(),
-            "reading": _("The database (DB) can fail at any moment."),
+            "reading": _("The database can fail at any moment."),
             "featured": "every",
             "words": self._words(),
         }  # fmt: skip
@@ -190,7 +177,6 @@ class ObjectivesPanel(Panel):
     def _words() -> dict[str, Any]:
         return {
             "incident": _("Incident"),
-            "database": _("DB"),
             "hour": _("just before hour {n}"),
             "hours": _("{n} h"),
             "writes": _("1 block = 1 h of writes"),
@@ -291,7 +277,7 @@ def promised(name: str, promise_h: float, here_h: float, worst_h: float) -> dict
 
 def restored(how: Policy, here: Incident) -> list[str]:
     """Of what the state consists that is there in the end."""
-    lines = [_("Restored from the backup at hour {n}", n=plain(here.copy_h))]
+    lines = [_("Restored from the backup at hour {n}", n=written(here.copy_h, 1))]
     if how.log_every_h is not None:
         lines.append(_("WAL replayed: {span}", span=span(here.state_h - here.copy_h)))
     return lines
@@ -303,7 +289,7 @@ def answers(how: Policy, rpo_h: float, rto_h: float) -> dict[str, Any]:
     slow_h = worst_case(replace(how, restore_gb_h=how.restore_gb_h / FASTER))[1]
     left = downtime_h / slow_h
     most = _("Just before a backup finishes, the last usable one is {every} + {takes} h old.",
-             every=plain(how.every_h), takes=plain(how.takes_h))  # fmt: skip
+             every=written(how.every_h, 1), takes=written(how.takes_h, 1))  # fmt: skip
     if how.log_every_h is not None:
         most = _("WAL is archived every {span}, so you can lose at most that much data.", span=span(how.log_every_h))
     worst = _("In the worst case, data loss is {loss} and downtime is {downtime}.",

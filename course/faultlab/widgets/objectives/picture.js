@@ -16,7 +16,7 @@ function drawWrites(view, ctx, x, { now, full, failed, judged }) {
   marks(ctx.svg, "writes", starts, String, (g, hour) => {
     let state = judged ? "lost" : "written";
     if (ctx.revealed && hour + 0.5 < view.state_h) state = hour < view.copy_h ? "saved" : "replayed";
-    if (hour >= now) state = failed && !full ? "never" : "later";
+    if (hour >= now) state = "later";
     mark(g, "rect", "hour", { x: x(hour) + 1, y: WRITES.top, width: (x(1) - x(0)) * 0.84, height: WRITES.bottom - WRITES.top, rx: (x(1) - x(0)) / 5, class: "fl-objectives-hour", "data-state": state, style: `--delay: ${state === "saved" ? 900 : 30 * (hour - from)}ms` });
     const ticked = full && hour % 12 === 0 && !(failed && Math.abs(x(hour) - x(view.at_h)) < 22);
     mark(g, "text", "tick", { x: x(hour), y: WRITES.top - 8, "text-anchor": "middle", class: "fl-soft" }, ticked ? hours(ctx, hour) : "");
@@ -42,14 +42,6 @@ function drawBackup(g, [begin, ready], ctx, x, { now, full, failed, radius, y })
   let name = done === 1 ? words.complete : words.backup;
   if (unfinished) name = words.unfinished;
   mark(g, "text", "name", { x: Math.max(46, x(begin)), y: y + radius + (full ? 19 : 24), "text-anchor": "middle", class: full || ctx.narrow ? "fl-node-title" : "fl-big", "data-ended": done === 1 || unfinished }, roomy ? name : "");
-}
-
-// The database moves along with its latest write.
-function drawDatabase(g, ctx, x, { now, failed }) {
-  const radius = Math.min(27, ctx.width / 22);
-  const center = Math.min(x(now) + radius + 5, ctx.width - radius - 4);
-  const icon = mark(g, "g", "icon", { class: "fl-objectives-database", style: `translate: ${center}px ${WRITES.top + 15}px` });
-  drawShape(icon, { shape: "database", text: ctx.words.database, hue: 1, lead: true, down: failed }, radius);
 }
 
 // The loss is the sum of two spans: the interval between backups, and the time spent on the unfinished one.
@@ -105,10 +97,9 @@ export const picture = {
     marks(svg, "copies", copies, ([begin]) => begin, (g, copy) => drawBackup(g, copy, ctx, x, scene));
     const replayed = scene.failed && x(Math.min(view.state_h, view.copy_h + params.every)) - x(view.copy_h) > 84;
     mark(svg, "text", "replay", { x: x((view.copy_h + view.state_h) / 2), y: WRITES.bottom + 18, "text-anchor": "middle" }, replayed ? words.replay : "");
+    mark(svg, "path", "failure", { d: full || scene.failed ? `M${x(params.at)} ${full ? 38 : 56}V${WRITES.bottom + 24}` : "", class: "fl-objectives-incident", "data-ended": !full && scene.failed });
     const incident = mark(svg, "g", "incident", { display: !full && "none" });
-    mark(incident, "path", "line", { d: `M${x(params.at)} 38V${WRITES.bottom + 24}`, class: "fl-objectives-incident" });
     draggableMoment({ ...ctx, width: width - 10 }, mark(incident, "g", "handle"), "at", { x, y: 36, label: words.incident, text: ctx.say(words.hour, { n: ctx.number(params.at, 1) }) });
-    marks(svg, "database", full ? [] : [scene], () => "live", (g) => drawDatabase(g, ctx, x, scene));
     marks(svg, "result", [full], String, (g) => (full ? drawDowntime(g, view, ctx) : drawSum(g, view, ctx, x, scene)));
     marks(svg, "says", !full && step?.says ? [step] : [], ({ says }) => says, (g, { says, hour, tone }) =>
       callout({ ...ctx, width: width - 8 }, g, "says", says, { x: clamp(x(hour), 20, width - 20), y: WRITES.top - 15, tone }));

@@ -105,12 +105,9 @@ STEPS = {
     "promote": N_("Promotion"),
     "load": N_("Data load"),
     "wait for the archive": N_("Archive retrieval"),
-    "try the standby": N_("Failover attempt"),
     "check": N_("Verification"),
     "replay the log": N_("WAL replay"),
-    "work out what to do": N_("Recovery planning"),
     "clients follow": N_("Client reconnection"),
-    "open the copy": N_("Backup mounting"),
 }
 
 
@@ -187,7 +184,7 @@ class PlacesPanel(Panel):
 def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaster) -> list[Step]:
     """In each step, `waiting` lists the backups that aren't in use yet, and `phases` counts the finished phases."""
     caught_up = _("Catching up") if disaster.since_h else _("All but the last {loss}", loss=duration(found.loss_h))
-    loading = _("{gb} GB at {speed} GB/min", gb=written(TRANSACTIONS.size_gb), speed=written(LOAD_GB_H / 60))
+    loading = _("{gb} GB at {speed}\u00a0GB/min", gb=written(TRANSACTIONS.size_gb), speed=written(LOAD_GB_H / 60))
     actions = {
         HOT: (_("The hot backup is already running, so it takes over."), _("Nothing to load")),
         WARM: (_("A warm backup is only a file, so it has to be loaded into a database."), loading),
@@ -205,7 +202,10 @@ def _steps(cards: Sequence[Mapping[str, Any]], found: Outcome, disaster: Disaste
         text, says = actions[card["kind"]]
         phases = len(found.steps) - 1 - len(waiting[n:])
         steps.append(step(text, key=n == 1, waiting=waiting[n:], phases=phases, says=says, source=card["i"]))
-    steps.append(step("", waiting=[], says=_("Back online") if used and used[0]["kind"] != HOT else "", tone="ok"))
+    restored = used_kind(found) in (WARM, COLD)
+    if restored:
+        steps.append(step(_("The team verifies the restored data before letting clients back in."), waiting=[]))
+    steps.append(step("", waiting=[], says=_("Back online") if restored else "", tone="ok"))
     return [steps[0], *(one | {"remote": remote} for one in steps[1:])]
 
 
@@ -300,7 +300,6 @@ def measured(hours: float, allowed_h: float) -> dict[str, Any]:
     known = hours if math.isfinite(hours) else None
     return {
         "hours": known,
-        "allowed": allowed_h,
         "good": hours <= allowed_h,
         "text": duration(hours),
         "most": duration(allowed_h),
@@ -408,7 +407,6 @@ def _words() -> dict[str, Any]:
         "databases": [_("Payments DB"), _("New database")],
         "promoted": _("Promoted to primary"),
         "off": _("Turned off"),
-        "shipping": [_("Sends writes"), _("Last writes lost")],
         "clock": _("Downtime"),
         "press": _("{copy}, {place}"),
         "loss": _("Data loss: {t} (RPO {most})"),

@@ -1,7 +1,7 @@
 // Two regions with their backups. Data flows from the ones that are used into a database, while the downtime adds up below.
 
 import { callout } from "../kit/_callout.js";
-import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/_cluster/view.js";
 import { clamp, makePressable, mark, marks, paragraph, scale, widthOf } from "../kit/drawing.js";
 
 const LOCK = "M22 12h11v9H22zM24 12V9a3.5 3.5 0 0 1 7 0v3";
@@ -68,7 +68,7 @@ function drawRegion(parent, cards, second, view, ctx) {
   const level = mark(database, "g", "level", { class: "fl-places-level", style: `clip-path: inset(${filled ? empty : 104}% -2px -2px)` });
   drawShape(level, { shape: "database", hue: "ok", lead: true, text: filled && (!step || step.final) ? "✓" : "" }, radius);
   mark(database, "text", "name", { y: radius + 19, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, words.databases[second]);
-  const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + (radius + 6) * (second ? 1 : -1), y: y - (x < 130 ? 14 : 0), side: second ? "right" : "left", width: x - radius - (second ? 6 : 22) };
+  const at = narrow ? { x, y: y - 28, width: 100 } : { x: x + (radius + 6) * (second ? 1 : -1), y: y - (x < 130 ? 14 : 0), side: second ? "right" : "left", width: x - radius - 22 };
   return { ...at, x: room.x + at.x, y: room.y + at.y };
 }
 
@@ -100,17 +100,9 @@ export const picture = {
   height: (_width, _view, ctx) => clockTop(ctx) + (ctx.narrow ? 114 : 83) + (ctx.simple ? 0 : 42) * (ctx.narrow ? 2 : 1),
 
   draw(view, ctx) {
-    const { svg, step, width } = ctx;
+    const { svg, step } = ctx;
     const [here, zone, remote] = view.places.map((cards) => cards.filter((card) => !ctx.simple || card.fate !== "off"));
-    if (ctx.simple && ctx.params.disaster === "region") remote.sort((a, b) => (b.kind === "log") - (a.kind === "log"));
     const spots = [[...zone, ...here], remote].map((cards, i) => drawRegion(mark(svg, "g", `region${i}`), cards, i, view, ctx));
-    marks(svg, "shipping", ctx.simple && (ctx.narrow || ctx.width > 680) && ctx.params.disaster === "region" && remote[0]?.kind === "log" ? [ctx.revealed] : [], String, (g, lost) => {
-      const [from, edge] = ctx.narrow ? [`${width - 24} 105`, { x: width - 24, y: 142 }] : [`${0.2 * width + 42} 224`, { x: 0.4 * width + 6, y: 224 }];
-      const to = ctx.narrow ? { x: width - 128, y: 166 } : { x: (0.4 + 0.3 / remote.length) * width - 8, y: 142 };
-      const onward = ctx.narrow ? `v4q0 20 -20 20H${to.x}` : `Q${to.x} 224 ${to.x} ${to.y}`;
-      drawMessage(g, { trail: `M${from}L${edge.x} ${edge.y}${lost ? "" : onward}`, head: lost ? edge : to, angle: ctx.narrow ? 180 : -90, share: 1, lost, hue: 1 });
-      mark(g, "text", "name", { ...(ctx.narrow ? { x: width - 38, y: 147, "text-anchor": "end" } : { x: 0.2 * width + 39, y: 212 }), class: "fl-strong" }, ctx.words.shipping[Number(lost)]);
-    });
     drawClock(mark(svg, "g", "clock", { transform: `translate(0 ${clockTop(ctx)})` }), view, ctx);
     callout(ctx, svg, "says", (step?.remote || !ctx.narrow) && step?.says, { ...spots[step?.remote ? 1 : 0], tone: step?.tone });
   },

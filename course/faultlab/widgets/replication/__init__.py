@@ -394,7 +394,6 @@ def _words() -> Json:
         "reloads": _("Rob's reloads"),
         "saved": _("saved"),
         "returned": _("reload returns “{name}”"),
-        "behind": _("replica is stale"),
     }
 
 

@@ -116,8 +116,7 @@ function drawPages(view, ctx, pages, top, height) {
     mark(g, "path", "bar", { d: `M0 26v-16q0 -10 10 -10h${width - 20}q10 0 10 10v16z`, class: `fl-replication-bar ${seen ? look : ""}` });
     centered("address", `↻ ${brief ? address : server}`, 18, narrow ? null : "fl-node-title");
     centered("name", seen ? page.name : "?", middle, `${brief && width > 95 ? "fl-huge" : ""} ${seen ? look : "fl-soft"}`);
-    const stale = width > 180 ? words.behind : words.stale;
-    const detail = brief ? (page.broken ? stale : words.fresh) : `♥${page.likes}`;
+    const detail = brief ? (page.broken ? words.stale : words.fresh) : `♥${page.likes}`;
     centered("detail", seen ? `${sign} ${detail}` : "", middle + (brief ? 25 : 21), `${narrow ? "" : "fl-big"} ${look}`);
   });
 }

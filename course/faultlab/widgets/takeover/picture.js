@@ -155,8 +155,7 @@ function drawLogs(view, ctx, { x, y, width }) {
   const judged = !ctx.step || ctx.step.final ? lost : [];
   const signY = (write) => (ctx.narrow ? y + 35 : rowY(names.indexOf(view.writes[write][1])) - 39);
   const check = (write) => `M${column(write) - wide / 4} ${signY(write)}l${wide / 6} 5l${wide / 3} -11`;
-  mark(svg, "path", "acked", { d: acked.filter((write) => !judged.includes(write)).map(check).join(""), class: "fl-timer fl-hue-ok" });
-  mark(svg, "path", "broken", { d: shapes("cross", judged.map((write) => [column(write), signY(write)]), wide / 5), class: "fl-timer fl-hue-failed" });
+  mark(svg, "path", "acked", { d: acked.map(check).join(""), class: "fl-timer fl-hue-ok" });
   marks(svg, "logs", names, String, (row, name, i) => {
     mark(row, "rect", "card", { x, y: rowY(i) - 27, width, height: 54, rx: 12, class: "fl-card", display: ctx.narrow && "none" });
     mark(row, "text", "name", { x: x + left / 2, y: rowY(i) + 5, "text-anchor": "middle", class: "fl-big" }, name);

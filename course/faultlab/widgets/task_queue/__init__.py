@@ -11,6 +11,7 @@ from typing import Any
 
 from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, plural_forms
+from faultlab.i18n import number as written
 from faultlab.models.task_queue import DIED, DONE, REPEATED, UNHEARD, Outcome, Work, carry_out
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import (
@@ -22,7 +23,6 @@ from faultlab.widgets.kit.panel import (
     preset,
     question,
     slider,
-    text_number,
     toggle,
 )
 
@@ -79,7 +79,7 @@ class TaskQueuePanel(Panel):
                 number(_("Customers with no email"), *(len(one.lost) for one in variants)),
                 number(_("Customers with duplicate emails"), *(len(one.doubled) for one in variants)),
                 number(_("Task deliveries"), *(len(one.attempts) for one in variants)),
-                number(_("Time to drain the queue (s)"), *(in_seconds(one.end_s) for one in variants)),
+                number(_("Time to drain the queue (s)"), *(written(one.end_s, 1) for one in variants)),
             ],
             "summary": f"{told_lost(found)} {told_mails(found)}",
         }
@@ -191,7 +191,7 @@ def answers(found: Outcome, work: Work) -> dict[str, Json]:
     tried = sum(one.task == SILENT for one in found.attempts)
     got = found.effects[SILENT]
     told_first = _("The last customer's email arrives at {end} s, compared with {plain} s when nothing fails.",
-                   end=in_seconds(first_s), plain=in_seconds(plain_s))  # fmt: skip
+                   end=written(first_s, 1), plain=written(plain_s, 1))  # fmt: skip
     runs = ngettext("Task 2 ran {n} time.", "Task 2 ran {n} times.", tried)
     emails = ngettext("Its customer received {n} email.", "Its customer received {n} emails.", got)
     return {
@@ -237,10 +237,6 @@ def _steps(found: Outcome, work: Work) -> list[Step]:
     return [*steps, step("", found.end_s, says=says, tone=tone, row="inboxes", column=task, travel_ms=6000)]
 
 
-def in_seconds(moment_s: float) -> str:
-    return text_number(moment_s, 0 if moment_s == int(moment_s) else 1)
-
-
 def told_lost(found: Outcome) -> str:
     if not found.lost:
         return _("Every customer gets an email.")
@@ -260,6 +256,7 @@ def _words() -> Json:
         "back": _("Worker C restart time"),
         "seconds": _("{n} s"),
         "deleted": _("Deleted"),
+        "restarted": _("restarted"),
         "inboxes": _("Recipients"),
         "workers": _("Workers"),
         "sent": plural_forms("{n} email for 9 customers", "{n} emails for 9 customers"),

@@ -8,14 +8,16 @@ const HEIGHT = 378;
 const TRAVEL_S = 0.3;
 const MORTAL = 2;
 const LEVELS = { queue: 64, workers: 176, inboxes: 290 };
+const NARROW_NAMES = { queue: 20, workers: 223, inboxes: 333 };
 
 const label = (g, key, text, [x, y], look) => mark(g, "text", key, { x, y: y + 5, "text-anchor": "middle", class: look }, text);
 const between = (from, to, share) => from.map((value, i) => round(value + (to[i] - value) * clamp(share, 0, 1)));
 const arrow = ([x0, y0], [x, y]) => ({ trail: `M${x0} ${y0}C${x0} ${(y0 + y) / 2} ${x} ${y0} ${x} ${y + 6 * Math.sign(y0 - y)}`, head: { x, y }, angle: 90, share: 1, dim: true });
-const cellOf = (ctx) => Math.min(80, (ctx.width - 12) / 9);
+const namesWidth = (ctx) => (ctx.narrow ? 0 : 104);
+const cellOf = (ctx) => Math.min(80, (ctx.width - namesWidth(ctx) - 12) / 9);
 
-// The queue, the workers, and the inboxes are three centered rows.
-const placeOf = (ctx, part, i) => [ctx.width / 2 + cellOf(ctx) * (part === "workers" ? 2.8 * (i - 1) : i - 4), LEVELS[part]];
+// The queue, the workers, and the inboxes are three rows, centered beside their names.
+const placeOf = (ctx, part, i) => [(ctx.width + namesWidth(ctx)) / 2 + cellOf(ctx) * (part === "workers" ? 2.8 * (i - 1) : i - 4), LEVELS[part]];
 
 // Only the task that the captions follow is solid. Without a `hue`, the envelope is an empty slot.
 function drawEnvelope(parent, ctx, key, place, { task, hue, text = task + 1 }) {
@@ -39,7 +41,7 @@ function drawTask(g, ctx, mails, task, time) {
   const lost = !mails.length && time >= ctx.view.rest_s;
   drawEnvelope(g, ctx, "slot", slot, deleted ? { task, hue: null, text: "" } : { task, hue: hiddenFor ? 0 : 1 });
   mark(g, "path", "timeout", { d: hiddenFor ? `M${slot[0] - 13} ${slot[1] + 25}h${26 * hiddenFor}` : "", class: "fl-timer" });
-  label(g, "deleted", deleted && !count ? (cellOf(ctx) > 70 ? ctx.words.deleted : "✕") : "", slot, "fl-strong fl-soft");
+  label(g, "deleted", deleted && !count ? (cellOf(ctx) > 64 ? ctx.words.deleted : "✕") : "", slot, "fl-strong fl-soft");
   drawEnvelope(g, ctx, "inbox", inbox, count > 1 ? { task, hue: "failed", text: `×${count}` } : { task, hue: count ? "ok" : null, text: lost ? "" : task + 1 });
   marks(g, "lost", lost ? [inbox] : [], String, (one, [x, y]) => drawLoss(one, "loss", x, y, 12));
 }
@@ -60,7 +62,8 @@ function drawWorker(g, ctx, name, i, time) {
   drawMessage(mark(g, "g", "in", { display: time > 0 && !busy && !lost && !acking && "none" }), acking ? ack : arrow(slot, port));
   label(g, "ack", acking && !ack.dim ? "ack" : "", [x + 28, 122], "fl-big fl-halo");
   const node = mark(g, "g", "node", { transform: `translate(${x} ${y})` });
-  drawShape(node, { text: busy || lost ? " " : name, down }, radius);
+  const restarted = i === MORTAL && params.away_s > 0 && time >= params.dies_s + params.away_s;
+  drawShape(node, { text: busy || lost ? " " : name, inner: restarted && !busy ? ctx.words.restarted : "", down }, radius);
   mark(node, "circle", "progress", { r: radius, pathLength: 1, "stroke-dasharray": `${(time - begin) / params.work_s} 1`, display: !busy && "none", transform: "rotate(-90)", class: "fl-timer fl-hue-1" });
   label(node, "name", busy || lost ? name : "", [0, -0.6 * radius], "fl-big");
   const held = between(between(placeOf(ctx, "queue", task), [x, y + 7], taken), placeOf(ctx, "inboxes", task), sent);
@@ -76,16 +79,16 @@ export const picture = {
     const { svg, words, x, width, params } = ctx;
     const time = ctx.revealed ? ctx.time : 0;
     const seconds = (n) => ctx.say(words.seconds, { n: ctx.number(n, 1) });
-    const card = { x: width / 2 - 4.5 * cellOf(ctx) - 5, width: 9 * cellOf(ctx) + 10, height: 60, rx: 12, class: "fl-card" };
+    const card = { x: placeOf(ctx, "queue", -0.5)[0] - 5, width: 9 * cellOf(ctx) + 10, height: 60, rx: 12, class: "fl-card" };
     marks(svg, "cards", [LEVELS.queue, LEVELS.inboxes], String, (g, y) => mark(g, "rect", "card", { ...card, y: y - 30 }));
     const { says, tone, row = "queue", column = 0 } = ctx.step ?? {};
-    const covered = ctx.arrived && says && (row === "queue" || ctx.narrow) && placeOf(ctx, row, column)[0] < width / 2 - 1.5 * cellOf(ctx);
-    marks(svg, "headings", Object.entries({ queue: 25, workers: ctx.narrow ? 228 : 181, inboxes: 338 }), String, (g, [part, y]) => mark(g, "text", "name", { x: card.x, y, class: ctx.narrow ? "fl-node-title" : "fl-big" }, covered && part === (row === "queue" ? row : "workers") ? "" : words[part]));
+    const covered = ctx.arrived && says && ctx.narrow && placeOf(ctx, row, column)[0] < width / 2 - 1.5 * cellOf(ctx);
+    marks(svg, "headings", Object.entries(ctx.narrow ? NARROW_NAMES : LEVELS), String, (g, [part, y]) => mark(g, "text", "name", { x: card.x - namesWidth(ctx), y: y + 5, class: ctx.narrow ? "fl-node-title" : "fl-big" }, covered && part === (row === "queue" ? row : "workers") ? "" : words[part]));
     const sent = view.mails.flat().filter((at) => at <= time).length;
     const tally = ctx.asked() === "later" ? seconds(time) : ctx.say(words.sent, { n: sent });
     const verdict = `${ctx.narrow ? "fl-big" : "fl-huge"} ${sent === view.mails.length ? "" : "fl-wrong"}`;
     const ended = ctx.step?.final && ctx.arrived;
-    label(svg, "tally", ended || !ctx.simple || ctx.asked() === "later" ? tally : "", [width / 2, HEIGHT - 11], ended ? verdict : "fl-big fl-soft");
+    label(svg, "tally", ended || !ctx.simple || ctx.asked() === "later" ? tally : "", [card.x + card.width / 2, HEIGHT - 11], ended ? verdict : "fl-big fl-soft");
     marks(svg, "tasks", view.mails, (_mails, i) => i, (g, mails, i) => drawTask(g, ctx, mails, i, time));
     marks(svg, "workers", view.workers, String, (g, name, i) => drawWorker(g, ctx, name, i, time));
     const [tipX, tipY] = placeOf(ctx, row, column);
