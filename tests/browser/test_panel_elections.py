@@ -48,3 +48,13 @@ def test_the_stroke_reads_the_shares_by_keyboard_without_python(stage):
         knob.press("PageDown")
     assert shares.all_text_contents() != before
     assert not stage.complaints
+
+
+def test_both_close_ups_share_one_time_scale(stage):
+    panel = stage.show("from faultlab.widgets import elections_panel\nelections_panel(runs=20).complete()", "panel")
+    panel.locator("button.fl-option").first.click()
+    axes = []
+    for index in (0, 2):
+        evaluate(panel, "(p, i) => p.faultlab.guide.show(i)", index)
+        axes.append(panel.locator(".fl-view .fl-axis text").all_text_contents())
+    assert "100 ms" in axes[0] and axes[0] == axes[1]

@@ -64,6 +64,20 @@ def test_a_promise_locks_the_lower_ballot_until_it_is_broken(paxos):
     assert panel.locator("[data-broken]").count() == 3 and filled_slots(panel) == ["accepts x"] * 3
 
 
+def test_an_overtaken_value_waits_on_its_wires(paxos):
+    panel = paxos('preset="hasty"')
+    assert "accept #1: x" in texts(panel)
+    assert panel.locator(".fl-px-ballots .fl-hue-1 > [data-flying]").count() == 3
+
+
+def test_in_a_duel_the_acceptors_reject_what_the_arrow_proposes(stage):
+    panel = stage.show("from faultlab.widgets import paxos_panel\npaxos_panel()", "panel")
+    panel.locator('[data-option="none"]').click()
+    evaluate(panel, "(p) => p.faultlab.guide.show(3)")
+    assert panel.locator(".fl-entry", has_text="accept x").count() == 1
+    assert panel.locator(".fl-px-promise", has_text="Reject below #2").get_by_text("x rejected: #1 < #2").count() == 1
+
+
 def test_the_cluster_shows_the_result_only_after_the_prediction(stage):
     panel = opened(stage, "paxos_panel", 'preset="adopted"')
     assert "x is chosen" in texts(panel) and "learned" not in texts(panel)
@@ -75,7 +89,7 @@ def test_the_cluster_shows_the_result_only_after_the_prediction(stage):
 def test_a_violation_shows_at_its_event_and_not_before(paxos):
     panel = paxos('preset="forgetful", reveal=True')
     show_view(panel, "findings")
-    panel.locator('[data-finding="Agreement"]').click()
+    panel.locator('[data-finding="agreement"]').click()
     show_view(panel, "cluster")
     assert "x and y both chosen" in texts(panel)
     panel.locator('[data-action="back"]').click()

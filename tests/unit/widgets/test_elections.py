@@ -193,7 +193,7 @@ def test_the_last_step_marks_the_fastest_range(whole):
 def test_the_comparison_runs_first_and_shows_nothing_until_it_is_final(monkeypatch, whole):
     monkeypatch.setattr(elections, "_TIMES", {})
     panel = elections_panel(slice_s=0.0, **FEW)
-    while panel.view["percent"] < 100:
+    while panel.view["conclusion"] != "Simulating: 100%":
         assert panel.view["replays"] == [] and "simulating" in panel.view["guide"][0]["text"]
         panel._answer(panel.params)
     assert panel.view["guide"] == whole.view["guide"]

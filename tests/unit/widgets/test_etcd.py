@@ -137,3 +137,8 @@ def test_playback_holds_on_the_candidate_before_it_wins():
     view = etcd_panel(RUN).view
     roles = {start: role for start, _end, role, _term in view["members"][2]["stretches"]}
     assert [roles[one["at"]] for one in view["guide"][2:4]] == ["candidate", "leader"]
+
+
+def test_the_caption_names_the_only_follower_whose_timer_is_drawn():
+    waiting = etcd_panel(RUN).view["guide"][1]
+    assert waiting["text"].startswith(f"{waiting['says']['node']} can't see the crash")

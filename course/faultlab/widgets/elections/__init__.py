@@ -27,6 +27,7 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from faultlab import sim
+from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, LastHeartbeat, Survivor, _election_steps
 from faultlab.sim.latency import Uniform
@@ -34,6 +35,7 @@ from faultlab.widgets.kit import panel as shell
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, choice, group, outcome, preset, question, slider
 
+__getattr__ = retired_names(__name__)
 Range = tuple[float, float]
 _Ranges = Sequence[Range]
 
@@ -64,13 +66,6 @@ PUBLISHED = (
 
 # What has been run: by range, broadcast time in ms and seed, the seconds of the runs in their order.
 _TIMES: dict[tuple[Range, int, int], list[float]] = {}
-
-
-def run_more(range_s: Range, broadcast_ms: int, seed: int) -> list[float]:
-    """One more run of a curve, and all of it so far, in the order of running."""
-    for _step in _next_run(range_s, broadcast_ms, seed):
-        pass
-    return _TIMES[range_s, broadcast_ms, seed]
 
 
 def _next_run(range_s: Range, broadcast_ms: int, seed: int) -> Iterator[None]:
@@ -235,7 +230,6 @@ class ElectionsPanel(Panel):
         return {
             "graphs": {name: [curve(r, times[r], r == own) for r in rs] for name, rs in graphs.items()},
             "replays": replays,
-            "percent": percent,
             "published": [[range_text(p.range_s), p.at_ms, p.share] for p in PUBLISHED],
             "runs": [done, total],
             "conclusion": _("Simulating: {percent}%", percent=percent),
@@ -301,7 +295,7 @@ def _guide(rows: _Ranges, times: Mapping[Range, Sequence[float]], replays: Seque
         if contested:
             text = _("With {range}, timers fire again before a candidate has the 3 votes it needs.", range=name)
             steps.append(step(text, run=i, key=i == 0, until=replays[i]["starts"][1]))
-            text = _("Each retry starts the count over, so the cluster stays leaderless for longer.")
+            text = _("Each retry starts the vote count over, so a failed election is wasted time.")
         steps.append(step(text, run=i))
     asked = {"same": range_text(SPREADS_S[0]), "five": range_text(SPREADS_S[2]), "slow": range_text(LEVELS_S[1])}
     return [*steps, step("", row=range_text(min(rows, key=lambda one: median(times[one]))), asked=asked)]

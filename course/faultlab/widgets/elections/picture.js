@@ -34,10 +34,10 @@ function drawRuns(g, curve, view, ctx) {
 function drawPart(g, { left, right, kind, solid, votes }, { words, narrow }) {
   const width = Math.max(1, right - left - 3);
   const middle = left + width / 2;
-  const text = !votes && [words.parts[kind], { ok: "✓", failed: "✗", voted: "●" }[kind]].find((one) => one && widthOf(one, 600, narrow ? 12 : 15) < width);
+  const text = !votes && [words.parts[kind], { ok: "✓", failed: "✗", voted: "+1" }[kind]].find((one) => one && widthOf(one, 600, narrow ? 12 : 13) + 4 < width);
   setAttributes(g, { class: `fl-el-part fl-hue-${{ wait: 1, voted: 0 }[kind] ?? kind} ${solid ? "fl-entry" : ""}`, style: `animation-delay: ${2 * left}ms; animation-duration: ${2 * width}ms` });
   mark(g, "rect", "box", { x: left, y: -16, width, height: 32, rx: 7 });
-  mark(g, "text", "text", { x: middle, y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-big" }, text || "");
+  mark(g, "text", "text", { x: middle, y: 5, "text-anchor": "middle", class: narrow ? "fl-strong" : "fl-node-title" }, text || "");
   const slotAt = (k) => (width > 46 ? { cx: middle + 14 * k, cy: 0, r: 4.5 } : { cx: middle, cy: -9 * k, r: 2.7 });
   marks(g, "votes", votes && width > 8 ? [-1, 0, 1] : [], String, (slot, k, i) => mark(slot, "circle", "vote", { ...slotAt(k), "fill-opacity": Number(i < votes) }));
 }
@@ -46,7 +46,8 @@ function drawPart(g, { left, right, kind, solid, votes }, { words, narrow }) {
 function drawCloseUp(view, ctx, svg) {
   const { words, step } = ctx;
   const { lanes, names, end, sketch } = view.replays[step?.run] ?? SKETCH;
-  const x = scale(0, end, 60, ctx.width - 24);
+  const longest = sketch ? end : Math.max(view.replays[0].end, view.replays.at(-1).end);  // both close-ups share one scale
+  const x = scale(0, longest, 60, ctx.width - 24);
   const y = (lane) => 104 + lane * (ctx.height - 180) / 3;
   const partsOf = (lane) => [[0, lane[0]?.[0] ?? end, "wait"], ...lane].filter(([from]) => from < Math.min(end, step?.until ?? end));
   if (sketch) drawShape(mark(svg, "g", "leader", { transform: "translate(24 25)" }), { text: "A", down: true }, 21);

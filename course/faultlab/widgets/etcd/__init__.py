@@ -15,10 +15,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
 
+__getattr__ = retired_names(__name__)
 # Of the recording, which is not imported: a panel knows no laboratory, only its data.
 ROLE, WRITE, READ, KILL, RESTART = "role", "write", "read", "kill", "restart"
 OK, LEADER, CANDIDATES = "ok", "leader", ("candidate", "pre-candidate")
@@ -102,7 +104,7 @@ class EtcdPanel(Panel):
             "time_end_s": to_s,
             "events": [event.at_s for event in told(run)],
             "covered_s": (second if params["part"] == MOST else first).from_s,
-            "members": [lane(run, name) for name in run.members],
+            "members": [_lane(run, name) for name in run.members],
             "writes": [[w.at_s, w.end_s, w.outcome == OK, bool(w.applied)] for w in run.of(WRITE)],
             "reads": [
                 [[r.at_s, r.end_s, r.outcome == OK] for r in run.of(READ) if r.serializable is wanted]
@@ -125,28 +127,23 @@ class EtcdPanel(Panel):
 # ---------------------------------------------------------------- what the recording says
 
 
-def lane(run: Any, name: str) -> dict[str, Any]:
-    """One member: stretches [from, to, role, term], and the moments of signals, starts and candidacies.
+def _lane(run: Any, name: str) -> dict[str, Any]:
+    """One member: stretches [from, to, role, term], and the moments of its candidacies.
 
     From the start to the first word in its log a member is still down.
     """
     stretches: list[list[Any]] = []
-    kills, restarts, candidacies = [], [], []
-    for event in run.of(ROLE, KILL, RESTART):
+    candidacies = []
+    for event in run.of(ROLE, KILL):
         if event.who != name:
             continue
-        if event.kind == RESTART:
-            restarts.append(event.at_s)
-            continue
-        if event.kind == KILL:
-            kills.append(event.at_s)
         if event.role in CANDIDATES:
             candidacies.append([event.at_s, event.term])
         role, term = (DOWN, None) if event.kind == KILL else (event.role, event.term)
         if stretches:
             stretches[-1][1] = event.at_s
         stretches.append([event.at_s, run.end_s, role, term])
-    return {"name": name, "stretches": stretches, "kills": kills, "restarts": restarts, "candidacies": candidacies}
+    return {"name": name, "stretches": stretches, "candidacies": candidacies}
 
 
 def gap_answer(length_s: float) -> str:
@@ -270,13 +267,13 @@ def _steps(run: Any, outage: Any, brief: bool) -> list[Step]:
     _old, new = led_before_and_after(run, outage)
     end_s = min(run.end_s, outage.to_s + AFTER_S)
     if new and not brief:
-        why, text = _("The followers can't see the crash, so they wait until a timer fires."), _("No heartbeat yet")
+        why, text = _("{node} can't see the crash, so it waits for its timer.", node=new.who), _("No heartbeat yet")
         if len(outage.killed) > 1:
             why, text = _("One node of three isn't a quorum, so it waits for a restart."), _("No quorum")
         steps.append(step(why, killed_s + 0.7 * (new.at_s - killed_s), key=True, says={"node": new.who, "text": text}))
         asks = _("{node} times out and asks for votes.", node=new.who)
         won = _("With its own vote and one more, {node} has a majority and takes over.", node=new.who)
-        began_s = max((at for at, _term in lane(run, new.who)["candidacies"] if at <= new.at_s), default=new.at_s)
+        began_s = max((at for at, _term in _lane(run, new.who)["candidacies"] if at <= new.at_s), default=new.at_s)
         vote = [new.at_s, _("Elected in {ms} ms", ms=round(1000 * (new.at_s - began_s)))]
         return [*steps, step(asks, began_s), step(won, new.at_s, vote=vote, travel_ms=400), step("", end_s, vote=vote)]
     is_last = not brief or outage != run.outages()[0]

@@ -32,7 +32,7 @@ from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property
 from faultlab.sim.scenario import Network, Scenario
 from faultlab.sim.text import readable
-from faultlab.sim.trace import Finding, Trace
+from faultlab.sim.trace import Trace
 from faultlab.widgets.kit.panel import (
     Json,
     choice,
@@ -150,11 +150,6 @@ class PaxosPanel(PlayerPanel):
 
     def first_faults(self) -> Schedule:
         return self._preset["params"]["faults"]
-
-    def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
-        view = super().compute(params)
-        view["trace"]["findings"] = [vars(told(finding)) for finding in self.trace.findings]
-        return view
 
     def _judge(self, trace: Trace, kept: int, properties: Sequence[Property], last: Trace | None) -> Trace:
         proposers = sum(name.startswith("p") for name in trace.nodes)
@@ -567,33 +562,9 @@ def summary(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) 
         if b.value != reported:
             text = N_("Ballot {ballot} proposed {own} instead of the accepted value {value} (reported by {who}).")
         lines.append(_(text, **values))
-    fallen = [told(finding) for finding in trace.findings if finding.status == "violated"]
-    lines += [_("The invariant “{name}” was violated: {because}.", name=f.name, because=f.because) for f in fallen]
+    fallen = [(said(one.name), said(one.because)) for one in trace.findings if one.status == "violated"]
+    lines += [_("The invariant “{name}” was violated: {because}.", name=name, because=why) for name, why in fallen]
     return " ".join(lines)
-
-
-# ---------------------------------------------------------------- the invariants, in the learner's language
-
-INVARIANTS = {
-    "agreement": N_("Agreement"),
-    "validity": N_("Validity"),
-    "one value in a ballot": N_("One value per ballot"),
-    "promises are kept": N_("Promises are kept"),
-    "what is learned is chosen": N_("Learned values are chosen"),
-    "a value is chosen": N_("A value is chosen"),
-    "a client is answered": N_("A client is answered"),
-}
-
-
-def told(finding: Finding) -> Finding:
-    """A finding of `judge_remembering` in the learner's language, with ballots by their names."""
-    name = _(INVARIANTS[finding.name]) if finding.name in INVARIANTS else finding.name
-    return Finding(name, finding.kind, finding.status, reason(finding.because), finding.event)
-
-
-def reason(sentence: str) -> str:
-    """A message from `models/paxos.py` in the current language."""
-    return said(sentence)
 
 
 def _words() -> dict[str, Json]:
@@ -610,7 +581,6 @@ def _words() -> dict[str, Json]:
         "both": _("{first} and {second} both chosen"),
         "rejected": _("{value} rejected: {name} < {by}"),
         "ms": _("{ms} ms"),
-        "sent": _("{value} is on its way"),
         "chosen": _("{value} is chosen"),
     }
 
@@ -635,8 +605,3 @@ def paxos_panel(
 
 
 __all__ = ["PaxosPanel", "paxos_panel"]
-
-
-# Unused here, but part of an earlier release's API.
-HUES = 4
-REASONS = PARTS_OF_REASONS = ()

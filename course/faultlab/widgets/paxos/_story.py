@@ -103,8 +103,6 @@ def _label(body: Any, names: Names) -> tuple[str, int | str]:
         return f"{kind} {names[ballot]}: {value}", HUES.get(value, 0)
     if kind == "promise" and body[-1] is not None:
         return _("promise: I accepted {value}", value=value), HUES.get(value, 0)
-    if kind == "promise":
-        return _("promise (nothing accepted)"), HUES.get(ballot[1], 0)
     return f"{kind} {names[ballot]}", "failed" if kind == "nack" else HUES.get(ballot[1], 0)
 
 

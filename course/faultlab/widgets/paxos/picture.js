@@ -19,9 +19,6 @@ const happened = (ballot, what, who) => ballot.at[what]?.[who] ?? -1;
 // The nodes that had done it by event `index`.
 const doneBy = (ballot, what, index) => Object.keys(ballot.at[what] ?? {}).filter((who) => ballot.at[what][who] <= index);
 
-// Whether a ballot's value is in flight.
-const travels = ({ trace, flow }, ballot, index) => inFlight(trace, index).some(({ number }) => flow.messages[number]?.[0] === "2a" && flow.ballots[flow.messages[number][1]] === ballot);
-
 // Phases, ballots and values, as `space.js` wants them.
 function lookOf(trace, flow, words) {
   const label = (m, room) => {
@@ -81,7 +78,9 @@ function drawBallots(view, ctx) {
   view.trace.nodes.filter((name) => !acceptors.includes(name)).forEach((name, i, all) => { view.cluster.nodes[name].place = [column(i, all) / width, narrow ? 0.2 : 0.15]; });
   acceptors.forEach((name, i) => { view.cluster.nodes[name].place = [column(i, acceptors) / width, narrow ? 0.7 : 0.51]; });
   setAttributes(svg, { class: "fl-px-ballots" });
-  cluster.tick(view, ctx);
+  // A value that the step isn't about waits on its wire.
+  const pending = inFlight(view.trace, index).map(({ number }) => number).filter((n) => view.flow.messages[n]?.[0] === "2a" && !ctx.step?.messages.includes(n));
+  cluster.tick(view, { ...ctx, step: ctx.step && { ...ctx.step, pending } });
   const label = (g, key, text, y, look) => mark(g, "text", key, { x: narrow ? 0 : left - 8, y, "text-anchor": narrow ? null : "end", class: `${narrow ? "fl-node-title" : "fl-big"} ${look}` }, text);
   label(svg, "proposers", words.proposers, narrow ? 65 : 61, "fl-soft");
   label(svg, "acceptors", words.acceptors, top - (narrow ? 33 : 41), "fl-soft");
@@ -96,8 +95,7 @@ function drawBallots(view, ctx) {
     const look = `${narrow ? "" : "fl-big"} ${second && row.ballot.chosen >= 0 ? "fl-wrong" : `fl-px-name fl-hue-${row.hue}`}`;
     setAttributes(g, { transform: `translate(0 ${top + (i + 0.5) * pitch})` });
     label(g, "name", ctx.simple ? fill(words.ballot, row) : `${row.name} (${row.ballot.name})`, narrow ? -3 : 5, `fl-px-name fl-hue-${row.hue}`);
-    const sent = travels(view, row.ballot, index) ? fill(words.sent, row.ballot) : "";
-    mark(g, "text", "fate", { x: narrow ? 0 : left + room + 4, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : sent);
+    mark(g, "text", "fate", { x: narrow ? 0 : left + room + 4, y: narrow ? 14 : 5, class: look }, row.over ? row.fate : "");
     const higher = all.filter(({ rank }) => rank > row.rank);
     marks(g, "slots", acceptors, String, (one, acceptor, k) => drawSlot(one, { ...row, higher }, acceptor, ctx, { ...slot(k), height: pitch - 8 }));
   });
@@ -124,21 +122,19 @@ function drawDuel(view, ctx) {
     drawShape(mark(svg, "g", side, { transform: `translate(${side * reach} 52)` }), { text: `p${i + 1}`, hue: i + 1 }, narrow ? 22 : 28);
     mark(svg, "text", `wants${i}`, { x: side * reach, y: 15, class: `fl-px-name fl-hue-${i + 1} ${font}` }, view.cluster.nodes[`p${i + 1}`].title);
   });
-  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "prepare") < end + 1e-9), ({ name }) => name, (g, { name, hue, by }, place) => {
+  marks(svg, "ballots", view.cluster.ballots.filter((_one, place) => when(place, "prepare") < end + 1e-9), ({ name }) => name, (g, { name, hue }, place) => {
     const side = hue === 1 ? -1 : 1;
     const times = ["prepare", "promise", "accept", "refused in 2"].map((what) => when(place, what));
     const points = [reach, edge + 4, reach, edge + 9].map((dx, i) => ({ x: side * dx, y: y(times[i]) }));
     const shareOf = (i) => Math.min(1, (now - times[i]) / (times[i + 1] - times[i]));
-    const rejected = now >= times[3];
-    const texts = rejected ? [...words.legs.slice(0, 2), narrow ? "{name} < {by}" : words.rejected] : words.legs;
-    mark(g, "path", "wall", { d: rejected ? `M${side * (edge + 2)} ${points[3].y - 14}v28` : "", class: "fl-px-wall" });
+    mark(g, "path", "wall", { d: now >= times[3] ? `M${side * (edge + 2)} ${points[3].y - 14}v28` : "", class: "fl-barrier" });
     marks(g, "legs", [0, 1, 2].filter((i) => shareOf(i) > 0.01), String, (leg, i) => {
       const [start, to, share] = [points[i], points[i + 1], shareOf(i)];
-      const text = fill(texts[i], { value: view.flow.ballots[place].value, name, by });
+      const text = fill(words.legs[i], view.flow.ballots[place]);
       const angle = Math.atan2(to.y - start.y, to.x - start.x) * 180 / Math.PI;
       drawMessage(mark(leg, "g", "flight"), { start, head: between(start, to, share), angle, share, hue, dim: i < 2 && now > times[i + 1] + 1e-6 });
       const { x, y: middle } = between(start, to, 0.5);
-      const box = { x, y: middle + (share < 0.8 ? 23 : 0), width: widthOf(text, 600, narrow ? 12 : 13) + 14, height: 22, hue: i === 2 && rejected ? "failed" : hue };
+      const box = { x, y: middle + (share < 0.8 ? 23 : 0), width: widthOf(text, 600, narrow ? 12 : 13) + 14, height: 22, hue };
       marks(leg, "label", share > 0.49 && (i === 2 || place < 2) ? [text] : [], String, (one) => drawChip(one, text, { ...box, font: narrow ? font : "fl-node-title", look: i === 2 ? "fl-entry" : "fl-tag" }));
     });
     drawChip(mark(g, "g", "start"), "", { ...points[0], width: 16, height: 16, hue, look: now < times[0] ? "fl-px-pending" : "fl-entry" });
@@ -147,7 +143,13 @@ function drawDuel(view, ctx) {
     mark(g, "text", "time", { ...outside, dy: 17, class: "fl-soft" }, fill(words.ms, { ms: Math.round(1000 * times[0]) }));
     // A promise holds until the next one replaces it.
     const held = Math.max(20, Math.min(y(when(place + 1, "promise")), height) - points[1].y - 5);
-    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => drawChip(one, narrow ? `≥ ${name}` : fill(words.floor, { name }), { x: 0, y: points[1].y - 8 + held / 2, width: 2 * edge - 8, height: held, hue, font }));
+    const outbid = view.cluster.ballots.findLastIndex(({ by }, other) => by === name && now >= when(other, "refused in 2"));
+    const rejection = outbid < 0 ? "" : fill(narrow ? "{name} < {by}" : words.rejected, { ...view.cluster.ballots[outbid], value: view.flow.ballots[outbid].value });
+    marks(g, "promise", now < times[1] ? [] : [name], String, (one) => {
+      drawChip(one, "", { x: 0, y: points[1].y - 8 + held / 2, width: 2 * edge - 8, height: held, hue });
+      mark(one, "text", "floor", { y: 18 - held / 2, class: font }, narrow ? `≥ ${name}` : fill(words.floor, { name }));
+      mark(one, "text", "rejection", { y: 36 - held / 2, class: "fl-strong fl-wrong" }, rejection);
+    });
   });
 }
 

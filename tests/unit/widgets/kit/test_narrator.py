@@ -81,11 +81,10 @@ def test_a_malformed_story_is_rejected_in_one_line(story):
         trace_panel(simulate(NODES, 0.1), story=story)
 
 
-def test_labels_rename_messages_and_a_final_silence_is_measured():
+def test_labels_rename_messages_and_a_final_silence_is_skipped():
     trace = simulate(NODES, 1, faults=[drop("A", "B", 2)])
     history = narrate(trace, script={"labels": {"ball to B": "serve"}})["history"]
     assert [arrow["text"] for arrow in history["arrows"]] == ["serve", "ball", "serve: lost"]
-    assert history["rows"][-1]["gap"] == "973 ms of silence"
     assert [row["skips"] for row in history["rows"]] == [False, False, False, True]
 
 

@@ -122,17 +122,16 @@ function timerOf({ node, since, due, text, spare }, { now, ticks, xOf, yOf }) {
   const remaining = spare + (1 - spare) * ahead;
   const opacity = ahead ? clamp((y - yOf(since)) / 16 - 1, 0, 1) : 1;  // it mustn't cover the previous alarm
   const x = xOf(node) - (spare ? 33 : 0);  // clear of the message that resets it
-  return { node, due, x, y, opacity, waited: ticks ? Math.max(1, y - yOf(since) - 16) : 1, remaining, text: ahead ? "" : text, hue: remaining ? 1 : "failed" };
+  return { node, due, x, y, opacity, waited: ticks && !spare ? Math.max(1, y - yOf(since)) : 1, remaining, text: ahead ? "" : text, hue: remaining ? 1 : "failed" };
 }
 
 // Notes keep clear of arriving arrows, the stopwatch, and the time scale.
 function placeNote(note, routes, ctx, { ticks, left, right, lane }) {
   const { node, due, x, y, waited } = note;
-  const { rows, columns } = ctx.view.history;
-  const inner = columns.slice(1, -1).includes(node);
+  const inner = ctx.view.history.columns.slice(1, -1).includes(node);
   if (inner && ticks && waited) return noteOf(ctx, { ...note, y: y + 33, kind: "badge" }, 0, lane);
   const side = x <= left || routes.some(({ to, arrived, start }) => to === node && arrived === due && start.x > x) ? -1 : 1;
-  const lowered = rows[due + 1]?.gap || (ctx.narrow && ticks && x <= left);
+  const lowered = ctx.narrow && ticks && x <= left;
   return noteOf(ctx, { ...note, y: y + (lowered ? 25 : waited && inner ? -7 : 0) }, side, inner ? lane * 0.7 : Math.min(right, x) - (ctx.narrow ? 17 : 21));
 }
 
@@ -170,42 +169,33 @@ export function drawHistory(svg, view, ctx, { nodes, says }) {
   const routes = history.arrows.filter(({ sent, arrived }) => (arrived ?? sent) >= first && sent < first + ROWS_MAX).map((arrow) => routeOf(arrow, view, ctx, grid));
   // A message that has only just been sent belongs to the next step.
   const begun = routes.filter(({ sent, share }) => sent < level || (sent === level && (share === 1 || (share > 0 && !says))));
-  // The messages to come are dashed. Before a prediction, they end with the first loss, because its effect is the answer.
-  const horizon = ctx.revealed ? Infinity : finale && history.arrows.find(({ lost }) => lost)?.sent;
+  // The messages to come are dashed until callouts need the room. Before a prediction, they end with the first loss, whose effect is the answer.
+  const horizon = ctx.revealed ? (level > 0 ? -1 : Infinity) : finale && history.arrows.find(({ lost }) => lost)?.sent;
   const timers = history.timers.filter(({ since, due }) => due >= first && since < level).map((timer) => timerOf(timer, grid));
   const badge = (text, hue, name, y, size) => ({ text, hue, kind: "badge", box: { x: xOf(name), y, width: size, height: size } });
   const badges = past.flatMap(({ y, badges: all, owners }) => names.filter((name) => all[name]).map((name) => badge(all[name], hues[owners[name] ?? name], name, y, 28)));
-  // Two leaders at once are tied together below their lifelines.
-  const rivals = history.violated && now >= bottom && past.at(-1).leaders.length > 1 ? past.at(-1).leaders : [];
-  const clash = rivals.map((name) => badge(past.findLast((row) => row.badges[name])?.badges[name] ?? "!", goal ? "ok" : "failed", name, bottom + 32, narrow ? 30 : 36));
   const remarks = history.notes.filter(({ due }) => due >= first && due <= level).map((note) => ({ ...note, x: xOf(note.node), y: yOf(note.due), hue: hues[note.node] }));
-  // A callout stands in for the note at its own event.
-  const unsaid = remarks.filter(({ node, due }) => !says?.text || node !== says.node || due !== level);
-  const notes = [...unsaid, ...timers].flatMap((note) => placeNote(note, routes, ctx, grid));
+  const notes = [...remarks, ...timers].flatMap((note) => placeNote(note, routes, ctx, grid));
   const taken = [...badges, ...notes].map(({ box }) => box);
   const stuck = routes.filter(({ slow, late }) => slow && !late);
   const labels = begun.filter((route) => !route.blocked && (stuck.indexOf(route) < 1 || route.text !== stuck[0].text)).map((route) => labelOf(ctx, route, taken));
   const known = ctx.revealed || finale ? rows : past;
-  const [walled, silence] = [known.filter((row) => grid.wallsAt(row).length), past.at(-1).gap];
-  const zones = [
-    stuck[0] && { xs: [stuck[0].from, stuck[0].to].map(xOf), ys: [top - 10, bottom - 20], hue: stuck[0].hue, text: history.slow, y: top + 12 },
-    silence && { xs: [names[0], names.at(-1)].map(xOf), ys: [Math.min(rows.at(-2).y + 64, bottom - 30), bottom], hue: 0, text: silence, font: narrow ? "fl-pl-word" : "fl-huge" },
-    walled[0] && { xs: grid.wallsAt(walled[0]), ys: [walled[0].y - 12, walled.at(-1).next + 10], hue: 0, text: words.partition, y: walled.at(-1).next + 33 },
-  ];
+  const walled = known.findLast((row) => grid.wallsAt(row).length);
 
   setAttributes(svg, { class: "fl-pl-history" });
-  marks(svg, "zones", zones.filter(Boolean), (zone) => zones.indexOf(zone), (g, { xs, ys, hue, text, y = (ys[0] + ys[1]) / 2 + 7, font = "fl-pl-word" }) => {
-    mark(g, "rect", "area", { x: Math.min(...xs) + 14, y: ys[0], width: Math.max(0, Math.max(...xs) - Math.min(...xs) - 28), height: ys[1] - ys[0], rx: 10, class: `fl-pl-zone ${hueClass(hue)}` });
-    centered(g, "name", text, (Math.min(...xs) + Math.max(...xs)) / 2, y, `${font} ${hueClass(hue)}`);
+  marks(svg, "slow", stuck.slice(0, 1), () => "zone", (g, { from, to, hue }) => {
+    const [x, width] = [Math.min(xOf(from), xOf(to)), Math.abs(xOf(from) - xOf(to))];
+    mark(g, "rect", "area", { x: x + 14, y: top - 10, width: width - 28, height: bottom - top - 10, rx: 10, class: `fl-pl-zone ${hueClass(hue)}` });
+    centered(g, "name", history.slow, x + width / 2, top + 12, `fl-pl-word ${hueClass(hue)}`);
   });
-  mark(svg, "path", "clash", { d: line(clash.map(({ box }) => [box.x, box.y])), class: `fl-pl-clash ${hueClass(clash[0]?.hue)}` });
+  marks(svg, "walls", walled ? grid.wallsAt(walled) : [], String, (g, x) => centered(g, "name", words.partition, x, walled.next + 28, "fl-pl-word fl-hue-failed"));
   marks(svg, "columns", columns, ({ name, press }) => `${name} ${Boolean(press)}`, (g, node) => drawColumn(g, ctx, node, past, hues));
   marks(svg, "rows", known, ({ at }) => at, (g, row, i) => drawRow(g, row, rows[i - 1]?.y ?? 0, grid, names));
   const plans = routes.filter((route) => route.sent <= horizon && !(begun.includes(route) && route.share === 1));
   marks(svg, "plans", plans, (_route, i) => i, (g, route) => drawMessage(mark(g, "g", "flight", { "data-plan": true }), { ...route, ...route.plan }));
   marks(svg, "arrows", begun, (_route, i) => i, (g, route) => drawMessage(mark(g, "g", "flight", { "data-untimed": route.lost }), route));  // a loss takes no time, so CSS animates it
   marks(svg, "timers", timers, (_timer, i) => i, drawTimer);
-  marks(svg, "labels", [...labels, ...notes, ...badges, ...clash], ({ kind }, i) => `${i} ${kind}`, (g, label) => drawLabel(g, label, ctx));
+  marks(svg, "labels", [...labels, ...notes, ...badges], ({ kind }, i) => `${i} ${kind}`, (g, label) => drawLabel(g, label, ctx));
   mark(svg, "text", "time", { y: narrow ? bottom + 42 : top - 21, class: "fl-soft" }, narrow && (panel.guide.finished || ticks || goal) ? "" : words.time_down);
   callout(ctx, svg, "says", names.includes(says?.node) && says.text, { x: xOf(says?.node), y: now + 18, side: "below", tone: says?.tone });
 }

@@ -45,12 +45,10 @@ def history(
         row["owners"] = {n: n if leads(one) else badges[n] for n, one in nodes if leads(one) or badges[n] in columns}
         row["badges"], before = dict(sorted(badges.items() - before.items())), badges
         rows.append(row | {"depth": depth, "skips": gap > GAP_MAX, "tick": _("{t} ms", t=number(at_s * 1000, 0))})
-    if gap > GAP_MAX and not trace.violated and all(one.at_s <= previous_s for one in trace.of("send")):
-        rows[-1]["gap"] = _("{t} ms of silence", t=number((at_s - previous_s) * 1000, 0))
     row_at = {at_s: i for i, at_s in enumerate(times)}
     arrows = [{"hue": hues[a["from"]]} | a | {end: row_at.get(a[end]) for end in ("sent", "arrived")} for a in arrows]
     ends = [end for a in arrows for end in ((a["from"], a["sent"]), (a["to"], a["arrived"] or 0))]
-    view: dict[str, Any] = {"timers": [], "notes": [], "violated": bool(trace.violated), "slow": _("slow network")}
+    view: dict[str, Any] = {"timers": [], "notes": [], "slow": _("slow network")}
     for event, text in notes.items():
         if (node := trace[event].node) in columns and (due := row_at.get(trace[event].at_s)) is not None:
             since = max((i for name, i in ends if name == node and i < due), default=0)
