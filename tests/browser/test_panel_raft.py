@@ -134,3 +134,10 @@ def test_the_logs_are_told_in_words_too(stage):
     seek(panel, 1.7)
     told = [row.get_attribute("aria-label") for row in panel.locator(".fl-rows-node").all()]
     assert told[:2] == ["A: leader, term 1; log: 1 1; commit index: 1", "B: leader, term 2; log: 1 2; commit index: 2"]
+
+
+def test_each_bar_of_the_timeline_names_its_term(stage):
+    panel = opened(stage, "raft_panel", 'preset="stale_leader", reveal=True')
+    show_view(panel, "run")
+    labels = panel.locator(".fl-raft-leader + text").all_text_contents()
+    assert labels == ["leader, term 1", "leader, term 2"]

@@ -6,7 +6,7 @@ import pytest
 
 from faultlab.live.nodes import recording
 from faultlab.models.raft import Raft
-from faultlab.models.raft_stages import asking, figure_8, rivals, search_from
+from faultlab.models.raft_stages import asking, figure_8, rivals, search_from, stale_leader
 from faultlab.sim import crash, partition, simulate
 from faultlab.sim.faults import random_faults
 from faultlab.widgets import raft_panel, trace_panel
@@ -22,8 +22,8 @@ def test_figure_8_compares_the_last_entries_with_and_without_one_from_term_4():
     panel = raft_panel(preset="figure_8")
     (election,) = key_moments(panel)
     assert election.endswith("so even B and C vote for E.")
-    comparisons = [step for step in panel.view["guide"] if (step["says"] or {}).get("compared")]
-    assert [[side[1] for side in step["says"]["compared"]] for step in comparisons] == [[3, 4], [3, 2]]
+    comparisons = [step for step in panel.view["guide"] if " term " in (step["says"] or {}).get("text", "")]
+    assert comparisons[-1]["says"]["text"] == "Last entry: term 3 > term 2"
     assert all(step["at"] > panel.view["hide_after_s"] for step in comparisons)
 
 
@@ -70,6 +70,28 @@ def test_a_forgotten_vote_is_the_key_moment():
     assert panel.view["takeaway"].endswith("It forgot its first vote when it crashed.")
 
 
+def test_a_vote_for_the_longer_log_gives_both_lengths_and_marks_the_write_at_stake():
+    class LongerLogMayLead(Raft):
+        def is_up_to_date(self, last_log_index, last_log_term):
+            return last_log_index >= len(self.log)
+
+    *_, vote, violation = raft_story(search_from(stale_leader, LongerLogMayLead, timers=1).trace())["guide"]
+    assert "B votes for the longer log (3 entries vs. 2)" in vote["text"]
+    assert violation["spot"] == "entry-B-2 entry-C-2"
+
+
+def test_a_rejection_is_drawn_with_the_message_that_it_rejects():
+    view = raft_panel(part="elections").view
+    (step,) = [step for step in view["guide"] if "rejects" in step["text"]]
+    assert [view["cluster"]["messages"][str(n)][0] for n in step["messages"]] == ["heartbeat", "rejected: term 2"]
+
+
+def test_the_retries_after_a_failover_share_one_step():
+    view = raft_story(recording.load().failover_trace(3))
+    assert sum("retr" in step["text"] for step in view["guide"]) == 1
+    assert view["takeaway"].endswith("must retry.")
+
+
 def test_entries_committed_before_the_partition_are_not_counted_again():
     assert "C, D, E committed 4 entries" in raft_panel(preset="minority").view["answers"]["minority"]["because"]
 
@@ -113,7 +135,7 @@ def test_every_scenario_takes_a_few_steps(name):
 def test_under_random_faults_the_captions_agree_with_the_nodes(seed):
     nodes = dict.fromkeys("ABCDE", Raft)
     trace = simulate(nodes, 4, seed=seed, faults=random_faults(seed, list(nodes), 4), clients=asking("ann", "bob"))
-    assert raft_story(trace)["takeaway"] == "", "a correct node is never accused of a bug"
+    assert "The bug" not in raft_story(trace)["takeaway"], "a correct node is never accused of a bug"
     elections = 0
     for step in raft_story(trace)["guide"]:
         for node, term, votes in re.findall(r"(\w) is elected leader for term (\d+) with (\d)", step["text"]):
@@ -141,7 +163,7 @@ def test_the_result_says_why_pre_vote_keeps_the_leader():
     assert "loses its pre-vote doesn't raise the term" in panel.view["answers"]["one_cable"]["because"]
 
 
-@pytest.mark.parametrize(("kill", "caption"), [(1, "Bob sends C a read."), (3, "Kate retries the same request on B.")])
+@pytest.mark.parametrize(("kill", "caption"), [(1, "Bob sends C a read."), (3, "The clients retry on B")])
 def test_a_recorded_failover_tells_reads_and_retries_from_new_writes(kill, caption):
     assert any(caption in step["text"] for step in raft_story(recording.load().failover_trace(kill))["guide"])
 

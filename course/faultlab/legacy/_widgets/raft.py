@@ -5,13 +5,38 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from faultlab.i18n import N_
 from faultlab.legacy._widgets.labels import released
 from faultlab.models import raft
 from faultlab.sim.trace import Trace
 from faultlab.widgets.raft import _election_words, _raft_words
+from faultlab.wording import SENTENCES, said
 
 raft_words = released("raft.raft_words", _raft_words)
 election_words = released("raft.election_words", _election_words)
+EVENT_WORDS = {
+    raft.TIMEOUT: N_("election timeout"),
+    raft.MAJORITY: N_("votes from a quorum"),
+    raft.LEADER_HEARD: N_("finds the leader"),
+    raft.HIGHER_TERM: N_("sees a higher term"),
+}
+REASONS = SENTENCES
+
+
+def reason(text: str) -> str:
+    """Translate a message from `raft_properties` into the learner's language. Other text is returned unchanged."""
+    return said(text)
+
+
+def terms(trace: Trace) -> list[list[list[int]]]:
+    """For each node [event, term], wherever it begins one."""
+    found: list[list[list[int]]] = [[] for _name in trace.nodes]
+    places = {name: i for i, name in enumerate(trace.nodes)}
+    for event, changed in trace.changes.items():
+        term = changed.get("term")
+        if type(term) is int and trace.rows[event][2] in places:
+            found[places[trace.rows[event][2]]].append([event, term])
+    return found
 
 
 def turns(trace: Trace, table: Mapping[tuple[str, str], str]) -> list[list[Any]]:

@@ -104,7 +104,7 @@ class DrillReport:
         if self.trace.end_s < at_s + (duration_s or 0.0):
             raise ValueError(_("The trace hit its size limit before kill {kill}. Choose an earlier one.", kill=kill))
         end_s = min(at_s + (STUCK_SHOWN_S if duration_s is None else duration_s + AFTER_S), self.trace.end_s)
-        title = msg("Kill {kill}: leader {node} fails", kill=kill, node=node)
+        title = msg("Failover {kill} on a real cluster: leader {node} fails", kill=kill, node=node)
         return window(self.trace, at_s - BEFORE_S, end_s, title)
 
     def __bool__(self) -> bool:

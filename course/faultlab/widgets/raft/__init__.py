@@ -28,7 +28,7 @@ from typing import Any
 
 from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
-from faultlab.models import raft, raft_properties, raft_stages
+from faultlab.models import raft_properties, raft_stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Raft
 from faultlab.models.raft_properties import elections as _leaders
 from faultlab.sim.latency import Uniform
@@ -39,9 +39,9 @@ from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.trace import GONE, Finding, Trace
 from faultlab.widgets.kit import panel as shell
 from faultlab.widgets.kit.panel import Json, choice, hidden_list, outcome, part, preset, question, text_number, toggle
-from faultlab.widgets.kit.player import PlayerPanel, Setup
+from faultlab.widgets.kit.player import PlayerPanel, Setup, error_notice
 from faultlab.widgets.kit.player.values import contents, word_among
-from faultlab.wording import SENTENCES, said
+from faultlab.wording import said
 
 ASKS_MAX = 12
 _RUN_MAX_S = 30.0
@@ -119,15 +119,11 @@ def _at(trace: Trace, at_s: float) -> Mapping[str, Mapping[str, Plain]]:
 
 def steps(trace: Trace) -> Iterator[tuple[float, str, dict[str, Any]]]:
     """Every change of a node: the moment, the node, and all its fields after it."""
-    fields: dict[str, dict[str, Any]] = {}
-    for event, row in enumerate(trace.rows):
-        name = row[2]
-        if row[1] in ("crash", "start"):
-            fields[name] = {}
-        if changed := trace.changes.get(event):
-            now = {**fields.get(name, {}), **changed}
-            fields[name] = {key: value for key, value in now.items() if value is not GONE}
-            yield row[0], name, fields[name]
+    states: dict[str, dict[str, Any]] = {name: {} for name in trace.nodes}
+    for event, (at_s, _kind, name, *_rest) in enumerate(trace.rows):
+        trace._advance(states, event)
+        if trace.changes.get(event):
+            yield at_s, name, dict(states[name])
 
 
 def _s(seconds: float) -> str:
@@ -397,12 +393,6 @@ ROLE_WORDS = {
     LEADER: N_("leader"),
     PRE_CANDIDATE: N_("pre-candidate"),
 }
-EVENT_WORDS = {
-    raft.TIMEOUT: N_("election timeout"),
-    raft.MAJORITY: N_("votes from a quorum"),
-    raft.LEADER_HEARD: N_("finds the leader"),
-    raft.HIGHER_TERM: N_("sees a higher term"),
-}
 # What is offered to those who have not heard of logs yet.
 ELECTIONS = ("one_cable", "new_leader", "split_vote")
 PROMISES = {
@@ -448,24 +438,17 @@ def log_changes(trace: Trace) -> list[list[Json]]:
 
     Of a node that is down it is the log on its disk.
     """
-    places = {name: i for i, name in enumerate(trace.nodes)}
-    memory: dict[str, list[Json]] = {name: [] for name in trace.nodes}
-    disk, shown = dict(memory), dict(memory)
-    down: set[str] = set()
+    states: dict[str, dict[str, Any]] = {name: {} for name in trace.nodes}
+    shown: dict[str, list[Json]] = {name: [] for name in trace.nodes}
     found: list[list[Json]] = []
-    for event, row in enumerate(trace.rows):
-        name, changed = row[2], trace.changes.get(event, {})
-        if name not in places or not (changed or row[1] in ("crash", "start")):
+    for event, (_at_s, kind, name, *_rest) in enumerate(trace.rows):
+        trace._advance(states, event)
+        if not (kind in ("crash", "start") or "log" in trace.changes.get(event, ())):
             continue
-        if row[1] in ("crash", "start"):
-            (down.add if row[1] == "crash" else down.discard)(name)
-            memory[name] = []
-        memory[name] = _entries(changed["log"]) if "log" in changed else memory[name]
-        disk[name] = _entries(changed["disk.log"]) if "disk.log" in changed else disk[name]
-        now = disk[name] if name in down else memory[name]
+        now = _entries(states[name].get("disk.log" if kind == "crash" else "log"))
         if now != shown[name]:
             kept = raft_properties.agreed(shown[name], now)
-            found.append([event, places[name], kept, now[kept:]])
+            found.append([event, trace.nodes.index(name), kept, now[kept:]])
             shown[name] = now
     return found
 
@@ -482,17 +465,6 @@ def _entry(entry: Any) -> list[Json]:
     if isinstance(command, (tuple, list)) and command and isinstance(command[0], str):
         return [term, command[0].rpartition(".")[0] or command[0], literal(command)[:80]]
     return [term, "", "" if command is None else literal(command)[:80]]
-
-
-def terms(trace: Trace) -> list[list[list[int]]]:
-    """For each node [event, term], wherever it begins one."""
-    found: list[list[list[int]]] = [[] for _name in trace.nodes]
-    places = {name: i for i, name in enumerate(trace.nodes)}
-    for event, changed in trace.changes.items():
-        term = changed.get("term")
-        if type(term) is int and trace.rows[event][2] in places:
-            found[places[trace.rows[event][2]]].append([event, term])
-    return found
 
 
 def in_contract_form(trace: Trace) -> Trace:
@@ -646,7 +618,7 @@ class RaftPanel(PlayerPanel):
 
     def _judge(self, trace: Trace, kept: int, properties: Sequence[Property], last: Trace | None) -> Trace:
         """The promises of Figure 3; a class that does not keep the fields cannot be asked."""
-        self._notice, trace = _failure(trace), in_contract_form(trace)
+        self._notice, trace = error_notice(trace).get("notice"), in_contract_form(trace)
         whole, missing = with_defaults(trace)
         try:
             found = {f.name: f for f in raft_properties.over_time(whole)}
@@ -671,7 +643,7 @@ class RaftPanel(PlayerPanel):
 
     def extra(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Json]:
         staged = STORIES[params["story"]]
-        told = {"logs": log_changes(trace), "terms": terms(trace)}
+        told = {"logs": log_changes(trace)}
         view = {"raft": told, "hide_after_s": staged.hide_after_s, "notice": self._notice}
         view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
         try:
@@ -698,19 +670,6 @@ def _own_clients(asks: Sequence[Mapping[str, Json]], until_s: float) -> Iterator
                 _("Invalid write: {ask}. Set at_s to a time within the run and node to a node name.", ask=ask)
             )
         yield Client(f"you{number_}", [("write", "x", 100 + number_)], to=[node], start_s=at_s, timeout_s=OWN_TIMEOUT_S)
-
-
-def _failure(trace: Trace) -> str | None:
-    """The first error that a node raised, in one line."""
-    row = next((row for row in trace.rows if row[1] == "error"), None)
-    if row is None:
-        return None
-    return _(
-        "Node {node} raised an exception at {t} s: {what}",
-        t=text_number(row[0], 3),
-        node=row[2],
-        what=str(row[5])[:300],
-    )
 
 
 def in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
@@ -788,11 +747,3 @@ def raft_panel(node: Callable[..., Any] | None = None, *, preset: str = "", **pa
 
 __getattr__ = retired_names(__name__)
 __all__ = ["FLAWS", "STORIES", "RaftPanel", "raft_panel"]
-
-
-REASONS = SENTENCES  # the name in an earlier release
-
-
-def reason(text: str) -> str:
-    """Translate a message from `raft_properties` into the learner's language. Other text is returned unchanged."""
-    return said(text)

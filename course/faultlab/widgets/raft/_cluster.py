@@ -50,7 +50,7 @@ def cluster_of(run: Run, slots_max: int) -> dict[str, Any]:
         messages[str(one.number)] = [_label(one.body), _hue(run, one.body[1], candidate)]
     logs = list(_logs(run) if run.log_changes else _votes(run, slots_max))
     table: dict[str, Any] = {"empty": _("no writes"), "earlier": _("entries {range}")}
-    table["legend"] = _("✓ committed; dashed: not yet") if run.log_changes else ""
+    table["legend"] = _("Dashed = not committed") if run.log_changes else ""
     table["slots"] = min(slots_max, max([2, *(kept + len(added) for _event, _who, kept, added in logs)]))
     timers = {"timers": [ELECTION], "timer_label": _("election timer")}
     return {"looks": looks, "messages": messages, "logs": logs, "table": table, "tidy": True, **timers}

@@ -33,11 +33,6 @@ def callout(node: str, text: str, tone: str = "plain", **more: Any) -> dict[str,
     return {"node": node, "text": text, "tone": tone, **more}
 
 
-def last_entry(node: str, terms: list[int]) -> list[Any]:
-    """One side of a voter's comparison."""
-    return [node, terms[-1], _("term {n}", n=terms[-1]), _("last of {n} entries", n=len(terms))]
-
-
 class Run:
     """An index of a trace's messages, role changes, and commits."""
 
@@ -47,8 +42,8 @@ class Run:
         self.roles: list[tuple[int, str, str, int]] = []
         # The event at which each (index, term) was first committed.
         self.commits: dict[tuple[int, int], int] = {}
-        # The rule that a node was seen to break, in words.
-        self.bug = ""
+        # The lesson of the run, such as the rule that a node was seen to break.
+        self.takeaway = ""
         self.verdict = "", "plain"  # the last picture's headline and its tone
         self.by_number: dict[int, Message] = {}
         self.by_term: dict[tuple[str, int], list[Message]] = defaultdict(list)
@@ -77,6 +72,11 @@ class Run:
         state: Any = self.trace.state(event)[node]
         return [entry[0] for entry in state.get("log", state.get("disk.log", ()))]
 
+    def copies(self, index: int, term: int, event: int) -> list[str]:
+        """The spots of an entry, one for each node that has it."""
+        holders = [name for name in self.trace.nodes if self.terms_in_log(name, event)[index - 1 : index] == [term]]
+        return [f"entry-{name}-{index}" for name in holders]
+
     def since(self, event: int) -> int:
         """A recording begins with each node's state, which was true all along."""
         return -1 if event < len(self.trace.nodes) else event
@@ -88,6 +88,10 @@ class Run:
 
     def leaders(self, event: int) -> dict[str, Any]:
         return {name: state["term"] for name, state in self.trace.state(event).items() if state.get("role") == LEADER}
+
+    def is_retry(self, event: int) -> bool:
+        _at_s, kind, _node, _client, _number, body = self.trace.rows[event]
+        return bool(kind == "request" and self.first_requests[body[0]] < event)
 
     def cause(self, event: int) -> Message | None:
         return self.by_number.get(self.trace.rows[event][4]) if self.trace.rows[event][1] == "deliver" else None
@@ -123,8 +127,13 @@ def elections(run: Run) -> Iterator[Moment]:
                 text = _("{node} learns of the newer term {term} from {other}, so it steps down.", **values)
                 if cause.body[0] == "request_vote":
                     text = _("{other} misses heartbeats and runs for term {term}, so {node} steps down.", **values)
+                rejected = run.cause(cause.sent - 1) if cause.body[0] == "appended" else None
+                if rejected:
+                    text = _("{other} is in term {term} and rejects {node}'s message, so {node} steps down.", **values)
                 says = callout(node, _("Sees term {term}, steps down", term=term))
-                yield _moment("deposed", text, [cause], event, node, says=says, key=True)
+                yield _moment(
+                    "deposed", text, [rejected, cause] if rejected else [cause], event, node, says=says, key=True
+                )
             elif roles.get(node) == "restarted" and cause.body[0] == "append_entries":
                 text = _("{node} hears from {other}, the leader in term {term}, and follows it.", **values)
                 yield _moment("caught up", text, [cause], event, node)
@@ -144,6 +153,8 @@ def _election(run: Run, event: int, node: str, term: int, won: int | None) -> It
     voters = sorted({one.sender for one in replies if one.body[2] and rows[one.delivered][0] <= rows[last][0]})
     values = {"node": node, "term": term, "votes": len(voters) + 1, "size": size}
     text = _("{node} times out waiting for a leader's heartbeat, so it asks for votes in term {term}.", **values)
+    if rivals := [one.sender for one in run.by_term["request_vote", term] if one.receiver == node and one.sent < event]:
+        text = _("{node} times out before {other}'s request reaches it, so it runs too.", node=node, other=rivals[0])
     says = callout(node, _("Calls an election"))
     yield _moment("timeout" if won else "futile timeout", text, requests, asked, node, linger_s=LINGER_S, says=says)
     reason, remark = _log_comparison(
@@ -182,17 +193,19 @@ def _log_comparison(run: Run, candidate: str, votes: list[Message]) -> tuple[str
         ours, theirs = run.terms_in_log(candidate, vote.sent), run.terms_in_log(vote.sender, vote.sent)
         behind = (ours[-1:], len(ours)) < (theirs[-1:], len(theirs))
         values = {"voter": vote.sender, "node": candidate, "term": max([0, *ours]), "other": max([0, *theirs])}
-        compared = [last_entry(candidate, ours), last_entry(vote.sender, theirs)] if ours and theirs else None
         if behind and vote.body[2]:
-            run.bug = _("The bug: a vote for an outdated log. Compare the last entries' terms first, then the lengths.")
+            run.takeaway = _("The bug: a vote for a stale log. Compare the last entries' terms first, then lengths.")
             text = _("{voter} should have voted no: its own last entry is newer.", **values)
-            return text, callout(vote.sender, _("Its log is newer"), "failed", compared=compared)
+            if len(ours) > len(theirs):
+                text = _("{voter} votes for the longer log ({long} entries vs. {short}), although its own is newer.")
+                text = text.format(voter=vote.sender, long=len(ours), short=len(theirs))
+            return text, callout(vote.sender, _("Its log ends in term {other}", **values), "failed")
         if behind:
             text = _("{voter} adopts the new term but refuses to vote for {node}, which missed a write.", **values)
             return text, callout(vote.sender, _("{node} is out of date", **values))
         if vote.body[2] and ours[: len(theirs)] != theirs:
             text = _("Its log ends in term {term}, so it counts as more up to date than {voter}'s.", **values)
-            return text, callout(candidate, _("Last entry: term {term} > term {other}", **values), compared=compared)
+            return text, callout(candidate, _("Last entry: term {term} > term {other}", **values))
     return "", None
 
 
@@ -202,9 +215,9 @@ def _double_votes(run: Run) -> Iterator[Moment]:
         node, term = vote.sender, vote.body[1]
         first = firsts.setdefault((node, term), vote)
         if first.receiver != vote.receiver:
-            run.bug = _("The bug: {node} voted twice in one term.", node=node)
+            run.takeaway = _("The bug: {node} voted twice in one term.", node=node)
             if crashes := [i for i in run.crashes if first.sent < i < vote.sent and run.trace.rows[i][2] == node]:
-                run.bug += " " + _("It forgot its first vote when it crashed.")
+                run.takeaway += " " + _("It forgot its first vote when it crashed.")
                 says = callout(node, _("Forgets its vote for {node}", node=first.receiver), "failed")
                 yield _moment("forgot", _("Its vote doesn't survive the crash."), [], crashes[-1], node, says=says)
             text = _("{other}'s request arrives, and {node} votes again.", node=node, other=vote.receiver)
@@ -251,9 +264,9 @@ def replication(run: Run) -> Iterator[Moment]:
 
 
 def _request_caption(run: Run, event: int) -> str:
+    if run.is_retry(event):
+        return _("{client} retries the same request on {node}.")
     match run.trace.rows[event][5]:
-        case (request_id, _) if run.first_requests[request_id] < event:
-            return _("{client} retries the same request on {node}.")
         case (_, ("read", *_)):
             return _("{client} sends {node} a read.")
     return _("{client} sends {node} a write.")
@@ -274,8 +287,8 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
         acks = [run.by_number[row[4]] for row in trace.rows[first:commit] if row[1] == "send" and row[3] == leader]
         # An ack for a later entry may still be on its way.
         messages += [one for one in acks if one.body[-1] == index or one.delivered == commit]
-    holders = [name for name in trace.nodes if run.terms_in_log(name, last)[index - 1 : index] == [term]]
-    copies, spot = len(holders), " ".join(f"entry-{name}-{index}" for name in holders)
+    spots = run.copies(index, term, last)
+    copies, spot = len(spots), " ".join(spots)
     values = {"node": leader, "client": client, "term": term, "copies": copies, "size": len(trace.nodes)}
     if committed:
         result = _("It reaches {copies} of {size} nodes, and {node} commits it.", **values)
@@ -286,7 +299,7 @@ def _write(run: Run, events: list[int], leader: str, index: int, term: int, clie
     if term != leader_term:
         says = callout(leader, _("On {copies} of {size} nodes", **values))
         if committed and run.terms_in_log(leader, last)[-1] != leader_term:
-            run.bug = _(
+            run.takeaway = _(
                 "The bug: {node} committed an entry from an earlier term just because a majority had it.", **values
             )
         text = _("{node} replicates {client}'s entry from the earlier term {term}.", **values)

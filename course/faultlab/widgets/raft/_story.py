@@ -16,7 +16,7 @@ from faultlab.widgets.kit.panel import text_number
 from faultlab.widgets.kit.player._story import Moment, faults, guide, violations
 from faultlab.widgets.raft import in_contract_form
 from faultlab.widgets.raft._cluster import cluster_of, reigns
-from faultlab.widgets.raft._moments import Run, callout, client_name, elections, last_entry, replication
+from faultlab.widgets.raft._moments import Run, callout, client_name, elections, replication
 from faultlab.wording import said
 
 STEPS_MAX = 8
@@ -30,8 +30,8 @@ FIGURE_8 = {
     15: N_("E puts Cid's write in the same slot, but is cut off before it can copy it."),
     22: N_("E crashes too, and the partition shifts. A comes back and wins term 4 with B and C."),
     23: N_("A copies Bob's old entry to C, making a majority. Crashed E has a newer entry in that slot."),
-    26: N_("Here's why. A crashes, and E rejoins. If B and C had that term 4 entry, they'd refuse to vote for E."),
-    30: N_("But they don't have it. E's last entry has the higher term, so even B and C vote for E."),
+    26: N_("A crashes, and E rejoins. With a term 4 entry, B and C would refuse to vote for E."),
+    30: N_("But they have none. E's last entry has the higher term, so even B and C vote for E."),
     31: N_("Followers must match the leader's log, so Cid's entry replaces Bob's."),
     34: N_("A restarts, follows E, and loses the last copy of Bob's entry."),
 }
@@ -44,17 +44,13 @@ def _is_figure_8(trace: Trace) -> bool:
 
 
 def _figure_8(moments: list[Moment], before_crash: int) -> list[Moment]:
-    """The paper's story, with the term 4 entry that would have saved Bob's write."""
+    """The paper's story, and the rule that keeps A from acknowledging Bob's write."""
     told = {place: replace(moments[place], text=_(text), key=place == 30) for place, text in FIGURE_8.items()}
-    missing = {"text": _("not written"), "note": _("term {n}", n=4), "hue": 4, "open": True, "blank": True}
-    ghosts = dict.fromkeys("ABC", missing)
-    compared = [last_entry("E", [1, 3]), [*last_entry("C", [4])[:3], _("if it had one")]]
-    told[26].says = callout("C", "", ghosts=ghosts, compared=compared)
-    text = _("Yet A can't tell Bob “Saved”. Raft first requires an entry from A's own term on a majority.")
-    says = callout("B", _("No term 4 entry yet"), ghosts=ghosts)
-    return sorted(
-        [*told.values(), Moment("rule", text, before_crash, before_crash, says=says)], key=lambda one: one.last
-    )
+    told[26].says = callout("C", _("Its log ends in term {other}", other=2))
+    text = _("A can't commit Bob's entry until a majority also has an entry from A's own term, 4.")
+    says = callout("A", _("No term 4 entry yet"))
+    rule = Moment("rule", text, before_crash, before_crash, spot=told[23].spot, says=says)
+    return sorted([*told.values(), rule], key=lambda one: one.last)
 
 
 def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
@@ -69,10 +65,9 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         return None
     if _is_figure_8(trace) and len(moments) > max(FIGURE_8):
         moments = _figure_8(moments, trace.index_at(BEFORE_CRASH_S))
-        cluster["table"]["slots"] = 3
     else:
         # The introductory panel gets one more step, to explain heartbeats.
-        moments = _shortened(_combined(trace, _without_repeats(moments)), STEPS_MAX if logs else STEPS_MAX + 1)
+        moments = _shortened(_combined(run, _without_repeats(moments)), STEPS_MAX if logs else STEPS_MAX + 1)
     conclusion, spans = "", [] if logs else list(reigns(run))
     if broken := violations(trace):
         moments = [replace(one, key=one.key and one.kind != "deposed") for one in moments]
@@ -82,19 +77,18 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         moments.append(ending)
     rack = cluster["table"]["rack"] = {"verdict": run.verdict, "clients": any(one.calls for one in moments)}
     if spans:
-        seconds = [(n, _("{n} s", n=n)) for n in range(1, int(trace.end_s) + 1)]
-        rack |= {"title": _("Leader over time"), "reigns": spans, "seconds": seconds}
+        rack |= {"title": _("Leader over time"), "reigns": spans}
     reading = _("Each circle is a server. To lead a term, it needs votes from a majority.")
     if any(one.kind == "won" and one.says and one.says["tone"] == "failed" for one in moments):
         reading = _("A server must never vote for a log that ends in an earlier term than its own. What if it does?")
     elif logs and run.log_changes:
-        reading = _("Each server's log is below it. Which writes will survive a change of leader?")
+        reading = _("Each log entry is named after its client. Which writes will survive a change of leader?")
     elif broken:
         reading = _("Each server gets one vote per term. Can one term have two leaders?")
     steps = guide(trace, moments)
     for step in steps[:-1] if trace.untimed else ():
         step["pending"] = [one.number for one in run.delayed(step["events"][1]) if one.number not in step["messages"]]
-    return {"cluster": cluster, "guide": steps, "reading": reading, "conclusion": conclusion, "takeaway": run.bug}
+    return {"cluster": cluster, "guide": steps, "reading": reading, "conclusion": conclusion, "takeaway": run.takeaway}
 
 
 def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tuple[str, Moment]:
@@ -119,6 +113,7 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
             text = _("Only {node}'s dashed entries are left behind, and they were never committed.", node=node)
             ending.spot = " ".join(f"entry-{node}-{index}" for index in stranded)
             run.verdict = _("Committed writes lost: {n}", n=len(run.commits.keys() - stored)), "plain"
+            run.takeaway = run.takeaway or _("An uncommitted write may be lost, so a client with no reply must retry.")
     # After another election, an overwritten entry is no longer the news.
     latest = [one for one in moments if one.last >= run.wins[leader, leaders[leader]]]
     unanswered = {one.node for one in latest if one.kind == "overwrite"} - {one.other for one in run.trace.of("reply")}
@@ -137,7 +132,9 @@ def _in_plain_words(run: Run, violation: Moment) -> Moment:
         client = client_name(entry[1])
         text = _("{node} leads without {client}'s committed write. This violates Leader Completeness.")
         run.verdict = _("The leader lacks {client}'s write", client=client), "failed"
-        return replace(violation, text=text.format(node=node, client=client), spot="")
+        missing = sorted(run.commits.keys() - {*enumerate(run.terms_in_log(node, violation.last), 1)})
+        spot = " ".join(copy for lacked in missing for copy in run.copies(*lacked, violation.last))
+        return replace(violation, text=text.format(node=node, client=client), spot=spot)
     if list(leaders.values()).count(leaders.get(node, -1)) > 1:
         run.verdict = _("Two leaders in term {term}", term=leaders[node]), "failed"
         violation.messages = [one.number for one in run.by_term["vote", leaders[node]] if one.body[2]]
@@ -167,23 +164,27 @@ def _without_repeats(moments: list[Moment]) -> list[Moment]:
     return sorted(kept, key=lambda one: (one.last, one.kind != "deposed", one.kind == "lost"))
 
 
-def _combined(trace: Trace, moments: list[Moment]) -> list[Moment]:
+def _combined(run: Run, moments: list[Moment]) -> list[Moment]:
     """Join moments with the same picture, a series of writes, and the two halves of a split vote."""
-    result = moments[:1]
+    rows, result = run.trace.rows, moments[:1]
     for one in moments[1:]:
         previous = result[-1]
-        if previous.kind == one.kind == "stuck write" and previous.calls[0]["node"] == one.calls[0]["node"]:
+        servers = [moment.calls[0]["node"] for moment in (previous, one) if moment.calls]
+        is_series = len(servers) == 2 and servers[0] == servers[1]
+        are_retries = is_series and all(run.is_retry(moment.calls[0]["event"]) for moment in (previous, one))
+        spot = f"{previous.spot} {one.spot}"
+        if is_series and previous.kind == one.kind == "stuck write":
             text = _("{node} logs more requests, but its messages are delayed or lost, so it can't commit them.")
-            result[-1] = replace(one, text=text.format(node=one.calls[0]["node"]), spot=f"{previous.spot} {one.spot}")
-            result[-1].messages = []
-        elif [moment.kind for moment in (*result[-2:], one)] == ["write"] * 3:
-            text = _("More requests arrive, and {node} commits each once a majority has it.", node=one.calls[0]["node"])
-            result[-1] = replace(one, text=text, spot=f"{previous.spot} {one.spot}")
-        elif previous.kind == one.kind == "lost" or trace.rows[previous.last][0] == trace.rows[one.last][0]:
+            result[-1] = replace(one, text=text.format(node=servers[0]), spot=spot, messages=[])
+        elif are_retries or [moment.kind for moment in (*result[-2:], one)] == ["write"] * 3:
+            text = _("More requests arrive, and {node} commits each once a majority has it.")
+            if are_retries:
+                text = _("The clients retry on {node}, which commits each request once a majority has it.")
+            result[-1] = replace(one, kind="write", text=text.format(node=servers[1]), spot=spot)
+        elif previous.kind == one.kind == "lost" or rows[previous.last][0] == rows[one.last][0]:
             text = previous.text if one.text in previous.text else f"{previous.text} {one.text}"
-            result[-1] = replace(one, text=text, first=min(previous.first, one.first), key=True)
+            result[-1] = replace(one, text=text, first=min(previous.first, one.first), spot=spot, key=True)
             result[-1].messages = sorted(previous.messages + one.messages)
-            result[-1].spot = f"{previous.spot} {one.spot}"
         else:
             result.append(one)
     return result

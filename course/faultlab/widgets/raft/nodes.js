@@ -23,6 +23,11 @@ export function nodeNow(player, who) {
   };
 }
 
+export function termAt(trace, who, index) {
+  const change = trace.change_event.findLastIndex((event, i) => event <= index && trace.node[event] === who && trace.texts[trace.change_field[i]] === "term");
+  return Number(trace.texts[trace.change_value[change]]) || 0;
+}
+
 export const roleWord = (player, { status, role }) => {
   const { words } = player.ctx;
   return status === "crashed" ? words.crashed : status === "paused" ? words.paused : words.roles[role] ?? role;

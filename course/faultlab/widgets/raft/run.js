@@ -3,7 +3,7 @@
 import { fill, hueClass, mark, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
 import { makeRows } from "../kit/player/rows.js";
 import { rolesOf } from "../kit/player/trace.js";
-import { nodeNow, roleWord } from "./nodes.js";
+import { nodeNow, roleWord, termAt } from "./nodes.js";
 
 const ROW_PX = 120;
 const WRITTEN = { high: 20, margin: 8 };
@@ -55,7 +55,7 @@ function drawLeads(g, player, who, { x, middle }) {
   const bars = turns.flatMap(([i, role], k) => {
     if (role === "follower") return [];
     const end = Math.min(turns[k + 1]?.[0] ?? Infinity, crashed.find((at) => at > i) ?? Infinity);
-    const term = player.view.raft.terms[who].findLast(([event]) => event <= i)?.[1];
+    const term = termAt(trace, who, i);
     return [{ i, role, term, from: axis.posOf(i), to: Number.isFinite(end) ? axis.posOf(end) : axis.end }];
   });
   marks(g, "bars", bars, ({ i }) => i, (bar, { role, term, from, to }) => {

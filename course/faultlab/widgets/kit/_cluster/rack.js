@@ -1,6 +1,6 @@
 // The cluster as a row of servers. Messages arc above them, and each one's entries are stacked below it. A table's `rack` has the
 // `verdict` of the last step, [text, tone], and may have `clients` (true to leave room for them), a `heading` for each stack, and
-// `reigns`, a timeline of leaders: [{ from, to, text, hue }] in seconds. A callout may add `ghosts`, `compared`, or `erased`.
+// `reigns`, a timeline of leaders: [{ from, to, text, hue }] in seconds. A callout with `erased` shows the overwritten entries.
 
 import { callout } from "../_callout.js";
 import { clamp, fill, fitting, hueClass, mark, marks, setAttributes, widthOf } from "../drawing.js";
@@ -15,10 +15,10 @@ const centered = (g, key, text, at) => mark(g, "text", key, { "text-anchor": "mi
 
 // The vertical layout.
 export function levelsOf({ slots, rack }) {
-  const server = rack.clients ? 142 : 116;
+  const server = rack.clients ? 148 : 116;
   const stack = server + (rack.heading ? 86 : 68);
   const bottom = stack + Math.min(rack.reigns ? 48 : 126, 60 * slots) + 3;
-  return { server, stack, bottom, height: bottom + (rack.reigns ? 128 : 65) };
+  return { server, stack, bottom, height: bottom + (rack.reigns ? 130 : 70) };
 }
 
 // A client is drawn above its server.
@@ -47,7 +47,6 @@ function drawServer(g, { name, entries }, node, table, says, ctx) {
   // In a long log, the top entry also stands for those before it.
   const range = `1–${Math.min(first + 1, entries.length)}`;
   if (first && slots > 1 && entries.length) shown[0] = { ...shown[0] ?? entries.at(-1), long: fill(table.earlier ?? "", { range }), text: range };
-  if (says?.ghosts?.[name]) shown.push(says.ghosts[name]);
   function draw(parent, entry, box) {
     const check = legend && !entry.open && !entry.gone ? "✓ " : "";
     const isTall = box.height > 33;
@@ -63,24 +62,12 @@ function drawServer(g, { name, entries }, node, table, says, ctx) {
   centered(g, "empty", entries.length || widthOf(empty) > cell ? "" : empty, { y: stack + pitch / 2 + 2, class: "fl-soft" });
   marks(g, "entries", shown, (entry, k) => `${first + k} ${entry.text}`, (one, entry, k) => {
     draw(one, entry, slot(k));
-    setAttributes(one, { "data-focus": spots.includes(`entry-${name}-${first + k + 1}`), "data-blank": Boolean(entry.blank) });
+    const focus = spots.includes(`entry-${name}-${first + k + 1}`);
+    setAttributes(one, { "data-focus": focus, "data-settled": Boolean(legend) && !focus, "data-blank": Boolean(entry.blank) });
   });
   // An overwritten entry drops out of the server.
   const erased = says?.erased ? shown.filter(({ replaced }) => replaced).slice(0, 1) : [];
-  marks(g, "erased", erased, () => "entry", (one, { replaced }) => draw(one, replaced, { ...slot(0), y: bottom + 8, height: 35 }));
-}
-
-// What a voter compares, under each server: [name, term, text, note], with the candidate first.
-function drawComparison(g, compared, nodes, y, pitch, ctx) {
-  const columns = compared.map(([name, term, text, note]) => ({ x: nodes.get(name).x, term, text, note }));
-  const size = ctx.narrow ? 14 : 20;
-  marks(g, "compared", columns, ({ x }) => x, (one, { x, term, text, note }) => {
-    centered(one, "term", text, { x, y, class: `fl-huge fl-compared ${hueClass(term)}`, style: `font-size: ${size}px` });
-    centered(one, "note", widthOf(note) > pitch ? "" : note, { x, y: y + 16, class: "fl-soft" });
-  });
-  const [left, right] = [columns[0], columns.at(-1)].sort((a, b) => a?.x - b?.x);
-  const sign = left ? "<=>"[Math.sign(left.term - right.term) + 1] : "";
-  centered(g, "sign", sign, { x: left && (left.x + right.x) / 2, y: y + 2, class: "fl-huge", style: `font-size: ${size + 8}px` });
+  marks(g, "erased", erased, () => "entry", (one, { replaced }) => draw(one, replaced, { ...slot(0), y: bottom + 11, height: 35 }));
 }
 
 // A client speaks toward the middle, and a server below itself.
@@ -97,23 +84,21 @@ export function drawRack(g, table, nodes, says, ctx) {
   marks(g, "servers", rows, ({ name }) => name, (server, row) => drawServer(server, row, nodes.get(row.name), table, says, ctx));
   const [verdict, tone] = ctx.arrived && ctx.step?.final && !says?.erased ? rack.verdict ?? [""] : [""];
   const style = `font-size: ${Math.min(22, Math.floor(11.5 * ctx.width / widthOf(verdict, 700)))}px`;
-  centered(g, "verdict", verdict, { x: ctx.width / 2, y: bottom + 33, class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style });
-  drawComparison(g, says?.compared ?? [], nodes, bottom + 25, ctx.width / table.columns, ctx);
+  centered(g, "verdict", verdict, { x: ctx.width / 2, y: bottom + 36, class: `fl-huge ${{ ok: "fl-good", failed: "fl-wrong" }[tone] ?? ""}`, style });
   const node = nodes.get(says?.node);
-  const speaks = node && (node.near || !(verdict || says.erased || says.compared));
+  const speaks = node && (node.near || !(verdict || says.erased));
   callout(ctx, g, "says", speaks && says.text, speaks && { ...tipOf(node, table, ctx), tone: says.tone });
   mark(g, "text", "legend", { y: height - 3, class: "fl-soft" }, rack.reigns ? "" : legend);
-  if (rack.reigns) drawReigns(g, rack, bottom + 58, ctx);
+  if (rack.reigns) drawReigns(g, rack, bottom + 70, ctx);
 }
 
-function drawReigns(g, { reigns, title, seconds }, y, { width, player: { trace, index, mode, pos } }) {
+function drawReigns(g, { reigns, title }, y, { width, player: { trace, index, mode, pos } }) {
   const now = mode === "rows" ? trace.at[index] ?? 0 : pos;
   const scale = (at) => width * clamp((at - reigns[0].from) / (trace.end - reigns[0].from), 0, 1);
   const x = (at) => scale(Math.min(at, now));
   const track = { y, width, height: 32, rx: 7 };
-  mark(g, "text", "title", { y: y - 7, class: "fl-node-title" }, title);
+  mark(g, "text", "title", { y: y - 9, class: "fl-node-title" }, title);
   mark(g, "rect", "track", { ...track, class: "fl-card" });
-  marks(g, "seconds", seconds.filter(([at]) => scale(at) > 12 && scale(at) < width - 16), String, (one, [at, text]) => centered(one, "text", text, { x: scale(at), y: y + 46, class: "fl-soft" }));
   marks(g, "reigns", reigns.filter(({ from, to }) => from < Math.min(to, now + 1e-5)), ({ from }) => from, (bar, { from, to, text, short, hue }) => {
     const length = Math.max(2, x(to) - x(from) - 4);
     setAttributes(bar, { class: `${hue === "failed" ? "fl-entry" : "fl-reign"} ${hueClass(hue)}` });

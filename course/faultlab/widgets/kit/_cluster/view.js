@@ -62,7 +62,7 @@ export function drawShape(g, { shape = "server", text = "", inner = "", hue, lea
 function drawNode(g, node, area, taken) {
   const inRow = node.column !== undefined;
   const radius = inRow && node.near ? Math.min(area.radius, 27) : area.radius;
-  setAttributes(g, { transform: moveTo(node), "data-idle": Boolean(node.idle), "data-spot": `node-${node.name}`, "data-timed": node.timer !== undefined });
+  setAttributes(g, { transform: moveTo(node), "data-spot": `node-${node.name}`, "data-timed": node.timer !== undefined });
   drawShape(g, node, radius);
   const ring = { r: radius + 3.5, pathLength: 1, display: node.timer === undefined ? "none" : null };
   mark(g, "circle", "track", { ...ring, class: "fl-timer-track" });

@@ -93,18 +93,6 @@ function messagesAt(player) {
   return own && guide.arrived && delivered.length && player.view.cluster.tidy ? delivered : [...shown.values()];
 }
 
-// Each server's latest client stays on stage. A leader's first client is there from the start.
-function bystanders({ index, view }, nodes) {
-  const calls = view.guide.flatMap((step) => step.calls ?? []).filter(({ silent }) => !silent);
-  const present = [...nodes];
-  for (const { name, lead } of nodes.filter((node) => !nodes.some(({ near }) => near === node.name))) {
-    const own = calls.filter(({ node, client }) => node === name && !present.some((other) => other.name === client));
-    const call = own.findLast(({ event }) => event <= index) ?? (lead && own[0]);
-    if (call) present.push({ name: call.client, note: call.client, shape: "client", near: name, idle: true });
-  }
-  return present.slice(nodes.length);
-}
-
 function sceneOf(view, ctx) {
   const { player, step, arrived } = ctx;
   const { trace, index, words } = player;
@@ -133,7 +121,6 @@ function sceneOf(view, ctx) {
     nodes.push({ name: call.client, title: [call.client, call.text].filter(Boolean).join(" "), shape: "client", near: call.node, hue: view.finale && step.says.tone === "failed" ? "failed" : call.hue });
     if (!call.silent) messages.push({ from: call.reply ? call.node : call.client, to: call.reply ? call.client : call.node, share: 1, hue: call.hue });
   }
-  if (table && !(ctx.narrow && call)) nodes.push(...bystanders(player, nodes));
   const clock = !trace.untimed && (view.cluster.clock || player.panel.guide.skipping) ? player.clock() : "";
   const links = linksAt(player);
   const barrier = table && links.filter(({ cut }) => cut).length === 1 ? words.why_cut : null;

@@ -175,7 +175,7 @@ class Narrator:
             latest = {link: n for link, n in latest.items() if cued and (what != "deliver" or node in link)}
             callout = {"node": node, "text": says, "tone": "failed" if "failed" in flags else "plain"}
             shown = {"events": [first, last], "messages": [*latest.values()], "says": callout, "both_ways": True}
-            told = [self.rows[self.sent.get(n, 0)][5] for one in (*steps[-1:], shown) for n in one["messages"]]
+            told = [self.rows[self.sent.get(n, 0)][5] for n in latest.values()]
             waiting = [n for n, i in self.sent.items() if i <= last < self.ends.get(n, len(trace))]
             awaited = {n for one in steps[-1:] for n in one["pending"] if n in self.ends}
             shown["pending"] = [n for n in waiting if self.rows[self.sent[n]][5] in told or n in awaited]

@@ -112,6 +112,7 @@ def guide(trace: Trace, moments: Iterable[Moment]) -> list[Step]:
             messages=one.messages,
             calls=one.calls,
             says=one.says,
+            both_ways=one.kind in ("deposed", "repeat"),
         )
         for one in sorted(moments, key=lambda one: one.last)
     ]
