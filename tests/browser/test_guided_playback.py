@@ -75,7 +75,7 @@ def magnification(panel):
 
 def test_the_opening_view_is_magnified_unless_the_window_is_too_short(raft):
     panel = raft('preset="stale_leader", reveal=True')
-    assert magnification(panel) > 1.1
+    assert 1 < magnification(panel) <= 1.2
     assert panel.bounding_box()["height"] <= 720
     panel.get_by_role("button", name="Explore").click()
     assert magnification(panel) == 1

@@ -216,6 +216,7 @@ def lane(one: Run) -> dict[str, Json]:
                 "threads": spec.threads,
                 "queue": spec.queue,
                 "classes": [CLASSES.index(kind) for kind in served],
+                "bars": one.bars.get(spec.name, {}),
                 "busy": [one.busy.get((spec.name, kind), [0] * (STEPS + 1)) for kind in served],
                 "waiting": one.waiting[spec.name],
                 "busy_mean": round(used.busy_slot_s / DURATION_S, 1),

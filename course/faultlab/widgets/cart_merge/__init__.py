@@ -379,7 +379,7 @@ class CartMergePanel(StepsPanel):
             "regions": [region(run, at) for at in REGIONS],
             "connected": run.connected,
             "may_repeat": run.connected and run.sent is not None,
-            "picture": picture(run),
+            "picture": _picture(run),
             "results": found,
             "guide": _steps(found or []),
             "goal": _("Shopper wants: {items}", items=spaced([item for item in ITEMS if run.meant[item] == IN])),
@@ -444,15 +444,15 @@ def parted(run: Run) -> tuple[int, list[int], list[int]]:
     return cut_at, [i for i in later if i < heal_at], [i for i in later if i >= heal_at]
 
 
-def picture(run: Run) -> dict[str, Any]:
+def _picture(run: Run) -> dict[str, Any]:
     """The last cut and what came of it: the version before, what each side did, and what came after the merge."""
     first, *both = parted(run)
-    apart, after = ([version(run, i, run.done[i - 1]) for i in steps] for steps in both)
+    apart, after = ([_version(run, i, run.done[i - 1]) for i in steps] for steps in both)
     cut = any(step["do"] == CUT for step in run.done)
-    return {"root": version(run, first, None), "cut": cut, "apart": apart, "after": after}
+    return {"root": _version(run, first, None), "cut": cut, "apart": apart, "after": after}
 
 
-def version(run: Run, i: int, step: Mapping[str, Any] | None) -> dict[str, Any]:
+def _version(run: Run, i: int, step: Mapping[str, Any] | None) -> dict[str, Any]:
     """A version of the cart for the diagram: what made it, what is in it, what each of the three carries with it."""
     at = US if step is None else step.get("at", US)
     frame = run.frames[i]

@@ -501,12 +501,18 @@ def flow(trace: Trace, opened: Sequence[BallotView], members: Sequence[str]) -> 
 
 
 def ballot_json(view: BallotView) -> dict[str, Json]:
+    reports = {
+        who: ["" if ballot == model.NO_BALLOT else name_of(ballot), shown(value)]
+        for who, (ballot, value) in view.reports.items()
+    }
     return {
         "name": name_of(view.ballot),
         "order": list(view.ballot),
         "proposer": view.proposer,
         "at": view.at,
+        "reports": reports,
         "value": shown(view.value),
+        "from": "" if view.taken_from == model.NO_BALLOT else name_of(view.taken_from),
         "chosen": view.chosen_at,
     }
 

@@ -105,9 +105,12 @@ STEPS = {
     "promote": N_("Promotion"),
     "load": N_("Data load"),
     "wait for the archive": N_("Archive retrieval"),
+    "try the standby": N_("Failover attempt"),
     "check": N_("Verification"),
     "replay the log": N_("WAL replay"),
+    "work out what to do": N_("Recovery planning"),
     "clients follow": N_("Client reconnection"),
+    "open the copy": N_("Backup mounting"),
 }
 
 
@@ -300,6 +303,7 @@ def measured(hours: float, allowed_h: float) -> dict[str, Any]:
     known = hours if math.isfinite(hours) else None
     return {
         "hours": known,
+        "allowed": allowed_h,
         "good": hours <= allowed_h,
         "text": duration(hours),
         "most": duration(allowed_h),

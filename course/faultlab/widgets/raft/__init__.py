@@ -647,7 +647,7 @@ class RaftPanel(PlayerPanel):
         view = {"raft": told, "hide_after_s": staged.hide_after_s, "notice": self._notice}
         view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
         try:
-            return view | in_words(trace, logs=not self.elections)
+            return view | _in_words(trace, logs=not self.elections)
         except (KeyError, TypeError, AttributeError, IndexError, ValueError):
             return view
 
@@ -672,7 +672,7 @@ def _own_clients(asks: Sequence[Mapping[str, Json]], until_s: float) -> Iterator
         yield Client(f"you{number_}", [("write", "x", 100 + number_)], to=[node], start_s=at_s, timeout_s=OWN_TIMEOUT_S)
 
 
-def in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
+def _in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
     """Who led, what was committed, and what was broken."""
     leaders, seen = _leaders(trace), [now for _at_s, _name, now in steps(trace)]
     committed = max((now.get("commit_index", 0) for now in seen), default=0)

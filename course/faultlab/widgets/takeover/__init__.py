@@ -137,19 +137,25 @@ def written(trace: Trace) -> list[Write]:
 
 
 def row_of(trace: Trace, name: str) -> Json:
-    """A server's life: from when to when it was up, led or not, and in which epoch."""
+    """A server's life: from when to when it was up, led or not, and in which epoch; and how long its log was."""
     now: Json = {"status": "up", "role": "", "epoch": 1}
+    log: Json = {"length": 0, "epoch": 1}
     parts: list[list[Any]] = []
+    logs: list[list[Any]] = []
     for index, (at_s, kind, node, *_rest) in enumerate(trace.rows):
         if node != name:
             continue
         fields = trace.changes.get(index, {})
         now |= {key: fields[key] for key in ("role", "epoch") if key in fields}
         now |= {"status": {"crash": "down", "pause": "still", "start": "up", "resume": "up"}.get(kind, now["status"])}
+        log |= {"length": len(fields["log"])} if isinstance(fields.get("log"), list) else {}
+        log |= {"epoch": fields["log_epoch"]} if isinstance(fields.get("log_epoch"), int) else {}
         state = [now["status"], now["role"] == PRIMARY, now["epoch"]]
         if not parts or parts[-1][1:] != state:
             parts.append([round(at_s, 3), *state])
-    return {"name": name, "parts": parts}
+        if not logs or logs[-1][1:] != [*log.values()]:
+            logs.append([round(at_s, 3), *log.values()])
+    return {"name": name, "parts": parts, "log": logs}
 
 
 def decided(trace: Trace) -> list[Json]:

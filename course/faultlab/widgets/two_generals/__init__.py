@@ -283,7 +283,9 @@ def numbers(last: int, params: Mapping[str, Any], shares: Mapping[str, float]) -
 def summary(last: int, now: Mapping[str, Any], demands: Mapping[str, bool]) -> str:
     broken = [name for name, met in demands.items() if not met]
     length = ngettext("The protocol has {n} message.", "The protocol has {n} messages.", last)
-    verdict = _("Requirements not met: {names}.", names=", ".join(f"({n})" for n in broken) or "–")
+    verdict = _("All requirements are met.")
+    if broken:
+        verdict = _("Requirements not met: {names}.", names=", ".join(f"({n})" for n in broken))
     return " ".join([length, _loss(now["lost"]), _who(now["attackers"]), verdict])
 
 
