@@ -163,7 +163,7 @@ class ElectionsPanel(Panel):
         return {
             "title": _("Time to elect a new leader"),
             "question": self._shortest(),
-            "reading": _("Ideally, one node times out first and collects its votes before a rival starts."),
+            "reading": _("Each row is a node, and each dot is a vote. A new leader needs three."),
             "featured": "broadcast_ms",
             "controls": [
                 choice("shown", _("Comparison"), "levels", shown, menu=True),

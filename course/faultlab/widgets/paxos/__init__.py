@@ -355,7 +355,12 @@ def _broken() -> Iterator[dict[str, Json]]:
         "hasty",
         _("Bug: broken promise"),
         _("If acceptors break their promises, two ballots can choose different values."),
-        main_question(_("The acceptors promised p2 to reject ballot #1, but they break promises. What is chosen?")),
+        main_question(
+            _(
+                "Ballot #1 proposes x, and #2 proposes y. These acceptors break their promise to reject #1. "
+                "What is chosen?"
+            )
+        ),
         apart_ms=DUEL_APART_MS,
         until_ms=SHORT_MS,
         rule="comparison",

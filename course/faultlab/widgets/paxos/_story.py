@@ -86,7 +86,7 @@ def _proposal(ballot: BallotView, facts: dict[str, Any]) -> str:
     if "accept" not in ballot.at or ballot.ballot == (1, "p1"):  # the lowest ballot has nothing to adopt
         return _("{node} gets promises from {count} of {total} acceptors.", **facts)
     if ballot.taken_from == NO_BALLOT:
-        return _("{node} must adopt any value the promises report. They report none, so it keeps {value}.", **facts)
+        return _("The acceptors report no earlier value, so {node} may propose its own {value}.", **facts)
     other = shown(dict(ballot.reports.values())[ballot.taken_from])
     if other == facts["value"]:
         return _("{node} learns that {value} was already accepted, so it must propose {value}.", **facts)

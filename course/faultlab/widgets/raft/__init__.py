@@ -324,7 +324,10 @@ STORIES: dict[str, Story] = {
         _does_a_majority_last,
         N_("Earlier-term entry (Figure 8)"),
         N_("A majority commits an entry only if it's from the leader's own term."),
-        N_("Bob's entry is on 3 of 5 nodes, but E has a newer one. A crashes, and E rejoins. Is Bob's entry safe?"),
+        N_(
+            "Bob's entry is on 3 of 5 nodes, but E has a newer one. A will crash, and E will rejoin. "
+            "Is Bob's entry safe?"
+        ),
         {"lasts": N_("Yes, a quorum has it"), "goes": N_("No, it can be erased")},
     ),
     "minority": Story(

@@ -174,7 +174,7 @@ def _combined(run: Run, moments: list[Moment]) -> list[Moment]:
         are_retries = is_series and all(run.is_retry(moment.calls[0]["event"]) for moment in (previous, one))
         spot = f"{previous.spot} {one.spot}"
         if is_series and previous.kind == one.kind == "stuck write":
-            text = _("{node} logs more requests, but its messages are delayed or lost, so it can't commit them.")
+            text = _("{node} logs more requests, but can't commit them until a majority has them.")
             result[-1] = replace(one, text=text.format(node=servers[0]), spot=spot, messages=[])
         elif are_retries or [moment.kind for moment in (*result[-2:], one)] == ["write"] * 3:
             text = _("More requests arrive, and {node} commits each once a majority has it.")
