@@ -37,10 +37,18 @@ def frames_of(page):
         yield Image.open(io.BytesIO(page.screenshot(clip=box, animations="disabled"))).convert("RGB")
 
 
+def palette_of(image):
+    """Quantizing alone merges the pale backgrounds, so the most common colors are added as they are."""
+    common = sorted(image.getcolors(image.width * image.height), reverse=True)[:32]
+    palette = image.quantize(96, method=Image.Quantize.MAXCOVERAGE, kmeans=3)
+    palette.putpalette([channel for _count, color in common for channel in color] + palette.getpalette())
+    return palette
+
+
 def main():
     workshop = Workshop("raft", 'preset="stale_leader", reveal=True')
     with sync_playwright() as playwright, served(workshop, still=True) as address:
-        page = playwright.chromium.launch(executable_path=chromium()).new_page()
+        page = playwright.chromium.launch(executable_path=chromium()).new_page(viewport={"width": 900, "height": 800})
         page.add_init_script(MANUAL_FRAMES)
         for language in ("en", "ru"):
             open_panel(page, address, language=language)
@@ -49,7 +57,7 @@ def main():
             samples = [*frames[::20], frames[-1]]
             width, height = frames[0].size
             strip = Image.frombytes("RGB", (width, height * len(samples)), b"".join(one.tobytes() for one in samples))
-            palette = strip.quantize(128, method=Image.Quantize.MAXCOVERAGE, kmeans=3)
+            palette = palette_of(strip)
             first, *rest = (one.quantize(palette=palette, dither=Image.Dither.NONE) for one in frames)
             durations = [FRAME_MS] * len(rest) + [PAUSE_MS]
             first.save(
