@@ -153,7 +153,7 @@ function marksIn(panel) {
   const { timeline } = panel.faultlab;
   timeline?.seek(timeline.end);
   const own = (node) => !node.children.length && !node.closest(".fl-cover, .fl-cursor, .fl-veil, .fl-spot, .fl-glow") && seen(node);
-  return [...panel.querySelectorAll(".fl-view:not([hidden]) svg *")].filter(own).map((node) => node.textContent).join();
+  return [...panel.querySelectorAll(".fl-view:not([hidden]) svg *")].filter(own).map((node) => `${node.getAttribute("class")} ${node.textContent}`).join();
 }
 
 // The panel as HTML for a contact sheet. Each copy gets its own ids, because a pattern in a hidden copy can't be used.

@@ -323,7 +323,7 @@ def _words() -> dict[str, Any]:
         "groups": [_("Group A"), _("Group B")],
         "crowd": plural_forms("{n} client", "{n} clients"),
         "delay": _("Retry {n} would wait {seconds} s"),
-        "capped": _("Retry {n} would wait {seconds} s (cap: {cap} s)"),
+        "capped": _("Retry {n} would wait {seconds} s (capped)"),
         "row": _("1 row"),
         "conflict": _("conflict"),
         "seconds": _("{n} s"),

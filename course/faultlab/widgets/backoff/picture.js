@@ -77,7 +77,7 @@ function drawDelay(g, view, ctx, { bounds, runs }) {
   const [left, right] = range.map((s) => x(Math.min(s, x.domain[1])));
   const seconds = [...new Set(range.map((s) => ctx.number(s, 2)))].join("–");
   const cap = ctx.params.cap_ms / 1000;
-  const text = ctx.say(range[1] === cap ? words.capped : words.delay, { n: bounds.length, seconds, cap: ctx.number(cap, 2) });
+  const text = ctx.say(range[1] === cap ? words.capped : words.delay, { n: bounds.length, seconds });
   mark(g, "rect", "range", { x: left, y: stripTop(ctx), width: Math.max(3, right - left), height: STRIP_PX, class: "fl-backoff-range" });
   drawArcs(g, view, ctx, runs.map((waits) => [0, waits.at(-1)]), x.domain[1]);
   label(g, "name", text, Math.min(right + 16, x.range[1] - widthOf(text, 600, 13)), stripTop(ctx) - 10, "fl-node-title fl-halo", "start");

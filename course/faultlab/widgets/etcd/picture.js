@@ -10,7 +10,7 @@ const CLUSTER_PX = 228;
 // Only the question about losing the quorum involves reads.
 const rowsOf = (ctx) => (ctx.simple && ctx.params.part !== "most" ? ["writes"] : ["writes", "linearizable", "serializable"]);
 const rowY = (index, ctx) => CLUSTER_PX + (ctx.narrow ? 106 + 52 * index : 80 + 28 * index);
-const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + (ctx.simple ? 78 : 70);
+const bottomOf = (ctx) => rowY(rowsOf(ctx).length - 1, ctx) + 70;
 const nowOf = (view, ctx) => Math.max(ctx.revealed ? ctx.time + 1e-9 : 0, ctx.revealed && !ctx.simple ? 0 : view.covered_s - 1e-3);
 
 function sceneOf(view, ctx) {
