@@ -94,10 +94,14 @@ function* allFlaws(panel) {
   if (panel.scrollWidth > panel.clientWidth + 1) yield "wider than the panel";
 }
 
+// Marks that slide or fade in are measured where they end up.
+function finishAnimations(panel) {
+  for (const animation of panel.getAnimations({ subtree: true })) if (animation.effect.getTiming().iterations !== Infinity) animation.finish();
+}
+
 // A text that sticks out of its picture or its box, two that overlap, one that is too small, a control that is cut off.
 export function flaws(panel) {
-  // Marks that slide or fade in are measured where they end up.
-  for (const animation of panel.getAnimations({ subtree: true })) if (animation.effect.getTiming().iterations !== Infinity) animation.finish();
+  finishAnimations(panel);
   return [...new Set(allFlaws(panel))];
 }
 
@@ -152,6 +156,7 @@ async function predict(panel, right) {
 function marksIn(panel) {
   const { timeline } = panel.faultlab;
   timeline?.seek(timeline.end);
+  finishAnimations(panel);
   const own = (node) => !node.children.length && !node.closest(".fl-cover, .fl-cursor, .fl-veil, .fl-spot, .fl-glow") && seen(node);
   return [...panel.querySelectorAll(".fl-view:not([hidden]) svg *")].filter(own).map((node) => `${node.getAttribute("class")} ${node.textContent}`).join();
 }

@@ -29,11 +29,11 @@ def breaker(panel: Any, rate: float) -> None:
     nx.draw_networkx(
         nx.DiGraph(edges), {"CLOSED": (0, 0), "OPEN": (2, 0), "HALF_OPEN": (1, -1)}, ax=graph, node_size=1500
     )
-    colours = {"CLOSED": "#009E73", "OPEN": "#D55E00", "HALF_OPEN": "#E69F00"}
+    colors = {"CLOSED": "#009E73", "OPEN": "#D55E00", "HALF_OPEN": "#E69F00"}
     marks = {"s": "o", "f": "x", "r": "s", "c": "d"}
     for row, lane in enumerate(view["lanes"]):
         for start_s, end_s, state in lane["ribbon"]:
-            ribbons.barh(-row, end_s - start_s, left=start_s, height=0.25, color=colours[state])
+            ribbons.barh(-row, end_s - start_s, left=start_s, height=0.25, color=colors[state])
         for letter, marker in marks.items():
             times = [at_s for at_s, kind in zip(view["calls"], lane["outcomes"], strict=False) if kind == letter]
             ribbons.plot(times, [-row + 0.3] * len(times), marker, markersize=3)
@@ -44,13 +44,13 @@ def breaker(panel: Any, rate: float) -> None:
 def bulkhead(panel: Any, hang_s: int) -> None:
     """The busy threads of each workload, the queues below, and Erlang's curves."""
     view = view_of(panel, hang_s=hang_s)
-    step_s, colours = view["step_s"], ["#0072B2", "#E69F00", "#CC79A7"]
+    step_s, colors = view["step_s"], ["#0072B2", "#E69F00", "#CC79A7"]
     _figure, axes = plt.subplots(len(view["lanes"]) * 2 + 1, 1, figsize=(10, 9))
     for lane, threads, queue in zip(view["lanes"], axes[::2], axes[1::2], strict=False):
         for pool in lane["pools"]:
             times = [step_s * i for i in range(len(pool["waiting"]))]
             for kind, busy in zip(pool["classes"], pool["busy"], strict=True):
-                threads.plot(times, busy, color=colours[kind])
+                threads.plot(times, busy, color=colors[kind])
             queue.fill_between(times, pool["waiting"])
     for curve in view["erlang"]["curves"]:
         axes[-1].plot(view["erlang"]["loads"], curve["blocked"])

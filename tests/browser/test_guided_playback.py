@@ -99,6 +99,17 @@ def test_before_the_prediction_playback_stops_at_the_question(raft):
     assert sum(before != after for before, after in pairwise(places)) >= 8, "messages travel"
 
 
+def test_on_a_phone_pause_takes_the_place_of_the_button_that_started_the_setup(raft):
+    panel = raft()
+    panel.evaluate("(p) => { p.parentElement.style.width = '360px'; p.faultlab.fit(); }")
+    before = panel.get_by_role("button", name="How we got here").bounding_box()
+    panel.get_by_role("button", name="How we got here").dispatch_event("click")
+    assert panel.get_by_role("button", name="Pause").bounding_box()["y"] == pytest.approx(before["y"], abs=2)
+    assert panel.get_by_role("button", name="Skip prediction").is_hidden()
+    watch(panel)
+    assert panel.get_by_role("button", name="Skip prediction").is_visible()
+
+
 def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     panel = raft()
     panel.get_by_role("button", name="It's overwritten").click()
@@ -137,6 +148,15 @@ def test_cutting_a_second_link_keeps_the_first_one_cut(raft):
     watch(panel)
     assert panel.locator(".fl-wire[data-cut]").count() == 2
     assert panel.locator(".fl-barrier").get_attribute("d").count("M") == 1
+
+
+def test_after_a_learners_fault_the_caption_says_how_the_run_ends(raft):
+    panel = raft('part="elections", reveal=True')
+    act_and_wait(panel, press(panel, "crash B").click)
+    watch(panel)
+    panel.get_by_role("button", name="Result").click()
+    watch(panel)
+    assert caption(panel) == "The cluster has no leader."
 
 
 def test_the_last_step_offers_one_control_which_explore_takes_back(raft):

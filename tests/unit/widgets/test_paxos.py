@@ -330,7 +330,7 @@ def test_a_crash_by_hand_ends_the_ballot_of_its_proposer():
         ("adopted", 5, "so it must propose x"),
         ("stubborn", 5, "x was already accepted, but proposes y anyway"),
         ("duel", 3, "Ballot #1 has been outbid, so 3 of 3 acceptors reject x"),
-        ("duel", 4, "p1 tries again with a higher ballot, #3"),
+        ("duel", 4, "p1 retries with a higher ballot, #3"),
         ("hasty", 3, "no earlier value, so p2 may propose its own y"),
         ("hasty", 4, "promised to reject ballot #1, but accept its x anyway"),
         ("forgetful", 5, "a2 restarts. It has forgotten"),

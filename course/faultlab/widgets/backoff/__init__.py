@@ -377,7 +377,7 @@ def _guide(a: backoff.Contention, b: backoff.Contention, end_s: float) -> list[S
     times = [at_s for _client, at_s, _won in slower.writes if wins and at_s <= wins[-1]]
     from_s, to_s = max(pairwise(times), key=lambda gap: gap[1] - gap[0], default=(0, 0))
     if to_s - from_s > 0.1:
-        text = _("After each conflict (red), a client waits (an arc) and tries again until it succeeds (green).")
+        text = _("After each conflict (red), a client waits (an arc) and retries until it succeeds (green).")
         steps.append(step(text, max(0.05, 0.9 * from_s)))
         text = _("Group {name}'s delays are now long and similar, so the database idles while all wait.", name=name)
         steps.append(step(text, 0.15 * from_s + 0.85 * to_s, key=True, group=name, says=_("All waiting")))
@@ -413,8 +413,8 @@ def _answers(a: backoff.Contention, b: backoff.Contention) -> dict[str, dict[str
     return {
         "sooner": outcome(
             "same" if alike else "A" if a.finish_s < b.finish_s else "B",
-            _("The last client finished after {a} s in group A and after {b} s in group B.",
-              a=number(a.finish_s, 1), b=number(b.finish_s, 1)),
+            _("Group A finished in {a} s (calls: {a_calls}), and group B in {b} s (calls: {b_calls}).",
+              a=number(a.finish_s, 1), b=number(b.finish_s, 1), a_calls=number(a.calls), b_calls=number(b.calls)),
         ),
         "through": outcome(
             _nearest(100 * through / a.clients, SHARES_GUESSED),

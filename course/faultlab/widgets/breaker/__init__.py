@@ -244,7 +244,7 @@ class BreakerPanel(Panel):
             "reach it?"
         )
         counts = [("none", _("None of them")), ("few", "1–10"), ("most", "11–19"), ("all", _("All of them"))]
-        serves = _("Once open, it waits and then tries one call. Which breaker lets more calls succeed overall?")
+        serves = _("An open breaker waits, then tries one call. Which breaker lets more calls succeed overall?")
         winners = [("A", _("Breaker A")), ("B", _("Breaker B")), ("same", _("It's a tie"))]
         return [
             preset(

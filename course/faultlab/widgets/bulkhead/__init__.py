@@ -383,6 +383,9 @@ def _guide(params: Mapping[str, Json], lanes: list[dict[str, Json]]) -> list[Ste
         steps = [step(text, at_s, since=start_s - 1, skip_ms=0, lane=shown["key"], says=_("Stuck reports"))]
     elif params["api_surge"] > 1:
         steps.append(step(_("The API traffic spike begins."), SURGE_S[0]))
+    elif not any(any(pool["waiting"]) for one in lanes for pool in one["pools"]):
+        idle = number(sum(pool["idle_thread_s"] for pool in lanes[0]["pools"]) / DURATION_S, 1)
+        return [*steps, step("", end_s, lane=lanes[0]["key"], says=_("Idle on average: {n}", n=idle))]
     since, last = int(steps[-1]["at"] / STEP_S), int(end_s / STEP_S)
     for one in lanes:
         queued = [(i, pool["name"]) for pool in one["pools"] for i, n in enumerate(pool["waiting"][:last]) if n]

@@ -53,7 +53,9 @@ export class Guide {
   addFinalStep() {
     const { panel } = this;
     const last = this.steps.at(-1);
-    const text = panel.outcome().because ?? panel.view.conclusion ?? panel.view.summary ?? "";
+    const answer = panel.outcome().because ?? panel.view.conclusion ?? panel.view.summary ?? "";
+    // After the learner's own faults, the answer to the question may no longer describe how the run ends.
+    const text = (panel.intervened && panel.view.conclusion) || answer;
     // A report replays the learner's own design without a question, and the takeaway may not hold for it.
     const takeaway = panel.view.takeaway || (panel.spec.recorded && !panel.question() ? "" : panel.preset?.watch);
     const at = last?.at ?? panel.timeline?.last ?? panel.restingTime();
@@ -90,11 +92,12 @@ export class Guide {
   // Plays up to the next key step. With `once` or reduced motion, it plays only one step.
   play(once = false) {
     const { timeline, ctx } = this.panel;
+    // The setup's captions take the question's place, and the Pause button mustn't move.
+    this.node.style.minHeight = ctx.revealed ? "" : `${this.node.offsetHeight}px`;
+    this.node.dataset.played = "";
     this.stop();
     if (this.finished) this.index = -1;
     if (this.index < 0) this.seek(timeline?.start);
-    // The setup's last caption repeats the question, so it's shown only to a learner who has played the setup.
-    this.node.dataset.played = "";
     if (this.arrived) this.index += 1;
     if (ctx.reduced || !this.step) return this.show(Math.min(this.index, this.steps.length - 1));
     const { at, since, text, key, skip_ms = SKIP_MS, travel_ms = TRAVEL_MS } = this.step;

@@ -262,6 +262,7 @@ class FaultlabPanel {
     if (same(this.params[name], value)) return;
     if (this.spec.recorded) return this.status(this.labels.recorded);
     this.forked = fork;
+    this.intervened ||= fork;
     this.holdHeights(true);
     this.params = { ...this.params, [name]: value };
     if (this.preset && !this.isAt(this.preset)) this.preset = null;
@@ -314,7 +315,9 @@ class FaultlabPanel {
 
   askAgain() {
     this.root.classList.remove("fl-predicted");
+    this.intervened = false;
     delete this.guide.node.dataset.played;
+    this.guide.node.style.minHeight = "";
     this.holdHeights(false);
     this.asked = this.preset?.question ?? this.spec.question;
     this.prediction = null;

@@ -66,7 +66,7 @@ def _caption(trace: Trace, ballot: BallotView, kind: str, first: int, count: int
     facts = {"node": node, "ballot": names[ballot.ballot], "value": value, "count": count, "total": total}
     before = trace.state(first - 1)
     if kind == "prepare" and ballot.ballot[0] > 1:
-        return _("{node} tries again with a higher ballot, {ballot}.", **facts), False
+        return _("{node} retries with a higher ballot, {ballot}.", **facts), False
     if kind == "prepare":
         return _("{node} opens ballot {ballot} and asks the acceptors to promise to reject lower ones.", **facts), False
     if kind == "accepted":

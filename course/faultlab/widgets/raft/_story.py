@@ -95,16 +95,16 @@ def _ending(run: Run, moments: list[Moment], spans: list[dict[str, Any]]) -> tup
     """The last picture, without messages, and its caption for a panel that has no question."""
     last = len(run.trace) - 1 if spans else max(one.last for one in moments)
     ending = Moment("result", "", last, last, linger_s=moments[-1].linger_s)
+    text = _("The cluster has no leader.")
+    if leaders := run.leaders(last):
+        leader = max(leaders, key=leaders.__getitem__)
+        text = _("{node} is the leader in term {term}.", node=leader, term=leaders[leader])
     if gap_s := sum(one["to"] - one["from"] for one in spans if one["hue"] == "failed"):
         run.verdict = _("{t} s without a leader", t=text_number(gap_s, 1)), "failed"
-        return run.verdict[0], replace(ending, linger_s=run.trace.end_s - run.trace.rows[last][0])
-    if not (leaders := run.leaders(last)):
-        text = _("The cluster has no leader.")
-        run.verdict = text.rstrip("."), "failed"
+        return text, replace(ending, linger_s=run.trace.end_s - run.trace.rows[last][0])
+    run.verdict = text.rstrip("."), "plain" if leaders else "failed"
+    if not leaders:
         return text, ending
-    leader = max(leaders, key=leaders.__getitem__)
-    text = _("{node} is the leader in term {term}.", node=leader, term=leaders[leader])
-    run.verdict = text.rstrip("."), "plain"
     kept = {*enumerate(run.terms_in_log(leader, last), 1), *run.commits}
     stored = {entry for node in run.trace.nodes for entry in enumerate(run.terms_in_log(node, len(run.trace) - 1), 1)}
     for node in run.trace.nodes:

@@ -464,7 +464,7 @@ def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
     says = _("Gives up at {n} s", n=seconds(tree.took_s)) if quitters else ""
     steps.append(step(text, until=tree.took_s, key=True, depth=min(quitters, default=0), says=says))
     if end_s > tree.took_s:
-        steps.append(steps[-1] | step(_("The work in red goes on after the client has left."), until=end_s))
+        steps.append(steps[-1] | step(_("The work in red continues after the client has left."), until=end_s))
     return [*steps, steps[-1] | step("")]
 
 

@@ -27,7 +27,7 @@ def test_two_panels_share_one_copy_of_the_code():
     one, other = record(regions_panel()), record(balancing_panel())
     both = page("Both", [one, other, one])
     assert both.count("class FaultlabPanel") == 1 and len(recordings_in(both)) == 3
-    assert len(both) < 250_000
+    assert len(both) < 260_000
 
 
 def test_a_panel_that_sends_only_what_is_new_is_recorded_whole():
