@@ -68,6 +68,7 @@ def panel_states(frame: Frame, views: bool) -> Iterator[tuple[str, str]]:
             yield f"{name} {n + 1}", changed
 
     yield from each("prediction", "[data-option]", count=1)
+    yield from each("result", ".fl-guide-steps button:last-child", count=1)
     yield from each("explore", '[data-action="explore"]', count=1)
     if not views:
         return

@@ -67,4 +67,4 @@ def test_the_audit_finds_a_violation_that_appears_only_after_a_prediction(visit)
     page = visit("en/start-here.html", "light", 1100)
     page.add_style_tag(content=".fl-pill { color: #ccc !important; }")
     found = {line.partition(":")[0] for line in axe.audit(page, views=False)}
-    assert found == {"(prediction 1) color-contrast", "(explore 1) color-contrast"}
+    assert found == {"(result 1) color-contrast", "(explore 1) color-contrast"}

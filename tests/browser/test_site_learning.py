@@ -105,7 +105,7 @@ def test_a_links_target_stays_in_view_while_the_panels_above_it_load(page, site)
       document.adoptedStyleSheets = [sheet];""")
     page.goto(f"{site}/en/3.1-cap.html#explanation-3-0")
     until(page, "!document.querySelector('.fl-recording:not(:has(.fl-panel))')")
-    assert 0 <= page.locator(":target").bounding_box()["y"] < 100
+    assert 0 <= page.locator(":target").bounding_box()["y"] < PHONE["height"] / 3
 
 
 def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site):

@@ -65,6 +65,7 @@ FORWARDED = {
     "faultlab.widgets.paxos": ["faultlab.legacy._widgets.paxos"],
     "faultlab.widgets.raft": ["faultlab.legacy._widgets.raft"],
     "faultlab.widgets.regions": ["faultlab.legacy._widgets.regions"],
+    "faultlab.widgets.results": ["faultlab.legacy._widgets.results"],
     "faultlab.widgets.stack": ["faultlab.legacy._widgets.stack"],
     "faultlab.widgets.strategies": ["faultlab.legacy._widgets.strategies"],
     "faultlab.widgets.task_queue": ["faultlab.legacy._widgets.task_queue"],

@@ -9,22 +9,22 @@
 from __future__ import annotations
 
 import html
-import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.markup import scrollable
 from faultlab.sim._property_errors import ERROR
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import warnings_of
 from faultlab.sim.handler_errors import with_location
-from faultlab.sim.messages import Message
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
 from faultlab.sim.search import Result
 from faultlab.sim.trace import Finding
 from faultlab.wording import said
 
+__getattr__ = retired_names(__name__)
 SIGNS = {OK: "✓", VIOLATED: "✗", OPEN: "?", ERROR: "⚠", "suspicious": "⚠"}
 COLOURS = {OK: "#009E73", VIOLATED: "#D55E00", OPEN: "#E69F00", ERROR: "#E69F00", "suspicious": "#E69F00"}
 MEANINGS = {
@@ -183,22 +183,3 @@ def result_card(result: Result, name: str = "result") -> ResultCard:
     on with the result, use the result itself.
     """
     return ResultCard(result, name)
-
-
-def named(found: Finding) -> str:
-    """The name of the property behind a finding, translated if the course defines it."""
-    return said(found.name)
-
-
-# Earlier releases exported these to translate by pattern. Messages need no patterns, so the tables are empty, and
-# `translated` uses only the ones that a caller brings.
-Forms = tuple[tuple[str, str], ...]
-STOPPED = SUSPICIONS = REASONS = DIFFERENCES = ()
-
-
-def translated(text: str, forms: Forms) -> str:
-    """`said(text)`, unless `text` is a plain string that matches one of the (pattern, template) pairs."""
-    for pattern, template in () if isinstance(text, Message) else forms:
-        if found := re.fullmatch(pattern, text, re.DOTALL):
-            return _(template, **found.groupdict())
-    return said(text)

@@ -6,6 +6,7 @@ from typing import Any
 from faultlab.i18n import _
 from faultlab.widgets.cart_merge import Run, _picture, _version, groups, signed
 from faultlab.widgets.kit.panel import text_number
+from faultlab.widgets.kit.steps import Step as Step
 
 
 def moments(step: Mapping[str, Any]) -> list[str]:

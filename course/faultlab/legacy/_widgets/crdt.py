@@ -1,6 +1,7 @@
 """Released names of `faultlab.widgets.crdt`."""
 
 from faultlab.widgets.crdt import Run, value_text
+from faultlab.widgets.kit.steps import Step as Step
 
 
 def shown(run: Run) -> list[str]:

@@ -5,12 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_
 from faultlab.legacy._widgets.labels import released
-from faultlab.models import raft, raft_properties
+from faultlab.models import raft
 from faultlab.sim.trace import Trace
-from faultlab.widgets.kit.panel import number
-from faultlab.widgets.raft import _election_words, _in_words, _raft_words, steps
+from faultlab.widgets.raft import _election_words, _raft_words
 from faultlab.wording import SENTENCES, said
 
 raft_words = released("raft.raft_words", _raft_words)
@@ -27,18 +26,6 @@ REASONS = SENTENCES
 def reason(text: str) -> str:
     """Translate a message from `raft_properties` into the learner's language. Other text is returned unchanged."""
     return said(text)
-
-
-def in_words(trace: Trace, logs: bool = True) -> dict[str, Any]:
-    """Who led, what was committed, and what was broken: the summary, and the table of numbers."""
-    seen = [now for _at_s, _name, now in steps(trace)]
-    rows = [
-        number(_("Highest term"), max((now.get("term", 0) for now in seen), default=0)),
-        number(_("Leaders elected"), len(raft_properties.elections(trace))),
-        number(_("Entries committed"), max((now.get("commit_index", 0) for now in seen), default=0)),
-        number(_("Messages sent"), sum(row[1] == "send" for row in trace.rows)),
-    ]
-    return _in_words(trace, logs) | {"numbers": rows}
 
 
 def terms(trace: Trace) -> list[list[list[int]]]:

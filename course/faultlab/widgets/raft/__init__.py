@@ -650,7 +650,7 @@ class RaftPanel(PlayerPanel):
         view = {"raft": told, "hide_after_s": staged.hide_after_s, "notice": self._notice}
         view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
         try:
-            return view | _in_words(trace, logs=not self.elections)
+            return view | in_words(trace, logs=not self.elections)
         except (KeyError, TypeError, AttributeError, IndexError, ValueError):
             return view
 
@@ -675,8 +675,8 @@ def _own_clients(asks: Sequence[Mapping[str, Json]], until_s: float) -> Iterator
         yield Client(f"you{number_}", [("write", "x", 100 + number_)], to=[node], start_s=at_s, timeout_s=OWN_TIMEOUT_S)
 
 
-def _in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
-    """Who led, what was committed, and what was broken."""
+def in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
+    """The leaders, the commits, and the violations: a summary, and a table of numbers."""
     leaders, seen = _leaders(trace), [now for _at_s, _name, now in steps(trace)]
     committed = max((now.get("commit_index", 0) for now in seen), default=0)
     told = [_elected(*election) for election in leaders] or [_("No leader was elected in this run.")]
@@ -688,7 +688,13 @@ def _in_words(trace: Trace, logs: bool = True) -> dict[str, Json]:
         told.append(_("{promise} was violated at {t} s: {why}.", t=at_s, promise=_(PROMISES[f.name][0]), why=f.because))
     if trace.findings and not broken and logs:
         told.append(_("All safety properties hold."))
-    return {"summary": " ".join(told)}
+    rows = [
+        shell.number(_("Highest term"), max((now.get("term", 0) for now in seen), default=0)),
+        shell.number(_("Leaders elected"), len(leaders)),
+        shell.number(_("Entries committed"), committed),
+        shell.number(_("Messages sent"), sum(row[1] == "send" for row in trace.rows)),
+    ]
+    return {"summary": " ".join(told), "numbers": rows}
 
 
 def flaw_words() -> dict[str, str]:
