@@ -9,12 +9,12 @@ import datetime
 import difflib
 import re
 import tomllib
-import zoneinfo
 from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from autograder.grades import _timezones
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
 
@@ -30,7 +30,14 @@ _SYNTAX_HINTS = (
     ("\0", N_("Save the file as UTF-8.")),
     (r"^\s*(due|release)\s*=\s*\d", N_('Write the date in quotes, as in "2027-02-14 23:59".')),
     (r"=\s*\d+(,\d|\s*%)", N_("Write a plain number, such as 10 or 2.5.")),
-    (r"=\s*(?!true|false|True|False)[A-Za-z]", N_("Put the text in quotes.")),
+    (r"(?i)=\s*(true|false|yes|no|on|off)\s*$", N_("Write true or false, in lowercase.")),
+    (r"(?i)^(?!\s*policy).*=\s*(none|null|nil)?\s*$", N_("Give this setting a value, or remove the line.")),
+    (r"^\s*[\w-]+\s*(:|==)", N_("Write a setting as name = value.")),
+    (r"^\s*(//|;)", N_("Start a comment with #.")),
+    (r";\s*$|^[^\[]*=[^\[]*,\s*$", N_("Remove the punctuation at the end of the line.")),
+    (r"^\s*use\s*=\s*(?!\s*\[\s*[\"'])", N_('Write a list of names, as in ["3.2-resilience", "3.5-consensus"].')),
+    (r"=\s*(\.\d|0\d|\d+\s*[^\W\d])", N_("Write a plain number, such as 10 or 2.5.")),
+    (r"=\s*(?!true|false)[^\W\d]", N_("Put the text in quotes.")),
 )
 
 
@@ -180,12 +187,10 @@ class Table:
     def timezone(self, key: str) -> datetime.tzinfo | None:
         if (value := self.values.get(key)) is None:
             return None
-        with contextlib.suppress(KeyError, ValueError, TypeError, OSError):
-            return zoneinfo.ZoneInfo(value)
-        known = [name for name in sorted(zoneinfo.available_timezones()) if "/" in name and "GMT" not in name]
-        close = [name for name in known if name.lower().endswith("/" + str(value).lower().replace(" ", "_"))]
-        close = close or difflib.get_close_matches(str(value), known, n=1) or ["America/New_York"]
-        raise self.error(key, _('Unknown time zone. Use a name such as "{name}".', name=close[0]))
+        if isinstance(value, str) and (zone := _timezones.find(value)):
+            return zone
+        name = _timezones.suggestion(str(value))
+        raise self.error(key, _('Unknown time zone. Use a name such as "{name}".', name=name))
 
     def time(self, key: str, zone: datetime.tzinfo | None, default: datetime.time) -> datetime.datetime | None:
         """Return a time as naive UTC. A date alone gets the time of day `default`."""

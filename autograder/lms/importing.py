@@ -17,6 +17,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from autograder.lms import records
+from autograder.lms._import_times import ImportTimes
 from autograder.lms.archives import File, files_of
 from autograder.lms.layouts import Parcel, Sorter
 from autograder.lms.membership import Membership
@@ -104,7 +105,10 @@ def import_work(
         if student is not None and files:
             student = people.spelling(student)
             parcels = [_all_of(student, people, parcels, files)]
+        times = ImportTimes(course, scratch)
+        parcels = [times.in_utc(parcel) for parcel in parcels]
         plan = _plan(parcels, reader, membership, report, assignment, student, only_known=bool(roster))
+        report.told += times.keep_recorded(plan, kept.imported, force=student is not None)
         _record_plan(course, plan, kept, force=student is not None)
         records.enter(course, people, entered)
         membership.save()

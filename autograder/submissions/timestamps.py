@@ -7,16 +7,16 @@ May. With a deadline that costs points. So what it would misread is written anew
 from __future__ import annotations
 
 import datetime
-import json
 import re
 from pathlib import Path
 
+from autograder.submissions import _time_text
 from autograder.submissions.files import TIMESTAMP, copies, entries, is_gap, is_notebook
 from faultlab.atomic import atomic_write
 
 # As nbgrader's exchange writes it, in the names of its folders too.
 AS_SUBMITTED = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} UTC")
-DAY_FIRST = re.compile(r"\d\d?\.\d\d?\.\d{4}")
+DAY_FIRST = _time_text.DAY_FIRST
 
 
 def settle_time(folder: Path) -> datetime.datetime | None:
@@ -47,9 +47,8 @@ def settle_time(folder: Path) -> datetime.datetime | None:
 def written_in(path: Path) -> str:
     """The time in a timestamp file, in a form that nbgrader reads; "" if there is none. The file stays as it is."""
     try:
-        data = path.read_bytes()
-        return f"{time_in(data.decode(json.detect_encoding(data)).strip())} UTC"
-    except (OSError, ValueError, OverflowError):
+        return f"{time_in(_time_text.read_file(path))} UTC"
+    except (ValueError, OverflowError):
         return ""
 
 
@@ -59,19 +58,20 @@ def unreadable(folder: Path) -> Path:
 
 
 def time_in(text: str) -> datetime.datetime:
-    """A time that a person or a program wrote down, in UTC; ValueError if it is none, or of an unknown zone."""
+    """Read a stored time, which is in UTC unless it names a zone. Raises ValueError if it's invalid.
+
+    For a time that a person has just written, use `grades._timezones.read`, which knows the course's zone."""
     if AS_SUBMITTED.fullmatch(text):
         return datetime.datetime.fromisoformat(text.removesuffix(" UTC"))  # for a class dateutil takes a second
-    from dateutil import parser, tz
+    from dateutil import tz
 
-    def zone(name: str | None, offset_s: int | None) -> datetime.tzinfo | int:
-        found = offset_s if offset_s is not None else tz.gettz(name)
-        if found is None:
-            raise ValueError(f"unknown time zone {name}")
-        return found
-
-    when = parser.parse(text, dayfirst=bool(DAY_FIRST.match(text)), tzinfos=zone)
-    return when.astimezone(datetime.UTC).replace(tzinfo=None) if when.tzinfo else when
+    wall, name, offset_s = _time_text.parse(text)
+    if offset_s is not None or name is None:
+        return wall - datetime.timedelta(seconds=offset_s or 0)
+    zone = tz.gettz(name)
+    if zone is None:
+        raise ValueError(f"unknown time zone {name}")
+    return wall.replace(tzinfo=zone).astimezone(datetime.UTC).replace(tzinfo=None)
 
 
 def handed_in_s(folder: Path) -> float:

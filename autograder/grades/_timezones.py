@@ -1,0 +1,146 @@
+"""Time zones and times as people write them.
+
+To a person, "EST" means the time in New York. To the IANA database, it means UTC-5 all year, which is an hour off in
+summer. So an abbreviation is read as its region if it has one main region, and the instructor is told.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import difflib
+import functools
+import re
+import zoneinfo
+from typing import NamedTuple
+
+from autograder.grades import _calendar
+from autograder.submissions import _time_text
+from faultlab.i18n import N_, _
+
+_ABBREVIATIONS = {
+    "America/New_York": "EST EDT ET",
+    "America/Chicago": "CDT CT",
+    "America/Denver": "MDT MT",
+    "America/Los_Angeles": "PST PDT PT",
+    "America/Anchorage": "AKST AKDT",
+    "Europe/Berlin": "CEST",
+    "Europe/Athens": "EEST",
+    "Europe/Moscow": "MSK",
+    "Asia/Tokyo": "JST",
+    "Australia/Sydney": "AEDT",
+    "Pacific/Auckland": "NZST NZDT",
+}
+_REGIONS = {name: region for region, names in _ABBREVIATIONS.items() for name in names.split()}
+# Each of these is common in places with different clocks, so its region is only a suggestion.
+_AMBIGUOUS = {
+    "MST": "America/Denver",
+    "CST": "America/Chicago",
+    "AST": "America/Halifax",
+    "GMT": "Europe/London",
+    "BST": "Europe/London",
+    "IST": "Asia/Kolkata",
+    "AEST": "Australia/Sydney",
+}
+_FIXED = re.compile(r"MST|GMT|ETC/GMT|ETC/GMT[+-][1-9]\d?")
+_ZONE_AT_END = re.compile(r"\s([A-Za-z]+/[\w/+-]+)$")
+
+
+def find(name: str) -> datetime.tzinfo | None:
+    """Return the zone with this name or abbreviation, in any letter case."""
+    name = name.strip()
+    with contextlib.suppress(KeyError, ValueError, OSError):
+        return zoneinfo.ZoneInfo(_REGIONS.get(name.upper(), name))
+    # A Mac's file system ignores case, so a name that works there has to work on the class server too.
+    spelled = _names().get(name.lower())
+    return zoneinfo.ZoneInfo(spelled) if spelled else None
+
+
+@functools.cache
+def _names() -> dict[str, str]:
+    return {name.lower(): name for name in sorted(zoneinfo.available_timezones())}
+
+
+def suggestion(name: str) -> str:
+    """Return a valid name to offer in place of an unknown one."""
+    if name.upper() in _AMBIGUOUS:
+        return _AMBIGUOUS[name.upper()]
+    known = [one for one in _names().values() if "/" in one and not one.startswith("Etc/")]
+    close = [one for one in known if one.lower().endswith("/" + name.lower().replace(" ", "_"))]
+    close = close or difflib.get_close_matches(name, known, n=1)
+    return close[0] if close else "America/New_York"
+
+
+def warning(name: str) -> str:
+    """Return a warning about a valid `timezone` setting that may not mean what its author expects, or ""."""
+    upper, zone = name.strip().upper(), find(name)
+    if upper in _REGIONS:
+        text = N_('course.toml: reading timezone = "{name}" as "{region}". Write that name, or your own city\'s.')
+        return _(text, name=upper, region=_REGIONS[upper])
+    if zone and _FIXED.fullmatch(upper):
+        text = N_(
+            'course.toml: timezone = "{name}" means UTC{offset} all year, with no daylight saving time. Name your '
+            'city instead, as in "{region}".'
+        )
+        offset = f"{datetime.datetime.now(zone):%z}"
+        return _(text, name=name.strip(), offset=offset, region=_AMBIGUOUS.get(upper, "America/New_York"))
+    return ""
+
+
+class Reading(NamedTuple):
+    """A written time in naive UTC: one instant, or two if a clock change skips or repeats it.
+
+    `is_guess` means that the text's abbreviation may be an hour off, and `is_assumed_utc` that there was no zone."""
+
+    times: list[datetime.datetime]
+    zone: datetime.tzinfo = datetime.UTC
+    is_guess: bool = False
+    is_assumed_utc: bool = False
+
+
+def read(text: str, course_zone: datetime.tzinfo | None) -> Reading:
+    """Read a time that a person wrote. Raises ValueError or OverflowError if it's invalid or its zone is unknown."""
+    if found := _ZONE_AT_END.search(text):
+        zone = find(found[1])
+        if zone is None:
+            raise ValueError(text)
+        return Reading(_calendar.instants(_time_text.parse(text[: found.start()]).wall, zone), zone)
+    wall, name, offset_s = _time_text.parse(text)
+    if offset_s is not None:
+        # Programs write GMT for UTC, so it's taken literally, but a person in London may mean summer time.
+        zone = course_zone or datetime.UTC
+        is_guess = name == "GMT" and _uses(zone, name, wall.year) and wall.replace(tzinfo=zone).tzname() != name
+        return Reading([wall - datetime.timedelta(seconds=offset_s)], zone, is_guess)
+    if name:
+        return _read_abbreviated(wall, name, course_zone)
+    if course_zone is None:
+        return Reading([wall], is_assumed_utc=True)
+    return Reading(_calendar.instants(wall, course_zone), course_zone)
+
+
+def _read_abbreviated(wall: datetime.datetime, name: str, course_zone: datetime.tzinfo | None) -> Reading:
+    is_own = course_zone is not None and _uses(course_zone, name, wall.year)
+    zone = course_zone if is_own else find(name)
+    if zone is None:
+        raise ValueError(f"unknown time zone {name}")
+    times = _calendar.instants(wall, zone)
+    # In the hour that a clock change repeats, EDT and EST tell the two instants apart.
+    folds = (wall.replace(tzinfo=zone, fold=fold) for fold in (0, 1))
+    exact = sorted({_calendar.as_utc(local) for local in folds if local.tzname() == name})
+    is_guess = not exact or (not is_own and name in _AMBIGUOUS)
+    return Reading(exact or times, zone, is_guess)
+
+
+def _uses(zone: datetime.tzinfo, name: str, year: int) -> bool:
+    return any(datetime.datetime(year, month, 1, tzinfo=zone).tzname() == name for month in (1, 7))
+
+
+def note(text: str, time: datetime.datetime, reading: Reading) -> str:
+    """Say how `text` came to be read as `time`, or return "" if there was no doubt."""
+    if reading.is_assumed_utc:
+        return _("Assumed UTC for {text!r} because course.toml has no timezone.", text=text)
+    if not reading.is_guess and len(reading.times) == 1:
+        return ""
+    local = _calendar.in_zone(time, reading.zone)
+    message = N_("Read {text!r} as {time} ({zone}). If that's wrong, write the time with its UTC offset.")
+    return _(message, text=text, time=f"{local:%Y-%m-%d %H:%M %z}", zone=reading.zone)

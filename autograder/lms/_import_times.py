@@ -1,0 +1,93 @@
+"""The times in imported `timestamp.txt` files, read in the course's time zone.
+
+Importing the same text again must give the same time, even if `timezone` has changed since. So each reading is saved
+in `grading/syllabus/.imported-times.json`.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections import defaultdict
+from dataclasses import replace
+from pathlib import Path
+
+from autograder.grades import _calendar, _submission_times
+from autograder.lms.archives import File
+from autograder.lms.layouts import Parcel
+from autograder.lms.notebooks import Work
+from autograder.submissions import _time_text, timestamps
+from autograder.submissions.files import TIMESTAMP
+from autograder.workflow.course import Course
+from faultlab.atomic import atomic_write
+from faultlab.i18n import N_, _
+
+_Plan = dict[tuple[str, str], list[tuple[Parcel, Work]]]
+
+
+class ImportTimes:
+    def __init__(self, course: Course, scratch: Path) -> None:
+        self._course, self._scratch = course, scratch
+        # The original text and the note about it, by parcel and converted time.
+        self._originals: dict[tuple[str, str], tuple[str, str]] = {}
+
+    def in_utc(self, parcel: Parcel) -> Parcel:
+        """Return the parcel with UTC copies of its timestamp files. The instructor's own files aren't changed."""
+        return replace(parcel, files=[self._in_utc(parcel, file) for file in parcel.files])
+
+    def _in_utc(self, parcel: Parcel, file: File) -> File:
+        if file.problem or file.packed or parcel.from_lms or file.parts[-1].lower() != TIMESTAMP:
+            return file
+        text = _time_text.read_file(file.path)
+        found = _submission_times.read(text, self._course.root)
+        if found is None:
+            return file
+        time = f"{found[0]} UTC"
+        self._originals[parcel.where, time] = text, found[1]
+        copy = self._scratch / f"timestamp-{found[0]:%Y%m%d%H%M%S%f}.txt"
+        copy.write_text(time, encoding="utf-8")
+        return replace(file, path=copy)
+
+    def keep_recorded(self, plan: _Plan, imported: dict[str, list[str]], force: bool) -> list[str]:
+        """Give each text in `plan` the time that it had when first imported, unless `force`. Return the notes."""
+        path = self._course.grading / "syllabus" / ".imported-times.json"
+        try:
+            saved = dict(json.loads(path.read_text(encoding="utf-8")))
+        except (OSError, ValueError, TypeError):
+            saved = {}
+        students = defaultdict(list)
+        for (student, assignment), claims in plan.items():
+            parcel, work = claims[0]
+            if len(claims) > 1 or (parcel.where, work.time) not in self._originals:
+                continue
+            text, note = self._originals[parcel.where, work.time]
+            folder = f"{student}/{assignment}"
+            key = f"{folder} {text}"
+            time = work.time
+            if not force:
+                time = saved.get(key) or _from_earlier_release(text, imported.get(folder, [])) or time
+            if time != work.time:
+                claims[0] = parcel, replace(work, time=time)
+                message = N_(
+                    "Kept the time that {text!r} had when first imported, {time}. To change it, use --student."
+                )
+                note = _(message, text=text, time=time)
+            saved[key] = time
+            if note:
+                students[note].append(student)
+        if self._originals:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            atomic_write(path, json.dumps(saved) + "\n")
+        return [f"{', '.join(names)}: {note}" for note, names in students.items()]
+
+
+def _from_earlier_release(text: str, versions: list[str]) -> str:
+    """Earlier releases took an abbreviation literally, and read a time without a zone on the computer's own clock."""
+    readings = []
+    with contextlib.suppress(ValueError, OverflowError):
+        readings.append(timestamps.time_in(text))
+        parts = _time_text.parse(text)
+        if parts.abbreviation is None and parts.offset_s is None:
+            readings.append(_calendar.as_utc(parts.wall))
+    recorded = {version.partition(" ")[2] for version in versions}
+    return next((f"{time} UTC" for time in readings if f"{time} UTC" in recorded), "")

@@ -1,0 +1,44 @@
+"""Splits a written time into its parts, without deciding what a missing or abbreviated zone means."""
+
+from __future__ import annotations
+
+import datetime
+import json
+import re
+from pathlib import Path
+from typing import NamedTuple
+
+DAY_FIRST = re.compile(r"\d\d?\.\d\d?\.\d{4}")
+# dateutil reads UTC+3 the POSIX way, as three hours behind UTC.
+_BEFORE_OFFSET = re.compile(r"(?:UTC|GMT) ?(?=[+-]\d)")
+
+
+class Parts(NamedTuple):
+    wall: datetime.datetime
+    abbreviation: str | None
+    offset_s: int | None
+
+
+def parse(text: str) -> Parts:
+    """Raises ValueError or OverflowError if `text` isn't a time."""
+    from dateutil import parser
+
+    zones: list[tuple[str | None, int | None]] = []
+
+    def record(name: str | None, offset_s: int | None) -> None:
+        if offset_s is not None and abs(offset_s) >= 86_400:
+            raise ValueError(f"invalid UTC offset in {text}")
+        zones.append((name, offset_s))
+
+    # dateutil recognizes an abbreviation only in capitals.
+    wall = parser.parse(_BEFORE_OFFSET.sub("", text.upper()), dayfirst=bool(DAY_FIRST.match(text)), tzinfos=record)
+    return Parts(wall, *zones[0])
+
+
+def read_file(path: Path) -> str:
+    """Return the text of a timestamp file in UTF-8 or UTF-16, or "" if it can't be read."""
+    try:
+        data = path.read_bytes()
+        return data.decode(json.detect_encoding(data)).strip()
+    except (OSError, ValueError):
+        return ""
