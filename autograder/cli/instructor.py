@@ -92,6 +92,7 @@ def grade(
             )
         )
     instructor.register(course, assignment)
+    _convert_times(course, assignment)
     collected = instructor.collect(course, assignment)
     blocked = {name: why for name, why in collected.renamed.blocked.items() if student in (None, name)}
     for line in [*collected.renamed.notes, *blocked.values()]:
@@ -142,6 +143,7 @@ def feedback(assignment: str, student: str | None) -> None:
         return
     _require_enrolled(_lock(course), student)
     students = instructor.select_graded(course, assignment, student)
+    _convert_times(course, assignment)
     failed = []
     for one, result in instructor.regenerate_feedback(course, assignment, students):
         if isinstance(result, CourseError):
@@ -159,7 +161,7 @@ def feedback(assignment: str, student: str | None) -> None:
 @click.option(
     "--due",
     metavar="TIME",
-    help=N_('Due date and time, such as "2026-03-02 22:00 +0300". The time zone defaults to UTC.'),
+    help=N_('Due date and time, such as "2026-03-02 22:00". The time zone defaults to the one in course.toml.'),
 )
 @click.option(
     "--extend",
@@ -174,18 +176,19 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
 
     if (extend is None) == bool(students):
         raise CourseError(_("--extend and --student must be used together, as in `--extend 3d --student ann`."))
-    extension = None if extend is None else deadlines.duration_in(extend)
+    extension = None if extend is None else deadlines._span_in(extend)
     course = _lock(Course())
     instructor.register(course, assignment)
-    if due is not None:
-        deadlines.set_due(course, assignment, due)
+    _convert_times(course, assignment)
+    if due is not None and (note := deadlines.set_due(course, assignment, due)):
+        echo(note, err=True)
     if extension is not None:
         named = [grading_state.student_id(course, one) for one in students]
         for one in named:
             _require_enrolled(course, one)
         # A team has one submission, so it has one deadline.
         others = {mate for one in named for mate in enrollment.teammates(course.grading, assignment, one)} - {*named}
-        deadlines.extend(course, assignment, [*named, *others], extension)
+        deadlines.extend(course, assignment, [*named, *others], extension.rest, extension.days)
         if others:
             echo(_("This also applies to their teammates: {names}.", names=", ".join(sorted(others))))
     if due is not None or students:
@@ -275,6 +278,13 @@ def _mention_written_answers(course: Course, assignment: str) -> None:
         is_own = len({row["student_id"] for row in rows}) == 1 and (course.work / assignment).is_dir()
         own = N_("To score your written answers in {names}, use the Results sidebar in JupyterLab.")
         echo(_(own if is_own else WRITTEN_ANSWERS, names=assignment))
+
+
+def _convert_times(course: Course, assignment: str) -> None:
+    from autograder.workflow import deadlines
+
+    for note in deadlines._convert_times(course, assignment):
+        echo(note, err=True)
 
 
 def _announce_wait() -> None:

@@ -1,6 +1,7 @@
 """Hand-written `timestamp.txt` files, read in the course's time zone.
 
-The first reading is final. The file is rewritten in UTC, so changing `timezone` later can't move a submission.
+The file is rewritten in UTC, so changing `timezone` later can't move a submission. If the same text has already been
+graded, it keeps the meaning that it had then.
 """
 
 from __future__ import annotations
@@ -25,6 +26,14 @@ def course_zone(root: Path) -> datetime.tzinfo | None:
     """Return the `timezone` in a course folder's `course.toml`, if it has one. Raises SyllabusError."""
     top = syllabus_file.read(root / "course.toml")
     return top.timezone("timezone") if top else None
+
+
+def calendar_zone(root: Path) -> datetime.tzinfo:
+    """Return the zone to show lateness in. The commands that apply penalties report a broken `course.toml`."""
+    try:
+        return course_zone(root) or datetime.UTC
+    except syllabus_file.SyllabusError:
+        return datetime.UTC
 
 
 def read(text: str, root: Path) -> tuple[datetime.datetime, str] | None:
@@ -53,25 +62,32 @@ def convert(root: Path, folders: Iterable[Path]) -> list[str]:
     return notes
 
 
+def _nbgrader_reading(path: Path) -> datetime.datetime | None:
+    """Return the time that the gradebook gets from this file. To nbgrader, a time without a zone is UTC."""
+    from nbgrader.utils import parse_utc
+
+    try:
+        time: datetime.datetime = parse_utc(path.read_text(encoding="utf-8").strip())
+    except (ValueError, OverflowError):
+        return None
+    return time
+
+
 def _convert(root: Path, folder: Path) -> str:
     path = folder / TIMESTAMP
     text = _time_text.read_file(path) if path.is_file() else ""
     found = read(text, root)
     if found is None:
         return ""
-    from nbgrader.utils import parse_utc
-
     time, note = found
     graded = root / "grading" / "autograded" / folder.parent.name / folder.name / TIMESTAMP
-    is_graded = _time_text.read_file(graded) == text
-    if is_graded or _FROM_NBGRADER.fullmatch(text):
-        with contextlib.suppress(ValueError, OverflowError):
-            recorded = parse_utc(text)
-            if is_graded:
-                # The gradebook has nbgrader's reading of this text.
-                time, note = recorded, ""
-            if recorded == time and _FROM_NBGRADER.fullmatch(text):
-                return ""  # collecting compares this file with the one in the exchange
+    for_nbgrader = _nbgrader_reading(path)
+    is_graded = for_nbgrader is not None and _time_text.read_file(graded) == text
+    if for_nbgrader and is_graded:
+        time, note = for_nbgrader, ""
+    # Collecting compares nbgrader's own files with the exchange, so they must stay as they are.
+    if time == for_nbgrader and (_FROM_NBGRADER.fullmatch(text) or course_zone(root) is None):
+        return note
     atomic_write(path, f"{time} UTC")
     if is_graded:
         atomic_write(graded, f"{time} UTC")

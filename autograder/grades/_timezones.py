@@ -71,20 +71,20 @@ def suggestion(name: str) -> str:
     return close[0] if close else "America/New_York"
 
 
-def warning(name: str) -> str:
-    """Return a warning about a valid `timezone` setting that may not mean what its author expects, or ""."""
-    upper, zone = name.strip().upper(), find(name)
+def warnings(name: str) -> list[str]:
+    """Warn if a valid `timezone` setting may not mean what its author expects."""
+    upper = name.strip().upper()
     if upper in _REGIONS:
         text = N_('course.toml: reading timezone = "{name}" as "{region}". Write that name, or your own city\'s.')
-        return _(text, name=upper, region=_REGIONS[upper])
-    if zone and _FIXED.fullmatch(upper):
+        return [_(text, name=name, region=_REGIONS[upper])]
+    if _FIXED.fullmatch(upper):
         text = N_(
             'course.toml: timezone = "{name}" means UTC{offset} all year, with no daylight saving time. Name your '
             'city instead, as in "{region}".'
         )
-        offset = f"{datetime.datetime.now(zone):%z}"
-        return _(text, name=name.strip(), offset=offset, region=_AMBIGUOUS.get(upper, "America/New_York"))
-    return ""
+        offset = f"{datetime.datetime.now(find(name)):%z}"
+        return [_(text, name=name, offset=offset, region=_AMBIGUOUS.get(upper, "America/New_York"))]
+    return []
 
 
 class Reading(NamedTuple):

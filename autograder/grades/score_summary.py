@@ -9,15 +9,15 @@ import re
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import status
+from autograder.grades import _calendar, status
 
 VERSION = 1
 # The template puts this tag before anything that a submission controls.
 TAG = re.compile(r'<meta name="faultlab-scores" content="([^"]*)">')
 
 
-def dumps(submission: Any) -> str:
-    """Summarize a graded submission (nbgrader's `SubmittedAssignment`) as JSON."""
+def dumps(submission: Any, zone: datetime.tzinfo = datetime.UTC) -> str:
+    """Summarize a graded submission (nbgrader's `SubmittedAssignment`) as JSON. `zone` is the course's."""
     notebooks = submission.assignment.notebooks
     points = {c.name: c.max_score for n in notebooks for c in [*n.grade_cells, *n.task_cells]}
     parts = [
@@ -25,15 +25,18 @@ def dumps(submission: Any) -> str:
         for n in submission.notebooks
         for g in n.grades
     ]
+    late = status._late(submission, submission.assignment.duedate)
     summary = {
         "version": VERSION,
         "status": status.status_of(submission, complete=True),
         "timestamp": submission.timestamp and submission.timestamp.isoformat(),
         "parts": sorted(parts),
         "penalty": sum(n.late_submission_penalty or 0.0 for n in submission.notebooks),
-        "late_s": submission.total_seconds_late,
+        "late_s": late.total_seconds() if late else 0,
         "extension_s": submission.extension.total_seconds() if submission.extension else 0,
     }
+    if span := _calendar.lateness(submission.timestamp, late, zone):
+        summary |= {"late_days": span.days, "late_rest_s": span.rest.total_seconds()}
     return json.dumps(summary)
 
 
@@ -56,6 +59,9 @@ def read(page: Path) -> dict[str, Any]:
             "late": datetime.timedelta(seconds=summary["late_s"]) or None,
             "extension": datetime.timedelta(seconds=summary["extension_s"]) or None,
         }
+        if "late_days" in summary:
+            rest = datetime.timedelta(seconds=summary["late_rest_s"])
+            row["late_span"] = _calendar.Span(int(summary["late_days"]), rest)
     except (OSError, ValueError, KeyError, TypeError, OverflowError):
         return {}
     if summary["status"] != status.UNGRADABLE:

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from autograder.grades import enrollment
+from autograder.grades import _calendar, _submission_times, enrollment
 from autograder.submissions import files as submission_files
 from autograder.submissions import versions
 from autograder.submissions.student_ids import Spellings, key
@@ -144,9 +144,10 @@ def as_text(value: Any) -> Any:
 def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> Iterator[dict[str, Any]]:
     """One row for each student and assignment that the gradebook, the submitted folder or the exchange knows. Where
     there is no grade the score is None; `parts` has the graded cells, as far as they are graded. Dropped students
-    have no rows."""
+    have no rows. `late` is elapsed time, and `late_span` is the same time on the course's calendar."""
     grading = Path(course.root, "grading")
     dropped = enrollment.dropped(grading)
+    zone = _submission_times.calendar_zone(Path(course.root))
     known = {s.id: s for s in gradebook.students}
     for assignment in gradebook.assignments:
         if only and assignment.name != only[0]:
@@ -169,7 +170,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             row |= {k: getattr(known.get(student), k, "") for k in ("first_name", "last_name", "email")}
             status = NOT_GRADED if student in there else NOT_COLLECTED if student in sent else NOT_SUBMITTED
             row |= {"raw_score": None, "score": None, "status": status, "parts": ungraded}
-            row |= {"extension": None, "late": None}
+            row |= {"extension": None, "late": None, "late_span": None}
             try:
                 graded = gradebook.find_submission(assignment.name, student)
             except ValueError:  # nbgrader's MissingEntry is one
@@ -182,6 +183,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             if complete or student in there or graded.timestamp:
                 row["status"] = status_of(graded, complete)
             row |= {"extension": graded.extension, "late": _late(graded, assignment.duedate)}
+            row["late_span"] = _calendar.lateness(graded.timestamp, row["late"], zone)
             row |= {"timestamp": graded.timestamp, "late_submission_penalty": penalty}
             if complete and row["status"] != UNGRADABLE:
                 row["parts"] = [

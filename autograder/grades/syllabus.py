@@ -11,11 +11,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from autograder.grades import final_grade
+from autograder.grades import _calendar, final_grade
 from autograder.grades.final_grade import CAPSTONE, Scheme, Weight
 from autograder.grades.syllabus_file import SyllabusError as SyllabusError
 from autograder.grades.syllabus_file import Table, read, suggestion
-from autograder.grades.text import span
 from faultlab.i18n import N_, _, number
 
 FILE = "course.toml"
@@ -28,7 +27,7 @@ EXAMPLE = """\
 #     "3.6-consistency", "3.7-controller-responder", "capstone-banking", "capstone-ledger",
 # ]
 
-# timezone = "America/New_York"  # for the dates below
+# timezone = "America/New_York"  # for dates and late days
 # pass_mark = 80                 # out of 100 course points
 # full_credit = 80               # a chapter exercise earns its whole weight with this percentage
 # max_bonus = 10                 # the limit on extra credit
@@ -59,11 +58,15 @@ class Late:
     max_percent: float = 100
     grace_minutes: float = 0
 
-    def penalty(self, score: float, seconds_late: float) -> float:
-        """Return the points to deduct from `score`. A day counts as soon as it starts."""
+    def penalty(self, score: float, seconds_late: float, days: int | None = None) -> float:
+        """Return the points to deduct from `score`. A day counts as soon as it starts.
+
+        `days` is the number of late days on the course's calendar. Without it, every day has 24 hours."""
         if seconds_late <= self.grace_minutes * 60:
             return 0.0
-        percent = min(self.max_percent, self.percent_per_day * math.ceil(seconds_late / _DAY_S))
+        if days is None:
+            days = math.ceil(seconds_late / _DAY_S)
+        percent = min(self.max_percent, self.percent_per_day * days)
         return max(0.0, score if percent == 100 else round(score * percent / 100, 6))
 
     def __str__(self) -> str:
@@ -76,7 +79,7 @@ class Late:
         )
         if min(self.percent_per_day, self.max_percent) == 100:
             text = _("Late work gets a score of zero.")
-        grace = span(datetime.timedelta(minutes=self.grace_minutes))
+        grace = str(_calendar.Span(0, datetime.timedelta(minutes=self.grace_minutes)))
         return text + " " + _("Grace period: {time}.", time=grace) if grace else text
 
 
@@ -91,6 +94,8 @@ class Syllabus:
     _releases: Mapping[str, datetime.datetime] = field(default_factory=dict)
     _dues: Mapping[str, datetime.datetime] = field(default_factory=dict)
     _teams: frozenset[str] = frozenset()
+    # The `timezone` setting as it's written, or "" if the file has none.
+    _timezone_name: str = field(default="", compare=False)
 
     @property
     def is_default(self) -> bool:
@@ -112,7 +117,7 @@ class Syllabus:
 
     def local(self, time: datetime.datetime) -> str:
         """Format a naive UTC time in the course's time zone."""
-        return f"{time.replace(tzinfo=datetime.UTC).astimezone(self.timezone):%Y-%m-%d %H:%M %Z}"
+        return _calendar.format_time(time, self.timezone)
 
 
 def load(path: Path) -> Syllabus:
@@ -135,7 +140,8 @@ def load(path: Path) -> Syllabus:
     late = _late(top.table("late")) if "late" in top.values else None
     teams = frozenset(name for name, table in tables.items() if table.flag("teams", False))
     chosen = None if used is None else frozenset(used)
-    return Syllabus(_scheme(top, tables, used), late, zone or datetime.UTC, chosen, releases, dues, teams)
+    zone_name = top.values.get("timezone", "")
+    return Syllabus(_scheme(top, tables, used), late, zone or datetime.UTC, chosen, releases, dues, teams, zone_name)
 
 
 def _available(folder: Path) -> set[str] | None:

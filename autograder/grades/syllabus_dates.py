@@ -12,6 +12,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from autograder.grades import _calendar
+from autograder.grades._extensions import Extensions
 from autograder.grades.syllabus import FILE, Syllabus, SyllabusError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
@@ -24,6 +26,7 @@ class Applied:
 
     def __init__(self, grading: Path, syllabus: Syllabus, assignment: str) -> None:
         self._syllabus, self._name = syllabus, assignment
+        self._extensions = Extensions(grading, assignment, syllabus.timezone)
         self._path = grading / "syllabus" / f"{assignment}.json"
         try:
             self._record = dict(json.loads(self._path.read_text(encoding="utf-8")))
@@ -48,14 +51,20 @@ class Applied:
             times = {"wanted": local(wanted), "stored": local(stored) if stored else _("not set")}
             raise SyllabusError(_(text, name=self._name, file=FILE, utc=f"{wanted} +0000", **times))
 
-    def copy_due(self, gradebook: Any) -> None:
-        """Update the due date in an nbgrader `Gradebook`, unless there's a conflict."""
+    def copy_due(self, gradebook: Any, student: str | None = None) -> None:
+        """Update the due date in an nbgrader `Gradebook`, unless there's a conflict.
+
+        Everyone's extensions follow the due date, or only that of `student`."""
         entry, wanted = gradebook.find_assignment(self._name), self._syllabus.due(self._name)
         if (due := self.due(entry.duedate)) != entry.duedate:
             entry.duedate = due
             gradebook.db.commit()
         if self._syllabus.uses(self._name) and wanted in (None, due):
             self._save("due", str(wanted) if wanted else None)
+        submissions = [gradebook.find_submission(self._name, student)] if student else entry.submissions
+        if outdated := self._extensions.outdated(submissions, due):
+            self._save("penalties", "mixed")
+            self._extensions.update(gradebook, outdated, due)
         if not self.has_current_penalties:
             # nbgrader may now apply the new rules to some students, so even going back to the old ones is a change.
             self._save("penalties", "mixed")
@@ -67,7 +76,7 @@ class Applied:
 
     @property
     def has_current_penalties(self) -> bool:
-        """Whether penalties have been recalculated since the file's due date or late policy last changed."""
+        """Whether penalties have been recalculated since the file's due date, time zone, or policy changed."""
         return self._record.get("penalties") == self._rules()
 
     def mark_penalties_current(self) -> None:
@@ -75,6 +84,8 @@ class Applied:
 
     def _rules(self) -> str | None:
         due, late = self._syllabus.due(self._name), self._syllabus.late
+        if late and self._syllabus._timezone_name:
+            return f"{due} {late!r} {self._syllabus.timezone}"
         return f"{due} {late!r}" if due or late else None
 
     def _save(self, key: str, value: str | None) -> None:
@@ -96,19 +107,23 @@ def current_rows(
     outdated = set()
     for row in found:
         record = applied[row["assignment"]]
-        if not record.is_affected:
+        was_late, due = row["late"], record.due(row["duedate"])
+        extension = record._extensions.length(row["student_id"], due, row["extension"])
+        is_moved = extension != row["extension"]
+        if not (record.is_affected or is_moved):
             continue
         record.check(row["duedate"])
-        was_late, due = row["late"], record.due(row["duedate"])
-        late = row["timestamp"] - due - (row["extension"] or datetime.timedelta()) if due and row["timestamp"] else None
+        late = row["timestamp"] - due - (extension or datetime.timedelta()) if due and row["timestamp"] else None
         seconds = late.total_seconds() if late else 0
-        row |= {"duedate": due, "late": late if seconds > 0 else None}
+        row |= {"duedate": due, "extension": extension, "late": late if seconds > 0 else None}
+        span = row["late_span"] = _calendar.lateness(row["timestamp"], row["late"], syllabus.timezone)
         if row["raw_score"] is None:
             continue
+        has_new_rules = is_moved or not record.has_current_penalties
         if syllabus.late:
-            penalty = syllabus.late.penalty(row["raw_score"], seconds)
+            penalty = syllabus.late.penalty(row["raw_score"], seconds, span.days_started if span else 0)
             row |= {"late_submission_penalty": penalty, "score": max(0.0, row["raw_score"] - penalty)}
-        elif not record.has_current_penalties and (was_late or row["late"] or row["late_submission_penalty"]):
+        elif has_new_rules and (was_late or row["late"] or row["late_submission_penalty"]):
             outdated.add(row["assignment"])
     return found, sorted(outdated)
 

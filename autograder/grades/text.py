@@ -32,7 +32,7 @@ def remarks_of(row: Row) -> str:
         return status
     remarks = [] if row["status"] == GRADED else [status]
     if row.get("late"):
-        remarks.append(_("{time} late", time=span(row["late"])))
+        remarks.append(_("{time} late", time=row.get("late_span") or span(row["late"])))
     if row.get("late_submission_penalty"):
         remarks.append(_("penalty: {points}", points=number(row["late_submission_penalty"], 2)))
     return "; ".join(remarks)

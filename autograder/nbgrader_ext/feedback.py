@@ -13,7 +13,7 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
-from autograder.grades import score_summary
+from autograder.grades import _submission_times, score_summary
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
 from faultlab.checks.judging._money import HALVED
@@ -41,7 +41,8 @@ class GetScores(GetGrades):
             penalty = notebook.late_submission_penalty or 0
             # nbgrader's own sum reads every grade of the course.
             score = sum(grade.score for grade in grades.values())
-            resources["nbgrader"]["score_summary"] = score_summary.dumps(notebook.assignment)
+            zone = _submission_times.calendar_zone(Path(self.config.CourseDirectory.get("root", ".")))
+            resources["nbgrader"]["score_summary"] = score_summary.dumps(notebook.assignment, zone)
         resources["nbgrader"].update(score=score - penalty, max_score=sum(points.values()), late_penalty=penalty)
         return nb, resources
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
@@ -12,7 +13,7 @@ from nbgrader.converters.base import BaseConverter, NbGraderException
 from nbgrader.plugins import LateSubmissionPlugin
 from nbgrader.preprocessors import AssignLatePenalties
 
-from autograder.grades import syllabus
+from autograder.grades import _calendar, _submission_times, syllabus
 from autograder.grades.syllabus_dates import Applied
 
 
@@ -21,11 +22,17 @@ def _root(config: Any) -> Path:
 
 
 def require_valid_syllabus(exporter: Any) -> None:
-    """Stop `nbgrader autograde` before it deletes any grade if `course.toml` is broken or its due date conflicts."""
+    """Stop `nbgrader autograde` before it deletes any grade if `course.toml` is broken or its due date conflicts.
+
+    Hand-written timestamps are converted to UTC here too, before nbgrader reads them."""
     converter, root = exporter.parent, _root(exporter.config)
-    if not isinstance(converter, BaseConverter) or not (root / syllabus.FILE).exists():
+    if not isinstance(converter, BaseConverter):
         return
     try:
+        for note in _submission_times.convert(root, map(Path, converter.assignments)):
+            converter.log.warning("%s", note)
+        if not (root / syllabus.FILE).exists():
+            return
         loaded, course = syllabus.load(root / syllabus.FILE), converter.coursedir
         with Gradebook(course.db_url, course.course_id) as gradebook:
             for entry in gradebook.assignments:
@@ -40,9 +47,18 @@ class LatePolicy(LateSubmissionPlugin):
     """Applies the `[late]` table of `course.toml`. Without that table, nbgrader's `penalty_method` applies."""
 
     def late_submission_penalty(self, student_id: str, score: float, total_seconds_late: float) -> float | None:
-        if late := syllabus.load(_root(self.config) / syllabus.FILE).late:
-            return late.penalty(score, total_seconds_late)
-        return super().late_submission_penalty(student_id, score, total_seconds_late)
+        loaded = syllabus.load(_root(self.config) / syllabus.FILE)
+        if not loaded.late:
+            return super().late_submission_penalty(student_id, score, total_seconds_late)
+        return loaded.late.penalty(score, total_seconds_late, self._days_late(student_id, loaded.timezone))
+
+    def _days_late(self, student_id: str, zone: datetime.tzinfo) -> int | None:
+        """nbgrader passes a plugin only the seconds, so the dates come from the step that's calling it."""
+        step = self.parent
+        if not isinstance(step, AssignLatePenalties):
+            return None
+        submission = step.gradebook.find_submission(step.assignment_id, student_id)
+        return _calendar.between(submission.duedate, submission.timestamp, zone).days_started
 
 
 class AssignPenalties(AssignLatePenalties):
@@ -52,7 +68,7 @@ class AssignPenalties(AssignLatePenalties):
         root, about = _root(self.config), resources["nbgrader"]
         self._syllabus = syllabus.load(root / syllabus.FILE)
         with Gradebook(about["db_url"]) as gradebook:
-            Applied(root / "grading", self._syllabus, about["assignment"]).copy_due(gradebook)
+            Applied(root / "grading", self._syllabus, about["assignment"]).copy_due(gradebook, about["student"])
         return super().preprocess(nb, resources)
 
     def init_plugin(self) -> None:

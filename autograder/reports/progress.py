@@ -19,7 +19,7 @@ from typing import Any
 from urllib.parse import quote
 
 from autograder import errors
-from autograder.grades import final_grade, syllabus_dates
+from autograder.grades import _timezones, final_grade, syllabus_dates
 from autograder.grades import status as grade_status
 from autograder.grades.final_grade import DEFAULT, Points, Scheme
 from autograder.grades.syllabus import Syllabus, SyllabusError
@@ -66,7 +66,10 @@ def _rows(course: Course) -> tuple[list[dict[str, Any]], list[str]]:
     if course.role == "student":  # their scores come from released feedback, which includes the penalty
         return [row for row in rows if syllabus.uses(row["assignment"])], []
     rows, outdated = syllabus_dates.current_rows(rows, syllabus, course.grading)
-    return rows, [syllabus_dates.outdated_note(outdated)] if outdated else []
+    notes = _timezones.warnings(syllabus._timezone_name)
+    if outdated:
+        notes.append(syllabus_dates.outdated_note(outdated))
+    return rows, notes
 
 
 def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:

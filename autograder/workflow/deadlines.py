@@ -14,9 +14,11 @@ from typing import Any
 
 from nbgrader.api import MissingEntry
 
-from autograder.grades.syllabus import FILE
+from autograder.grades import _calendar, _submission_times, _timezones
+from autograder.grades._extensions import Extensions
+from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
-from autograder.grades.text import Row, aligned, score_of, span
+from autograder.grades.text import Row, aligned, score_of
 from autograder.nbgrader_ext.penalties import update_penalty
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps, versions
@@ -38,12 +40,26 @@ def apply_syllabus(course: Course, assignment: str) -> None:
     A conflicting date in the gradebook is left alone here. Grading, feedback, and exports report it."""
     applied = _applied(course, assignment)
     with course.api.gradebook as gradebook:
-        applied.copy_due(gradebook)
         entry = gradebook.find_assignment(assignment)
+        before = _extensions(entry)
+        applied.copy_due(gradebook)
+        _outdate_extended(course, entry, before)
         if not applied.has_current_penalties and course.syllabus.due(assignment) in (None, entry.duedate):
             for submission in entry.submissions:
                 _update_penalties(course, gradebook, submission)
             applied.mark_penalties_current()
+
+
+def _extensions(entry: Any) -> dict[str, datetime.timedelta]:
+    return {one.student_id: one.extension for one in entry.submissions if one.extension}
+
+
+def _outdate_extended(course: Course, entry: Any, before: dict[str, datetime.timedelta]) -> None:
+    """Students get their extended deadline from their feedback page, even if no penalty has changed."""
+    changed = {student for student, _length in before.items() ^ _extensions(entry).items()}
+    for student in changed:
+        if (course.grading / "autograded" / student / entry.name).is_dir():
+            grading_state.outdate_feedback(course, entry.name, student)
 
 
 def _applied(course: Course, assignment: str) -> Applied:
@@ -93,6 +109,7 @@ def _update_penalties(course: Course, gradebook: Any, entry: Any) -> None:
 def _take_over_time(course: Course, assignment: str, entry: Any) -> None:
     """Graded work may get another timestamp, and with it another secret by which its feedback is fetched."""
     sent, graded = (course.grading / step / entry.student_id / assignment for step in ("submitted", "autograded"))
+    _submission_times.convert(course.root, [sent])
     when = timestamps.settle_time(sent)
     if (
         when == entry.timestamp
@@ -109,6 +126,20 @@ def _take_over_time(course: Course, assignment: str, entry: Any) -> None:
     entry.timestamp = when
 
 
+def _convert_times(course: Course, assignment: str) -> list[str]:
+    """Rewrite hand-written timestamps in UTC, and return what staff should know about them and about `timezone`."""
+    submitted = course.grading / "submitted"
+    folders = [submitted / student / assignment for student in submission_files.students(submitted, assignment)]
+    return [*_timezones.warnings(course.syllabus._timezone_name), *_submission_times.convert(course.root, folders)]
+
+
+def _span_in(text: str) -> _calendar.Span:
+    """Read an extension. Weeks and days are on the calendar, but hours and minutes are elapsed time."""
+    total = duration_in(text)
+    days = sum(int(n) * {"w": 7, "d": 1}.get(unit, 0) for n, unit in PART.findall(text))
+    return _calendar.Span(days, total - datetime.timedelta(days=days))
+
+
 def duration_in(text: str) -> datetime.timedelta:
     """ "3d", "1d 12h", "90m"; "0" is none."""
     if text != "0" and (not text or PART.sub("", text)):
@@ -121,11 +152,13 @@ def duration_in(text: str) -> datetime.timedelta:
     return sum((datetime.timedelta(**{UNITS[unit]: int(n)}) for n, unit in PART.findall(text)), datetime.timedelta())
 
 
-def set_due(course: Course, assignment: str, text: str) -> None:
+def set_due(course: Course, assignment: str, text: str) -> str:
+    """Set the due date. Return a note on how its time zone was read, or "" if there was no doubt."""
+    syllabus = course.syllabus
     try:
         if not DATE_AND_TIME.match(text):
             raise ValueError(text)
-        due = timestamps.time_in(text)
+        reading = _timezones.read(text, syllabus.timezone if syllabus._timezone_name else None)
     except (ValueError, OverflowError) as error:
         raise CourseError(
             _(
@@ -133,16 +166,24 @@ def set_due(course: Course, assignment: str, text: str) -> None:
                 text=text,
             )
         ) from error
-    if (wanted := course.syllabus.due(assignment)) not in (None, due):
-        text = N_("{name} is due {when} in {file}. Change the date there, or remove it to use --due.")
-        raise CourseError(_(text, name=assignment, when=course.syllabus.local(wanted), file=FILE))
+    due = reading.times[-1]
+    if len(reading.times) > 1:
+        message = N_('A clock change skips or repeats this time. Add the UTC offset, as in "{time}".')
+        raise CourseError(_(message, time=f"{_calendar.in_zone(due, reading.zone):%Y-%m-%d %H:%M %z}"))
+    if (wanted := syllabus.due(assignment)) and wanted != due:
+        message = N_("{name} is due {when} in {file}. Change the date there, or remove it to use --due.")
+        raise CourseError(_(message, name=assignment, when=syllabus.local(wanted), file=FILE))
     with course.api.gradebook as gradebook:
         gradebook.update_or_create_assignment(assignment, duedate=due)
     apply_syllabus(course, assignment)
+    return _timezones.note(text, due, reading)
 
 
-def extend(course: Course, assignment: str, students: Iterable[str], extension: datetime.timedelta) -> None:
-    """Give more time, also to those who have handed in nothing yet."""
+def extend(
+    course: Course, assignment: str, students: Iterable[str], extension: datetime.timedelta, days: int = 0
+) -> None:
+    """Extend the deadline by `days` calendar days and then the elapsed time `extension`, even before any submission."""
+    students = list(students)
     known = {row["student_id"] for row in grading_state.rows(course)}
     if unknown := sorted(set(students) - known):
         text = N_(
@@ -150,11 +191,16 @@ def extend(course: Course, assignment: str, students: Iterable[str], extension: 
         )
         raise CourseError(_(text, student=unknown[0]))
     with course.api.gradebook as gradebook:
-        if gradebook.find_assignment(assignment).duedate is None:
+        entry = gradebook.find_assignment(assignment)
+        if entry.duedate is None:
             raise CourseError(_("{name} has no due date. Set one with --due.", name=assignment))
+        before = _extensions(entry)
+        grants = Extensions(course.grading, assignment, course.syllabus.timezone)
+        length = grants.grant(students, _calendar.Span(days, extension), entry.duedate)
         for student in students:
             gradebook.update_or_create_student(student)
-            gradebook.update_or_create_submission(assignment, student, extension=extension or None)
+            gradebook.update_or_create_submission(assignment, student, extension=length or None)
+        _outdate_extended(course, entry, before)
 
 
 def lines(course: Course, assignment: str) -> Iterator[str]:
@@ -162,24 +208,20 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
     if (due := _due(course, assignment)) is None:
         yield _("{name} has no due date. Set one with --due.", name=assignment)
         return
-    yield _("{name} is due {when} UTC.", name=assignment, when=f"{due:%F %H:%M}")
-    if course.syllabus.late:
-        yield str(course.syllabus.late)
+    syllabus = course.syllabus
+    when = syllabus.local(due)
+    if "/" in str(syllabus.timezone):
+        when += f" ({syllabus.timezone})"
+    yield _("{name} is due {when}.", name=assignment, when=when)
+    if syllabus.late:
+        yield str(syllabus.late)
         if has_late_plugin(course.config):
             yield _("The late policy in {file} overrides the one in nbgrader_config.py.", file=FILE)
     rows = [row for row in grading_state.rows(course) if row["assignment"] == assignment]
-    table = [
-        (
-            row["student_id"],
-            f"{row['timestamp']:%F %H:%M}" if row["timestamp"] else "–",
-            span(row["extension"]) if row["extension"] else "–",
-            score_of(row),
+    if table := [_cells(row, syllabus) for row in rows if row["late"] or row["extension"]]:
+        yield aligned(
+            [(_("Student"), _("Submission time"), _("Extension"), _("Due date"), _("Points")), *table], "<<<<<"
         )
-        for row in rows
-        if row["late"] or row["extension"]
-    ]
-    if table:
-        yield aligned([(_("Student"), _("Submitted (UTC)"), _("Extension"), _("Points")), *table], "<<<<")
     else:
         yield _("No graded submissions are late, and no extensions have been granted.")
     yield from replaced_on_time(course, assignment, rows)
@@ -193,6 +235,12 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
         )
 
 
+def _cells(row: Row, syllabus: Syllabus) -> tuple[str, ...]:
+    submitted = syllabus.local(row["timestamp"]) if row["timestamp"] else "–"
+    extension = str(_calendar.between(row["duedate"], _deadline(row), syllabus.timezone))
+    return row["student_id"], submitted, extension or "–", syllabus.local(_deadline(row)), score_of(row)
+
+
 def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> Iterator[str]:
     """A line for each learner whose late submission replaced one that was on time."""
     late = [row for row in rows if row["assignment"] == assignment and row["late"]]
@@ -200,7 +248,7 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
         return
     sent = versions.by_student(versions.received(course.config, assignment), Spellings(r["student_id"] for r in rows))
     text = N_(
-        "{student}: a late submission replaced the on-time one from {when} UTC, which is saved in {path}. To waive "
+        "{student}: a late submission replaced the on-time one from {when}, which is saved in {path}. To waive "
         "the late penalty, run `faultlab deadline` with --extend."
     )
     for row in late:
@@ -208,7 +256,7 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
         earlier = [*sent[student], *versions.replaced(course.grading, student, assignment)]
         if on_time := [version for version in earlier if version.time <= _deadline(row)]:
             last = max(on_time)
-            yield _(text, student=student, when=f"{last.time:%F %H:%M}", path=course.shown(last.path))
+            yield _(text, student=student, when=course.syllabus.local(last.time), path=course.shown(last.path))
 
 
 def submission_warning(course: Course, assignment: str, student: str | None) -> str | None:
@@ -216,18 +264,22 @@ def submission_warning(course: Course, assignment: str, student: str | None) -> 
     name = grading_state.student_id(course, student)
     rows = grading_state.rows(course, (assignment, name))
     row: dict[str, Any] = rows[0] if rows else {"duedate": None, "extension": None}
+    syllabus = Syllabus()
     # The work is already submitted, so a broken course.toml isn't the learner's problem.
     with contextlib.suppress(CourseError):
-        row["duedate"] = course.syllabus.due(assignment) or row["duedate"]
+        syllabus = course.syllabus
+        row["duedate"] = syllabus.due(assignment) or row["duedate"]
+        grants = Extensions(course.grading, assignment, syllabus.timezone)
+        row["extension"] = grants.length(name, row["duedate"], row["extension"])
     sent = versions.in_exchange(course.cache, assignment, name)
     if not (row["duedate"] and sent) or sent[-1].time <= (deadline := _deadline(row)):
         return None
-    first, due = versions.same_work(sent[-1].path, sent)[0], f"{deadline:%F %H:%M}"
+    first, due = versions.same_work(sent[-1].path, sent)[0], syllabus.local(deadline)
     if first.time <= deadline:
-        text = N_("The deadline was {due} UTC, but this work hasn't changed since {when} UTC, so it's still on time.")
-        return _(text, due=due, when=f"{first.time:%F %H:%M}")
-    text = N_("The deadline was {due} UTC. This submission is {time} late and may lose points.")
-    warning = _(text, due=due, time=span(first.time - deadline))
+        text = N_("The deadline was {due}, but this work hasn't changed since {when}, so it's still on time.")
+        return _(text, due=due, when=syllabus.local(first.time))
+    text = N_("The deadline was {due}. This submission is {time} late and may lose points.")
+    warning = _(text, due=due, time=_calendar.between(deadline, first.time, syllabus.timezone))
     if sent[0].time <= deadline and not course.config.ExchangeCollect.get("before_duedate"):
         warning += " " + _("This replaces your on-time submission. To undo that, submit the earlier version again.")
     return warning

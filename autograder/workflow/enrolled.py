@@ -14,8 +14,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import score_summary, status
-from autograder.grades.text import score_of, span
+from autograder.grades import _calendar, score_summary, status
+from autograder.grades.text import score_of
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize, versions
@@ -54,7 +54,7 @@ def _row(course: Course, assignment: str, is_released: bool) -> dict[str, Any]:
     row: dict[str, Any] = {"assignment": assignment, "student_id": course.user, "parts": parts, "feedback": []}
     row |= {"first_name": "", "last_name": "", "email": "", "duedate": course.syllabus.due(assignment)}
     row |= {"max_score": sum(part.points for part in parts), "raw_score": None, "score": None}
-    row |= {"extension": None, "late": None, "late_submission_penalty": 0.0}
+    row |= {"extension": None, "late": None, "late_span": None, "late_submission_penalty": 0.0}
     row |= {"status": status.NOT_GRADED if sent else status.NOT_SUBMITTED, "timestamp": sent[-1].time if sent else ""}
     own = _own_grade(course, assignment, sent)
     team = _team_grade(course, assignment, sent) if is_released and course.syllabus.has_teams(assignment) else {}
@@ -165,7 +165,7 @@ def late_warning(course: Course, assignment: str) -> str | None:
         "The deadline was {due}, so this submission is {time} late and may lose points. If you have an extension, it "
         "isn't shown here, but it applies when your work is graded."
     )
-    warning = _(text, due=due, time=span(first.time - deadline))
+    warning = _(text, due=due, time=_calendar.between(deadline, first.time, course.syllabus.timezone))
     if sent[0].time <= deadline:
         warning += " " + _("This replaces your on-time submission. To undo that, submit the earlier version again.")
     return warning

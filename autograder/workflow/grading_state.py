@@ -80,13 +80,14 @@ def needs_grading(course: Course, assignment: str, student: str) -> bool:
     """Return whether a submission has no complete grade or has changed since it was graded.
 
     It also needs grading if the gradebook has different scores, for example after a restore from a backup."""
-    from autograder.grades import status
+    from autograder.grades import _submission_times, status
     from autograder.nbgrader_ext.recording import is_recorded
     from autograder.submissions.timestamps import settle_time
 
     graded, submitted = (course.grading / step / student / assignment for step in ("autograded", "submitted"))
     expected = course.expected(assignment)
     try:
+        _submission_times.convert(course.root, [submitted])
         settle_time(submitted)
         if not status.is_complete(graded, expected) or status.has_changed(submitted, graded, expected):
             return True

@@ -175,7 +175,7 @@ def test_a_broken_file_stops_grading_but_not_submitting(course):
 def test_a_late_submission_gets_a_warning_before_the_gradebook_has_the_date(course):
     write(course, "2026-01-03 14:00")
     course.write(course.root / "work" / "counter" / "counter.ipynb", course.filled())
-    assert "The deadline was 2026-01-03 11:00 UTC" in faultlab("submit", "counter", "--student", "bob")
+    assert "The deadline was 2026-01-03 14:00 MSK" in faultlab("submit", "counter", "--student", "bob")
 
 
 def test_an_unused_assignment_is_hidden_and_keeps_its_grades(course):

@@ -1,0 +1,85 @@
+"""Extensions in calendar days.
+
+The gradebook stores an extension as elapsed time, so that nbgrader computes the right deadline on its own. How long
+"1d" lasts depends on the due date and the time zone, so the grant is saved here, and the gradebook follows it when
+either one changes. An extension that has no grant, or that another program has changed, stays elapsed time.
+
+nbgrader fails on an extension without a due date, so while there's no due date, every extension is kept only here.
+"""
+
+from __future__ import annotations
+
+import datetime
+import json
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any
+
+from autograder.grades._calendar import Span
+from faultlab.atomic import atomic_write
+
+
+def _seconds(extension: datetime.timedelta | None) -> float:
+    return extension.total_seconds() if extension else 0.0
+
+
+class Extensions:
+    """One assignment's grants. Each lists the lengths that we stored for it, so that an edit can be recognized."""
+
+    def __init__(self, grading: Path, assignment: str, zone: datetime.tzinfo) -> None:
+        self._path, self._zone = grading / "syllabus" / "extensions" / f"{assignment}.json", zone
+        self._grants: dict[str, tuple[Span, list[float]]] = {}
+        try:
+            for student, saved in json.loads(self._path.read_text(encoding="utf-8")).items():
+                span = Span(int(saved["days"]), datetime.timedelta(seconds=saved["rest_s"]))
+                self._grants[student] = span, list(saved["stored_s"])
+        except (OSError, ValueError, TypeError, KeyError, AttributeError):
+            self._grants = {}
+
+    def length(
+        self, student: str, due: datetime.datetime | None, stored: datetime.timedelta | None
+    ) -> datetime.timedelta | None:
+        """Return the extension that the gradebook should have instead of `stored`."""
+        if due is None:
+            return None
+        if student not in self._grants:
+            return stored
+        span, stored_s = self._grants[student]
+        return span.after(due, self._zone) - due if _seconds(stored) in stored_s else stored
+
+    def grant(self, students: Iterable[str], span: Span, due: datetime.datetime) -> datetime.timedelta:
+        """Save a grant in place of any earlier one, and return the extension to store in the gradebook."""
+        length = span.after(due, self._zone) - due
+        for student in students:
+            self._grants.pop(student, None)
+            if span.days:
+                self._grants[student] = span, [length.total_seconds()]
+        self._save()
+        return length
+
+    def outdated(self, submissions: Iterable[Any], due: datetime.datetime | None) -> list[Any]:
+        """Return those of nbgrader's `SubmittedAssignment` objects whose extension must change."""
+        return [one for one in submissions if self.length(one.student_id, due, one.extension) != one.extension]
+
+    def update(self, gradebook: Any, outdated: list[Any], due: datetime.datetime | None) -> None:
+        """Store the new lengths. Until the gradebook commits, a grant matches both the old length and the new one."""
+        for submission in outdated:
+            student, before = submission.student_id, submission.extension
+            if student not in self._grants or _seconds(before) not in self._grants[student][1]:
+                self._grants[student] = Span(0, before), [_seconds(before)]
+            submission.extension = self.length(student, due, before)
+            self._grants[student][1].append(_seconds(submission.extension))
+        students = [submission.student_id for submission in outdated]
+        self._save()
+        gradebook.db.commit()
+        for student in students:
+            del self._grants[student][1][:-1]
+        self._save()
+
+    def _save(self) -> None:
+        saved = {
+            student: {"days": span.days, "rest_s": span.rest.total_seconds(), "stored_s": stored_s}
+            for student, (span, stored_s) in self._grants.items()
+        }
+        self._path.parent.mkdir(parents=True, exist_ok=True)
+        atomic_write(self._path, json.dumps(saved) + "\n")
