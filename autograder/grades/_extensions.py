@@ -24,7 +24,7 @@ def _seconds(extension: datetime.timedelta | None) -> float:
 
 
 class Extensions:
-    """One assignment's grants. Each lists the lengths that we stored for it, so that an edit can be recognized."""
+    """One assignment's grants. Each lists its lengths in the gradebook, so that an edit can be recognized."""
 
     def __init__(self, grading: Path, assignment: str, zone: datetime.tzinfo) -> None:
         self._path, self._zone = grading / "syllabus" / "extensions" / f"{assignment}.json", zone
@@ -35,6 +35,9 @@ class Extensions:
                 self._grants[student] = span, list(saved["stored_s"])
         except (OSError, ValueError, TypeError, KeyError, AttributeError):
             self._grants = {}
+
+    def __contains__(self, student: str) -> bool:
+        return student in self._grants
 
     def length(
         self, student: str, due: datetime.datetime | None, stored: datetime.timedelta | None

@@ -1,7 +1,7 @@
 """Hand-written `timestamp.txt` files, read in the course's time zone.
 
 The file is rewritten in UTC, so changing `timezone` later can't move a submission. If the same text has already been
-graded, it keeps the meaning that it had then.
+graded, its meaning stays the same.
 """
 
 from __future__ import annotations

@@ -107,12 +107,12 @@ def current_rows(
     outdated = set()
     for row in found:
         record = applied[row["assignment"]]
+        if not record.is_affected and row["student_id"] not in record._extensions:
+            continue
+        record.check(row["duedate"])
         was_late, due = row["late"], record.due(row["duedate"])
         extension = record._extensions.length(row["student_id"], due, row["extension"])
         is_moved = extension != row["extension"]
-        if not (record.is_affected or is_moved):
-            continue
-        record.check(row["duedate"])
         late = row["timestamp"] - due - (extension or datetime.timedelta()) if due and row["timestamp"] else None
         seconds = late.total_seconds() if late else 0
         row |= {"duedate": due, "extension": extension, "late": late if seconds > 0 else None}

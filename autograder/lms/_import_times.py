@@ -49,7 +49,7 @@ class ImportTimes:
         return replace(file, path=copy)
 
     def keep_recorded(self, plan: _Plan, imported: dict[str, list[str]], force: bool) -> list[str]:
-        """Give each text in `plan` the time that it had when first imported, unless `force`. Return the notes."""
+        """Give each text in `plan` its time from the first import, unless `force`. Return the notes."""
         path = self._course.grading / "syllabus" / ".imported-times.json"
         try:
             saved = dict(json.loads(path.read_text(encoding="utf-8")))
@@ -68,9 +68,7 @@ class ImportTimes:
                 time = saved.get(key) or _from_earlier_release(text, imported.get(folder, [])) or time
             if time != work.time:
                 claims[0] = parcel, replace(work, time=time)
-                message = N_(
-                    "Kept the time that {text!r} had when first imported, {time}. To change it, use --student."
-                )
+                message = N_("Kept {text!r} as {time}, as in the first import. To change it, use --student.")
                 note = _(message, text=text, time=time)
             saved[key] = time
             if note:

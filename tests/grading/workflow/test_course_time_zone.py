@@ -9,6 +9,8 @@ from nbgrader.converters import Autograde
 
 from autograder.grades import score_summary
 from autograder.grades.text import score_of
+from autograder.submissions.versions import Version
+from autograder.workflow import enrolled
 from autograder.workflow.course import run_step
 from tests.commands import faultlab
 
@@ -167,7 +169,7 @@ def test_importing_again_keeps_the_time(course, has_record):
     if not has_record:  # as after an import by an earlier release
         (course.root / "grading/syllabus/.imported-times.json").unlink()
     configure(course, FALL, "Europe/Moscow")
-    assert "bob: Kept the time" in faultlab("import", "in")
+    assert "bob: Kept '2026-10-31 21:30' as" in faultlab("import", "in")
     assert placed.read_text() == "2026-10-31 21:30:00 UTC"
     faultlab("import", "in/bob", "--student", "bob")
     assert placed.read_text() == "2026-10-31 18:30:00 UTC"
@@ -175,3 +177,20 @@ def test_importing_again_keeps_the_time(course, has_record):
     faultlab("import", "in")
     assert placed.read_text() == "2026-10-31 18:30:00 UTC"
     assert (source / "timestamp.txt").read_text() == "2026-10-31 21:30"
+
+
+def test_a_student_on_a_hub_is_warned_in_calendar_days(course, monkeypatch):
+    configure(course, FALL)
+    sent = [Version(datetime.datetime(2026, 11, 2, 0, 30), course.root / "sent", "ann")]
+    monkeypatch.setattr(enrolled, "submissions", lambda _course, _assignment: sent)
+    warning = enrolled.late_warning(course.course(), "counter")
+    assert "was 2026-10-31 20:00 EDT, so this submission is 24 h 30 min late" in warning
+
+
+def test_the_grace_period_is_elapsed_time_after_the_extended_deadline(course):
+    path = course.root / "course.toml"
+    for minutes, points in ((15, 0), (14, 0.5)):
+        configure(course, "2026-10-31 19:15")
+        path.write_text(path.read_text().replace("[late]", f"[late]\ngrace_minutes = {minutes}"))
+        faultlab("deadline", "counter", "--extend", "1d", "--student", "ann")
+        assert penalty(course) == points
