@@ -22,12 +22,13 @@ FIRST_REGULAR_UID = 1000
 def read_usernames(path: Path) -> list[str]:
     """Read one username per line, ignoring blank lines and comments."""
     lines = path.read_text(encoding="utf-8-sig", errors="replace").split("\n")
-    names = ((number, line.partition("#")[0].strip()) for number, line in enumerate(lines, 1))
+    # `ann#2` is an invalid name, not `ann` with a comment.
+    names = ((number, re.split(r"(?<!\S)#|#(?!\S)", line)[0].strip()) for number, line in enumerate(lines, 1))
     return list(dict.fromkeys(username(name, f"{path}:{number}") for number, name in names if name))
 
 
 def username(text: str, where: str) -> str:
-    """Validate a username and convert it to lowercase, as JupyterHub does at login."""
+    """Validate a username and convert it to lowercase, because JupyterHub's usernames are lowercase."""
     name = text.lower()
     if not (text.isascii() and USERNAME.fullmatch(name)):
         message = N_(

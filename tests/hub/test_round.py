@@ -34,7 +34,7 @@ NAME, LATER = "3.6-consistency", "3.5-consensus"
 NOTEBOOK = f"work/{NAME}/{NAME}.ipynb"
 STAFF_FOLDER = Path("/home/grader/faultlab")
 EXCHANGE = places.EXCHANGE / "reliability"
-SET_UP = ("faultlab", "setup-hub", "--staff", "prof", "--students", "/root/students.txt")
+SET_UP = ("faultlab", "setup-hub", "--staff", "Prof", "--students", "/root/students.txt")
 SYLLABUS = f"""
 use = ["{NAME}", "{LATER}"]
 timezone = "UTC"
@@ -63,7 +63,7 @@ def server(build_wheel) -> Iterator[Machine]:
         packages = Path(pytest.__file__).parents[1]
         reuse_bytecode(server.path(packages / "autograder"), server.path(packages / "faultlab"))
         server.run("python", "-m", "compileall", "-q", packages / "autograder", packages / "faultlab")
-        server.path("/root/students.txt").write_text("ann\nBob  # JupyterHub lowercases names\n")
+        server.path("/root/students.txt").write_text("ann\nBob  # the account is lowercase\n")
         server.first_run = server.run(*SET_UP)
         yield server
 
@@ -84,8 +84,8 @@ def people(server: Machine, tmp_path_factory: pytest.TempPathFactory) -> dict[st
     assert hub.poll() is None, log.read_text()[-3000:]
     passwords = dict(line.split(",") for line in server.path(places.PASSWORDS).read_text().split())
     people = {user.name: user for user in (User("ann"), User("bob"), User("prof", GRADING))}
-    for name, user in people.items():
-        user.landed = user.log_in(passwords[name])
+    for name, typed in {"ann": "ann", "bob": "Bob", "prof": "Prof"}.items():
+        people[name].landed = people[name].log_in(passwords[name], typed=typed)
     return people
 
 
@@ -117,6 +117,15 @@ def test_staff_land_in_the_shared_lab_and_formgrader_may_be_framed(prof: User) -
     page = prof.visit(f"{GRADING}formgrader")
     assert page.ok and page.headers["Content-Security-Policy"] == "frame-ancestors 'self'"
     assert {one["name"] for one in prof.api("GET", "formgrader/api/assignments")} >= {NAME, LATER}
+
+
+def test_a_username_works_in_any_case_but_only_with_its_own_password(server: Machine, bob: User) -> None:
+    assert bob.landed.ok and "/hub/login" not in bob.landed.url
+    passwords = dict(line.split(",") for line in server.path(places.PASSWORDS).read_text().split())
+    for typed in ("bob", " BOB "):
+        home = User("bob").log_in(passwords["bob"], "/hub/home", typed)
+        assert home.url == f"{URL}/hub/home" and 'user: "bob"' in home.text
+    assert User("bob").log_in(passwords["ann"], typed="Bob").status_code == 403
 
 
 def test_students_see_an_assignment_once_its_date_has_come(ann: User) -> None:

@@ -28,7 +28,7 @@ def test_a_class_list_may_have_comments_duplicates_and_windows_line_endings(tmp_
     assert accounts.read_usernames(path) == ["ann.lee", "s1234"]
 
 
-@pytest.mark.parametrize("name", ["1234", "-r", "a b", "a:b", "a+b", "../a", "аня", "a" * 33, "root", "grader"])
+@pytest.mark.parametrize("name", ["1234", "-r", "a b", "a:b", "a+b", "a#2", "../a", "аня", "a" * 33, "root", "grader"])
 def test_a_bad_username_is_reported_with_its_line(tmp_path: Path, name: str) -> None:
     path = tmp_path / "students.txt"
     path.write_text(f"s1\n\n{name}\n", encoding="utf-8")

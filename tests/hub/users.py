@@ -36,10 +36,11 @@ class User:
     def visit(self, path: str) -> requests.Response:
         return self.session.get(URL + path, timeout=TIMEOUT_S, headers={"Sec-Fetch-Mode": "navigate"})
 
-    def log_in(self, password: str, then: str = "") -> requests.Response:
-        """Return the page that the login leads to."""
+    def log_in(self, password: str, then: str = "", typed: str = "") -> requests.Response:
+        """Return the page that the login leads to. `typed` is another spelling of the username."""
         self.visit("/hub/login")
-        form = {"username": self.name, "password": password, "_xsrf": self.session.cookies.get("_xsrf", path="/hub/")}
+        xsrf = self.session.cookies.get("_xsrf", path="/hub/")
+        form = {"username": typed or self.name, "password": password, "_xsrf": xsrf}
         return self.session.post(f"{URL}/hub/login", params={"next": then}, data=form, timeout=TIMEOUT_S)
 
     @cached_property

@@ -1,0 +1,23 @@
+"""Password login for the accounts that `faultlab setup-hub` creates."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from autograder.hub import accounts
+
+
+def authenticator_class() -> type:
+    # Only a class server has JupyterHub installed.
+    from jupyterhub.auth import PAMAuthenticator
+
+    class CaseInsensitiveAuthenticator(PAMAuthenticator):
+        """Our accounts are lowercase, but JupyterHub lowercases a username only after PAM has checked it as typed."""
+
+        def authenticate(self, handler: Any, data: dict[str, str]) -> Any:
+            lowercase = data["username"].lower()
+            if accounts.USERNAME.fullmatch(lowercase) and accounts.entry(lowercase):
+                data = {**data, "username": lowercase}
+            return super().authenticate(handler, data)
+
+    return CaseInsensitiveAuthenticator
