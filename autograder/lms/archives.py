@@ -13,6 +13,7 @@ import errno
 import lzma
 import os
 import re
+import shlex
 import shutil
 import stat
 import tarfile
@@ -127,9 +128,27 @@ def files_of(source: Path, scratch: Path, environments: list[str] | None = None)
             file for one in list(_walked(whole, os.listdir(source), room)) for file in _opened(one, places, room, 0)
         ]
     else:
+        if not whole.is_notebook:
+            _reject_table(source)
         is_plain = whole.is_notebook and not zipfile.is_zipfile(source)
         found = [whole] if is_plain else _unpacked(whole, places, room, 1)
     return sorted(found, key=lambda file: file.parts)
+
+
+def _reject_table(source: Path) -> None:
+    suffix = source.suffix.lower()
+    if suffix in (".csv", ".tsv", ".tab", ".txt") and not zipfile.is_zipfile(source):
+        text = N_(
+            "This file isn't a submission. For a roster or a team list, run `faultlab import --roster {path}`. For "
+            "scores, run `faultlab score NAME --from {path}`."
+        )
+        raise CourseError(_(text, path=shlex.quote(str(source))))
+    if suffix in (".xlsx", ".xlsm", ".xlsb", ".xls", ".ods", ".numbers"):
+        text = N_(
+            "This is a spreadsheet. Save it as CSV (in Excel, File > Save As > CSV UTF-8). Then run `faultlab import "
+            "--roster FILE` for a roster or a team list, or `faultlab score NAME --from FILE` for scores."
+        )
+        raise CourseError(_(text))
 
 
 def _walked(folder: File, names: list[str], room: _Room) -> Iterator[File]:

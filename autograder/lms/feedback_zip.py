@@ -80,6 +80,12 @@ def export_feedback(course: Course, assignment: str, path: Path | None) -> tuple
         for name, page in entries.items():
             archive.write(page, name)
     notes.append(_('On the assignment\'s page in Moodle, choose "Upload multiple feedback files in a zip".'))
+    if no_folder == NO_GROUP:
+        text = N_(
+            "Check the names on Moodle's confirmation page before you accept. Older versions of Moodle can give a "
+            "group's feedback to the wrong student."
+        )
+        notes.append(_(text))
     return path, notes
 
 

@@ -24,7 +24,7 @@ from autograder.lms.membership import Membership
 from autograder.lms.notebooks import Reader, Work
 from autograder.lms.people import VALUE_CHARS_MAX, People, Person
 from autograder.lms.placing import Outcome, place, state_of, version_of
-from autograder.lms.roster import read_roster
+from autograder.lms.roster import _read_with_notes
 from autograder.submissions.files import finish_swaps
 from autograder.workflow import instructor, terms
 from autograder.workflow.course import _INVALID_ID, NAME, Course, CourseError
@@ -81,7 +81,7 @@ def import_work(
         raise CourseError(_("Nothing to import. Specify an archive, a folder, or a notebook, or pass --roster."))
     if assignment:
         course.released(assignment)
-    rows = read_roster(roster) if roster else []
+    rows, notes = _read_with_notes(roster) if roster else ([], [])
     report = Report()
     with instructor.lock(course, wait), _scratch(course) as scratch:
         terms.require_finished(course)
@@ -98,10 +98,13 @@ def import_work(
             )
         membership = Membership(course, people, report.told)
         if roster:
+            report.told += notes
             membership.apply_roster(None if source else assignment)
-            report.name(NOT_LISTED, membership.missing(), NAMES_MAX)
+            # A list for one assignment doesn't have to cover the whole class.
+            report.name(NOT_LISTED, [] if assignment else membership.missing(), NAMES_MAX)
         reader = Reader(course)
-        parcels = Sorter(course.assignments(), people.knows, reader.answers).parcels(files)
+        canvas_ids = {person.canvas for person in people.known.values()}
+        parcels = Sorter(course.assignments(), people.knows, reader.answers, canvas_ids).parcels(files)
         if student is not None and files:
             student = people.spelling(student)
             parcels = [_all_of(student, people, parcels, files)]

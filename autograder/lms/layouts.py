@@ -17,17 +17,27 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Container, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
+from autograder.grades._team_names import MOODLE_DEFAULT_GROUPS
 from autograder.lms.archives import ARCHIVE, File
 from autograder.lms.people import Person
 from autograder.lms.text import tidy
 
-MOODLE = re.compile(r"(?P<name>.+?)_(?P<number>\d+)_assignsubmission_[a-z]+(?:_|$|(?=\.))(?P<file>.*)")
+# The submission that Moodle's ungrouped students share has no number.
+_DEFAULT_GROUP = "|".join(f"(?<=^{name})" for name in MOODLE_DEFAULT_GROUPS)
+MOODLE = re.compile(
+    rf"(?P<name>.+?)(?:_(?P<number>\d+)|{_DEFAULT_GROUP})_assignsubmission_[a-z]+(?:_|$|(?=\.))(?P<file>.*)"
+)
 # A file id has three digits or more, or ann_3_2_resilience.ipynb would be the work of user 3.
 CANVAS = re.compile(
     r"(?:(?P<name>[^\WA-ZА-Я]*?)_)??(?P<late>LATE_|late_)?(?:(?P<anonymous>anon_[^\W_]+)|(?P<number>[1-9]\d*))_"
+    r"(?:[1-9]\d{2,}_|(?=(?:text|link)\.html$))(?P<file>.+)"
+)
+# The other way to read a name that starts with a group called "1" or "team_1".
+_CANVAS_NUMBERED_GROUP = re.compile(
+    r"(?P<name>(?:[^\WA-ZА-Я]*?_)??\d+)_(?P<late>LATE_|late_)?(?P<anonymous>)(?P<number>[1-9]\d*)_"
     r"(?:[1-9]\d{2,}_|(?=(?:text|link)\.html$))(?P<file>.+)"
 )
 ANONYMOUS = {"Participant", "Участник"}
@@ -58,8 +68,13 @@ class Sorter:
     """`knows` says whether a label is a known learner's, `answers` whether a file answers an assignment."""
 
     def __init__(
-        self, assignments: Iterable[str], knows: Callable[[str], bool], answers: Callable[[File], bool]
+        self,
+        assignments: Iterable[str],
+        knows: Callable[[str], bool],
+        answers: Callable[[File], bool],
+        canvas_ids: Container[str] = (),
     ) -> None:
+        self._canvas_ids = canvas_ids
         self.knows, self.answers = knows, answers
         titles = {part for name in assignments for part in (name, *name.split("-", 1)) if len(part) > 2}
         loosely = [r"[ ._-]+".join(re.findall(r"[^\W_]+", title)) for title in sorted(titles, key=len, reverse=True)]
@@ -85,7 +100,7 @@ class Sorter:
 
     def _split(self, files: list[File], above: tuple[str, ...]) -> Iterator[Parcel]:
         children = _children(files)
-        of_lms = _lms_names(children)
+        of_lms = _lms_names(children, self._canvas_ids)
         with_work = [name for name, inside in children.items() if any(map(self.answers, inside))]
         flat: dict[str, Parcel] = {}
         loose = []
@@ -118,7 +133,7 @@ class Sorter:
         answers = [file for file in files if self.answers(file)]
         if not answers:
             return not above
-        if _lms_names({part for file in answers for part in file.parts}):
+        if _lms_names({part for file in answers for part in file.parts}, self._canvas_ids):
             return True
         labels = {next(filter(None, map(self.label, file.parts)), "") for file in answers}
         named = labels - {""}
@@ -136,8 +151,13 @@ def _children(files: list[File]) -> dict[str, list[File]]:
     return found
 
 
-def _lms_names(names: Iterable[str]) -> dict[str, re.Match[str]]:
+def _lms_names(names: Iterable[str], canvas_ids: Container[str]) -> dict[str, re.Match[str]]:
     found = {name: match for name in names if (match := MOODLE.fullmatch(name) or CANVAS.fullmatch(name))}
+    for name, match in found.items():
+        if match.re is CANVAS and match["number"] not in canvas_ids:
+            other = _CANVAS_NUMBERED_GROUP.fullmatch(name)
+            if other and other["number"] in canvas_ids:
+                found[name] = other
     users = defaultdict(set)
     for match in found.values():
         users[match["number"]].add(match["name"])
@@ -150,7 +170,7 @@ def _from_lms(where: str, match: re.Match[str], files: list[File]) -> Parcel:
     own = match["file"].lstrip(".")
     files = [replace(file, parts=(own, *file.parts[1:]) if own else file.parts[1:] or file.parts) for file in files]
     if match.re is MOODLE:
-        sender = Person(last_name=name, participants={number: []})
+        sender = Person(last_name=name, participants={number: []} if number else {})
         return Parcel(where, None if name in ANONYMOUS else sender, files, from_lms=True)
     known = Person(last_name=name, canvas=number) if number else None
     late, anonymous_id = bool(match["late"]), match["anonymous"] or ""

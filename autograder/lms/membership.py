@@ -10,12 +10,13 @@ from collections import defaultdict
 from collections.abc import Collection
 
 from autograder.grades import enrollment
+from autograder.grades._team_names import MOODLE_DEFAULT_GROUPS, team_key
 from autograder.grades.enrollment import Enrollment, Team
-from autograder.lms import names
+from autograder.lms import _team_report, names
 from autograder.lms.people import People, Person, Unclear
 from autograder.submissions.student_ids import key
 from autograder.workflow.course import Course
-from faultlab.i18n import N_, _, ngettext
+from faultlab.i18n import N_, _
 
 
 class Membership:
@@ -26,26 +27,28 @@ class Membership:
         self.enrollment = Enrollment.read(course.grading)
         self.dropped = enrollment.dropped(course.grading)
         self.skipped = {student for student in people.rows if key(student) in self.dropped}
-        self._new_teams = {student: row.team for student, row in people.rows.items() if row.team is not None}
+        self._earlier_teams = self.enrollment.roster_teams
+        self._new_teams = self._with_known_spellings()
         merged = self.enrollment.roster_teams | self._new_teams
         self.enrollment.roster_teams = {student: team for student, team in merged.items() if team}
         self._by_name: dict[str, list[Team]] = defaultdict(list)
         for team in self.enrollment.roster():
             self._by_name[_letters(team.name)].append(team)
 
+    def _with_known_spellings(self) -> dict[str, str]:
+        """The roster's team for each student, spelled as the course already spells it."""
+        known = set(self._earlier_teams.values())
+        spellings = {team_key(name): name for name in sorted(known)}
+        teams = {student: row.team for student, row in self.people.rows.items() if row.team is not None}
+        return {s: name if name in known else spellings.get(team_key(name), name) for s, name in teams.items()}
+
     def apply_roster(self, assignment: str | None) -> None:
         """Report the roster's teams. With `assignment`, its teams and participant numbers apply to that assignment."""
         recorded = self.enrollment.recorded
-        if count := len(set(self._new_teams.values()) - {""}):
-            self.notes.append(
-                ngettext(
-                    "Found {n} team. Teams apply only to group downloads and to assignments with `teams = true` in "
-                    "course.toml.",
-                    "Found {n} teams. Teams apply only to group downloads and to assignments with `teams = true` in "
-                    "course.toml.",
-                    count,
-                )
-            )
+        if self._new_teams:
+            self.notes += _team_report.describe(self.people, self.enrollment, self._earlier_teams)
+        if any(self._new_teams.values()):
+            self.notes.append(_team_report.scope(self.course, self.enrollment, assignment))
         if assignment:
             for student, row in self.people.rows.items():
                 self.people.assign(student, Person(participants=row.participants), [assignment])
@@ -74,6 +77,12 @@ class Membership:
 
     def authors(self, sender: Person, assignments: Collection[str], only_known: bool) -> list[str]:
         """The students whose work this is. Raises Unclear if that can't be determined."""
+        if sender.name in MOODLE_DEFAULT_GROUPS:
+            text = N_(
+                "In Moodle, all students without a group share this submission. Find out who wrote it, and import it "
+                "separately with --student."
+            )
+            raise Unclear(_(text))
         if (sender.participants or sender.canvas) and (team := self._team_of(sender, assignments)):
             members, moodle_id = team.members, next(iter(sender.participants), "")
             for assignment in assignments:

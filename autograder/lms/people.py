@@ -117,7 +117,8 @@ class People:
         # The surest first, so that a likeness never takes the learner whom another row names exactly.
         for row in sorted(roster, key=lambda row: (not self._keyed(row), not self._named(row), not row.given)):
             try:
-                student = self._learn(self._of_row(row, taken) or Person(self._new_id(row)), row).id
+                student = self._mentioned(row, taken)
+                student = student or self._learn(self._of_row(row, taken) or Person(self._new_id(row)), row).id
                 taken.add(student)
                 self.rows[student] = row
             except Unclear as error:
@@ -150,6 +151,20 @@ class People:
         return person
 
     # Matching
+
+    def _mentioned(self, row: Person, taken: set[str]) -> str:
+        """The ID of the student that a team list names with one value under the wrong header, or an empty string.
+
+        Such a row says nothing new about the student, so it mustn't overwrite their name or username."""
+        values = [value for value in (row.name, *dict(row.keys).values()) if value]
+        if row.team is None or len(values) != 1 or row.participants or row.canvas:
+            return ""
+        if any(not row.contradicts(self.known[one]) for one in self._keyed(row) | self._named(row)):
+            return ""
+        found = self._of_label(Person(last_name=values[0]))
+        if found and found.id in taken:
+            raise Unclear(_(_TAKEN, student=found.id))
+        return found.id if found else ""
 
     def _of_row(self, row: Person, taken: set[str]) -> Person | None:
         if found := self._one(self._keyed(row), exact=row.given):
@@ -261,6 +276,9 @@ class People:
         for entry in _entries(person):
             self._index[entry].discard(person.id)
         is_better = news.listed and news.name and (news.first_name or not person.first_name)
+        # A list of nothing but names and teams often shortens the names.
+        if person.listed and news.team is not None and not news.keys:
+            is_better = False
         if is_better or not person.name:
             person.first_name, person.last_name = news.first_name, news.last_name[:VALUE_CHARS_MAX]
         for key in (*KEYS, "section", "listed"):

@@ -14,6 +14,7 @@ from collections import defaultdict
 from pathlib import Path
 
 from autograder.grades import enrollment
+from autograder.grades._team_names import is_placeholder
 from autograder.grades.enrollment import Enrollment, Team
 from autograder.submissions import files as submission_files
 from autograder.submissions import swapping, timestamps, versions
@@ -52,6 +53,12 @@ def share(course: Course, assignment: str) -> list[str]:
         folders = {member: submitted / member / assignment for member in team.members}
         if not any(folder.is_dir() for folder in folders.values()):
             continue
+        if len(folders) > 1 and is_placeholder(team.name):
+            text = N_(
+                '{names} share a grade as the team "{team}", which looks like a placeholder. To separate them, run '
+                "`faultlab import --roster FILE --assignment {name}` with your team list, and grade again."
+            )
+            notes.append(_(text, names=", ".join(folders), team=team.name, name=assignment))
         if len(folders) > 1:
             notes += _share_within(course, team, folders, gone, senders)
         if team not in recorded:

@@ -62,7 +62,7 @@ def test_a_group_gets_one_folder_under_its_group_id(school):
     worksheet = "Identifier,Full name,Username,Group\nParticipant 7,Ann Lee,ann,T_1\nParticipant 8,Bob Ray,bob,T_1\n"
     school.roster(worksheet, school.download({"T 1_12_assignsubmission_file/x.ipynb": ""}))
     school("grade", "counter", "--jobs", "1")
-    school(*EXPORT)
+    assert "Moodle's confirmation page" in school(*EXPORT)
     assert list(uploaded()) == [(12, "feedback-counter.html")]
     comment(school, "bob", "Only for Bob")
     assert "every member will see" in school(*EXPORT)

@@ -1,0 +1,75 @@
+"""Cells that name several students, such as `s05, s06`."""
+
+from __future__ import annotations
+
+import re
+
+from autograder.lms._team_columns import ANYONE
+from autograder.lms.text import tidy
+from autograder.workflow.course import CourseError
+from faultlab.i18n import N_, _
+
+CELL_CHARS_MAX = 2_000
+SEPARATOR = re.compile(r"[;\n]| (?:and|и|[&+/|]) ")
+NUMBER = re.compile(r"\d{1,3}(,\d{3})+|\d+,00?|\d,\d+E\+\d+", re.IGNORECASE)
+ADDRESS = re.compile(r"[^\s@<>,;:]+@[^\s@<>,;:]+")
+# An ID has a digit or starts in lowercase, unlike a name.
+ID = re.compile(r"(?=.*\d|[a-z])[A-Za-z\d._-]+")
+LETTERS_AND_DIGITS = re.compile(r"[A-Za-z]+\d+[A-Za-z\d]*")
+
+
+def split_members(field: str, cell: str, line: int) -> list[str]:
+    """The students in a cell that still has its line breaks."""
+    text = tidy(cell)
+    if len(text) > CELL_CHARS_MAX:
+        return [text]  # the caller rejects it as too long
+    addresses = ADDRESS.findall(text)
+    if field == "email":
+        return addresses if len(addresses) > 1 else [text]
+    if field == "name":
+        # In this column, a comma or a line break is usually part of one name.
+        parts = _parts(text, ",")
+        are_ids = all(re.search(r"[\d@]", part) and " " not in part for part in parts)
+        are_full_names = len(parts) > 2 and ";" not in text and all(" " in part for part in parts)
+        return parts if are_ids or are_full_names else _parts(text, ";")
+    if field not in ("given", "login", "number", ANYONE) or NUMBER.fullmatch(text):
+        return [text]
+    parts = _parts("\n".join(map(tidy, cell.split("\n"))), SEPARATOR)
+    # "Lee, Ann; Ray, Bob" has two students, but "Ann Lee, Bob Ray and Cy Oh" has three.
+    members = []
+    for part in parts:
+        names = _parts(part, ",")
+        if field == ANYONE and _could_be_one_name(names):
+            if re.search(r"[;\n]", cell):
+                names = [part]
+            else:
+                why = N_("Line {line}: is {value} one student or two? Separate students with semicolons, not commas.")
+                raise CourseError(_(why, line=line, value=repr(part[:60])))
+        members += [member for name in names for member in _split_at_spaces(name)]
+    return members
+
+
+def is_absent(value: str) -> bool:
+    """Whether a member's cell only marks a free place in the team."""
+    return bool(re.fullmatch(r"[\W_]*|tb[acd]|n/?a|none|null|нет", value, re.IGNORECASE))
+
+
+def field_of(value: str) -> str:
+    """What a value in a column such as Member 1 is."""
+    if "@" in value:
+        return "email"
+    return "given" if ID.fullmatch(value) else "name"
+
+
+def _parts(text: str, separator: str | re.Pattern[str]) -> list[str]:
+    return [part for part in (part.strip(" ,") for part in re.split(separator, text)) if part]
+
+
+def _could_be_one_name(parts: list[str]) -> bool:
+    return len(parts) == 2 and all(field_of(part) == "name" for part in parts) and not all(" " in p for p in parts)
+
+
+def _split_at_spaces(text: str) -> list[str]:
+    words = text.split()
+    is_list = all(ADDRESS.fullmatch(word) or LETTERS_AND_DIGITS.fullmatch(word) for word in words)
+    return words if is_list else [text]

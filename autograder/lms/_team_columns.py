@@ -1,0 +1,86 @@
+"""Which columns of a roster name the teams, and which list a team's members side by side."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping
+
+TEAM = "teams?|команд[аы]|бригад[аы]"
+GROUP = "groups?|групп[аы]|подгрупп[аы]"
+BEFORE = "(?:name|number|название|имя|номер|no|n)?(?:of)?"
+AFTER = "(?:names?|title|number|num|nr|no|id|code|assignment|номер|название|n)?"
+PURPOSE = "final|finalproject|project|capstone|assignment|assigned|work|проектн(?:ая|ой)|рабоч(?:ая|ей)"
+# From the surest sign of teams to the weakest. A plain group is often a whole section.
+RANKS = [
+    re.compile("team|teamname|команда|бригада"),
+    re.compile(f"{BEFORE}(?:{PURPOSE}|lab|student|your)?(?:{TEAM}){AFTER}(?:проекта)?"),
+    re.compile(f"{BEFORE}(?:{PURPOSE})(?:{GROUP}){AFTER}"),
+    re.compile("group|groupname|группа"),
+    re.compile(f"{BEFORE}(?:lab|student|your|canvas|moodle)?(?:{GROUP}){AFTER}"),
+]
+FIRST_GROUP_RANK = 3
+SEVERAL_GROUPS = {"groups", "groupnames", "группы"}
+SECTION = re.compile(r"sections?|cohort|class|tutorial|поток|(учебная|академическая)группа")
+
+MEMBER = re.compile(r"(?:team|group)?(?:member|student|partner|teammate|participant)|участник|студент|членкоманды")
+LEADER = re.compile(r"(?:team|group)?(?:captain|leader|lead)|капитан(?:команды)?|лидер|бригадир")
+MEMBER_LIST = re.compile(
+    r"(?:team|group)?(?:members?|students|participants|teammates)(?:names|ids|emails|usernames)?|names|ids|emails|"
+    r"usernames|logins|netids|(?:участники?|студенты|состав|члены)(?:команды|бригады|группы)?|логины"
+)
+# The field of a column whose cells can be IDs, email addresses, or names, one or several.
+ANYONE = "members"
+NOT_STUDENT = {"team", "group", "section"}
+
+Columns = dict[str, int]
+
+
+def title_of(cell: str) -> str:
+    """A column's header in lowercase, without spaces and punctuation."""
+    return re.sub(r"[\W_]", "", cell.casefold().replace("ё", "е"))
+
+
+def team_rank(cell: str) -> int | None:
+    """The index in RANKS, or None if this isn't a team column. A remark in parentheses doesn't count."""
+    title = title_of(re.sub(r"\([^()]*\)$", "", cell))
+    return next((rank for rank, pattern in enumerate(RANKS) if pattern.fullmatch(title)), None)
+
+
+def team_columns(header: list[str]) -> list[int]:
+    """The columns that could name the teams, the likeliest first."""
+    ranked = [(rank, index) for index, cell in enumerate(header) if (rank := team_rank(cell)) is not None]
+    return [index for _rank, index in sorted(ranked)]
+
+
+def member_columns(header: list[str], fields: Mapping[str, str]) -> list[Columns]:
+    """Each member's columns in a list with one row per team, such as `Member 1, Member 2`. Empty for other lists."""
+    members: dict[str, Columns] = defaultdict(dict)
+    has_team = bool(team_columns(header))
+    titles = [title_of(re.sub(r"\([^()]*\)$", "", cell)) for cell in header]
+    has_student = any(title in fields and fields[title] not in NOT_STUDENT for title in titles)
+    for index, title in enumerate(titles):
+        numbers = re.findall(r"\d+", title)
+        rest, is_member = MEMBER.subn("", re.sub(r"\d+", "", title), count=1)
+        if has_student and re.search("partner|teammate", title):
+            continue  # each student has their own row
+        if LEADER.match(title):
+            member, rest = "leader", LEADER.sub("", title, count=1)
+        elif len(numbers) == 1 and (is_member or (has_team and not has_student)):
+            member = numbers[0]
+        elif is_member and not rest and titles.count(title) > 1:
+            member = f"column {index}"
+        else:
+            continue
+        field = fields.get(rest) if rest else ANYONE
+        if field and field not in NOT_STUDENT and not title.isdigit():
+            members[member].setdefault(field, index)
+    if list(members) == ["leader"] and not has_student and (others := member_list_column(header)) is not None:
+        members["others"] = {ANYONE: others}
+    return list(members.values()) if len(members) > 1 else []
+
+
+def member_list_column(header: list[str]) -> int | None:
+    """The column that lists a team's members in one cell."""
+    found = [index for index, cell in enumerate(header) if MEMBER_LIST.fullmatch(title_of(cell))]
+    return found[0] if found and team_columns(header) else None

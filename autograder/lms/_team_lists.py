@@ -1,0 +1,232 @@
+"""Turns a roster's team column into teams.
+
+Teammates share a grade, so a doubtful cell never puts students together. It leaves the student without a team and adds
+a note, or it rejects the file if only the instructor can tell what was meant.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from dataclasses import dataclass
+
+from autograder.grades._team_names import is_placeholder, natural_order, team_key
+from autograder.lms import _team_columns
+from autograder.lms.people import Person
+from autograder.workflow.course import CourseError
+from faultlab.i18n import N_, _
+
+# A larger group is taken for a section, unless its column says "team".
+GROUP_SIZE_MAX = 8
+LISTED_MAX = 30
+SECTION_NAME = re.compile(r"(section|tutorial|recitation|cohort|lecture|поток)\W*\w{1,3}", re.IGNORECASE)
+# Russian academic groups, such as ИУ7-31, БПИ221, or 3530901/10001.
+ACADEMIC_GROUP = re.compile(r"(?=\S{3,20}$)(?=.*\d{3}|.*\d-\d\d|.*[А-ЯЁ]{2}.*\d\d)(?!.*[а-яёa-z]{4}).*")
+
+
+@dataclass
+class Entry:
+    """One mention of a student. Entries for the same student share their `person`."""
+
+    line: int
+    person: Person
+    cells: list[str]
+
+
+def assign_teams(header: list[str], entries: list[Entry], is_row_per_team: bool) -> list[str]:
+    """Set each student's team, and return notes for the instructor."""
+    index = _choose_column(header, entries)
+    if index is None:
+        if not is_row_per_team:
+            return []
+        index, header = len(header), [*header, "Team"]
+        for entry in entries:
+            entry.cells = [*entry.cells[:index], ""]
+    _check_team_rows(entries, index, is_row_per_team)
+    notes = _read_column(header, entries, index)
+    if others := [header[other] for other in _team_columns.team_columns(header) if other != index]:
+        notes.insert(
+            0, _("Took the teams from the column {column}, not {names}.", column=header[index], names=listed(others))
+        )
+    return notes + _check_sections(header, entries, index)
+
+
+def _check_team_rows(entries: list[Entry], index: int, is_row_per_team: bool) -> None:
+    """In rows that list a whole team, reject a name that's used twice, and name the teams if none has a name."""
+    rows = defaultdict(list)
+    for entry in entries:
+        rows[entry.line].append(entry)
+    if not is_row_per_team and len(rows) == len(entries):
+        return
+    # Next to named teams, a row without a name may list those who are left over.
+    has_names = any(entry.cells[index] for entry in entries)
+    seen: dict[tuple[str, ...], list[Entry]] = {}
+    for line, members in rows.items():
+        name = members[0].cells[index]
+        if not has_names and len(members) > 1:
+            # Unlike a row number, this name can't belong to other students in another file.
+            name = " + ".join(_label(member.person) for member in members)
+            for member in members:
+                member.cells[index] = name
+        if is_placeholder(name):
+            continue
+        first = seen.setdefault(team_key(name), members)
+        if {id(entry.person) for entry in first} != {id(entry.person) for entry in members}:
+            text = N_("Lines {first} and {line} both list a team named {team}. Rename one, or combine the rows.")
+            raise CourseError(_(text, first=first[0].line, line=line, team=name))
+
+
+def _read_column(header: list[str], entries: list[Entry], index: int) -> list[str]:
+    column = _TeamColumn(header[index], entries, index)
+    sections = column.sections()
+    if sections and not column.has_several:
+        text = N_(
+            "Ignored the column {column}, which seems to list class sections, such as {name}. If these are teams, "
+            "rename it to Team."
+        )
+        return [_(text, column=header[index], name=min(sections, key=natural_order))]
+    notes = column.notes()
+    if sections:
+        notes.append(_("Ignored groups that seem to be class sections: {names}.", names=listed(sorted(sections))))
+    unsure = []
+    for student, names in column.teams.items():
+        person = column.people[student]
+        candidates = [name for name in names if name not in sections]
+        if len(candidates) == 1:
+            person.team = candidates[0]
+        elif candidates:
+            person.team = ""
+            unsure.append(f"{_label(person)} ({', '.join(candidates)})")
+        elif not column.lists_all_groups:
+            # Moodle's participant list has this column even if the teams come from another file.
+            person.team = ""
+    if unsure:
+        text = N_("These students are in several groups, so they have no team: {names}. Give each one a single team.")
+        notes.append(_(text, names=listed(unsure)))
+    return notes
+
+
+def _choose_column(header: list[str], entries: list[Entry]) -> int | None:
+    """The column that names the teams. Raises CourseError if two are equally likely and disagree."""
+    candidates = _team_columns.team_columns(header)
+    if not candidates:
+        return None
+    rank = _team_columns.team_rank(header[candidates[0]])
+    rivals = [index for index in candidates if _team_columns.team_rank(header[index]) == rank]
+    first, *others = [index for index in rivals if any(entry.cells[index] for entry in entries)] or rivals[:1]
+    for other in others:
+        pairs = {(team_key(entry.cells[first]), team_key(entry.cells[other])) for entry in entries}
+        pairs = {pair for pair in pairs if all(pair)}
+        if len(dict(pairs)) < len(pairs) or len({second for _first, second in pairs}) < len(pairs):
+            text = N_("The columns {first} and {second} put students in different teams. Remove one of them.")
+            raise CourseError(_(text, first=header[first], second=header[other]))
+    return first
+
+
+def listed(names: list[str]) -> str:
+    more = f", ... ({len(names)})" if len(names) > LISTED_MAX else ""
+    return ", ".join(names[:LISTED_MAX]) + more
+
+
+def _label(person: Person) -> str:
+    return person.name or person.given or person.login or person.keys[0][1]
+
+
+class _TeamColumn:
+    """`teams` has each student's team names with their lines, and `people` has the students. Both are by `id()`."""
+
+    def __init__(self, title: str, entries: list[Entry], index: int) -> None:
+        self.title = _team_columns.title_of(title)
+        self.cells = [entry.cells[index] for entry in entries]
+        self.lists_all_groups = self.title in _team_columns.SEVERAL_GROUPS
+        is_group = (_team_columns.team_rank(title) or 0) >= _team_columns.FIRST_GROUP_RANK
+        # A grading worksheet has the groups that actually submit together.
+        self.may_be_sections = is_group and not any(entry.person.participants for entry in entries)
+        self.people = {id(entry.person): entry.person for entry in entries}
+        self.teams: dict[int, dict[str, int]] = {student: {} for student in self.people}
+        self.spellings: dict[tuple[str, ...], dict[str, None]] = defaultdict(dict)
+        self.placeholders: dict[str, None] = {}
+        self._whole_cells = set(map(team_key, self.cells))
+        for entry in entries:
+            self._add(entry, self._names_in(entry.cells[index]))
+        self.has_several = any(len(names) > 1 for names in self.teams.values())
+
+    def _names_in(self, cell: str) -> list[str]:
+        if is_placeholder(cell):
+            self.placeholders[cell] = None
+            return []
+        if self.lists_all_groups or self.title == "teams":
+            return [name for name in re.split(r"[,;] ?", cell) if not is_placeholder(name)]
+        # A comma can be part of a name, so split only if one of the parts is a team.
+        parts = [name for name in re.split(r" ?[,;/] ?| or | или ", cell) if not is_placeholder(name)]
+        is_list = len(parts) > 1 and any(team_key(name) in self._whole_cells for name in parts)
+        return parts if is_list and not re.fullmatch(r"\d+,0+", cell) else [cell]
+
+    def _add(self, entry: Entry, names: list[str]) -> None:
+        teams = self.teams[id(entry.person)]
+        for name in names:
+            spellings = self.spellings[team_key(name)]
+            spellings[name] = None
+            teams.setdefault(next(iter(spellings)), entry.line)
+        if len(set(teams.values())) > 1 and not self.may_be_sections:
+            first, *_others, last = teams
+            text = N_("Lines {first} and {line} put {student} in two teams, {one} and {other}. Keep one of them.")
+            student = _label(entry.person)
+            raise CourseError(_(text, first=teams[first], line=entry.line, student=student, one=first, other=last))
+
+    def sections(self) -> set[str]:
+        """The groups that are probably not teams."""
+        if not self.may_be_sections:
+            return set()
+        sizes = Counter(name for names in self.teams.values() for name in names)
+        found = {name for name, size in sizes.items() if size > GROUP_SIZE_MAX or SECTION_NAME.fullmatch(name)}
+        found.update(name for name in sizes if ACADEMIC_GROUP.fullmatch(name) and not (self.title + name).isascii())
+        # Otherwise, those who are only in a small section would become a team. One teacher may be in every group.
+        overlaps: Counter[str] = Counter()
+        remaining: Counter[str] = Counter()
+        for names in self.teams.values():
+            candidates = names.keys() - found
+            (overlaps if len(candidates) > 1 else remaining).update(candidates)
+        return found | {name for name, count in overlaps.items() if count > 1 and remaining[name] > 1}
+
+    def notes(self) -> list[str]:
+        notes = []
+        if placeholders := [name for name in self.placeholders if name]:
+            notes.append(_('Read these values as "no team": {names}.', names=listed(placeholders)))
+        if merged := [" = ".join(names) for names in self.spellings.values() if len(names) > 1]:
+            notes.append(_("Read these spellings as one team: {names}.", names=listed(merged)))
+        filled = [cell for cell in self.cells if not is_placeholder(cell)]
+        if filled and self.cells[0] in filled and len(set(filled)) == len(filled) < len(self.cells):
+            text = N_(
+                "Each team is named on only one row. If the cells were merged, fill in the team on every row and "
+                "import again."
+            )
+            notes.append(_(text))
+        return notes
+
+
+def _check_sections(header: list[str], entries: list[Entry], team_index: int) -> list[str]:
+    """Catch team numbers that start over in each section, which would join strangers."""
+    notes = []
+    for index, title in enumerate(header):
+        is_group = (_team_columns.team_rank(title) or 0) >= _team_columns.FIRST_GROUP_RANK
+        if index == team_index or not (is_group or _team_columns.SECTION.fullmatch(_team_columns.title_of(title))):
+            continue
+        parts: dict[str, Counter[tuple[str, ...]]] = defaultdict(Counter)
+        for entry in entries:
+            if entry.person.team and entry.cells[index] and not entry.person.participants:
+                parts[entry.person.team][team_key(entry.cells[index])] += 1
+        mixed = sorted((team for team in parts if len(parts[team]) > 1), key=natural_order)
+        # A team that really spans sections often has a single member from one of them.
+        doubled = [team for team in mixed if sorted(parts[team].values())[-2] > 1]
+        first = min(parts, key=natural_order, default="")
+        if first in doubled and re.search(r"\d|\b\w$", first) and len(doubled) >= 0.75 * len(mixed):
+            text = N_(
+                "The team {team} has several members from each of several sections (column {column}). If each section "
+                "numbers its own teams, give them unique names. Otherwise, rename that column to Notes."
+            )
+            raise CourseError(_(text, team=first, column=title))
+        if mixed:
+            text = N_("These teams have members from different sections (column {column}): {names}.")
+            notes.append(_(text, column=title, names=listed(mixed)))
+    return notes

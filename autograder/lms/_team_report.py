@@ -1,0 +1,72 @@
+"""Lists the teams after a roster import, so that the instructor can check who will share a grade."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+
+from autograder.grades._team_names import is_placeholder, natural_order, words
+from autograder.grades.enrollment import Enrollment, is_team_work
+from autograder.lms._team_lists import listed
+from autograder.lms.people import People
+from autograder.submissions.student_ids import key
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import N_, _, ngettext
+
+GENERIC_WORDS = {"team", "group", "the", "no", "команда", "группа", "бригада"}
+
+
+def describe(people: People, enrollment: Enrollment, earlier: dict[str, str]) -> list[str]:
+    """`enrollment` has the teams after this import, and `earlier` has each student's team before it.
+
+    Raises CourseError if the roster gives a new team the name of an earlier one."""
+    dropped = set(map(key, enrollment.dropped))
+    active = {student for student in people.known if key(student) not in dropped}
+    teams = {team.name: [m for m in team.members if m in active] for team in enrollment.roster()}
+    listed_now = {student for student, row in people.rows.items() if row.team is not None}
+    shown = sorted((name for name in teams if teams[name]), key=natural_order)
+    lines = [ngettext("Found {n} team:", "Found {n} teams:", len(shown))] if shown else []
+    kept = []
+    for name in shown:
+        unlisted = [member for member in teams[name] if member not in listed_now]
+        named = [member for member in teams[name] if member in listed_now]
+        if unlisted and len(named) > 1 and all(earlier.get(member) != name for member in named):
+            text = N_(
+                "The team {team} already has {names} from an earlier roster. If this is another team, rename it. "
+                "Otherwise, list those students too, each with their current team or an empty cell."
+            )
+            raise CourseError(_(text, team=name, names=listed(unlisted)))
+        kept += unlisted
+        lines.append(f"  {name}: {', '.join(_with_name(people, member) for member in teams[name])}")
+    if alone := sorted(active - enrollment.roster_teams.keys()):
+        lines.append(_("No team: {names}.", names=listed(alone)))
+    if kept:
+        lines.append(_("Kept in their teams from an earlier roster: {names}.", names=listed(kept)))
+    return lines + _doubtful_names(teams)
+
+
+def scope(course: Course, enrollment: Enrollment, assignment: str | None) -> str:
+    """Say which assignments will use the roster's teams. That can be more than the one in --assignment."""
+    names = [name for name in course.assignments() if is_team_work(course.grading, name)]
+    names = [name for name in names if name == assignment or not enrollment.recorded.get(name)]
+    if names and (assignment is None or assignment in names):
+        return _("These teams apply to {names}.", names=", ".join(names))
+    return _("Teams apply only to group downloads and to assignments with `teams = true` in course.toml.")
+
+
+def _with_name(people: People, student: str) -> str:
+    name = people.known[student].name
+    return f"{student} ({name})" if name else student
+
+
+def _doubtful_names(teams: dict[str, list[str]]) -> list[str]:
+    notes = []
+    similar = defaultdict(list)
+    for name in sorted(teams, key=natural_order):
+        similar[tuple(word for word in words(name) if word not in GENERIC_WORDS) or (name,)].append(name)
+        # Only an earlier release can have stored such a team.
+        if is_placeholder(name) and len(teams[name]) > 1:
+            text = N_('{names} are still in a team named "{team}". To separate them, import them with no team.')
+            notes.append(_(text, names=listed(teams[name]), team=name))
+    if pairs := [" / ".join(names) for names in similar.values() if len(names) > 1]:
+        notes.append(_("These are separate teams with similar names: {names}.", names=listed(pairs)))
+    return notes
