@@ -171,7 +171,12 @@ def _code(text: str, style: str = "", from_end: bool = False) -> str:
 
 
 def _section(summary: str, body: str, is_open: bool = True) -> str:
-    return f"<details{' open' if is_open else ''}><summary>{html.escape(summary)}</summary>{body}</details>"
+    return f"<details{' open' if is_open else ''}>{_summary(summary)}{body}</details>"
+
+
+def _summary(text: str) -> str:
+    # Formgrader's Bootstrap sets `display: block`, which hides the triangle that shows a section can be opened.
+    return f'<summary style="display:list-item;cursor:pointer">{html.escape(text)}</summary>'
 
 
 def _played(trace: Trace, at: int | None, where: str, title: str) -> str:
@@ -186,10 +191,10 @@ def _played(trace: Trace, at: int | None, where: str, title: str) -> str:
     # container query, so `clamp` makes the step.
     height = f"clamp({PLAYER_PX}px,(670px - 100cqw)*999,{NARROW_PLAYER_PX}px)"
     return (
-        f'<details open style="container-type:inline-size"><summary>{html.escape(where)}</summary>'
+        f'<details open style="container-type:inline-size">{_summary(where)}'
         f'<iframe srcdoc="{html.escape(page(trace, start=at))}" sandbox="allow-scripts" loading="lazy" title="{title}" '
         f'style="width:100%;height:{height};border:1px solid #999;resize:vertical">{fallback}</iframe></details>'
-        f"<details><summary>{html.escape(_('View as text'))}</summary><pre>{text}</pre></details>{_FRAME_THEME}"
+        f"<details>{_summary(_('View as text'))}<pre>{text}</pre></details>{_FRAME_THEME}"
     )
 
 
