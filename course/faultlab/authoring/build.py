@@ -28,8 +28,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from faultlab.atomic import atomic_write
-from faultlab.authoring import assignments
+from faultlab.authoring import _lint, assignments
 from faultlab.authoring.markdown import ASSIGNMENTS as ASSIGNMENTS
+from faultlab.authoring.markdown import BUILT_IN_NAME, relative
 from faultlab.authoring.markdown import CELL_ID as CELL_ID
 from faultlab.authoring.markdown import CHAPTERS as CHAPTERS
 from faultlab.authoring.markdown import CYRILLIC as CYRILLIC
@@ -42,7 +43,6 @@ from faultlab.authoring.markdown import Source as Source
 from faultlab.authoring.markdown import language_of as language_of
 from faultlab.authoring.markdown import lint as lint
 from faultlab.authoring.markdown import read_source as read_source
-from faultlab.authoring.markdown import relative
 from faultlab.authoring.notebooks import KERNELSPEC as KERNELSPEC
 from faultlab.authoring.notebooks import NBGRADER_DEFAULTS as NBGRADER_DEFAULTS
 from faultlab.authoring.notebooks import as_text as as_text
@@ -52,6 +52,7 @@ from faultlab.authoring.notebooks import generate_config as generate_config
 from faultlab.authoring.notebooks import in_language as in_language
 from faultlab.authoring.notebooks import released as released
 from faultlab.console import escape_controls, show_everything
+from faultlab.i18n import _
 from faultlab.workspace import builds, layout
 
 if TYPE_CHECKING:
@@ -91,6 +92,8 @@ def everything(root: Path = ROOT) -> dict[str, str]:
 def _plans(root: Path, config: Any = None) -> list[assignments.Plan]:
     names = assignments.names(root)
     config = generate_config(root) if names and config is None else config
+    for name in names:
+        _lint.check_source(root, name, config)
     return [assignments.plan(root, name, config) for name in names]
 
 
@@ -213,14 +216,23 @@ def main(arguments: list[str] | None = None) -> int:
 
 def show(report: Report, check: bool) -> int:
     """Print a report and return the exit status."""
+    # A fresh clone has no `build/`, so its first build writes the solved notebooks of every built-in assignment.
+    solved = [name for name in report.written if _is_solved_built_in(name)]
     for name in report.written:
-        print(f"{'out of date' if check else 'built'}: {name}")
+        if name not in solved:
+            print(f"{'out of date' if check else 'built'}: {name}")
+    if solved:
+        print(_("built: solved notebooks of built-in assignments, in build/source/ ({n})", n=len(solved)))
     for name in report.stale:
         print(f"{'no source' if check else 'removed, no source'}: {name}")
     print(f"{report.unchanged} up to date")
     for note in report.notes:
         print(escape_controls(note), file=sys.stderr)
     return 1 if check and not report.fresh else 0
+
+
+def _is_solved_built_in(name: str) -> bool:
+    return name.startswith(assignments.SOURCES) and bool(BUILT_IN_NAME.fullmatch(Path(name).parent.name))
 
 
 if __name__ == "__main__":

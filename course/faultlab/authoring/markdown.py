@@ -10,7 +10,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import _markers, plain_tests
+from faultlab.authoring import _headers, _markers, plain_tests
 
 if TYPE_CHECKING:
     from nbformat import NotebookNode
@@ -74,19 +74,43 @@ def read_source(path: Path, root: Path = ROOT) -> Source:
     """Read one text notebook and hold it to the rules of `lint`; BuildError names the first cell that breaks one."""
     from jupytext.myst import MystMetadataParsingError
     from nbformat import ValidationError
+    from yaml import YAMLError
 
     try:
-        text = FRONT_MATTER.sub(lambda found: "\n" * found.group().count("\n"), path.read_text(encoding="utf-8"))
+        text = _text_of(path)
         notebook = deepcopy(_parse(text))
-    except (MystMetadataParsingError, ValidationError, UnicodeDecodeError) as error:
-        raise BuildError(f"{relative(path, root)}: {' '.join(str(error).split())}") from error
+    except (MystMetadataParsingError, ValidationError, YAMLError, UnicodeDecodeError) as error:
+        line = "" if isinstance(error, UnicodeDecodeError) else f":{_unreadable_line(text)}"
+        raise BuildError(f"{relative(path, root)}{line}: {' '.join(str(error).split())}") from error
     lines = notebook.metadata["source_map"]
     source = Source(path, notebook, lines, root)
+    for index, cell in enumerate(notebook.cells):
+        if not isinstance(cell.metadata.get("nbgrader", {}), dict):
+            raise source.error(index, _headers.misplaced())
     if source.is_custom:
         _share_untranslated(notebook.cells)
     _split_languages(source, text.split("\n"))
     lint(source)
     return source
+
+
+def _text_of(path: Path) -> str:
+    """Return a source with blank lines in place of its front matter."""
+    return FRONT_MATTER.sub(lambda found: "\n" * found.group().count("\n"), path.read_text(encoding="utf-8"))
+
+
+def _unreadable_line(text: str) -> int:
+    """Return the line of the first cell whose header can't be parsed. Most of the parser's errors don't give it."""
+    from jupytext.myst import get_parser, myst_to_notebook
+
+    lines = text.split("\n")
+    for token in get_parser().parse(text):
+        if token.map and token.level == 0 and token.type in ("fence", "myst_block_break"):
+            try:
+                myst_to_notebook("\n".join([*lines[token.map[0] : token.map[1]], "text"]))
+            except Exception:
+                return int(token.map[0]) + 1
+    return 1
 
 
 def _split_languages(source: Source, lines: list[str]) -> None:

@@ -54,16 +54,26 @@ def data_files(root: Path, name: str, languages: Iterable[str], ignore: Collecti
     """Return the other files in an assignment's source folders, as nbgrader would release them.
 
     If several languages have a file, the first one wins. `ignore` has nbgrader's patterns for names to skip."""
-    from faultlab.checks.judging.custom import BESIDE_NOTEBOOK
-
     found: dict[str, bytes] = {}
-    patterns = [*ignore, "*.ipynb", BESIDE_NOTEBOOK]
     for folder in (root / edits.source_folder(name, language) for language in languages):
-        for path in files_in(folder):
-            inner = path.relative_to(folder)
-            if not any(fnmatch(part, pattern) for part in inner.parts for pattern in patterns):
-                found.setdefault(inner.as_posix(), path.read_bytes())
+        for path in _released_from(folder, ignore):
+            found.setdefault(path.relative_to(folder).as_posix(), path.read_bytes())
     return found
+
+
+def _released_from(folder: Path, ignore: Collection[str]) -> list[Path]:
+    """Return the data files and modules below a folder."""
+    paths = [path for path in files_in(folder) if path.suffix.lower() != ".ipynb"]
+    if not paths:
+        return []
+    from faultlab.checks.judging.custom import BESIDE_NOTEBOOK  # slow, and most assignments have no such files
+
+    patterns = [*ignore, "*.ipynb", BESIDE_NOTEBOOK]
+    return [
+        path
+        for path in paths
+        if not any(fnmatch(part, pattern) for part in path.relative_to(folder).parts for pattern in patterns)
+    ]
 
 
 def files_in(folder: Path) -> list[Path]:

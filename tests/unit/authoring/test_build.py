@@ -245,7 +245,7 @@ def test_a_refused_source_leaves_every_file_as_it_was(project: Path) -> None:
             "unknown tag 'rus'; use one of: "
             "en, helper, hide-input, installed-only, no-stub, practice, raises-exception, ru",
         ),
-        ('["ru"]', '"ru"', "course/src/3.9-toy.md: 'ru' is not of type 'array'"),
+        ('["ru"]', '"ru"', "course/src/3.9-toy.md:12: 'ru' is not of type 'array'"),
         ('["ru"]', '["ru", "en"]', "cell has both language tags"),
         ('+++ {"tags": ["ru"]}', "+++", "cell 2 ('# Предохранитель'): Russian text in a cell without a language tag"),
         ("# Предохранитель\n\nПять отказов за 10 с.", "# Breaker", "tagged ru but has no Russian text"),
@@ -255,7 +255,7 @@ def test_a_refused_source_leaves_every_file_as_it_was(project: Path) -> None:
             "+++",
             "('# Предохранитель'): cell is tagged ru; add its en translation right after it",
         ),
-        ('{"tags": ["en"]}', '{"tags": ["en"}', "course/src/3.9-toy.md: Markdown cell 0 at line 6 could not be read"),
+        ('{"tags": ["en"]}', '{"tags": ["en"}', "course/src/3.9-toy.md:6: Markdown cell 0 at line 6 could not be read"),
     ],
 )
 def test_a_chapter_that_breaks_a_rule_is_refused(project: Path, old: str, new: str, message: str) -> None:
@@ -274,7 +274,7 @@ def test_a_chapter_that_breaks_a_rule_is_refused(project: Path, old: str, new: s
         ('"answer.right", answer', '"answer.right", code=answer', "by their names alone, not as code=answer"),
         ('"answer.right", answer', '"answer.right", book.answer', "by their names alone, not as book.answer"),
         ('"answer.right", answer', "answer", "answer-right is a test: its first argument must be the check's name"),
-        ("### END SOLUTION", "# end", "nbgrader couldn't generate the en version: no end solution statement found"),
+        ("### END SOLUTION", "# end", "3.9-toy.md:15: BEGIN SOLUTION has no matching END SOLUTION"),
         (
             "nbgrader: {grade_id: answer, solution: true}",
             "nbgrader: {grade_id: answer, solution: true}\ntags: [en]",

@@ -1,0 +1,78 @@
+"""Checks a cell's nbgrader metadata. If it's misspelled or misplaced, an answer is released as ordinary text."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from faultlab.authoring._near_misses import is_within, words_in
+from faultlab.i18n import N_, _
+
+FLAGS = ("grade", "solution", "locked", "task")
+KEYS = ("grade_id", *FLAGS, "points")
+# nbgrader adds these itself.
+GENERATED_KEYS = ("schema_version", "checksum", "cell_type")
+# A key that opens an object, at the start of a line or inside a header.
+OBJECT_KEY = re.compile(r"""(?:^|[:{,"'])[\s+#]{0,9}([\w -]{6,12})["']?\s?(?::\s{0,9}$|[:=]?\s{0,9}\{)""")
+GRADE_ID = re.compile(r"\bgrade[_ -]?id\b", re.IGNORECASE)
+TRUE_FLAG = re.compile(r"""\b(?:solution|grade|task|locked)["']?\s?:\s?["']?true\b""", re.IGNORECASE)
+MISPLACED = N_(
+    "This line looks like cell metadata, but it isn't in a cell's header. Put it after +++ on the same line, above "
+    "the answer. In a code cell, put `:nbgrader: {example}` right below the opening fence."
+)
+IN_TEXT = N_(
+    "This line looks like cell metadata, which has no effect in a cell's text. Remove it, and set the cell's type in "
+    "the Create Assignment panel."
+)
+
+
+def looks_like_header(line: str) -> bool:
+    """Whether a line has nbgrader metadata in any form, as opposed to prose or code that mentions it."""
+    if TRUE_FLAG.search(line) and (GRADE_ID.search(line) or line.lstrip().startswith(("+", ":"))):
+        return True
+    return any(map(_is_like_nbgrader, OBJECT_KEY.findall(line)))
+
+
+def misplaced() -> str:
+    return _(MISPLACED, example='{"grade_id": ...}')
+
+
+def _is_like_nbgrader(key: str) -> bool:
+    word = "".join(words_in(key))
+    return word not in ("GRADER", "GRADERS", "UPGRADER") and is_within(word, "NBGRADER", 2)
+
+
+def problems(cell: Mapping[str, Any], is_handwritten: bool) -> Iterator[str]:
+    """Yield the mistakes in a cell's metadata. Unlike a person, JupyterLab may leave unused keys behind."""
+    for key, value in cell["metadata"].items():
+        has_keys = isinstance(value, dict) and ("grade_id" in value or value.get("solution") is True)
+        if key != "nbgrader" and (has_keys or _is_like_nbgrader(str(key))):
+            yield _('Unknown metadata key {key!r}. Write "nbgrader".', key=key)
+        elif key == "grade_id" or (key in FLAGS and value is True):
+            yield _('Move the metadata key {key!r} inside "nbgrader".', key=key)
+    about = cell["metadata"].get("nbgrader", {})
+    for key, value in about.items():
+        if key not in (*KEYS, *GENERATED_KEYS):
+            yield _("Unknown nbgrader key {key!r}. Use one of these: {keys}.", key=key, keys=", ".join(KEYS))
+        elif key in FLAGS and not isinstance(value, bool):
+            yield _('Set "{key}" to true or false, without quotes.', key=key)
+    is_graded = about.get("grade") or about.get("task")
+    if about.get("points") and not is_graded and (is_handwritten or not any(map(about.get, FLAGS))):
+        yield _('This cell has points, but it isn\'t graded. Set "grade": true, and "solution": true for an answer.')
+    is_unmarked = is_handwritten and about and not any(map(about.get, FLAGS))
+    if is_unmarked or (cell["cell_type"] != "code" and about.get("grade") and not about.get("solution")):
+        yield _('Students would see this whole cell. If it\'s an answer, set "solution": true.')
+
+
+def header_lines(lines: list[str], first: int, is_fenced: bool) -> range:
+    """Return the numbers of the lines with a cell's metadata. `first` is the number of its +++ or its opening fence."""
+    if not is_fenced:
+        return range(first, first + 1)
+    last = first
+    if first < len(lines) and lines[first].startswith("---"):
+        last = next((n + 1 for n in range(first + 1, len(lines)) if lines[n].startswith("---")), first)
+    else:
+        while last < len(lines) and lines[last].lstrip().startswith(":"):
+            last += 1
+    return range(first + 1, last + 1)

@@ -1,0 +1,28 @@
+"""Tells the instructor's own assignments from the built-in ones, which our tests have already checked."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from faultlab.authoring import assignments
+from faultlab.authoring.markdown import ASSIGNMENTS, BUILT_IN_NAME, CHAPTERS
+from faultlab.workspace import builds, material
+
+# Unpacking an archive gives all of its files nearly the same modification time.
+SAME_ARCHIVE_S = 5
+
+
+def is_unmodified(root: Path, name: str) -> bool:
+    """Whether an assignment is built in and has no edits in `solutions/` or (at its last build) in `build/`."""
+    if not BUILT_IN_NAME.fullmatch(name) or builds.read(root).get(name, builds.Entry()).edits:
+        return False
+    own, installed = root / ASSIGNMENTS / f"{name}.md", material.assignment_source(name)
+    if not own.is_file():
+        return True
+    if not (root / CHAPTERS).is_dir():
+        return installed.is_file() and installed.read_bytes() == own.read_bytes()
+    # In a clone, the instructor edits the only copy.
+    if (root / ".git").exists():
+        return assignments._is_committed(root, f"{ASSIGNMENTS}/{name}.md")
+    untouched = root / "course" / "glossary.yml"
+    return untouched.is_file() and own.stat().st_mtime < untouched.stat().st_mtime + SAME_ARCHIVE_S

@@ -1,0 +1,140 @@
+"""Checks the regions that nbgrader removes from a cell: solutions, hidden tests, and mark schemes.
+
+nbgrader ignores a marker that it doesn't recognize and an END without a BEGIN, so either one releases the region.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from faultlab.authoring import _near_misses
+from faultlab.authoring._near_misses import HIDDEN_TESTS, MARK_SCHEME, SOLUTION
+from faultlab.i18n import N_, _
+
+# A line's index in its cell, and what's wrong with it.
+Problem = tuple[int, str]
+# The section of nbgrader's configuration for each region, and the name that its settings use.
+SETTINGS = {
+    SOLUTION: ("ClearSolutions", "solution"),
+    HIDDEN_TESTS: ("ClearHiddenTests", "test"),
+    MARK_SCHEME: ("ClearMarkScheme", "mark_scheme"),
+}
+WRONG_CELL = {
+    SOLUTION: N_('{marker} works only in an answer cell. Set "solution": true in this cell\'s nbgrader metadata.'),
+    HIDDEN_TESTS: N_(
+        '{marker} works only in a test cell, which has "grade": true and isn\'t an answer. Move it there.'
+    ),
+    MARK_SCHEME: N_('{marker} works only in a task cell. Set "task": true in this cell\'s nbgrader metadata.'),
+}
+MARKER_WORDS_MAX = 5
+PLACEHOLDERS = ("", "...", "pass", "raise NotImplementedError", "raise NotImplementedError()", "YOUR ANSWER HERE")
+
+
+class Region(NamedTuple):
+    name: str
+    begin: str
+    end: str
+    needs_metadata: bool
+
+
+def configured(config: Mapping[str, Any]) -> dict[str, Region]:
+    """Return the regions by name. A course can change their markers."""
+    regions = {}
+    for name, (section, word) in SETTINGS.items():
+        own = config.get(section, {})
+        begin = own.get(f"begin_{word}_delimeter", f"BEGIN {name}")
+        end = own.get(f"end_{word}_delimeter", f"END {name}")
+        regions[name] = Region(name, begin, end, own.get("enforce_metadata", True))
+    return regions
+
+
+def problems(lines: list[str], about: Mapping[str, Any], regions: dict[str, Region]) -> Iterator[Problem]:
+    """Yield the mistakes in an instructor's cell, whose nbgrader metadata is `about`."""
+    is_replaced = about.get("solution") and not any(regions[SOLUTION].begin in line for line in lines)
+    is_allowed = {
+        SOLUTION: about.get("solution"),
+        HIDDEN_TESTS: about.get("grade") and not about.get("solution"),
+        MARK_SCHEME: about.get("task") or is_replaced,
+    }
+    visible = dict(enumerate(lines))
+    unbalanced: list[Problem] = []
+    for region in regions.values():
+        begins = [row for row, line in visible.items() if region.begin in line]
+        if begins and region.needs_metadata and not is_allowed[region.name]:
+            yield begins[0], _(WRONG_CELL[region.name], marker=region.begin)
+        unbalanced += _remove(visible, region)
+    # A typo in one marker also leaves the other unmatched, but the typo is the line to fix.
+    typos = list(_typos(visible, regions, is_suspect=bool(unbalanced), checks_pairs=not is_replaced))
+    yield from typos or unbalanced
+
+
+def leftovers(lines: list[str], regions: dict[str, Region]) -> Iterator[Problem]:
+    """Yield the markers in a file that students get as it is."""
+    text = N_("Students would get {marker} and the lines after it. Remove them, or don't release this file.")
+    for row, line in enumerate(lines):
+        # Every release runs this, so skip the lines that have too many words to be just a marker.
+        miss = _near_misses.find(line) if 0 < len(line.split()) <= MARKER_WORDS_MAX else None
+        for region in regions.values():
+            if region.begin in line or (miss and miss == (region.name, True, True)):
+                yield row, _(text, marker=region.begin)
+
+
+def _remove(visible: dict[int, str], region: Region) -> list[Problem]:
+    """Remove a region's lines as nbgrader would, and return its unmatched markers. An unclosed region stays."""
+    unclosed = _("{begin} has no matching {end} in its cell.", begin=region.begin, end=region.end)
+    found = []
+    inside: list[int] = []
+    for row, line in list(visible.items()):
+        if region.begin in line:
+            if inside:
+                found.append((inside[0], unclosed))
+            inside = [row]
+            del visible[row]
+        elif region.end in line:
+            if not inside:
+                found.append((row, _("{end} has no {begin} above it in its cell.", begin=region.begin, end=region.end)))
+            for hidden in (*inside[1:], row):
+                del visible[hidden]
+            inside = []
+        elif inside:
+            inside.append(row)
+    if inside:
+        found.append((inside[0], unclosed))
+    return found
+
+
+def _typos(
+    visible: dict[int, str], regions: dict[str, Region], is_suspect: bool, checks_pairs: bool
+) -> Iterator[Problem]:
+    """Yield the lines that were meant as markers. An uncertain one counts if a pair of them encloses real content."""
+    text = N_(
+        "This line looks like a mistyped marker, so students could see the answers. Write {marker}, or reword it."
+    )
+    opened: dict[str, int] = {}
+    last_content = -1
+    for row, line in visible.items():
+        miss = _near_misses.find(line) or _own_marker(line, regions)
+        if miss is None:
+            if line.strip() not in PLACEHOLDERS and not line.lstrip().startswith(("#", "<!--")):
+                last_content = row
+            continue
+        region = regions[miss.region]
+        if miss.is_certain or is_suspect:
+            yield row, _(text, marker=region.begin if miss.is_begin else region.end)
+        elif miss.is_begin:
+            opened.setdefault(region.name, row)
+        elif checks_pairs and (begin := opened.pop(region.name, row)) < last_content:
+            yield begin, _(text, marker=region.begin)
+
+
+def _own_marker(line: str, regions: dict[str, Region]) -> _near_misses.NearMiss | None:
+    """Match a marker that the course has configured, whatever its case and spacing."""
+    for region in regions.values():
+        for marker in (region.begin, region.end):
+            if marker.endswith(region.name) or not line.lstrip().startswith(("#", "<!--")):
+                continue
+            words = _near_misses.words_in(marker)
+            if len(words) > 1 and "".join(words) == "".join(_near_misses.words_in(line)):
+                return _near_misses.NearMiss(region.name, marker == region.begin, True)
+    return None
