@@ -16,7 +16,7 @@ from autograder.batch.run import Run
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, versions
 from autograder.nbgrader_ext import _own_work, pipeline
-from autograder.submissions import files
+from autograder.submissions import _released_files, files, sanitize
 from autograder.workflow.course import CourseError
 from faultlab.checks.judging import find
 from faultlab.checks.judging.cell import NotATest, parse_test
@@ -59,11 +59,14 @@ class OwnRun(Run):
         if postgres.is_needed(self._tests()) and (problem := postgres.problem()):
             raise CourseError(problem)
         settings = _own_work.permit_working_copy(self._settings, self.course.config)
+        # Not `_released`, which is cached: submitting may release new files.
+        released = _released_files.load(self.course.config, self.assignment)
+        notebooks = [f"{name}.ipynb" for name in self._trusted]
         for name, trusted in self._trusted.items():
             if path := files.notebook_named(self.course.work / self.assignment, name):
-                notebook, _beside = pipeline.read_submitted(path, trusted, list(self._trusted))
+                notebook, _beside = pipeline.read_submitted(path, trusted, list(self._trusted), released_files=released)
                 # Submitting replaces each symlink with its target.
-                beside = files.beside(path.parent, [f"{one}.ipynb" for one in self._trusted], links=True)
+                beside = released.merge(path.parent, notebooks, sanitize.language_of(notebook), links=True)
                 if not notebook.metadata.faultlab.doctor.ungradable:
                     with contextlib.suppress(sandbox.NoSandbox):
                         self._judge.run(pipeline.job_of(notebook, beside.files, settings))

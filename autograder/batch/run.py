@@ -15,15 +15,17 @@ from autograder import errors, sandbox
 from autograder.batch.local import InPlace, Judges, Processes
 from autograder.batch.process import NotJudged
 from autograder.batch.regrade import Regrade
+from autograder.grades.status import RECORD
 from autograder.grades.text import score_of
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, Settings
 from autograder.nbgrader_ext import _own_work, database, pipeline
 from autograder.sandbox import backends, watch
+from autograder.submissions import _released_files
 from autograder.submissions.sanitize import Trusted
 from autograder.workflow import deadlines, grading_state, instructor, learner
 from autograder.workflow.course import Course, CourseError
-from faultlab.i18n import _, ngettext
+from faultlab.i18n import N_, _, ngettext
 
 CHECK_EVERY_S = 2.0
 
@@ -40,6 +42,8 @@ class Run:
     done: list[str] = field(default_factory=list)
     failed: list[str] = field(default_factory=list)
     version_notes: dict[str, str] = field(default_factory=dict)  # from `instructor.collect`
+    # By student, the edited files that the released ones replaced.
+    _replaced: dict[str, list[str]] = field(default_factory=dict, init=False)
 
     @cached_property
     def _settings(self) -> Settings:
@@ -55,6 +59,7 @@ class Run:
         regrade = Regrade(course.grading, assignment, self._settings)
         anew = self._anew(regrade, students, again) if whole_class else set(students if again else ())
         todo = [s for s in students if s in anew or grading_state.needs_grading(course, assignment, s)]
+        todo += self._graded_without_files(sorted(set(students) - set(todo)))
         graded = sorted(set(students) - set(todo))
         deadlines.bring_up_to_date(course, assignment, graded)
         # A run may have ended between a grade and its page.
@@ -81,10 +86,39 @@ class Run:
                 self._grade_all(judges, todo, total, regrade)
         if whole_class:
             regrade.end()
+        for line in self._notes_on_files():
+            self.say(line)
         rows = grading_state.rows(course, None if whole_class else (assignment, students[0]))
         for line in deadlines.replaced_on_time(course, assignment, rows):
             self.say(line)
         learner.fetch_feedback(course, assignment)
+
+    @cached_property
+    def _released(self) -> _released_files.ReleasedFiles:
+        return _released_files.load(self.course.config, self.assignment)
+
+    def _graded_without_files(self, students: list[str]) -> list[str]:
+        """Return the students who lost points while a released file was missing, and say so."""
+        graded, notebooks = self.course.grading / "autograded", self.course.expected(self.assignment)
+        found = [s for s in students if self._released.were_missing(graded / s / self.assignment / RECORD, notebooks)]
+        if found:
+            text = N_("Regrading work that was graded without some of the released files: {students}.")
+            self.say(_(text, students=_released_files.listed(found)))
+        return found
+
+    def _notes_on_files(self) -> Iterator[str]:
+        if self._released.withheld:
+            text = N_(
+                "The grader doesn't provide unreleased files: {names}. Run `faultlab release {name}` to add them."
+            )
+            yield _(text, names=_released_files.listed(self._released.withheld), name=self.assignment)
+        if self._replaced:
+            text = N_(
+                "The released {names} replaced a different copy from {students}. If students should edit a file, list "
+                "it in c.Autograde.exclude_overwriting and regrade with --again."
+            )
+            names = {name for replaced in self._replaced.values() for name in replaced}
+            yield _(text, names=_released_files.listed(names), students=_released_files.listed(self._replaced))
 
     def _grade_all(self, judges: Judges, students: list[str], total: int, regrade: Regrade) -> None:
         begun_s = time.monotonic()
@@ -194,12 +228,16 @@ class Run:
 
     def _jobs_of(self, student: str) -> list[Job]:
         folder = self._folder(student)
+        released = self._released
         jobs = []
         for name, trusted in self._trusted.items():
+            path = folder / f"{name}.ipynb"
             try:
-                notebook, beside = pipeline.read_submitted(folder / f"{name}.ipynb", trusted, list(self._trusted))
+                notebook, beside = pipeline.read_submitted(path, trusted, list(self._trusted), released_files=released)
             except Exception:  # recording reads it again, and says what is wrong
                 continue
+            if beside.replaced:
+                self._replaced[student] = beside.replaced
             if not notebook.metadata.faultlab.doctor.ungradable:
                 # A cluster's workers aren't the user's own computer.
                 settings = (

@@ -67,7 +67,7 @@ from autograder.nbgrader_ext.feedback import GetScores as GetScores  # likewise
 from autograder.nbgrader_ext.recording import SaveVerdicts as SaveVerdicts  # as Collect
 from autograder.nbgrader_ext.recording import answers_in
 from autograder.sandbox import backends, watch
-from autograder.submissions import _untouched, sanitize, timestamps
+from autograder.submissions import _released_files, _untouched, sanitize, timestamps
 from autograder.submissions import files as submission_files
 from autograder.submissions.files import settle_names as settle_names
 from faultlab import i18n
@@ -130,13 +130,21 @@ def released_versions(course: Any, assignment: str, notebook: str) -> list[dict[
 
 
 def read_submitted(
-    path: Path, trusted: list[sanitize.Trusted], expected: list[str], released: Sequence[dict[str, Any]] = ()
-) -> tuple[Any, submission_files.Beside]:
-    """A submitted notebook as the doctor leaves it, with the findings in its metadata, and what lies beside it."""
+    path: Path,
+    trusted: list[sanitize.Trusted],
+    expected: list[str],
+    released: Sequence[dict[str, Any]] = (),
+    released_files: _released_files.ReleasedFiles | None = None,
+) -> tuple[Any, _released_files.Merged]:
+    """Return the sanitized notebook, with the findings in its metadata, and every file for its sandbox."""
     size = path.stat().st_size
     data = path.read_bytes() if size <= sanitize.BYTES_MAX else b""
-    beside = submission_files.beside(path.parent, [f"{name}.ipynb" for name in expected])
-    with i18n.speaking(_language_in(data)):
+    notebooks, written_in = [f"{name}.ipynb" for name in expected], _language_in(data)
+    released_files = released_files or _released_files.ReleasedFiles()
+    beside = released_files.merge(path.parent, notebooks, written_in)
+    # `has_changed` compares the submission with these, so they can't depend on the release.
+    submitted = submission_files.beside(path.parent, notebooks) if released_files.files() else beside
+    with i18n.speaking(written_in):
         examined = sanitize.examine(data, trusted, released, beside.files)
         if size > sanitize.BYTES_MAX:
             examined.ungradable = sanitize.too_large(size)
@@ -147,7 +155,8 @@ def read_submitted(
         "nearby": examined.nearby,
         "ungradable": examined.ungradable,
         "sha256": submission_files.file_digest(path) if size > sanitize.BYTES_MAX else submission_files.digest(data),
-        "files": beside.digests(),
+        "files": submitted.digests(),
+        "sandbox_files": beside.digests(),
         "python": examined.python,
     }
     return nbformat.from_dict(examined.notebook), beside
@@ -203,6 +212,7 @@ class SubmissionExporter(NotebookExporter):
     def _prepare(self, converter: Any) -> None:
         course = converter.coursedir
         expected = self._expected = expected_notebooks(course.db_url, course.course_id, course.assignment_id)
+        released = _released_files.load(self.config, course.assignment_id)
         for folder in converter.assignments:
             timestamps.settle_time(Path(folder))
             if expected and course.notebook_id == "*":
@@ -211,7 +221,7 @@ class SubmissionExporter(NotebookExporter):
             student = Path(folder).parent.name
             graded = Path(course.format_path(course.autograded_directory, student, course.assignment_id))
             if is_complete(graded, expected):
-                if has_changed(Path(folder), graded, expected):
+                if has_changed(Path(folder), graded, expected) or released.were_missing(graded / RECORD, expected):
                     converter.log.warning("%s doesn't match the files in %s; regrading", graded, folder)
                     shutil.rmtree(graded)
             elif graded.exists() and not _is_being_graded(graded):
@@ -236,7 +246,8 @@ class SubmissionExporter(NotebookExporter):
             gradebook.db.commit()
         # The second pass reads a folder without what lies beside the notebook.
         released = released_versions(course, about["assignment"], about["notebook"])
-        notebook, self.beside = read_submitted(path, trusted, self._expected, released)
+        files = _released_files.load(self.config, about["assignment"])
+        notebook, self.beside = read_submitted(path, trusted, self._expected, released, files)
         self._submitted = [path.parent]
         examined = notebook.metadata.faultlab.doctor
         if examined.ungradable:
@@ -350,20 +361,13 @@ class JudgeExecute(NbGraderPreprocessor):
             if state.get("ungradable"):
                 judged, seeds = Judged(self._refuse(nb, state["ungradable"]), "none", versions()), {}
             else:
-                judged, seeds = self._judge(nb, self._files(resources))
+                judged, seeds = self._judge(nb, getattr(self.parent, "beside", submission_files.Beside()).files)
                 _clear_demos(nb, resources["nbgrader"]["notebook"], judged.judgement)
             self._write(nb, judged.judgement, state)
             record = self._record(nb, judged, resources, seeds)
         resources["faultlab"] = {"record": record}
         nb.metadata.setdefault("faultlab", {})["judged"] = record["judged_at"]
         return nb, resources
-
-    def _files(self, resources: dict[str, Any]) -> dict[str, bytes]:
-        """What lies beside the notebook, with the assignment's own files as the assignment has them."""
-        handed_in = getattr(self.parent, "beside", submission_files.Beside()).files
-        graded = Path(resources.get("metadata", {}).get("path") or "")
-        given = {name: (graded / name).read_bytes() for name in handed_in if (graded / name).is_file()}
-        return {**handed_in, **given}
 
     def _judge(self, nb: Any, files: dict[str, bytes]) -> tuple[Judged, dict[str, list[int]]]:
         ahead = getattr(self.parent, "ahead", None) or []

@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from autograder.judge import confined
 from autograder.judge.runner import Cell, Judgement, Limits, judge_cells
+from autograder.submissions import _released_files, preflight, sanitize
 from autograder.submissions import files as submission_files
-from autograder.submissions import preflight, sanitize
 from autograder.workflow.course import Course, CourseError, trusted_in
 from faultlab.checks.judging import custom
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, Verdict
@@ -69,7 +70,9 @@ def warnings_for(course: Course, path: Path) -> list[str]:
     original = original_of(course, path)
     released = course.released_versions(original.parent.name, original.stem)
     findings = preflight.inspect(path, trusted_in(submission_files.read_notebook(original)), released).findings
-    return [*findings, *submission_files.beside(path.parent, {path.name}, links=True).shadowed()]
+    files = _released_files.load(course.config, original.parent.name, course.role == "student")
+    # The notebook may be in a folder of downloads, so the files that don't fit aren't worth a warning.
+    return [*findings, *replace(files.merge(path.parent, {path.name}, None, links=True), left=[]).warnings()]
 
 
 def submit_argument(course: Course, path: Path) -> str:
@@ -90,7 +93,12 @@ def run_notebook(course: Course, path: Path, limits: Limits | None = None) -> Ch
         custom.load(custom.read(original.parent / custom.BESIDE_NOTEBOOK))
     except ValueError as error:
         raise CourseError(str(error)) from error
-    files = submission_files.beside(path.parent, {path.name, original.name}, links=True).files
+    released = _released_files.load(course.config, original.parent.name, course.role == "student")
+    if course.role == "student":
+        # Only the instructor's configuration says which files may be edited, so assume that they all may.
+        released = replace(released, starters=frozenset(released.files()))
+    language = sanitize.language_of(examined.notebook)
+    files = released.merge(path.parent, {path.name, original.name}, language, links=True).files
     start = confined.starter(unsafe=True, files=files)
     cells = cells_of(examined.notebook)
     judgement = judge_cells(cells, start, hidden=False, hash_seeds=HASH_SEEDS, limits=limits)

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from autograder.nbgrader_ext import publishing
+from autograder.submissions import _released_files
 from autograder.submissions import files as submission_files
 from autograder.workflow import enrolled, grading_state, releasing, teams
 from autograder.workflow.course import Course, CourseError, run_step, trusted_in
@@ -140,7 +141,8 @@ def submit(course: Course, assignment: str, student: str | None = None, anyway: 
         )
     student = grading_state.id_or_username(student) if student or course.role == "solo" else course.user
     originals = submission_files.notebooks(released)
-    findings = submission_files.beside(folder, {o.name for o in originals}, links=True).findings()
+    files = _released_files.load(course.config, assignment, course.role == "student")
+    findings = files.merge(folder, {o.name for o in originals}, None, links=True).warnings()
     for original in originals:
         path = submission_files.notebook_named(folder, original.stem) or folder / original.name
         found, problem = _inspect(path, original, course.released_versions(assignment, original.stem))

@@ -1,0 +1,150 @@
+"""The data files and modules that were released with an assignment, which every submission gets in its sandbox.
+
+1. They come from the students' version, never from `build/source`. If the assignment is in the exchange, a file that
+   was added since isn't included until the next release.
+2. A released file replaces the student's file of the same name, as in nbgrader, and the student is told if they differ.
+3. A starter is the exception: the student's copy is used. That's a module with a placeholder for the student's code, or
+   any file in nbgrader's `Autograde.exclude_overwriting`.
+4. Released files don't count toward a submission's limits.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import unicodedata
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from autograder.submissions import files as submission_files
+from faultlab.authoring import supporting
+from faultlab.i18n import LANGUAGES, N_, _
+
+PLACEHOLDER = re.compile("YOUR CODE HERE|ВАШ КОД|raise NotImplementedError".encode())
+NAMES_SHOWN_MAX = 5
+
+
+@dataclass(frozen=True)
+class Merged(submission_files.Beside):
+    """Everything that a notebook runs with. `replaced` names the student's files that differed from released ones."""
+
+    own: submission_files.Beside = field(default_factory=submission_files.Beside)
+    replaced: list[str] = field(default_factory=list)
+
+    def shadowed(self) -> list[str]:
+        return self.own.shadowed()
+
+    def findings(self) -> list[str]:
+        text = N_("Your copy of {names} differs from the released one, so the grader used the released one.")
+        return super().findings() + ([_(text, names=listed(self.replaced))] if self.replaced else [])
+
+    def warnings(self) -> list[str]:
+        """Like `findings`, for work that hasn't been graded yet. A student can't see the instructor's settings."""
+        text = N_(
+            "Your copy of {names} differs from the released one. The grader will use the released one, unless your "
+            "instructor allows edits to it."
+        )
+        return super().findings() + ([_(text, names=listed(self.replaced))] if self.replaced else [])
+
+
+@dataclass(frozen=True)
+class ReleasedFiles:
+    """`versions` has each language's files by path. `withheld` names those that aren't in the exchange yet."""
+
+    versions: dict[str, dict[str, bytes]] = field(default_factory=dict)
+    starters: frozenset[str] = frozenset()
+    withheld: tuple[str, ...] = ()
+
+    def files(self, language: str | None = None) -> dict[str, bytes]:
+        """Return the files of every language. If they share a name, `language` wins."""
+        found: dict[str, bytes] = {}
+        for version in (self.versions.get(language or "", {}), *self.versions.values()):
+            found = version | found
+        return found
+
+    def merge(self, folder: Path, notebooks: Collection[str], language: str | None, links: bool = False) -> Merged:
+        """Combine the released files with the student's. The other arguments are those of `files.beside`."""
+        released = self.files(language)
+        fixed = released.keys() - self.starters
+        # macOS may store a name in decomposed form.
+        skipped = {*notebooks, *fixed, *(unicodedata.normalize("NFD", name) for name in fixed)}
+        own = submission_files.beside(folder, skipped, links)
+        # A path can't be both a file and a folder.
+        folders = {parent for name in released for parent in _parents(name)}
+        clashing = {name for name in own.files if name in folders or not released.keys().isdisjoint(_parents(name))}
+        kept = {name: data for name, data in own.files.items() if name not in clashing}
+        edited = {name for name in fixed if self._is_edited(folder / name, name, links)}
+        return Merged(released | kept, own.left, own, sorted(edited | clashing))
+
+    def _is_edited(self, path: Path, name: str, links: bool) -> bool:
+        originals = [version[name] for version in self.versions.values() if name in version]
+        try:
+            if not path.is_file() or (path.is_symlink() and not links):
+                return False
+            if path.stat().st_size > 2 * max(map(len, originals)):
+                return True
+            data = path.read_bytes()
+        except OSError:
+            return False
+        # Email and Git can change line endings.
+        return data not in originals and data.replace(b"\r", b"") not in [one.replace(b"\r", b"") for one in originals]
+
+    def were_missing(self, record: Path, notebooks: Collection[str]) -> bool:
+        """Whether a grade may have lost points because a released file wasn't in the sandbox."""
+        if not any(self.versions.values()):
+            return False
+        try:
+            saved = json.loads(record.read_bytes())
+            present = {*saved["submission"].get("files", ()), *saved["submission"].get("sandbox_files", ())}
+            has_lost_points = any(verdict["score"] != verdict["points"] for verdict in saved["verdicts"].values())
+        except (OSError, ValueError, KeyError, TypeError):
+            return False
+        # The record covers only the last of several notebooks.
+        return (has_lost_points or len(notebooks) > 1) and not present.issuperset(self.files())
+
+
+def load(config: Any, assignment: str, is_student: bool = False) -> ReleasedFiles:
+    """Read an assignment's released files. `config` is the course's nbgrader configuration."""
+    directory = config.CourseDirectory
+    ignore = directory.get("ignore", ())
+    exchange = Path(config.Exchange.get("root", ""), directory.get("course_id", "").strip())
+    outbound = exchange / "outbound" / assignment
+    published = {language: exchange / "translations" / language / assignment for language in LANGUAGES}
+    published = {language: folder if folder.is_dir() else outbound for language, folder in published.items()}
+    folders = published
+    if not is_student:
+        root = Path(directory.get("root", ""))
+        folders = {language: root / "exercises" / language / assignment for language in LANGUAGES}
+        if (own := root / directory.get("release_directory", "release") / assignment) not in folders.values():
+            folders = {"": own} | folders
+    paths = {language: _paths(folder, ignore) for language, folder in folders.items()}
+    withheld = set()
+    if outbound.is_dir():
+        withheld = {name for version in paths.values() for name in version}
+        withheld -= {name for folder in (outbound, *published.values()) for name in _paths(folder, ignore)}
+    versions = {
+        language: {name: path.read_bytes() for name, path in version.items() if name not in withheld}
+        for language, version in paths.items()
+    }
+    starters = {_name(Path(name)) for name in config.Autograde.get("exclude_overwriting", {}).get(assignment, ())}
+    for version in versions.values():
+        starters |= {name for name, data in version.items() if name.endswith(".py") and PLACEHOLDER.search(data)}
+    return ReleasedFiles(versions, frozenset(starters), tuple(sorted(withheld)))
+
+
+def listed(names: Collection[str]) -> str:
+    return ", ".join(sorted(names)[:NAMES_SHOWN_MAX]) + (", ..." if len(names) > NAMES_SHOWN_MAX else "")
+
+
+def _paths(folder: Path, ignore: Collection[str]) -> dict[str, Path]:
+    return {_name(path.relative_to(folder)): path for path in supporting._released_from(folder, ignore)}
+
+
+def _name(path: Path) -> str:
+    return unicodedata.normalize("NFC", submission_files.readable(path.as_posix()))
+
+
+def _parents(name: str) -> list[str]:
+    return [str(parent) for parent in PurePosixPath(name).parents]
