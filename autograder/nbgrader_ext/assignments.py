@@ -13,9 +13,9 @@ from typing import Any
 from nbgrader.exchange.default import ExchangeFetchAssignment, ExchangeList, ExchangeReleaseAssignment
 
 from autograder.grades import syllabus
-from autograder.nbgrader_ext import publishing
+from autograder.nbgrader_ext import publishing, source_hooks
+from autograder.submissions import _released_files, timestamps
 from autograder.submissions import files as submission_files
-from autograder.submissions import timestamps
 from faultlab.i18n import LANGUAGES, N_, _, default_language
 
 
@@ -23,6 +23,8 @@ class Release(ExchangeReleaseAssignment):
     """Also publishes `course.toml` and the other language. Students never see a partly copied assignment."""
 
     warnings: tuple[str, ...] = ()
+    # Off for the releases that a private exchange makes by itself, which don't show warnings.
+    _tests_solution = True
 
     def copy_files(self) -> None:
         root, exchange, name = Path(self.coursedir.root), Path(self.course_path), self.coursedir.assignment_id
@@ -37,6 +39,8 @@ class Release(ExchangeReleaseAssignment):
             self.log.warning("%s", error)
         if os.path.isdir(self.dest_path) and not self.force:
             self.fail(_("{name} is already released. To replace it, run `faultlab release {name}`.", name=name))
+        if problem := source_hooks._release_problem(self):
+            self.fail(problem)
         source = Path(self.src_path)
         self._publish(source, Path(self.dest_path))
         publishing.mark_released(exchange, name)
@@ -49,8 +53,16 @@ class Release(ExchangeReleaseAssignment):
                 self._publish(other, publishing.translation(exchange, name, language))
             else:
                 text = N_("Didn't release {path} because its graded cells differ from those in {source}.")
-                self.warnings += (_(text, path=other, source=source),)
-                self.log.warning("%s", self.warnings[-1])
+                self._warn(_(text, path=other, source=source))
+        if skipped := _released_files.load(self.config, name).withheld:
+            text = N_("Didn't release {names}. Check `max_file_size` and `include` in nbgrader's configuration.")
+            self._warn(_(text, names=_released_files.listed(skipped)))
+        for warning in source_hooks._solution_warnings(self) if self._tests_solution else ():
+            self._warn(warning)
+
+    def _warn(self, warning: str) -> None:
+        self.warnings += (warning,)
+        self.log.warning("%s", warning)
 
     def _publish(self, source: Path, target: Path) -> None:
         shared = self.coursedir.groupshared

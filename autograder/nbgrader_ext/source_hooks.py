@@ -10,6 +10,10 @@ from typing import Any
 from nbgrader.converters.base import NbGraderException
 from traitlets import import_item
 
+from faultlab.authoring import _lint, _origin
+from faultlab.authoring.markdown import BuildError
+from faultlab.i18n import LANGUAGES
+
 
 def _workflow(name: str) -> Any:
     # These hooks are where nbgrader calls up into the workflow, which imports this package.
@@ -23,6 +27,27 @@ def _staff_course(step: Any) -> Any:
     options = {"CourseDirectory": {"db_url": step.coursedir.db_url}}
     course = _workflow("course.Course")(Path(step.coursedir.root), options)
     return None if course.role == "student" else course
+
+
+def _release_problem(step: Any) -> str:
+    """Return why an assignment isn't safe to release, or "" if it is."""
+    root, name = Path(step.coursedir.root), step.coursedir.assignment_id
+    try:
+        if course := _staff_course(step):
+            _workflow("sources")._require_safe(course, name)
+        for folder in dict.fromkeys([Path(step.src_path), *(root / "exercises" / one / name for one in LANGUAGES)]):
+            _lint.check_release(root, folder, step.config)
+    except (BuildError, _workflow("course.CourseError")) as error:
+        return str(error)
+    return ""
+
+
+def _solution_warnings(step: Any) -> list[str]:
+    """Run the reference solution of an assignment that the instructor wrote or changed."""
+    name, course = step.coursedir.assignment_id, _staff_course(step)
+    if course is None or _origin.is_unmodified(course.root, name):
+        return []
+    return list(_workflow("_reference").warnings(course, name))
 
 
 def before_listing(get_assignments: Callable[[Any], Any]) -> Callable[[Any], Any]:
@@ -48,6 +73,10 @@ def around_generating(start: Callable[[Any], None]) -> Callable[[Any], None]:
             try:
                 if course and name in sources.names(course):
                     sources.prepare(course, name)
+                # nbgrader treats the name as a pattern.
+                for folder in Path(self.coursedir.root, self.coursedir.source_directory).glob(name or "*"):
+                    if course and folder.is_dir():
+                        sources._require_safe(course, folder.name)
             except _workflow("course.CourseError") as error:
                 self.log.error("%s", error)
                 raise NbGraderException(str(error)) from error

@@ -21,7 +21,7 @@ def release(course: Course, assignment: str, language: str | None = None) -> Non
     Does nothing if the exchange already has the current version in `language` (by default, in any language)."""
     course.released(assignment, language)
     if not ((course.exchange / "inbound").is_dir() and _is_current(course, assignment, language)):
-        run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
+        run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True, _tests_solution=False)
 
 
 def release_now(course: Course, assignment: str) -> list[str]:
@@ -29,6 +29,7 @@ def release_now(course: Course, assignment: str) -> list[str]:
     _publish_syllabus(course)
     require_used(course, assignment)
     sources.register(course, assignment)
+    sources._require_safe(course, assignment)  # the step checks this too, but its error would point to the log
     step = run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
     return list(getattr(step, "warnings", ()))
 
@@ -60,7 +61,8 @@ def release_due(course: Course) -> list[str]:
             publishing.mark_released(course.exchange, name)
             continue
         try:
-            release_now(course, name)
+            for warning in release_now(course, name):
+                sources._say(_("Warning: {what}", what=warning))
             released.append(name)
         except CourseError as error:
             problems.append(_("Couldn't release {name}: {why}", name=name, why=error))

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from autograder.submissions import files as submission_files
 from autograder.workflow.course import NAME, Course, CourseError
 from faultlab.atomic import atomic_path
-from faultlab.authoring import assignments, edits
+from faultlab.authoring import _lint, _origin, assignments, edits
 from faultlab.authoring.markdown import ASSIGNMENTS, BuildError
 from faultlab.console import escape_controls
 from faultlab.i18n import LANGUAGES, N_, _, default_language
@@ -117,12 +117,37 @@ def _build(course: Course, assignment: str, with_solutions: bool) -> None:
         if entry and not is_missing and entry.fingerprint == assignments.fingerprint(root, assignment):
             return
         try:
-            plan = assignments.plan(root, assignment, _generate_config(course))
-            notes = assignments.apply(root, plan, with_solutions)
+            notes = assignments.apply(root, _checked_plan(course, assignment), with_solutions)
         except BuildError as error:
             raise CourseError(str(error)) from error
     for note in notes:
         _say(note)
+
+
+def _checked_plan(course: Course, assignment: str) -> assignments.Plan:
+    """Plan a build. A mistake that's already in the students' version doesn't stop it, or grading would stop too."""
+    root, config = course.root, _generate_config(course)
+    try:
+        plan = assignments.plan(root, assignment, config)
+    except BuildError:
+        _lint.check_source(root, assignment, config)  # unlike nbgrader's errors, this names the line
+        raise
+    released = {path: data for path, data in plan.files.items() if path.startswith("exercises/")}
+    if not all(assignments.is_current(root / path, data) for path, data in released.items()):
+        _lint.check_source(root, assignment, config)
+    return plan
+
+
+def _require_safe(course: Course, assignment: str) -> None:
+    """Raise CourseError if an assignment's source would release an answer, or has a rubric that doesn't add up."""
+    own = course.root / course.config.CourseDirectory.source_directory / assignment
+    try:
+        if not own.is_relative_to(course.root / assignments.SOURCES) and own.is_dir():
+            _lint.check_notebooks(course.root, own, course.config)
+        elif not _origin.is_unmodified(course.root, assignment):
+            _lint.check_source(course.root, assignment, course.config)
+    except BuildError as error:
+        raise CourseError(str(error)) from error
 
 
 def _source_files(root: Path, assignment: str, language: str) -> list[Path]:

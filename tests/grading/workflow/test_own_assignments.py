@@ -193,6 +193,8 @@ def test_changing_points_after_grading_changes_the_scores(example):
         gradebook.db.commit()
     set_points("wait-seconds", 2)
     set_points("limits-reasons", 8)
+    assert "This rubric adds up to 4" in faultlab("release", NAME, status=1)
+    replace(example / "solutions" / f"{NAME}.md", "| 2 |", "| 4 |")
     assert "changed after grading began" in faultlab("release", NAME)
     assert ann()[-1] != "graded"
     faultlab("grade", NAME)

@@ -1,0 +1,165 @@
+"""Released files reach every submission, and a release checks the markers and the reference solution first."""
+
+import json
+import shutil
+
+import nbformat
+import pytest
+
+from autograder._lab.own_run import OwnRun
+from autograder.judge.job import Job
+from autograder.submissions import _released_files, files
+from autograder.workflow import releasing, sources
+from autograder.workflow.check import run_notebook
+from autograder.workflow.course import Course
+from faultlab.authoring import _lint, _origin
+from faultlab.workspace import layout, material
+from tests.commands import faultlab
+
+SOLUTION = "def total(path):\n    return helpers.add(open(path))"
+SOURCE = """# Sums
+
+```{code-cell} ipython3
+:nbgrader: {"grade_id": "total", "solution": true}
+
+import helpers
+### BEGIN SOLUTION
+def total(path):
+    return helpers.add(open(path))
+### END SOLUTION
+```
+
+```{code-cell} ipython3
+:nbgrader: {"grade_id": "works", "grade": true, "points": 10}
+
+import glob
+assert sorted(glob.glob("**/*.*", recursive=True)) == ["extra/b.txt", "helpers.py"]
+### BEGIN HIDDEN TESTS
+assert total("extra/b.txt") == 9
+### END HIDDEN TESTS
+```
+"""
+HELPERS = "def add(lines): return sum(map(int, lines))\n"
+
+
+def write(folder, contents):
+    for name, text in contents.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text, encoding="utf-8")
+
+
+@pytest.fixture
+def root(tmp_path, monkeypatch, empty_gradebook):
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    monkeypatch.setenv("FAULTLAB_LANGUAGE", "en")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(material, "chapters", dict)
+    layout.ready()
+    (tmp_path / "grading").mkdir(exist_ok=True)
+    shutil.copy(empty_gradebook, tmp_path / "grading" / "gradebook.db")
+    data = {"build/source/en/sums/extra/b.txt": "4\n5\n", "build/source/ru/sums/helpers.py": HELPERS}
+    write(tmp_path, {"solutions/sums.md": SOURCE, **data})
+    return tmp_path
+
+
+def solve(root, folder, language="en", contents=None):
+    notebook = nbformat.read(root / "exercises" / language / "sums/sums.ipynb", 4)
+    notebook.cells[1].source = f"import helpers\n{SOLUTION}"
+    write(root / folder / "sums", {"sums.ipynb": nbformat.writes(notebook), **(contents or {})})
+
+
+def record(root, student):
+    return root / "grading/autograded" / student / "sums/verdicts.json"
+
+
+def score(root, student):
+    return json.loads(record(root, student).read_bytes())["verdicts"]["works"]["score"]
+
+
+def test_every_submission_runs_with_exactly_the_released_files(root, monkeypatch):
+    assert faultlab("release", "sums") == "Released sums.\n"
+    write(root, {"build/source/en/sums/answers.txt": "9"})
+    solve(root, "grading/submitted/ann", "ru")
+    solve(root, "grading/submitted/bob", contents={"helpers.py": "def add(lines): return 0"})
+    jobs, run = [], Job.run
+    monkeypatch.setattr(Job, "run", lambda job: jobs.append(job) or run(job))
+    output = faultlab("grade", "sums")
+    assert (score(root, "ann"), score(root, "bob"), len(jobs)) == (10, 10, 2)
+    assert "unreleased files: answers.txt" in output and "helpers.py replaced a different copy from bob" in output
+    assert "differs from the released one" in (root / "grading/feedback/bob/sums/sums.html").read_text("utf-8")
+    assert "Skipped 2" in faultlab("grade", "sums")
+
+    solve(root, "work")
+    assert run_notebook(Course(root), root / "work/sums/sums.ipynb").judgement.verdicts["works"]
+    OwnRun(Course(root), "sums", print).judge_working_copy()
+    assert jobs[-1].files == jobs[0].files
+
+
+def test_work_that_was_graded_without_a_released_file_is_regraded_once(root, monkeypatch):
+    faultlab("build")
+    solve(root, "grading/submitted/ann")
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(_released_files, "load", lambda *_arguments: _released_files.ReleasedFiles())
+        faultlab("grade", "sums")
+    saved = json.loads(record(root, "ann").read_bytes())
+    del saved["submission"]["sandbox_files"]
+    record(root, "ann").write_text(json.dumps(saved))
+    assert score(root, "ann") == 0
+    assert "without some of the released files: ann" in faultlab("grade", "sums")
+    assert score(root, "ann") == 10 and "Skipped 1" in faultlab("grade", "sums")
+
+
+def test_a_starter_keeps_the_students_edits_and_released_files_dont_use_up_the_limits(root, monkeypatch):
+    released = {"starter.py": "# YOUR CODE HERE", "plan.txt": "?", "a.txt": "1\n", "b.txt": "2\n"}
+    write(root / "exercises/en/sums", released)
+    write(root / "work/sums", {"starter.py": "mine", "plan.txt": "mine", "a.txt": "1\r\n", "own.txt": "my own"})
+    write(root, {"nbgrader_config.py": 'c.Autograde.exclude_overwriting = {"sums": ["plan.txt"]}'})
+    monkeypatch.setattr(files, "FILES_MAX", 3)
+    merged = _released_files.load(Course(root).config, "sums").merge(root / "work/sums", [], "ru")
+    expected = {"starter.py": b"mine", "plan.txt": b"mine", "a.txt": b"1\n", "b.txt": b"2\n", "own.txt": b"my own"}
+    assert merged.files == expected and merged.findings() == []
+
+
+def test_a_students_file_gives_way_to_a_released_folder_of_the_same_name(tmp_path):
+    write(tmp_path, {"extra": "a file", "a.txt/inner": "in a folder"})
+    released = {"extra/b.txt": b"1", "a.txt": b"2"}
+    merged = _released_files.ReleasedFiles({"en": released}).merge(tmp_path, [], "en")
+    assert merged.files == released and merged.replaced == ["a.txt/inner", "extra"]
+
+
+def test_a_scheduled_release_warns_once_about_a_failing_solution_even_without_a_sandbox(root, no_sandbox):
+    syllabus = '[assignments.sums]\nweight = 1\nrelease = "2020-01-01 09:00 +0000"\n'
+    write(root, {"solutions/sums.md": SOURCE.replace("== 9", "== 8"), "course.toml": syllabus})
+    assert "The reference solution of sums fails these tests: works." in faultlab("release")
+    assert "reference" not in faultlab("release")
+
+
+def test_built_in_assignments_and_automatic_releases_skip_the_reference_solution(root, monkeypatch):
+    monkeypatch.setattr(Job, "run", lambda job: pytest.fail("ran the solution"))
+    sources.register(Course(root), "sums")
+    releasing.release(Course(root), "sums")
+    own = sources.editable_copy(Course(root), "3.3-backup")
+    assert releasing.release_now(Course(root), "3.3-backup") == []
+    own.write_text(own.read_text("utf-8") + "\n", "utf-8")
+    assert not _origin.is_unmodified(root, "3.3-backup")
+
+
+def test_a_leak_that_an_earlier_release_built_can_be_graded_but_not_released(root, monkeypatch):
+    write(root, {"solutions/sums.md": SOURCE.replace("HIDDEN TESTS", "HIDDEN TEST")})
+    assert "solutions/sums.md:18: " in faultlab("release", "sums", ok=False)
+    assert not (root / "exercises/en/sums").exists()
+    with monkeypatch.context() as earlier_release:
+        earlier_release.setattr(_lint, "check_source", lambda *_arguments: None)
+        faultlab("build")
+    write(root, {"nbgrader_config.py": "# An archived term has its own settings, so it's rebuilt."})
+    solve(root, "grading/submitted/ann")
+    faultlab("grade", "sums")
+    assert score(root, "ann") == 10
+    course = Course(root)
+    for result in (course.api.generate_assignment("sums"), course.api.release_assignment("sums")):
+        assert not result["success"] and "solutions/sums.md:18: " in result["error"]
+    (root / "solutions/sums.md").unlink()
+    for path in root.glob("build/source/*/sums/sums.ipynb"):
+        path.unlink()
+    assert "exercises/en/sums/sums.ipynb: cell 3, line 3: " in faultlab("release", "sums", ok=False)
+    assert not (course.exchange / "outbound/sums").exists()
