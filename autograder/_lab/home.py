@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from typing import Any
 
 from autograder._lab import markers
+from autograder.grades._entered import remarks_of
 from autograder.grades.final_grade import Points
 from autograder.grades.status import Part
-from autograder.grades.text import remarks_of
 from autograder.reports import progress, syllabus_summary
 from autograder.submissions import files
 from autograder.workflow.course import Course, CourseError
@@ -39,7 +39,7 @@ def describe(course: Course) -> Json:
         "tourPassed": has_passed_tour,
         "chapters": chapters,
         "next": _next(chapters, has_passed_tour),
-        "total": _total(own) if own and own.is_graded else None,
+        "total": _total(own) if own and own.is_graded and not own.grade._is_excused else None,
         "notes": list(own.notes) if own else [str(standing)],
         "syllabus": _syllabus(own) if own and not own.syllabus.is_default else None,
     }
@@ -55,7 +55,7 @@ def _title(markdown: str, default: str) -> str:
 
 def _exercises(course: Course, own: progress.Progress | None) -> Iterator[progress.Exercise]:
     """The exercises that count toward the grade, and then any others."""
-    counted = {one.name: one for one in own.exercises} if own else {}
+    counted = {one.name: one for one in own.exercises if one.name not in own.syllabus._exams} if own else {}
     rows = {row["assignment"]: row for row in own.others} if own else {}
     yield from (one for one in counted.values() if one.is_there or one.row or course.role == "student")
     for name in course.assignments():
@@ -68,7 +68,7 @@ def _exercise(course: Course, one: progress.Exercise, own: progress.Progress | N
     notebook = files.read_notebook(notebooks[0]) if notebooks else {"cells": []}
     is_started = bool(one.row or one.begun)
     status = ""
-    if one.row and (course.role != "solo" or one.row["score"] is None):
+    if one.row and (course.role != "solo" or one.row["score"] is None or "entered" in one.row):
         is_waiting = one.row["score"] is None and one.row["status"] in progress.FOR_THE_GRADER
         status = _("submitted, not graded yet") if is_waiting else remarks_of(one.row)
     elif one.run:
@@ -167,4 +167,6 @@ def _total(own: progress.Progress) -> Json:
 
 def _syllabus(own: progress.Progress) -> Json:
     table, _alignment = syllabus_summary.table(own.syllabus, {one.name: one.due for one in own.exercises})
-    return {"table": table, "rules": syllabus_summary.rules(own.syllabus)}
+    # An exam has no notebook to open, so it isn't among the chapters.
+    exams = [f"{one.name}: {one.state}" for one in own.exercises if one.name in own.syllabus._exams and one.row]
+    return {"table": table, "rules": [*syllabus_summary.rules(own.syllabus), *exams]}

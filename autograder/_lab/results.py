@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import Any
 
 from autograder.grades import status
-from autograder.grades.text import remarks_of
+from autograder.grades._entered import remarks_of
 from autograder.submissions import _untouched, files, sanitize
 from autograder.submissions.student_ids import Spellings
-from autograder.workflow import enrolled, grading_state
+from autograder.workflow import _scores, enrolled, grading_state
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import _
 
@@ -151,7 +151,10 @@ def _receipt(course: Course, name: str, notebook: str) -> Json | None:
 
 def _feedback(course: Course, name: str) -> Json | None:
     """The grade that the instructor has released, if any."""
-    row: Mapping[str, Any] = next((row for row in enrolled.rows(course) if row["assignment"] == name), {})
+    rows = enrolled.rows(course)
+    if course.role == "student":
+        rows, _warnings = _scores.with_entries(course, rows)
+    row: Mapping[str, Any] = next((row for row in rows if row["assignment"] == name), {})
     if not row.get("feedback"):
         return None
     pages = [page.relative_to(course.root).as_posix() for page in row["feedback"] if page.is_relative_to(course.root)]

@@ -51,6 +51,12 @@ EXAMPLES = {
         (N_("Set the due date"), 'deadline 3.2-resilience --due "2026-03-02 22:00 +0300"'),
         (N_("Give one student three more days"), "deadline 3.2-resilience --extend 3d --student ann"),
     ],
+    "score": [
+        (N_("Enter a score"), 'score 3.2-resilience --student ann 85 --reason "Make-up oral exam"'),
+        (N_("Excuse a student"), 'score 3.2-resilience --student ann --excuse --reason "Illness"'),
+        (N_("Import exam scores"), "score midterm --from scores.csv"),
+        (N_("Show who gave a student's manual scores"), "score --student ann"),
+    ],
     "overview": [(N_("Summarize the class's results for one assignment"), "overview 3.2-resilience")],
     "progress": [
         (N_("Show your progress, or the whole class's"), "progress"),
@@ -58,7 +64,7 @@ EXAMPLES = {
     ],
     "export": [
         (N_("Export all grades"), "export grades.csv"),
-        (N_("Export final course grades for Moodle"), "export --block --for moodle"),
+        (N_("Export final course grades for Moodle"), "export --total --for moodle"),
         (N_("Export feedback files for Moodle"), "export --feedback --assignment 3.2-resilience"),
     ],
     "drop": [(N_("Drop a student"), "drop ann"), (N_("Bring the student back"), "drop --undo ann")],

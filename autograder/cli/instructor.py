@@ -10,7 +10,7 @@ import click
 from autograder.cli.common import assignment_argument, command, echo, student_filter
 from autograder.grades import enrollment, status
 from autograder.submissions.student_ids import key
-from autograder.workflow import enrolled, grading_state, instructor, learner, sources, teams, terms
+from autograder.workflow import _scores, grading_state, instructor, learner, sources, teams, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
@@ -138,7 +138,7 @@ def grade(
 def feedback(assignment: str, student: str | None) -> None:
     course = Course()
     if course.role == "student":
-        for line in enrolled.feedback_lines(course, assignment):
+        for line in _scores.feedback_lines(course, assignment):
             echo(line)
         return
     _require_enrolled(_lock(course), student)
@@ -221,7 +221,9 @@ def overview(assignment: str) -> None:
     )
 )
 @click.argument("path", required=False, type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--block", is_flag=True, help=N_("Export final course grades, one row per student."))
+@click.option("--total", is_flag=True, help=N_("Export final course grades, one row per student."))
+# The old name of --total. It keeps its column and file names, which scripts and LMS mappings rely on.
+@click.option("--block", is_flag=True, hidden=True)
 @click.option(
     "--for",
     "target",
@@ -235,17 +237,22 @@ def overview(assignment: str) -> None:
     is_flag=True,
     help=N_("Export the feedback pages as a zip file for Moodle. Requires --assignment."),
 )
-def export(path: Path | None, block: bool, target: str | None, assignment: str | None, pages: bool = False) -> None:
-    from autograder.lms.exporting import export_grades
+def export(
+    path: Path | None, block: bool, target: str | None, assignment: str | None, pages: bool = False, total: bool = False
+) -> None:
+    from autograder.lms import exporting
     from autograder.lms.feedback_zip import export_feedback
 
     course = Course()
     course.require_staff()
     terms.require_finished(course)
-    if not pages:
-        written, remarks = export_grades(course, path, target, assignment, block)
-    elif assignment and not block and target in (None, "moodle"):
+    if total and not pages:
+        written, remarks = exporting._export(course, path, target, assignment, exporting._TOTAL)
+    elif not pages:
+        written, remarks = exporting.export_grades(course, path, target, assignment, block)
+    elif assignment and not (block or total) and target in (None, "moodle"):
         written, remarks = export_feedback(_lock(course), assignment, path)
+        remarks += exporting._dropped_note(course)
     else:
         raise CourseError(_("--feedback exports one assignment for Moodle, as in `--feedback --assignment NAME`."))
     echo(str(path or course.shown(written)))
@@ -307,6 +314,8 @@ def _require_enrolled(course: Course, student: str | None) -> None:
 
 def _summarize(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
     """Report skipped files and feedback that must be sent manually. Raises CourseError if any submission failed."""
+    for line in _scores.after_grading(course, assignment, students):
+        echo(line)
     if misplaced := instructor.misplaced(course):
         text = N_(
             "Skipped misplaced files: {names}. To grade them, move them to grading/submitted/<student>/<assignment>/."

@@ -6,6 +6,7 @@
 3. What is not graded is no zero. It is `waiting` if it was handed in (for the grader, or for a person), else `open`.
 4. The block is passed with 80 points. Five areas have 100 together, and the bonus up to 10 more, which count as well.
 5. The capstone's ledger is extra credit. It's prorated, and shares the bonus cap with the capstone's optional work.
+6. An excused assignment leaves that student's total, and their other weights are scaled up to 100 again.
 
 Each share is rounded to a tenth of a point, halves upwards, before it is added up: the sums are those of the numbers
 that people see.
@@ -21,6 +22,7 @@ from fractions import Fraction
 from math import floor
 from typing import Any, NamedTuple
 
+from autograder.grades._score_log import EXCUSED
 from autograder.grades.status import NOT_COLLECTED, NOT_GRADED, NOT_SUBMITTED, OUTDATED, UNGRADABLE, Part
 from faultlab.i18n import N_
 
@@ -83,6 +85,8 @@ class Scheme:
     cores: Mapping[str, float]
     pass_mark: float
     bonus: float
+    # Before rounding, so that equal weights stay equal after an excusal.
+    _weights: Mapping[str, Weight] = field(default_factory=dict, compare=False, repr=False)
 
     def points(self, area: Area) -> float:
         return self.bonus if area.key == BONUS.key else area.points
@@ -95,6 +99,18 @@ class Scheme:
 
     def is_extra(self, exercise: str) -> bool:
         return any(exercise in area.extra_credit for area in self.areas)
+
+    def _without(self, excused: set[str]) -> Scheme:
+        """The scheme for a student with these excusals. It has no areas if nothing that counts is left."""
+        if excused.isdisjoint(self.cores):
+            return self
+        weights = self._weights or {
+            name: Weight(self.worth(name), core, self.is_extra(name)) for name, core in self.cores.items()
+        }
+        left = {name: weight for name, weight in weights.items() if name not in excused}
+        if not any(weight.points for weight in left.values() if not weight.is_extra):
+            return Scheme((), {}, self.pass_mark, 0)
+        return scheme_of(left, self.pass_mark, self.bonus)
 
 
 DEFAULT = Scheme(
@@ -130,7 +146,7 @@ def scheme_of(weights: Mapping[str, Weight], pass_mark: float, max_bonus: float)
     optional = BONUS.task_points if CAPSTONE in weights else 0
     if bonus := _tidy(min(max_bonus, optional + sum(extra.values()))):
         areas.append(replace(BONUS, task_points=optional, extra_credit=extra))
-    return Scheme(tuple(areas), {name: weights[name].core for name in names}, pass_mark, bonus)
+    return Scheme(tuple(areas), {name: weights[name].core for name in names}, pass_mark, bonus, weights)
 
 
 def _apportion(weights: Mapping[str, float], total: float) -> dict[str, float]:
@@ -175,6 +191,11 @@ class Block:
         return sum(self.areas.values(), Points())
 
     @property
+    def _is_excused(self) -> bool:
+        """Whether the student is excused from everything that counts, and so has no total."""
+        return not self.scheme.areas
+
+    @property
     def passed(self) -> bool:
         return self.total.earned >= self.scheme.pass_mark
 
@@ -187,7 +208,8 @@ class Block:
 def block_of(rows: Iterable[Mapping[str, Any]], scheme: Scheme = DEFAULT) -> Block:
     """The grade from one learner's rows (`status.rows`)."""
     known, cores = {row["assignment"]: row for row in rows}, scheme.cores
-    areas, exercises = {}, dict.fromkeys(cores, Points())
+    areas, exercises = {area.key: Points() for area in scheme.areas}, dict.fromkeys(cores, Points())
+    scheme = scheme._without({name for name, row in known.items() if row["status"] == EXCUSED})
     for area in scheme.areas:
         found = {name: _earned(known.get(name), points, core=cores[name]) for name, points in area.exercises.items()}
         if area.task_points:

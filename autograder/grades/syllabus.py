@@ -6,7 +6,9 @@ The file is optional, and so is each key. It's validated as a whole, so a mistak
 from __future__ import annotations
 
 import datetime
+import difflib
 import math
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -96,6 +98,8 @@ class Syllabus:
     _teams: frozenset[str] = frozenset()
     # The `timezone` setting as it's written, or "" if the file has none.
     _timezone_name: str = field(default="", compare=False)
+    # The maximum score of each assignment that has no notebook.
+    _exams: Mapping[str, float] = field(default_factory=dict)
 
     @property
     def is_default(self) -> bool:
@@ -127,10 +131,14 @@ def load(path: Path) -> Syllabus:
         return Syllabus()
     top.allow("use", "timezone", "pass_mark", "full_credit", "max_bonus", "late", "assignments")
     used, zone = top.names("use"), top.timezone("timezone")
-    tables = _assignments(top, used, _available(path.parent))
+    available = _available(path.parent)
+    exams = _exams(top.table("assignments"), available)
+    if used is not None:
+        used = [*used, *(name for name in exams if name not in used)]
+    tables = _assignments(top, used, None if available is None else {*available, *exams})
     releases, dues = {}, {}
     for name, table in tables.items():
-        table.allow("release", "due", "weight", "full_credit", "extra_credit", "teams")
+        table.allow("release", "due", "weight", "full_credit", "extra_credit", "teams", "points")
         if release := table.time("release", zone, datetime.time.min):
             releases[name] = release
         if due := table.time("due", zone, datetime.time(23, 59, 59)):
@@ -141,7 +149,8 @@ def load(path: Path) -> Syllabus:
     teams = frozenset(name for name, table in tables.items() if table.flag("teams", False))
     chosen = None if used is None else frozenset(used)
     zone_name = top.values.get("timezone", "")
-    return Syllabus(_scheme(top, tables, used), late, zone or datetime.UTC, chosen, releases, dues, teams, zone_name)
+    scheme = _scheme(top, tables, used)
+    return Syllabus(scheme, late, zone or datetime.UTC, chosen, releases, dues, teams, zone_name, exams)
 
 
 def _available(folder: Path) -> set[str] | None:
@@ -151,6 +160,37 @@ def _available(folder: Path) -> set[str] | None:
     folders = [path.parent for step in ("exercises", "build/source") for path in folder.glob(f"{step}/*/*/*.ipynb")]
     sources = {path.stem for path in folder.glob("solutions/*.md")}
     return {*final_grade.EXERCISES, *sources, *(path.name for path in folders)}
+
+
+def _exams(listed: Table, available: set[str] | None) -> dict[str, float]:
+    """Return the points of the assignments that have no notebook. The `points` key is what marks them."""
+    exams = {}
+    for name, value in listed.values.items():
+        if not isinstance(value, dict) or "points" not in value:
+            continue
+        table = listed.table(name)
+        if name in (available or ()):
+            raise table.error("points", _("This assignment's points come from its notebook. Remove this line."))
+        if notebook := _misspelled_notebook(name, available or set()):
+            problem = _("Unknown assignment {name!r}.", name=name) + " " + _("Did you mean {name}?", name=notebook)
+            raise listed.error(name, problem)
+        if not re.fullmatch(r"\w[\w .-]{0,59}", name):
+            raise listed.error(name, _("Use up to 60 letters, digits, spaces, dots, and hyphens in the name."))
+        for key in ("release", "teams"):
+            if key in value:
+                raise table.error(key, _("This setting needs a notebook, so it can't be used with `points`."))
+        exams[name] = table.number("points", 0, least=1)
+    return exams
+
+
+def _misspelled_notebook(name: str, available: set[str]) -> str | None:
+    for notebook in difflib.get_close_matches(name.lower(), available, cutoff=0.9):
+        # "quiz-2" isn't a misspelling of "quiz-1", but "3.3-resilience" is one of "3.2-resilience".
+        is_next = notebook not in final_grade.EXERCISES and re.sub(r"\d", "", notebook) == re.sub(r"\d", "", name)
+        has_extra_word = len(name) > len(notebook) + 2
+        if not (is_next or has_extra_word):
+            return notebook
+    return None
 
 
 def _assignments(top: Table, used: list[str] | None, available: set[str] | None) -> dict[str, Table]:
@@ -164,6 +204,8 @@ def _assignments(top: Table, used: list[str] | None, available: set[str] | None)
     for name in [*(used or ()), *listed.values]:
         if available is not None and name not in available:
             text = _("Unknown assignment {name!r}.", name=name) + " " + suggestion(name, available)
+            if name in listed.values:
+                text += " " + _("If it's an exam without a notebook, add its maximum score, as in points = 10.")
             raise top.error("use", text, item=name) if name in (used or ()) else listed.error(name, text)
         if used is not None and name not in used:
             raise listed.error(name, _("This assignment isn't listed in `use`. Add it there, or remove this table."))

@@ -3,6 +3,7 @@
 1. An LMS gets finished grades only. It has no place for a status, so a part that waits would look like a zero.
 2. It gets only learners whom it can match: Moodle gives up the whole file at any other. Those are named.
 3. What it matches by is written as it is. Any other name that a spreadsheet would compute gets an apostrophe.
+4. An excusal is EX for Canvas. Moodle's import rejects any text but a dash, so the instructor has to exclude the grade.
 
 Sources: Moodle's "Grade import", grade/import/csv/classes/load_data.php, grade/import/grade_import_form.php;
 Canvas's lib/gradebook_importer.rb.
@@ -15,20 +16,21 @@ import io
 import re
 import shutil
 import tempfile
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import enrollment, final_grade, status, syllabus_dates
+from autograder.grades import _entered, enrollment, final_grade, status, syllabus_dates
+from autograder.grades._score_log import EXCUSED
 from autograder.grades.final_grade import Scheme
 from autograder.lms import case_variants
 from autograder.lms.feedback_zip import UNFINISHED
 from autograder.lms.people import Person
 from autograder.lms.records import COLUMNS, Records
 from autograder.reports import progress
-from autograder.submissions import files as submission_files
-from autograder.workflow import grading_state, instructor
+from autograder.submissions.student_ids import Spellings
+from autograder.workflow import _scores, grading_state, instructor
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, language
@@ -45,6 +47,8 @@ MOODLE_KEYS = (
     ("number", "ID number", N_("ID number")),
 )
 BLOCK = "block"
+# Not translated, because an LMS maps columns by their titles.
+_TOTAL = "Course total"
 # What a spreadsheet takes for a number or a date: 007, 1e5, 3-2.
 NUMERIC = re.compile(r"\d[\d .,:/-]*([eE][+-]?\d+)?")
 
@@ -59,10 +63,22 @@ class Grades:
     points: dict[str, float] = field(default_factory=dict)
     scores: dict[str, dict[str, float]] = field(default_factory=dict)
     waiting: set[str] = field(default_factory=set)
+    # Students and columns.
+    _excused: set[tuple[str, str]] = field(default_factory=set)
 
-    def of(self, person: Person, missing: str) -> list[str]:
-        scores = self.scores[person.id]
-        return [_number(scores[column]) if column in scores else missing for column in self.points]
+    def of(self, person: Person, missing: str, excused: str = "") -> list[str]:
+        cells = {column: _number(score) for column, score in self.scores[person.id].items()}
+        cells |= {column: excused for column in self.points if excused and (person.id, column) in self._excused}
+        return [cells.get(column, missing) for column in self.points]
+
+    def _add(self, student: str, column: str, points: float, score: float | None) -> None:
+        """A `score` of None is an excusal."""
+        self.points[column] = points
+        scores = self.scores.setdefault(student, {})
+        if score is None:
+            self._excused.add((student, column))
+        else:
+            scores[column] = score
 
 
 def export_grades(
@@ -70,31 +86,42 @@ def export_grades(
 ) -> tuple[Path, list[str]]:
     """Write the table for `target`, of one assignment, of all, or of the `whole` block. Returns where it is, and what
     the instructor should know."""
+    return _export(course, path, target, assignment, BLOCK if whole else None)
+
+
+def _export(
+    course: Course, path: Path | None, target: str | None, assignment: str | None, total: str | None
+) -> tuple[Path, list[str]]:
+    """`total` is the title of the course total's column, or None to export assignments."""
+    whole = total is not None
     if assignment and whole:
-        raise CourseError(
-            _("--block covers all assignments, so it can't be used with --assignment. Remove one of the two options.")
-        )
+        raise CourseError(_("The course total covers all assignments, so it can't be used with --assignment."))
     remarks: list[str] = []
     rows, scheme = _current_rows(course, assignment, remarks), course.syllabus.scheme
+    rows, warnings = _scores.with_entries(course, rows, assignment)
+    remarks += warnings
     if not rows:
-        if assignment:
+        if assignment and assignment not in course.syllabus._exams:
             course.released(assignment)
         raise CourseError(_("Nothing has been graded yet. Run `faultlab grade ASSIGNMENT` before you export."))
-    if target is None:
-        path = path or Path("grades.csv")
-        _write_plain(course, rows, path, assignment, whole)
-        return path, remarks
     if whole:
         rows += _never_graded(course, rows)
+        remarks += _missing_exam_scores(rows, scheme)
+    remarks += _left_out(course, rows, assignment)
+    if target is None:
+        path = path or Path("grades.csv")
+        _write_plain(course, rows, path, assignment, whole, remarks)
+        return path, remarks
     # A Russian Excel splits at semicolons, and reads 12.5 as the 12th of May.
     separator, point = (";", ",") if target == "csv" and language() == "ru" else (",", ".")
     if target == "csv":
         values = _of_block(rows, scheme) if whole else _of_assignments(rows)
         table = [[_cell(value, point) for value in row] for row in values]
     else:
-        table = _for_lms(course, rows, target, whole, remarks)
+        table = _for_lms(course, rows, target, total, remarks)
     if path is None:
-        path = course.grading / "export" / f"{target}-{BLOCK if whole else assignment or 'all'}.csv"
+        name = {BLOCK: BLOCK, _TOTAL: "total", None: assignment or "all"}[total]
+        path = course.grading / "export" / f"{target}-{name}.csv"
         path.parent.mkdir(parents=True, exist_ok=True)
     # Excel knows UTF-8 by its mark only, and both LMSs pass over it.
     _write(path, table, "utf-8-sig", separator)
@@ -131,7 +158,9 @@ def _current_rows(course: Course, assignment: str | None, remarks: list[str]) ->
     return after
 
 
-def _write_plain(course: Course, rows: Rows, path: Path, assignment: str | None, whole: bool) -> None:
+def _write_plain(
+    course: Course, rows: Rows, path: Path, assignment: str | None, whole: bool, remarks: list[str]
+) -> None:
     config = course.config
     if whole:
         with output_path(path) as temporary:
@@ -145,6 +174,9 @@ def _write_plain(course: Course, rows: Rows, path: Path, assignment: str | None,
         if enrollment.dropped(course.grading):
             config.ExportPlugin.setdefault("student", sorted({row["student_id"] for row in rows}))
         _write_with_plugin(course, path)
+        if config.ExportApp.plugin_class != OUR_PLUGIN and any("entered" in row for row in rows):
+            text = N_("Your export plugin can't see the entries from `faultlab score`. To include them, add --for csv.")
+            remarks.append(_(text))
     else:
         _write(path, [list(PLAIN), *([status.as_text(row[key]) for key in PLAIN] for row in rows)], "utf-8", ",")
 
@@ -173,12 +205,44 @@ def _write(path: Path, table: Table, encoding: str, separator: str) -> None:
 def _never_graded(course: Course, rows: Rows) -> Rows:
     """Rows for work on assignments that the gradebook has not heard of: the block waits for that too."""
     people = {row["student_id"]: row for row in rows}
+    known = {(row["assignment"], row["student_id"]) for row in rows}
     return [
-        {**people[student], "assignment": name, "status": status.NOT_GRADED, "score": None}
-        for name in course.syllabus.scheme.cores.keys() - {row["assignment"] for row in rows}
-        for student in submission_files.students(course.grading / "submitted", name)
-        if student in people
+        _entered.empty_row(name, student, people[student], 0) | {"status": status.NOT_GRADED}
+        for name, student in _unregistered_work(course, rows)
+        if student in people and (name, student) not in known
     ]
+
+
+def _unregistered_work(course: Course, rows: Rows) -> list[tuple[str, str]]:
+    """The assignment and student of each submission for an assignment that the gradebook doesn't have yet."""
+    spellings, folders = Spellings(row["student_id"] for row in rows), status.Folders(course.config)
+    names = course.syllabus.scheme.cores.keys() - {row["assignment"] for row in rows if "entered" not in row}
+    return [(name, spellings.of(one)) for name in sorted(names) for one in sorted(status.handed_in_by(folders, name))]
+
+
+def _left_out(course: Course, rows: Rows, assignment: str | None) -> list[str]:
+    """Name the students who have no rows at all."""
+    notes = _dropped_note(course)
+    if assignment is None:
+        submitters = {student for _name, student in _unregistered_work(course, rows)}
+        if unknown := submitters - {row["student_id"] for row in rows}:
+            notes.append(_(UNFINISHED, names=", ".join(sorted(unknown))))
+    return notes
+
+
+def _dropped_note(course: Course) -> list[str]:
+    dropped = enrollment.Enrollment.read(course.grading).dropped
+    return [_("Left out dropped students: {names}.", names=", ".join(dropped))] if dropped else []
+
+
+def _missing_exam_scores(rows: Rows, scheme: Scheme) -> list[str]:
+    """Unlike a missing notebook, a missing exam score may be the staff's oversight."""
+    missing = defaultdict(list)
+    for row in rows:
+        if row.get("is_exam") and "entered" not in row and not scheme.is_extra(row["assignment"]):
+            missing[row["assignment"]].append(row["student_id"])
+    text = N_("These students have no score for {name}, so it counts as 0: {names}.")
+    return [_(text, name=name, names=", ".join(students)) for name, students in missing.items() if scheme.worth(name)]
 
 
 def _in_block(rows: Rows, scheme: Scheme) -> set[str]:
@@ -213,31 +277,35 @@ def _of_block(rows: Rows, scheme: Scheme) -> Table:
     people, graded = {row["student_id"]: row for row in rows}, _in_block(rows, scheme)
     table: Table = [[*NAMES, *(area.key for area in scheme.areas), "total", "not_graded", "passed"]]
     for student, grade in progress.blocks(rows, scheme).items():
-        areas = [(grade.areas[area.key], scheme.points(area)) for area in scheme.areas]
+        own = {area.key: grade.scheme.points(area) for area in grade.scheme.areas}
+        areas = [(grade.areas[area.key], own.get(area.key, 0)) for area in scheme.areas]
         points = [got.earned if got.earned or got.possible < most else None for got, most in areas]
-        total = grade.total.earned if student in graded else None
+        is_known = not grade._is_excused and (student in graded or not grade.total.waiting)
+        total = grade.total.earned if is_known else None
         names = [people[student][name] for name in NAMES]
-        table.append([*names, *points, total, grade.total.waiting, "yes" if grade.passed else "no"])
+        table.append([*names, *points, total, grade.total.waiting, progress._outcome(grade)])
     return table
 
 
 # For an LMS
 
 
-def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list[str]) -> Table:
+def _for_lms(course: Course, rows: Rows, target: str, total: str | None, remarks: list[str]) -> Table:
     known = Records.read(course).people.known
     by_id = {
         student: replace(known.get(student) or Person(student), **{name: row[name] for name in COLUMNS if row[name]})
         for student, row in {row["student_id"]: row for row in rows}.items()
     }
-    rows = case_variants.merge(rows, by_id, course.grading / "submitted", remarks)
-    grades = _finished_blocks(rows, course.syllabus.scheme) if whole else _finished(rows)
+    conflicts: list[str] = []
+    rows = case_variants.merge(rows, by_id, course.grading / "submitted", conflicts)
+    remarks += conflicts
+    grades = _finished_blocks(rows, course.syllabus.scheme, total, remarks) if total else _finished(rows)
     if not grades.scores:
         text = N_(
             "There's nothing to export because no submission is fully graded yet. Run `faultlab progress` to "
             "see what still needs grading."
         )
-        raise CourseError(remarks[0] if remarks else _(text))
+        raise CourseError(conflicts[0] if conflicts else _(text))
     people = [by_id[student] for student in sorted(grades.scores)]
     table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)
     if unmatched := sorted(grades.scores.keys() - {person.id for person in matched}):
@@ -250,27 +318,36 @@ def _for_lms(course: Course, rows: Rows, target: str, whole: bool, remarks: list
             raise CourseError(remarks[-1])
     if grades.waiting:
         remarks.append(_(UNFINISHED, names=", ".join(sorted(grades.waiting))))
+    if absent := sorted({row["student_id"] for row in rows} - grades.scores.keys() - grades.waiting):
+        remarks.append(_("Skipped students who have no submission or score: {names}.", names=", ".join(absent)))
     return table
 
 
 def _finished(rows: Rows) -> Grades:
     grades = Grades()
     for row in rows:
-        if row["status"] == status.GRADED:
-            grades.points[row["assignment"]] = row["max_score"]
-            grades.scores.setdefault(row["student_id"], {})[row["assignment"]] = row["score"]
+        if row["status"] in (status.GRADED, EXCUSED):
+            grades._add(row["student_id"], row["assignment"], row["max_score"], row["score"])
         elif row["status"] != status.NOT_SUBMITTED:
             grades.waiting.add(row["student_id"])
     return grades
 
 
-def _finished_blocks(rows: Rows, scheme: Scheme) -> Grades:
-    grades, graded = Grades({BLOCK: final_grade.POINTS}), _in_block(rows, scheme)
+def _finished_blocks(rows: Rows, scheme: Scheme, column: str, remarks: list[str]) -> Grades:
+    grades, graded, zeros = Grades(), _in_block(rows, scheme), []
     for student, grade in progress.blocks(rows, scheme).items():
         if grade.total.waiting:
             grades.waiting.add(student)
-        elif student in graded:
-            grades.scores[student] = {BLOCK: grade.total.earned}
+        elif grade._is_excused:
+            grades._add(student, column, final_grade.POINTS, None)
+        elif graded:  # before any grading, a file of zeros would be a mistake
+            grades._add(student, column, final_grade.POINTS, grade.total.earned)
+            if student not in graded:
+                zeros.append(student)
+    if zeros:
+        remarks.append(
+            _("These students have no submissions or scores, so their total is 0: {names}.", names=", ".join(zeros))
+        )
     return grades
 
 
@@ -295,6 +372,9 @@ def _moodle(people: list[Person], grades: Grades, remarks: list[str]) -> tuple[T
         remarks.append(
             _('Some grades are above 100. To import them, turn on "Allow unlimited grades" in Moodle\'s site settings.')
         )
+    if excused := sorted(f"{student} ({column})" for student, column in grades._excused):
+        text = N_('Moodle can\'t import excusals. In its gradebook, mark these grades as "Excluded": {names}.')
+        remarks.append(_(text, names=", ".join(excused)))
     # For a new grade item, only a dash is no grade.
     lines = [[keys[p.id], _cell(p.first_name), _cell(p.last_name), *grades.of(p, "-")] for p in matched]
     return [[title, "First name", "Last name", *grades.points], *lines], matched
@@ -311,5 +391,5 @@ def _canvas(people: list[Person], grades: Grades) -> tuple[Table, list[Person]]:
     for person in matched:
         name = ", ".join(filter(None, (person.last_name, person.first_name))) or person.id
         ids = [found.get(person.id, "") for found in keys]
-        table.append([_cell(name), *ids, _cell(person.section), *grades.of(person, "")])
+        table.append([_cell(name), *ids, _cell(person.section), *grades.of(person, "", "EX")])
     return table, matched

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import json
+import textwrap
 from collections import defaultdict
 from dataclasses import asdict
 from typing import Any
 
-from autograder.grades import enrollment, status
+from autograder.grades import _score_log, enrollment, status
 from autograder.manual_grading import questions, rendering, rubric, scores, shared
 from autograder.manual_grading.questions import Answer, Question
 from autograder.manual_grading.scores import Entry
@@ -88,10 +89,11 @@ def open_answer(course: Course, question: Question, view: str, grader: str, stud
     return {**result, **_presented(question, answer, entries[student])}
 
 
-def save(course: Course, question: Question, student: str, version: str, grade: Json) -> Json:
+def save(course: Course, question: Question, student: str, version: str, grade: Json, grader: str = "") -> Json:
     """Compare-and-set the grade of a student and their teammates.
 
-    If the answer or the grade has changed since `version`, write nothing and return the current ones."""
+    If the answer or the grade has changed since `version`, write nothing and return the current ones. Without a
+    `grader`, the history records a learner's self-assessment."""
     score, earned, comment = _validated(question, grade)
     members = _teams(course, question.assignment).get(student, [])
     with scores.transaction(course) as connection:
@@ -108,6 +110,8 @@ def save(course: Course, question: Question, student: str, version: str, grade: 
         for entry in after:
             scores.write(connection, entry)
             grading_state.outdate_feedback(course, question.assignment, entry.student)
+        # Before the commit, so that the history has the gradebook's order and no score is saved without a record.
+        _record(course, question, before, score, grader, comment)
     for entry in after:
         # Again, in case feedback was generated just before the commit.
         grading_state.outdate_feedback(course, question.assignment, entry.student)
@@ -117,6 +121,28 @@ def save(course: Course, question: Question, student: str, version: str, grade: 
             with scores.transaction(course) as connection:
                 scores.flag_for_review(connection, entry)
     return {"version": _version(answer, after), "state": _state(after)}
+
+
+def _record(
+    course: Course, question: Question, before: list[Entry], score: float | None, grader: str, comment: str
+) -> None:
+    changes = [
+        _score_log.Change(
+            assignment=question.assignment,
+            student=entry.student,
+            old=entry.score,
+            new=score,
+            points=question.points,
+            by=grader or _score_log.grader_name(),
+            source="view" if grader else "self",
+            reason=textwrap.shorten(comment, 200, placeholder="…"),
+            notebook=question.notebook,
+            cell=question.name,
+        )
+        for entry in before
+        if entry.score != score
+    ]
+    _score_log.append(course.grading / _score_log.CELLS, changes)
 
 
 def edit_comments(course: Course, question: Question, add: str, remove: str) -> Json:

@@ -16,6 +16,7 @@ from tornado import web
 from traitlets.config import Config
 
 from autograder import errors
+from autograder.grades import _score_log
 from autograder.grades.enrollment import EnrollmentError
 from autograder.manual_grading import labels
 from autograder.nbgrader_ext import activation, settings
@@ -56,7 +57,7 @@ class GradingHandler(APIHandler):
         body = self.get_json_body() or {}
         if not isinstance(body, dict):
             raise web.HTTPError(400, "The body must be a JSON object.")
-        grader = self.current_user.display_name or self.current_user.username
+        grader = _score_log.grader_name(self.current_user)
         code, result = await asyncio.to_thread(respond, self.root, action, body, grader)
         self.set_status(code)
         await self.finish(result)
@@ -100,7 +101,7 @@ def _dispatch(course: Course, action: str, body: dict[str, Any], grader: str) ->
         return actions.leave(course, question, text("view"))
     if not isinstance(grade := body.get("grade"), dict):
         raise CourseError(_("The request has no grade to save."))
-    return actions.save(course, question, text("student"), text("version"), grade)
+    return actions.save(course, question, text("student"), text("version"), grade, grader)
 
 
 def _run_command(course: Course, command: str, assignment: str) -> dict[str, Any]:

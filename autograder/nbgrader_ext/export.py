@@ -9,10 +9,11 @@ from typing import Any
 from nbgrader.api import Gradebook
 from nbgrader.plugins import CsvExportPlugin
 
-from autograder.grades import syllabus, syllabus_dates
+from autograder.grades import _entered, enrollment, syllabus, syllabus_dates
 from autograder.grades.enrollment import EnrollmentError
 from autograder.grades.status import Folders, as_text, rows
 from faultlab.atomic import output_path
+from faultlab.i18n import _
 
 
 class StatusExport(CsvExportPlugin):
@@ -50,12 +51,21 @@ class StatusExport(CsvExportPlugin):
         """The rows as `course.toml` has them. Exits with one line rather than export an outdated penalty."""
         # Under nbgrader's command line, `coursedir.config` doesn't have our settings.
         course = Folders(self.config)
-        root = Path(course.root)
+        root, grading = Path(course.root), Path(course.root, "grading")
         try:
-            chosen = (row for row in rows(gradebook, course) if not assignments or row["assignment"] in assignments)
-            found, outdated = syllabus_dates.current_rows(chosen, syllabus.load(root / syllabus.FILE), root / "grading")
+            plan, everything = syllabus.load(root / syllabus.FILE), list(rows(gradebook, course))
+            chosen = (row for row in everything if not assignments or row["assignment"] in assignments)
+            found, outdated = syllabus_dates.current_rows(chosen, plan, grading)
+            entries, dropped = _entered.read(grading), enrollment.Enrollment.read(grading).dropped
+            people = _entered.class_list(everything, () if everything else gradebook.students, grading)
         except (EnrollmentError, syllabus.SyllabusError) as error:
             raise SystemExit(str(error)) from error
         if outdated:
             raise SystemExit(syllabus_dates.outdated_note(outdated))
+        found = _entered.apply(found, people, entries, plan)
+        found = [row for row in found if not assignments or row["assignment"] in assignments]
+        for warning in _entered.warnings(found, entries, plan):
+            self.log.warning("%s", warning)
+        if dropped:
+            self.log.warning("%s", _("Left out dropped students: {names}.", names=", ".join(dropped)))
         return found

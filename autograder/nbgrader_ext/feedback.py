@@ -13,9 +13,10 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
-from autograder.grades import _submission_times, score_summary
+from autograder.grades import _entered, _submission_times, score_summary
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
+from autograder.submissions.student_ids import key
 from faultlab.checks.judging._money import HALVED
 from faultlab.checks.judging.summary import is_summary_cell
 from faultlab.checks.judging.tasks import tasks_in
@@ -44,6 +45,9 @@ class GetScores(GetGrades):
             zone = _submission_times.calendar_zone(Path(self.config.CourseDirectory.get("root", ".")))
             resources["nbgrader"]["score_summary"] = score_summary.dumps(notebook.assignment, zone)
         resources["nbgrader"].update(score=score - penalty, max_score=sum(points.values()), late_penalty=penalty)
+        about = resources["nbgrader"]
+        grading = Path(self.config.CourseDirectory.get("root", "."), "grading")
+        about["entered"] = _entered.read(grading).get((about["assignment"], key(about["student"])))
         return nb, resources
 
 
@@ -53,7 +57,7 @@ def summary(nb: Any) -> list[dict[str, Any]]:
     for title, cells in tasks_in(nb.cells).items():
         scores = [cell.metadata.nbgrader for cell in cells]
         task: dict[str, Any] = {"title": title, "first": scores[0].grade_id}
-        task |= {key: sum(about[key] for about in scores) for key in ("score", "points")}
+        task |= {name: sum(about[name] for about in scores) for name in ("score", "points")}
         task["failed"] = [cell for cell in cells if _has_failed(cell) and not _is_blank(cell)]
         checks = [cell for cell in task["failed"] if cell.cell_type == "code" and not cell.metadata.nbgrader.solution]
         checks.sort(key=lambda cell: cell.metadata.get("faultlab", {}).get("cause") == HALVED)

@@ -26,7 +26,7 @@ from nbgrader.validator import Validator
 from traitlets import import_item
 
 from autograder.logs import escape_record
-from autograder.nbgrader_ext import formgrader, source_hooks
+from autograder.nbgrader_ext import _score_audit, formgrader, source_hooks
 from autograder.nbgrader_ext.literal_paths import take_names_literally
 from autograder.nbgrader_ext.stale_edits import rejecting_stale
 from autograder.submissions import files as submission_files
@@ -50,7 +50,8 @@ def apply() -> None:
     replace(GenerateAssignment, "start", source_hooks.around_generating(GenerateAssignment.start))
     api = nbgrader.apps.NbGraderAPI
     replace(api, "get_assignments", source_hooks.before_listing(api.get_assignments))
-    replace(GradeHandler, "put", rejecting_stale(GradeHandler.put, Grade, "manual_score", "extra_credit"))
+    put_grade = _score_audit.recording(GradeHandler.put)
+    replace(GradeHandler, "put", rejecting_stale(put_grade, Grade, "manual_score", "extra_credit"))
     replace(CommentHandler, "put", rejecting_stale(CommentHandler.put, Comment, "manual_comment"))
     replace(Validator, "validate", _reporting_duplicates(Validator.validate))
     replace(FormgradeExtension, "init_tornado_settings", formgrader.escaping(FormgradeExtension.init_tornado_settings))

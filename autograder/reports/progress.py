@@ -21,15 +21,16 @@ from urllib.parse import quote
 from autograder import errors
 from autograder.grades import _timezones, final_grade, syllabus_dates
 from autograder.grades import status as grade_status
+from autograder.grades._entered import remarks_of, score_of
 from autograder.grades.final_grade import DEFAULT, Points, Scheme
 from autograder.grades.syllabus import Syllabus, SyllabusError
-from autograder.grades.text import Cells, Row, aligned, points_of, remarks_of, score_of
+from autograder.grades.text import Cells, Row, aligned, points_of
 from autograder.grades.text import span as span  # an earlier release defined it here
 from autograder.reports import syllabus_summary
 from autograder.reports.last_run import LastRun, last_run
 from autograder.submissions import files as submission_files
 from autograder.submissions.student_ids import Spellings
-from autograder.workflow import grading_state
+from autograder.workflow import _scores, grading_state
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, ngettext, number, use_language
@@ -56,28 +57,29 @@ CODE = re.compile("`([^`]+)`")
 
 def summary(course: Course, student: str | None = None) -> str:
     """What `faultlab progress` says: about one learner if there is one or one is named, else about everybody."""
-    rows, notes = _rows(course)
+    rows, notes = _rows(course, student)
     return "\n".join([_summary(course, rows, student), *notes])
 
 
-def _rows(course: Course) -> tuple[list[dict[str, Any]], list[str]]:
-    """Return the rows as `course.toml` defines them, and any warning about their late penalties."""
+def _rows(course: Course, student: str | None = None) -> tuple[list[dict[str, Any]], list[str]]:
+    """Return the rows as `course.toml` defines them, and any warnings about the course or about `student`."""
     syllabus, rows = course.syllabus, grading_state.rows(course)
     if course.role == "student":  # their scores come from released feedback, which includes the penalty
-        return [row for row in rows if syllabus.uses(row["assignment"])], []
+        return _scores.with_entries(course, [row for row in rows if syllabus.uses(row["assignment"])])
     rows, outdated = syllabus_dates.current_rows(rows, syllabus, course.grading)
     notes = _timezones.warnings(syllabus._timezone_name)
     if outdated:
         notes.append(syllabus_dates.outdated_note(outdated))
-    return rows, notes
+    rows, warnings = _scores.with_entries(course, rows, student=student)
+    return rows, [*notes, *warnings]
 
 
 def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
     students = {row["student_id"] for row in rows}
     spellings = Spellings(sorted(students))
     student = student and spellings.of(student)
-    is_staff = course.role == "staff"
-    if student is None and (is_staff or len(students) > 1):
+    is_staff = course.role == "staff" or _is_instructor(course, students)
+    if student is None and (course.role == "staff" or len(students) > 1 or (is_staff and not students)):
         syllabus = course.syllabus
         dues = {row["assignment"]: row["duedate"] for row in rows}
         table = of_class(rows, syllabus.scheme) if rows else _("Nothing has been graded yet.")
@@ -89,6 +91,14 @@ def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
         return _(text, student=student)
     is_theirs = (len(students) < 2 and not is_staff) or student == spellings.of(_user())
     return str(of_one(course, [row for row in rows if student in (None, row["student_id"])], is_theirs))
+
+
+def _is_instructor(course: Course, students: set[str]) -> bool:
+    """Someone who teaches through an LMS has a private exchange too, but sets up a class and does no exercises."""
+    if course.role != "solo" or Spellings(students).of(_user()) in students:
+        return False
+    has_class = (course.root / "course.toml").exists() or (course.grading / "lms.json").exists()
+    return has_class and not any((course.work / name).is_dir() for name in course.assignments())
 
 
 def where_am_i(language: str | None = None) -> Progress | Sorry:
@@ -153,12 +163,21 @@ def blocks(rows: Iterable[Row], scheme: Scheme = DEFAULT) -> dict[str, final_gra
 
 
 def _total(grade: final_grade.Block) -> tuple[str, str]:
+    if grade._is_excused:
+        return "", _("excused")
     total = grade.total
     score = _("{score} of {points}", score=number(total.earned, 1), points=final_grade.POINTS)
     remarks = [_("course passed")] if grade.passed else []
     if total.waiting:
         remarks.append(ngettext("up to {n} point awaiting grading", "up to {n} points awaiting grading", total.waiting))
     return score, "; ".join(remarks)
+
+
+def _outcome(grade: final_grade.Block) -> str:
+    """The value of an export's `passed` column."""
+    if grade._is_excused:
+        return "excused"
+    return "yes" if grade.passed else "no"
 
 
 def write_blocks(rows: Sequence[Row], path: Path, scheme: Scheme = DEFAULT) -> None:
@@ -169,8 +188,9 @@ def write_blocks(rows: Sequence[Row], path: Path, scheme: Scheme = DEFAULT) -> N
         writer = csv.writer(file)
         writer.writerow([*names, *(area.key for area in scheme.areas), "total", "not_graded", "passed"])
         for student, grade in blocks(rows, scheme).items():
-            points = [grade.areas[area.key].earned for area in scheme.areas]
-            result = [grade.total.earned, grade.total.waiting, "yes" if grade.passed else "no"]
+            counted = {area.key for area in grade.scheme.areas}
+            points = [grade.areas[area.key].earned if area.key in counted else None for area in scheme.areas]
+            result = [None if grade._is_excused else grade.total.earned, grade.total.waiting, _outcome(grade)]
             writer.writerow([*(grade_status.as_text(people[student][name]) for name in names), *points, *result])
 
 
@@ -231,11 +251,13 @@ class Progress:
     @property
     def is_graded(self) -> bool:
         rows = [*self.others, *(one.row for one in self.exercises if one.row)]
-        return any(row["score"] is not None for row in rows)
+        return any(row["score"] is not None or "entered" in row for row in rows)
 
     def result(self) -> str:
         """Whether the block is passed, and what is missing."""
         points = self.grade.total.earned
+        if self.grade._is_excused:
+            return _("There's no course total, because every assignment that counts is excused.")
         if self.grade.passed:
             return ngettext(
                 "Course passed with {n} point ({least} required).",
@@ -270,7 +292,7 @@ class Progress:
 
     def _is_finished(self, one: Exercise) -> bool:
         """In a class, submitting finishes an exercise. On your own, you need most of its points."""
-        if one.row is None or self.is_student:
+        if one.row is None or self.is_student or "entered" in one.row:
             return one.row is not None
         if one.due and one.due < datetime.datetime.now(datetime.UTC).replace(tzinfo=None):
             return True  # resubmitting could lower the score
@@ -287,13 +309,14 @@ class Progress:
             return _("All checks in {name} passed. Next, submit it with `faultlab submit {name}`.", name=names[0])
         if names := [one.name for one in left if one.begun]:
             return _("Next, work on the exercise in `work/{name}`.", name=names[0])
-        if self.grade.passed:
+        notebooks = [one for one in self.exercises if one.name not in self.syllabus._exams]
+        if self.grade.passed or self.grade._is_excused or not notebooks:
             return ""
-        scheme, handed_in = self.grade.scheme, [one for one in self.exercises if one.row]
+        scheme, handed_in = self.grade.scheme, [one for one in notebooks if one.row]
         if left and (names := [one.name for one in handed_in if one.is_there and not self._is_finished(one)]):
             return _("Next, work on the exercise in `work/{name}`.", name=names[0])
         if left or not (handed_in or self.is_student):
-            names = [one.name for one in left or self.exercises]
+            names = [one.name for one in left or notebooks]
             is_start = not handed_in and FIRST in names and not self.syllabus.due(names[0])
             name = FIRST if is_start else names[0]
             if name == final_grade.LEDGER and scheme.is_extra(name):
@@ -303,6 +326,8 @@ class Progress:
             return _("Next, read chapter {name} and get its exercise with `faultlab fetch {name}`.", name=name)
         if not handed_in:
             return "" if self.others else _("No assignments have been released yet.")
+        # Resubmitting doesn't change an entered score.
+        handed_in = [one for one in handed_in if "entered" not in (one.row or {})]
         lost = {one.name: round(scheme.worth(one.name) - one.points.possible, 1) for one in handed_in}
         if self.is_student or not self.syllabus.is_default:
             # Resubmitting after the due date could lower the score.
@@ -321,7 +346,8 @@ class Progress:
         scheme = self.grade.scheme
         areas = [(_(area.title), self.grade.areas[area.key], number(scheme.points(area), 1)) for area in scheme.areas]
         bonus = f" + {number(scheme.bonus, 1)}" if scheme.bonus else ""
-        areas.append((_("Course total"), self.grade.total, f"{final_grade.POINTS}{bonus}"))
+        most = "–" if self.grade._is_excused else f"{final_grade.POINTS}{bonus}"
+        areas.append((_("Course total"), self.grade.total, most))
         head = (_("Area"), _("Points"), _("Out of"), _("Awaiting grading"), _("Not submitted"))
         by_area = [(name, _shown(p.earned), most, _shown(p.waiting), _shown(p.open)) for name, p, most in areas]
         by_exercise = [

@@ -159,6 +159,9 @@ class Course:
         folder = self._folder(assignment, language or default_language())
         if NAME.fullmatch(assignment) and folder.is_dir():
             return folder
+        if self._is_exam(assignment):
+            text = N_("{name} has no notebook. Staff enter its scores with `faultlab score {name}`.")
+            raise CourseError(_(text, name=assignment))
         known = ", ".join(self.assignments())
         if self.role != "student":
             text = N_("Unknown assignment {name}. Available assignments: {known}.")
@@ -171,6 +174,12 @@ class Course:
         else:
             text = N_("No assignments have been released yet.")
         raise CourseError(_(text, name=assignment, known=known, path=self.exchange))
+
+    def _is_exam(self, assignment: str) -> bool:
+        try:
+            return assignment in self.syllabus._exams
+        except CourseError:
+            return False
 
     def _folder(self, assignment: str, language: str) -> Path:
         if self.role != "student":

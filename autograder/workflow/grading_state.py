@@ -5,6 +5,8 @@ Both the learner's and the instructor's steps use it. `rows` avoids nbgrader to 
 
 from __future__ import annotations
 
+import contextlib
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -43,21 +45,30 @@ def rows(course: Course, only: tuple[str, str] | None = None) -> list[dict[str, 
     """Return everyone's scores and statuses (see `status.rows`). Raises CourseError if the gradebook is unreadable.
 
     An enrolled student gets only their own rows."""
-    from autograder.grades import gradebook, status
+    from autograder.grades import status
     from autograder.workflow import enrolled
 
     if course.role == "student":
         return [row for row in enrolled.rows(course) if not only or row["assignment"] == only[0]]
+    with _gradebook(course, only) as opened:
+        return list(status.rows(opened, status.Folders(course.config), only))
+
+
+@contextlib.contextmanager
+def _gradebook(course: Course, only: tuple[str, str] | None = None) -> Iterator[Any]:
+    """Open the gradebook for reading, without nbgrader if possible."""
+    from autograder.grades import gradebook
+
     url = str(course.config.CourseDirectory.db_url)
     if url.startswith("postgresql"):
-        return list(status.rows(gradebook.read_postgres(url, only), status.Folders(course.config), only))
+        yield gradebook.read_postgres(url, only)
+        return
     if not url.startswith("sqlite:///") or "?" in url:
         with course.api.gradebook as opened:
-            return list(status.rows(opened, course.api.coursedir, only))
-    if not course.database.exists():
-        return []
+            yield opened
+        return
     try:
-        found = gradebook.read_gradebook(course.database, only)
+        found = gradebook.read_gradebook(course.database, only) if course.database.exists() else gradebook.Gradebook()
     except gradebook.OlderGradebook as error:
         text = N_(
             "The gradebook {path} was created by a different version of nbgrader. Run `nbgrader db "
@@ -66,7 +77,7 @@ def rows(course: Course, only: tuple[str, str] | None = None) -> list[dict[str, 
         raise CourseError(_(text, path=course.database)) from error
     except gradebook.Error as error:
         raise CourseError(errors.of(error, course.database)) from error
-    return list(status.rows(found, status.Folders(course.config), only))
+    yield found
 
 
 def graded_students(course: Course, assignment: str) -> list[str]:

@@ -12,13 +12,12 @@ from urllib.parse import quote
 import jinja2
 
 from autograder.calibration import loading
-from autograder.grades import enrollment, status
+from autograder.grades import _entered, enrollment
 from autograder.reports.overview import copies, similarity
 from autograder.reports.overview.mistakes import Mistakes
-from autograder.reports.progress import score_of
 from autograder.submissions import files as submission_files
 from autograder.submissions._untouched import is_untouched
-from autograder.workflow import grading_state, sources
+from autograder.workflow import _scores, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
@@ -48,18 +47,22 @@ class Overview:
 
     def __init__(self, course: Course, assignment: str) -> None:
         self._course, self.assignment = course, assignment
-        self._released = submission_files.notebooks(course.released(assignment, language()))[0]
+        self._is_exam = assignment in course.syllabus._exams
+        self._released, cells = Path(assignment), []
+        if not self._is_exam:
+            self._released = submission_files.notebooks(course.released(assignment, language()))[0]
+            cells = submission_files.read_notebook(self._released)["cells"]
         self.tasks = {
-            title: [Check(cell["metadata"]["nbgrader"]["grade_id"]) for cell in cells if cell["cell_type"] == "code"]
-            for title, cells in tasks_in(submission_files.read_notebook(self._released)["cells"]).items()
+            title: [Check(cell["metadata"]["nbgrader"]["grade_id"]) for cell in task if cell["cell_type"] == "code"]
+            for title, task in tasks_in(cells).items()
         }
         self.checks = {check.id: check for checks in self.tasks.values() for check in checks}
         self._solutions = [sources.instructor_notebook(course, assignment, one) for one in LANGUAGES]
         self.mistakes = Mistakes(assignment)
         self.learners: list[dict[str, Any]] = []
         self.others: dict[str, list[str]] = {}
-        for row in grading_state.rows(course):
-            if row["assignment"] == assignment and (why_not := self._add(row)):
+        for row in _scores.current_rows(course, assignment)[0]:
+            if why_not := self._add(row):
                 self.others.setdefault(why_not, []).append(row["student_id"])
         self.learners.sort(key=lambda row: (row["score"], row["student_id"]))
 
@@ -70,7 +73,10 @@ class Overview:
         """Count a learner, or say why not."""
         student = row["student_id"]
         if row["score"] is None:
-            return _(status.STATUSES[row["status"]])
+            return _entered.remarks_of(row)
+        if row.get("notebook", row)["score"] is None:
+            self.learners.append({**row, "parts": (), "statuses": None, "told": _entered.score_of(row)})
+            return ""
         try:
             record = json.loads((self._graded(student) / "verdicts.json").read_text(encoding="utf-8"))
             verdicts = {name: found for name, found in record["verdicts"].items() if name in self.checks}
@@ -84,7 +90,7 @@ class Overview:
             if verdict["status"] in (WRONG, PARTLY):
                 like = tuple(self.mistakes.like(verdict, record["language"]))
                 check.groups.setdefault(like, []).append((student, verdict["message"]))
-        self.learners.append({**row, "parts": (), "statuses": statuses, "told": score_of(row)})
+        self.learners.append({**row, "parts": (), "statuses": statuses, "told": _entered.score_of(row)})
         return ""
 
     @property
@@ -103,7 +109,7 @@ class Overview:
         """The similar answers in cells of one type, "code" or "markdown", task by task."""
         course, name = self._course, self._released.stem
         released = [submission_files.read_notebook(self._released), *course.released_versions(self.assignment, name)]
-        students = {row["student_id"] for row in self.learners}
+        students = {row["student_id"] for row in self.learners if row["statuses"] is not None}
         # A team's members share one submission, so only one of them is compared.
         for team in enrollment.teams(course.grading, self.assignment):
             students.difference_update(sorted(students.intersection(team))[1:])
@@ -141,6 +147,7 @@ def write_overview(course: Course, assignment: str) -> Path:
     """Make the page; CourseError if nothing is graded."""
     overview = Overview(course, assignment)
     if not overview.learners:
+        course.released(assignment)
         raise CourseError(
             _("No submissions for {name} have been graded yet. Run `faultlab grade {name}` first.", name=assignment)
         )

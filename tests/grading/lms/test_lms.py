@@ -312,9 +312,9 @@ def test_canvas_gets_its_own_ids_back(grades):
 def test_the_block_waits_for_all_that_was_handed_in(grades):
     written("grading/submitted/007/3.2-resilience/x.ipynb", A)
     assert "aren't final yet: 007, cy." in faultlab("export", "--for", "moodle", "--block")
-    assert [row[-1] for row in table("moodle-block.csv")] == ["block", "1.6"]
+    assert [row[-1] for row in table("moodle-block.csv")] == ["block", "1.6", "0"]
     faultlab("export", "--for", "csv", "--block")
-    assert [row[-3] for row in table("csv-block.csv")] == ["total", "0", "1.6", "5", "", "10"]
+    assert [row[-3] for row in table("csv-block.csv")] == ["total", "0", "1.6", "5", "0", "10"]
 
 
 def test_a_russian_excel_gets_ids_as_text_and_scores_as_numbers(grades):

@@ -1,0 +1,155 @@
+"""Append-only logs of the scores that people give: who changed what, when, and why.
+
+    grading/scores/entered.jsonl  scores and excusals for whole assignments; a student's last one is in effect
+    grading/scores/cells.jsonl    manual scores for single cells; the gradebook has the ones in effect
+
+Each line is a JSON list with all the changes of one save or import, so a crash loses either all of them or none.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import datetime
+import getpass
+import json
+import math
+import os
+import sys
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from autograder.grades.enrollment import EnrollmentError
+from faultlab.i18n import _
+
+ENTERED = "scores/entered.jsonl"
+CELLS = "scores/cells.jsonl"
+EXCUSED = "excused"
+# Appended to a line that a crash cut short, which tells it apart from a line that was damaged later.
+TORN = b" #torn"
+
+# A score, EXCUSED, or None for no score.
+Value = float | str | None
+
+
+def _now() -> str:
+    return datetime.datetime.now(datetime.UTC).isoformat(timespec="microseconds")
+
+
+@dataclass(frozen=True)
+class Change:
+    """One change to one student's score, out of `points`."""
+
+    assignment: str
+    student: str
+    old: Value
+    new: Value
+    points: float
+    by: str
+    # "command", "import", "view", "self", "formgrader", or "rescaling"
+    source: str
+    reason: str = ""
+    time: str = field(default_factory=_now)
+    # For a cell:
+    notebook: str = ""
+    cell: str = ""
+    is_extra_credit: bool = False
+    # For a whole assignment:
+    file: str = ""
+    is_exam: bool = False
+    notebook_state: str = ""
+
+    @property
+    def utc(self) -> datetime.datetime:
+        """The time as naive UTC, like nbgrader's."""
+        return datetime.datetime.fromisoformat(self.time).astimezone(datetime.UTC).replace(tzinfo=None)
+
+
+_FIELD_TYPES = {"str": str, "bool": bool, "float": int | float, "Value": int | float | str | None}
+_FIELDS = {one.name: _FIELD_TYPES[str(one.type)] for one in dataclasses.fields(Change)}
+
+
+def append(path: Path, changes: Sequence[Change]) -> None:
+    """Add these changes as one line, and wait until it's on the disk."""
+    if not changes:
+        return
+    line = dumps(changes) + b"\n"
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("a+b") as file:
+        if sys.platform != "win32":
+            import fcntl
+
+            with contextlib.suppress(OSError):  # some network file systems have no locks
+                fcntl.flock(file, fcntl.LOCK_EX)
+        file.seek(max(0, file.seek(0, os.SEEK_END) - 1))
+        if file.read(1) not in (b"", b"\n"):
+            file.seek(0)
+            is_complete = loads(file.read().rpartition(b"\n")[2]) is not None
+            line = (b"\n" if is_complete else TORN + b"\n") + line
+        file.write(line)
+        file.flush()
+        os.fsync(file.fileno())
+
+
+def read(path: Path) -> list[Change]:
+    """Return the changes, oldest first. Raises EnrollmentError rather than skip a damaged line and change a grade."""
+    try:
+        lines = path.read_bytes().split(b"\n")
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+    changes = []
+    for number, line in enumerate(lines, start=1):
+        found = loads(line)
+        if found is not None:
+            changes += found
+        elif line.strip() and number < len(lines) and not line.rstrip().endswith(TORN):
+            place = f"{path}:{number}"
+            raise EnrollmentError(_("{path} is corrupted. Restore it from your latest backup.", path=place))
+    return changes
+
+
+def dumps(changes: Sequence[Change]) -> bytes:
+    records = []
+    for change in changes:
+        records.append({name: value for name, value in vars(change).items() if value != _DEFAULTS.get(name, ...)})
+    return json.dumps(records, ensure_ascii=False).encode("utf-8", "backslashreplace")
+
+
+_DEFAULTS = {one.name: one.default for one in dataclasses.fields(Change)}
+
+
+def loads(line: bytes) -> list[Change] | None:
+    """Parse one line, or return None if it isn't valid."""
+    try:
+        records = json.loads(line)
+        return [_change(record) for record in records] if isinstance(records, list) else None
+    except (ValueError, TypeError, AttributeError, OverflowError, RecursionError):
+        return None
+
+
+def _change(record: dict[str, Any]) -> Change:
+    # A later release may add keys.
+    known = {name: value for name, value in record.items() if name in _FIELDS}
+    if not all(isinstance(value, _FIELDS[name]) for name, value in known.items()):
+        raise TypeError(record)
+    change = Change(**known)
+    for value in (change.old, change.new, change.points):
+        if value not in (None, EXCUSED) and (isinstance(value, str) or not math.isfinite(value or 0)):
+            raise ValueError(value)
+    datetime.datetime.fromisoformat(record.get("time", ""))
+    return change
+
+
+def grader_name(user: Any = None) -> str:
+    """Who is grading: the Jupyter `user` if that's a real login, and otherwise whoever runs this process."""
+    # With only a token or a password, Jupyter invents a name such as "Anonymous Themisto".
+    if user is not None and not str(getattr(user, "name", "")).startswith("Anonymous "):
+        return str(getattr(user, "username", user))
+    if name := os.environ.get("JUPYTERHUB_USER") or os.environ.get("SUDO_USER"):
+        return name
+    try:
+        return getpass.getuser()
+    except (KeyError, OSError):  # a container may give its user no name
+        return "?"

@@ -1,0 +1,325 @@
+"""Reads one assignment's scores from a CSV file: an examiner's sheet, or an export from Moodle or Canvas.
+
+Anything ambiguous is an error, and one error rejects the whole file, because a misread score would go unnoticed.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from itertools import islice
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from autograder.grades._score_log import EXCUSED, Value
+from autograder.grades.enrollment import Enrollment
+from autograder.lms import names, roster
+from autograder.lms.people import KEYS, Person, same_learner
+from autograder.lms.records import COLUMNS, Records
+from autograder.lms.text import encoding_of, tidy
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import N_, _, ngettext, number
+
+ERRORS_SHOWN_MAX = 10
+NAME_FIELDS = ("name", "first_name", "last_name")
+SCORE_WORDS = {"score", "scores", "grade", "grades", "points", "pts", "mark", "marks", "result", "total"}
+SCORE_WORDS |= {"балл", "баллы", "оценка", "отметка", "результат", "итог", "итого"}
+SUM_WORDS = {"total", "current", "final", "итог", "итого", "итоговая"}
+REASON_TITLES = re.compile(r"reason|comments?|notes?|remarks?|feedback(comments)?|причина|комментари[йи]|примечани[ея]")
+MAXIMUM_TITLES = re.compile(r"max(imum)?(score|grade|points)?|outof|pointspossible|макс(имум|имальн..)?(балл|оценка)?")
+ROW_NUMBER_TITLES = {"", "n", "no", "num", "row", "пп"}
+SUMMARY_ROW = re.compile(r"(class )?(total|sum|average|mean|median|итого|всего|сумма|среднее|средний балл)\W*", re.I)
+BLANK = {"", "-", "–", "—", "n/a"}
+EXCUSALS = {"ex", "excused", "exempt", "освобожден", "освобождена", "осв", "осв."}
+NUMBER = r"\d+(?:[.,]\d*)?|[.,]\d+"
+SCORE = re.compile(rf"\+?({NUMBER}) ?(?:(%)|(?:/|of|out of|из) ?({NUMBER})|pts?|points?|балл(?:а|ов)?)?", re.ASCII)
+# As in "Score (out of 20)", "Grade/20.00", and "Points (20 pts)".
+STATED_MAXIMUM = re.compile(rf"(?:/|\bout of|\bиз|\bmax\.?|\bмакс\.?) ?({NUMBER})|({NUMBER}) ?(?:pts|points|балл)")
+
+
+class Scale(NamedTuple):
+    """An assignment's maximum score, and the score that means 100%. Only the capstone's differ."""
+
+    maximum: float
+    full: float
+
+
+class Line(NamedTuple):
+    number: int
+    student: str
+    value: Value
+    reason: str
+
+
+@dataclass
+class Sheet:
+    """`column` is the title of the score column, and `by_name` has the rows whose ID was unknown."""
+
+    column: str
+    lines: dict[str, Line] = field(default_factory=dict)
+    blank: int = 0
+    by_name: list[str] = field(default_factory=list)
+
+
+def parse_score(typed: str, scale: Scale) -> Value:
+    """Read 8.5, 8,5, 17/20, 85%, or EX. Returns None for a blank."""
+    text = tidy(typed).casefold().replace("ё", "е")
+    text = re.sub(r"""^="(.*)"$|^'""", r"\1", text)
+    if text in BLANK:
+        return None
+    if text in EXCUSALS:
+        return EXCUSED
+    found = SCORE.fullmatch(text)
+    score = -1.0
+    if found:
+        score = _float(found[1])
+        out_of = 100.0 if found[2] else _float(found[3]) if found[3] else scale.maximum
+        if found[2] or out_of != scale.maximum:
+            score = score * scale.full / out_of if out_of else -1.0
+        elif re.fullmatch(r"[1-9]\d{0,2}[.,]\d{3}", found[1]) and score * 1000 <= scale.maximum:
+            raise CourseError(_("{value!r} is ambiguous. Remove the thousands separator.", value=typed[:50]))
+    if not 0 <= round(score, 2) <= scale.maximum:
+        message = N_("Expected a score from 0 to {most}, or EX for excused, but found {value!r}.")
+        raise CourseError(_(message, most=number(scale.maximum, 2), value=typed[:50]))
+    return round(score, 2)
+
+
+def _float(text: str) -> float:
+    return float(text.replace(",", "."))
+
+
+class ClassList:
+    """Finds students by ID, email, username, or full name. It never guesses, and never adds anyone."""
+
+    def __init__(self, people: Iterable[Person]) -> None:
+        self._people = {person.id: person for person in people}
+        self._index: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+        for person in self._people.values():
+            forms = person.forms() if person.name else ()
+            for entry in [("id", person.id.casefold()), *person.keys, *(("name", form) for form in forms)]:
+                self._index[entry].add(person.id)
+
+    def find(self, keys: dict[str, str], name: str = "") -> tuple[str, bool]:
+        """Return the student's ID, and whether only the name matched although the row has an ID too."""
+        label = ", ".join(filter(None, [*keys.values(), name]))[:150]
+        matches = [found for kind, value in keys.items() if (found := self._with_key(kind, value))]
+        named = self._with_name(name)
+        is_fallback = not matches
+        if is_fallback:
+            row = Person()
+            vars(row).update(keys)
+            named = {student for student in named if not row.contradicts(self._people[student])}
+        if named:
+            matches.append(named)
+        if not matches:
+            message = N_("Unknown student {student}. Run `faultlab progress` to see the IDs.")
+            raise CourseError(_(message, student=repr(label)))
+        agreed = set.intersection(*matches)
+        if person := same_learner([self._people[student] for student in agreed], keys.get("given", name)):
+            return person.id, is_fallback and bool(keys)
+        candidates = ", ".join(sorted(agreed or set.union(*matches)))
+        raise CourseError(_("{value!r} matches more than one student: {names}.", value=label, names=candidates))
+
+    def _with_key(self, kind: str, value: str) -> set[str]:
+        # A Canvas ID is a small number, so it could be mistaken for any other numeric ID.
+        kinds = ["canvas"] if kind == "canvas" else ["id" if kind == "given" else kind, "id", *KEYS]
+        return next((found for one in kinds if (found := self._index.get((one, value.casefold())))), set())
+
+    def _with_name(self, name: str) -> set[str]:
+        """A column titled "Student" may hold IDs as well as names."""
+        forms = names.forms(names.words(name)[: names.WORDS_MAX])
+        named = {student for form in forms for student in self._index.get(("name", form), ())}
+        return named or self._with_key("given", name)
+
+
+def class_list(course: Course, rows: Mapping[str, Mapping[str, Any]]) -> ClassList:
+    """The students in `rows`, and the dropped ones, who may still be on an examiner's sheet."""
+    known, people = Records.read(course).people.known, []
+    for student in {*rows, *Enrollment.read(course.grading).dropped}:
+        # Formgrader can correct names and addresses.
+        corrected = {column: value for column in COLUMNS if (value := rows.get(student, {}).get(column))}
+        people.append(replace(known.get(student) or Person(student), **corrected))
+    return ClassList(people)
+
+
+def read(path: Path, assignment: str, scale: Scale, students: ClassList, column: str | None = None) -> Sheet:
+    """Raises CourseError with the line and value of each mistake."""
+    with path.open("rb") as file:
+        data = file.read(roster.BYTES_MAX + 1)
+    try:
+        return parse(data, assignment, scale, students, column)
+    except CourseError as error:
+        lines = [f"{path}: {line}" for line in str(error).splitlines()]
+        raise CourseError("\n".join([*lines, _("No scores were changed.")])) from error
+
+
+def parse(data: bytes, assignment: str, scale: Scale, students: ClassList, column: str | None = None) -> Sheet:
+    if len(data) > roster.BYTES_MAX or data.startswith((b"PK\3\4", b"\xd0\xcf\x11\xe0", b"%PDF")):
+        raise CourseError(_("This isn't a CSV file of scores. In your spreadsheet, save it as CSV UTF-8."))
+    text = data.decode(encoding_of(data), "replace")
+    table = _Table(text, assignment, scale, column)
+    sheet, errors = Sheet(table.header[table.score]), []
+    for line, row in roster._rows(text, table.separator):
+        if line <= table.header_line or row == table.header or not any(row):
+            continue
+        try:
+            table.add(sheet, line, row, students)
+        except CourseError as error:
+            errors.append(_("Line {line}: {problem}", line=line, problem=error))
+    if more := len(errors[ERRORS_SHOWN_MAX:]):
+        errors[ERRORS_SHOWN_MAX:] = [ngettext("{n} more line has an error.", "{n} more lines have errors.", more)]
+    if errors:
+        raise CourseError("\n".join(errors))
+    return sheet
+
+
+def _squeezed(title: str) -> str:
+    return re.sub(r"[\W_]", "", title.casefold().replace("ё", "е"))
+
+
+def _words(title: str) -> list[str]:
+    return re.findall(r"[^\W_]+", title.casefold())
+
+
+def _student_columns(header: list[str]) -> dict[str, int]:
+    titles = [_squeezed(cell) for cell in header]
+    columns: dict[str, int] = {}
+    for place, title in enumerate(titles):
+        kind = "number" if title in roster._VAGUE_IDS else roster.FIELDS.get(title)
+        if title == "id" and "sisloginid" in titles:
+            kind = "canvas"
+        if kind in (*KEYS, *NAME_FIELDS):
+            columns.setdefault(str(kind), place)
+    return columns
+
+
+def _find_header(text: str) -> tuple[str, int, list[str]]:
+    """Return the separator, line, and cells of the row that looks most like a header."""
+    found = []
+    for separator in sorted(",;\t|", key=text.count, reverse=True):
+        with contextlib.suppress(CourseError):
+            for line, row in islice(roster._rows(text, separator), roster.HEADER_ROWS_MAX):
+                if len(row) > 1 and _student_columns(row):
+                    found.append((separator, line, row))
+    if not found:
+        raise CourseError(_("Can't find the header. Start the file with a row such as student_id,score."))
+    return max(found, key=lambda one: len(_student_columns(one[2])) + any(map(_is_score_title, one[2])))
+
+
+def _is_score_title(title: str) -> bool:
+    """Matches "Exam score" and "Grade/10.00", but not "Maximum grade" or "Grade can be changed"."""
+    words = _words(re.sub(r"\(.*\)", "", STATED_MAXIMUM.sub("", title.casefold())))
+    return bool(words) and words[-1] in SCORE_WORDS and not MAXIMUM_TITLES.fullmatch(_squeezed(title))
+
+
+def _score_column(header: list[str], assignment: str, wanted: str | None) -> int:
+    others, students = [], _student_columns(header).values()
+    for place, title in enumerate(header):
+        squeezed = _squeezed(title)
+        is_known = squeezed in roster.FIELDS or REASON_TITLES.fullmatch(squeezed) or MAXIMUM_TITLES.fullmatch(squeezed)
+        if not is_known and place not in students and (squeezed not in ROW_NUMBER_TITLES or title == "%"):
+            others.append(place)
+    if wanted is not None:
+        found = [place for place, title in enumerate(header) if title.casefold() == tidy(wanted).casefold()]
+    else:
+        found = _likely_columns({place: header[place] for place in others}, assignment)
+    if len(found) == 1:
+        return found[0]
+    if not others:
+        raise CourseError(_("Can't find the scores. Add a column titled score."))
+    titles = ", ".join(repr(header[place][:50]) for place in (found or others)[:20])
+    raise CourseError(_("Choose the column that has the scores with --column: {names}.", names=titles))
+
+
+def _likely_columns(titles: dict[int, str], assignment: str) -> list[int]:
+    """Of the columns that could have scores, those whose titles say so. If there are none, all of them."""
+    own = " ".join(_words(assignment))
+    named = [place for place, title in titles.items() if f" {own} " in f" {' '.join(_words(title))} "]
+    # Canvas adds the assignment's ID in parentheses.
+    exact = [place for place in named if " ".join(_words(re.sub(r"\(\d+\)$", "", titles[place]))) == own]
+    titled = [place for place, title in titles.items() if _is_score_title(title)]
+    if named:
+        plain = [place for place in titled if _squeezed(titles[place]) in SCORE_WORDS - SUM_WORDS]
+        return sorted({*(exact or named), *plain})
+    # A sum may cover other assignments too.
+    if not titled or any(SUM_WORDS.intersection(_words(titles[place])) for place in titled):
+        return list(titles)
+    return titled
+
+
+class _Table:
+    """A file's layout."""
+
+    def __init__(self, text: str, assignment: str, scale: Scale, column: str | None) -> None:
+        self.separator, self.header_line, self.header = _find_header(text)
+        self.score = _score_column(self.header, assignment, column)
+        self._scale = scale
+        self._students = _student_columns(self.header)
+        titles = list(enumerate(map(_squeezed, self.header)))
+        self._reason = next((place for place, title in titles if REASON_TITLES.fullmatch(title)), None)
+        self._maximum = next((place for place, title in titles if MAXIMUM_TITLES.fullmatch(title)), None)
+        title = self.header[self.score].casefold()
+        self._is_percent = bool(re.search(r"%|percent|процент", title))
+        if stated := STATED_MAXIMUM.search(title):
+            self._check_maximum(stated[1] or stated[2])
+
+    def _check_maximum(self, stated: str) -> None:
+        if re.fullmatch(NUMBER, stated, re.ASCII) and _float(stated) not in self._scale and not self._is_percent:
+            message = N_("These scores are out of {stated}, but the assignment is out of {most}.")
+            raise CourseError(_(message, stated=stated, most=number(self._scale.maximum, 2)))
+
+    def add(self, sheet: Sheet, line: int, row: list[str], students: ClassList) -> None:
+        row = row + [""] * (len(self.header) - len(row))
+        cells = {kind: _unquoted(row[place]) for kind, place in self._students.items()}
+        typed = row[self.score]
+        if "Points Possible" in row:
+            self._check_maximum(typed)
+            return
+        # Canvas has a row for each assignment's posting policy.
+        if roster.CANVAS_OWN.intersection(row) or (not any(cells.values()) and typed.endswith("Posting")):
+            return
+        if _is_summary(row) or row[0].startswith("# "):
+            return
+        self._check_split(row)
+        if self._is_percent and re.fullmatch(NUMBER, typed):
+            typed += "%"
+        value = parse_score(typed, self._scale)
+        if value is None:
+            sheet.blank += any(cells.values())
+            return
+        if self._maximum is not None:
+            self._check_maximum(row[self._maximum])
+        name = " ".join(filter(None, (cells.get(kind) for kind in NAME_FIELDS)))
+        keys = {kind: cell for kind, cell in cells.items() if kind in KEYS and cell.casefold() not in BLANK}
+        if not (keys or name):
+            raise CourseError(_("The score {value!r} has no student.", value=typed[:50]))
+        student, is_fallback = students.find(keys, name)
+        if is_fallback:
+            sheet.by_name.append(f"{name} → {student}")
+        reason = "" if self._reason is None else _unquoted(row[self._reason])
+        first = sheet.lines.setdefault(student, Line(line, student, value, reason))
+        if first.value != value:
+            message = N_("{student} has {value!r} here, but a different score on line {first}.")
+            raise CourseError(_(message, student=student, value=typed[:50], first=first.number))
+
+    def _check_split(self, row: list[str]) -> None:
+        """An unquoted decimal comma turns 8,5 into a score of 8 and a reason of 5."""
+        is_split = self.separator == "," and self._reason == self.score + 1
+        is_split = is_split and row[self.score].isdigit() and row[self.score + 1].isdigit()
+        if is_split or any(row[len(self.header) :]):
+            message = N_("Too many columns in {value!r}. Put quotes around any value that contains {sign!r}.")
+            raise CourseError(_(message, value=self.separator.join(row)[:100], sign=self.separator))
+
+
+def _is_summary(row: list[str]) -> bool:
+    """A row such as "Average,7.5", which has no other text."""
+    words = [cell for cell in row if any(map(str.isalpha, cell))]
+    return len(words) == 1 and words[0] == next(filter(None, row)) and bool(SUMMARY_ROW.fullmatch(words[0]))
+
+
+def _unquoted(cell: str) -> str:
+    """Undo the two ways to tell a spreadsheet that a value is text."""
+    return re.sub(r"""^="(.*)"$|^'(?=[\d=+@-])""", r"\1", cell)

@@ -1,0 +1,61 @@
+"""Records the manual scores that change through nbgrader's models: in Formgrader, and when a cell's points change."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import wraps
+from pathlib import Path
+from typing import Any
+
+from nbgrader.api import Grade
+
+from autograder.grades import _score_log
+from autograder.grades._score_log import Change
+
+
+def change_of(grade: Any, old: float | None, by: str, source: str, is_extra_credit: bool = False) -> Change:
+    """The change from `old` to what an nbgrader `Grade` has now."""
+    return Change(
+        assignment=grade.assignment.name,
+        student=grade.student.id,
+        old=old,
+        new=grade.extra_credit if is_extra_credit else grade.manual_score,
+        points=grade.cell.max_score,
+        by=by,
+        source=source,
+        notebook=grade.notebook.name,
+        cell=grade.name,
+        is_extra_credit=is_extra_credit,
+    )
+
+
+def recording(put: Callable[[Any, str], None]) -> Callable[[Any, str], None]:
+    """Wrap `GradeHandler.put`."""
+
+    @wraps(put)
+    def put_and_record(self: Any, grade_id: str) -> None:
+        grading = Path(self.coursedir.root, "grading")
+        query = self.gradebook.db.query(Grade).filter(Grade.id == grade_id).populate_existing()
+        grade = query.first()
+        if grade is None or not grading.is_dir():  # it isn't a Faultlab course
+            return put(self, grade_id)
+        score, extra_credit = grade.manual_score, grade.extra_credit
+        put(self, grade_id)
+        # The page sends scores as text, so read back what the database made of them.
+        grade = query.one()
+        by = _score_log.grader_name(self.current_user)
+        changes = [change_of(grade, score, by, "formgrader"), change_of(grade, extra_credit, by, "formgrader", True)]
+        _score_log.append(grading / _score_log.CELLS, [change for change in changes if change.old != change.new])
+        return None
+
+    return put_and_record
+
+
+def record_rescaling(grading: Path, rescaled: Sequence[tuple[Any, float, float]]) -> None:
+    """Record each rescaled `Grade`, given with its old score and its cell's old points."""
+    changes = []
+    for grade, score, points in rescaled:
+        change = change_of(grade, score, _score_log.grader_name(), "rescaling")
+        changes.append(replace(change, reason=f"{points:g} → {change.points:g}"))
+    _score_log.append(grading / _score_log.CELLS, changes)

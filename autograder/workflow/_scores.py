@@ -1,0 +1,223 @@
+"""Entering scores and excusals, and getting them to students on a hub.
+
+A student can't read `grading/`, so their entries are published like feedback, under a name that only the secret of one
+of their submissions reveals. A student who has never submitted anything through the exchange can't receive them.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from autograder.grades import _entered, _score_log, enrollment, status, syllabus_dates, text
+from autograder.grades._score_log import Change, Value
+from autograder.grades.text import Row
+from autograder.nbgrader_ext import publishing
+from autograder.submissions import files as submission_files
+from autograder.submissions import versions
+from autograder.submissions.student_ids import key
+from autograder.workflow import enrolled, grading_state, sources
+from autograder.workflow.course import Course, CourseError
+from faultlab.atomic import atomic_write
+from faultlab.i18n import N_, _
+
+
+class Request(NamedTuple):
+    """What to give one student. None removes their entry."""
+
+    student: str
+    value: Value
+    reason: str
+
+
+def with_entries(
+    course: Course, rows: Sequence[Row], only: str | None = None, student: str | None = None
+) -> tuple[list[dict[str, Any]], list[str]]:
+    """Apply exams, entered scores, and excusals to rows whose late penalties are final. Also returns warnings.
+
+    If `rows` are for `only` one assignment, so is the result. `student` limits the warnings."""
+    syllabus = course.syllabus
+    if course.role == "student":
+        return _entered.apply(rows, {course.user: {}}, _received(course), syllabus), []
+    entries = _entered.read(course.grading)
+    if not (entries or syllabus._exams):
+        return [dict(row) for row in rows], []
+    entries = {place: entry for place, entry in entries.items() if only in (None, place[0])}
+    people = class_list(course, rows or grading_state.rows(course))
+    found = [row for row in _entered.apply(rows, people, entries, syllabus) if only in (None, row["assignment"])]
+    watched = [row for row in found if student is None or key(row["student_id"]) == key(student)]
+    return found, _entered.warnings(watched, entries, syllabus)
+
+
+def class_list(course: Course, rows: Sequence[Row]) -> dict[str, Row]:
+    if rows:
+        return _entered.class_list(rows, (), course.grading)
+    with grading_state._gradebook(course) as gradebook:
+        return _entered.class_list((), gradebook.students, course.grading)
+
+
+def current_rows(course: Course, assignment: str) -> tuple[list[dict[str, Any]], list[str]]:
+    """One assignment's rows as `faultlab progress` shows them, and any warnings."""
+    rows = [row for row in grading_state.rows(course) if row["assignment"] == assignment]
+    rows, _outdated = syllabus_dates.current_rows(rows, course.syllabus, course.grading)
+    return with_entries(course, rows, assignment)
+
+
+def rows_to_score(course: Course, assignment: str) -> dict[str, Row]:
+    """The assignment's row for each enrolled student. Raises CourseError if it can't be scored."""
+    require_known(course, assignment)
+    if assignment not in course.syllabus._exams:
+        sources.register(course, assignment)
+    rows: dict[str, Row] = {row["student_id"]: row for row in current_rows(course, assignment)[0]}
+    if not rows:
+        raise CourseError(_("The course has no students yet. Add them with `faultlab import --roster FILE`."))
+    return rows
+
+
+def require_known(course: Course, assignment: str) -> None:
+    known = [*sources.names(course), *course.syllabus._exams]
+    if assignment not in known:
+        message = N_(
+            "Unknown assignment {name}. Available assignments: {known}.\nIf it's an exam without a notebook, add these "
+            "lines to course.toml, with its maximum score and its weight:"
+        )
+        lines = f'\n\n[assignments."{assignment}"]\npoints = 10\nweight = 20'
+        raise CourseError(_(message, name=assignment, known=", ".join(known) or "–") + lines)
+
+
+def enter(
+    course: Course, rows: Mapping[str, Row], requests: Sequence[Request], by: str, file: str = ""
+) -> list[Change]:
+    """Record all the requests that change something, or none if that fails. The caller holds the grading lock."""
+    changes = []
+    for student, value, reason in requests:
+        row = rows[student]
+        entry: Change | None = row.get("entered")
+        change = Change(
+            assignment=row["assignment"],
+            student=student,
+            old=entry.new if entry else None,
+            new=value,
+            points=row["max_score"],
+            by=by,
+            source="import" if file else "command",
+            reason=reason,
+            file=file,
+            is_exam=bool(row.get("is_exam")),
+            notebook_state=_entered.notebook_state(row.get("notebook", row)),
+        )
+        if not _is_repeat(change, entry):
+            changes.append(change)
+    _score_log.append(course.grading / _score_log.ENTERED, changes)
+    for change in changes:
+        if (course.grading / "feedback" / change.student / change.assignment).is_dir():
+            grading_state.outdate_feedback(course, change.assignment, change.student)
+    return changes
+
+
+def _is_repeat(change: Change, entry: Change | None) -> bool:
+    if entry is None:
+        return change.new is None
+    # Typing a score again confirms it over a newer notebook, but importing the same file again must not.
+    confirms = change.source == "command" and change.notebook_state != entry.notebook_state
+    return (
+        (change.new, change.points) == (entry.new, entry.points)
+        and change.reason in ("", entry.reason)
+        and not confirms
+    )
+
+
+def describe(change: Change, row: Row) -> str:
+    """One line about a change, with what it replaces. `row` is from before the change."""
+    notebook = row.get("notebook", row)
+    has_notebook = notebook["status"] != status.NOT_SUBMITTED
+    if change.new is None:
+        parts = [_("Removed the entry ({old}).", old=_entered.shown(change.old, row["entered"].points))]
+        if has_notebook:
+            parts.append(_("The notebook counts again: {score}.", score=text.score_of(notebook)))
+        return f"{change.student}: " + " ".join(parts)
+    parts = [f"{change.student}: {_entered.shown(change.new, change.points)}."]
+    if change.old is not None and (change.old, row["entered"].points) != (change.new, change.points):
+        parts.append(_("Previous entry: {old}.", old=_entered.shown(change.old, row["entered"].points)))
+    if has_notebook:
+        parts.append(_("This overrides the notebook: {score}.", score=text.score_of(notebook)))
+    return " ".join(parts)
+
+
+def follow_ups(course: Course, assignment: str, changes: Sequence[Change]) -> Iterator[str]:
+    """What's left to do after `enter`."""
+    students = {key(change.student) for change in changes}
+    teams = [team for team in enrollment.teams(course.grading, assignment) if students.intersection(map(key, team))]
+    if others := sorted(member for team in teams for member in team if key(member) not in students):
+        yield _("This doesn't apply to their teammates: {names}.", names=", ".join(others))
+    if any(grading_state.outdated_marker(course, assignment, change.student).exists() for change in changes):
+        yield _("Some feedback pages are outdated. Run `faultlab feedback {name}` to update them.", name=assignment)
+
+
+def after_grading(course: Course, assignment: str, students: Sequence[str]) -> list[str]:
+    """Publish entries that may now be deliverable, and say which of these students' notebooks don't count."""
+    publish(course)
+    if not any(name == assignment for name, _student in _entered.read(course.grading)):
+        return []
+    rows, warnings = current_rows(course, assignment)
+    graded, overridden = set(students), []
+    for row in rows:
+        if "entered" in row and row["student_id"] in graded:
+            overridden.append(f"{row['student_id']} ({_entered.shown(row['entered'].new, row['entered'].points)})")
+    message = N_("Entries from `faultlab score` count instead of these students' notebooks: {names}.")
+    return [_(message, names=", ".join(overridden)), *warnings] if overridden else warnings
+
+
+def feedback_lines(course: Course, assignment: str) -> list[str]:
+    """`enrolled.feedback_lines`, with the student's entered score if they have one."""
+    for row in with_entries(course, enrolled.rows(course))[0]:
+        if row["assignment"] == assignment and ("entered" in row or row.get("is_exam")):
+            return [f"{assignment}: {_entered.score_of(row)}", *map(course.shown, row.get("feedback", ()))]
+    return enrolled.feedback_lines(course, assignment)
+
+
+# Delivery
+
+
+def publish(course: Course) -> set[str]:
+    """Put every student's entries in a shared exchange. Returns the normalized IDs of those it can't reach."""
+    changes = _score_log.read(course.grading / _score_log.ENTERED) if course.role == "staff" else []
+    if not changes:
+        return set()
+    # A student's progress needs the exams in course.toml.
+    publishing.publish_syllabus(course.root, course.exchange)
+    by_student: dict[str, list[Change]] = {key(change.student): [] for change in changes}
+    for (_name, student), entry in _entered.in_effect(changes).items():
+        # The reason and the grader's name are for staff.
+        by_student[student].append(dataclasses.replace(entry, old=None, by="", reason="", file="", notebook_state=""))
+    sent = sorted(version for name in course.assignments() for version in versions.received(course.config, name))
+    latest = {key(version.student): version.path for version in sent}
+    unreachable = set()
+    for student, entries in by_student.items():
+        if student in latest and (path := _mailbox(course, latest[student])):
+            path.parent.mkdir(0o711, exist_ok=True)
+            atomic_write(path, _score_log.dumps(entries))
+            path.chmod(0o644)
+        else:
+            unreachable.add(student)
+    return unreachable
+
+
+def _received(course: Course) -> _entered.Entries:
+    paths = (_mailbox(course, submission) for submission in course.cache.glob("*+*"))
+    published = [path for path in paths if path and path.is_file()]
+    if not published:
+        return {}
+    newest = max(published, key=lambda path: path.stat().st_mtime_ns)
+    changes = _score_log.loads(newest.read_bytes()) or []
+    return {(change.assignment, key(course.user)): change for change in changes}
+
+
+def _mailbox(course: Course, submission: Path) -> Path | None:
+    with contextlib.suppress(OSError):
+        if (path := submission / submission_files.SECRET).is_file() and (secret := path.read_bytes()):
+            return course.exchange / "feedback" / f"{submission_files.digest(secret + b'/scores')}.json"
+    return None

@@ -1,0 +1,265 @@
+"""`faultlab score` in a class of four: ann and bob submitted the notebook, and cat and dan didn't."""
+
+import csv
+import shutil
+from types import SimpleNamespace
+
+import pytest
+
+from autograder.grades import _score_log, final_grade, syllabus
+from autograder.grades.enrollment import Enrollment
+from autograder.manual_grading import handlers
+from autograder.nbgrader_ext import _score_audit, registration
+from autograder.workflow import _scores, instructor
+from tests.commands import faultlab
+
+pytestmark = pytest.mark.sandbox
+
+SYLLABUS = """\
+use = ["counter"]
+timezone = "Asia/Tokyo"
+[late]
+percent_per_day = 50
+[assignments.counter]
+weight = 60
+due = "2026-01-03 12:00"
+[assignments.oral]
+points = 20
+weight = 40
+"""
+ROSTER = """\
+Student,ID,SIS User ID,SIS Login ID,Section
+"Alpha, Ann",5001,9001,ann,A
+"Beta, Bob",5002,9002,bob,A
+"Gamma, Cat",5003,9003,cat,A
+"Delta, Dan",5004,9004,dan,A
+"""
+QUESTION = {"assignment": "counter", "notebook": "counter", "name": "why", "view": "one"}
+
+
+@pytest.fixture(scope="module")
+def graded(tiny):
+    """Both earn 5 of 10, but bob is a day late, which leaves 2.5."""
+    (tiny.root / "course.toml").write_text(SYLLABUS)
+    (tiny.root / "roster.csv").write_text(ROSTER)
+    faultlab("import", "--roster", str(tiny.root / "roster.csv"))
+    tiny.hand_in("ann", tiny.filled(why=tiny.WRITTEN))
+    tiny.hand_in("bob", tiny.filled(why=tiny.WRITTEN), when="2026-01-03 10:00:00")
+    faultlab("grade", "counter")
+    return shutil.copytree(tiny.root / "grading", tiny.root / "snapshot")
+
+
+@pytest.fixture(autouse=True)
+def fresh(tiny, graded, monkeypatch):
+    shutil.rmtree(tiny.root / "grading")
+    shutil.copytree(graded, tiny.root / "grading")
+    (tiny.root / "course.toml").write_text(SYLLABUS)
+    monkeypatch.chdir(tiny.root)
+
+
+def exported(*options):
+    output = faultlab("export", "out.csv", *options)
+    with open("out.csv", encoding="utf-8-sig", newline="") as file:
+        return list(csv.DictReader(file)), output
+
+
+def column(title, *options):
+    rows, _output = exported(*options)
+    ids = ("student_id", "SIS Login ID", "Username")
+    return {student: row[title] for row in rows if (student := next(row[key] for key in ids if key in row))}
+
+
+def history(*arguments):
+    return [" ".join(line.split()) for line in faultlab("score", *arguments).splitlines()[1:]]
+
+
+def test_an_entered_score_replaces_the_notebook_and_its_penalty_until_it_is_cleared(tiny):
+    output = faultlab("score", "counter", "--student", "BOB", "90%")
+    assert "bob: 9 of 10. This overrides the notebook: 2.5 of 10" in output
+    assert "instead of these students' notebooks: bob (9 of 10)" in faultlab("grade", "counter")
+    assert "entered a score of 9 of 10" in tiny.page("bob")
+    assert column("score", "--assignment", "counter") == {"ann": "5.0", "bob": "9.0", "cat": "", "dan": ""}
+    assert column("late_submission_penalty", "--assignment", "counter")["bob"] == "0.0"
+    assert "counts again: 2.5 of 10" in faultlab("score", "counter", "--student", "bob", "--clear")
+    assert column("total", "--total")["bob"] == "15.0"
+
+
+def test_scores_and_excusals_reach_every_export(tiny):
+    faultlab("score", "oral", "--student", "ann", "--student", "Cat Gamma", "15")
+    faultlab("score", "counter", "--student", "cat", "--student", "dan", "--excuse")
+    faultlab("score", "oral", "--student", "dan", "EX")
+    assert column("total", "--total") == {"ann": "60.0", "bob": "15.0", "cat": "75.0", "dan": ""}
+    totals = {"ann": "60", "bob": "15", "cat": "75"}
+    assert column("total", "--total", "--for", "csv") == totals | {"dan": ""}
+    assert column("Course total", "--total", "--for", "canvas") == totals | {"dan": "EX"}
+    assert column("block", "--block", "--for", "moodle") == totals | {"dan": "-"}
+    assert column("counter", "--for", "canvas") == {"ann": "5", "bob": "2.5", "cat": "EX", "dan": "EX"}
+    assert column("oral", "--for", "moodle") == {"ann": "15", "bob": "-", "cat": "15", "dan": "-"}
+    assert '"Excluded": cat (counter), dan (counter), dan (oral).' in exported("--for", "moodle")[1]
+    assert column("counter status", "--for", "csv")["cat"] == "excused"
+    assert "no score for oral, so it counts as 0: bob." in exported("--total")[1]
+    instructor.export(tiny.course(), tiny.root / "plugin.csv")
+    exported()
+    assert (tiny.root / "plugin.csv").read_text() == (tiny.root / "out.csv").read_text()
+    assert "75 course points so far" in faultlab("progress", "--student", "cat")
+    assert "no course total" in faultlab("progress", "--student", "dan")
+
+
+def test_every_export_names_the_students_it_leaves_out():
+    faultlab("drop", "dan")
+    assert column("block", "--block", "--for", "canvas") == {"ann": "30", "bob": "15", "cat": "0"}
+    for options in ([], ["--total"], ["--for", "csv"], ["--for", "moodle"], ["--for", "canvas", "--total"]):
+        assert "Left out dropped students: dan." in exported(*options)[1]
+    assert "no submission or score: cat." in exported("--for", "canvas", "--assignment", "counter")[1]
+    assert "has been dropped" in faultlab("score", "oral", "--student", "dan", "5", ok=False)
+
+
+def test_a_later_submission_is_reported_until_the_entry_is_confirmed(tiny):
+    faultlab("score", "counter", "--student", "cat", "3")
+    assert "earlier entry" not in faultlab("progress")
+    tiny.hand_in("cat", tiny.filled())
+    for output in (faultlab("progress"), exported("--for", "canvas")[1]):
+        assert "cat's notebook for counter has changed" in output
+    assert "cat" not in faultlab("progress", "--student", "ann")
+    faultlab("score", "counter", "--student", "cat", "3")
+    assert "earlier entry" not in faultlab("progress")
+
+
+def test_an_import_is_all_or_nothing_and_can_be_repeated(tiny):
+    sheet, log = tiny.root / "oral.csv", tiny.root / "grading" / _score_log.ENTERED
+    sheet.write_text("student_id,score\nann,15\nbbo,12\n")
+    assert "Line 3: Unknown student 'bbo'" in faultlab("score", "oral", "--from", "oral.csv", ok=False)
+    assert not log.exists()
+    sheet.write_text("student_id;name;score;reason\nann;Ann Alpha;15,5;Clear\nbob;Bob Beta;;\n", "utf-8-sig")
+    assert "Saved: 1. Unchanged: 0. Blank, so skipped: 1." in faultlab("score", "oral", "--from", "oral.csv")
+    assert "Saved: 0. Unchanged: 1." in faultlab("score", "oral", "--from", "oral.csv")
+    sheet.write_text("student_id,score\nann,16\n")
+    assert "Previous entry: 15.5 of 20." in faultlab("score", "oral", "--from", "oral.csv", "--by", "Prof")
+    first, second = history("oral", "--student", "ann")
+    assert first.endswith("(oral.csv) Clear")
+    assert second.endswith("JST ann oral 15.5 → 16 of 20 Prof (oral.csv)")
+
+
+def test_the_history_names_whoever_changed_a_cell(tiny):
+    def put(handler, grade_id):
+        grade = handler.gradebook.find_grade_by_id(grade_id)
+        grade.manual_score, grade.extra_credit = "4", "1"
+        handler.gradebook.db.commit()
+
+    with tiny.course().api.gradebook as gradebook:
+        gradebook.find_grade("why", "counter", "counter", "ann").manual_score = 2
+        gradebook.db.commit()
+    assert history() == ["no record ann counter/why 2 of 5 –"]
+    opened = handlers.respond(tiny.root, "open", QUESTION | {"student": "ann"}, "ta1")[1]
+    body = {"student": "ann", "version": opened["version"], "grade": {"score": 3, "comment": "Vague"}}
+    assert handlers.respond(tiny.root, "save", QUESTION | body, "ta1")[0] == 200
+    with tiny.course().api.gradebook as gradebook:
+        user = SimpleNamespace(username="ta2", name="Tom")
+        handler = SimpleNamespace(gradebook=gradebook, coursedir=tiny, current_user=user)
+        _score_audit.recording(put)(handler, gradebook.find_grade("why", "counter", "counter", "ann").id)
+        doubled = tiny.assignment()
+        doubled.cells[5].metadata.nbgrader.points = 10
+        registration.apply_points(gradebook, "counter", "counter", doubled, tiny.root / "grading" / "rescaled.csv")
+    assert [line.partition(" JST ann counter/why ")[2] for line in history("--student", "ann")] == [
+        "2 → 3 of 5 ta1 (grading view) Vague",
+        "3 → 4 of 5 ta2 (Formgrader)",
+        "(extra credit) 1 ta2 (Formgrader)",
+        f"4 → 8 of 10 {_score_log.grader_name()} (points changed) 5 → 10",
+    ]
+
+
+def test_a_shared_staff_account_needs_a_name(monkeypatch):
+    monkeypatch.setenv("JUPYTERHUB_SERVICE_NAME", "grading")
+    monkeypatch.setenv("JUPYTERHUB_USER", "grader")
+    assert "add --by" in faultlab("score", "oral", "--student", "ann", "5", ok=False)
+    assert "ann: 5 of 20." in faultlab("score", "oral", "--student", "ann", "5", "--by", "ta1")
+
+
+def test_a_student_on_a_hub_gets_their_own_scores_without_the_reason(tiny, monkeypatch):
+    faultlab("score", "oral", "--student", "ann", "15", "--reason", "Seemed coached")
+    faultlab("score", "oral", "--student", "cat", "5")
+    course = tiny.course()
+    monkeypatch.setattr(type(course), "role", "staff")
+    assert _scores.publish(course) == {"cat"}
+    [mailbox] = (course.exchange / "feedback").glob("*.json")
+    assert "coached" not in mailbox.read_text()
+    [sent] = (course.exchange / "inbound").glob("ann+*")
+    shutil.copytree(sent, course.cache / sent.name.rpartition("+")[0])
+    monkeypatch.setattr(type(course), "role", "student")
+    monkeypatch.setattr(type(course), "user", "ann")
+    assert faultlab("feedback", "oral") == "oral: 15 of 20\n"
+    assert "60 course points so far" in faultlab("progress")
+
+
+def test_the_overview_counts_entered_scores(tiny):
+    faultlab("score", "counter", "--student", "cat", "10")
+    faultlab("score", "counter", "--student", "bob", "--excuse")
+    faultlab("score", "oral", "--student", "dan", "12")
+    page = (tiny.root / faultlab("overview", "counter").strip()).read_text()
+    assert "Median score: 7.5 of 10" in page
+    assert "bob: excused" in page
+    assert "Median score: 12 of 20" in (tiny.root / faultlab("overview", "oral").strip()).read_text()
+
+
+def test_a_teammate_is_not_changed_silently(tiny):
+    (tiny.root / "course.toml").write_text(SYLLABUS.replace("weight = 60", "weight = 60\nteams = true"))
+    Enrollment(roster_teams={"cat": "Red", "dan": "Red"}).write(tiny.root / "grading")
+    assert "teammates: dan." in faultlab("score", "counter", "--student", "cat", "--excuse")
+
+
+def test_an_archived_term_keeps_its_scores_and_the_new_one_starts_empty():
+    faultlab("score", "oral", "--student", "cat", "20")
+    faultlab("new-term", "fall")
+    assert faultlab("score") == "No manual scores found.\n"
+    assert "20 of 20" in faultlab("archive", "fall", "score", "oral")
+    assert "40 course points" in faultlab("archive", "fall", "progress", "--student", "cat")
+
+
+@pytest.mark.parametrize("command", ["fetch", "release", "grade", "deadline"])
+def test_notebook_commands_explain_that_an_exam_has_none(command):
+    assert "oral has no notebook" in faultlab(command, "oral", ok=False)
+
+
+def test_an_unknown_exam_shows_the_lines_to_add(tiny):
+    output = faultlab("score", "midterm", "--student", "ann", "5", ok=False)
+    (tiny.root / "course.toml").write_text(SYLLABUS + output.partition("\n\n")[2])
+    assert "ann: 5 of 10." in faultlab("score", "midterm", "--student", "ann", "5")
+
+
+def test_changing_or_removing_an_exam_is_reported(tiny):
+    faultlab("score", "oral", "--student", "ann", "15")
+    (tiny.root / "course.toml").write_text(SYLLABUS.replace("points = 20", "points = 30"))
+    assert "entered out of 20, but now count out of 30" in faultlab("progress")
+    (tiny.root / "course.toml").write_text(SYLLABUS.replace("oral", "viva"))
+    assert "The scores for oral don't count" in faultlab("progress")
+
+
+@pytest.mark.parametrize(
+    ("table", "problem"),
+    [
+        ('"3.2-resilence"]\nweight = 5', "Did you mean 3.2-resilience?"),
+        ('"3.2-resilence"]\nweight = 5\npoints = 100', "Did you mean 3.2-resilience?"),
+        ("counter]\nweight = 5\npoints = 100", "come from its notebook"),
+        ("oral]\nweight = 5", "as in points = 10"),
+        ("oral]\npoints = 10", "Add a weight"),
+        ("oral]\npoints = 0\nweight = 5", "Expected a number from 1"),
+        ("oral]\npoints = 10\nweight = 5\nteams = true", "needs a notebook"),
+        ('"../x"]\npoints = 10\nweight = 5', "letters, digits"),
+    ],
+)
+def test_a_mistake_in_an_exams_table_is_rejected(tiny, table, problem):
+    (tiny.root / "course.toml").write_text(f"[assignments.{table}\n")
+    with pytest.raises(syllabus.SyllabusError) as error:
+        syllabus.load(tiny.root / "course.toml")
+    assert problem in str(error.value)
+
+
+def test_an_oral_check_can_be_named_after_any_exercise(tiny):
+    names = [f"oral-{name}" for name in final_grade.EXERCISES]
+    (tiny.root / "course.toml").write_text("".join(f'[assignments."{n}"]\npoints = 5\nweight = 1\n' for n in names))
+    assert syllabus.load(tiny.root / "course.toml")._exams == dict.fromkeys(names, 5)
+
+
+def test_progress_doesnt_assign_reading_to_an_instructor(tiny):
+    shutil.rmtree(tiny.root / "grading")
+    assert faultlab("progress").endswith("Nothing has been graded yet.\n")

@@ -1,0 +1,93 @@
+"""The score log's durability, and the arithmetic of excusals and entered scores."""
+
+import getpass
+import random
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from jupyter_server.auth.identity import IdentityProvider, User
+
+from autograder.grades import _entered, _score_log, final_grade
+from autograder.grades._score_log import EXCUSED, Change
+from autograder.grades.enrollment import EnrollmentError
+from autograder.grades.final_grade import CAPSTONE, EXERCISES, LEDGER, Weight
+from autograder.grades.status import Part
+from autograder.grades.syllabus import Syllabus
+
+
+def change(student, new=5.0, assignment="oral", points=10):
+    return Change(assignment, student, None, new, points, "prof", "command", reason="Болезнь\n\u2028")
+
+
+def students(path):
+    return [one.student for one in _score_log.read(path)]
+
+
+def test_a_crash_at_any_byte_loses_only_the_whole_last_import(tmp_path, monkeypatch):
+    monkeypatch.setattr("os.fsync", lambda _file: None)
+    path = tmp_path / "log"
+    first = _score_log.dumps([change("ann")]) + b"\n"
+    second = _score_log.dumps([change("bob"), change("cat")])
+    for end in range(len(second) + 1):
+        path.write_bytes(first + second[:end])
+        kept = ["ann", "bob", "cat"] if end == len(second) else ["ann"]
+        assert students(path) == kept
+        _score_log.append(path, [change("dan")])
+        assert students(path) == [*kept, "dan"]
+
+
+@pytest.mark.parametrize(("old", "new"), [(b"}]", b"}"), (b"5.0", b'"five"'), (b"5.0", b"NaN"), (b'"ann"', b"7")])
+def test_a_damaged_line_is_an_error_and_not_a_missing_score(tmp_path, old, new):
+    path = tmp_path / "log"
+    path.write_bytes(_score_log.dumps([change("ann")]).replace(b": " + old, b": " + new).replace(old, new) + b"\n")
+    with pytest.raises(EnrollmentError, match="log:1 is corrupted"):
+        _score_log.read(path)
+
+
+def test_concurrent_graders_lose_nothing(tmp_path):
+    names = [f"s{n}" for n in range(40)]
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(lambda name: _score_log.append(tmp_path / "log", [change(name)] * 100), names))
+    assert sorted(students(tmp_path / "log")) == sorted(names * 100)
+
+
+def test_a_grader_is_named_by_their_login_or_else_their_account(monkeypatch):
+    for name in ("JUPYTERHUB_USER", "SUDO_USER"):
+        monkeypatch.delenv(name, raising=False)
+    handler = IdentityProvider()  # only its log is used
+    assert _score_log.grader_name(IdentityProvider().generate_anonymous_user(handler)) == getpass.getuser()
+    assert _score_log.grader_name(User("ta1", "Tom Adams")) == "ta1"
+
+
+def grade(scores, scheme=final_grade.DEFAULT):
+    capstone = _entered.empty_row(CAPSTONE, "ann", {}, 110)
+    capstone["parts"] = [Part("cap-plan", 0, 100, True), Part("bonus-text", 0, 10, True)]
+    entries = _entered.in_effect(
+        change("ann", value, name, 110 if name == CAPSTONE else 100) for name, value in scores.items()
+    )
+    return final_grade.block_of(_entered.apply([capstone], {"ann": {}}, entries, Syllabus()), scheme)
+
+
+def test_a_capstone_score_is_spread_over_its_areas_before_it_earns_a_bonus():
+    assert grade({CAPSTONE: 50}).total.earned == 32
+    assert grade({CAPSTONE: 50}).areas["documentation"].earned == 5
+    assert grade({CAPSTONE: 104}).total.earned == 68
+
+
+def test_excusing_the_capstone_scales_up_the_exercises_but_not_the_extra_credit():
+    block = grade({CAPSTONE: EXCUSED, "3.1-cap": 100, LEDGER: 50})
+    assert (block.areas["cap"].earned, block.areas["bonus"].earned) == (27.8, 5)
+
+
+def test_equal_weights_stay_equal_after_an_excusal():
+    scheme = final_grade.scheme_of({name: Weight(1, 1.0, False) for name in "abc"}, 80, 10)
+    assert grade({"a": 100, "c": EXCUSED}, scheme).total.earned == 50
+
+
+def test_full_marks_on_whatever_is_not_excused_make_100():
+    required = [name for name in EXERCISES if name != LEDGER]
+    for seed in range(50):
+        rng = random.Random(seed)
+        excused = rng.sample(required, rng.randrange(len(required)))
+        assert grade({name: EXCUSED if name in excused else 100 for name in required}).total.earned == 100
+    assert grade(dict.fromkeys(required, EXCUSED))._is_excused

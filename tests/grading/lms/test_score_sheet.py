@@ -1,0 +1,100 @@
+"""Reading scores from the files that examiners, Moodle, and Canvas write."""
+
+import contextlib
+import csv
+import io
+import random
+
+import pytest
+
+from autograder.lms import _score_sheet
+from autograder.lms.exporting import _cell
+from autograder.lms.people import Person
+from autograder.workflow.course import CourseError
+
+PEOPLE = [
+    Person("ann", "Ann", "Lee", "ann@x.edu", login="alee", canvas="5001"),
+    Person("007", "Пётр", "Иванов", "petr@x.edu", canvas="5002"),
+    Person("sam1", "Sam", "Roe"),
+    Person("sam2", "Sam", "Roe"),
+]
+SCALE = _score_sheet.Scale(10, 10)
+
+
+def scores(text, encoding="utf-8", column=None):
+    data = text if isinstance(text, bytes) else text.encode(encoding)
+    sheet = _score_sheet.parse(data, "midterm", SCALE, _score_sheet.ClassList(PEOPLE), column)
+    return {student: line.value for student, line in sheet.lines.items()}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "student_id,name,score,reason\nann,Ann Lee,8.5,\n'007,Пётр Иванов,EX,\nsam1,Sam Roe,,\n",
+        "Ведомость\n\n№;ФИО;Оценка\n1;LEE, ann;8,5\n2;Иванов Петр;освобождён\n;Среднее;8,5\n",
+        "Email,Exam score\nANN@x.edu,85%\npetr@x.edu,excused\nann@x.edu,17/20\n",
+        "uid,Day 1\nann,8.5\n007,EX\n",
+        "username\tResult (%)\nalee\t85\n007\tex\n",
+        "Student,ID,SIS Login ID,Section,Midterm (31),Quiz (32),Current Score\n,,,,Manual Posting,,\n"
+        '    Points Possible,,,,10.00,5,(read only)\n"Lee, Ann",5001,alee,A,8.50,1,9\n"Ivanov, P",5002,p,A,EX,1,9\n'
+        '"Student, Test",1,t,A,3,1,9\n',
+        "Identifier,Full name,Email address,Status,Grade,Maximum Grade,Grade can be changed,Last modified (grade)\n"
+        "Participant 1,Ann Lee,ann@x.edu,,8.50,10.00,Yes,-\nParticipant 2,P I,petr@x.edu,,EX,10.00,Yes,-\n",
+    ],
+)
+def test_ordinary_sheets_give_the_same_scores(text):
+    for encoding in ("utf-8-sig", "cp1251", "utf-16"):
+        assert scores(text, encoding) == {"ann": 8.5, "007": "excused"}
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [
+        ("id,score\nann,11", "Line 2: Expected a score from 0 to 10, or EX for excused, but found '11'"),
+        ("id,score\nann,-1", "found '-1'"),
+        ("id,score\nann,nan", "found 'nan'"),
+        ("id,score\nann,8/0", "found '8/0'"),
+        ("id,score\nann,10-Aug", "found '10-Aug'"),
+        ("id,score\nanne,5", "Unknown student 'anne'"),
+        ("email,name,score\nother@x.edu,Ann Lee,5", "Unknown student"),
+        ("id,score\n,5", "'5' has no student"),
+        ("name,score\nSam Roe,5", "more than one student: sam1, sam2"),
+        ("id,name,score\n007,Ann Lee,5", "more than one student: 007, ann"),
+        ("id,score\nann,5\nANN,6", "Line 3: ann has '6' here, but a different score on line 2"),
+        ("id,score\nann,8,5", "Too many columns"),
+        ("id,score,reason\nann,8,5", "Too many columns"),
+        ("id,Q1,Q2\nann,1,2", "--column: 'Q1', 'Q2'"),
+        ("id,score,grade\nann,9,5", "--column: 'score', 'grade'"),
+        ("id,Quiz,Course total\nann,1,2", "--column"),
+        ("id,Score (out of 20)\nann,8", "out of 20, but the assignment is out of 10"),
+        ("Student,Midterm\nPoints Possible,20\nann,8", "out of 20"),
+        ("id,name\nann,Ann Lee", "Add a column titled score"),
+        ("ann,8", "Can't find the header"),
+        ("PK\3\4", "save it as CSV"),
+    ],
+)
+def test_a_mistake_is_reported_with_its_line_and_value(text, problem):
+    with pytest.raises(CourseError) as error:
+        scores(text)
+    assert problem in str(error.value)
+
+
+def test_a_column_can_be_chosen_by_its_title():
+    assert scores("id,Q1,Q2\nann,1,2", column="q2") == {"ann": 2}
+
+
+def test_random_sheets_read_back_exactly_and_damaged_ones_never_crash():
+    for seed in range(200):
+        rng = random.Random(seed)
+        separator, point = rng.choice([",.", ";,", ",,", "\t."])
+        expected = {person.id: rng.randrange(1001) / 100 for person in rng.sample(PEOPLE, rng.randint(1, 4))}
+        order = rng.sample(range(3), 3)
+        rows = [["student_id", "score", "reason"]]
+        rows += [[_cell(student), _cell(score, point), 'a, "b"; c'] for student, score in expected.items()]
+        text = io.StringIO()
+        csv.writer(text, delimiter=separator).writerows([row[place] for place in order] for row in rows)
+        assert scores(text.getvalue()) == expected, seed
+        damaged = bytearray(text.getvalue().encode())
+        damaged[rng.randrange(len(damaged))] = rng.randrange(256)
+        with contextlib.suppress(CourseError):
+            assert all(0 <= score <= 10 for score in scores(bytes(damaged)).values()), seed
