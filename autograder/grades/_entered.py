@@ -1,7 +1,7 @@
 """Applies the scores and excusals from `faultlab score` to the rows of `status.rows`.
 
 They're kept outside the gradebook, so regrading can't touch them. Apply them last, because late penalties are for
-notebooks only. A row that has one gains `entered` (the change) and `notebook` (the row that it replaces).
+notebooks only. A row that has one gains `entered` (the change) and `notebook` (the original row).
 """
 
 from __future__ import annotations
@@ -161,6 +161,6 @@ def warnings(rows: Sequence[Row], entries: Entries, syllabus: Syllabus) -> list[
             )
             notes.append(_(message, name=name, old=number(entry.points, 2), new=number(row["max_score"], 2)))
     for (name, _student), entry in entries.items():
-        if entry.is_exam and name not in syllabus._exams:
+        if entry.is_exam and name not in syllabus.scheme.cores:
             notes.append(_("The scores for {name} don't count, because it's no longer in course.toml.", name=name))
     return list(dict.fromkeys(notes))

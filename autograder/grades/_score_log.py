@@ -27,7 +27,7 @@ from faultlab.i18n import _
 ENTERED = "scores/entered.jsonl"
 CELLS = "scores/cells.jsonl"
 EXCUSED = "excused"
-# Appended to a line that a crash cut short, which tells it apart from a line that was damaged later.
+# Appended to a line that a crash cut short, which tells it apart from a line that was corrupted later.
 TORN = b" #torn"
 
 # A score, EXCUSED, or None for no score.
@@ -94,7 +94,7 @@ def append(path: Path, changes: Sequence[Change]) -> None:
 
 
 def read(path: Path) -> list[Change]:
-    """Return the changes, oldest first. Raises EnrollmentError rather than skip a damaged line and change a grade."""
+    """Return the changes, oldest first. Raises EnrollmentError rather than skip a corrupted line and change a grade."""
     try:
         lines = path.read_bytes().split(b"\n")
     except (FileNotFoundError, NotADirectoryError):

@@ -37,7 +37,7 @@ def test_a_crash_at_any_byte_loses_only_the_whole_last_import(tmp_path, monkeypa
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}]", b"}"), (b"5.0", b'"five"'), (b"5.0", b"NaN"), (b'"ann"', b"7")])
-def test_a_damaged_line_is_an_error_and_not_a_missing_score(tmp_path, old, new):
+def test_a_corrupted_line_is_an_error_and_not_a_missing_score(tmp_path, old, new):
     path = tmp_path / "log"
     path.write_bytes(_score_log.dumps([change("ann")]).replace(b": " + old, b": " + new).replace(old, new) + b"\n")
     with pytest.raises(EnrollmentError, match="log:1 is corrupted"):

@@ -35,7 +35,7 @@ def set_scores(monkeypatch):
         scores = {"score": score, "raw_score": score, "max_score": 100, "late_submission_penalty": 0, "parts": parts}
         return about | scores
 
-    return lambda scores: monkeypatch.setattr(progress, "_rows", lambda _: ([*map(row, scores, scores.values())], []))
+    return lambda scores: monkeypatch.setattr(progress, "_rows", lambda *_: ([*map(row, scores, scores.values())], []))
 
 
 def opened(course, kind, name, at):

@@ -83,7 +83,7 @@ def test_a_column_can_be_chosen_by_its_title():
     assert scores("id,Q1,Q2\nann,1,2", column="q2") == {"ann": 2}
 
 
-def test_random_sheets_read_back_exactly_and_damaged_ones_never_crash():
+def test_random_sheets_read_back_exactly_and_corrupted_ones_never_crash():
     for seed in range(200):
         rng = random.Random(seed)
         separator, point = rng.choice([",.", ";,", ",,", "\t."])
@@ -94,7 +94,7 @@ def test_random_sheets_read_back_exactly_and_damaged_ones_never_crash():
         text = io.StringIO()
         csv.writer(text, delimiter=separator).writerows([row[place] for place in order] for row in rows)
         assert scores(text.getvalue()) == expected, seed
-        damaged = bytearray(text.getvalue().encode())
-        damaged[rng.randrange(len(damaged))] = rng.randrange(256)
+        corrupted = bytearray(text.getvalue().encode())
+        corrupted[rng.randrange(len(corrupted))] = rng.randrange(256)
         with contextlib.suppress(CourseError):
-            assert all(0 <= score <= 10 for score in scores(bytes(damaged)).values()), seed
+            assert all(0 <= score <= 10 for score in scores(bytes(corrupted)).values()), seed
