@@ -9,6 +9,7 @@ import base64
 import functools
 import itertools
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -147,9 +148,13 @@ def starter(
     is given and `files` (by path) where the cells run; its attribute `box_name` says which. With `course` the cells
     find all of the course. sandbox.NoSandbox if there is none."""
     box = _box(name, unsafe, hidden, option, course)
+    base = limits or sandbox.Limits()
+    # Released files can be larger than a submission's own, and mustn't use up its disk space.
+    sizes = [len(data) for data in (files or {}).values()]
+    with_files = replace(base, file_bytes=max([base.file_bytes, *sizes]), disk_bytes=base.disk_bytes + sum(sizes))
 
     def start(hash_seed: str = sandbox.HASH_SEED) -> ConfinedWorker:
-        return ConfinedWorker(box, limits or sandbox.Limits(), hash_seed, files)
+        return ConfinedWorker(box, with_files, hash_seed, files)
 
     start.box_name = box.name
     return start

@@ -1,6 +1,6 @@
 """Checks the regions that nbgrader removes from a cell: solutions, hidden tests, and mark schemes.
 
-nbgrader ignores a marker that it doesn't recognize and an END without a BEGIN, so either one releases the region.
+nbgrader ignores an unrecognized marker and an END without a BEGIN, so either one releases the region.
 """
 
 from __future__ import annotations

@@ -6,7 +6,9 @@ import shutil
 import nbformat
 import pytest
 
+from autograder import sandbox
 from autograder._lab.own_run import OwnRun
+from autograder.judge import confined
 from autograder.judge.job import Job
 from autograder.submissions import _released_files, files
 from autograder.workflow import releasing, sources
@@ -118,6 +120,16 @@ def test_a_starter_keeps_the_students_edits_and_released_files_dont_use_up_the_l
     merged = _released_files.load(Course(root).config, "sums").merge(root / "work/sums", [], "ru")
     expected = {"starter.py": b"mine", "plan.txt": b"mine", "a.txt": b"1\n", "b.txt": b"2\n", "own.txt": b"my own"}
     assert merged.files == expected and merged.findings() == []
+
+
+def test_a_released_file_can_exceed_the_sandboxs_limits():
+    limits = sandbox.Limits(file_bytes=1 << 20, disk_bytes=1 << 20)
+    worker = confined.starter(limits, files={"big.bin": bytes(3 << 20)})()
+    try:
+        result = worker.run_cell("assert len(open('big.bin', 'rb').read()) == 3 << 20", 30)
+    finally:
+        worker.close()
+    assert (result.error, result.lost) == ("", "")
 
 
 def test_a_students_file_gives_way_to_a_released_folder_of_the_same_name(tmp_path):
