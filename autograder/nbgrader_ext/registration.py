@@ -16,6 +16,7 @@ from traitlets.config import Config
 from traitlets.utils.importstring import import_item
 
 from autograder.grades.status import as_text
+from autograder.nbgrader_ext import _score_audit
 from autograder.submissions.files import read_notebook
 from faultlab.authoring.plain_tests import visible
 
@@ -76,12 +77,13 @@ def apply_points(gradebook: Gradebook, assignment: str, name: str, notebook: Any
     new = {key: cell["metadata"]["nbgrader"].get("points") for key, cell in _recorded_cells(notebook).items()}
     cells = [*entry.grade_cells, *entry.task_cells] if entry.submissions else []
     changed = [cell for cell in cells if new.get(cell.name) not in (None, cell.max_score)]
-    old_scores = []
+    old_scores, rescaled = [], []
     for cell in changed:
         before, after = cell.max_score, float(new[cell.name])
         for grade in gradebook.db.query(Grade).filter_by(cell_id=cell.id).all():
             if grade.manual_score is not None:
                 old_scores.append([assignment, cell.name, as_text(grade.student.id), grade.manual_score, before])
+                rescaled.append((grade, grade.manual_score, before))
                 grade.manual_score = round(grade.manual_score * after / before, 2) if before and after else None
             if grade.manual_score is None and cell.cell_type == "code":
                 grade.needs_manual_grade = True
@@ -90,6 +92,7 @@ def apply_points(gradebook: Gradebook, assignment: str, name: str, notebook: Any
         header = [] if backup.exists() else [["assignment", "cell", "student_id", "score", "max_score"]]
         with backup.open("a", encoding="utf-8", newline="") as file:
             csv.writer(file).writerows([*header, *old_scores])
+    _score_audit.record_rescaling(backup.parent, rescaled)
     gradebook.db.commit()
     return [cell.name for cell in changed]
 

@@ -264,6 +264,15 @@ def test_each_student_gets_their_own_score_and_feedback(ann: User, bob: User) ->
     bob.shell(search, status=1)
 
 
+def test_an_exam_score_reaches_only_its_student_and_names_its_grader(prof: User, ann: User, bob: User) -> None:
+    prof.shell("echo 'assignments.oral = {points = 20, weight = 1}' >> course.toml")
+    assert "add --by" in prof.shell("faultlab score oral --student ann 13", status=1)
+    history = prof.shell("faultlab score oral --student ann 13 --by ta && faultlab score --student ann")
+    assert "prof (grading view)" in history and "ta (terminal)" in history
+    assert "oral: 13 of 20" in ann.api("POST", "faultlab/learner/home")["syllabus"]["rules"]
+    assert "13 of 20" not in bob.shell("faultlab progress")
+
+
 def test_running_setup_again_adds_a_student_and_keeps_every_edit(server: Machine, people: dict[str, User]) -> None:
     kept = [server.path(path) for path in (places.HUB_CONFIG, STAFF_FOLDER / "course.toml")]
     before = [path.read_text() for path in kept]
