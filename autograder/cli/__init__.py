@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import click
 
-from autograder.cli import _scores, authoring, hub, instructor, learner, release, roster, serve
+from autograder.cli import _oral, _scores, authoring, hub, instructor, learner, release, roster, serve
 from autograder.cli.help_pages import Translated
 from faultlab._compat import retired_names
 from faultlab.console import show_everything
@@ -36,6 +36,7 @@ def _set_language(_context: click.Context, _option: click.Parameter, language: s
         instructor.grade,
         instructor.feedback,
         instructor.deadline,
+        _oral.oral,
         _scores.score,
         instructor.overview,
         learner.progress,

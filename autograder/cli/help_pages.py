@@ -51,6 +51,10 @@ EXAMPLES = {
         (N_("Set the due date"), 'deadline 3.2-resilience --due "2026-03-02 22:00 +0300"'),
         (N_("Give one student three more days"), "deadline 3.2-resilience --extend 3d --student ann"),
     ],
+    "oral": [
+        (N_("Prepare oral checks for the whole class"), "oral 3.2-resilience"),
+        (N_("Prepare new questions for a retake"), "oral 3.2-resilience --student ann --seed retake"),
+    ],
     "score": [
         (N_("Enter a score"), 'score 3.2-resilience --student ann 85 --reason "Make-up oral exam"'),
         (N_("Excuse a student"), 'score 3.2-resilience --student ann --excuse --reason "Illness"'),

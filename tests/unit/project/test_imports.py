@@ -92,7 +92,7 @@ def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> N
 LAYERS = [
     ["autograder.legacy", "autograder.nbgrader_config", "faultlab.settings"],
     ["autograder.cli", "autograder._lab"],
-    ["autograder.hub", "autograder.manual_grading"],
+    ["autograder.hub", "autograder.manual_grading", "autograder._oral"],
     ["autograder.batch", "autograder.lms"],
     ["autograder.reports"],
     ["autograder.workflow"],
@@ -190,4 +190,8 @@ def test_every_import_is_declared_or_comes_with_what_is_declared() -> None:
         if {canonicalize_name(name) for name in names} & (declared | lab | theirs)
     }
     files = [path for folder in (PACKAGE, ROOT / "autograder") for path in sorted(folder.rglob("*.py"))]
-    assert not breaches(files, modules | {"faultlab", "autograder"})
+    allowed = modules | {"faultlab", "autograder"}
+    hub = [path for path in files if path.is_relative_to(ROOT / "autograder" / "hub")]
+    assert not breaches([path for path in files if path not in hub], allowed)
+    # JupyterHub is declared in the `hub` extra, which only a class server installs.
+    assert not breaches(hub, allowed | {"jupyterhub"})

@@ -1,0 +1,214 @@
+"""Changes one assumption behind a design, and simulates the student's plan before and after."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from dataclasses import replace
+from random import Random
+from typing import NamedTuple
+
+from autograder._oral.session import Part, Session, new_seed
+from autograder._oral.sheet import Exhibit, Question
+from faultlab.checks.exercises.backup import _rules as backup_rules
+from faultlab.checks.exercises.backup import plan_report as backup_report
+from faultlab.checks.exercises.backup import plan_schema as backup_schema
+from faultlab.checks.exercises.bank import bank_plans
+from faultlab.checks.exercises.cap import _design as cap_design
+from faultlab.checks.exercises.cap import strategies, strategy_requirements
+from faultlab.checks.exercises.disaster_recovery import plan_schema as dr_schema
+from faultlab.checks.exercises.resilience import bulkhead as bulkhead_checks
+from faultlab.checks.exercises.resilience import bulkhead_schema
+from faultlab.checks.judging import Trial
+from faultlab.checks.judging.quantities import DAY_S, HOUR_S, MINUTE_S, percent_down, seconds_up, spoken
+from faultlab.checks.judging.schema import parse_plan
+from faultlab.i18n import N_, _, number
+from faultlab.models import backup_plan, bulkhead, cap_strategy, dr_plan
+from faultlab.models.bank import demand, recovery, stores
+
+ATTEMPTS = 5
+# By workload and setting. Each factor is large enough that its effect stands out from the simulation's noise.
+BULKHEAD_FACTORS = {
+    ("api", "wait_s"): [3, 4, 5, 10],
+    ("api", "rate_per_s"): [2, 3],
+    ("reports", "wait_s"): [2, 3, 5],
+    ("reports", "rate_per_s"): [2, 3, 5],
+    ("admin", "wait_s"): [10, 20, 30],
+}
+Results = dict[str, str]  # each metric's label and value
+
+
+class Change(NamedTuple):
+    assumption: str
+    before: Results
+    after: Results
+
+
+def changed_assumption(session: Session, rng: Random) -> Question | None:
+    """Prefers a change that has an effect. If none does, explaining why the design is immune is a fair question too."""
+    simulate = SIMULATIONS[session.part.objects[0]]
+    change = None
+    for _attempt in range(ATTEMPTS):
+        change = simulate(session.trial(Trial, 0), rng) or change
+        if change and change.before != change.after:
+            break
+    if change is None:
+        return None
+    prompt = f"{change.assumption} " + _("How do these results of your plan change, and why?")
+    current = "\n".join(f"{label}: {value}" for label, value in change.before.items())
+    effects = []
+    for label, before in change.before.items():
+        after = change.after[label] if change.after[label] != before else _("no change")
+        effects.append(f"{label}: {before} → {after}")
+    answer = [Exhibit(prompt), Exhibit(_("Answer:"), "\n".join(effects), is_key=True)]
+    return Question(_("Change an assumption"), session.part.task, [Exhibit(prompt, current)], answer)
+
+
+def is_design(part: Part) -> bool:
+    topics = {check.name.partition(".")[0] for check in part.checks}
+    return len(part.objects) == 1 and part.objects[0] in SIMULATIONS and not topics.isdisjoint(TOPICS)
+
+
+def _time(seconds: float) -> str:
+    return _("no recovery") if math.isinf(seconds) else spoken(seconds)
+
+
+def _recovery(downtime_s: float, loss_s: float) -> Results:
+    loss = _("everything") if math.isinf(loss_s) else spoken(loss_s)
+    return {_("Downtime"): _time(downtime_s), _("Data loss"): loss}
+
+
+def _replication(trial: Trial, rng: Random) -> Change | None:
+    kind = rng.choice(list(cap_strategy.KINDS.values()))
+    strategy = strategies.strategy_in(trial.value(trial.objects[0]), kind)
+    if strategy is None:
+        return None
+    system, seed = kind.system, new_seed(rng)
+    if rng.random() < 0.5:
+        factor = rng.choice([2, 3, 5])
+        system = replace(system, one_way_s={pair: factor * one_way_s for pair, one_way_s in system.one_way_s.items()})
+        assumption = _("The latency between regions grows by a factor of {n}.", n=factor)
+    else:
+        away = tuple(sorted(rng.sample(system.regions, 2)))
+        system = replace(system, cuts=tuple(replace(cut, away=away) for cut in system.cuts))
+        assumption = _("Each partition now cuts off two regions together, {a} and {b}.", a=away[0], b=away[1])
+
+    def results(where: cap_strategy.System) -> Results:
+        run = cap_strategy.simulate(replace(kind, system=where), strategy, seed)
+        rows = map(cap_design._requirement, strategy_requirements.graded(run))
+        return {row.label.partition(" (")[0]: row.actual for row in rows}
+
+    subject = _("Consider your strategy for {name}.", name=kind.name)
+    return Change(f"{subject} {assumption}", results(kind.system), results(system))
+
+
+def _bulkheads(trial: Trial, rng: Random) -> Change:
+    design = bulkhead_schema.scaled_to_fit(parse_plan(trial, bulkhead_schema.parse))
+    (workload, setting), factors = rng.choice(list(BULKHEAD_FACTORS.items()))
+    normal, seed = getattr(bulkhead_checks.TRAFFIC[workload], setting), new_seed(rng)
+    changed = rng.choice(factors) * normal
+    if setting == "rate_per_s":
+        text = N_("Traffic to {name} grows from {before} to {after} requests per second.")
+        assumption = _(text, name=workload, before=number(normal, 1), after=number(changed, 1))
+    else:
+        text = N_("Database queries from {name} now take {after} instead of {before}.")
+        assumption = _(text, name=workload, before=seconds_up(normal), after=seconds_up(changed))
+
+    def results(scenario: bulkhead.Scenario) -> Results:
+        found = {}
+        for name, got in bulkhead.simulate(design, scenario, seed).classes.items():
+            rate, p95_s = percent_down(got.share(bulkhead.SERVED)), got.percentile_s(95)
+            found[name] = _("{rate} succeed, p95 {time}", rate=rate, time=seconds_up(p95_s) if p95_s else "–")
+        return found
+
+    return Change(
+        assumption,
+        results(bulkhead_checks.scenario()),
+        results(bulkhead_checks.scenario(**{workload: {setting: changed}})),
+    )
+
+
+def _backups(trial: Trial, rng: Random) -> Change | None:
+    plan = parse_plan(trial, backup_schema.plan_in, lenient=True)
+    name = rng.choice([name for name, copies in plan.copies.items() if copies])
+    key = rng.choice(["damage", "mistake"])
+    dataset, disaster = backup_plan.BANK[name], backup_rules.DISASTERS[key]
+
+    def results(data: backup_plan.Component, event: backup_plan.Disaster) -> Results:
+        outcome = backup_plan.suffer(plan, data, event, backup_report.needs_of(name, key))
+        return _recovery(outcome.downtime_h * HOUR_S, outcome.loss_h * HOUR_S)
+
+    shown = backup_schema.public_name(name)
+    if key == "damage":
+        days = rng.choice([20, 45, 100, 400])
+        after = results(dataset, replace(disaster, since_h=days * backup_plan.DAY_H))
+        assumption = _(
+            "Corruption in {name} goes unnoticed for {time} instead of a week.", name=shown, time=spoken(days * DAY_S)
+        )
+    else:
+        factor = rng.choice([2, 3, 5, 10])
+        after = results(replace(dataset, size_gb=factor * dataset.size_gb), disaster)
+        assumption = _("Someone deletes {name} after it has grown by a factor of {n}.", name=shown, n=factor)
+    return Change(assumption, results(dataset, disaster), after)
+
+
+def _runbook(trial: Trial, rng: Random) -> Change | None:
+    plan = parse_plan(trial, dr_schema.plan_in, lenient=True).plan
+    if not plan.runbook:
+        return None
+    slow, extra_min = rng.choice(plan.runbook), rng.randint(2, 9)
+    steps = tuple(replace(step, minutes=step.minutes + extra_min) if step is slow else step for step in plan.runbook)
+
+    def results(variant: dr_plan.Plan) -> Results:
+        return {_("Failover time"): _time((dr_plan.run_book(variant).switched_min + plan.ttl_min) * MINUTE_S)}
+
+    assumption = _(
+        "The runbook step {name} takes {after} instead of {before}.",
+        name=dr_plan.STEP_NAMES[slow.name],
+        after=spoken((slow.minutes + extra_min) * MINUTE_S),
+        before=spoken(slow.minutes * MINUTE_S),
+    )
+    return Change(assumption, results(plan), results(replace(plan, runbook=steps)))
+
+
+def _stores(trial: Trial, rng: Random) -> Change:
+    name, keeping = rng.choice(list(parse_plan(trial, bank_plans.keeping_in, lenient=True).items()))
+    store, factor = stores.STORES[name], rng.choice([2, 3, 5, 10])
+
+    def results(variant: stores.Store) -> Results:
+        loss = stores.after_mistake(variant, keeping)
+        return _recovery(loss.down_min * MINUTE_S, loss.loss_min * MINUTE_S)
+
+    assumption = _("Someone deletes {name} after it has grown by a factor of {n}.", name=name, n=factor)
+    return Change(assumption, results(store), results(replace(store, size_gb=factor * store.size_gb)))
+
+
+def _failover(trial: Trial, rng: Random) -> Change:
+    plan = parse_plan(trial, lambda data: bank_plans.recovery_in(data, "server"), lenient=True)
+    short_s, long_s = rng.randint(2, 5), rng.choice([15, 20, 30, 45, 60, 90])
+
+    def results(stall_s: float) -> Results:
+        roles = recovery.roles(plan, [demand.Fault(demand.STUTTER, 0, stall_s)])
+        return {
+            _("Failover"): _("Yes") if roles.phases else _("No"),
+            _("Downtime"): spoken(roles.down[0].to_s),
+        }
+
+    assumption = _(
+        "The primary database stalls for {after} instead of {before}, and then recovers.",
+        after=spoken(long_s),
+        before=spoken(short_s),
+    )
+    return Change(assumption, results(short_s), results(long_s))
+
+
+# By the name of the plan's variable. An instructor's own task could reuse a name, so its checks must be ours too.
+SIMULATIONS: dict[str, Callable[[Trial, Random], Change | None]] = {
+    "CAP_STRATEGY": _replication,
+    "BULKHEAD": _bulkheads,
+    "BACKUP_PLAN": _backups,
+    "DR_PLAN": _runbook,
+    "STORES": _stores,
+    "RECOVERY": _failover,
+}
+TOPICS = ("cap_strategy", "bulkhead", "backup_plan", "dr_plan", "recovery")

@@ -1,0 +1,143 @@
+"""Plants one small bug in the student's code, and finds a short test case that exposes it."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Collection, Mapping
+from itertools import islice
+from random import Random
+from typing import NamedTuple
+
+from autograder._oral.mutants import Definition, Mutant, mutants
+from autograder._oral.session import Session, new_seed
+from autograder._oral.sheet import Exhibit, Question, annotated, rounded
+from faultlab.checks.judging import EVERY_RULE, PARTLY, WRONG, Check, Trial, Verdict
+from faultlab.checks.judging.engine import _ENGINES
+from faultlab.checks.judging.story import trace_text
+from faultlab.checks.judging.subject import SubjectLost
+from faultlab.i18n import _
+from faultlab.sim.trace import Trace
+
+MUTANTS_MAX = 6
+SEEDS = 3
+# A specification's cases take a millisecond, while a simulation can take a tenth of a second.
+SPEC_SHRINK_RUNS, OTHER_SHRINK_RUNS = 150, 12
+CODE_LINES_MAX, CASE_LINES_MAX, CASE_CHARS_MAX = 14, 7, 900
+
+
+class Failure(NamedTuple):
+    check: Check
+    verdict: Verdict
+
+
+def planted_bug(
+    session: Session, cells: Mapping[int, str], code: list[Definition], provided: Collection[str], rng: Random
+) -> Question | None:
+    """`cells` has the sources of the cells above the part's tests, and `code` the part's definitions in them."""
+    # With new seeds, the page doesn't reveal any of the grader's hidden cases.
+    seeds = [new_seed(rng) for _seed in range(SEEDS)]
+    positions = sorted({definition.position for definition in code})
+
+    def load(mutant: Mutant, source: str) -> None:
+        # Later cells may subclass or wrap what this one defines.
+        for position in positions[positions.index(mutant.position) :]:
+            session.run_cell(position, source if position == mutant.position else cells[position])
+
+    for mutant in islice(mutants(cells, code, provided, rng), MUTANTS_MAX):
+        load(mutant, mutant.source)
+        failure = _failure(session, seeds)
+        load(mutant, cells[mutant.position])
+        if failure is None:
+            continue
+        check, verdict = failure
+        # The bug gets the blame only if the code as submitted passes the same case.
+        if (case := _case_text(verdict)) and session.play(check, verdict.schedule or [], verdict.seed or 0):
+            return _question(session.part.task, mutant, verdict, case, rng)
+    return None
+
+
+def _failure(session: Session, seeds: list[int]) -> Failure | None:
+    """A shrunk wrong result. A crash or a hang doesn't count, because it breaks no particular rule."""
+    has_spec = any(check.name in _ENGINES for check in session.part.passed)
+    try:
+        failure = _clearest_violation(session, seeds) if has_spec else _isolated_failure(session, seeds[0])
+    except SubjectLost:
+        session.restart()
+        return None
+    if failure is None or not _is_wrong_result(failure.verdict):
+        return None
+    shrunk = session.shrink(failure.check, failure.verdict, SPEC_SHRINK_RUNS if has_spec else OTHER_SHRINK_RUNS)
+    return Failure(failure.check, shrunk) if _is_wrong_result(shrunk) else None
+
+
+def _is_wrong_result(verdict: Verdict) -> bool:
+    return verdict.status in (WRONG, PARTLY) and not verdict.lost and not verdict.traceback
+
+
+def _clearest_violation(session: Session, seeds: list[int]) -> Failure | None:
+    """The violation with the fewest rules that could explain it, so that the page names the right one."""
+    passed = {check.name: check for check in session.part.passed if check.name in _ENGINES}
+    trial, found = session.trial(Trial, seeds[0]), []
+    for engine, check in {_ENGINES[name]: check for name, check in passed.items()}.items():
+        generated = [case for seed in seeds for case in check.hidden_cases(seed)]
+        for case in [*engine.visible, *generated]:
+            for violation in engine.report(trial, case).violations[:1]:
+                if violation.rules[0] == EVERY_RULE:
+                    return None  # That's no small bug.
+                if charged := passed.get(f"{engine.spec.topic}.{violation.rules[0]}"):
+                    found.append((len(violation.rules), charged, case))
+    if not found:
+        return None
+    _suspects, check, case = min(found, key=lambda item: item[0])
+    return Failure(check, session.play(check, case, seeds[0]))
+
+
+def _isolated_failure(session: Session, seed: int) -> Failure | None:
+    """The most basic check that fails, unless most do. A check can fail only because nothing works at all."""
+    checks, failures = session.part.passed, []
+    for check in checks:
+        for case in [check.examples[0], *check.hidden_cases(seed)]:
+            if not (verdict := session.play(check, case, seed)):
+                failures.append(Failure(check, verdict))
+                break
+        if len(failures) > max(1, len(checks) // 2) or (failures and not _is_wrong_result(failures[-1].verdict)):
+            return None
+    return failures[0] if failures else None
+
+
+def _case_text(verdict: Verdict) -> str:
+    """The failing case, or "" if it's too long for the page. Only a simulation's ending is needed."""
+    if verdict.log:
+        lines = annotated(verdict.log).splitlines()
+    elif verdict.side_by_side:
+        lines = [str(step) for step in verdict.schedule or []]
+    else:
+        events = trace_text(Trace.from_json(verdict.trace), verdict.at) if verdict.trace else verdict.story.to_text()
+        lines = [rounded(line) for line in events.splitlines() if "!!" not in line]
+        if len(lines) > CASE_LINES_MAX:
+            lines = ["...", *textwrap.dedent("\n".join(lines[1 - CASE_LINES_MAX :])).splitlines()]
+    text = textwrap.dedent("\n".join(lines))
+    return text if len(lines) <= CASE_LINES_MAX and len(text) <= CASE_CHARS_MAX else ""
+
+
+def _question(task: str, mutant: Mutant, verdict: Verdict, case: str, rng: Random) -> Question:
+    shown = _excerpt(mutant, rng)
+    code = textwrap.dedent("\n".join(mutant.lines[index] for index in shown)).split("\n")
+    listing = "\n".join(f"{number:2}  {line}".rstrip() for number, line in enumerate(code, start=1))
+    rule = _("It now breaks this rule: “{rule}”.", rule=_(verdict.title))
+    failure = Exhibit(f"{rule} {rounded(verdict.message)}", case)
+    prompt = _(
+        "Close your notebook now. We changed one of these lines. Find it, fix it, and explain the failure below."
+    )
+    diff = f"- {mutant.original.strip()}\n+ {mutant.lines[mutant.index].strip()}"
+    key = _("Answer: line {n}. They submitted the version marked with a minus.", n=shown.index(mutant.index) + 1)
+    answer = [Exhibit(key, diff, is_key=True), failure]
+    return Question(_("Find the bug"), task, [Exhibit(prompt, listing), failure], answer)
+
+
+def _excerpt(mutant: Mutant, rng: Random) -> list[int]:
+    """The indexes of the lines to show. In a long function, the changed line can be anywhere in the excerpt."""
+    indexes = [index for index in mutant.function if mutant.lines[index].strip()]
+    at = indexes.index(mutant.index)
+    start = rng.randint(max(0, at - CODE_LINES_MAX + 1), max(0, min(at, len(indexes) - CODE_LINES_MAX)))
+    return indexes[start : start + CODE_LINES_MAX]

@@ -1,0 +1,143 @@
+"""Chooses one student's questions. Like a grading job, this is plain data that a judge process can run."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from itertools import cycle, islice
+from random import Random
+
+from autograder._oral import assumptions, bugs, mutants, predictions
+from autograder._oral.session import Part, Session, session_for
+from autograder._oral.sheet import Question, Sheet
+from autograder.judge import postgres
+from autograder.judge.job import Job, fewer_collections
+from autograder.judge.runner import WorkerFailed
+from faultlab.checks import judging
+from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, custom
+from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.i18n import _, speaking
+
+PREDICTIONS, ROUNDS = 2, 4
+REASON_CHARS_MAX = 200
+PARTS_MAX = 4  # to try for each kind of question
+Ask = Callable[[Session, Random], Question | None]
+
+
+@dataclass(frozen=True)
+class OralJob:
+    """`tasks` and `statuses` have each test cell's task and grading result. `provided` has the starter's lines."""
+
+    graded: Job
+    tasks: Mapping[str, str]
+    statuses: Mapping[str, str]
+    provided: frozenset[str]
+    seed: str
+    language: str
+
+    def run(self) -> Sheet:
+        custom.load(self.graded.settings.checks)
+        with speaking(self.language), fewer_collections(), postgres.for_submission():
+            parts = self._parts()
+            sheet = Sheet(notes=self._skipped(parts))
+            self._add_predictions(sheet, [part for part in parts if not _is_plan(part)])
+            self._add_assumption(sheet, [part for part in parts if assumptions.is_design(part)])
+            self._add_bug(sheet, [part for part in parts if part.passed and not _is_plan(part)])
+        return sheet
+
+    def _parts(self) -> list[Part]:
+        """The parts that earned points. Asking about the others would only show that they don't work."""
+        parts: dict[tuple[str, ...], Part] = {}
+        for position, cell in enumerate(self.graded.cells):
+            status = self.statuses.get(cell.grade_id or "")
+            if status not in (RIGHT, PARTLY):
+                continue
+            try:
+                name, objects = parse_test(cell.source)
+                check = judging.find(name)
+            except (NotATest, KeyError):
+                continue
+            task = self.tasks.get(cell.grade_id or "", "")
+            part = parts.setdefault(tuple(objects), Part(task, position, tuple(objects), [], []))
+            part.checks.append(check)
+            if status == RIGHT:
+                part.passed.append(check)
+        return list(parts.values())
+
+    def _skipped(self, parts: list[Part]) -> list[str]:
+        notes = []
+        for task in dict.fromkeys(self.tasks.values()):
+            statuses = {status for cell, status in self.statuses.items() if self.tasks.get(cell) == task}
+            if statuses == {NOT_ATTEMPTED}:
+                notes.append(_("{task}: skipped, because it isn't answered.", task=task))
+            elif statuses and statuses.isdisjoint((RIGHT, PARTLY)):
+                notes.append(_("{task}: skipped, because it passes none of its checks.", task=task))
+        if not parts and RIGHT in self.statuses.values():
+            notes.append(_("Questions come from tests that call check(), and assert cells can't provide them."))
+        return notes
+
+    def _add_predictions(self, sheet: Sheet, parts: list[Part]) -> None:
+        rng = Random(f"{self.seed}/predictions")
+        order = _shuffled([part for part in parts if predictions.has_cases(part)], rng)[:PARTS_MAX]
+        found: list[Question] = []
+        # Going through the parts again gets a second case from a student who solved only one.
+        for question in self._questions(order * ROUNDS, predictions.prediction, rng, sheet):
+            if question not in found:
+                found.append(question)
+            if len(found) == PREDICTIONS:
+                break
+        sheet.questions += found
+        if parts and len(found) < PREDICTIONS:
+            sheet.notes.append(_("Found too few short cases to predict."))
+
+    def _add_assumption(self, sheet: Sheet, parts: list[Part]) -> None:
+        rng = Random(f"{self.seed}/assumption")
+        found = list(islice(self._questions(_shuffled(parts, rng), assumptions.changed_assumption, rng, sheet), 1))
+        sheet.questions += found
+        if parts and not found:
+            sheet.notes.append(_("The design is too incomplete to simulate."))
+
+    def _add_bug(self, sheet: Sheet, parts: list[Part]) -> None:
+        def ask(session: Session, rng: Random) -> Question | None:
+            own = session.part
+            above = enumerate(self.graded.cells[: own.position])
+            cells = {position: cell.source for position, cell in above if cell.grade_id is None}
+            # A base class has checks of its own, which this part doesn't run.
+            others = {name for part in parts for name in part.objects} - set(own.objects)
+            return bugs.planted_bug(session, cells, mutants.definitions(cells, own.objects, others), self.provided, rng)
+
+        rng = Random(f"{self.seed}/bug")
+        order = list(islice(cycle(_shuffled(parts, rng)), PARTS_MAX))
+        found = list(islice(self._questions(order, ask, rng, sheet), 1))
+        sheet.questions += found
+        if parts and not found:
+            sheet.notes.append(_("Found no small bug to plant in the notebook's code."))
+
+    def _questions(self, parts: list[Part], ask: Ask, rng: Random, sheet: Sheet) -> Iterator[Question]:
+        broken = []
+        for part in parts:
+            if part in broken:
+                continue
+            try:
+                with session_for(self.graded, part) as session:
+                    question = ask(session, rng)
+            except WorkerFailed:
+                raise
+            except Exception as error:
+                # Submitted code can derail a check in many ways, and the other questions are still worth having.
+                broken.append(part)
+                why = f"{type(error).__name__}: {error}"[:REASON_CHARS_MAX]
+                sheet.notes.append(_("{task}: skipped a question ({why}).", task=part.task, why=why))
+                continue
+            if question:
+                yield question
+
+
+def _is_plan(part: Part) -> bool:
+    """By the course's convention, data has an uppercase name."""
+    return all(name.isupper() for name in part.objects)
+
+
+def _shuffled(parts: list[Part], rng: Random) -> list[Part]:
+    """A random order in which a part with more checks tends to come earlier, so warm-ups are rarely asked about."""
+    return sorted(parts, key=lambda part: rng.expovariate(len(part.checks) ** 2))

@@ -1,0 +1,127 @@
+"""Finds the code behind a part of a task, and makes one-line changes to the lines that the student wrote.
+
+This only parses the code. It's run in the sandbox, by `bugs.py`.
+"""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass
+from random import Random
+
+from autograder.calibration import operators
+
+CELL_CHARS_MAX = 100_000
+LINE_CHARS_MAX = 160
+MAGIC = re.compile(r"^[%!].*", re.MULTILINE)
+UNPARSABLE = (SyntaxError, ValueError, RecursionError, MemoryError)
+
+
+@dataclass(frozen=True)
+class Definition:
+    """A top-level statement that defines a name, in the cell at `position`."""
+
+    position: int
+    node: ast.stmt
+
+
+@dataclass(frozen=True)
+class Mutant:
+    """The cell at `position`, with the line at `index` changed. `function` has the indexes of the lines around it."""
+
+    position: int
+    lines: list[str]
+    index: int
+    original: str
+    function: range
+
+    @property
+    def source(self) -> str:
+        return "\n".join(self.lines)
+
+
+def code_of(line: str) -> str:
+    """A line without its indentation and its comment, which differs between the languages."""
+    return line.partition("  #")[0].strip()
+
+
+def definitions(cells: Mapping[int, str], names: Collection[str], others: Collection[str]) -> list[Definition]:
+    """The final definition of each name and of whatever it uses, except for the objects of `others`."""
+    latest: dict[str, Definition] = {}
+    for position, source in cells.items():
+        for statement in _statements(source):
+            for name in _defined_by(statement):
+                latest[name] = Definition(position, statement)
+    found: dict[str, Definition] = {}
+    waiting = list(names)
+    while waiting:
+        name = waiting.pop()
+        if name in latest and name not in found and name not in others:
+            found[name] = latest[name]
+            waiting += [node.id for node in ast.walk(found[name].node) if isinstance(node, ast.Name)]
+    return list(dict.fromkeys(found.values()))
+
+
+def _statements(source: str) -> list[ast.stmt]:
+    try:
+        return ast.parse(MAGIC.sub("", source)).body if len(source) <= CELL_CHARS_MAX else []
+    except UNPARSABLE:
+        return []
+
+
+def _defined_by(statement: ast.stmt) -> list[str]:
+    match statement:
+        case ast.FunctionDef(name=name) | ast.ClassDef(name=name):
+            return [name]
+        case ast.Assign(targets=targets):
+            return [target.id for target in targets if isinstance(target, ast.Name)]
+    return []
+
+
+def mutants(
+    cells: Mapping[int, str], code: list[Definition], provided: Collection[str], rng: Random
+) -> Iterator[Mutant]:
+    """Mutants in random order, at most one for each line. Lines in `provided` came with the exercise."""
+    sites = []
+    for definition in code:
+        lines = re.split(r"\r\n|\r|\n", cells[definition.position])
+        for function in (node for node in ast.walk(definition.node) if isinstance(node, ast.FunctionDef)):
+            # Changing a loop's condition tends to make it endless, and a hang is slow to find and dull to explain.
+            loops = {node.lineno for node in ast.walk(function) if isinstance(node, ast.While)}
+            for node, role in operators._nodes(function, in_function=True):
+                line = lines[node.lineno - 1]
+                is_plain = node.lineno == node.end_lineno and len(line) <= LINE_CHARS_MAX and role != "decorator_list"
+                if is_plain and node.lineno not in loops and code_of(line) not in provided:
+                    sites.append((definition.position, lines, function, node))
+    rng.shuffle(sites)
+    changed_lines = set()
+    for position, lines, function, node in sites:
+        index = node.lineno - 1
+        replacements = [*operators._swapped(node), *operators._simplified(node)]
+        if not replacements or (position, index) in changed_lines:
+            continue
+        if mutated := _with_replacement(lines, node, rng.choice(replacements)):
+            changed_lines.add((position, index))
+            yield Mutant(position, mutated, index, lines[index], range(function.lineno - 1, function.end_lineno or 0))
+
+
+def _with_replacement(lines: list[str], node: ast.expr | ast.stmt, replacement: ast.AST) -> list[str] | None:
+    """Splice in the replacement in the student's own style, so that its formatting doesn't give it away."""
+    index = node.lineno - 1
+    line = lines[index].encode()  # AST columns count bytes
+    before, after = line[: node.col_offset].decode(), line[node.end_col_offset :].decode()
+    text = ast.unparse(replacement)
+    safe = f"({text})" if isinstance(node, ast.expr) else text
+    styled = text.replace("'", '"') if "'" not in lines[index] else text
+
+    def spliced(new: str) -> list[str]:
+        return [*lines[:index], before + new + after, *lines[index + 1 :]]
+
+    def tree(new: str) -> list[str]:
+        return [ast.dump(statement) for statement in _statements("\n".join(spliced(new)))]
+
+    if wanted := tree(safe):
+        return next(spliced(new) for new in (styled, text, f"({styled})", safe) if tree(new) == wanted)
+    return None

@@ -1,0 +1,103 @@
+"""Prepares the sheets of a class in parallel, in the same judge processes that grade it."""
+
+from __future__ import annotations
+
+import json
+import secrets
+from collections.abc import Iterator
+from contextlib import closing
+from dataclasses import dataclass, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from autograder import sandbox
+from autograder._oral.job import OralJob
+from autograder._oral.mutants import code_of
+from autograder._oral.sheet import Sheet
+from autograder.batch.local import Processes
+from autograder.batch.process import NotJudged
+from autograder.batch.run import Run
+from autograder.grades import status
+from autograder.judge import postgres
+from autograder.sandbox import watch
+from autograder.submissions import files as submission_files
+from autograder.submissions.student_ids import key
+from autograder.workflow.course import Course, CourseError
+from faultlab.atomic import atomic_write
+from faultlab.checks.judging.tasks import tasks_in
+from faultlab.i18n import _, language
+
+
+def folder_of(course: Course, assignment: str) -> Path:
+    return course.grading / "oral" / assignment
+
+
+def saved_seed(course: Course, assignment: str) -> str:
+    """The assignment's own seed. It's random, or students who have the course could generate their own questions."""
+    path = folder_of(course, assignment) / "seed.txt"
+    if path.is_file() and (seed := path.read_text(encoding="utf-8", errors="replace").strip()):
+        return seed
+    seed = secrets.token_hex(4)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    atomic_write(path, seed + "\n")
+    return seed
+
+
+@dataclass
+class Preparation(Run):
+    """Reads each submission exactly as grading does, but gives the judges an `OralJob` for it."""
+
+    seed: str = ""
+
+    def sheets(self, students: list[str]) -> Iterator[tuple[str, Sheet | str]]:
+        """Each student with their sheet, or with the reason that there's none, as they're finished."""
+        self._require_confinement()
+        with closing(Processes(min(len(students), self.jobs or watch.cores()))) as judges:
+            for student, _jobs, future in self._judged(judges, students):
+                try:
+                    results: list[Any] = future.result()
+                except NotJudged as error:
+                    yield student, str(error)
+                    continue
+                yield student, results[0] if results else _("can't read the graded work; regrade it with --again")
+
+    def _require_confinement(self) -> None:
+        try:
+            replace(self._settings, unsafe=False).starter()
+        except sandbox.NoSandbox:
+            raise CourseError(
+                _("Oral checks run submitted code, but this computer has no sandbox. Use Linux; see docs/sandbox.md.")
+            ) from None
+        tests = (cell.source for cells in self._trusted.values() for cell in cells if cell.is_test)
+        if postgres.is_needed(tests) and (problem := postgres.problem()):
+            raise CourseError(problem)
+
+    def _jobs_of(self, student: str) -> list[Any]:
+        path = self.course.grading / "autograded" / student / self.assignment / status.RECORD
+        try:
+            verdicts = json.loads(path.read_text(encoding="utf-8"))["verdicts"]
+            statuses = {cell: verdict["status"] for cell, verdict in verdicts.items()}
+        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+            return []
+        for job in super()._jobs_of(student):
+            if any(cell.grade_id in statuses for cell in job.cells):
+                confined = replace(job, settings=replace(job.settings, unsafe=False))
+                seed = f"{self.seed}/{self.assignment}/{key(student)}"
+                return [OralJob(confined, self._tasks, statuses, self._provided, seed, language())]
+        return []
+
+    @cached_property
+    def _cells(self) -> list[Any]:
+        notebooks = submission_files.notebooks(self.course.released(self.assignment, language()))
+        return [cell for path in notebooks for cell in submission_files.read_notebook(path)["cells"]]
+
+    @cached_property
+    def _tasks(self) -> dict[str, str]:
+        tasks = tasks_in(self._cells)
+        return {cell["metadata"]["nbgrader"]["grade_id"]: title for title, cells in tasks.items() for cell in cells}
+
+    @cached_property
+    def _provided(self) -> frozenset[str]:
+        sources = ("".join(cell["source"]) for cell in self._cells if cell["cell_type"] == "code")
+        return frozenset(code_of(line) for source in sources for line in source.splitlines())

@@ -1,0 +1,110 @@
+"""Runs a submission in the sandbox up to one of its test cells, so that questions can be tried on it."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from random import Random
+from typing import TypeVar
+
+from autograder.judge import postgres
+from autograder.judge.job import Job
+from autograder.judge.runner import GuardedChannel, Judgement, _Stage, patience
+from faultlab.checks.judging import Check, Schedule, Trial, Verdict, _revisions
+from faultlab.checks.judging.play import _shrink, play_once
+from faultlab.checks.judging.subject import Ref, Subject, named
+
+TrialType = TypeVar("TrialType", bound=Trial)
+# Code that passed its checks answers quickly, so a slow call means that a planted bug made it hang.
+ANSWER_S = 2.0
+
+
+def new_seed(rng: Random) -> int:
+    """A seed for a check's generator, far from the ones that grading uses."""
+    return rng.randrange(10**9, 10**12)
+
+
+@dataclass(frozen=True)
+class Part:
+    """A part of a task: the objects that a run of test cells checks, and the checks that earned points for them.
+
+    `position` is the first of those cells. `passed` has only the checks that passed in full.
+    """
+
+    task: str
+    position: int
+    objects: tuple[str, ...]
+    checks: list[Check]
+    passed: list[Check]
+
+
+class Session:
+    """A sandbox in which the cells above a part's tests have run."""
+
+    def __init__(self, job: Job, part: Part) -> None:
+        self._job = job
+        self._stage = _Stage(job.settings.starter(job.files), job.settings.limits, Judgement())
+        self._stage.revisions = _revisions.declared_in(cell.source for cell in job.cells)
+        self.part = part
+        self.objects: list[Ref] = [named(name) for name in part.objects]
+        self._subject: Subject | None = None
+
+    def run_cell(self, position: int, source: str) -> None:
+        self._subject = None
+        self._stage.run(position, source)
+
+    def subject(self) -> Subject:
+        if self._subject is None:
+            limits, factor = self._job.settings.limits, patience()
+            until_s = min(self._stage.until, time.monotonic() + limits.check_s * factor)
+            channel = GuardedChannel(self._stage.worker(), until_s, limits.messages_max, limits.bytes_max)
+            answer_s = min(ANSWER_S, limits.call_s) * factor
+            subject = Subject(channel, answer_timeout_s=answer_s, settle_s=limits.settle_s * factor, patience=factor)
+            subject.memo, subject._revisions = self._stage.memo, self._stage.revisions
+            self._subject = subject
+        return self._subject
+
+    def trial(self, kind: type[TrialType], seed: int) -> TrialType:
+        subject = self.subject()
+        subject.forget()
+        return kind(subject, self.objects, seed, hidden=False)
+
+    def play(self, check: Check, case: Schedule, seed: int) -> Verdict:
+        verdict = play_once(check, self.subject(), self.objects, case, seed, hidden=False)
+        if verdict.lost:
+            self.restart()
+        return verdict
+
+    def shrink(self, check: Check, verdict: Verdict, runs_max: int, is_done: Callable[[], bool] = bool) -> Verdict:
+        """Shrink a failure. Limiting the runs, rather than the time, gives the same result on a busy machine."""
+        runs = 0
+
+        def run(trial: Trial, case: Schedule) -> float | None:
+            nonlocal runs
+            runs += 1
+            if runs > runs_max or is_done():
+                return None
+            return check.run(trial, case)
+
+        return _shrink(replace(check, run=run), self.subject(), self.objects, verdict)
+
+    def restart(self) -> None:
+        """Replace the sandbox. The new one replays the cells so far."""
+        self._subject = None
+        self._stage.drop()
+
+
+@contextmanager
+def session_for(job: Job, part: Part) -> Iterator[Session]:
+    """Raises SubjectLost if the submission's process keeps ending."""
+    session = Session(job, part)
+    try:
+        with postgres.deadline(session._stage.until):
+            for position, cell in enumerate(job.cells[: part.position]):
+                if cell.grade_id is None:
+                    session.run_cell(position, cell.source)
+            yield session
+    finally:
+        session.restart()

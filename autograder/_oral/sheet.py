@@ -1,0 +1,45 @@
+"""What an oral check consists of. All text is plain and already translated."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+
+# Each line of a test case, with what it did ("" if there's nothing to say).
+Log = list[list[str]]
+
+
+@dataclass(frozen=True)
+class Exhibit:
+    """A sentence, followed by code or output if there is any. `is_key` marks the expected answer."""
+
+    caption: str
+    text: str = ""
+    is_key: bool = False
+
+
+@dataclass(frozen=True)
+class Question:
+    """`shown` goes on the student's page, and `answer` on the examiner's."""
+
+    heading: str
+    task: str
+    shown: list[Exhibit]
+    answer: list[Exhibit]
+
+
+@dataclass
+class Sheet:
+    """One student's questions, with notes for the examiner on what was skipped."""
+
+    questions: list[Question] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+
+def annotated(log: Log) -> str:
+    return "\n".join(f"{line}  # {outcome}" if outcome else line for line, outcome in log)
+
+
+def rounded(text: str) -> str:
+    """Cut simulated times to milliseconds. The other digits only get in the way."""
+    return re.sub(r"(\d\.\d{3})\d{3,}", r"\1", text)

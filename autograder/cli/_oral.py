@@ -1,0 +1,80 @@
+"""`faultlab oral`: prepare a five-minute oral check for each student."""
+
+from __future__ import annotations
+
+import click
+
+from autograder.cli.common import assignment_argument, command, echo, student_filter
+from autograder.cli.instructor import _lock, _require_enrolled
+from autograder.grades import status
+from autograder.submissions.student_ids import key
+from autograder.workflow import grading_state
+from autograder.workflow.course import Course, CourseError
+from faultlab.i18n import N_, _, ngettext
+
+
+@command(
+    N_(
+        "Prepare a five-minute oral check for each student.\n\nThe questions are about the student's own graded "
+        "submission. Printable pages for the students and for the examiner are saved in grading/oral/."
+    )
+)
+@assignment_argument
+@student_filter
+@click.option("--seed", help=N_("Any word or number, to get other questions. The same seed gives the same questions."))
+@click.option("--jobs", "-j", type=click.IntRange(1), metavar="N", help=N_("Number of submissions to run in parallel."))
+def oral(assignment: str, student: str | None, seed: str | None, jobs: int | None) -> None:
+    from autograder._oral import pages, preparation
+
+    course = _lock(Course())
+    course.released(assignment)
+    _require_enrolled(course, student)
+    rows = {row["student_id"]: row for row in grading_state.rows(course) if row["assignment"] == assignment}
+    names = {one: " ".join(filter(None, [row["first_name"], row["last_name"]])) for one, row in rows.items()}
+    ready = _graded(course, assignment, [one for one in rows if student is None or key(one) == key(student)])
+    if not ready:
+        text = N_("Found no graded submissions of {name}. Run `faultlab grade {name}` first.")
+        if student:
+            text = N_("Found no graded submission from {student}. Check the ID, or run `faultlab grade {name}`.")
+        raise CourseError(_(text, name=assignment, student=student))
+
+    seed = seed or preparation.saved_seed(course, assignment)
+    folder = preparation.folder_of(course, assignment)
+    printer, done, failed = pages.Printer(folder, assignment, seed), [], []
+    sheets = preparation.Preparation(course, assignment, echo, jobs, seed=seed).sheets(ready)
+    for count, (one, sheet) in enumerate(sheets, start=1):
+        if isinstance(sheet, str):
+            failed.append(one)
+            result = sheet
+        else:
+            done.append(pages.Page(one, names[one], sheet))
+            paths = printer.write_student(done[-1])
+            result = ngettext("{n} question", "{n} questions", len(sheet.questions))
+        echo(f"[{count}/{len(ready)}] {one} ... {result}")
+
+    if done:
+        if student is None:
+            paths = printer.write_class(sorted(done, key=lambda page: page.student))
+        echo(_("For students: {path}", path=course.shown(paths[0])))
+        echo(_("For the examiner: {path}", path=course.shown(paths[1])))
+        scores = course.shown(pages.write_score_sheet(folder, names))
+        text = N_("Enter the scores in {path}, then run `faultlab score oral-{name} --from {path}`.")
+        echo(_(text, path=scores, name=assignment))
+    if failed:
+        raise CourseError(_("Couldn't prepare questions for {names}.", names=", ".join(sorted(failed))))
+
+
+def _graded(course: Course, assignment: str, students: list[str]) -> list[str]:
+    """The students whose current submission is graded. Names the others, so that nobody is missed unnoticed."""
+    ready, skipped = [], dict[str, list[str]]()
+    submitted = status.handed_in_by(course.api.coursedir, assignment)
+    for student in students:
+        if student not in submitted:
+            skipped.setdefault(status.NOT_SUBMITTED, []).append(student)
+        elif grading_state.needs_grading(course, assignment, student):
+            skipped.setdefault(status.NOT_GRADED, []).append(student)
+        else:
+            ready.append(student)
+    for reason, names in skipped.items():
+        echo(_("Skipped ({why}): {names}.", why=_(status.STATUSES[reason]), names=", ".join(names)), err=True)
+    return ready

@@ -1,0 +1,31 @@
+"""`faultlab oral` compared with `faultlab grade`, on the same class of mixed submissions of exercise 3.2."""
+
+from __future__ import annotations
+
+import sys
+import tempfile
+from pathlib import Path
+
+import goals
+from bench_grading import NAME, grade, resilience, show
+from cost import measure
+
+CLASS_SIZE = 40
+
+
+def main() -> int:
+    with tempfile.TemporaryDirectory() as folder:
+        root = resilience(Path(folder), CLASS_SIZE, mixed=True)
+        grading = grade(root, NAME)
+        show(f"Grading {CLASS_SIZE} submissions", grading)
+        oral = measure(root, "-m", "autograder.cli", "oral", NAME, "--seed", "1")
+        show("Preparing their oral checks", oral)
+        pages = [path.read_text(encoding="utf-8") for path in root.glob(f"grading/oral/{NAME}/questions/*.html")]
+    # One submission in ten is blank.
+    goals.require("every other student gets a bug", sum("Find the bug" in page for page in pages) == 0.9 * CLASS_SIZE)
+    goals.at_most("oral checks, time vs. grading", oral.wall_s / grading.wall_s, 2)
+    return goals.exit_status()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,125 @@
+"""The questions that each kind of task gets."""
+
+import ast
+from random import Random
+
+import pytest
+
+from autograder._oral import assumptions, mutants, preparation
+from autograder._oral.job import OralJob
+from autograder.calibration import loading
+from autograder.judge.job import Job, Settings
+from autograder.judge.runner import Cell, Limits
+from autograder.workflow.course import Course
+from faultlab.checks.judging import RIGHT, Trial
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.i18n import speaking
+from tests.sampling import sampled
+
+TASKS = {task.name: task for task in loading.tasks()}
+CODE = ["breaker", "retry", "cap_register", "critical", "failover", "raft", "paxos", "vector_clock", "resolution"]
+CODE += ["pn_counter", "or_set", "cart", "quorum_log", "takeover", "session", "hunt", "resilience", "ledger"]
+# One for each way of making a case: a program, a node's handler, a check's own calls, a call log, and SQL.
+KINDS = ("breaker", "failover", "hunt", "resilience", "ledger")
+PLANS = {
+    "CAP_STRATEGY": "cap_strategy",
+    "BULKHEAD": "bulkhead",
+    "BACKUP_PLAN": "backup_plan",
+    "DR_PLAN": "dr_plan",
+    "STORES": "recovery",
+    "RECOVERY": "recovery",
+}
+
+
+def sheet_for(code, objects, language="en", revisions=None):
+    tests = [Cell(f'check("{name}", {", ".join(names)})', name) for name, names in objects.items()]
+    cells = [Cell(f"_CONTRACT_REVISIONS = {revisions or {}}"), *map(Cell, code), *tests]
+    job = Job(cells, {}, language, "", Settings(Limits(), 512, "", False, "", {}))
+    return OralJob(job, dict.fromkeys(objects, "Task"), dict.fromkeys(objects, RIGHT), frozenset(), "1", language).run()
+
+
+@pytest.mark.sandbox
+@pytest.mark.slow
+@pytest.mark.parametrize("name", sampled([[name] for name in CODE], keep=KINDS.__contains__))
+def test_every_kind_of_code_gets_two_cases_and_a_bug(name):
+    task = TASKS[name]
+    sheet = sheet_for([task.reference], task.objects, revisions=task._revisions)
+    assert [question.heading for question in sheet.questions] == ["Predict", "Predict", "Find the bug"]
+    assert sheet.notes == []
+    for question in sheet.questions:
+        (key,) = (exhibit for exhibit in question.answer if exhibit.is_key)
+        assert key not in question.shown
+
+
+@pytest.mark.sandbox
+@pytest.mark.slow
+def test_code_that_stops_working_after_grading_is_skipped_with_a_note_in_the_examiners_language():
+    sheet = sheet_for(["import os\ndef critical_path(steps):\n    os._exit(1)"], TASKS["critical"].objects, "ru")
+    assert sheet.questions == []
+    assert "вопрос пропущен" in sheet.notes[0]
+
+
+def changes(variable, seeds, edit=lambda plan: None):
+    names = {}
+    exec(TASKS[PLANS[variable]].reference, names)
+    edit(names[variable])
+    trial = Trial(Subject(LocalChannel(names)), [named(variable)], 0, False)
+    return [assumptions.SIMULATIONS[variable](trial, Random(seed)) for seed in range(seeds)]
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+@pytest.mark.parametrize("variable", PLANS)
+def test_every_design_has_several_assumptions_and_some_change_its_results(variable, language):
+    with speaking(language):
+        found = changes(variable, 4)
+    assert len({change.assumption for change in found}) > 1
+    assert any(change.before != change.after for change in found)
+    assert all(change.before.keys() == change.after.keys() for change in found)
+
+
+def test_a_slow_step_delays_the_failover_only_if_it_is_on_the_critical_path():
+    effects = {change.assumption: change.after["Failover time"] for change in changes("DR_PLAN", 200)}
+    assert effects["The runbook step scale_up takes 11 min instead of 6 min."] == "15 min"  # from 10 min
+    assert {time for assumption, time in effects.items() if "verify" in assumption} == {"10 min"}
+
+
+def test_the_effect_depends_on_the_students_own_plan():
+    def long_stalls(threshold):
+        def edit(plan):
+            plan["server"].update(check_interval="30 s", failure_threshold=threshold, trigger="automatic")
+
+        return {change.after["Failover"] for change in changes("RECOVERY", 10, edit)}
+
+    assert long_stalls(1) == {"Yes"}
+    assert long_stalls(5) == {"No"}
+
+
+def test_only_the_students_lines_in_the_code_that_is_tested_are_changed():
+    cells = {
+        0: "def limit(n):\n    return n + 100",
+        1: '%time 1\ndef limit(n):\n    given = n * 2  # переведено\n    return given if "ё" < "я" else n',
+        2: "def unused(n):\n    return n - 1\nclass Base:\n    def f(self):\n        return 1",
+        3: "class Counter(Base):\n    def up(self):\n        return limit(self.n)",
+    }
+    code = mutants.definitions(cells, ["Counter"], others=["Base"])
+    for seed in range(10):
+        (mutant,) = mutants.mutants(cells, code, {"given = n * 2"}, Random(seed))
+        assert (mutant.position, mutant.index) == (1, 3)
+        assert "'" not in mutant.source and "(" not in mutant.lines[3], "the formatting would give the line away"
+
+
+@pytest.mark.parametrize("name", ["breaker", "raft", "cart", "ledger"])
+def test_a_mutant_is_valid_python_that_differs_in_exactly_one_line(name):
+    source = TASKS[name].reference
+    code = mutants.definitions({0: source}, {one for names in TASKS[name].objects.values() for one in names}, [])
+    found = zip(range(6), mutants.mutants({0: source}, code, [], Random(name)), strict=False)
+    for _count, mutant in found:
+        assert ast.dump(ast.parse(mutant.source)) != ast.dump(ast.parse(source))
+        assert [i for i, line in enumerate(source.split("\n")) if line != mutant.lines[i]] == [mutant.index]
+    assert _count == 5
+
+
+def test_each_course_has_its_own_seed_and_keeps_it(tmp_path):
+    first, second = Course(tmp_path / "first"), Course(tmp_path / "second")
+    assert preparation.saved_seed(first, "a") == preparation.saved_seed(first, "a")
+    assert preparation.saved_seed(first, "a") != preparation.saved_seed(second, "a")
