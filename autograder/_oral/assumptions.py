@@ -25,6 +25,7 @@ from faultlab.checks.judging.schema import parse_plan
 from faultlab.i18n import N_, _, number
 from faultlab.models import backup_plan, bulkhead, cap_strategy, dr_plan
 from faultlab.models.bank import demand, recovery, stores
+from faultlab.models.failover import critical_path
 
 ATTEMPTS = 5
 # By workload and setting. Each factor is large enough that its effect stands out from the simulation's noise.
@@ -39,9 +40,12 @@ Results = dict[str, str]  # each metric's label and value
 
 
 class Change(NamedTuple):
+    """`background` has the settings or steps that explain the result, for the examiner."""
+
     assumption: str
     before: Results
     after: Results
+    background: str
 
 
 def changed_assumption(session: Session, rng: Random) -> Question | None:
@@ -60,13 +64,17 @@ def changed_assumption(session: Session, rng: Random) -> Question | None:
     for label, before in change.before.items():
         after = change.after[label] if change.after[label] != before else _("no change")
         effects.append(f"{label}: {before} → {after}")
-    answer = [Exhibit(prompt), Exhibit(_("Answer:"), "\n".join(effects), is_key=True)]
+    answer = [Exhibit(prompt), Exhibit(_("Answer:"), "\n".join(effects), is_key=True), Exhibit(change.background)]
     return Question(_("Change an assumption"), session.part.task, [Exhibit(prompt, current)], answer)
 
 
 def is_design(part: Part) -> bool:
     topics = {check.name.partition(".")[0] for check in part.checks}
     return len(part.objects) == 1 and part.objects[0] in SIMULATIONS and not topics.isdisjoint(TOPICS)
+
+
+def _settings(values: object) -> str:
+    return _("Their settings: {values}", values=values)
 
 
 def _time(seconds: float) -> str:
@@ -80,7 +88,8 @@ def _recovery(downtime_s: float, loss_s: float) -> Results:
 
 def _replication(trial: Trial, rng: Random) -> Change | None:
     kind = rng.choice(list(cap_strategy.KINDS.values()))
-    strategy = strategies.strategy_in(trial.value(trial.objects[0]), kind)
+    data = trial.value(trial.objects[0])
+    strategy = strategies.strategy_in(data, kind)
     if strategy is None:
         return None
     system, seed = kind.system, new_seed(rng)
@@ -99,7 +108,7 @@ def _replication(trial: Trial, rng: Random) -> Change | None:
         return {row.label.partition(" (")[0]: row.actual for row in rows}
 
     subject = _("Consider your strategy for {name}.", name=kind.name)
-    return Change(f"{subject} {assumption}", results(kind.system), results(system))
+    return Change(f"{subject} {assumption}", results(kind.system), results(system), _settings(data[kind.name]))
 
 
 def _bulkheads(trial: Trial, rng: Random) -> Change:
@@ -125,6 +134,7 @@ def _bulkheads(trial: Trial, rng: Random) -> Change:
         assumption,
         results(bulkhead_checks.scenario()),
         results(bulkhead_checks.scenario(**{workload: {setting: changed}})),
+        _settings(", ".join(f"{key}={value}" for key, value in vars(design.pool_of(workload)).items())),
     )
 
 
@@ -134,22 +144,23 @@ def _backups(trial: Trial, rng: Random) -> Change | None:
     key = rng.choice(["damage", "mistake"])
     dataset, disaster = backup_plan.BANK[name], backup_rules.DISASTERS[key]
 
-    def results(data: backup_plan.Component, event: backup_plan.Disaster) -> Results:
-        outcome = backup_plan.suffer(plan, data, event, backup_report.needs_of(name, key))
-        return _recovery(outcome.downtime_h * HOUR_S, outcome.loss_h * HOUR_S)
-
     shown = backup_schema.public_name(name)
     if key == "damage":
         days = rng.choice([20, 45, 100, 400])
-        after = results(dataset, replace(disaster, since_h=days * backup_plan.DAY_H))
-        assumption = _(
-            "Corruption in {name} goes unnoticed for {time} instead of a week.", name=shown, time=spoken(days * DAY_S)
-        )
+        changed = dataset, replace(disaster, since_h=days * backup_plan.DAY_H)
+        text = N_("Corruption in {name} goes unnoticed for {time} instead of a week.")
+        assumption = _(text, name=shown, time=spoken(days * DAY_S))
     else:
         factor = rng.choice([2, 3, 5, 10])
-        after = results(replace(dataset, size_gb=factor * dataset.size_gb), disaster)
+        changed = replace(dataset, size_gb=factor * dataset.size_gb), disaster
         assumption = _("Someone deletes {name} after it has grown by a factor of {n}.", name=shown, n=factor)
-    return Change(assumption, results(dataset, disaster), after)
+
+    def results(outcome: backup_plan.Outcome) -> Results:
+        return _recovery(outcome.downtime_h * HOUR_S, outcome.loss_h * HOUR_S)
+
+    after = backup_plan.suffer(plan, *changed, backup_report.needs_of(name, key))
+    _recovered, why = backup_report.simulate(plan, name, key, after)
+    return Change(assumption, results(backup_rules.outcome(plan, name, key)), results(after), why)
 
 
 def _runbook(trial: Trial, rng: Random) -> Change | None:
@@ -168,7 +179,13 @@ def _runbook(trial: Trial, rng: Random) -> Change | None:
         after=spoken((slow.minutes + extra_min) * MINUTE_S),
         before=spoken(slow.minutes * MINUTE_S),
     )
-    return Change(assumption, results(plan), results(replace(plan, runbook=steps)))
+    changed = replace(plan, runbook=steps)
+    timed = dr_plan.run_book(changed).timed
+    path = critical_path(timed, dr_plan.REDIRECT) if dr_plan.REDIRECT in timed else []
+    background = _(
+        "The critical path is now {path}.", path=" → ".join(dr_plan.STEP_NAMES[name] for name in path) or "–"
+    )
+    return Change(assumption, results(plan), results(changed), background)
 
 
 def _stores(trial: Trial, rng: Random) -> Change:
@@ -180,7 +197,8 @@ def _stores(trial: Trial, rng: Random) -> Change:
         return _recovery(loss.down_min * MINUTE_S, loss.loss_min * MINUTE_S)
 
     assumption = _("Someone deletes {name} after it has grown by a factor of {n}.", name=name, n=factor)
-    return Change(assumption, results(store), results(replace(store, size_gb=factor * store.size_gb)))
+    grown = replace(store, size_gb=factor * store.size_gb)
+    return Change(assumption, results(store), results(grown), _settings(trial.value(trial.objects[0]).get(name)))
 
 
 def _failover(trial: Trial, rng: Random) -> Change:
@@ -199,7 +217,7 @@ def _failover(trial: Trial, rng: Random) -> Change:
         after=spoken(long_s),
         before=spoken(short_s),
     )
-    return Change(assumption, results(short_s), results(long_s))
+    return Change(assumption, results(short_s), results(long_s), _settings(trial.value(trial.objects[0])["server"]))
 
 
 # By the name of the plan's variable. An instructor's own task could reuse a name, so its checks must be ours too.

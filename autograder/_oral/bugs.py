@@ -8,6 +8,7 @@ from itertools import islice
 from random import Random
 from typing import NamedTuple
 
+from autograder._oral.cases import legend
 from autograder._oral.mutants import Definition, Mutant, mutants
 from autograder._oral.session import Session, new_seed
 from autograder._oral.sheet import Exhibit, Question, annotated, rounded
@@ -22,7 +23,7 @@ MUTANTS_MAX = 6
 SEEDS = 3
 # A specification's cases take a millisecond, while a simulation can take a tenth of a second.
 SPEC_SHRINK_RUNS, OTHER_SHRINK_RUNS = 150, 12
-CODE_LINES_MAX, CASE_LINES_MAX, CASE_CHARS_MAX = 14, 7, 900
+CODE_LINES_MAX, CASE_LINES_MAX, CASE_CHARS_MAX = 16, 7, 900
 
 
 class Failure(NamedTuple):
@@ -121,23 +122,27 @@ def _case_text(verdict: Verdict) -> str:
 
 
 def _question(task: str, mutant: Mutant, verdict: Verdict, case: str, rng: Random) -> Question:
-    shown = _excerpt(mutant, rng)
+    indexes = [index for index in mutant.function if mutant.lines[index].strip()]
+    shown = _excerpt(indexes, mutant.index, rng)
     code = textwrap.dedent("\n".join(mutant.lines[index] for index in shown)).split("\n")
-    listing = "\n".join(f"{number:2}  {line}".rstrip() for number, line in enumerate(code, start=1))
+    listing = [f"{number:2}  {line}".rstrip() for number, line in enumerate(code, start=1)]
+    if shown[0] != indexes[0]:
+        listing.insert(0, "    ...")
+    if shown[-1] != indexes[-1]:
+        listing.append("    ...")
     rule = _("It now breaks this rule: “{rule}”.", rule=_(verdict.title))
     failure = Exhibit(f"{rule} {rounded(verdict.message)}", case)
     prompt = _(
-        "Close your notebook now. We changed one of these lines. Find it, fix it, and explain the failure below."
+        "Keep your notebook closed. We changed one of these lines. Find it, fix it, and explain the failure below."
     )
     diff = f"- {mutant.original.strip()}\n+ {mutant.lines[mutant.index].strip()}"
     key = _("Answer: line {n}. They submitted the version marked with a minus.", n=shown.index(mutant.index) + 1)
     answer = [Exhibit(key, diff, is_key=True), failure]
-    return Question(_("Find the bug"), task, [Exhibit(prompt, listing), failure], answer)
+    return Question(_("Find the bug"), task, [Exhibit(prompt, "\n".join(listing)), failure, *legend(case)], answer)
 
 
-def _excerpt(mutant: Mutant, rng: Random) -> list[int]:
+def _excerpt(indexes: list[int], changed: int, rng: Random) -> list[int]:
     """The indexes of the lines to show. In a long function, the changed line can be anywhere in the excerpt."""
-    indexes = [index for index in mutant.function if mutant.lines[index].strip()]
-    at = indexes.index(mutant.index)
+    at = indexes.index(changed)
     start = rng.randint(max(0, at - CODE_LINES_MAX + 1), max(0, min(at, len(indexes) - CODE_LINES_MAX)))
     return indexes[start : start + CODE_LINES_MAX]

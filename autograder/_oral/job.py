@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import cycle, islice
 from random import Random
+from typing import NamedTuple
 
 from autograder._oral import assumptions, bugs, mutants, predictions
 from autograder._oral.session import Part, Session, session_for
@@ -14,14 +15,24 @@ from autograder.judge import postgres
 from autograder.judge.job import Job, fewer_collections
 from autograder.judge.runner import WorkerFailed
 from faultlab.checks import judging
-from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, custom
+from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Check, custom
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.i18n import _, speaking
 
 PREDICTIONS, ROUNDS = 2, 4
-REASON_CHARS_MAX = 200
+REASON_CHARS_MAX, FAILURES_SHOWN_MAX = 200, 4
 PARTS_MAX = 4  # to try for each kind of question
 Ask = Callable[[Session, Random], Question | None]
+
+
+class _Test(NamedTuple):
+    """A graded test cell. An assert cell has no `check`."""
+
+    task: str
+    position: int
+    status: str
+    check: Check | None
+    objects: tuple[str, ...]
 
 
 @dataclass(frozen=True)
@@ -39,41 +50,56 @@ class OralJob:
         custom.load(self.graded.settings.checks)
         with speaking(self.language), fewer_collections(), postgres.for_submission():
             parts = self._parts()
-            sheet = Sheet(notes=self._skipped(parts))
+            sheet = Sheet(notes=self._notes())
+            # The bug comes first, because the other questions need the notebook, which has the original line.
+            self._add_bug(sheet, [part for part in parts if part.passed and not _is_plan(part)])
+            sheet.closed_book = len(sheet.questions)
             self._add_predictions(sheet, [part for part in parts if not _is_plan(part)])
             self._add_assumption(sheet, [part for part in parts if assumptions.is_design(part)])
-            self._add_bug(sheet, [part for part in parts if part.passed and not _is_plan(part)])
         return sheet
 
-    def _parts(self) -> list[Part]:
-        """The parts that earned points. Asking about the others would only show that they don't work."""
-        parts: dict[tuple[str, ...], Part] = {}
+    def _tests(self) -> Iterator[_Test]:
         for position, cell in enumerate(self.graded.cells):
-            status = self.statuses.get(cell.grade_id or "")
-            if status not in (RIGHT, PARTLY):
+            if cell.grade_id is None or cell.grade_id not in self.statuses:
                 continue
             try:
                 name, objects = parse_test(cell.source)
                 check = judging.find(name)
             except (NotATest, KeyError):
-                continue
-            task = self.tasks.get(cell.grade_id or "", "")
-            part = parts.setdefault(tuple(objects), Part(task, position, tuple(objects), [], []))
-            part.checks.append(check)
-            if status == RIGHT:
-                part.passed.append(check)
+                check, objects = None, []
+            task = self.tasks.get(cell.grade_id, cell.grade_id)
+            yield _Test(task, position, self.statuses[cell.grade_id], check, tuple(objects))
+
+    def _parts(self) -> list[Part]:
+        """The parts that earned points. Asking about the others would only show that they don't work."""
+        parts: dict[tuple[str, ...], Part] = {}
+        for test in self._tests():
+            if test.check and test.status in (RIGHT, PARTLY):
+                part = parts.setdefault(test.objects, Part(test.task, test.position, test.objects, [], []))
+                part.checks.append(test.check)
+                if test.status == RIGHT:
+                    part.passed.append(test.check)
         return list(parts.values())
 
-    def _skipped(self, parts: list[Part]) -> list[str]:
-        notes = []
-        for task in dict.fromkeys(self.tasks.values()):
-            statuses = {status for cell, status in self.statuses.items() if self.tasks.get(cell) == task}
+    def _notes(self) -> list[str]:
+        """What's skipped, and what's already wrong: a student may find their own bug instead of the planted one."""
+        tasks: dict[str, list[_Test]] = {}
+        for test in self._tests():
+            tasks.setdefault(test.task, []).append(test)
+        notes, failed = [], []
+        for task, tests in tasks.items():
+            statuses = {test.status for test in tests}
             if statuses == {NOT_ATTEMPTED}:
                 notes.append(_("{task}: skipped, because it isn't answered.", task=task))
-            elif statuses and statuses.isdisjoint((RIGHT, PARTLY)):
+            elif statuses.isdisjoint((RIGHT, PARTLY)):
                 notes.append(_("{task}: skipped, because it passes none of its checks.", task=task))
-        if not parts and RIGHT in self.statuses.values():
-            notes.append(_("Questions come from tests that call check(), and assert cells can't provide them."))
+            elif not any(test.check for test in tests):
+                notes.append(_("{task}: skipped, because assert cells can't generate questions.", task=task))
+            else:
+                failed += [_(test.check.title) for test in tests if test.check and test.status in (WRONG, PARTLY)]
+        if failed:
+            titles = "; ".join(failed[:FAILURES_SHOWN_MAX]) + ("; …" if failed[FAILURES_SHOWN_MAX:] else ".")
+            notes.insert(0, _("As submitted, their work already fails these checks: {titles}", titles=titles))
         return notes
 
     def _add_predictions(self, sheet: Sheet, parts: list[Part]) -> None:

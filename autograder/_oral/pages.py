@@ -18,6 +18,7 @@ from faultlab.console import escape_controls
 from faultlab.i18n import _, language
 
 QUESTIONS, ANSWERS, SCORES = "questions", "answers", "scores.csv"
+POINTS = 3
 # A student's code decides what some of the text is, and it mustn't run to many pages.
 TEXT_CHARS_MAX = 2_500
 
@@ -54,6 +55,7 @@ class Printer:
             is_examiner=kind == ANSWERS,
             assignment=self._assignment,
             seed=self._seed,
+            points=POINTS,
             language=language(),
             say=_,
         )
@@ -73,7 +75,8 @@ def write_score_sheet(folder: Path, names: Mapping[str, str]) -> Path:
     if not path.exists():
         text = io.StringIO()
         writer = csv.writer(text, delimiter=";" if language() == "ru" else ",")
-        writer.writerow(["student_id", "name", "score", "reason"])
+        # With the maximum in the header, the import rejects a course.toml that has another one.
+        writer.writerow(["student_id", "name", f"score (out of {POINTS})", "reason"])
         writer.writerows([_cell(student), _cell(name), "", ""] for student, name in names.items())
         atomic_write(path, text.getvalue().encode("utf-8-sig", "replace"))
     return path

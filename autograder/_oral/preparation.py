@@ -34,7 +34,7 @@ def folder_of(course: Course, assignment: str) -> Path:
 
 
 def saved_seed(course: Course, assignment: str) -> str:
-    """The assignment's own seed. It's random, or students who have the course could generate their own questions."""
+    """The assignment's own seed. It's a secret part of every seed, or students could generate their own answers."""
     path = folder_of(course, assignment) / "seed.txt"
     if path.is_file() and (seed := path.read_text(encoding="utf-8", errors="replace").strip()):
         return seed

@@ -30,10 +30,14 @@ class Question:
 
 @dataclass
 class Sheet:
-    """One student's questions, with notes for the examiner on what was skipped."""
+    """One student's questions, with notes for the examiner on what was skipped.
+
+    The first `closed_book` questions must be answered without the notebook.
+    """
 
     questions: list[Question] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    closed_book: int = 0
 
 
 def annotated(log: Log) -> str:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import click
 
 from autograder.cli.common import assignment_argument, command, echo, student_filter
@@ -21,9 +23,11 @@ from faultlab.i18n import N_, _, ngettext
 )
 @assignment_argument
 @student_filter
-@click.option("--seed", help=N_("Any word or number, to get other questions. The same seed gives the same questions."))
+@click.option(
+    "--seed", default="", help=N_("Any word or number, to get other questions. The same seed gives the same questions.")
+)
 @click.option("--jobs", "-j", type=click.IntRange(1), metavar="N", help=N_("Number of submissions to run in parallel."))
-def oral(assignment: str, student: str | None, seed: str | None, jobs: int | None) -> None:
+def oral(assignment: str, student: str | None, seed: str, jobs: int | None) -> None:
     from autograder._oral import pages, preparation
 
     course = _lock(Course())
@@ -38,10 +42,10 @@ def oral(assignment: str, student: str | None, seed: str | None, jobs: int | Non
             text = N_("Found no graded submission from {student}. Check the ID, or run `faultlab grade {name}`.")
         raise CourseError(_(text, name=assignment, student=student))
 
-    seed = seed or preparation.saved_seed(course, assignment)
+    full_seed = f"{preparation.saved_seed(course, assignment)}/{seed}"
     folder = preparation.folder_of(course, assignment)
     printer, done, failed = pages.Printer(folder, assignment, seed), [], []
-    sheets = preparation.Preparation(course, assignment, echo, jobs, seed=seed).sheets(ready)
+    sheets = preparation.Preparation(course, assignment, echo, jobs, seed=full_seed).sheets(ready)
     for count, (one, sheet) in enumerate(sheets, start=1):
         if isinstance(sheet, str):
             failed.append(one)
@@ -57,11 +61,19 @@ def oral(assignment: str, student: str | None, seed: str | None, jobs: int | Non
             paths = printer.write_class(sorted(done, key=lambda page: page.student))
         echo(_("For students: {path}", path=course.shown(paths[0])))
         echo(_("For the examiner: {path}", path=course.shown(paths[1])))
-        scores = course.shown(pages.write_score_sheet(folder, names))
-        text = N_("Enter the scores in {path}, then run `faultlab score oral-{name} --from {path}`.")
-        echo(_(text, path=scores, name=assignment))
+        _explain_import(course, assignment, pages.write_score_sheet(folder, names), pages.POINTS)
     if failed:
         raise CourseError(_("Couldn't prepare questions for {names}.", names=", ".join(sorted(failed))))
+
+
+def _explain_import(course: Course, assignment: str, scores: Path, points: int) -> None:
+    # A name for each assignment keeps one oral check's scores from replacing another's.
+    exam = f"oral-{assignment}"
+    text = N_("Enter the scores in {path}, then run `faultlab score {name} --from {path}`.")
+    echo(_(text, path=course.shown(scores), name=exam))
+    if exam not in course.syllabus._exams:
+        echo(_("Before you import them, add these lines to course.toml, with the weight of your choice:"))
+        echo(f'\n[assignments."{exam}"]\npoints = {points}\nweight = 5')
 
 
 def _graded(course: Course, assignment: str, students: list[str]) -> list[str]:

@@ -84,7 +84,8 @@ def require_known(course: Course, assignment: str) -> None:
             "Unknown assignment {name}. Available assignments: {known}.\nIf it's an exam without a notebook, add these "
             "lines to course.toml, with its maximum score and its weight:"
         )
-        lines = f'\n\n[assignments."{assignment}"]\npoints = 10\nweight = 20'
+        comment = _("replace with the maximum score")
+        lines = f'\n\n[assignments."{assignment}"]\npoints = 10  # {comment}\nweight = 20'
         raise CourseError(_(message, name=assignment, known=", ".join(known) or "–") + lines)
 
 

@@ -76,9 +76,9 @@ def code_of(root, student):
     return "\n".join(cell.source for cell in cells if cell.metadata.get("nbgrader", {}).get("solution"))
 
 
-def test_a_complete_submission_gets_two_cases_a_design_question_and_a_bug(root):
+def test_a_complete_submission_gets_a_bug_two_cases_and_a_design_question(root):
     headings = [re.search(r"\d\. (.*?) ·", text)[1] for text in sections(root, "questions/ann")]
-    assert headings == ["Predict", "Predict", "Change an assumption", "Find the bug"]
+    assert headings == ["Find the bug", "Predict", "Predict", "Change an assumption"]
 
 
 @pytest.mark.parametrize("student", ["ann", "bob", "cy"])
@@ -96,12 +96,13 @@ def test_each_answer_is_what_the_students_own_code_returns(root, student):
 
 def test_the_examiner_is_told_when_that_result_is_wrong(root):
     assert "breaks the contract" in source(root, "answers/cy")
+    assert "already fails these checks: Rules 1 and 2" in source(root, "answers/cy")
     assert "breaks the contract" not in source(root, "answers/ann") + source(root, "questions/cy")
 
 
 @pytest.mark.parametrize("student", ["ann", "bob"])
 def test_the_bug_is_on_the_stated_line_and_breaks_the_stated_rule(root, student):
-    question, answer = sections(root, f"questions/{student}")[-1], sections(root, f"answers/{student}")[-1]
+    question, answer = sections(root, f"questions/{student}")[0], sections(root, f"answers/{student}")[0]
     number, original, changed = re.search(r"line (\d+)\..*?- (.*?)\n\+ (.*?)\n", answer, re.DOTALL).groups()
     assert re.search(rf"\b{number} +{re.escape(changed)}\n", question)
     assert original not in question
@@ -118,8 +119,8 @@ def test_identical_submissions_get_different_questions(root):
 
 
 def test_the_students_pages_have_no_answers_and_no_seed(root):
-    assert "Answer" in source(root, "answers") and "Seed: fixed" in source(root, "answers")
-    assert not re.search("Answer|Seed|→", source(root, "questions"))
+    assert "Answer" in source(root, "answers")
+    assert not re.search("Answer|fixed|→", source(root, "questions"))
     assert source(root, "questions").count("<article>") == 5
 
 
@@ -133,7 +134,7 @@ def test_unanswered_and_broken_tasks_are_skipped_with_a_note(root):
 
 def test_submitted_code_stays_in_the_sandbox_and_stays_text(root):
     assert not (root / "escaped").exists()
-    assert MARKUP in sections(root, "questions/eve")[-1]
+    assert MARKUP in sections(root, "questions/eve")[0]
     assert not re.search("<script|Eve <b>", source(root, "questions") + source(root, "answers"))
 
 
@@ -142,16 +143,26 @@ def test_a_seed_reproduces_its_questions_and_a_rerun_keeps_the_entered_scores(ro
     assert "eve,'=Eve <b>,," in scores.read_text(encoding="utf-8-sig")
     scores.write_bytes(scores.read_bytes().replace(b"Ann Lee,,", b"Ann Lee,3,"))
     faultlab("oral", NAME, "--student", "BOB", "--seed", "retake")
-    assert source(root, "answers/bob").replace("retake", "fixed") != before
+    assert source(root, "answers/bob").replace(" <code>--seed retake</code>", "") != before
     faultlab("oral", NAME, "--student", "bob")
     assert source(root, "answers/bob") == before
 
-    (root / "course.toml").write_text(
-        f'use = ["{NAME}", "oral-{NAME}"]\n[assignments."oral-{NAME}"]\npoints = 3\nweight = 5\n'
-    )
+    table = (root / "output.txt").read_text().rpartition("\n\n")[2]
+    (root / "course.toml").write_text(f'use = ["{NAME}"]\n' + table.replace("points = 3", "points = 10"))
+    assert "are out of 3" in faultlab("score", f"oral-{NAME}", "--from", str(scores), ok=False)
+    (root / "course.toml").write_text(f'use = ["{NAME}"]\n' + table)
     assert "Saved: 1." in faultlab("score", f"oral-{NAME}", "--from", str(scores))
     faultlab("export", "--total", str(root / "total.csv"))
     assert re.search(r"^ann,.*\b50\b", (root / "total.csv").read_text(encoding="utf-8-sig"), re.MULTILINE)
+
+
+def test_knowing_the_seed_option_is_not_enough_to_generate_the_answers(root):
+    secret, pages = root / f"grading/oral/{NAME}/seed.txt", []
+    for value in ("a student's own copy of the course", "fixed"):
+        secret.write_text(value)
+        faultlab("oral", NAME, "--student", "cy", "--seed", "retake")
+        pages.append(sections(root, "answers/cy"))
+    assert pages[0] != pages[1]
 
 
 def test_without_a_sandbox_nothing_runs_even_if_grading_may(root, no_sandbox):

@@ -1,6 +1,7 @@
 """The questions that each kind of task gets."""
 
 import ast
+from copy import deepcopy
 from random import Random
 
 import pytest
@@ -44,7 +45,7 @@ def sheet_for(code, objects, language="en", revisions=None):
 def test_every_kind_of_code_gets_two_cases_and_a_bug(name):
     task = TASKS[name]
     sheet = sheet_for([task.reference], task.objects, revisions=task._revisions)
-    assert [question.heading for question in sheet.questions] == ["Predict", "Predict", "Find the bug"]
+    assert [question.heading for question in sheet.questions] == ["Find the bug", "Predict", "Predict"]
     assert sheet.notes == []
     for question in sheet.questions:
         (key,) = (exhibit for exhibit in question.answer if exhibit.is_key)
@@ -56,7 +57,26 @@ def test_every_kind_of_code_gets_two_cases_and_a_bug(name):
 def test_code_that_stops_working_after_grading_is_skipped_with_a_note_in_the_examiners_language():
     sheet = sheet_for(["import os\ndef critical_path(steps):\n    os._exit(1)"], TASKS["critical"].objects, "ru")
     assert sheet.questions == []
-    assert "вопрос пропущен" in sheet.notes[0]
+    assert "вопрос пропущен" in " ".join(sheet.notes)
+
+
+@pytest.mark.sandbox
+@pytest.mark.slow
+def test_an_objects_case_is_never_one_that_a_fresh_object_would_answer_the_same_way():
+    task, names = TASKS["or_set"], {"copy": deepcopy}
+    exec(task.reference, names)
+
+    def ending(lines):
+        for line in lines[:-1]:
+            exec(line, names)
+        return eval(lines[-1], names), names[lines[-1].partition(".")[0]].items()
+
+    questions = sheet_for([task.reference], task.objects).questions[1:]
+    assert len(questions) == 2
+    for question in questions:
+        lines = question.shown[0].text.splitlines()
+        fresh = [line for line in lines if "ORSet(" in line or " = copy(" in line]
+        assert ending(lines) != ending([*fresh, lines[-1]])
 
 
 def changes(variable, seeds, edit=lambda plan: None):

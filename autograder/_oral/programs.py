@@ -1,0 +1,144 @@
+"""Cases to predict for objects and functions, whose test cases are short programs.
+
+A generated program is cut off at some line, and then shrunk while that line does the same. Of several such cases, we
+keep the one that takes the most thought.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from itertools import chain, islice
+from random import Random
+
+from autograder._oral.cases import Case, from_log, is_short, one_of_each_kind
+from autograder._oral.session import Session, new_seed
+from autograder._oral.sheet import Exhibit
+from faultlab.checks.judging import Check, Result, Schedule, Trial
+from faultlab.checks.judging.engine import _ENGINES, Findings, Report
+from faultlab.i18n import _
+
+CANDIDATES_MAX = 6
+SHRINK_RUNS_MAX = 80
+# A lone call is worth asking about if its arguments have some substance, but can still be read at a glance.
+CALL_CHARS = range(140, 330)
+# So is a line that calls back a few times, as a retry loop does.
+CALLBACKS = range(2, 6)
+TRIVIAL, FAIR, GOOD = range(3)
+# Nobody can work out a random number in their head, and running out of time shows nothing about the design.
+UNPREDICTABLE = ("uniform_at('random')", "count_choices(", "within(")
+
+
+def program_case(session: Session, check: Check, rng: Random) -> Case | None:
+    programs = _Programs(session, check, new_seed(rng))
+    prefixes = programs.prefixes()
+    candidates = chain.from_iterable(one_of_each_kind(prefixes, rng) for _round in range(CANDIDATES_MAX))
+    best, best_worth = [], TRIVIAL
+    for prefix in islice(candidates, CANDIDATES_MAX):
+        lines = programs.shortened(prefix)
+        if lines and (worth := programs.worth(lines)) > best_worth:
+            best, best_worth = lines, worth
+        if best_worth == GOOD:
+            break
+    return programs.case(best) if best else None
+
+
+class _Programs:
+    def __init__(self, session: Session, check: Check, seed: int) -> None:
+        self._session, self._check, self._seed = session, check, seed
+        self._engine = _ENGINES[check.name]
+
+    def prefixes(self) -> dict[str, list[Schedule]]:
+        """Each place where a generated program could end, by the kind of outcome that it has there."""
+        found: dict[str, list[Schedule]] = {}
+        for program in self._check.hidden_cases(self._seed):
+            if any(helper in line for line in program for helper in UNPREDICTABLE):
+                continue
+            for end, (result, _now_s) in enumerate(self._run(program).results, start=1):
+                outcome = self._engine.spec().describe(result)
+                is_setup = self._is_constructor(result.line) or re.match(r"clock\.|\w+ = copy\(", result.line)
+                if outcome and not is_setup and len(result.calls) < CALLBACKS.stop:
+                    kind = re.sub(r"'[^']*'|[-\d.]+", "", outcome)[:60]
+                    found.setdefault(kind, []).append(self._needed(program[:end], result))
+        return found
+
+    def _needed(self, lines: Schedule, last: Result) -> Schedule:
+        """Leave out the history if there's no state, or if the last line is a story in itself."""
+        constructors = {line.partition(" = ")[0]: line for line in lines if self._is_constructor(line)}
+        if not constructors or len(last.calls) in CALLBACKS:
+            return [*constructors.values(), lines[-1]]
+        return lines
+
+    def shortened(self, lines: Schedule) -> Schedule | None:
+        """Stop shrinking as soon as the case is short, or every student would get the same minimum."""
+        wanted, best = self._ending(lines), lines
+
+        def ends_the_same(trial: Trial, shorter: Schedule) -> None:
+            nonlocal best
+            if self._ending(shorter) == wanted:
+                best = shorter
+                trial.fail("")  # The shrinker keeps the cases that fail.
+
+        def fits() -> bool:
+            return is_short(best) and len(best[-1]) < CALL_CHARS.stop
+
+        if wanted is None:
+            return None
+        target = replace(self._check, run=ends_the_same)
+        verdict = self._session.play(target, lines, self._seed)
+        if verdict or verdict.lost:
+            return None  # The code behaved differently the second time.
+        self._session.shrink(target, verdict, SHRINK_RUNS_MAX, is_done=fits)
+        return best if fits() else None
+
+    def worth(self, lines: Schedule) -> int:
+        results = [result for result, _now_s in self._run(lines).results]
+        code = "\n".join(lines)
+        finishes_nothing = any(f"begin({key}," not in code for key in re.findall(r"finish\((\d+),", code))
+        if finishes_nothing or any(len(result.calls) >= CALLBACKS.stop for result in results):
+            return TRIVIAL
+        if len(results[-1].calls) in CALLBACKS:
+            return GOOD
+        if len(lines) == 1:
+            return GOOD if len(lines[0]) in CALL_CHARS else FAIR
+        # Count the earlier lines that the outcome depends on.
+        wanted, causes = self._ending(lines), 0
+        for index, line in enumerate(lines[:-1]):
+            if not self._is_constructor(line):
+                causes += self._ending([*lines[:index], *lines[index + 1 :]]) not in (None, wanted)
+        return min(causes, GOOD)
+
+    def case(self, lines: Schedule) -> Case:
+        report = self._run(lines)
+        last = report.results[-1][0]
+        if len(last.calls) in CALLBACKS:
+            prompt = _("Walk through the last line. Which calls does it make, and how does it end?")
+        elif query := _query(last):
+            prompt = _("What does the last line do, and what is {query} afterward?", query=query.line)
+        else:
+            prompt = _("What does the last line do?") if len(lines) > 1 else _("What does this call do?")
+        case = from_log(prompt, self._engine._log(report.results))
+        for violation in report.violations[:1]:
+            case.answer.append(Exhibit(_("Their code breaks the contract here. {what}", what=violation.message)))
+        return case
+
+    def _is_constructor(self, line: str) -> bool:
+        return any(f" = {name}(" in line for name in self._session.part.objects)
+
+    def _run(self, lines: Schedule) -> Report:
+        results = self._engine._run(self._session.trial(Trial, self._seed), lines, Findings())
+        return self._engine._compare(lines, results, keep=True)
+
+    def _ending(self, lines: Schedule) -> tuple[str, ...] | None:
+        """What the last line did, or None if the program isn't valid."""
+        report = self._run(lines)
+        # The model stops early if shrinking made the case invalid. A violation stops it too, but that's worth asking.
+        if len(report.results) < len(lines) or (report.stopped and not report.violations):
+            return None
+        last = report.results[-1][0]
+        return last.line.partition("(")[0], str(last), str(_query(last)), str(len(last.calls))
+
+
+def _query(result: Result) -> Result | None:
+    """The line that the specification runs next to observe the object."""
+    return result.then if result.then and result.then.line != "clock()" else None
