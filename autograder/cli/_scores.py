@@ -70,6 +70,8 @@ def score(
     class_list = _score_sheet.class_list(course, rows)
     if sheet:
         found = _score_sheet.read(sheet, assignment, scale, class_list, column)
+        if column is None:
+            _reject_other_assignment(course, assignment, found.column)
         requests = [Request(line.student, line.value, line.reason or reason) for line in found.lines.values()]
         changes = _import(course, rows, requests, by, sheet)
         if found.by_name:
@@ -84,6 +86,14 @@ def score(
         named = dict.fromkeys(class_list.find({}, student)[0] for student in students)
         changes = _enter(course, rows, [Request(student, new, reason) for student in named], by)
     _finish(course, assignment, changes)
+
+
+def _reject_other_assignment(course: Course, assignment: str, column: str) -> None:
+    # Canvas adds the assignment's ID in parentheses.
+    title = column.partition("(")[0].strip().casefold()
+    if title != assignment.casefold() and title in map(str.casefold, [*course.assignments(), *course.syllabus._exams]):
+        text = N_("The column {column!r} is named after another assignment. To use it for {name} anyway, add --column.")
+        raise CourseError(_(text, column=column, name=assignment))
 
 
 def _grader(by: str) -> str:

@@ -43,6 +43,7 @@ _AMBIGUOUS = {
     "AEST": "Australia/Sydney",
 }
 _FIXED = re.compile(r"MST|GMT|ETC/GMT|ETC/GMT[+-][1-9]\d?")
+_MONTH_OR_DAY_FIRST = re.compile(r"(\d\d?)[/-](\d\d?)[/-]\d\d")
 _ZONE_AT_END = re.compile(r"\s([A-Za-z]+/[\w/+-]+)$")
 
 
@@ -90,7 +91,8 @@ def warnings(name: str) -> list[str]:
 class Reading(NamedTuple):
     """A written time in naive UTC: one instant, or two if a clock change skips or repeats it.
 
-    `is_guess` means that the text's abbreviation may be an hour off, and `is_assumed_utc` that there was no zone."""
+    `is_guess` means that the text's abbreviation may be an hour off or that its day and month could be swapped, and
+    `is_assumed_utc` that there was no zone."""
 
     times: list[datetime.datetime]
     zone: datetime.tzinfo = datetime.UTC
@@ -100,6 +102,14 @@ class Reading(NamedTuple):
 
 def read(text: str, course_zone: datetime.tzinfo | None) -> Reading:
     """Read a time that a person wrote. Raises ValueError or OverflowError if it's invalid or its zone is unknown."""
+    reading = _read(text, course_zone)
+    date = _MONTH_OR_DAY_FIRST.match(text)
+    if date and int(date[1]) != int(date[2]) and max(int(date[1]), int(date[2])) <= 12:
+        return reading._replace(is_guess=True)
+    return reading
+
+
+def _read(text: str, course_zone: datetime.tzinfo | None) -> Reading:
     if found := _ZONE_AT_END.search(text):
         zone = find(found[1])
         if zone is None:
@@ -137,10 +147,10 @@ def _uses(zone: datetime.tzinfo, name: str, year: int) -> bool:
 
 def note(text: str, time: datetime.datetime, reading: Reading) -> str:
     """Say how `text` came to be read as `time`, or return "" if there was no doubt."""
-    if reading.is_assumed_utc:
+    if reading.is_assumed_utc and not reading.is_guess:
         return _("Assumed UTC for {text!r} because course.toml has no timezone.", text=text)
     if not reading.is_guess and len(reading.times) == 1:
         return ""
     local = _calendar.in_zone(time, reading.zone)
-    message = N_("Read {text!r} as {time} ({zone}). If that's wrong, write the time with its UTC offset.")
+    message = N_("Read {text!r} as {time} ({zone}). If that's wrong, write it as in this message, with its UTC offset.")
     return _(message, text=text, time=f"{local:%Y-%m-%d %H:%M %z}", zone=reading.zone)

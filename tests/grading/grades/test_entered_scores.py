@@ -129,6 +129,8 @@ def test_an_import_is_all_or_nothing_and_can_be_repeated(tiny):
     sheet, log = tiny.root / "oral.csv", tiny.root / "grading" / _score_log.ENTERED
     sheet.write_text("student_id,score\nann,15\nbbo,12\n")
     assert "Line 3: Unknown student 'bbo'" in faultlab("score", "oral", "--from", "oral.csv", ok=False)
+    sheet.write_text("student_id,Counter (417)\nann,5\n")
+    assert "named after another assignment" in faultlab("score", "oral", "--from", "oral.csv", ok=False)
     assert not log.exists()
     sheet.write_text("student_id;name;score;reason\nann;Ann Alpha;15,5;Clear\nbob;Bob Beta;;\n", "utf-8-sig")
     assert "Saved: 1. Unchanged: 0. Blank, so skipped: 1." in faultlab("score", "oral", "--from", "oral.csv")

@@ -90,6 +90,8 @@ def test_any_text_is_read_or_rejected(tmp_path):
         ("America/New_York", "2026-07-01 12:00 MST", "2026-07-01 19:00", True),
         ("America/New_York", "2026-07-01 12:00 UTC+3", "2026-07-01 09:00", False),
         ("America/New_York", "2026-07-01 12:00 Europe/Moscow", "2026-07-01 09:00", False),
+        ("Europe/London", "08/03/2026 10:00", "2026-08-03 09:00", True),
+        ("Europe/London", "18/03/2026 10:00", "2026-03-18 10:00", False),
         ("America/Denver", "2026-07-01 12:00 MST", "2026-07-01 18:00", True),
         ("America/Panama", "2026-07-01 12:00 EST", "2026-07-01 17:00", False),
         ("Asia/Shanghai", "2026-07-01 12:00 CST", "2026-07-01 04:00", False),
