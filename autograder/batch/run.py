@@ -72,6 +72,7 @@ class Run:
                     len(graded),
                 )
             )
+            self._note_changed_files(graded)
         # A `Course` from an earlier release keeps the notes from `collect` itself.
         version_notes = self.version_notes or getattr(course, "told", {})
         for remark in instructor.submission_notes(course, assignment, todo, version_notes):
@@ -105,6 +106,21 @@ class Run:
             text = N_("Regrading work that was graded without some of the released files: {students}.")
             self.say(_(text, students=_released_files.listed(found)))
         return found
+
+    def _note_changed_files(self, students: list[str]) -> None:
+        """Like a changed test, changed data doesn't alter a grade until the instructor asks for it."""
+        changed = {}
+        for student in students:
+            record = self.course.grading / "autograded" / student / self.assignment / RECORD
+            if names := self._released.changed_since(record, self._folder(student)):
+                changed[student] = names
+        if changed:
+            text = N_(
+                "These files changed after grading: {names}. The grades of {students} still use the old ones. To "
+                "update them, run `faultlab grade {name} --again`."
+            )
+            files = _released_files.listed(set().union(*changed.values()))
+            self.say(_(text, names=files, students=_released_files.listed(changed), name=self.assignment))
 
     def _notes_on_files(self) -> Iterator[str]:
         if self._released.withheld:

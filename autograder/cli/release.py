@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 import click
 
 from autograder.cli.common import command, echo
 from autograder.grades.text import aligned
+from autograder.nbgrader_ext import publishing
+from autograder.submissions._released_files import listed
 from autograder.workflow import releasing
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _
+
+_FILES_SHOWN_MAX = 12
 
 
 @command(
@@ -29,14 +35,24 @@ def release(assignment: str | None) -> None:
         echo(_(text, path=shared), err=True)
     if assignment is None:
         for name in releasing.release_due(course):
-            echo(_("Released {name}.", name=name))
+            _announce(course, name)
         if states := list(releasing.states(course)):
             echo(aligned(states, "<<"))
         return
     is_update = (course.exchange / "outbound" / assignment).is_dir()
     for warning in releasing.release_now(course, assignment):
         echo(_("Warning: {what}", what=warning), err=True)
-    echo(_("Released {name}.", name=assignment))
+    _announce(course, assignment)
     if is_update:
         text = N_("Students who already fetched it keep their copies until they run `faultlab fetch {name} --again`.")
         echo(_(text, name=assignment))
+
+
+def _announce(course: Course, assignment: str) -> None:
+    echo(_("Released {name}.", name=assignment))
+    names = list(publishing._supporting_files(course.exchange, assignment))
+    if len(names) > _FILES_SHOWN_MAX:
+        counts = Counter(name.split("/")[0] + "/" if "/" in name else name for name in names)
+        names = [f"{name} ({count})" if name.endswith("/") else name for name, count in counts.items()]
+    if names:
+        echo(_("Students also get: {names}", names=listed(names, _FILES_SHOWN_MAX)))

@@ -5,6 +5,7 @@ Formgrader and the Assignment List use them too, so the buttons do the same as o
 
 from __future__ import annotations
 
+import io
 import os
 import tempfile
 from pathlib import Path
@@ -16,6 +17,7 @@ from autograder.grades import syllabus
 from autograder.nbgrader_ext import publishing, source_hooks
 from autograder.submissions import _released_files, timestamps
 from autograder.submissions import files as submission_files
+from faultlab.authoring import _answer_files
 from faultlab.i18n import LANGUAGES, N_, _, default_language
 
 
@@ -57,8 +59,25 @@ class Release(ExchangeReleaseAssignment):
         if skipped := _released_files.load(self.config, name).withheld:
             text = N_("Didn't release {names}. Check `max_file_size` and `include` in nbgrader's configuration.")
             self._warn(_(text, names=_released_files.listed(skipped)))
-        for warning in source_hooks._solution_warnings(self) if self._tests_solution else ():
-            self._warn(warning)
+        if self._tests_solution:
+            self._warn_of_answers(exchange, name)
+            for warning in source_hooks._solution_warnings(self):
+                self._warn(warning)
+
+    def _warn_of_answers(self, exchange: Path, assignment: str) -> None:
+        suspects = []
+        for name, path in publishing._supporting_files(exchange, assignment).items():
+            with path.open("rb") as file:
+                # The assignment's other notebooks have answer cells too, but their answers were removed.
+                is_notebook = "/" not in name and name.endswith(".ipynb")
+                if _answer_files.is_suspect(name, io.BytesIO() if is_notebook else file):
+                    suspects.append(name)
+        if suspects:
+            text = N_(
+                "Students get files that may contain answers: {names}. To withdraw one, delete it from build/source/ "
+                "(or from exercises/ if it's only there), and release again."
+            )
+            self._warn(_(text, names=_released_files.listed(suspects, limit=20)))
 
     def _warn(self, warning: str) -> None:
         self.warnings += (warning,)

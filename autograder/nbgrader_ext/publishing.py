@@ -43,6 +43,19 @@ def translation(exchange: Path, assignment: str, language: str) -> Path:
     return exchange / "translations" / language / assignment
 
 
+def _supporting_files(exchange: Path, assignment: str) -> dict[str, Path]:
+    """Return what students get in any language, by name, except for the main notebook and its checks."""
+    from faultlab.checks.judging.custom import BESIDE_NOTEBOOK
+
+    folders = [exchange / "outbound" / assignment, *(translation(exchange, assignment, one) for one in LANGUAGES)]
+    found = {path.relative_to(folder).as_posix(): path for folder in folders for path in sorted(folder.rglob("*"))}
+    return {
+        name: path
+        for name, path in found.items()
+        if path.is_file() and name.split("/")[0] not in (f"{assignment}.ipynb", BESIDE_NOTEBOOK)
+    }
+
+
 def remove_translations(exchange: Path, assignment: str) -> None:
     for language in LANGUAGES:
         shutil.rmtree(translation(exchange, assignment, language), ignore_errors=True)

@@ -10,7 +10,7 @@ from typing import Any
 from nbgrader.converters.base import NbGraderException
 from traitlets import import_item
 
-from faultlab.authoring import _lint, _origin
+from faultlab.authoring import _lint, _origin, _warnings
 from faultlab.authoring.markdown import BuildError
 from faultlab.i18n import LANGUAGES
 
@@ -43,11 +43,15 @@ def _release_problem(step: Any) -> str:
 
 
 def _solution_warnings(step: Any) -> list[str]:
-    """Run the reference solution of an assignment that the instructor wrote or changed."""
+    """Check the source and run the reference solution of an assignment that the instructor wrote or changed."""
     name, course = step.coursedir.assignment_id, _staff_course(step)
-    if course is None or _origin.is_unmodified(course.root, name):
+    if course is None:
         return []
-    return list(_workflow("_reference").warnings(course, name))
+    found = list(_warnings.ignored_files(course.root, name, step.coursedir.ignore))
+    if not _origin.is_unmodified(course.root, name):
+        found += _warnings.in_source(course.root, name, _workflow("sources")._own_source_folder(course, name))
+        found += _workflow("_reference").warnings(course, name)
+    return found
 
 
 def before_listing(get_assignments: Callable[[Any], Any]) -> Callable[[Any], Any]:

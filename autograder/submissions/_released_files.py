@@ -15,6 +15,7 @@ import re
 import unicodedata
 from collections.abc import Collection
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path, PurePosixPath
 from typing import Any
 
@@ -104,6 +105,22 @@ class ReleasedFiles:
         # The record covers only the last of several notebooks.
         return (has_lost_points or len(notebooks) > 1) and not present.issuperset(self.files())
 
+    def changed_since(self, record: Path, submitted: Path) -> set[str]:
+        """Return the released files that were corrected or withdrawn after the work in `submitted` was graded."""
+        try:
+            submission = json.loads(record.read_bytes())["submission"]
+            own = submission.get("files", {})
+            used = submission.get("sandbox_files", own)
+        except (OSError, ValueError, KeyError, TypeError):
+            return set()
+        fixed = self.files().keys() - self.starters
+        outdated = (name for name, digest in used.items() if (name, digest) not in self._digests)
+        return {name for name in outdated if name in fixed or not (name in own or (submitted / name).exists())}
+
+    @cached_property
+    def _digests(self) -> set[tuple[str, str]]:
+        return {(name, submission_files.digest(data)) for one in self.versions.values() for name, data in one.items()}
+
 
 def load(config: Any, assignment: str, is_student: bool = False) -> ReleasedFiles:
     """Read an assignment's released files. `config` is the course's nbgrader configuration."""
@@ -134,8 +151,8 @@ def load(config: Any, assignment: str, is_student: bool = False) -> ReleasedFile
     return ReleasedFiles(versions, frozenset(starters), tuple(sorted(withheld)))
 
 
-def listed(names: Collection[str]) -> str:
-    return ", ".join(sorted(names)[:NAMES_SHOWN_MAX]) + (", ..." if len(names) > NAMES_SHOWN_MAX else "")
+def listed(names: Collection[str], limit: int = NAMES_SHOWN_MAX) -> str:
+    return ", ".join(sorted(names)[:limit]) + (", ..." if len(names) > limit else "")
 
 
 def _paths(folder: Path, ignore: Collection[str]) -> dict[str, Path]:

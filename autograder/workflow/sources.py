@@ -114,7 +114,9 @@ def _build(course: Course, assignment: str, with_solutions: bool) -> None:
             with_solutions and has_source and not all(_source_files(root, assignment, one) for one in LANGUAGES)
         )
         entry = builds.read(root).get(assignment)
-        if entry and not is_missing and entry.fingerprint == assignments.fingerprint(root, assignment):
+        # An earlier release's record doesn't say which data files are copies, so build once to find out.
+        is_recorded = entry is not None and entry._copied is not None
+        if entry and is_recorded and not is_missing and entry.fingerprint == assignments.fingerprint(root, assignment):
             return
         try:
             notes = assignments.apply(root, _checked_plan(course, assignment), with_solutions)
@@ -140,14 +142,19 @@ def _checked_plan(course: Course, assignment: str) -> assignments.Plan:
 
 def _require_safe(course: Course, assignment: str) -> None:
     """Raise CourseError if an assignment's source would release an answer, or has a rubric that doesn't add up."""
-    own = course.root / course.config.CourseDirectory.source_directory / assignment
     try:
-        if not own.is_relative_to(course.root / assignments.SOURCES) and own.is_dir():
+        if own := _own_source_folder(course, assignment):
             _lint.check_notebooks(course.root, own, course.config)
         elif not _origin.is_unmodified(course.root, assignment):
             _lint.check_source(course.root, assignment, course.config)
     except BuildError as error:
         raise CourseError(str(error)) from error
+
+
+def _own_source_folder(course: Course, assignment: str) -> Path | None:
+    """Return the assignment's source folder if the course keeps it outside `build/source`."""
+    own: Path = course.root / course.config.CourseDirectory.source_directory / assignment
+    return own if own.is_dir() and not own.is_relative_to(course.root / assignments.SOURCES) else None
 
 
 def _source_files(root: Path, assignment: str, language: str) -> list[Path]:

@@ -32,18 +32,25 @@ class _Mistake(NamedTuple):
 
 def check_source(root: Path, name: str, config: Config) -> None:
     """Raise BuildError for the first mistake in the material that an assignment is built from."""
-    path = assignments.markdown_of(root, name)
-    folders = [root / edits.source_folder(name, language) for language in LANGUAGES]
-    generated = assignments._generate(path) if any(folder.is_dir() for folder in folders) else {}
-    edited = edits.find(root, name, builds.read(root).get(name, builds.Entry()), generated)
-    for language in edited:
-        check_notebooks(root, root / edits.source_folder(name, language), config)
-    # An edited notebook can replace the Markdown in both languages.
-    chosen = assignments._choose(name, generated, edited) if edited else {}
-    if path and (not edited or any(chosen[language] is generated[language] for language in LANGUAGES)):
-        _check_markdown(path, config)
+    folders, path = sources_in_use(root, name)
     for folder in folders:
-        _check_supporting_files(root, folder, config)
+        check_notebooks(root, folder, config)
+    if path:
+        _check_markdown(path, config)
+    for language in LANGUAGES:
+        _check_supporting_files(root, root / edits.source_folder(name, language), config)
+
+
+def sources_in_use(root: Path, name: str) -> tuple[list[Path], Path | None]:
+    """Return the folders of edited notebooks, and the Markdown unless they replace it in both languages."""
+    path = assignments.markdown_of(root, name)
+    is_built = any((root / edits.source_folder(name, language)).is_dir() for language in LANGUAGES)
+    generated = assignments._generate(path) if is_built else {}
+    edited = edits.find(root, name, builds.read(root).get(name, builds.Entry()), generated)
+    chosen = assignments._choose(name, generated, edited)
+    if path and edited and not any(chosen[language] is generated[language] for language in LANGUAGES):
+        path = None
+    return [root / edits.source_folder(name, language) for language in edited], path
 
 
 def check_notebooks(root: Path, folder: Path, config: Config) -> None:
@@ -54,7 +61,7 @@ def check_notebooks(root: Path, folder: Path, config: Config) -> None:
             rows = [row for row, line in enumerate(cell.source.split("\n")) if _headers.looks_like_header(line)]
             mistakes += [_Mistake(index, row, _(_headers.IN_TEXT)) for row in rows]
         if mistakes:
-            raise _notebook_error(root, folder / file, min(mistakes, key=lambda mistake: mistake.cell))
+            raise BuildError(in_notebook(root, folder / file, min(mistakes, key=lambda mistake: mistake.cell)))
 
 
 def check_release(root: Path, folder: Path, config: Config) -> None:
@@ -63,46 +70,60 @@ def check_release(root: Path, folder: Path, config: Config) -> None:
     for path in sorted(folder.glob("[!.]*.ipynb")):
         for index, cell in enumerate(json.loads(path.read_bytes())["cells"]):
             for row, message in _regions.leftovers("".join(cell["source"]).split("\n"), regions):
-                raise _notebook_error(root, path, _Mistake(index, row, message))
+                raise BuildError(in_notebook(root, path, _Mistake(index, row, message)))
     _check_supporting_files(root, folder, config)
 
 
-def _notebook_error(root: Path, path: Path, mistake: _Mistake) -> BuildError:
+def in_notebook(root: Path, path: Path, mistake: _Mistake) -> str:
     place = _("cell {cell}, line {line}", cell=mistake.cell + 1, line=(mistake.row or 0) + 1)
-    return BuildError(f"{relative(path, root)}: {place}: {mistake.message}")
+    return f"{relative(path, root)}: {place}: {mistake.message}"
+
+
+class Markdown:
+    """A source whose cells still have their translations, so that their lines match the file's."""
+
+    def __init__(self, path: Path) -> None:
+        self.source = markdown.read_source(path, path.parents[1])
+        text = markdown._text_of(path)
+        self.lines = text.split("\n")
+        self.cells = markdown._parse(text).cells
+        self.headers = [
+            _headers.header_lines(self.lines, first, cell.cell_type != "markdown")
+            for first, cell in zip(self.source.lines, self.cells, strict=True)
+        ]
+
+    def by_language(self) -> Iterator[dict[int, Any]]:
+        """Yield each language's cells by index."""
+        tags = [markdown.language_of(cell) for cell in self.source.notebook.cells]
+        for language in LANGUAGES:
+            yield {index: cell for index, cell in enumerate(self.cells) if tags[index] in (None, language)}
+
+    def line_of(self, mistake: _Mistake) -> int:
+        header, lines = self.headers[mistake.cell], self.lines
+        if mistake.row is None:
+            return next((number for number in header if _headers.looks_like_header(lines[number - 1])), header.start)
+        text = self.cells[mistake.cell].source
+        # The parser drops some of the blank lines between a header and the text.
+        first = next(number for number in range(header.stop, len(lines) + 1) if lines[number - 1].strip())
+        blank_rows = next(row for row, line in enumerate(text.split("\n")) if line.strip())
+        return first - blank_rows + mistake.row
 
 
 def _check_markdown(path: Path, config: Config) -> None:
-    source = markdown.read_source(path, path.parents[1])
-    text = markdown._text_of(path)
-    lines = text.split("\n")
-    # Unlike the source's cells, these still have their translations, so their lines match the file's.
-    cells = markdown._parse(text).cells
-    headers = [
-        _headers.header_lines(lines, first, cell.cell_type != "markdown")
-        for first, cell in zip(source.lines, cells, strict=True)
-    ]
-    mistakes = list(_cell_mistakes(cells, config, True))
-    for language in LANGUAGES:
-        shown = (i for i, cell in enumerate(source.notebook.cells) if markdown.language_of(cell) in (None, language))
-        mistakes += _rubric_mistakes({index: cells[index] for index in shown})
-    found = [(_line_of(one, cells[one.cell].source, headers[one.cell], lines), one.message) for one in mistakes]
-    in_use = {n for cell, header in zip(cells, headers, strict=True) if "nbgrader" in cell.metadata for n in header}
-    for number, line in enumerate(lines, start=1):
+    parsed = Markdown(path)
+    mistakes = list(_cell_mistakes(parsed.cells, config, True))
+    for cells in parsed.by_language():
+        mistakes += _rubric_mistakes(cells)
+    found = [(parsed.line_of(mistake), mistake.message) for mistake in mistakes]
+    in_use = {
+        n for index, cell in enumerate(parsed.cells) if "nbgrader" in cell.metadata for n in parsed.headers[index]
+    }
+    for number, line in enumerate(parsed.lines, start=1):
         if number not in in_use and _headers.looks_like_header(line):
             found.append((number, _headers.misplaced()))
     if found:
         number, message = min(found, key=lambda mistake: mistake[0])
-        raise BuildError(f"{source.label}:{number}: {message}")
-
-
-def _line_of(mistake: _Mistake, text: str, header: range, lines: list[str]) -> int:
-    if mistake.row is None:
-        return next((number for number in header if _headers.looks_like_header(lines[number - 1])), header.start)
-    # The parser drops some of the blank lines between a header and the text.
-    first = next(number for number in range(header.stop, len(lines) + 1) if lines[number - 1].strip())
-    blank_rows = next(row for row, line in enumerate(text.split("\n")) if line.strip())
-    return first - blank_rows + mistake.row
+        raise BuildError(f"{parsed.source.label}:{number}: {message}")
 
 
 def _cell_mistakes(cells: Sequence[Any], config: Config, is_handwritten: bool) -> Iterator[_Mistake]:
@@ -142,5 +163,5 @@ def _check_supporting_files(root: Path, folder: Path, config: Config) -> None:
     for path in supporting._released_from(folder, config.get("CourseDirectory", {}).get("ignore", ())):
         data = path.read_bytes()
         if path.suffix in CODE_SUFFIXES or marker.search(data):
-            for row, message in _regions.leftovers(data.decode(errors="replace").split("\n"), regions):
+            for row, message in _regions.in_module(data.decode(errors="replace").split("\n"), regions):
                 raise BuildError(f"{relative(path, root)}:{row + 1}: {message}")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shutil
+import subprocess
 from pathlib import Path
 
 from faultlab.authoring import assignments
@@ -26,3 +28,16 @@ def is_unmodified(root: Path, name: str) -> bool:
         return assignments._is_committed(root, f"{ASSIGNMENTS}/{name}.md")
     untouched = root / "course" / "glossary.yml"
     return untouched.is_file() and own.stat().st_mtime < untouched.stat().st_mtime + SAME_ARCHIVE_S
+
+
+def built_in_text(root: Path, name: str) -> str:
+    """Return a built-in assignment's Markdown without the instructor's edits, or "" if it isn't available."""
+    if not BUILT_IN_NAME.fullmatch(name):
+        return ""
+    if not (root / CHAPTERS).is_dir():
+        installed = material.assignment_source(name)
+        return installed.read_text(encoding="utf-8") if installed.is_file() else ""
+    if not shutil.which("git"):
+        return ""
+    command = ["git", "show", f"HEAD:./{ASSIGNMENTS}/{name}.md"]
+    return subprocess.run(command, cwd=root, capture_output=True, check=False).stdout.decode(errors="replace")

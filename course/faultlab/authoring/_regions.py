@@ -5,7 +5,8 @@ nbgrader ignores an unrecognized marker and an END without a BEGIN, so either on
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Container, Iterator, Mapping
 from typing import Any, NamedTuple
 
 from faultlab.authoring import _near_misses
@@ -27,6 +28,13 @@ WRONG_CELL = {
     ),
     MARK_SCHEME: N_('{marker} works only in a task cell. Set "task": true in this cell\'s nbgrader metadata.'),
 }
+MISTYPED = N_(
+    "This line looks like a mistyped marker, so students could see the answers. Write {marker}, or reword it."
+)
+LEFTOVER = N_("Students would get {marker} and the lines after it. Remove them, or don't release this file.")
+# Otter-Grader's markers have no END. In lowercase, most of them are ordinary comments.
+OTTER_MARKER = re.compile(r"# ?(?:SOLUTION|HIDDEN(?: TESTS?)?|(?i:solution no prompt))[ #]*$")
+HIDDEN_COMMENT = re.compile(r"#+ ?hidden(?: tests?)?[ #]*$", re.IGNORECASE)
 MARKER_WORDS_MAX = 5
 PLACEHOLDERS = ("", "...", "pass", "raise NotImplementedError", "raise NotImplementedError()", "YOUR ANSWER HERE")
 
@@ -67,17 +75,40 @@ def problems(lines: list[str], about: Mapping[str, Any], regions: dict[str, Regi
     # A typo in one marker also leaves the other unmatched, but the typo is the line to fix.
     typos = list(_typos(visible, regions, is_suspect=bool(unbalanced), checks_pairs=not is_replaced))
     yield from typos or unbalanced
+    lacks_hidden_tests = is_allowed[HIDDEN_TESTS] and len(visible) == len(lines)
+    for row in () if is_replaced else _otter_rows(lines, visible, bool(lacks_hidden_tests)):
+        region = regions[HIDDEN_TESTS if is_allowed[HIDDEN_TESTS] else SOLUTION]
+        yield row, _(MISTYPED, marker=region.begin)
+
+
+def _otter_rows(lines: list[str], visible: Container[int], lacks_hidden_tests: bool) -> Iterator[int]:
+    """Yield the rows with one of Otter's markers, if students would see the marked line."""
+    marked = None
+    for row, line in enumerate(lines):
+        text = " ".join(line.split())
+        if row in visible and (OTTER_MARKER.search(text) or (lacks_hidden_tests and HIDDEN_COMMENT.match(text))):
+            marked = row
+        if marked is not None and text and not text.startswith("#"):
+            if row in visible and text not in PLACEHOLDERS:
+                yield marked
+            marked = None
+
+
+def in_module(lines: list[str], regions: dict[str, Region]) -> Iterator[Problem]:
+    """Yield the markers in a supporting file."""
+    yield from leftovers(lines, regions)
+    for row in _otter_rows(lines, range(len(lines)), False):
+        yield row, _(LEFTOVER, marker="# " + lines[row].rstrip("# \r").rpartition("#")[2].strip())
 
 
 def leftovers(lines: list[str], regions: dict[str, Region]) -> Iterator[Problem]:
     """Yield the markers in a file that students get as it is."""
-    text = N_("Students would get {marker} and the lines after it. Remove them, or don't release this file.")
     for row, line in enumerate(lines):
         # Every release runs this, so skip the lines that have too many words to be just a marker.
         miss = _near_misses.find(line) if 0 < len(line.split()) <= MARKER_WORDS_MAX else None
         for region in regions.values():
             if region.begin in line or (miss and miss == (region.name, True, True)):
-                yield row, _(text, marker=region.begin)
+                yield row, _(LEFTOVER, marker=region.begin)
 
 
 def _remove(visible: dict[int, str], region: Region) -> list[Problem]:
@@ -108,9 +139,6 @@ def _typos(
     visible: dict[int, str], regions: dict[str, Region], is_suspect: bool, checks_pairs: bool
 ) -> Iterator[Problem]:
     """Yield the lines that were meant as markers. An uncertain one counts if a pair of them encloses real content."""
-    text = N_(
-        "This line looks like a mistyped marker, so students could see the answers. Write {marker}, or reword it."
-    )
     opened: dict[str, int] = {}
     last_content = -1
     for row, line in visible.items():
@@ -121,11 +149,11 @@ def _typos(
             continue
         region = regions[miss.region]
         if miss.is_certain or is_suspect:
-            yield row, _(text, marker=region.begin if miss.is_begin else region.end)
+            yield row, _(MISTYPED, marker=region.begin if miss.is_begin else region.end)
         elif miss.is_begin:
             opened.setdefault(region.name, row)
         elif checks_pairs and (begin := opened.pop(region.name, row)) < last_content:
-            yield begin, _(text, marker=region.begin)
+            yield begin, _(MISTYPED, marker=region.begin)
 
 
 def _own_marker(line: str, regions: dict[str, Region]) -> _near_misses.NearMiss | None:

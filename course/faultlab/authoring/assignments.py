@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.atomic import atomic_write
-from faultlab.authoring import edits, notebooks, supporting
+from faultlab.authoring import _copies, edits, notebooks, supporting
 from faultlab.authoring.edits import Version, source_folder
 from faultlab.authoring.markdown import ASSIGNMENTS, LANGUAGES, BuildError, nbgrader_problems, read_source, relative
 from faultlab.i18n import N_, _
@@ -38,6 +38,8 @@ class Plan:
     # The text of each edited notebook.
     edited: dict[str, str] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
+    # The students' data files, which are also in `files`.
+    _data: dict[str, bytes] = field(default_factory=dict, init=False)
 
 
 def names(root: Path) -> list[str]:
@@ -114,15 +116,19 @@ def plan(root: Path, name: str, config: Any) -> Plan:
     for language in edited:
         folder = source_folder(name, language)
         made.edited |= {f"{folder}/{f}": (root / folder / f).read_text(encoding="utf-8") for f in edited[language]}
+    # An unchanged built-in assignment comes with its release.
+    builds_release = bool(chosen) and (made.entry.is_custom or entry.is_custom)
+    data = supporting.data_files(root, name, [*edited, *LANGUAGES], config.CourseDirectory.get("ignore", ()))
+    copies = {f"exercises/{language}/{name}/{file}": data[file] for language in LANGUAGES for file in data}
+    made._data = {path: copies[path] for path in copies if builds_release or path in (entry._copied or ())}
+    made.files |= made._data
     if not chosen:
         return made
     checks, made.notes = supporting.checks_for(root, name, chosen[LANGUAGES[0]])
-    # An unchanged built-in assignment comes with its release.
-    if made.entry.is_custom or entry.is_custom:
-        data = supporting.data_files(root, name, [*edited, *LANGUAGES], config.CourseDirectory.get("ignore", ()))
+    if builds_release:
         label = relative(markdown, root) if markdown and not edited else source_folder(name, next(iter(edited)))
         for language, version in notebooks.release_all(chosen, config, label).items():
-            _add(made, f"exercises/{language}/{name}", version, checks | data)
+            _add(made, f"exercises/{language}/{name}", version, checks)
     for language, version in chosen.items():
         if language in edited:
             made.files |= {f"{source_folder(name, language)}/{file}": code for file, code in checks.items()}
@@ -183,9 +189,10 @@ def apply(root: Path, made: Plan, with_solutions: bool, reset: bool = False) -> 
     Without `with_solutions`, this updates the instructor's notebooks that exist, but doesn't create any. Without
     `reset`, a release that was changed by hand stays as it is until its source changes."""
     notes, written = list(made.notes), dict(made.entry.written)
+    now = datetime.datetime.now()
     for path, text in made.entry.edits.items():
         if path not in made.edited:
-            backup = _kept(root, path)
+            backup = _kept(root, path, now)
             atomic_write(backup, text)
             notes.append(
                 _("{path} no longer has your edits. They're saved in {copy}.", path=path, copy=relative(backup, root))
@@ -208,13 +215,14 @@ def apply(root: Path, made: Plan, with_solutions: bool, reset: bool = False) -> 
                 (root / folder / file).unlink()
         written[folder] = digest
     supporting.remove_old_checks(root, made.digests, made.files)
+    copied, notes_on_data = _copies.update(root, made._data, made.entry._copied, lambda path: _kept(root, path, now))
     for path, data in made.files.items():
         if not path.startswith(tuple(skipped)) and not is_current(root / path, data):
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             atomic_write(root / path, data)
     entry = replace(made.entry, written=written, edits=made.edited, fingerprint=fingerprint(root, made.name))
-    builds.write(root, made.name, entry)
-    return notes
+    builds.write(root, made.name, replace(entry, _copied=copied))
+    return notes + notes_on_data
 
 
 def _back_up(root: Path, made: Plan, folder: str, before: Version, is_suspect: bool) -> Iterator[str]:
@@ -229,7 +237,7 @@ def _back_up(root: Path, made: Plan, folder: str, before: Version, is_suspect: b
     elif edits.digest(before) == edits.digest(edits.read(material.ROOT, folder)):
         return
     for path in (f"{folder}/{file}" for file in before):
-        backup = shutil.copy2(root / path, _kept(root, path))
+        backup = shutil.copy2(root / path, _kept(root, path, datetime.datetime.now()))
         text = N_("Rebuilt {path}, which may have had edits. The previous version is saved as {copy}.")
         yield _(text, path=path, copy=relative(Path(backup), root))
 
@@ -242,16 +250,17 @@ def _is_committed(root: Path, folder: str) -> bool:
     return status.returncode == 0 and not status.stdout
 
 
-def _kept(root: Path, path: str) -> Path:
-    backup = root / "work" / "kept" / f"build-{datetime.datetime.now():%Y-%m-%d-%H%M%S}" / path
+def _kept(root: Path, path: str, now: datetime.datetime) -> Path:
+    backup = root / "work" / "kept" / f"build-{now:%Y-%m-%d-%H%M%S}" / path
     backup.parent.mkdir(parents=True, exist_ok=True)
     return backup
 
 
 def restore_edits(root: Path) -> None:
-    """Restore the edited notebooks if all of `build/source` is gone. Deleting just a notebook discards its edits."""
+    """Restore edited notebooks and data if all of `build/source` is gone. Deleting just one file discards it."""
     if not (root / SOURCES).exists():
         for entry in builds.read(root).values():
+            _copies.restore_sources(root, entry._copied or {})
             for path, text in entry.edits.items():
                 (root / path).parent.mkdir(parents=True, exist_ok=True)
                 atomic_write(root / path, text)

@@ -31,6 +31,8 @@ class Entry:
     upstream: str = ""
     # A digest of every input and output after the last build.
     fingerprint: str = ""
+    # A digest of each data file that the build copied to `exercises/`, by path. None if an earlier release built it.
+    _copied: dict[str, str] | None = None
 
 
 def read(root: Path) -> dict[str, Entry]:

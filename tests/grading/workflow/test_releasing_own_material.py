@@ -14,8 +14,8 @@ from autograder.submissions import _released_files, files
 from autograder.workflow import releasing, sources
 from autograder.workflow.check import run_notebook
 from autograder.workflow.course import Course
-from faultlab.authoring import _lint, _origin
-from faultlab.workspace import layout, material
+from faultlab.authoring import _lint, _origin, _warnings
+from faultlab.workspace import builds, layout, material
 from tests.commands import faultlab
 
 SOLUTION = "def total(path):\n    return helpers.add(open(path))"
@@ -79,7 +79,7 @@ def score(root, student):
 
 
 def test_every_submission_runs_with_exactly_the_released_files(root, monkeypatch):
-    assert faultlab("release", "sums") == "Released sums.\n"
+    assert faultlab("release", "sums") == "Released sums.\nStudents also get: extra/b.txt, helpers.py\n"
     write(root, {"build/source/en/sums/answers.txt": "9"})
     solve(root, "grading/submitted/ann", "ru")
     solve(root, "grading/submitted/bob", contents={"helpers.py": "def add(lines): return 0"})
@@ -153,7 +153,7 @@ def test_built_in_assignments_and_automatic_releases_skip_the_reference_solution
     own = sources.editable_copy(Course(root), "3.3-backup")
     assert releasing.release_now(Course(root), "3.3-backup") == []
     own.write_text(own.read_text("utf-8") + "\n", "utf-8")
-    assert not _origin.is_unmodified(root, "3.3-backup")
+    assert not _origin.is_unmodified(root, "3.3-backup") and _warnings.in_source(root, "3.3-backup") == []
 
 
 def test_a_leak_that_an_earlier_release_built_can_be_graded_but_not_released(root, monkeypatch):
@@ -175,3 +175,51 @@ def test_a_leak_that_an_earlier_release_built_can_be_graded_but_not_released(roo
         path.unlink()
     assert "exercises/en/sums/sums.ipynb: cell 3, line 3: " in faultlab("release", "sums", ok=False)
     assert not (course.exchange / "outbound/sums").exists()
+
+
+def copies(root, name):
+    return [path for place in (root / "exercises", Course(root).exchange) for path in place.rglob(name)]
+
+
+def test_a_deleted_or_renamed_file_is_withdrawn_but_the_instructors_own_files_stay(root):
+    source = root / "build/source/en/sums"
+    write(source, {"solution.py": "x = 9", "old/a.txt": "1", "edited.txt": "2", "same.txt": "3"})
+    write(root / "exercises/en/sums", {"mine.txt": "4"})
+    assert "may contain answers: solution.py." in faultlab("release", "sums")
+    write(root / "exercises/en/sums", {"edited.txt": "by hand", "same.txt": "by hand too"})
+    for name in ("solution.py", "edited.txt"):
+        (source / name).unlink()
+    (source / "old/a.txt").rename(source / "a")
+    (source / "old").rmdir()
+    (source / "a").rename(source / "old")
+    output = faultlab("release", "sums")
+    assert "also get: edited.txt, extra/b.txt, helpers.py, mine.txt, old, same.txt\n" in output
+    assert copies(root, "solution.py") == copies(root, "a.txt") == [] and "may contain" not in output
+    kept = sorted(path.read_text() for path in root.glob("work/kept/*/exercises/*/sums/*"))
+    assert kept == ["2", "by hand too", "x = 9"]
+
+
+def test_data_survives_deleting_the_build_folder_and_an_earlier_releases_copies_are_tracked(root):
+    faultlab("build")
+    saved = json.loads((root / builds.RECORD).read_bytes())
+    del saved["assignments"]["sums"]["_copied"]
+    (root / builds.RECORD).write_text(json.dumps(saved))
+    sources.register(Course(root), "sums")
+    shutil.rmtree(root / "build")
+    sources.register(Course(root), "sums")
+    assert len(copies(root, "b.txt")) == 2
+    shutil.rmtree(root / "build/source/en/sums/extra")
+    sources.register(Course(root), "sums")
+    assert copies(root, "extra") == [] and len(copies(root, "helpers.py")) == 2
+
+
+def test_grades_that_used_old_data_and_a_copy_that_is_ignored_are_reported(root):
+    faultlab("build")
+    solve(root, "grading/submitted/ann", contents={"notes.txt": "my own"})
+    faultlab("grade", "sums")
+    assert "changed after" not in faultlab("grade", "sums")
+    write(root, {"build/source/en/sums/extra/b.txt": "3\n6\n", "build/source/ru/sums/extra/b.txt": "4\n5\n"})
+    assert "build/source/ru/sums/extra/b.txt isn't used" in faultlab("release", "sums")
+    assert "changed after grading: extra/b.txt. The grades of ann" in faultlab("grade", "sums")
+    faultlab("grade", "sums", "--again")
+    assert "changed after" not in faultlab("grade", "sums")

@@ -106,6 +106,11 @@ def with_markers(region, begin, end):
         ("HIDDEN TESTS", "### BEGIN HIDDEN", "### END HIDDEN"),
         ("HIDDEN TESTS", "### begin hiden tests", "### END HIDDEN TESTS"),
         ("HIDDEN TESTS", "### BEGIN SOLUTION", "### END SOLUTION"),
+        ("SOLUTION", "# SOLUTION", ""),
+        ("SOLUTION", "y = 3 * x  # SOLUTION", ""),
+        ("SOLUTION", "y = 3 * x #solution no prompt", ""),
+        ("HIDDEN TESTS", "# HIDDEN", ""),
+        ("HIDDEN TESTS", "## Hidden Test ##", ""),
         ("MARK SCHEME", "=== Begin Mark Scheme ===", "=== End Mark Scheme ==="),
         ("MARK SCHEME", "<!-- BEGIN MARKING SCHEME -->", "<!-- END MARKING SCHEME -->"),
         ("MARK SCHEME", "**BEGIN MARKSCHEME**", "**END MARKSCHEME**"),
@@ -225,6 +230,13 @@ def test_a_rubric_must_add_up_but_a_table_of_data_need_not(tmp_path, header, is_
     found = problem(tmp_path, SOURCE.replace("cause | 3", "cause | 2.5").replace("Criterion | Points", header))
     assert found.startswith(place("| Criterion") + "This rubric adds up to 3.5, but why is worth 4") is is_rubric
     assert bool(found) is is_rubric
+
+
+def test_a_comment_that_introduces_a_real_region_is_accepted(tmp_path):
+    text = SOURCE.replace("#### BEGIN", "# SOLUTION\n    #### BEGIN").replace(
+        "### BEGIN HID", "# HIDDEN\n### BEGIN HID"
+    )
+    assert problem(tmp_path, text) == ""
 
 
 def test_a_dropped_question_keeps_its_rubric(tmp_path):

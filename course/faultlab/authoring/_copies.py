@@ -1,0 +1,77 @@
+"""Keeps the data files in `exercises/` in step with those in `build/source/`.
+
+The build records a digest of each copy that it makes. Any other file there is the instructor's own.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+
+from faultlab.atomic import atomic_write
+from faultlab.authoring.edits import source_folder
+from faultlab.authoring.markdown import LANGUAGES, relative
+from faultlab.i18n import N_, _
+
+
+def update(
+    root: Path, files: dict[str, bytes], recorded: dict[str, str] | None, backup_of: Callable[[str], Path]
+) -> tuple[dict[str, str], list[str]]:
+    """Write `files` and remove the copies that aren't among them. Returns the new record, and notes.
+
+    Without a record, as after an earlier release's build, a file that matches its source counts as a copy."""
+    digests = {path: hashlib.sha256(data).hexdigest() for path, data in files.items()}
+    before = digests if recorded is None else recorded
+    # Remove first, because a new name may differ only in case, or a folder may replace a file.
+    removed = {path: digest for path, digest in before.items() if path not in files}
+    notes = _remove(root, removed, set(digests.values()), backup_of)
+    copied = {}
+    for path, data in files.items():
+        found = _digest(root / path)
+        if found != digests[path]:
+            if found and found != before.get(path):
+                backup = Path(shutil.move(root / path, backup_of(path)))
+                text = N_("Rebuilt {path}, which may have had edits. The previous version is saved as {copy}.")
+                notes.append(_(text, path=path, copy=relative(backup, root)))
+            (root / path).parent.mkdir(parents=True, exist_ok=True)
+            atomic_write(root / path, data)
+        if found != digests[path] or path in before:
+            copied[path] = digests[path]
+    return copied, notes
+
+
+def _remove(root: Path, copies: dict[str, str], in_use: set[str], backup_of: Callable[[str], Path]) -> list[str]:
+    saved: dict[str, Path] = {}
+    for path, digest in copies.items():
+        if _digest(root / path) != digest:
+            continue
+        name = path.split("/", 3)[-1]
+        if digest in in_use or name in saved:
+            (root / path).unlink()
+        else:
+            saved[name] = Path(shutil.move(root / path, backup_of(path)))
+        for folder in (root / path).parents[: name.count("/")]:
+            if not any(folder.iterdir()):
+                folder.rmdir()
+    if not saved:
+        return []
+    first, backup = next(iter(saved.items()))
+    text = N_("Moved files that are no longer in build/source/ from exercises/ to {folder}: {names}")
+    place = relative(backup.parents[first.count("/")], root)
+    return [_(text, folder=place, names=", ".join(list(saved)[:5]) + (", ..." if len(saved) > 5 else ""))]
+
+
+def restore_sources(root: Path, recorded: dict[str, str]) -> None:
+    """Put the data files back after all of `build/` was deleted, which doesn't mean that they should be withdrawn."""
+    for path in recorded:
+        _exercises, _language, assignment, name = path.split("/", 3)
+        source = root / source_folder(assignment, LANGUAGES[0]) / name
+        if (root / path).is_file() and not source.exists():
+            source.parent.mkdir(parents=True, exist_ok=True)
+            atomic_write(source, (root / path).read_bytes())
+
+
+def _digest(path: Path) -> str:
+    return hashlib.sha256(path.read_bytes()).hexdigest() if path.is_file() else ""
