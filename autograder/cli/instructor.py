@@ -10,7 +10,7 @@ import click
 from autograder.cli.common import assignment_argument, command, echo, student_filter
 from autograder.grades import enrollment, status
 from autograder.submissions.student_ids import key
-from autograder.workflow import _scores, grading_state, instructor, learner, sources, teams, terms
+from autograder.workflow import _scores, _team_scores, grading_state, instructor, learner, sources, teams, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
@@ -122,6 +122,7 @@ def grade(
         run.grade(students, again, whole_class=student is None)
     except KeyboardInterrupt:
         raise CourseError(_("Interrupted. The grades so far are saved; run the same command to resume.")) from None
+    _restore_manual_scores(course, assignment, [s for s in students if s not in run.failed])
     if run.done:
         _mention_written_answers(course, assignment)
     _summarize(course, assignment, sorted(run.done), sorted([*run.failed, *map(repr, blocked)]))
@@ -172,7 +173,7 @@ def feedback(assignment: str, student: str | None) -> None:
     "--student", "students", multiple=True, help=N_("ID of the student who gets the extension. Can be repeated.")
 )
 def deadline(assignment: str, due: str | None, extend: str | None, students: tuple[str, ...]) -> None:
-    from autograder.workflow import deadlines
+    from autograder.workflow import _team_extensions, deadlines
 
     if (extend is None) == bool(students):
         raise CourseError(_("--extend and --student must be used together, as in `--extend 3d --student ann`."))
@@ -186,12 +187,13 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
         named = [grading_state.student_id(course, one) for one in students]
         for one in named:
             _require_enrolled(course, one)
-        # A team has one submission, so it has one deadline.
-        others = {mate for one in named for mate in enrollment.teammates(course.grading, assignment, one)} - {*named}
-        deadlines.extend(course, assignment, [*named, *others], extension.rest, extension.days)
+        others = _team_extensions.grant(course, assignment, named, extension)
         if others:
-            echo(_("This also applies to their teammates: {names}.", names=", ".join(sorted(others))))
-    if due is not None or students:
+            echo(_("This also applies to their teammates: {names}.", names=", ".join(others)))
+    shared = _team_extensions.share(course, assignment)
+    for note in shared:
+        echo(note)
+    if due is not None or students or shared:
         for pages in instructor.apply_deadline(course, assignment):
             echo(" ".join(map(course.shown, pages)))
         learner.fetch_feedback(course, assignment)
@@ -276,6 +278,18 @@ def import_(source: Path | None, roster: Path | None, assignment: str | None, st
     for line in done.left:
         echo(line, err=True)
     sys.exit(1 if done.left else 0)
+
+
+def _restore_manual_scores(course: Course, assignment: str, students: list[str]) -> None:
+    restored = _team_scores.restore(course, assignment, students)
+    if not restored:
+        return
+    for student, result in instructor.regenerate_feedback(course, assignment, restored):
+        if isinstance(result, CourseError):
+            echo(f"{student}: {result}", err=True)
+    learner.fetch_feedback(course, assignment)
+    text = N_("Added the manual scores and comments that this work already had to the grades of {names}.")
+    echo(_(text, names=", ".join(restored)))
 
 
 def _mention_written_answers(course: Course, assignment: str) -> None:

@@ -148,7 +148,8 @@ def warnings(rows: Sequence[Row], entries: Entries, syllabus: Syllabus) -> list[
         if "entered" not in row:
             continue
         entry, name = row["entered"], row["assignment"]
-        if notebook_state(row["notebook"]) not in ("", entry.notebook_state):
+        # An excusal isn't a judgment of the notebook, which may even be a teammate's.
+        if entry.new != EXCUSED and notebook_state(row["notebook"]) not in ("", entry.notebook_state):
             message = N_(
                 "{student}'s notebook for {name} has changed to {score}, but your earlier entry ({entry}) still "
                 "counts. Enter it again to confirm it, or run `faultlab score {name} --student {student} --clear`."

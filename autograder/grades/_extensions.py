@@ -50,6 +50,12 @@ class Extensions:
         span, stored_s = self._grants[student]
         return span.after(due, self._zone) - due if _seconds(stored) in stored_s else stored
 
+    def span(self, student: str, stored: datetime.timedelta | None) -> Span:
+        """Return what was granted to a student whose extension in the gradebook is `stored`."""
+        if student in self._grants and _seconds(stored) in self._grants[student][1]:
+            return self._grants[student][0]
+        return Span(0, stored or datetime.timedelta())
+
     def grant(self, students: Iterable[str], span: Span, due: datetime.datetime) -> datetime.timedelta:
         """Save a grant in place of any earlier one, and return the extension to store in the gradebook."""
         length = span.after(due, self._zone) - due

@@ -99,7 +99,7 @@ def import_work(
         membership = Membership(course, people, report.told)
         if roster:
             report.told += notes
-            membership.apply_roster(None if source else assignment)
+            membership.apply_roster(assignment, numbers=source is None)
             # A list for one assignment doesn't have to cover the whole class.
             report.name(NOT_LISTED, [] if assignment else membership.missing(), NAMES_MAX)
         reader = Reader(course)
@@ -122,7 +122,7 @@ def import_work(
         )
         report.told += people.told
         try:
-            _place_all(course, plan, kept, scratch, report, force=student is not None)
+            _place_all(membership, plan, kept, scratch, report, force=student is not None)
         finally:
             kept.write(course)
     return report
@@ -247,7 +247,9 @@ def _record_plan(course: Course, plan: Plan, kept: records.Records, force: bool)
     kept.write(course)
 
 
-def _place_all(course: Course, plan: Plan, kept: records.Records, scratch: Path, report: Report, force: bool) -> None:
+def _place_all(
+    membership: Membership, plan: Plan, kept: records.Records, scratch: Path, report: Report, force: bool
+) -> None:
     done: dict[str, dict[str, Outcome]] = defaultdict(dict)
     for (student, assignment), claims in plan.items():
         if len(claims) > 1:
@@ -256,11 +258,12 @@ def _place_all(course: Course, plan: Plan, kept: records.Records, scratch: Path,
                 report.leave(parcel, _(text, student=student))
             continue
         parcel, work = claims[0]
-        target = course.grading / "submitted" / student / assignment
+        target = membership.course.grading / "submitted" / student / assignment
+        group = membership._groups.get((student, assignment), "")
         key = f"{student}/{assignment}"
         before = kept.imported.setdefault(key, [])
         try:
-            done[assignment][student] = place(work, target, scratch, before, force)
+            done[assignment][student] = place(work, target, scratch, before, force, group)
         except OSError as error:
             if error.errno == errno.ENOSPC:
                 raise

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection
+from dataclasses import replace
 
 from autograder.grades import enrollment
 from autograder.grades._team_names import MOODLE_DEFAULT_GROUPS, team_key
@@ -15,6 +16,8 @@ from autograder.grades.enrollment import Enrollment, Team
 from autograder.lms import _team_report, names
 from autograder.lms.people import People, Person, Unclear
 from autograder.submissions.student_ids import key
+from autograder.workflow import _regrouping, _team_extensions
+from autograder.workflow._unmarked_copies import Authors
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _
 
@@ -31,6 +34,10 @@ class Membership:
         self._new_teams = self._with_known_spellings()
         merged = self.enrollment.roster_teams | self._new_teams
         self.enrollment.roster_teams = {student: team for student, team in merged.items() if team}
+        # By assignment: the recorded teams that this import changes, as they were before it.
+        self._regrouped: dict[str, list[Team]] = {}
+        # By student and assignment: the LMS group whose submission they get.
+        self._groups: dict[tuple[str, str], str] = {}
         self._by_name: dict[str, list[Team]] = defaultdict(list)
         for team in self.enrollment.roster():
             self._by_name[_letters(team.name)].append(team)
@@ -42,23 +49,47 @@ class Membership:
         teams = {student: row.team for student, row in self.people.rows.items() if row.team is not None}
         return {s: name if name in known else spellings.get(team_key(name), name) for s, name in teams.items()}
 
-    def apply_roster(self, assignment: str | None) -> None:
-        """Report the roster's teams. With `assignment`, its teams and participant numbers apply to that assignment."""
+    def apply_roster(self, assignment: str | None, numbers: bool = True) -> None:
+        """Report the roster's teams. With `assignment`, they apply to it, and so do the participant `numbers`."""
         recorded = self.enrollment.recorded
         if self._new_teams:
             self.notes += _team_report.describe(self.people, self.enrollment, self._earlier_teams)
         if any(self._new_teams.values()):
             self.notes.append(_team_report.scope(self.course, self.enrollment, assignment))
         if assignment:
-            for student, row in self.people.rows.items():
+            for student, row in self.people.rows.items() if numbers else ():
                 self.people.assign(student, Person(participants=row.participants), [assignment])
-            recorded[assignment] = [team for team in recorded.get(assignment, []) if not self._regroups(team)]
+            self._regroup(assignment)
         elif kept := {name for name in recorded for t in recorded[name] if not t.from_lms and self._regroups(t)}:
             text = N_(
                 "Kept the earlier teams for {names}, where work has already been collected. To regroup an assignment, "
                 "import this roster again with --assignment."
             )
             self.notes.append(_(text, names=", ".join(sorted(kept))))
+
+    def _regroup(self, assignment: str) -> None:
+        recorded = self.enrollment.recorded.get(assignment, [])
+        groups = {_letters(team.name) for team in recorded if team.from_lms}
+        listed = {frozenset(team.members): _letters(team.name) for team in self.enrollment.roster()}
+        kept, changed = [], []
+        for team in recorded:
+            new_name = listed.get(frozenset(team.members))
+            # The download has the group's old name, so a group that's only renamed must keep it.
+            is_renamed = team.from_lms and new_name is not None and new_name not in groups
+            is_renamed = is_renamed and _letters(team.name) not in self._by_name
+            if is_renamed or not self._regroups(team):
+                kept.append(team)
+                continue
+            changed.append(team)
+            if team.from_lms:
+                named = self._by_name.get(_letters(team.name), [])
+                named = [one for one in named if one.name == team.name] or named[:1]
+                members = [m for m in team.members if m not in self._new_teams]
+                members += [m for one in named for m in one.members if m in self._new_teams]
+                kept.append(Team(team.name, sorted(members), from_lms=True, moodle_id=team.moodle_id))
+        self.enrollment.recorded[assignment] = kept
+        if self._new_teams:
+            self._regrouped[assignment] = changed
 
     def _regroups(self, team: Team) -> bool:
         """Whether this import's roster changes a recorded team."""
@@ -87,6 +118,7 @@ class Membership:
             members, moodle_id = team.members, next(iter(sender.participants), "")
             for assignment in assignments:
                 self._record(assignment, Team(team.name, members, from_lms=True, moodle_id=moodle_id))
+                self._groups |= {(member, assignment): team.name for member in members}
             self.notes.append(_("{team}: imported for {names}.", team=team.name, names=", ".join(members)))
             return members
         person = self.people.identify(sender, assignments, only_known)
@@ -101,7 +133,7 @@ class Membership:
     def _team_of(self, sender: Person, assignments: Collection[str]) -> Team | None:
         name = _letters(sender.name)
         recorded = [team for one in assignments for team in self.enrollment.recorded.get(one, [])]
-        recorded = [team for team in recorded if team.from_lms and _letters(team.name) == name][:1]
+        recorded = [team for team in recorded if team.from_lms and team.members and _letters(team.name) == name][:1]
         # Without a new roster, an old download still belongs to the teams that it was first imported for.
         found = (recorded if not self._new_teams else []) or self._by_name.get(name, [])
         if sender.canvas:
@@ -115,15 +147,31 @@ class Membership:
 
     def _record(self, assignment: str, team: Team) -> None:
         recorded = self.enrollment.recorded.setdefault(assignment, [])
+        kept = []
         for other in recorded:
-            if other.members == team.members:
+            is_same_group = other.from_lms and other.name == team.name
+            staying = [member for member in other.members if member not in team.members]
+            if other.members == team.members and (is_same_group or not other.from_lms):
                 team.shared = other.shared
-            other.members = [member for member in other.members if member not in team.members]
-        recorded[:] = [*(other for other in recorded if other.members), team]
+            elif is_same_group or staying != other.members:
+                self._regrouped.setdefault(assignment, []).append(other)
+            if not is_same_group and (staying or other.from_lms):
+                kept.append(replace(other, members=staying))
+        recorded[:] = [*kept, team]
 
     def save(self) -> None:
-        if self.enrollment != Enrollment.read(self.course.grading):
+        """Store the teams, and take back the work that students had only through a team that they've left."""
+        earlier = Enrollment.read(self.course.grading)
+        for assignment, changed in self._regrouped.items():
+            authors = Authors(self.course, assignment)
+            for team in earlier.recorded.get(assignment, []):
+                authors.mark(team, former_teams=True)
+            self.notes += authors.unknown_note(changed)
+        if self.enrollment != earlier:
             self.enrollment.write(self.course.grading)
+        for assignment, changed in self._regrouped.items():
+            self.notes += _regrouping.settle(self.course, assignment, {team.name for team in changed})
+            self.notes += _team_extensions.share(self.course, assignment)
 
 
 def _letters(name: str) -> str:

@@ -11,16 +11,16 @@
 from __future__ import annotations
 
 import enum
-import json
 import shutil
 import tempfile
 from pathlib import Path
 
 from autograder.lms.canvas_names import earlier_names
 from autograder.lms.notebooks import Work
+from autograder.submissions import _provenance, timestamps
 from autograder.submissions import files as submission_files
-from autograder.submissions import timestamps
-from autograder.submissions.swapping import shelf_of, swap
+from autograder.submissions._provenance import Origin, import_digest
+from autograder.submissions.swapping import _free_place, shelf_of, swap
 from autograder.submissions.swapping import state_of as state_of
 
 
@@ -32,14 +32,15 @@ class Outcome(enum.Enum):
     RESUBMITTED = enum.auto()
 
 
-def place(work: Work, target: Path, scratch: Path, before: list[str], force: bool) -> Outcome:
+def place(work: Work, target: Path, scratch: Path, before: list[str], force: bool, group: str = "") -> Outcome:
     """`before` lists the versions that were imported to `target`, and gains this one.
 
-    `force` overrides rules 2 and 4: any difference in bytes or time replaces what's there."""
+    `force` overrides rules 2 and 4: any difference in bytes or time replaces what's there. `group` is the LMS group
+    that submitted the work, if it isn't the student's own."""
     version = version_of(work)
     time = timestamps.written_in(target / submission_files.TIMESTAMP)
     is_same_time = work.time in ("", time)
-    if target.exists() and is_same_time and _digest(_files(target)) == version.partition(" ")[0]:
+    if target.exists() and is_same_time and import_digest(_files(target)) == version.partition(" ")[0]:
         outcome = Outcome.SAME
     else:
         new = _made(work, scratch)
@@ -54,18 +55,32 @@ def place(work: Work, target: Path, scratch: Path, before: list[str], force: boo
             outcome = Outcome.SUPERSEDED
         else:
             outcome = Outcome.REPLACED
-        if outcome in (Outcome.NEW, Outcome.REPLACED):
-            swap(new, target)
-        else:
+        if outcome not in (Outcome.NEW, Outcome.REPLACED):
             shutil.rmtree(new)
+        elif group:
+            _provenance.swap_in(new, target, Origin(group=group))
+        else:
+            swap(new, target)
+    if outcome in (Outcome.SAME, Outcome.RESUBMITTED):
+        _credit(work, target, scratch, group, is_new=force or version not in before)
     if version not in before:
         before.append(version)
     return outcome
 
 
+def _credit(work: Work, target: Path, scratch: Path, group: str, is_new: bool) -> None:
+    """Record who submitted work that was already in `target`, so that it stays with them if the teams change."""
+    origin = _provenance.read(target)
+    if group and (origin is None or origin.group):
+        _provenance.write(target, Origin(group=group, previous=origin.previous if origin else ""))
+    elif origin and is_new and not group:
+        kept = _made(work, scratch).rename(_free_place(target))
+        _provenance.write(target, origin._replace(previous=kept.name))
+
+
 def version_of(work: Work) -> str:
     """Identifies the work and its time in the import records."""
-    return f"{_digest(work.files)} {work.time}".strip()
+    return f"{import_digest(work.files)} {work.time}".strip()
 
 
 def _replaced(target: Path) -> list[Path]:
@@ -80,20 +95,15 @@ def _was_imported_as(work: Work, kept: Path, before: list[str]) -> bool:
         return False
     files = _files(kept)
     restored = {first for name in files for first in earlier_names(name)} - files.keys()
-    if _digest(files) != _digest({name: path for name, path in work.files.items() if name not in restored}):
+    if import_digest(files) != import_digest({name: path for name, path in work.files.items() if name not in restored}):
         return False
     everything = {path.relative_to(kept).as_posix(): path for path in kept.rglob("[!.]*") if path.is_file()}
     everything.pop(submission_files.TIMESTAMP, None)
-    return f"{_digest(everything)} {work.time}".strip() in before
+    return f"{import_digest(everything)} {work.time}".strip() in before
 
 
 def _files(folder: Path) -> dict[str, Path]:
     return {path.relative_to(folder).as_posix(): path for path in submission_files.entries(folder) if path.is_file()}
-
-
-def _digest(files: dict[str, Path]) -> str:
-    digests = {name: submission_files.digest(path.read_bytes()) for name, path in files.items()}
-    return submission_files.digest(json.dumps(digests, sort_keys=True).encode())
 
 
 def _made(work: Work, scratch: Path) -> Path:

@@ -31,14 +31,22 @@ def shelf_of(target: Path) -> Path:
 
 def swap(new: Path, target: Path) -> Path | None:
     """Rename `new` to `target`. Returns where the previous submission went, if there was one."""
-    target.parent.mkdir(parents=True, exist_ok=True)
-    if not target.exists():
-        new.rename(target)
-        return None
-    shelf = shelf_of(target)
+    return _swap(new, target, _free_place(target) if target.exists() else None)
+
+
+def _free_place(target: Path, shelf: Path | None = None) -> Path:
+    """An unused path in `grading/replaced/` to move `target` to."""
+    shelf = shelf or shelf_of(target)
     shelf.mkdir(parents=True, exist_ok=True)
     name = f"{target.name}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
-    kept = next(path for n in count() if not (path := shelf / (f"{name}-{n}" if n else name)).exists())
+    return next(path for n in count() if not (path := shelf / (f"{name}-{n}" if n else name)).exists())
+
+
+def _swap(new: Path, target: Path, kept: Path | None) -> Path | None:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    if kept is None:
+        new.rename(target)
+        return None
     incoming = new.rename(target.with_name(f".{target.name}{submission_files.INCOMING}"))
     try:
         target.rename(kept)

@@ -16,14 +16,15 @@ from nbgrader.api import MissingEntry
 
 from autograder.grades import _calendar, _submission_times, _timezones
 from autograder.grades._extensions import Extensions
+from autograder.grades.enrollment import Enrollment
 from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
 from autograder.grades.text import Row, aligned, score_of
 from autograder.nbgrader_ext.penalties import update_penalty
+from autograder.submissions import _provenance, timestamps, versions
 from autograder.submissions import files as submission_files
-from autograder.submissions import timestamps, versions
 from autograder.submissions.student_ids import Spellings
-from autograder.workflow import grading_state
+from autograder.workflow import _regrouping, grading_state
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _, ngettext
@@ -190,13 +191,17 @@ def extend(
             "Unknown student {student}. Check the ID, or add the student with `nbgrader db student add {student}`."
         )
         raise CourseError(_(text, student=unknown[0]))
+    _store_extension(course, assignment, students, _calendar.Span(days, extension))
+
+
+def _store_extension(course: Course, assignment: str, students: Sequence[str], span: _calendar.Span) -> None:
     with course.api.gradebook as gradebook:
         entry = gradebook.find_assignment(assignment)
         if entry.duedate is None:
             raise CourseError(_("{name} has no due date. Set one with --due.", name=assignment))
         before = _extensions(entry)
         grants = Extensions(course.grading, assignment, course.syllabus.timezone)
-        length = grants.grant(students, _calendar.Span(days, extension), entry.duedate)
+        length = grants.grant(students, span, entry.duedate)
         for student in students:
             gradebook.update_or_create_student(student)
             gradebook.update_or_create_submission(assignment, student, extension=length or None)
@@ -251,9 +256,13 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
         "{student}: a late submission replaced the on-time one from {when}, which is saved in {path}. To waive "
         "the late penalty, run `faultlab deadline` with --extend."
     )
+    teams = Enrollment.read(course.grading).teams_for(assignment, course.syllabus.has_teams(assignment))
+    team_of = {member: team for team in teams for member in team.members}
     for row in late:
         student = row["student_id"]
-        earlier = [*sent[student], *versions.replaced(course.grading, student, assignment)]
+        replaced = versions.replaced(course.grading, student, assignment)
+        earlier = [v for v in replaced if _regrouping.belongs(_provenance.read(v.path), team_of.get(student))]
+        earlier += sent[student]
         if on_time := [version for version in earlier if version.time <= _deadline(row)]:
             last = max(on_time)
             yield _(text, student=student, when=course.syllabus.local(last.time), path=course.shown(last.path))

@@ -1,31 +1,43 @@
 """Team submissions: every member gets a copy of the team's latest work, and so a grade and feedback of their own.
 
 A copy keeps the submission's time but not its secret, which belongs to the member who submitted. Work that a copy
-replaces moves to `grading/replaced/`.
+replaces moves to `grading/replaced/`, and comes back if the student leaves the team (`_regrouping.py`).
 """
 
 from __future__ import annotations
 
-import contextlib
 import datetime
-import os
-import shutil
 from collections import defaultdict
 from pathlib import Path
 
 from autograder.grades import enrollment
 from autograder.grades._team_names import is_placeholder
 from autograder.grades.enrollment import Enrollment, Team
+from autograder.submissions import _provenance, swapping, timestamps, versions
 from autograder.submissions import files as submission_files
-from autograder.submissions import swapping, timestamps, versions
+from autograder.submissions._provenance import Origin
 from autograder.submissions.student_ids import key
-from autograder.workflow.course import Course
-from faultlab.atomic import atomic_write
+from autograder.workflow import _regrouping, _team_scores
+from autograder.workflow._team_feedback import can_deliver as can_deliver
+from autograder.workflow._team_feedback import deliver as deliver
+from autograder.workflow._team_feedback import fetch_feedback as fetch_feedback
+from autograder.workflow._unmarked_copies import Authors
+from autograder.workflow.course import Course, run_step
 from faultlab.i18n import N_, _
 
 
 def share(course: Course, assignment: str) -> list[str]:
-    """Copy each team's latest work to its members. Returns notes for the instructor."""
+    """Copy each team's latest work and its extension to its members. Returns notes for the instructor."""
+    from autograder.workflow import _team_extensions
+
+    notes = _regrouping.settle(course, assignment)
+    if notes and (course.exchange / "inbound").is_dir():
+        # A former team's copy may have kept the student's own work from being collected.
+        run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
+    return notes + _share_work(course, assignment) + _team_extensions.share(course, assignment)
+
+
+def _share_work(course: Course, assignment: str) -> list[str]:
     known, submitted = Enrollment.read(course.grading), course.grading / "submitted"
     is_team_work = course.syllabus.has_teams(assignment)
     teams = known.teams_for(assignment, is_team_work)
@@ -48,6 +60,10 @@ def share(course: Course, assignment: str) -> list[str]:
     for version in sent:
         senders[f"{version.time} UTC"].add(key(version.student))
     last_sent = {key(version.student): version.time for version in sent}
+    authors = Authors(course, assignment)
+    sent_by = defaultdict(list)
+    for version in sent:
+        sent_by[key(version.student)].append(version)
     for team in teams:
         notes += _dropped_note(team, last_sent, gone)
         folders = {member: submitted / member / assignment for member in team.members}
@@ -60,7 +76,11 @@ def share(course: Course, assignment: str) -> list[str]:
             )
             notes.append(_(text, names=", ".join(folders), team=team.name, name=assignment))
         if len(folders) > 1:
-            notes += _share_within(course, team, folders, gone, senders)
+            if team.shared:
+                authors.mark(team, former_teams=False)
+            theirs = sorted(v for member in team.members if key(member) not in gone for v in sent_by[key(member)])
+            passed_over = set() if team.shared else _passed_over(course, assignment, theirs)
+            notes += _share_within(course, team, folders, gone, senders, passed_over)
         if team not in recorded:
             recorded.append(team)
     known.write(course.grading)
@@ -82,8 +102,26 @@ def _dropped_note(team: Team, last_sent: dict[str, datetime.datetime], gone: set
     return [_(text, team=team.name, student=last)]
 
 
+def _passed_over(course: Course, assignment: str, sent: list[versions.Version]) -> set[str]:
+    """The timestamps that wouldn't have been collected if these submissions had always been one team's."""
+    if not sent:
+        return set()
+    candidates = sent
+    if course.config.ExchangeCollect.get("before_duedate"):
+        with course.api.gradebook as gradebook:
+            due = gradebook.find_assignment(assignment).duedate
+        candidates = [version for version in sent if due and version.time <= due] or sent
+    chosen = versions.same_work(candidates[-1].path, sent)[0]
+    return {f"{version.time} UTC" for version in sent if version.time != chosen.time}
+
+
 def _share_within(
-    course: Course, team: Team, folders: dict[str, Path], gone: set[str], senders: dict[str, set[str]]
+    course: Course,
+    team: Team,
+    folders: dict[str, Path],
+    gone: set[str],
+    senders: dict[str, set[str]],
+    passed_over: set[str],
 ) -> list[str]:
     """`senders` has the IDs that submitted through the exchange at each timestamp."""
 
@@ -96,6 +134,12 @@ def _share_within(
     with_work = [member for member in members if states[member] and not is_from_another_team(member)]
     if not with_work:
         return []
+    origins = {member: _provenance.read(folders[member]) or Origin(author=member) for member in members}
+    if not team.shared:
+        # A new team starts from what its members submitted themselves, if that's still here.
+        present = set(map(key, with_work))
+        own = [m for m in with_work if origins[m].author == m or key(origins[m].author) not in present]
+        with_work = [m for m in own if states[m].partition(" ")[2] not in passed_over] or own or with_work
     # A correction, or a return to earlier work, counts even though its timestamp isn't the latest.
     changed = [member for member in with_work if states[member] != team.shared.get(member)]
     latest = max(changed or with_work, key=lambda member: _submitted_at(folders[member]))
@@ -103,12 +147,21 @@ def _share_within(
     same = [member for member in with_work if states[member].split()[0] == states[latest].split()[0]]
     source = min((member for member in same if member in (changed or same)), key=lambda m: _submitted_at(folders[m]))
     receivers = [member for member in members if states[member] != states[source]]
-    notes = []
+    origin, notes = origins[source], []
     if receivers:
         text = N_("{team}: the submission from {student} also counts for {names}.")
-        notes.append(_(text, team=team.name, student=source, names=", ".join(receivers)))
+        author = origin.author if origin.author and origin.author not in receivers else source
+        notes.append(_(text, team=team.name, student=author, names=", ".join(receivers)))
+    if origin.author != source and source in changed:
+        # The next correction is compared with this one.
+        _provenance.write(folders[source], origin)
     for member in receivers:
-        kept = _copy(folders[source], folders[member], course.grading / ".sharing")
+        assignment = folders[member].name
+        if team.shared or states[member].partition(" ")[0] == states[source].partition(" ")[0]:
+            _team_scores.save(course, assignment, member, restore_later=not team.shared)
+        else:
+            _team_scores.withdraw(course, assignment, member)
+        kept = _regrouping.copy(course, folders[source], folders[member], origin)
         if kept and member not in same:
             text = N_("{student}: the earlier work was moved to {path}.")
             notes.append(_(text, student=member, path=course.shown(kept)))
@@ -121,69 +174,3 @@ def _submitted_at(folder: Path) -> tuple[float, float]:
     modified_s = timestamps.handed_in_s(folder)
     text = timestamps.written_in(folder / submission_files.TIMESTAMP)
     return timestamps.time_in(text).replace(tzinfo=datetime.UTC).timestamp() if text else modified_s, modified_s
-
-
-def _copy(source: Path, target: Path, scratch: Path) -> Path | None:
-    shutil.rmtree(scratch, ignore_errors=True)
-    scratch.mkdir()
-    stamps = [timestamps.written_in(folder / submission_files.TIMESTAMP) for folder in (source, target)]
-    extras = [source / submission_files.TIMESTAMP, source / submission_files.COPIES]
-    for path in [*submission_files.entries(source), *extras]:
-        if path.is_file() and not path.is_symlink():
-            copy = scratch / path.relative_to(source)
-            copy.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(path, copy)
-    # A corrected copy of this member's own submission is still theirs.
-    if stamps[0] == stamps[1] and (target / submission_files.SECRET).is_file():
-        shutil.copy2(target / submission_files.SECRET, scratch)
-    return swapping.swap(scratch, target)
-
-
-def deliver(course: Course, assignment: str, student: str) -> None:
-    """Release a team member's feedback under the secret of their latest submission for any assignment."""
-    if (submission := _mailbox(course, assignment, student)) is None:
-        return
-    (course.exchange / "feedback").mkdir(0o711, exist_ok=True)
-    for page in (course.grading / "feedback" / student / assignment).glob("*.html"):
-        if path := _page_path(course, submission, assignment, page.stem):
-            atomic_write(path, page.read_bytes())
-            path.chmod(0o644)
-
-
-def can_deliver(course: Course, assignment: str, student: str) -> bool:
-    """Whether `deliver` reaches this student."""
-    return _mailbox(course, assignment, student) is not None
-
-
-def fetch_feedback(course: Course, assignment: str) -> list[Path]:
-    """Copy the pages that `deliver` released for this learner to `work/`, and return their paths."""
-    fetched = []
-    sent = list(course.cache.glob("*+*"))
-    for notebook in course.expected(assignment) if sent else ():
-        paths = (_page_path(course, submission, assignment, notebook) for submission in sent)
-        if pages := [path for path in paths if path and os.path.isfile(path)]:
-            target = course.work / assignment / "feedback" / "team" / f"{notebook}.html"
-            target.parent.mkdir(parents=True, exist_ok=True)
-            newest = max(pages, key=os.path.getmtime)
-            atomic_write(target, newest.read_bytes())
-            # The progress page compares this time with the learner's own submissions.
-            os.utime(target, ns=(newest.stat().st_atime_ns, newest.stat().st_mtime_ns))
-            fetched.append(target)
-    return fetched
-
-
-def _mailbox(course: Course, assignment: str, student: str) -> Path | None:
-    if len(enrollment.teammates(course.grading, assignment, student)) == 1:
-        return None
-    if (course.grading / "submitted" / student / assignment / submission_files.SECRET).is_file():
-        return None  # nbgrader delivers it
-    sent = [version for name in course.assignments() for version in versions.received(course.config, name, student)]
-    return max(sent).path if sent else None
-
-
-def _page_path(course: Course, submission: Path, assignment: str, notebook: str) -> Path | None:
-    with contextlib.suppress(OSError):
-        if (path := submission / submission_files.SECRET).is_file() and (secret := path.read_bytes()):
-            name = submission_files.digest(secret + f"/{assignment}/{notebook}".encode())
-            return course.exchange / "feedback" / f"{name}.html"
-    return None

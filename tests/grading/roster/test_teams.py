@@ -158,7 +158,7 @@ def test_a_student_is_told_that_a_command_is_for_staff(school, tmp_path, command
     [
         # Bob only has a copy of his old team's work.
         (["cy", "ann"], {"ann": "ann's", "bob": "cy's", "cy": "cy's"}),
-        (["ann"], {"ann": "ann's", "bob": "ann's"}),
+        (["ann"], {"ann": "ann's"}),
         # Bob was on the wrong team by mistake, so his work had replaced Ann's.
         (["cy", "ann", "bob"], {"ann": "ann's", "bob": "bob's", "cy": "bob's"}),
     ],

@@ -1,0 +1,117 @@
+"""Gives students a copy of their team's work, and takes it back when they leave the team."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Container, Sequence
+from pathlib import Path
+
+from autograder.grades.enrollment import Enrollment, Team
+from autograder.submissions import _provenance, swapping, timestamps
+from autograder.submissions import files as submission_files
+from autograder.submissions._provenance import Origin
+from autograder.submissions.student_ids import key
+from autograder.workflow import _team_scores
+from autograder.workflow.course import Course
+from faultlab.i18n import N_, _
+
+
+def _scratch(course: Course) -> Path:
+    scratch = course.grading / ".sharing"
+    shutil.rmtree(scratch, ignore_errors=True)
+    return scratch
+
+
+def copy(course: Course, source: Path, target: Path, origin: Origin) -> Path | None:
+    """Replace a submission with a copy of `source`. Returns where the previous one went, if there was one."""
+    scratch = _scratch(course)
+    scratch.mkdir()
+    stamps = [timestamps.written_in(folder / submission_files.TIMESTAMP) for folder in (source, target)]
+    extras = [source / submission_files.TIMESTAMP, source / submission_files.COPIES]
+    for path in [*submission_files.entries(source), *extras]:
+        if path.is_file() and not path.is_symlink():
+            copied = scratch / path.relative_to(source)
+            copied.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(path, copied)
+    # A corrected copy of this member's own submission is still theirs.
+    if stamps[0] == stamps[1] and (target / submission_files.SECRET).is_file():
+        shutil.copy2(target / submission_files.SECRET, scratch)
+    if key(origin.author) == key(target.parent.name):
+        return swapping.swap(scratch, target)
+    return _provenance.swap_in(scratch, target, origin)
+
+
+def settle(course: Course, assignment: str, moved_groups: Container[str] = ()) -> list[str]:
+    """Take back the copies that don't match the current teams. Returns notes for the instructor.
+
+    `moved_groups` names the LMS groups whose members have just changed."""
+    submitted = course.grading / "submitted"
+    teams = Enrollment.read(course.grading).teams_for(assignment, course.syllabus.has_teams(assignment))
+    team_of = {key(member): team for team in teams for member in team.members}
+    students = []
+    for student in submission_files.students(submitted, assignment):
+        if _take_back(course, submitted / student / assignment, team_of.get(key(student))):
+            students.append(student)
+    _return_group_work(course, assignment, [team for team in teams if team.name in moved_groups])
+    notes = []
+    if restored := [student for student in students if (submitted / student / assignment).is_dir()]:
+        text = N_("{name}: moved the former team's work to grading/replaced/ for {names}. Run `faultlab grade {name}`.")
+        notes.append(_(text, name=assignment, names=", ".join(restored)))
+    if without := [student for student in students if not (submitted / student / assignment).is_dir()]:
+        text = N_(
+            "{name}: moved the former team's work to grading/replaced/ for {names}. They have no grade until "
+            "`faultlab grade {name}` finds work from them or their new team."
+        )
+        notes.append(_(text, name=assignment, names=", ".join(without)))
+    return notes
+
+
+def belongs(origin: Origin | None, team: Team | None) -> bool:
+    """Whether work with this origin counts for a member of `team`."""
+    if origin is None:
+        return True
+    if team is None:
+        return False
+    if origin.group:
+        return team.from_lms and team.name == origin.group
+    return key(origin.author) in map(key, team.members)
+
+
+def _take_back(course: Course, folder: Path, team: Team | None) -> bool:
+    """Put back what a former team's work displaced, and return whether there was any such work."""
+    earlier = next((path for path, origin in _provenance.displaced(folder) if belongs(origin, team)), None)
+    if earlier == folder:
+        return False
+    # The grade goes first, because the copy is what tells the next run to finish an interrupted one.
+    if earlier is None or submission_files.fingerprint(earlier) != submission_files.fingerprint(folder):
+        _team_scores.withdraw(course, folder.name, folder.parent.name)
+    if earlier is None:
+        folder.rename(swapping._free_place(folder))
+    else:
+        # An interrupted swap discards what was coming in, so it mustn't be the only copy.
+        swapping.swap(shutil.copytree(earlier, _scratch(course), symlinks=True), folder)
+    return True
+
+
+def _return_group_work(course: Course, assignment: str, teams: Sequence[Team]) -> None:
+    """An LMS group keeps its submission even if all of its members are new."""
+    submitted = course.grading / "submitted"
+    orphaned = {}
+    for team in teams:
+        folders = [submitted / member / assignment for member in team.members]
+        if team.from_lms and not any(map(_has_group_work, folders)):
+            orphaned[team.name] = folders
+    if not orphaned:
+        return
+    markers = (course.grading / "replaced").glob(f"*/{assignment}-[0-9][0-9][0-9][0-9]-*/{_provenance.FILE}")
+    for marker in sorted(markers, key=lambda path: path.stat().st_mtime_ns, reverse=True):
+        origin = _provenance.read(marker.parent)
+        if origin is None:
+            continue
+        for folder in orphaned.pop(origin.group, ()):
+            _team_scores.withdraw(course, assignment, folder.parent.name)
+            copy(course, marker.parent, folder, origin)
+
+
+def _has_group_work(folder: Path) -> bool:
+    return any(origin and origin.group for _path, origin in _provenance.displaced(folder))

@@ -1,0 +1,99 @@
+"""Recognizes the team copies that release 0.3.0 made, which have no marker.
+
+The exchange and `grading/lms.json` say who submitted what. Work that was placed by hand is in neither.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+from collections import defaultdict
+from collections.abc import Sequence
+from pathlib import Path
+
+from autograder.grades.enrollment import Team
+from autograder.submissions import _provenance, swapping, timestamps, versions
+from autograder.submissions import files as submission_files
+from autograder.submissions._provenance import Origin
+from autograder.submissions.student_ids import key
+from autograder.workflow.course import Course
+from faultlab.i18n import N_, _
+
+
+class Authors:
+    """Who submitted each version of an assignment. IDs are normalized with `student_ids.key`."""
+
+    def __init__(self, course: Course, assignment: str) -> None:
+        self._course, self._assignment = course, assignment
+        self._sent: dict[str, set[str]] = defaultdict(set)
+        self._imported: dict[str, set[str]] = defaultdict(set)
+        self._imported_at: dict[str, set[str]] = defaultdict(set)
+        for sent in versions.received(course.config, assignment):
+            self._sent[f"{sent.time} UTC"].add(key(sent.student))
+        # Importing reports a corrupted file.
+        with contextlib.suppress(OSError, ValueError, KeyError, TypeError, AttributeError):
+            for place, imported in json.loads((course.grading / "lms.json").read_bytes())["imported"].items():
+                student, _slash, name = place.partition("/")
+                for version in imported if name == assignment else ():
+                    self._imported[version].add(key(student))
+                    self._imported_at[version.partition(" ")[2]].add(key(student))
+
+    def mark(self, team: Team, former_teams: bool) -> None:
+        """Mark the members' copies of each other's work, and with `former_teams`, of anyone's."""
+        members = set(map(key, team.members))
+        for member in team.members:
+            folder = self._course.grading / "submitted" / member / self._assignment
+            if not folder.is_dir() or _provenance.read(folder):
+                continue
+            authors = self._of(folder, member, team)
+            if key(member) in authors and team.from_lms and len(authors & members) > 1:
+                origin = Origin(group=team.name)
+            elif key(member) not in authors and (authors & members or (authors and former_teams)):
+                origin = Origin(author=min(authors & members or authors))
+            else:
+                continue
+            _provenance.write(folder, origin._replace(previous=self._last_own(folder, member, bool(origin.group))))
+
+    def unknown_note(self, teams: Sequence[Team]) -> list[str]:
+        """Name the members of these former teams who hold the same work, with no record of who wrote it."""
+        names = []
+        for team in teams:
+            folders = {member: self._course.grading / "submitted" / member / self._assignment for member in team.shared}
+            unmarked = {m: folder for m, folder in folders.items() if folder.is_dir() and not _provenance.read(folder)}
+            unknown = [member for member, folder in unmarked.items() if not self._of(folder, member, team)]
+            if len(unknown) > 1:
+                names += unknown
+        text = N_(
+            "{name}: there's no record of who wrote the work that {names} share. Before you grade, remove it from "
+            "grading/submitted/ for everyone but its author, and move their own work back from grading/replaced/."
+        )
+        return [_(text, name=self._assignment, names=", ".join(names))] if names else []
+
+    def _of(self, folder: Path, student: str, team: Team | None = None) -> set[str]:
+        try:
+            if (folder / submission_files.SECRET).is_file():
+                return {key(student)}
+            generated = submission_files.copies(folder)
+            paths = [path for path in submission_files.entries(folder) if path.is_file()]
+            files = {path.relative_to(folder).as_posix(): path for path in paths}
+            digest = _provenance.import_digest({name: path for name, path in files.items() if name not in generated})
+        except OSError:
+            return {key(student)}
+        time = timestamps.written_in(folder / submission_files.TIMESTAMP)
+        if authors := self._imported.get(f"{digest} {time}".strip()) or self._sent.get(time):
+            return authors
+        if team is None or not time:
+            return set()
+        # Staff may have corrected the files. Unrelated imports can have the same time, so the work must match too.
+        state = swapping.state_of(folder)
+        holders = {key(member) for member, shared in team.shared.items() if shared == state}
+        return self._imported_at.get(time, set()) & holders
+
+    def _last_own(self, folder: Path, student: str, is_group_work: bool) -> str:
+        shelved = swapping.shelf_of(folder).glob(f"{folder.name}-[0-9][0-9][0-9][0-9]-*")
+        for path in sorted(shelved, reverse=True):
+            authors = self._of(path, student)
+            is_earlier_group_work = is_group_work and len(authors) > 1
+            if key(student) in authors and not is_earlier_group_work and not _provenance.read(path):
+                return path.name
+        return ""
