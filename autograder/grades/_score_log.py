@@ -48,7 +48,7 @@ class Change:
     new: Value
     points: float
     by: str
-    # "command", "import", "view", "self", "formgrader", or "rescaling"
+    # "command", "import", "view", "self", "formgrader", "rescaling", or "regrouping"
     source: str
     reason: str = ""
     time: str = field(default_factory=_now)

@@ -18,6 +18,7 @@ SOURCES = {
     "self": N_("self-assessment"),
     "formgrader": N_("Formgrader"),
     "rescaling": N_("points changed"),
+    "regrouping": N_("teams changed"),
 }
 
 

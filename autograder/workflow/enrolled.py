@@ -19,7 +19,7 @@ from autograder.grades.text import score_of
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize, versions
-from autograder.workflow import teams
+from autograder.workflow import _team_feedback
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
@@ -70,7 +70,7 @@ def _own_grade(course: Course, assignment: str, sent: list[versions.Version]) ->
 
 
 def _team_grade(course: Course, assignment: str, sent: list[versions.Version]) -> dict[str, Any]:
-    if not (pages := teams.fetch_feedback(course, assignment)):
+    if not (pages := _team_feedback.fetch_feedback(course, assignment)):
         return {}
     graded = datetime.datetime.fromtimestamp(pages[0].stat().st_mtime, datetime.UTC).replace(tzinfo=None)
     return _grade(pages, is_outdated=any(version.time > graded for version in sent))
