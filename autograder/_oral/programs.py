@@ -25,7 +25,7 @@ CALL_CHARS = range(140, 330)
 # So is a line that calls back a few times, as a retry loop does.
 CALLBACKS = range(2, 6)
 TRIVIAL, FAIR, GOOD = range(3)
-# Nobody can work out a random number in their head, and running out of time shows nothing about the design.
+# A student can't work out a random number in their head, and running out of time shows nothing about the design.
 UNPREDICTABLE = ("uniform_at('random')", "count_choices(", "within(")
 
 

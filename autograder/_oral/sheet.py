@@ -32,7 +32,7 @@ class Question:
 class Sheet:
     """One student's questions, with notes for the examiner on what was skipped.
 
-    The first `closed_book` questions must be answered without the notebook.
+    The first `closed_book` questions are asked with the notebook closed.
     """
 
     questions: list[Question] = field(default_factory=list)

@@ -77,7 +77,7 @@ def _explain_import(course: Course, assignment: str, scores: Path, points: int) 
 
 
 def _graded(course: Course, assignment: str, students: list[str]) -> list[str]:
-    """The students whose current submission is graded. Names the others, so that nobody is missed unnoticed."""
+    """The students whose current submission is graded. Names the others, so that no student is missed unnoticed."""
     ready, skipped = [], dict[str, list[str]]()
     submitted = status.handed_in_by(course.api.coursedir, assignment)
     for student in students:

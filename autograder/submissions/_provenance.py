@@ -60,7 +60,7 @@ def swap_in(new: Path, target: Path, origin: Origin) -> Path | None:
 
 
 def displaced(target: Path) -> Iterator[tuple[Path, Origin | None]]:
-    """Yield the submission in `target`, then the one that it displaced, and so on."""
+    """Yield the submission in `target`, then the one it displaced, and so on."""
     shelf, folder, seen = swapping.shelf_of(target), target, set()
     while folder.is_dir() and folder not in seen:
         seen.add(folder)

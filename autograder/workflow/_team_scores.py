@@ -1,4 +1,4 @@
-"""Manual scores and comments follow the work that they were given for when a student's team changes.
+"""Manual scores and comments follow the work they were given for when a student's team changes.
 
 `grading/teams/<assignment>/scores/<student>.json` has the student's saved cells by version of the work, and says
 whether any may need to be restored after the next grading.

@@ -81,7 +81,7 @@ def test_the_weeks_add_up_to_the_hours_in_the_index(end):
         if parts[2:]:
             hours["capstone-ledger"] = parts[2]
 
-    weeks = rows(GUIDES["en"].partition("\n### ")[0])
+    weeks = rows(GUIDES["en"].split("\n## ")[1])
     planned = [re.findall("|".join(map(re.escape, hours)), material) for _week, material, _hours in weeks]
     assert sorted(name for week in planned for name in week) == sorted(hours)
     totals = [sum(hours[name] for name in week) for week in planned]

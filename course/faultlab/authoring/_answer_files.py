@@ -28,7 +28,7 @@ def is_suspect(name: str, file: IO[bytes], depth: int = 0) -> bool:
     words = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", unicodedata.normalize("NFC", name)).lower()
     if ANSWER_NAME.search(words) or BACKUP_NAME.search(words) or ANSWER_TEXT.search(file.read(READ_BYTES_MAX)):
         return True
-    # Each format and compression method has its own errors, and a damaged archive mustn't stop a release.
+    # Each format and compression method has its own errors, and a corrupted archive mustn't stop a release.
     with contextlib.suppress(Exception):
         for member, content in _members(file) if depth < ARCHIVE_DEPTH_MAX else ():
             if is_suspect(member, io.BytesIO(content.read(READ_BYTES_MAX)), depth + 1):

@@ -1,6 +1,6 @@
 """Keeps the data files in `exercises/` in step with those in `build/source/`.
 
-The build records a digest of each copy that it makes. Any other file there is the instructor's own.
+The build records a digest of each copy it makes. Any other file there is the instructor's own.
 """
 
 from __future__ import annotations
