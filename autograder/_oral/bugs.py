@@ -61,7 +61,7 @@ def _failure(session: Session, seeds: list[int]) -> Failure | None:
     """A shrunk wrong result. A crash or a hang doesn't count, because it breaks no particular rule."""
     has_spec = any(check.name in _ENGINES for check in session.part.passed)
     try:
-        failure = _clearest_violation(session, seeds) if has_spec else _isolated_failure(session, seeds[0])
+        failure = _clearest_violation(session, seeds) if has_spec else _first_failure(session, seeds[0])
     except SubjectLost:
         session.restart()
         return None
@@ -93,17 +93,18 @@ def _clearest_violation(session: Session, seeds: list[int]) -> Failure | None:
     return Failure(check, session.play(check, case, seeds[0]))
 
 
-def _isolated_failure(session: Session, seed: int) -> Failure | None:
-    """The most basic check that fails, unless most do. A check can fail only because nothing works at all."""
-    checks, failures = session.part.passed, []
-    for check in checks:
-        for case in [check.examples[0], *check.hidden_cases(seed)]:
-            if not (verdict := session.play(check, case, seed)):
-                failures.append(Failure(check, verdict))
-                break
-        if len(failures) > max(1, len(checks) // 2) or (failures and not _is_wrong_result(failures[-1].verdict)):
-            return None
-    return failures[0] if failures else None
+def _first_failure(session: Session, seed: int) -> Failure | None:
+    """The most basic check that fails. If the first two both do, nothing works, and no one rule is to blame."""
+
+    def failure_of(check: Check) -> Failure | None:
+        verdicts = (session.play(check, case, seed) for case in [check.examples[0], *check.hidden_cases(seed)])
+        return next((Failure(check, verdict) for verdict in verdicts if not verdict), None)
+
+    first, *others = session.part.passed
+    if failure := failure_of(first):
+        is_isolated = _is_wrong_result(failure.verdict) and not any(map(failure_of, others[:1]))
+        return failure if is_isolated else None
+    return next(filter(None, map(failure_of, others)), None)
 
 
 def _case_text(verdict: Verdict) -> str:

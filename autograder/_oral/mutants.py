@@ -115,6 +115,7 @@ def _with_replacement(lines: list[str], node: ast.expr | ast.stmt, replacement: 
     text = ast.unparse(replacement)
     safe = f"({text})" if isinstance(node, ast.expr) else text
     styled = text.replace("'", '"') if "'" not in lines[index] else text
+    styled = re.sub(r"\(\((.* for .*)\)\)", r"(\1)", styled)  # as in sum((x for x in y))
 
     def spliced(new: str) -> list[str]:
         return [*lines[:index], before + new + after, *lines[index + 1 :]]

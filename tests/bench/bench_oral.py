@@ -18,7 +18,9 @@ def main() -> int:
         root = resilience(Path(folder), CLASS_SIZE, mixed=True)
         grading = grade(root, NAME)
         show(f"Grading {CLASS_SIZE} submissions", grading)
-        oral = measure(root, "-m", "autograder.cli", "oral", NAME, "--seed", "1")
+        (root / "grading" / "oral" / NAME).mkdir(parents=True)
+        (root / "grading" / "oral" / NAME / "seed.txt").write_text("1")
+        oral = measure(root, "-m", "autograder.cli", "oral", NAME)
         show("Preparing their oral checks", oral)
         pages = [path.read_text(encoding="utf-8") for path in root.glob(f"grading/oral/{NAME}/questions/*.html")]
     # One submission in ten is blank.
