@@ -168,3 +168,15 @@ def test_a_teammates_work_does_not_put_an_excusal_in_doubt(school):
     output = school("grade", "counter", "--jobs", "1") + school("export", "grades.csv")
     assert "bob (excused)" in output
     assert "confirm" not in output
+
+
+def test_turning_teams_off_by_mistake_is_announced_and_can_be_undone(school):
+    email(school, "ann", 1)
+    school("grade", "counter")
+    before = school.scores()
+    assert before["bob"] == before["ann"] != ""
+    Path("course.toml").write_text(SYLLABUS.replace("teams = true\n", ""))
+    assert "grading/replaced/ for bob" in school("grade", "counter")
+    Path("course.toml").write_text(SYLLABUS)
+    school("grade", "counter")
+    assert school.scores() == before
