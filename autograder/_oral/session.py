@@ -77,7 +77,9 @@ class Session:
             self.restart()
         return verdict
 
-    def shrink(self, check: Check, verdict: Verdict, runs_max: int, is_done: Callable[[], bool] = bool) -> Verdict:
+    def shrink(
+        self, check: Check, verdict: Verdict, runs_max: int, is_done: Callable[[], bool] = lambda: False
+    ) -> Verdict:
         """Shrink a failure. Limiting the runs, rather than the time, gives the same result on a busy machine."""
         runs = 0
 

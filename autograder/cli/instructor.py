@@ -102,21 +102,7 @@ def grade(
     students = [s for s in collected.students if student in (None, s)]
     if not students:
         _summarize(course, assignment, [], [*map(repr, blocked)])
-        if student:
-            raise CourseError(
-                _(
-                    "{student} hasn't submitted {name}. Check the ID, or run `faultlab progress` to see who has.",
-                    student=student,
-                    name=assignment,
-                )
-            )
-        raise CourseError(
-            _(
-                "No submissions found for {name}. Submit your own with `faultlab submit {name}`, or add "
-                "students' work with `faultlab import`.",
-                name=assignment,
-            )
-        )
+        raise CourseError(_nothing_to_grade(assignment, student))
     run = Run(course, assignment, echo, jobs, cluster, version_notes=collected.version_notes)
     try:
         run.grade(students, again, whole_class=student is None)
@@ -278,6 +264,17 @@ def import_(source: Path | None, roster: Path | None, assignment: str | None, st
     for line in done.left:
         echo(line, err=True)
     sys.exit(1 if done.left else 0)
+
+
+def _nothing_to_grade(assignment: str, student: str | None) -> str:
+    if student:
+        text = N_("{student} hasn't submitted {name}. Check the ID, or run `faultlab progress` to see who has.")
+    else:
+        text = N_(
+            "No submissions found for {name}. Submit your own with `faultlab submit {name}`, or add "
+            "students' work with `faultlab import`."
+        )
+    return _(text, student=student, name=assignment)
 
 
 def _restore_manual_scores(course: Course, assignment: str, students: list[str]) -> None:
