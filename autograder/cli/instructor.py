@@ -9,6 +9,7 @@ import click
 
 from autograder.cli.common import assignment_argument, command, echo, student_filter
 from autograder.grades import enrollment, status
+from autograder.grades.text import score_of
 from autograder.submissions.student_ids import key
 from autograder.workflow import _scores, _team_scores, grading_state, instructor, learner, sources, teams, terms
 from autograder.workflow.course import Course, CourseError
@@ -287,6 +288,9 @@ def _restore_manual_scores(course: Course, assignment: str, students: list[str])
     learner.fetch_feedback(course, assignment)
     text = N_("Added the manual scores and comments that this work already had to the grades of {names}.")
     echo(_(text, names=", ".join(restored)))
+    # These replace the scores that were printed during grading.
+    for student in restored:
+        echo(f"{student} ... {score_of(grading_state.rows(course, (assignment, student))[0])}")
 
 
 def _mention_written_answers(course: Course, assignment: str) -> None:

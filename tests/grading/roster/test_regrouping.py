@@ -130,8 +130,10 @@ def test_manual_scores_follow_the_work(school):
 
     def graded(letters):
         regroup(school, letters)
-        assert "bob: a late submission" not in school("grade", "counter", "--jobs", "1")
-        return [value and float(value) for value in school.scores().values()]
+        output, scores = school("grade", "counter", "--jobs", "1"), school.scores()
+        assert "bob: a late submission" not in output
+        assert output.rpartition("ann ... ")[2].startswith(f"{float(scores['ann']):g} of 10")
+        return [value and float(value) for value in scores.values()]
 
     email(school, "ann", 1)
     email(school, "eve", 2)
