@@ -72,7 +72,11 @@ def _explain_import(course: Course, assignment: str, scores: Path, points: int) 
     text = N_("Enter the scores in {path}, then run `faultlab score {name} --from {path}`.")
     echo(_(text, path=course.shown(scores), name=exam))
     if exam not in course.syllabus._exams:
-        echo(_("Before you import them, add these lines to course.toml, with the weight of your choice:"))
+        text = N_(
+            "Before you import them, add these lines to course.toml. Weights are relative; `faultlab progress` shows "
+            "the result."
+        )
+        echo(_(text))
         echo(f'\n[assignments."{exam}"]\npoints = {points}\nweight = 5')
 
 

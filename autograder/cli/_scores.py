@@ -73,7 +73,7 @@ def score(
         if column is None:
             _reject_other_assignment(course, assignment, found.column)
         requests = [Request(line.student, line.value, line.reason or reason) for line in found.lines.values()]
-        changes = _import(course, rows, requests, by, sheet)
+        changes = _import(course, assignment, rows, requests, by, sheet)
         if found.by_name:
             echo(_("Matched by name, because the ID is unknown: {names}.", names=", ".join(found.by_name)), err=True)
         unchanged = sum(request.student in rows for request in requests) - len(changes)
@@ -119,9 +119,15 @@ def _enter(course: Course, rows: Mapping[str, Row], requests: Sequence[Request],
 
 
 def _import(
-    course: Course, rows: Mapping[str, Row], requests: Sequence[Request], by: str, sheet: Path
+    course: Course, assignment: str, rows: Mapping[str, Row], requests: Sequence[Request], by: str, sheet: Path
 ) -> list[_score_log.Change]:
-    changes = _scores.enter(course, rows, [one for one in requests if one.student in rows], by, sheet.name)
+    # Importing a sheet again mustn't undo a retake or an appeal.
+    kept = {request.student for request in _scores.superseded(course, assignment, requests, sheet.name)}
+    current = [one for one in requests if one.student in rows and one.student not in kept]
+    changes = _scores.enter(course, rows, current, by, sheet.name)
+    if kept:
+        text = N_("Kept the changes made since this file was last imported: {names}. To undo one, use --student.")
+        echo(_(text, names=", ".join(sorted(kept))), err=True)
     for change in changes:
         # A first score that replaces nothing needs no review.
         if change.old is not None or change.notebook_state or change.new == _score_log.EXCUSED:

@@ -119,6 +119,18 @@ def enter(
     return changes
 
 
+def superseded(course: Course, assignment: str, requests: Sequence[Request], file: str) -> list[Request]:
+    """The rows of `file` that were imported before, and whose score has been changed some other way since."""
+    imported, latest = {}, {}
+    for change in _score_log.read(course.grading / _score_log.ENTERED):
+        if change.assignment == assignment:
+            latest[key(change.student)] = change.new
+            if change.file == file:
+                imported[key(change.student)] = change.new
+    repeated = [request for request in requests if imported.get(key(request.student)) == request.value]
+    return [request for request in repeated if latest[key(request.student)] != request.value]
+
+
 def _is_repeat(change: Change, entry: Change | None) -> bool:
     if entry is None:
         return change.new is None

@@ -142,6 +142,18 @@ def test_an_import_is_all_or_nothing_and_can_be_repeated(tiny):
     assert second.endswith("JST ann oral 15.5 → 16 of 20 Prof (oral.csv)")
 
 
+def test_importing_a_sheet_again_keeps_a_later_retake_until_its_row_changes(tiny):
+    sheet = tiny.root / "oral.csv"
+    sheet.write_text("student_id,score\nann,5\n")
+    faultlab("score", "oral", "--from", "oral.csv")
+    faultlab("score", "oral", "--student", "ann", "18", "--reason", "Retake")
+    sheet.write_text("student_id,score\nann,5\nbob,12\n")
+    output = faultlab("score", "oral", "--from", "oral.csv")
+    assert "last imported: ann." in output and "Saved: 1." in output
+    sheet.write_text("student_id,score\nann,19\nbob,12\n")
+    assert "Previous entry: 18 of 20." in faultlab("score", "oral", "--from", "oral.csv")
+
+
 def test_the_history_names_whoever_changed_a_cell(tiny):
     def put(handler, grade_id):
         grade = handler.gradebook.find_grade_by_id(grade_id)
