@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import glob
 import importlib
-import os
 from types import SimpleNamespace
 from typing import Any
+
+from faultlab.workspace._globs import escape_names
 
 # Every module of nbgrader that calls `glob.glob`.
 MODULES = (
@@ -35,15 +36,5 @@ def take_names_literally() -> None:
 
 def _find(pathname: Any, *args: Any, **kwargs: Any) -> list[Any]:
     if isinstance(pathname, str) and "[" in pathname:
-        pathname = _escaped(pathname)
+        pathname = escape_names(pathname)
     return glob.glob(pathname, *args, **kwargs)
-
-
-def _escaped(pattern: str) -> str:
-    """The pattern, with names in place of parts that only look like patterns."""
-    there = ""
-    escaped = []
-    for part in pattern.split(os.sep):
-        there = os.path.join(there, part) if escaped else part or os.sep
-        escaped.append(glob.escape(part) if "[" in part and os.path.lexists(there) else part)
-    return os.sep.join(escaped)

@@ -1,13 +1,13 @@
 """What `faultlab lab` prints in place of JupyterLab's log: the course's address, warnings, and errors."""
 
 import logging
-import os
 import re
+import sys
 from typing import Any
 
+from faultlab.console import escape_controls
 from faultlab.i18n import _
 
-QUIET_VARIABLE = "_FAULTLAB_QUIET"  # tells the server extension that the launcher turned the log down
 # A level for a specific app, such as `ServerApp.log_level` in the user's configuration, overrides this one.
 QUIET_OPTION = "--Application.log_level=WARN"
 _OUTPUT_OPTION = re.compile(r"-h$|--(debug|help|version|(show|generate)-config|(\w+\.)?log[-_]level)\b")
@@ -20,25 +20,26 @@ def wants_jupyter_output(arguments: tuple[str, ...]) -> bool:
     return any(_OUTPUT_OPTION.match(argument) for argument in arguments)
 
 
-def announce_when_ready(server: Any) -> None:
-    """If the launcher asked for it, replace Jupyter's startup message with ours."""
-    # Remove the variable, so that a server started from one of Lab's terminals doesn't inherit it.
-    if not os.environ.pop(QUIET_VARIABLE, ""):
-        return
-
+def hide_routine_messages(server: Any) -> None:
     def should_show(record: logging.LogRecord) -> bool:
         if str(record.msg).startswith(_ROUTINE_WARNINGS):
             return False
         # Jupyter logs its address as a critical message.
         return record.levelno < logging.CRITICAL or server.local_url not in record.getMessage()
 
-    def announce() -> None:
-        print(_("The course is running. If it doesn't open in your browser, go to:"))
-        url = server.local_url if server.ip in ("0.0.0.0", "::") else server.public_url
-        print(f"\n    {url}\n")
-        print(_("Keep this terminal open while you work. Press Ctrl+C to stop."), flush=True)
-
     for log in (server.log, logging.getLogger("tornado.general")):
         log.addFilter(should_show)
-    # A timer runs after the startup callbacks, so the server is listening by then.
-    server.io_loop.call_later(0, announce)
+
+
+def print_problems(problems: list[str]) -> None:
+    if problems:
+        heading = _("Warning: part of the course's interface didn't load. Fix this, then start the course again:")
+        lines = [f"  - {escape_controls(problem)}" for problem in problems]
+        print("", heading, *lines, "", sep="\n", file=sys.stderr, flush=True)
+
+
+def print_address(server: Any) -> None:
+    print(_("The course is running. If it doesn't open in your browser, go to:"))
+    url = server.local_url if server.ip in ("0.0.0.0", "::") else server.public_url
+    print(f"\n    {url}\n")
+    print(_("Keep this terminal open while you work. Press Ctrl+C to stop."), flush=True)

@@ -35,7 +35,7 @@ _SHUTDOWN_TIMEOUT_S = 10
 
 def lab_command(language: str, arguments: tuple[str, ...] = (), root: Path = ROOT) -> list[str]:
     """The command line that opens the index in `language`; `arguments` go to JupyterLab as they are."""
-    command = [sys.executable, "-m", "jupyterlab", f"--ServerApp.root_dir={root}"]
+    command = [sys.executable, "-P", "-m", "faultlab.workspace._server", f"--ServerApp.root_dir={root}"]
     command.append(f"--LabApp.default_url=/lab/tree/course/{language}/index.ipynb")
     if hasattr(os, "geteuid") and os.geteuid() == 0:
         command.append("--allow-root")
@@ -60,7 +60,6 @@ def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root:
         with speaking(language):
             print(_("Starting the course..."), flush=True)
         arguments = (_terminal.QUIET_OPTION, *arguments)
-        environment[_terminal.QUIET_VARIABLE] = "1"
     # With -y, one Ctrl+C stops the server without a prompt. Without encryption, every kernel prints a warning.
     arguments = ("-y", *arguments)
     if not any("transport_encryption" in argument for argument in arguments):
@@ -108,7 +107,6 @@ def _load_jupyter_server_extension(server: Any) -> None:
     from jupyter_server.services.kernels.websocket import KernelWebsocketHandler
 
     send_at_once(KernelWebsocketHandler)
-    _terminal.announce_when_ready(server)
     follow_course_language()
     show_own_copies(server)
     add_labextensions(server)

@@ -1,0 +1,46 @@
+"""The process that `faultlab lab` starts: JupyterLab, plus the jobs that a server extension can't do.
+
+It fixes how Jupyter finds its extensions, reports any of ours that didn't load, and prints the address regardless.
+"""
+
+import sys
+from pathlib import Path
+
+from faultlab.workspace import _globs, _terminal
+from faultlab.workspace._extension_problems import ExtensionProblems
+
+
+def main() -> None:
+    folders = [Path(sys.prefix), Path(__file__).parent]
+    _globs.escape_names_in_this_process({*folders, *(folder.resolve() for folder in folders)})
+
+    from jupyterlab.labapp import LabApp
+
+    is_quiet = _terminal.QUIET_OPTION in sys.argv
+    problems = ExtensionProblems(hide_tracebacks=is_quiet)
+
+    # Jupyter's log and configuration go by the name of the class.
+    class ServerApp(LabApp.serverapp_class):  # type: ignore[misc]
+        def init_server_extensions(self) -> None:
+            self.log.addFilter(problems)
+            super().init_server_extensions()
+
+        def start_app(self) -> None:
+            if is_quiet:
+                _terminal.hide_routine_messages(self)
+            super().start_app()
+            # A timer runs after the startup callbacks, so the server is listening by then.
+            self.io_loop.call_later(0, self.announce)
+
+        def announce(self) -> None:
+            try:
+                _terminal.print_problems(problems.find(self))
+            finally:
+                _terminal.print_address(self)
+
+    LabApp.serverapp_class = ServerApp
+    LabApp.launch_instance()
+
+
+if __name__ == "__main__":
+    main()
