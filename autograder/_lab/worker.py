@@ -26,7 +26,7 @@ from faultlab.i18n import _, use_language
 
 
 def submit(course: Course, name: str, _channel: Channel) -> list[str]:
-    return [*learner.submit(course, name), *learner._late_warnings(course, name, student=None)]
+    return [*learner.submit(course, name, _just_saved=True), *learner._late_warnings(course, name, student=None)]
 
 
 def prepare(course: Course, name: str, channel: Channel) -> list[str]:
@@ -62,7 +62,7 @@ def grade(course: Course, name: str, channel: Channel) -> list[str]:
         warnings = submit(course, name, channel)
         instructor.collect(course, name)
         run.grade([student], again=True, whole_class=False)
-    # These two don't apply here: there's no instructor, and the sidebar itself says where to start.
+    # These two don't apply here: the sidebar shows the learner's own instructions, and says where to start.
     irrelevant = (_(instructions._OTHER_VERSION), _(preflight._NO_ANSWERS))
     return [warning for warning in warnings if warning not in irrelevant]
 

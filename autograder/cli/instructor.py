@@ -8,7 +8,17 @@ import click
 from autograder.cli.common import _announce_wait, _echo_lines, _lock, assignment_argument, command, echo, student_filter
 from autograder.grades import status
 from autograder.grades.text import score_of
-from autograder.workflow import _scores, _team_scores, grading_state, instructor, learner, sources, teams, terms
+from autograder.workflow import (
+    _other_copies,
+    _scores,
+    _team_scores,
+    grading_state,
+    instructor,
+    learner,
+    sources,
+    teams,
+    terms,
+)
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
@@ -111,6 +121,7 @@ def _collect_and_grade(
     _restore_manual_scores(course, assignment, [name for name in students if name not in run.failed])
     if run.done:
         _hint_at_written_answers(course, assignment)
+    _warn_about_other_copies(course, assignment, students)
     _report_problems(course, assignment, sorted(run.done), failed=sorted([*run.failed, *misnamed]))
 
 
@@ -281,6 +292,13 @@ def _restore_manual_scores(course: Course, assignment: str, students: list[str])
     # These replace the scores that were printed during grading.
     for student in restored:
         echo(f"{student} ... {score_of(grading_state.rows(course, (assignment, student))[0])}")
+
+
+def _warn_about_other_copies(course: Course, assignment: str, students: list[str]) -> None:
+    """Only someone who studies alone grades the work in their own `work/`."""
+    if course.role == "solo" and len(students) == 1 and (course.work / assignment).is_dir():
+        for warning in _other_copies.warnings(course, assignment):
+            echo(_("Warning: {what}", what=warning), err=True)
 
 
 def _hint_at_written_answers(course: Course, assignment: str) -> None:

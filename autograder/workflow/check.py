@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 from autograder.judge import confined
 from autograder.judge.runner import Cell, Judgement, Limits, judge_cells
 from autograder.submissions import _released_files, files, preflight, sanitize
+from autograder.workflow import _other_copies
 from autograder.workflow.course import Course, CourseError, _as_course_error, trusted_in
 from faultlab.checks.judging import custom
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, Verdict
@@ -66,14 +67,18 @@ def warnings_for(course: Course, path: Path) -> list[str]:
     supporting = _released_files.load(course.config, original.parent.name, course.role == "student")
     # The notebook may be in a folder of downloads, so don't warn about the unrelated files that were left out.
     merged = replace(supporting.merge(path.parent, {path.name}, None, links=True), left=[])
-    return [*findings, *merged.warnings()]
+    is_in_work = path.resolve().is_relative_to(course.work.resolve())
+    copies = _other_copies.warnings(course, original.parent.name) if is_in_work else []
+    return [*copies, *findings, *merged.warnings()]
 
 
 def submit_argument(course: Course, path: Path) -> str:
     """Return what to pass to `faultlab submit` to submit this notebook, quoted for the shell."""
     name = original_of(course, path).parent.name
     # Submitting by assignment name would send the copy in work/, which may not be the notebook that was checked.
-    return name if path.resolve().parent == (course.work / name).resolve() else shlex.quote(course.shown(path))
+    graded = (files.notebook_named(course.work / name, notebook) for notebook in course.expected(name))
+    is_graded = path.resolve() in (notebook.resolve() for notebook in graded if notebook)
+    return name if is_graded else shlex.quote(course.shown(path))
 
 
 def run_notebook(course: Course, path: Path, limits: Limits | None = None) -> Checked:

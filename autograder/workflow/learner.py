@@ -10,7 +10,7 @@ from typing import Any
 from autograder import errors
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import _released_files, files, preflight, sanitize
-from autograder.workflow import enrolled, grading_state, releasing, teams
+from autograder.workflow import _other_copies, enrolled, grading_state, releasing, teams
 from autograder.workflow.course import Course, CourseError, run_step, trusted_in
 from faultlab.atomic import atomic_folder
 from faultlab.i18n import N_, _
@@ -55,9 +55,10 @@ def fetch(
     target = course.work / assignment
     if target.exists() and not again:
         return target, None
-    kept = move_to_kept(course, target) if target.exists() else None
     with atomic_folder(target) as temporary:
         shutil.copytree(source, temporary)
+        # Last, so that a failure such as a full disk leaves the learner's copy where it was.
+        kept = move_to_kept(course, target) if target.exists() else None
     return target, kept
 
 
@@ -116,7 +117,9 @@ def _require_released(course: Course, path: Path) -> None:
         course.released(name)
 
 
-def submit(course: Course, assignment: str, student: str | None = None, anyway: bool = False) -> list[str]:
+def submit(
+    course: Course, assignment: str, student: str | None = None, anyway: bool = False, *, _just_saved: bool = False
+) -> list[str]:
     """Submit `work/<assignment>` and return any warnings.
 
     Raises CourseError if the work can't be autograded, unless `anyway` is set."""
@@ -129,7 +132,8 @@ def submit(course: Course, assignment: str, student: str | None = None, anyway: 
     student = grading_state.id_or_username(student) if student or course.role == "solo" else course.user
     originals = files.notebooks(released_folder)
     supporting = _released_files.load(course.config, assignment, course.role == "student")
-    findings = supporting.merge(folder, {original.name for original in originals}, None, links=True).warnings()
+    findings = _other_copies.warnings(course, assignment, _just_saved)
+    findings += supporting.merge(folder, {original.name for original in originals}, None, links=True).warnings()
     for original in originals:
         path = files.notebook_named(folder, original.stem) or folder / original.name
         warnings, problem = _inspect_notebook(path, original, course.released_versions(assignment, original.stem))
