@@ -31,6 +31,8 @@ from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, Protocol
 
+from faultlab.sim._container_memory import nearly_full_limit_mib
+from faultlab.sim._error_text import error_text
 from faultlab.sim._livelock import Component, components, livelock, needs_fairness, needs_timers, out_of_timers
 from faultlab.sim._property_errors import ERROR, Evaluator, Vocabulary, in_check
 from faultlab.sim.messages import joined, msg, nmsg
@@ -173,6 +175,7 @@ class _Book:
         self.decided: dict[str, tuple[str, str, Any]] = {}
         self.enough = False
         self.begun = self._next_memory_check = time.monotonic()
+        self._initial_memory_mib = memory_mib()
         self._held: dict[tuple[State, int], int] = {}
         # By name: why a predicate was first inconclusive, and the properties that can't be proved because of it.
         self._doubts: dict[str, str] = {}
@@ -263,12 +266,30 @@ class _Book:
             )
         if time.monotonic() - self.begun > self.bounds.seconds_max:
             return msg("the model checker reached its time limit of {seconds} s", seconds=self.bounds.seconds_max)
+        return self.out_of_memory()
+
+    def out_of_memory(self) -> str:
+        """Why the search must stop for lack of memory, or "". This is cheap enough to call for every state."""
         if time.monotonic() < self._next_memory_check:
             return ""
         self._next_memory_check = time.monotonic() + _MEMORY_CHECK_S
-        if memory_mib() > self.bounds.memory_mib_max:
+        used_mib = memory_mib()
+        if used_mib > self.bounds.memory_mib_max:
             return msg("the model checker reached its memory limit of {mib} MiB", mib=self.bounds.memory_mib_max)
-        return ""
+        # A large search needs room to resize its tables and to look for livelocks afterward.
+        needed_mib = max(0.0, used_mib - self._initial_memory_mib) / 2
+        limit_mib = nearly_full_limit_mib(used_mib, needed_mib)
+        if limit_mib is None:
+            return ""
+        if in_check.get():
+            # A check would judge a partial search as it is, so the grade would depend on the machine.
+            raise MemoryError(
+                error_text(
+                    "the container is close to its memory limit of {mib} MiB; shut down unused kernels and try again",
+                    mib=limit_mib,
+                )
+            )
+        return msg("the model checker stopped near the container's memory limit of {mib} MiB", mib=limit_mib)
 
     def close(self, result: Result, path_of: Callable[[Any], list[Action]]) -> Result:
         """Write down what the properties came to."""
@@ -430,7 +451,7 @@ def breadth_first(
     graph, result = _Graph(model, book), Result(depth=1)
     result.generated += graph.begin(model)
     expanded, level_end = 0, len(graph.states)
-    while expanded < len(graph.states) and not book.enough:
+    while expanded < len(graph.states) and not book.enough and not result.stopped:
         if expanded == level_end:
             level_end = len(graph.states)
             result.depth += 1
@@ -443,6 +464,10 @@ def breadth_first(
         upto = min(expanded + CHUNK, level_end)
         model.prepare(graph.states[expanded:upto])
         while expanded < upto and not book.enough:
+            # With large states, a single chunk can use up the memory.
+            if stopped := book.out_of_memory():
+                result.stopped = stopped
+                break
             result.generated += graph.expand(model, expanded)
             expanded += 1
     return _finish(model, book, graph, result, expanded == len(graph.states))
@@ -480,7 +505,8 @@ def guided(
         if limits.depth_max is not None and depths[index] > limits.depth_max:
             too_deep = True
             continue
-        if expanded % CHUNK == 0 and (stopped := book.out_of_bounds(len(graph.states))):
+        stopped = book.out_of_bounds(len(graph.states)) if expanded % CHUNK == 0 else book.out_of_memory()
+        if stopped:
             result.stopped = stopped
             break
         first = len(graph.states)
