@@ -127,8 +127,11 @@ def _chapters(course: Course, index: str, exercises: dict[str, Json]) -> Iterato
     for title, name, question, time, exercise_times in CHAPTER_ROW.findall(index):
         prefix = name.partition("-")[0] + "-"
         matching = [unplaced.pop(exercise) for exercise in sorted(unplaced) if exercise.startswith(prefix)]
-        for exercise, exercise_time in zip(matching, exercise_times.split("+"), strict=False):
-            exercise["time"] = exercise_time.strip()
+        # The table has times only for the built-in exercises, whether or not this course offers them all.
+        built_in = sorted(exercise for exercise in final_grade._BUILT_IN if exercise.startswith(prefix))
+        times = dict(zip(built_in, exercise_times.split("+"), strict=False))
+        for card in matching:
+            card["time"] = times.get(card["name"], "").strip()
         yield {
             "name": name,
             "title": title,

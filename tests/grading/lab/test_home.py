@@ -59,6 +59,19 @@ def test_every_chapter_and_exercise_is_listed_with_its_time(course, language):
         assert one["time"][0].isdigit() and one["title"].isascii() == (language == "en")
 
 
+def test_an_exercise_keeps_its_time_when_another_is_added_or_removed(course):
+    for folder in (course.root / "exercises").iterdir():
+        shutil.copytree(folder / NAME, folder / "3.2-extra")
+        shutil.rmtree(folder / "capstone-banking")
+    times = {
+        card["name"]: card["time"] for chapter in home.describe(course)["chapters"] for card in chapter["exercises"]
+    }
+    index = (course.root / "course/en/index.ipynb").read_text("utf-8")
+    assert times["3.2-extra"] == ""
+    assert re.search(rf"{NAME}.ipynb.*\| {times[NAME]} \|", index)
+    assert f"+ {times['capstone-ledger']} |" in index
+
+
 def test_continue_stays_with_an_exercise_until_it_earns_full_credit(course, set_scores):
     assert next_step(course) == ("tour", "start-here")
     actions.visit(course, "", {"passed": True})
