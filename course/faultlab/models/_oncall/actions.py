@@ -97,10 +97,10 @@ def _parse_line(line: object) -> Action:
     if not match:
         raise ValueError(error_text("expected a time such as 2:10 first, but got {line}", line=repr(line)))
     exact_s = int(match["minutes"]) * 60 + int(match["seconds"])
-    at_s = ceil(exact_s / STEP_S) * STEP_S  # Round up to a whole step.
-    if at_s >= DRILL_S:
+    if exact_s >= DRILL_S:
         raise ValueError(error_text("the drill ends at {end}", end=minutes(DRILL_S)))
-    return parse_command(command, at_s)
+    next_step_s = ceil(exact_s / STEP_S) * STEP_S
+    return parse_command(command, min(next_step_s, DRILL_S - STEP_S))  # No step follows the last one.
 
 
 def parse_command(command: str, at_s: int = 0) -> Action:

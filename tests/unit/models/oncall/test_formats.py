@@ -75,7 +75,7 @@ def test_a_corrupted_line_parses_or_is_named():
         (["0:10 " + "x" * 10**6], "Line 1 .* at most 60 characters"),
         (["failover"], "expected a time"),
         (["30:00 failover"], "the drill ends at 30:00"),
-        (["29:55 failover"], "the drill ends at 30:00"),
+        (["30:01 failover"], "the drill ends at 30:00"),
         (["2:00 failover", "1:00 failover"], "Line 2 .* earlier"),
         (["1:00 reboot"], "unknown action 'reboot'"),
         (["1:00 shed accounts 60"], r"expected “shed accounts\|payments 0\|25\|50\|80”"),
@@ -137,3 +137,9 @@ def test_an_incident_with_any_value_under_any_key_pages_or_is_rejected(tmp_path)
         except ValueError as error:
             assert re.search(rf"mine\.toml: \S+\.({key}|clue|targets): |too small to page", str(error)), content
     assert paged > 5
+
+
+@pytest.mark.parametrize("time", ["29:41", "29:50", "29:51", "29:55", "29:59"])
+def test_an_action_just_before_the_end_starts_with_the_last_step(time):
+    actions = parse_log(["29:45 restart cache", f"{time} failover"])
+    assert [str(action) for action in actions] == ["29:50 restart cache", "29:50 failover"]
