@@ -101,6 +101,8 @@ class Jobs:
                 self._dismiss_worker()
             if not job.has_ended:
                 message = _("The grader stopped unexpectedly. Your notebook is saved, so you can try again.")
+                if sys.platform == "win32":
+                    message = _("Grading needs Linux or macOS. Your notebook is saved; on Windows, grade it in WSL.")
                 job.events.append({"end": "canceled"} if job.is_canceled else {"end": "failed", "message": message})
             self._idle_timer = asyncio.get_running_loop().call_later(IDLE_S, self._dismiss_worker)
 
