@@ -1,5 +1,5 @@
 # Tests every push and pull request, and publishes the site from the default branch once the tests pass.
-# One-time setup: in the repository's settings, under Pages, choose "GitHub Actions" as the source.
+# docs/publishing.md has the one-time setup.
 name: ci
 on:
   push:
@@ -37,6 +37,8 @@ jobs:
 
   # Publishing doesn't wait for this job, because the site doesn't depend on macOS.
   macos:
+    # A private repository pays for its minutes, and macOS minutes cost the most.
+    if: github.event.repository.visibility == 'public' || vars.FAULTLAB_FULL_CI == 'true'
     runs-on: macos-15
     timeout-minutes: 45
     concurrency:

@@ -10,6 +10,10 @@ permissions:
 
 jobs:
   thorough:
+    # A private repository pays for its minutes, so it runs this only by hand unless it opts in.
+    if: >-
+      github.event_name == 'workflow_dispatch' || github.event.repository.visibility == 'public'
+      || vars.FAULTLAB_FULL_CI == 'true'
     # Pinned, because .ci/container depends on the Ubuntu release.
     runs-on: ubuntu-24.04
     timeout-minutes: 120

@@ -71,3 +71,42 @@ def test_a_push_to_another_branch_cannot_displace_a_waiting_deployment() -> None
 
 def test_the_shards_of_one_run_do_not_cancel_each_other() -> None:
     assert "matrix.shard" in TEST["concurrency"]["group"]
+
+
+def runs(job, event: str, visibility: str, opt_in: str = "") -> bool:
+    """Evaluate a job's condition, which may only be a list of alternative comparisons."""
+    context = {
+        "github.event_name": event,
+        "github.event.repository.visibility": visibility,
+        "vars.FAULTLAB_FULL_CI": opt_in,
+    }
+    if "if" not in job:
+        return True
+    comparisons = [re.fullmatch(r"(\S+) == '(\w+)'", part.strip()).groups() for part in job["if"].split("||")]
+    return any(context[name] == value for name, value in comparisons)
+
+
+@pytest.mark.parametrize(
+    ("job", "event"),
+    [(WORKFLOW["jobs"]["macos"], "push"), (NIGHTLY["jobs"]["thorough"], "schedule")],
+    ids=["macos", "nightly"],
+)
+def test_a_private_repository_runs_an_expensive_job_only_if_it_opts_in(job, event) -> None:
+    assert runs(job, event, "public") and runs(job, event, "private", opt_in="true")
+    assert not runs(job, event, "private") and not runs(job, event, "internal")
+
+
+def test_a_private_repository_can_run_the_thorough_suite_by_hand() -> None:
+    assert runs(NIGHTLY["jobs"]["thorough"], "workflow_dispatch", "private")
+
+
+@pytest.mark.parametrize(("page", "fork"), [("publishing.md", "In a fork"), ("publishing.ru.md", "В форке")])
+def test_the_guide_covers_forks_and_private_repositories(page, fork) -> None:
+    text = (ROOT / "docs" / page).read_text("utf-8")
+    first, _second, last = re.findall(r"^\d\. (.+)", text, re.MULTILINE)
+    assert first.startswith(fork) and "*Actions*" in first
+    # Any push happened before the workflows were enabled, so the first run has to be manual.
+    assert f"*{WORKFLOW['name']}*" in last and "Run workflow" in last and "workflow_dispatch" in WORKFLOW["on"]
+    assert "GitHub Free" in text and "`FAULTLAB_FULL_CI`" in text
+    shards = len(TEST["strategy"]["matrix"]["shard"])
+    assert f" {shards * int(TEST['timeout-minutes']) + int(PUBLISH['timeout-minutes'])} " in text
