@@ -84,7 +84,7 @@ LABELS = {
     "was": N_("(was {score})"),
     "nothingYet": N_("There's nothing to grade yet."),
     "estimate": N_("An estimate from the example cases. Click Check and grade to get your grade."),
-    "estimateClass": N_("An estimate from the example cases. Your instructor's grading adds hidden cases."),
+    "estimateClass": N_("An estimate from the example cases. Grading adds hidden cases."),
     "graded": N_("Graded {time}, including hidden cases."),
     "target": N_("You need {points} for full credit."),
     "gradedInBrowser": N_("Graded in this browser {time}, including hidden cases."),
@@ -170,7 +170,7 @@ LABELS = {
     "toAnswer": N_("Go to my answer"),
     "rubricHint": N_("Give yourself the points for what your answer covers. They count toward your grade."),
     "rubricHintPractice": N_(
-        "Give yourself the points for what your answer covers. They won't affect an instructor's grade."
+        "Give yourself the points for what your answer covers. They're only for your own reference."
     ),
     "modelAnswer": N_("Model answer"),
     "saveScore": N_("Save my score"),

@@ -373,8 +373,8 @@ def judge_cells(
 
 def grader_error(name: str, what: str, title: str = "") -> Verdict:
     text = N_(
-        "The grader failed ({what}). You won't lose points for this error; your instructor will grade the "
-        "cell manually."
+        "The grader failed ({what}). You won't lose points for this error: the cell has no score until it's graded "
+        "again or scored manually. If you're studying on your own, grade it again."
     )
     return Verdict(name, GRADER_ERROR, message=_(text, what=what), title=title)
 

@@ -423,7 +423,7 @@ class JudgeExecute(NbGraderPreprocessor):
         lines = [*([state["ungradable"]] if state.get("ungradable") else []), *state.get("findings", [])]
         if lines:
             head = (
-                _("**This submission couldn't be autograded. Your instructor will review it.**")
+                _("**This submission couldn't be autograded, so it has no score. Fix the problem and submit again.**")
                 if state.get("ungradable")
                 else _("**Notes on this submission**")
             )

@@ -44,8 +44,8 @@ class Merged(submission_files.Beside):
     def warnings(self) -> list[str]:
         """Like `findings`, for work that hasn't been graded yet. A student can't see the instructor's settings."""
         text = N_(
-            "Your copy of {names} differs from the released one. The grader will use the released one, unless your "
-            "instructor allows edits to it."
+            "Your copy of {names} differs from the released one. The grader will use the released one, unless the "
+            "course's settings allow edits to it."
         )
         return self._findings_with(text)
 

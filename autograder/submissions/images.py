@@ -53,7 +53,7 @@ def embed(cells: list[SubmittedCell], files: Mapping[str, bytes]) -> list[str]:
     """Rewrite the learner's Markdown cells in place. Returns a finding for each cell with an image we can't show."""
     embedder = _Embedder(files)
     text = N_(
-        "Your instructor won't see an image in cell {n}. Make sure it's included, no larger than {mb} MB, and in "
+        "An image in cell {n} won't show up in grading. Make sure it's included, no larger than {mb} MB, and in "
         "PNG, JPEG, GIF, WebP, BMP, AVIF, or SVG format."
     )
     findings = []

@@ -40,7 +40,7 @@ OLD_SITE_TEXT = re.compile(
     re.MULTILINE,
 )
 _OTHER_VERSION = N_(
-    "This notebook is from a different version of the assignment. Your instructor will see your answers alongside the "
+    "This notebook is from a different version of the assignment. The feedback shows your answers alongside the "
     "current instructions."
 )
 # Some versions of the site removed this section from the first cell but kept its ID. The key matches the next heading.
@@ -171,7 +171,7 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
         findings.append(_(_OTHER_VERSION))
     if edited_numbers:
         text = N_(
-            "The instructions were edited (cells: {numbers}). Your instructor will see the original text, with your "
+            "The instructions were edited (cells: {numbers}). The feedback shows the original text, with your "
             "edits quoted separately."
         )
         findings.append(_(text, numbers=", ".join(map(str, edited_numbers[:10]))))
@@ -245,8 +245,8 @@ def _flag_misplaced(cells: list[SubmittedCell], release: Release, result: Restor
         if is_blank and cell.number:
             result.misplaced.append(original.grade_id)
             text = N_(
-                "Written answer `{id}` (cell {cell}) is blank, but cell {other} may contain your answer. Your "
-                "instructor will review it."
+                "Written answer `{id}` (cell {cell}) is blank, but cell {other} may contain your answer. If it does, "
+                "move it into the answer cell. Until then, it's left for manual grading."
             )
             longest = max(texts, key=lambda number: len(texts[number]))
             result.findings.append(_(text, id=original.grade_id, cell=cell.number, other=longest))

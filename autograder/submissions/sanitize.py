@@ -308,8 +308,8 @@ def _restore(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[
                 doubtful.append(one.grade_id)
                 findings.append(
                     _(
-                        "The cell for written answer {id} is missing. Your instructor will look for the answer "
-                        "elsewhere in the notebook.",
+                        "The cell for written answer {id} is missing, so it's left for manual grading. To get the cell "
+                        "back, undo its deletion or copy your answers into a fresh copy of the exercise.",
                         id=one.grade_id,
                     )
                 )

@@ -78,7 +78,8 @@ def editable_copy(course: Course, assignment: str) -> Path:
     markdown = assignments.markdown_of(course.root, assignment) if NAME.fullmatch(assignment) else None
     if markdown is None:
         course.released(assignment)
-        raise CourseError(_("The source of {name} isn't installed. Use the instructor's install.", name=assignment))
+        text = N_("The source of {name} isn't installed. Use the full version of the course, which has the solutions.")
+        raise CourseError(_(text, name=assignment))
     editable = course.root / ASSIGNMENTS / markdown.name
     if markdown != editable:
         editable.parent.mkdir(exist_ok=True)

@@ -41,8 +41,8 @@ PUBLISHED = {
 }
 UNPUBLISHED = {
     "index": N_(
-        "The site and Binder need a published copy of the course. Ask your instructor for a link, or see "
-        "`docs/publishing.md` to publish your own."
+        "The site and Binder need a published copy of the course. To publish one, see `docs/publishing.md`. In a "
+        "class, ask your instructor for a link."
     ),
     "site": N_("You're on the course site now."),
 }

@@ -77,7 +77,7 @@ def test_an_entered_score_replaces_the_notebook_and_its_penalty_until_it_is_clea
     output = faultlab("score", "counter", "--student", "BOB", "90%")
     assert "bob: 9 of 10. This overrides the notebook: 2.5 of 10" in output
     assert "instead of these students' notebooks: bob (9 of 10)" in faultlab("grade", "counter")
-    assert "entered a score of 9 of 10" in tiny.page("bob")
+    assert "score of 9 of 10 was entered manually" in tiny.page("bob")
     assert column("score", "--assignment", "counter") == {"ann": "5.0", "bob": "9.0", "cat": "", "dan": ""}
     assert column("late_submission_penalty", "--assignment", "counter")["bob"] == "0.0"
     assert "counts again: 2.5 of 10" in faultlab("score", "counter", "--student", "bob", "--clear")

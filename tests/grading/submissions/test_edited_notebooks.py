@@ -368,7 +368,7 @@ def test_an_image_over_the_limit_becomes_a_note_and_the_text_after_it_stays(note
 @pytest.mark.parametrize("bundle", [None, {}, {"image/tiff": PNG}, {"image/png": '" onerror="x'}, {"image/png": 5}])
 def test_an_unusable_image_becomes_a_note_and_a_warning(notebook, bundle):
     page, (finding,) = rendered(notebook, "![](attachment:a.png)", {"a.png": bundle})
-    assert "Image not shown" in page.text and f"won't see an image in cell {notebook.at(WRITTEN) + 1}" in finding
+    assert "Image not shown" in page.text and f"image in cell {notebook.at(WRITTEN) + 1} won't show" in finding
 
 
 def test_a_remote_image_becomes_a_link_and_a_disguised_script_link_becomes_text(notebook):
