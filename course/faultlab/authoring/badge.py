@@ -75,7 +75,9 @@ def site_url(address: str) -> str:
     if parts.netloc not in SITES:
         return f"{address}/"
     owner, _slash, project = parts.path.strip("/").removesuffix(".git").partition("/")
-    return f"https://{owner}.{SITES[parts.netloc]}/{project}/"
+    host = f"{owner}.{SITES[parts.netloc]}"
+    # A repository that's named after its owner's domain is served at the root.
+    return f"https://{host}/" if project.lower() == host.lower() else f"https://{host}/{project}/"
 
 
 def with_links(text: str, address: str, kind: str | None = None) -> str:

@@ -47,6 +47,9 @@ def test_mybinder_spells_each_host_in_its_own_way(address: str, place: str) -> N
     ("address", "site"),
     [
         ("https://github.com/a/b", "https://a.github.io/b/"),
+        ("https://github.com/Ann/ann.github.io.git", "https://Ann.github.io/"),
+        ("https://github.com/a/b.github.io", "https://a.github.io/b.github.io/"),
+        ("https://gitlab.com/a/a.gitlab.io", "https://a.gitlab.io/"),
         ("https://gitlab.com/a/b/c", "https://a.gitlab.io/b/c/"),
         ("https://git.example.org/a/b", "https://git.example.org/a/b/"),
     ],
