@@ -228,7 +228,7 @@ def scenarios() -> list[dict[str, Any]]:
         if any(p.default is p.empty and p.kind < 2 for p in inspect.signature(open_panel).parameters.values()):
             continue
         panel = open_panel()
-        if not hasattr(panel, "params"):  # a table
+        if not hasattr(panel, "params") or not panel.spec["presets"]:  # a table, or a drill (see record_drills.py)
             continue
         params = {k: v for k, v in panel.params.items() if k not in ("seq", "have")}
         params |= panel.spec["presets"][-1]["params"] | {"seed": 7}

@@ -1,4 +1,4 @@
-"""Record `browser/`: what the site's scripts store in Chromium, and the backup that they make of it."""
+"""Record `browser/`: what the site's scripts store in Chromium, their backup of it, and a link to a drill."""
 
 from __future__ import annotations
 
@@ -15,8 +15,11 @@ from typing import Any
 from playwright.sync_api import Browser, Page, sync_playwright
 
 import faultlab
+from faultlab.checks.judging import Verdict, _sidebar
 
 SCRIPTS = Path(faultlab.__file__).resolve().parents[2] / "web" / "page"
+WIDGETS = Path(faultlab.__file__).resolve().parent / "widgets"
+FOLDERS = {"extension": WIDGETS / "labextensions" / "faultlab", "oncall": WIDGETS / "_oncall"}
 NOTEBOOK = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
 CELL = {"cell_type": "code", "source": "answer = 'ж'", "metadata": {}, "outputs": [], "execution_count": None}
 # JupyterLite's record of each kind of file: its path, type, format, and content.
@@ -42,6 +45,31 @@ WORK = """async (files) => {
     ({ path, name: path.split("/").at(-1), type, format, content, last_modified })));
   return serialize(localStorage, await withFiles());
 }"""
+# Runs the site's grader on a notebook with one answer and one check, whose kernel replies with `result`.
+GRADE = """async ([path, result]) => {
+  const { KernelGrader } = await import("./extension/kernel-grader.js");
+  const { jupyter } = await import("./extension/host.js");
+  jupyter.CodeCell = { execute: async () => ({}) };
+  const cell = (source, nbgrader) => ({
+    hasClass: () => false,
+    model: { type: "code", sharedModel: { getSource: () => source }, getMetadata: () => nbgrader },
+  });
+  const widgets = [
+    cell("class CircuitBreaker: ...", { grade_id: "breaker", solution: true }),
+    cell('check("breaker.threshold", CircuitBreaker)', { grade_id: "breaker-threshold", grade: true, points: 5 }),
+  ];
+  const requestExecute = () => ({
+    set onIOPub(receive) { receive({ content: { data: { "application/vnd.faultlab.result": result } } }); },
+    done: { content: { status: "ok" } },
+  });
+  const sessionContext = { session: { kernel: { requestExecute } } };
+  const panel = { context: { path, save: async () => {} }, content: { widgets }, sessionContext };
+  return new KernelGrader(panel, "3.2-resilience", String).run(() => {});
+}"""
+DRILL = {"drill": "medium", "seed": 7, "actions": ["2:10 rollback c5", "4:00 timeout gateway 0.5"]}
+LINK = 'async (drill) => new URL((await import("./oncall/sharing.js")).linkTo(drill)).hash'
+PAGE = """<!doctype html>
+<script id="jupyter-config-data" type="application/json">{"faultlabLearner": {"role": "site", "prefix": ""}}</script>"""
 
 
 @contextlib.contextmanager
@@ -53,10 +81,11 @@ def chromium() -> Iterator[Browser]:
 
 
 class Assets(SimpleHTTPRequestHandler):
-    """Serves the pages' scripts at their address on the site, so that nothing has to be built."""
+    """Serves the pages' scripts at their address on the site, and those in `FOLDERS`, so that nothing is built."""
 
     def translate_path(self, path: str) -> str:
-        return str(SCRIPTS / path.rpartition("/")[2])
+        *_rest, folder, name = path.split("/")
+        return str(FOLDERS.get(folder, SCRIPTS) / name)
 
     def log_message(self, *_args: Any) -> None:
         pass
@@ -77,7 +106,7 @@ def open_page(browser: Browser, origin: str, stored: dict[str, Any] | None = Non
     """Open a blank page in a new profile, which starts with the localStorage and IndexedDB contents in `stored`."""
     origins: Any = [{"origin": origin, **stored}] if stored else []
     page = browser.new_context(storage_state={"cookies": [], "origins": origins}).new_page()
-    page.route("**/work.html", lambda route: route.fulfill(body="<!doctype html>", content_type="text/html"))
+    page.route("**/work.html", lambda route: route.fulfill(body=PAGE, content_type="text/html"))
     page.goto(f"{origin}/faultlab/work.html")
     return page
 
@@ -86,6 +115,9 @@ def record(folder: Path) -> None:
     folder.mkdir()
     with chromium() as browser, site() as origin:
         page = open_page(browser, origin)
+        verdict = Verdict("breaker.threshold", "right", fraction=1.0, title="Opens at the threshold")
+        assert page.evaluate(GRADE, [NOTEBOOK, json.dumps(_sidebar.describe(verdict))]) == {"end": "done"}
+        (folder / "drill-link.txt").write_text(f"on-call.html{page.evaluate(LINK, DRILL)}\n", encoding="utf-8")
         backup = page.evaluate(WORK, [list(file) for file in FILES])
         (state,) = page.context.storage_state(indexed_db=True)["origins"]
     stored = {key: value for key, value in state.items() if key != "origin"}

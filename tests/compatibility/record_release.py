@@ -13,7 +13,10 @@ from pathlib import Path
 import api
 import record
 import record_browser
+import record_class
 import record_disk
+import record_drills
+import record_routes
 import record_term
 
 
@@ -63,6 +66,9 @@ def main(release: Path, *earlier: Path) -> None:
     write_api(release, list(earlier))
     record.samples(release)
     record_term.record(release / "term")
+    record_class.record(release / "class")
+    record_routes.record(release / "routes.json", release / "class")
+    record_drills.record(release / "drills")
     record_disk.record(release / "disk")
     record_browser.record(release / "browser")
     for path in list(release.iterdir()):

@@ -25,6 +25,14 @@ READ = """async () => {
     files: [...(await withFiles()).values()].map(({ path, type, format, content }) => [path, type, format, content]),
   };
 }"""
+READ_GRADE = """async (path) => {
+  const { KernelGrader } = await import("./extension/kernel-grader.js");
+  return (await new KernelGrader({ context: { path } }, "3.2-resilience", String).load()).grade;
+}"""
+READ_LINK = """async (link) => {
+  location.hash = new URL(link, location.href).hash;
+  return (await import("./oncall/sharing.js")).readLink();
+}"""
 
 
 def expected(ran: bool):
@@ -46,3 +54,13 @@ def test_stored_work_opens_and_its_backup_restores(saved):
         new_browser.evaluate(RESTORE, (saved / "backup.json").read_text("utf-8"))
         # Restored code waits for the reader to run it.
         assert new_browser.evaluate(READ) == expected(ran=False)
+
+
+@each_saved("browser/drill-link.txt")
+def test_a_stored_grade_and_a_link_to_a_drill_open(saved):
+    with record_browser.chromium() as browser, record_browser.site() as origin:
+        page = record_browser.open_page(browser, origin, read_json(saved.with_name("storage.json")))
+        grade = page.evaluate(READ_GRADE, record_browser.NOTEBOOK)
+        assert grade["results"]["breaker-threshold"]["status"] == "right"
+        assert grade["sources"][0] == "class CircuitBreaker: ..."
+        assert page.evaluate(READ_LINK, saved.read_text("utf-8")) == record_browser.DRILL

@@ -89,8 +89,8 @@ def reference_plans(release: Path) -> dict[str, Any]:
     assignment = re.compile(rf"^({'|'.join([*PARSERS, 'PREDICTION'])}) \+?= ", re.MULTILINE)
     for cell in filter(assignment.search, code_cells(release)):
         for statement in ast.parse(cell).body:
-            if isinstance(statement, ast.Assign | ast.AugAssign):
-                exec(ast.unparse(statement), {}, plans)
+            if isinstance(statement, ast.Assign | ast.AugAssign | ast.FunctionDef | ast.Import | ast.ImportFrom):
+                exec(ast.unparse(statement), plans)
     return plans
 
 
