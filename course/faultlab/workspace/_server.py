@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 from faultlab.workspace import _globs, _terminal
+from faultlab.workspace._browser_watch import BrowserWatch
 from faultlab.workspace._extension_problems import ExtensionProblems
 
 
@@ -34,7 +35,10 @@ def main() -> None:
 
         def announce(self) -> None:
             try:
-                _terminal.print_problems(problems.find(self))
+                if found := problems.find(self):
+                    _terminal.print_problems(found)
+                else:
+                    BrowserWatch(self)
             finally:
                 _terminal.print_address(self)
 

@@ -32,10 +32,9 @@ def hide_routine_messages(server: Any) -> None:
 
 
 def print_problems(problems: list[str]) -> None:
-    if problems:
-        heading = _("Warning: part of the course's interface didn't load. Fix this, then start the course again:")
-        lines = [f"  - {escape_controls(problem)}" for problem in problems]
-        print("", heading, *lines, "", sep="\n", file=sys.stderr, flush=True)
+    heading = _("Warning: part of the course's interface didn't load. Fix this, then start the course again:")
+    lines = [f"  - {escape_controls(problem)}" for problem in problems]
+    print("", heading, *lines, "", sep="\n", file=sys.stderr, flush=True)
 
 
 def print_address(server: Any) -> None:

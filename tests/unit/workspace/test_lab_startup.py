@@ -152,6 +152,28 @@ def test_a_server_outside_the_course_is_reported(server):
     assert "/home/ann, isn't a course folder" in problem
 
 
+@pytest.mark.parametrize("front_end_starts", [True, False])
+def test_a_front_end_that_fails_in_the_browser_is_reported_once(front_end_starts, capsys):
+    from faultlab.workspace._browser_watch import BrowserWatch
+
+    timers, logged = [], []
+    settings = {"log_function": logged.append}
+    loop = SimpleNamespace(call_later=lambda _delay_s, callback: timers.append(callback))
+    BrowserWatch(SimpleNamespace(io_loop=loop, web_app=SimpleNamespace(settings=settings)))
+    paths = [
+        "/lab",
+        "/lab/api/settings",
+        "/lab/api/settings",
+        "/faultlab/learner/labels" if front_end_starts else "/api",
+    ]
+    for path in paths:
+        settings["log_function"](SimpleNamespace(request=SimpleNamespace(path=path), get_status=lambda: 200))
+    (timer,) = timers
+    timer()
+    assert (WARNING in capsys.readouterr().err) is not front_end_starts
+    assert len(logged) == len(paths)
+
+
 def test_only_a_known_folder_turns_a_wildcard_into_a_name(tmp_path):
     from faultlab.workspace._globs import escape_names
 
