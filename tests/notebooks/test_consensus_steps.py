@@ -49,18 +49,19 @@ def test_the_reference_survives_the_incidents(capsys):
         if cell.id in ANSWERS["Task 1"] + ANSWERS["Task 3"]:
             exec(cell.source, names)
 
-    def output(marker, *edit, node="FastReads"):
+    def output(marker, *edit):
         (source,) = (cell.source for cell in CELLS if marker in cell.source)
-        source = source.replace("replay(FastReads", f"replay({node}")
         exec(source.replace(*edit) if edit else source, names)
         return " ".join(capsys.readouterr().out.replace("│", "").split())
 
-    assert "ann: OK" not in output("replay(Raft,") and output("replay(Raft,").endswith("log=[bob@2]")
-    rescued = output("replay(Raft,", "talk A C; silence", "talk A C; ask cid A; talk A C; silence")
-    assert re.search("ann: OK A → cid: OK .* C denies B its vote for term 4", rescued)
+    lost = output('practice="writes"')
+    assert "ann: OK" not in lost and lost.endswith("log=[bob@2] ✗ Goal: `ann` and `cid` both get an OK.")
+    rescued = output('practice="writes"', "talk A C; silence", "talk A C; ask cid A; talk A C; silence")
+    assert re.search("ann: OK A → cid: OK .* C denies B its vote for term 4.* ✓ Goal", rescued)
+    assert output("FastReads(").endswith("✗ Goal: the reader gets a stale value.")
     deposed = "ask bob A; talk A B C", "timeout B; talk B C; ask bob B; talk B C"
-    assert "x=ann ← stale read" in output("FastReads(", *deposed)
-    assert "x=" not in output("FastReads(", *deposed, node="Raft")
+    assert re.search("x=ann ← stale read .* ✓ Goal", output("FastReads(", *deposed))
+    assert "x=" not in output('replay(Raft, "term log", scenes)')
     slow, halved, too_short = map(int, re.findall(r"(\d+)%", output("Timeouts of")))
     assert halved < slow < too_short
     assert re.findall(r"★ (\w+)", output("    Acceptor,")) == ["west", "west"]

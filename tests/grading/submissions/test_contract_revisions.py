@@ -14,7 +14,8 @@ from faultlab.workspace.material import ROOT
 from tests.answers import code_of
 
 NAME = "3.5-consensus"
-LINE = '_CONTRACT_REVISIONS = {"raft": 3}'
+LINE = '_CONTRACT_REVISIONS = {"raft": 3, "paxos": 2}'
+REVISIONS = {"raft": 3, "paxos": 2}
 
 
 def released(language="en"):
@@ -35,14 +36,14 @@ def sanitized(notebook):
 
 @pytest.mark.parametrize("language", ["en", "ru"])
 def test_the_released_notebook_declares_its_revision_even_without_metadata(language):
-    assert sanitized(released(language)) == ({"raft": 3}, [])
-    assert sanitized({**released(language), "metadata": {}}) == ({"raft": 3}, [])
+    assert sanitized(released(language)) == (REVISIONS, [])
+    assert sanitized({**released(language), "metadata": {}}) == (REVISIONS, [])
 
 
 @pytest.mark.parametrize("line", ["", f"# {LINE}", LINE.replace("3", "1"), LINE.replace("3", "3 +")])
 def test_an_edited_declaration_is_restored(line):
     declared, (finding,) = sanitized(edited(released(), LINE, line))
-    assert declared == {"raft": 3} and "_CONTRACT_REVISIONS" in finding
+    assert declared == REVISIONS and "_CONTRACT_REVISIONS" in finding
 
 
 @pytest.mark.parametrize("value", [None, 2, ["raft"], {"raft": "2"}, {"raft": True}, {"a}\nb": 2}, {"raft": 10**30}])
@@ -73,5 +74,27 @@ def test_an_extra_timer_reset_costs_points_only_in_a_current_copy(tmp_path, monk
         record = json.loads((tmp_path / "grading" / "autograded" / student / NAME / "verdicts.json").read_text("utf-8"))
         verdicts = {key: verdict for key, verdict in record["verdicts"].items() if key.startswith("raft-")}
         failed = {key for key, verdict in verdicts.items() if verdict["score"] != verdict["points"]}
-        assert failed == ({"raft-stable", "raft-up_to_date"} if student == "current" else set())
+        states_the_rule = "_CONTRACT_REVISIONS" in json.dumps(copies[student])
+        assert failed == ({"raft-candidate", "raft-stable", "raft-up_to_date"} if states_the_rule else set())
         assert "Election timer:" in verdicts["raft-stable"]["message"]
+
+
+@pytest.mark.slow
+@pytest.mark.sandbox
+def test_old_votes_cost_the_first_raft_check_in_the_sandbox(tmp_path, monkeypatch):
+    # A probe skips code that raises, so it would pass everything if it couldn't run in the sandbox.
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    shutil.copytree(ROOT / "exercises", tmp_path / "exercises")
+    code = "self.term += 1; self.voted_for = ctx.name; self.votes.add(ctx.name)"
+    notebook = released()
+    (cell,) = (cell for cell in notebook["cells"] if cell["id"] == "raft-1")
+    source = "".join(cell["source"]).replace("raise NotImplementedError()", code, 1)
+    code = "self.term, self.role, self.voted_for = term, FOLLOWER, None"
+    cell["source"] = source.replace("raise NotImplementedError()", code, 1)
+    path = tmp_path / "grading" / "submitted" / "ann" / NAME / f"{NAME}.ipynb"
+    path.parent.mkdir(parents=True)
+    path.write_text(json.dumps(notebook))
+    assert CliRunner().invoke(main, ["--language", "en", "grade", NAME]).exit_code == 0
+    record = json.loads((tmp_path / "grading" / "autograded" / "ann" / NAME / "verdicts.json").read_text("utf-8"))
+    verdict = record["verdicts"]["raft-candidate"]
+    assert verdict["score"] == 0 and "Expected `votes` to be {'n1'}, but it's {'n1', 'n2'}." in verdict["message"]

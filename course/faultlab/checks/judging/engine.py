@@ -112,6 +112,7 @@ class Engine:
         self.examples = {rule: [Original(_case_lines(text)) for text in texts] for rule, texts in spec.examples.items()}
         self.visible = [case for cases in self.examples.values() for case in cases]
         self._added_in = {tuple(self.examples[rule][i]): revision for (rule, i), revision in spec._added_in.items()}
+        self._decisive = {tuple(self.examples[rule][i]): rule for rule, i in spec._decisive}
         # These results are the same for every submission, so cache them.
         self.match = lru_cache(maxsize=20_000)(self._match)
         self._generated = lru_cache(maxsize=2_000)(self._generate)
@@ -181,7 +182,7 @@ class Engine:
         """Run a case, unless it has run already. One that isn't `required` is skipped if it can't run or may hang."""
         findings = self._findings(t)
         key = tuple(case)
-        if key in self._added_in and not applies(t, self.spec.topic, self._added_in[key]):
+        if key in self._added_in and not applies(t, self.spec._contract or self.spec.topic, self._added_in[key]):
             return Report()
         if key not in findings.reports:
             hangs_max = HANGS_MAX if t.hidden else 1
@@ -303,6 +304,8 @@ class Engine:
             is_charged = main_suspect == rule
             if is_charged and other_suspects and not is_pasted:  # a rule known to be broken takes the blame instead
                 is_charged = self._broken_rules(t).isdisjoint(other_suspects)
+            if is_rule_example and self._decisive.get(tuple(case)) == rule and violation.step == len(case) - 1:
+                is_charged = True
             if is_charged or main_suspect == EVERY_RULE:
                 t.minimal_case = case[: violation.step + 1]
                 self._fill_card(t, report, violation)

@@ -326,7 +326,8 @@ class Replicated(Spec):
 
     def mix(self, rng: random.Random, replicas: Sequence[str]) -> Iterator[str]:
         """Each case draws on only a few values and features, so updates collide and mistakes show up in isolation."""
-        operations = self.operations()
+        # A private operation is only for examples, so adding one leaves each seed's case as it was.
+        operations = {name: op for name, op in self.operations().items() if not name.startswith("_")}
         domains = {key: d for op in operations.values() for key, d in op.domains.items() if not callable(d)}
         pools = {key: rng.choices(domain, k=rng.choice([1, 2, 3, 6])) for key, domain in domains.items()}
         weights = {name: op.weight * rng.choice([0.1, 1, 1, 2]) for name, op in operations.items()}

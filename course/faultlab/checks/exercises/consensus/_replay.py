@@ -39,10 +39,11 @@ class CorrectAcceptor(paxos.Acceptor):
     prepare, accept = paxos.Acceptor.phase_1b, paxos.Acceptor.phase_2b
 
 
-def replay(node: Factory, fields: str, scenes: dict[str, str]) -> None:
+def replay(node: Factory, fields: str, scenes: dict[str, str], practice: str = "") -> None:
     """Run each scene on nodes A, B, and C, and print the messages that matter and the nodes' fields.
 
-    `scenes` maps captions to `raft_stages` commands, joined by `;`. `newest A B` delivers A's last message to B."""
+    `scenes` maps captions to `raft_stages` commands, joined by `;`. `newest A B` delivers A's last message to B.
+    With `practice`, a last line says whether the scenes meet the goal of step 8 ("reads") or step 9 ("writes")."""
     calls = {name: ("write", "x", name) for name in ("ann", "bob", "cid")} | {"reader": ("read", "x")}
     clients = [Client(name, [call], to="A B C") for name, call in calls.items()]
     nodes = dict.fromkeys("ABC", node)
@@ -70,6 +71,29 @@ def replay(node: Factory, fields: str, scenes: dict[str, str]) -> None:
                 _print_step(trace, step, acknowledged)
         events_printed = len(trace)
         _print_nodes(trace.state(events_printed - 1), fields.split(), acknowledged, is_final=number == len(scenes))
+    if practice:
+        _print_goal(practice, story(nodes, script, clients))
+
+
+def _print_goal(practice: str, trace: Trace) -> None:
+    acknowledged: list[str] = []
+    has_stale_read = False
+    for step in handled(trace):
+        for at, _request, value in step.answers:
+            if trace[at].other == "reader":
+                has_stale_read |= _is_stale(step, value, acknowledged)
+            elif trace[at].other not in acknowledged:
+                acknowledged.append(trace[at].other)
+    if practice == "reads":
+        is_met, goal = has_stale_read, _("Goal: the reader gets a stale value.")
+    else:
+        is_met, goal = {"ann", "cid"} <= set(acknowledged), _("Goal: `ann` and `cid` both get an OK.")
+    print("✓" if is_met else "✗", goal)
+
+
+def _is_stale(step: Handled, value: Any, acknowledged: list[str]) -> bool:
+    overwritten = [None, *acknowledged][:-1]  # x starts as None, and only its latest value is current
+    return step.kind == "request" and value in overwritten
 
 
 def _print_step(trace: Trace, step: Handled, acknowledged: list[str]) -> None:
@@ -79,8 +103,7 @@ def _print_step(trace: Trace, step: Handled, acknowledged: list[str]) -> None:
     for at, _request, value in step.answers:
         client = trace[at].other
         if client == "reader":
-            overwritten = [None, *acknowledged][:-1]  # x starts as None, and only its latest value is current
-            note = _("← stale read") if step.kind == "request" and value in overwritten else ""
+            note = _("← stale read") if _is_stale(step, value, acknowledged) else ""
             print(f"   {step.node} → reader: x={value}", note)
         elif client not in acknowledged:
             acknowledged.append(client)

@@ -17,6 +17,7 @@ from contextlib import suppress
 from functools import partial
 from typing import NoReturn
 
+from faultlab.checks.exercises.consensus import _paxos_retries, _probes
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.paxos_rules import (
     ANSWER,
@@ -45,8 +46,10 @@ from faultlab.checks.exercises.consensus.paxos_rules import (
     well_formed,
     words,
 )
-from faultlab.checks.exercises.consensus.searching import memo, remote, search
+from faultlab.checks.exercises.consensus.searching import CachedRemote, memo, remote, search
 from faultlab.checks.judging import Failed, Schedule, Trial, register
+from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging.nodes import Remote
 from faultlab.checks.judging.runs import Nodes, run, sound, wrong
 from faultlab.checks.judging.subject import Ref
 from faultlab.i18n import N_, _, number
@@ -190,6 +193,18 @@ def _is_due_to_restart(t: Trial, trace: Trace, breach: Breach) -> bool:
     return all(other.about in (TOLD, NACK) for other in breaches(without_restarts, ["a1"]))
 
 
+def _has_steps(t: Trial) -> bool:
+    """Whether the learner's copy splits Paxos into steps, which came with revision 3 of the Raft task."""
+    return applies(t, "raft", 3)
+
+
+def _run_probes(t: Trial, schedule: Schedule) -> Schedule:
+    """Run the steps that name a probe, and return the other steps."""
+    for name in (step for step in schedule if isinstance(step, str)):
+        _probes.run(t, name)
+    return [step for step in schedule if not isinstance(step, str)]
+
+
 # The acceptor, and couriers
 
 STEP_S, LATENCY_S = 0.1, 0.01
@@ -262,14 +277,22 @@ def _steps(rng: random.Random, words_: Sequence[str], count: int) -> Schedule:
         [["prepare", "p2", 2], ["prepare", "p1", 2], ["prepare", "p3", 1]],
         [["prepare", "p1", 3], ["prepare", "p2", 1], ["prepare", "p3", 2]],
         [["prepare", "p1", 9], ["prepare", "p1", 10]],
+        [["prepare", "p2", 2], ["restart"], ["prepare", "p1", 1]],
+        ["a promise after an accepted value"],
+        ["a promise is stored first"],
     ],
     generate=lambda rng: _steps(rng, ["prepare"], 6),
     hidden=4,
 )
 def promise(t: Trial, schedule: Schedule) -> None:
     """The schedule: the prepares that arrive."""
-    trace, control_s = carried(t, schedule, control=CONTROL[:1])
-    judged(t, trace, ["a1"], [SILENT, REFUSAL, NACK], control_s)
+    about = [SILENT, REFUSAL, NACK]
+    if _has_steps(t):
+        about.append(REPORT)
+    else:
+        schedule = [step for step in schedule if step != ["restart"]]
+    trace, control_s = carried(t, _run_probes(t, schedule), control=CONTROL[:1])
+    judged(t, trace, ["a1"], about, control_s)
 
 
 @register(
@@ -346,13 +369,14 @@ def _make_memory(rng: random.Random) -> Schedule:
         [["accept", "p3", 2], ["restart"], ["accept", "p1", 1], ["prepare", "p2", 3]],
         [["accept", "p1", 1, ""], ["restart"], ["prepare", "p2", 1]],
         [*SAME_VALUE, ["restart"]],
+        ["a value is stored first"],
     ],
     generate=_make_memory,
     hidden=5,
 )
 def memory(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive, and restarts. Before the first restart nothing is judged."""
-    trace, found = _apart_from_accepting(t, schedule)
+    trace, found = _apart_from_accepting(t, _run_probes(t, schedule))
     again = next((i for i, row in enumerate(trace.rows) if row[1] == "start" and row[5] == "again"), len(trace))
     relevant = [breach for breach in found if breach.about not in (TOLD, NACK)]
     if not any(breach.at > again for breach in relevant):
@@ -386,10 +410,13 @@ def proposed(
     loss: float = 0.0,
     duplicate: float = 0.0,
     until_s: float = ANSWERED_S,
+    _supply_timer: bool = False,
 ) -> Trace:
     """The run of the learner's proposers "p1", ... (as many as `clients` speak to) with acceptors of the judge."""
     proposers = sorted({name for client in clients for name in client.to})
     nodes = dict.fromkeys(proposers, t.objects[0])
+    if _supply_timer:
+        nodes = dict.fromkeys(proposers, partial(_paxos_retries.RetryingNode, Remote(t.subject, t.objects[0])))
     nodes |= {f"a{i}": partial(Elder, past_of(past)) for i, past in enumerate(pasts, 1)}
     network = Network(latency, loss=loss, duplicate=duplicate)
     return run(t, nodes, Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients))
@@ -427,6 +454,14 @@ SCRIPTS = {
         ("deliver", "a1", "p1", "accepted"),
         ("talk", "p1 a2 a3"),
     ],
+    "promises after the retry": [
+        ("ask", "c1", "p1"),
+        ("deliver", "p1", "a1", "prepare"),
+        ("deliver", "p1", "a2", "prepare"),
+        ("timer", "p1", RETRY),
+        ("deliver", "a1", "p1", "promise"),
+        ("deliver", "a2", "p1", "promise"),
+    ],
 }
 
 
@@ -435,9 +470,10 @@ def scripted(t: Trial, schedule: Schedule, about: Sequence[str]) -> Schedule:
     want the same value, and two nodes that are no acceptors stand by."""
     nodes = {"p1": t.objects[0], "p2": Node, "l1": Node} | dict.fromkeys(names("a", 3), Elder)
     asking = [client(1), client(1, name="c2")]
+    stepper = _paxos_retries.RetryingStepper if _has_steps(t) else CachedRemote
     for name in (step for step in schedule if isinstance(step, str)):
         try:
-            trace = story(script=SCRIPTS[name], clients=asking, **remote(t, nodes))
+            trace = story(script=SCRIPTS[name], clients=asking, **remote(t, nodes, _stepper=stepper))
         except Stuck as stuck:
             trace = stuck.trace
         judged(t, sound(t, trace), ["p1"], about)
@@ -511,16 +547,30 @@ def _make_pasts(rng: random.Random) -> list[list[Plain] | None]:
     return [rng.choice(kinds) for _acceptor in range(rng.choice([3, 4, 5]))]
 
 
+_QUORUM = "only a quorum counts"
+
+
+def _waits_for_quorum(t: Trial) -> None:
+    """The part of `paxos.majority` that doesn't need step 2: late promises, duplicates, and half of the acceptors."""
+    scripted(t, ["promises after the retry"], [MAJORITY])
+    half_down = [crash("a3", 0.0), crash("a4", 0.0)]
+    trace = proposed(t, [None] * 4, 1, QUICK, clients=[client(1)], faults=half_down, duplicate=1.0, until_s=0.09)
+    judged(t, trace, ["p1"], [MAJORITY])
+
+
 @register(
     "paxos.adopt",
     title=N_("Rule 6: A proposer adopts the value with the highest reported ballot, or else a client's"),
-    examples=[*([[pasts, seed]] for seed, pasts in enumerate(PASTS)), ["promises after a restart"]],
+    examples=[*([[pasts, seed]] for seed, pasts in enumerate(PASTS)), ["promises after a restart"], [_QUORUM]],
     generate=lambda rng: [[_make_pasts(rng), rng.randint(1, 10**6)]],
     hidden=8,
 )
 def adopt(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run what each acceptor has accepted before ([round, name, value] or nothing), and a seed.
     A second client asks while the first ballot is under way."""
+    if _QUORUM in schedule and _has_steps(t):
+        _waits_for_quorum(t)
+    schedule = [step for step in schedule if step != _QUORUM]
     for pasts, seed in scripted(t, schedule, [VALUE]) or [[[None] * 3, 1]]:
         second_s = random.Random(seed).uniform(0.01, 0.08)
         asking = [client(1, to=HEIR), client(2, second_s, HEIR)]
@@ -546,7 +596,7 @@ def answer(t: Trial, schedule: Schedule) -> None:
     """The schedule as in `adopt`. The network is slow and loses votes; the third client comes when all is over."""
     for pasts, seed in scripted(t, schedule, [ANSWER]) or [[[None] * 3, 1]]:
         asking = [client(1, to=HEIR), client(2, 0.05, HEIR), client(3, ANSWERED_S - 1, HEIR)]
-        trace = proposed(t, pasts, seed, SLOW, clients=asking, loss=0.15, duplicate=0.3)
+        trace = proposed(t, pasts, seed, SLOW, clients=asking, loss=0.15, duplicate=0.3, _supply_timer=_has_steps(t))
         judged(t, trace, [HEIR], [ANSWER])
         all_answered(t, trace, ["c1", "c2", "c3"])
 

@@ -27,7 +27,14 @@ from random import Random
 from typing import Any
 
 from faultlab._compat import old_signature
-from faultlab.checks.exercises.consensus import _raft_timers, raft_decisions, raft_diagnosis, raft_view
+from faultlab.checks.exercises.consensus import (
+    _probes,
+    _raft_steps,
+    _raft_timers,
+    raft_decisions,
+    raft_diagnosis,
+    raft_view,
+)
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.raft_decisions import CASES, ENTRIES
 from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE, SITUATIONS, STORIES
@@ -186,7 +193,7 @@ def _play_case(t: Trial, step: str, case: raft_decisions.Case) -> tuple[Trace, T
 
 # The cases that a revision of the contract added, each with that revision.
 _REVISED = {name: (case, _raft_timers.REVISION) for name, case in _raft_timers.CASES.items()}
-_REVISED["a candidate steps down"] = CASES["a candidate is two terms behind"], 3
+_REVISED |= {name: (case, _raft_steps.REVISION) for name, case in _raft_steps.CASES.items()}
 
 
 def _check_revised(t: Trial, step: str, case: raft_decisions.Case, revision: int) -> None:
@@ -407,6 +414,9 @@ def _by_step(
                 elif not schedule:
                     explored(t, "one timeout", NAMES, *_united(step))
                 for name, value in schedule:
+                    if name in _probes.PROBES:
+                        _probes.run(t, name)
+                        continue
                     if name in _REVISED:
                         _check_revised(t, step, *_REVISED[name])
                         continue
@@ -497,7 +507,14 @@ def _all_hold_entries(count: int) -> Reached:
 @register(
     "raft.candidate",
     title=N_("A node starts a new term, or adopts a higher one"),
-    examples=shown("start", "a voter stands twice", "a candidate steps down"),
+    examples=shown(
+        "start",
+        "a voter stands twice",
+        "a candidate steps down",
+        "votes from an earlier term",
+        "fields from an earlier term",
+        "timer: a higher term",
+    ),
     generate=lambda rng: orders(rng, "start"),
     hidden=1,
 )
@@ -555,6 +572,7 @@ def _as_it_should(s: Snapshot) -> bool | str:
     examples=[
         *shown("late questions", "a no before the yeses", "votes for a follower", "one timeout"),
         [["two are down", 1]],
+        *shown("a candidate's log is behind"),
     ],
     generate=lambda rng: [*orders(rng, "one timeout"), ["two are down", rng.randrange(10**6)]],
     hidden=1,
@@ -586,7 +604,13 @@ def election_safety(t: Trial, situation: str, order: str) -> None:
 @register(
     "raft.vote_kept",
     title=N_("A node doesn't vote twice in a term, even after a crash"),
-    examples=shown("a candidate restarts", "a term without a vote", "a leader restarts", "rivals and a crash"),
+    examples=shown(
+        "a candidate restarts",
+        "a term without a vote",
+        "a leader restarts",
+        "rivals and a crash",
+        "only what others rely on is saved",
+    ),
     generate=lambda rng: orders(rng, "a leader restarts", "rivals and a crash"),
     hidden=1,
 )
@@ -786,7 +810,13 @@ def _draws(t: Trial, trace: Trace, formed: Trace) -> None:
     "raft.replicated",
     title=N_("An entry is replicated to every node and committed"),
     examples=shown(
-        "followers hold different parts", "a call on its way", "two entries at once", "two of five are down", "a leader"
+        "followers hold different parts",
+        "a call on its way",
+        "two entries at once",
+        "two of five are down",
+        "a leader",
+        "a new leader has nothing to commit",
+        "the leader calls commit",
     ),
     generate=lambda rng: orders(rng, "five nodes", "two entries at once", "two of five are down", "a leader"),
     hidden=1,
@@ -857,7 +887,12 @@ UP_TO_DATE = {"stale leader": 2, "rejoin": 1, "a leader": 1}
     "raft.up_to_date",
     title=N_("A node that's missing committed entries can't be elected, but an up-to-date node can"),
     examples=shown(
-        "the second candidate is better", "older and longer", *UP_TO_DATE, *ELECTABLE, *_raft_timers.REPLICATION_CASES
+        "the second candidate is better",
+        "older and longer",
+        *UP_TO_DATE,
+        *ELECTABLE,
+        *_raft_timers.REPLICATION_CASES,
+        "same term and shorter",
     ),
     generate=lambda rng: orders(rng, rng.choice(["stale leader", "rejoin"]), rng.choice([*ELECTABLE])),
     hidden=1,

@@ -62,7 +62,13 @@ class Cart(Replicated):
         "40 times tablet.add('tea') & restart tablet & tablet -> phone & phone.remove('tea')",
         "150 times phone.remove('item {i}') & tablet.add('item {i}', 0)",
     )
-    _added_in: ClassVar = {("removal", 0): 2}
+    _decisive: ClassVar[Sequence[tuple[str, int]]] = (
+        ("removal", 6),
+        *(("sets", index) for index in (4, 5, 6)),
+        ("conflicts", 6),
+        *(("settles", index) for index in (2, 3, 4, 5)),
+    )
+    _added_in: ClassVar = dict.fromkeys([("removal", 0), ("offline", 5), *_decisive], 2)
     scenarios: ClassVar = {
         "local": [
             "phone.remove('tea'); phone.add('tea', 2); phone.add('tea'); phone.remove('tea'); phone.add('tea')",
@@ -74,6 +80,9 @@ class Cart(Replicated):
             "phone.add('tea'); phone.set_quantity('tea', 3); phone.set_quantity('tea', 1); "
             "phone.set_quantity('tea', 2)",
             "phone.add('tea'); tablet.set_quantity('tea', 3); phone -> tablet; tablet.conflicts()",
+            f"{SHARED}; tablet.set_quantity('milk', 1)",
+            f"{SHARED}; tablet.set_quantity('milk', 6); phone.remove('milk'); phone -> tablet",
+            f"{SHARED}; phone.set_quantity('milk', 2); tablet.remove('milk'); tablet -> phone",
         ],
         "refuses": ["phone.add('tea'); phone.add('tea', 0); phone.add('tea', -1); phone.set_quantity('tea', -1)"],
         "sums": ["phone.add('milk', 2); tablet.add('milk', 3); tablet.add('tea'); tablet -> phone"],
@@ -86,6 +95,7 @@ class Cart(Replicated):
             "phone -> tablet",
             f"{SHARED}; tablet.add('milk'); laptop.add('milk'); laptop -> tablet; tablet.remove('milk'); "
             "tablet.add('milk')",
+            f"{SHARED}; tablet.remove('milk'); phone -> tablet",
         ],
         "offline": [
             f"{SHARED}; phone -> tablet; tablet -> laptop; tablet.remove('milk'); phone -> tablet",
@@ -94,6 +104,7 @@ class Cart(Replicated):
             "phone.set_quantity('tea', 5); phone -> tablet; phone.set_quantity('tea', 3); phone -> tablet",
             "phone.set_quantity('tea', 5); phone -> s1; phone.remove('tea'); phone -> tablet; s1 -> tablet; "
             "phone.set_quantity('tea', 3); phone -> tablet; phone.remove('tea'); phone -> tablet",
+            "phone.add('tea'); tablet.add('tea', 2); laptop.add('tea', 4); laptop -> tablet; tablet -> phone",
         ],
         "restart": [
             f"{SHARED}; restart phone; phone.add('milk'); phone -> tablet",
@@ -106,10 +117,15 @@ class Cart(Replicated):
             f"{CONTESTED}; laptop.set_quantity('milk', 3); laptop -> tablet; tablet.conflicts()",
             f"{CONTESTED}; laptop.set_quantity('milk', 9); laptop -> tablet; tablet.conflicts()",
             f"laptop.set_quantity('milk', 3); laptop -> phone; {CONTESTED}",
+            "phone.set_quantity('milk', 6); tablet.add('milk', 2); phone -> tablet",
         ],
         "settles": [
             "phone.set_quantity('milk', 3); tablet.set_quantity('milk', 3); phone -> tablet; tablet.conflicts()",
             f"{CONTESTED}; tablet.set_quantity('milk', 4); tablet.conflicts(); tablet -> phone; phone.conflicts()",
+            f"{CONTESTED}; tablet.remove('milk')",
+            f"{CONTESTED}; tablet.add('milk'); tablet.set_quantity('milk', 4)",
+            f"{CONTESTED}; tablet.set_quantity('milk', 4); tablet -> phone",
+            "phone.set_quantity('milk', 5); phone -> tablet; phone.set_quantity('milk', 3); phone -> tablet",
         ],
         "size": [f"{SHARED}; {workload}; phone.state(); tablet.state()" for workload in workloads],
     }
@@ -229,6 +245,7 @@ class LargeCart(Cart):
         f"within({LINES_ONE}, d1, 'add', 'd0 item 0', 5); within({LINES_ONE}, d1, 'remove', 'd1 item 0')",
         f"within({LINES_EACH * LARGE_ITEMS}, d1, 'items')",
     )
+    _decisive: ClassVar = ()
     _added_in: ClassVar = {}
     scenarios: ClassVar = {"large": ["; ".join(steps)]}
     prelude = f"""{PRELUDE}

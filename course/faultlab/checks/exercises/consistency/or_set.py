@@ -68,8 +68,14 @@ class ORSet(Replicated):
             "a.add('ox'); a -> s1; a.add('ant'); s1 -> a; a.add('bee'); a -> b",
         ],
         "restart": [f"{SHARED}; a.remove('ox'); a -> b; restart a; a.add('ant'); a -> b"],
-        "size": [f"a.add('ox'); a -> b; {workload}; a.state(); b.state()" for workload in workloads],
+        "size": [
+            *(f"a.add('ox'); a -> b; {workload}; a.state(); b.state()" for workload in workloads),
+            f"{SHARED}; b.remove('ox'); a.add('ox'); b -> a",  # skipping the second addition would keep the state small
+        ],
     }
+    _decisive = (("size", len(workloads)),)
+    _added_in: ClassVar = dict.fromkeys(_decisive, 2)
+    _contract = "cart"  # the copies with its revision 2 are the ones that split this task into steps
 
     def removals(self, replica: str, item: str) -> int:
         return sum(update.kind == "remove" and update.item == item for update in self.known[replica])

@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
-from faultlab.checks.judging.replicas import READ, Replicated, Update, when
+from faultlab.checks.judging.replicas import PRELUDE, READ, Replicated, Update, when
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
@@ -106,6 +106,9 @@ class Register(Replicated):
         "stale": [
             "a.write('red', None); ctx = copy(a.read()[1]); a.write('blue', copy(ctx)); a.write(0, copy(ctx))",
             "a.write('red', None); ctx = copy(a.read()[1]); b.write('blue', None); b -> a; a.write(0, copy(ctx))",
+            "a.write('red', None); b.write('blue', None); ctx = copy(b.read()[1]); a.write(0, copy(ctx))",
+            "a.write('red', None); replicate(a, b); ctx = copy(b.read()[1]); a.write('blue', None); "
+            "replicate(a, b); b.write(0, copy(ctx))",
         ],
         "merges": [
             "a.write('red', None); b.write('red', None); b.write(None, None); a -> b; b -> a",
@@ -120,6 +123,20 @@ class Register(Replicated):
             "9 times a.write('red', None); a -> b; a.write('blue', None); a -> b",
         ],
     }
+    _decisive = (("stale", 3),)
+    _added_in: ClassVar = {("stale", 2): 2, ("stale", 3): 2}
+    _contract = "cart"  # the copies with its revision 2 are the ones that split this task into steps
+    # Only a merge gives a replica another's dots. Until step 3 is written, the starter code's fields stand in for it.
+    prelude = f"""{PRELUDE}
+def replicate(source, replica):
+    try:
+        replica.merge(copy(source.state()))
+    except NotImplementedError:
+        if vars(replica).keys() != {{"_replica", "_values", "_seen"}}:
+            raise
+        replica._values.update(source._values)
+        replica._seen.update(source._seen)
+"""
 
     def __init__(self) -> None:
         super().__init__()
@@ -144,6 +161,10 @@ class Register(Replicated):
         keep_rules = when(overwritten < len(siblings), "stale" if seen else "concurrent")
         rules = [*when(overwritten > 1, "settles"), *keep_rules, *when(overwritten or not keep_rules, "replaces")]
         self.update(result, Update(replica, "write", amount=value), rules, cancels=seen)
+
+    @operation("replicate({source}, {replica})", then=READ, weight=0)
+    def _replicate(self, result: Result, source: str, replica: str) -> None:
+        self.sync(result, replica, source)
 
     def expected(self, live: list[Update]) -> list[Any]:
         return [update.amount for update in live]

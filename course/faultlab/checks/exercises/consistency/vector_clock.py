@@ -54,11 +54,12 @@ class Clock(Spec):
             NEW + "a.tick()\na.receive({'A': 1})\na.receive({'A': 5})\na.tick()",
             NEW + "a.receive({'B': 9})\na.receive({'B': 10})\na.receive({'A': 1, 'B': 9})",
             NEW + "a.receive({'B': 2, 'C': 1})\na.receive({'B': 1, 'C': 3, 'A': 4})",
+            NEW + "[a.receive({'B': 1}), a.receive({'B': 2})]",
         ],
         "unknown": [NEW + "a.tick()\na.receive({'P': 3})\na.receive({'Q': 0})\na.receive({})"],
         "causality": [NEW + "a.receive({'B': 2})\na.tick()\na.send()"],
     }
-    _added_in: ClassVar = {("tick", 1): 2}
+    _added_in: ClassVar = {("tick", 1): 2, ("receive", 3): 2}
     length = 12
     cases_per_seed = 3
     dry_run = True
@@ -101,6 +102,12 @@ class Clock(Spec):
         first, second = self.value_of("tick", result)
         message = _("Two events have the same stamp. Does tick() return a copy of the updated vector?")
         self.require("tick", first != second, message)
+
+    @operation("[{clock}.receive({first}), {clock}.receive({second})]")
+    def _keep_received_stamp(self, result: Result, clock: str, first: Vector, second: Vector) -> None:
+        earlier, later = self.value_of("receive", result)
+        message = _("Two events have the same stamp. Does receive() return a copy of the updated vector?")
+        self.require(["receive", "tick"], earlier != later, message)
 
     @operation("{clock}.send()", then=VECTOR, clock=any_clock)
     def send(self, result: Result, clock: str) -> None:

@@ -7,7 +7,7 @@ import threading
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.consensus import raft, raft_view
+from faultlab.checks.exercises.consensus import _probes, raft, raft_view
 from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE
 from faultlab.checks.judging import play
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -385,7 +385,7 @@ def test_every_step_of_a_schedule_is_a_known_situation_story_or_run(name):
     made = [check.generate(random.Random(f"{name}/{seed}")) for seed in SEEDS]
     assert made == [check.generate(random.Random(f"{name}/{seed}")) for seed in SEEDS]
     for what, value in (step for schedule in [*check.examples, *made] for step in schedule):
-        if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES | raft._REVISED:
+        if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES | raft._REVISED | _probes.PROBES:
             assert sorted(value) == list(raft.NAMES)
         else:
             assert type(what) is str and type(value) is int

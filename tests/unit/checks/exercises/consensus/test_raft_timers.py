@@ -19,7 +19,8 @@ from tests.sampling import sampled
 (TASK,) = (task for task in loading.tasks_of("3.5-consensus") if task.name == "raft")
 ANSWERS = {candidate.name: candidate for candidate in loading.candidates(TASK)}
 CASES = {"raft.stable": _raft_timers.ELECTION_CASES, "raft.up_to_date": _raft_timers.REPLICATION_CASES}
-RECORDS = sorted(Path(ROOT, "tests", "compatibility").glob("*/solved.json"))
+# The releases whose copies don't state the rule.
+RECORDS = [Path(ROOT, "tests", "compatibility", name, "solved.json") for name in ("12aa5a4", "9a5f952", "e7b4640")]
 CARDS = {
     "resets_on_any_higher_term": "A reset its timer just because B's `vote` response carried a higher term (2).",
     "resets_when_a_candidate_steps_down": "carried a higher term (2).",
