@@ -109,7 +109,7 @@ class Audit:
 def report(task: Task, options: argparse.Namespace) -> Iterator[str]:
     operators: list[Operator] = [omissions, mutations] if options.all_mutations else [omissions]
     counts = dict.fromkeys((CAUGHT, SHARED, UNTESTED, GAP), 0)
-    for finding in Audit(task, options.seeds).findings(operators):
+    for finding in Audit(task, options.seeds).findings(operators, options.gaps_only):
         if not any(counts.values()):
             yield f"\n{task.title}"
         counts[finding.kind] += 1
@@ -128,6 +128,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--only", nargs="+", default=["*"], help="run only matching tasks, such as 'breaker' or '3.6'")
     parser.add_argument("--seeds", type=int, default=0, help="hidden cases per check (default: only the examples)")
     parser.add_argument("--all-mutations", action="store_true", help="also change operators and constants (slower)")
+    parser.add_argument("--gaps-only", action="store_true", help="skip the code that can't have a gap (faster)")
     options = parser.parse_args(arguments)
     if options.seeds < 0:
         parser.error("--seeds can't be negative")
