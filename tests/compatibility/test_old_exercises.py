@@ -134,7 +134,10 @@ def test_every_exercise_of_that_time_still_has_full_marks(commit, name, tmp_path
         wanted = {grade_id: answer for grade_id, answer in wanted.items() if answer not in known}
     cells = [cell for cell in job.cells if cell.grade_id is None or cell.grade_id in wanted]
     judgement = replace(job, cells=cells).run().judgement
-    assert (judgement.errors, judgement.skipped) == ({}, {})
+    # An ungraded experiment may fail, because the sandbox has neither the models nor the panels.
+    graded_code = {cell["source"] for cell in notebook.cells if "nbgrader" in cell["metadata"]}
+    errors = {index: error for index, error in judgement.errors.items() if cells[index].source in graded_code}
+    assert (errors, judgement.skipped) == ({}, {})
     assert judgement.verdicts.keys() == wanted.keys()
     assert {grade_id: v.message for grade_id, v in judgement.verdicts.items() if v.fraction != 1} == {}
 
