@@ -143,7 +143,8 @@ class Course:
                 "Only course staff can do this, and {path} hasn't been set up. If you teach this course, add "
                 "c.Faultlab.role = 'staff' to ~/.jupyter/nbgrader_config.py."
             )
-        raise CourseError(f"{_(text, path=self.exchange)} {self.self_study_hint()}".strip())
+            raise CourseError(f"{_(text, path=self.exchange)} {self.self_study_hint()}".strip())
+        raise CourseError(_(text))
 
     def self_study_hint(self) -> str:
         """Return a hint on studying alone if the site's exchange has no Faultlab course, or else ""."""
@@ -184,9 +185,9 @@ class Course:
             text = N_("Unknown assignment {name}. Available assignments: {known}.")
             if not known:
                 text = N_("Unknown assignment {name}. No assignments have been built yet; run `faultlab build` first.")
-        elif hint := self.self_study_hint():
-            raise CourseError(hint)
         elif not os.path.isdir(self.exchange):
+            if hint := self.self_study_hint():
+                raise CourseError(hint)
             text = N_("Can't find the course's exchange folder, {path}. Contact your instructor.")
         elif known:
             text = N_("{name} hasn't been released. Released assignments: {known}.")
