@@ -54,6 +54,17 @@ def example(per_minute: int, error_rate: float, slow_rate: float, *batches: tupl
     return "\n".join(lines)
 
 
+def zero_counts() -> str:
+    """Return a test case for the first minutes of a low-traffic release. Batches rarely have a zero in the control."""
+    lines = []
+    for minute in range(1, BROKEN_DEADLINE_MIN + 1):
+        requests = minute * LOW_TRAFFIC_PER_MINUTE[0]
+        control_requests = requests * _rollout.CONTROL_PER_CANARY_REQUEST
+        for canary, control in [((1, 1), (0, 8)), ((1, 1), (8, 0)), ((0, 0), (0, 0))]:
+            lines.append(f"judge_canary(Stats{(requests, *canary)}, Stats{(control_requests, *control)}, {minute})")
+    return "\n".join(lines)
+
+
 def parse_decisions(value: Any) -> list[Decision] | None:
     """Return the decisions, or None if they're malformed. `value` comes from the learner's process."""
     if not isinstance(value, list) or len(value) != RELEASES:
@@ -83,7 +94,10 @@ class Canary(Spec):
             example(1000, 0.005, 0.02, ("same", "errors"), ("more errors", None), ("better", None)),
             example(1000, 0.02, 0.02, ("same", None), ("more errors", "errors")),
         ],
-        "latency": [example(1000, 0.005, 0.01, ("slower", None), ("same", "latency"))],
+        "latency": [
+            example(1000, 0.005, 0.01, ("slower", None), ("same", "latency")),
+            example(1000, 0.005, 0.01, ("better", "latency"), ("slower", "latency")),
+        ],
         "speed": [
             example(1000, 0.003, 0.05, ("broken", None), ("same", None), ("more errors", None)),
             example(5000, 0.01, 0.01, ("slower", None), ("same", None)),
@@ -91,6 +105,7 @@ class Canary(Spec):
         "low_traffic": [
             example(40, 0.01, 0.05, ("same", None), ("more errors", None), ("broken", None)),
             example(40, 0.02, 0.01, ("slower", None), ("same", None)),
+            zero_counts(),
         ],
     }
     prelude = inspect.getsource(_rollout)
@@ -141,6 +156,15 @@ class Canary(Spec):
         # A constant answer is instant and often right, so these rules need both answers on releases that aren't broken.
         if self.correct_answers != {PROMOTE, ROLLBACK}:
             self.satisfied -= {"speed", "low_traffic"}
+
+    @operation(
+        "judge_canary(Stats({requests}, {errors}, {slow}), Stats({old_requests}, {old_errors}, {old_slow}), {minute})"
+    )
+    def decide(self, result: Result, **counts: int) -> None:
+        """One call proves nothing about a judge's accuracy, so it only has to return."""
+        if result.error is not None:
+            message = _("Your code {did}. In either group, errors and slow can be zero.", did=result)
+            self.require("low_traffic", False, message)
 
     def judge_batch(self, rules: list[str], batch: Batch, needed: int, deadline_min: int) -> bool:
         """Require at least `needed` right decisions by `deadline_min` minutes, and return whether there were."""
