@@ -47,6 +47,8 @@ class Balancer(Spec):
             example(("r1", 0), ("r1", 0, True), ("r2", 0), ("r2", 0, True), ("r3", 0)),
             example(("r1", 0), ("r2", 0), ("r3", 0), ("r1", 0, True), ("r4", 1)),
             example(("r1", 0), ("r2", 0), ("r1", 1, False), ("r3", 2)),
+            example(("r1", 0), ("r2", 0), ("r2", 1, True), ("r1", 1, True), ("r3", 2)),
+            "balancer = Balancer(names := ['B', 'A'])\nBalancer(names).choose(0)\nr1 = balancer.choose(1)",
         ],
         "failures": [
             example(("r1", 0), ("r1", 0.5, False), ("r2", 1), ("r2", 1, True), ("r3", 10.25)),
@@ -55,6 +57,7 @@ class Balancer(Spec):
             *(example(*_TWO_FAILURES, ("r4", 5, True), ("r5", now_s)) for now_s in (12, 20)),
         ],
     }
+    _added_in: ClassVar = {("turns", 4): 2}
 
     @operation("balancer = Balancer({workers})", shrink=["workers"])
     def new(self, result: Result, workers: list[str]) -> None:
@@ -62,6 +65,11 @@ class Balancer(Spec):
         self.workers, self.order = workers, list(workers)  # `order` starts with the least recently chosen
         self.in_flight: dict[str, str] = {}  # each request's worker
         self.failed: list[tuple[str, float]] = []  # (worker, time)
+
+    @operation("balancer = Balancer(names := {workers})")
+    def _new_with_named_list(self, result: Result, workers: list[str]) -> None:
+        """Naming the list lets a test case give the same one to a second balancer."""
+        self.new(result, workers)
 
     @operation("Balancer({workers}).choose(0)")
     def another_balancer(self, result: Result, workers: list[str]) -> None:
@@ -155,6 +163,8 @@ def count_choices(in_flight):
         if (worker := balancer.choose(0.0)) not in list(in_flight):
             raise ValueError(f"choose returned {{worker!r}}, which isn't a worker")
         return worker
+    for request in range(50):  # otherwise, counting only `done` would rank the workers correctly too
+        balancer.done(choose(), 0.0, True)
     while wanted - started and started.total() < 400:
         started[choose()] += 1
     for worker in (started - wanted).elements():

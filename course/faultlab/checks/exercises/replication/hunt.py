@@ -33,10 +33,14 @@ TITLES = {
 }
 X1, X2 = ["write", "x", 1], ["write", "x", 2]
 EXAMPLES: dict[str, list[Schedule]] = {
-    "tasks": [[*(["submit", task] for task in tasks), ["died", worker]] for tasks in ("a", "abc") for worker in "AB"],
+    "tasks": [
+        *([*(["submit", task] for task in tasks), ["died", worker]] for tasks in ("a", "abc") for worker in "AB"),
+        [["died", "A"], ["submit", "a"], ["submit", "b"]],
+    ],
     "replica": [
         [X1, X2, ["redeliver", 1]],
         [X1, X2, ["wait", 1], ["write", "x", 0], ["redeliver", 1], ["redeliver", 2]],
+        [["write", 7, 1], ["write", "7", 2]],
     ],
     "lag": [[["write"], ["wait", 4], ["write"], ["wait", 0.5], ["replay"], ["wait", 5], ["replay"], ["write"]]],
     "text": [[["finished", 1], ["finished", 1]], [["finished", 3], ["finished", 2]]],

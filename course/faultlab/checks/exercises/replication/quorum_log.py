@@ -227,6 +227,15 @@ def copies(t: Trial, schedule: Schedule) -> None:
         _expect_indexes(t, trace, writes, primary_log)
     if not t.hidden and applies(t, "quorum_log", 2):
         _check_never_shrinks(t, from_s=2.5)
+        _check_duplicates(t)
+
+
+def _check_duplicates(t: Trial) -> None:
+    """Deliver every message twice."""
+    requests = [write(0.1, "a"), write(0.3, "b"), read(1.5, PRIMARY), read(1.5, "B")]
+    trace, ops = _simulate(t, 3, requests, until_s=1.6, network=Network(Constant(0.01), duplicate=1.0))
+    for final_read in ops[-2:]:
+        _expect_log(t, trace, final_read, ["a", "b"])
 
 
 def _check_never_shrinks(t: Trial, from_s: float, faults: Faults = ()) -> None:
@@ -273,6 +282,40 @@ def majority(t: Trial, schedule: Schedule) -> None:
             wrong(t, trace, f"{text} {trigger(trace, second_write.index)}", second_write.index)
         if not t.hidden:  # this depends only on the cluster size, and the examples cover every size
             _check_durability(t, count)
+            if count == 3 and applies(t, "quorum_log", 2):
+                _check_pending_writes(t)
+                _check_lost_confirmations(t)
+                _check_pending_write_survives(t)
+
+
+def _check_pending_writes(t: Trial) -> None:
+    """Three writes arrive within one round trip. Each must be acknowledged, with its own index."""
+    requests = [write(0.3 + 0.02 * i, value) for i, value in enumerate("abc")]
+    trace, ops = _simulate(t, 3, requests, until_s=1.5, network=Network(Constant(0.04)))
+    _expect_acks(t, trace, ops)
+    _expect_consecutive(t, trace, ops)
+
+
+def _check_lost_confirmations(t: Trial) -> None:
+    """The replicas get three writes, but all their confirmations are lost until 1 s."""
+    values = list("abc")
+    writes = [write(0.3 + 0.1 * i, value) for i, value in enumerate(values)]
+    healed_s = 1.0
+    lost_writes = partition("A | B C", 0.2, healed_s)
+    _trace, ops = _simulate(t, 3, [*writes, read(2.0, "B")], until_s=2.1, faults=lost_writes, compared=False)
+    if ops[-1].value != values:  # A doesn't resend anything in time, and `catches_up` charges for that
+        return
+    lost_confirmations = [cut("B", PRIMARY, 0.2), cut("C", PRIMARY, 0.2), heal(healed_s)]
+    trace, ops = _simulate(t, 3, writes, until_s=2.1, faults=lost_confirmations)
+    _expect_acks(t, trace, ops, after_s=healed_s)
+
+
+def _check_pending_write_survives(t: Trial) -> None:
+    """A restarts while a write is waiting for a quorum. The write must stay in its log."""
+    faults = [partition("A | B C", 1.0), _reboot(PRIMARY, 1.5, 1.7)]
+    requests = [write(0.5, "a"), write(1.2, "b"), read(1.9, PRIMARY)]
+    trace, ops = _simulate(t, 3, requests, until_s=2.0, faults=faults)
+    _expect_log(t, trace, ops[-1], ["a", "b"])
 
 
 def _check_durability(t: Trial, count: int) -> None:
@@ -336,6 +379,22 @@ def _long_outage(t: Trial, count: int) -> None:
             rate = number(times / span_s, 1)
             text = _(template, node=node, payload=message, other=peer, rate=rate, limit=REPEATS_A_SECOND_MAX)
             wrong(t, trace, text, event_at(trace, from_s))
+    _expect_log(t, trace, ops[-1], ["a"])
+    if applies(t, "quorum_log", 2):
+        _recover_after_a_retry(t, count, retries_s=[retry.at_s for retry in retries])
+
+
+def _recover_after_a_retry(t: Trial, count: int, retries_s: Sequence[float]) -> None:
+    """End the partition just after a retry is lost, so that a slow timer can't fire at a lucky moment."""
+    gaps = [(later - earlier, earlier) for earlier, later in pairwise(retries_s)]
+    longest_s, lost_retry_s = max(gaps, default=(0.0, 0.0))
+    if longest_s <= CATCH_UP_S:
+        return
+    *connected, isolated = list(NAMES[:count])
+    healed_s = lost_retry_s + 0.02
+    due_s = healed_s + CATCH_UP_S
+    faults = partition([connected, [isolated]], 0.4, healed_s)
+    trace, ops = _simulate(t, count, [write(0.5, "a"), read(due_s, isolated)], until_s=due_s + 0.1, faults=faults)
     _expect_log(t, trace, ops[-1], ["a"])
 
 
@@ -432,6 +491,16 @@ def remembers(t: Trial, schedule: Schedule) -> None:
         _crash_twice(t)
         if applies(t, "quorum_log", 2):
             _check_never_shrinks(t, from_s=4.5, faults=_reboot("B", 4.6, 4.7))
+            _write_between_crashes(t)
+
+
+def _write_between_crashes(t: Trial) -> None:
+    """What a node saves after one restart must not replace what it saved before."""
+    faults = [_reboot("ABC", 1.0, 1.1), partition("A | B | C", 2.5), _reboot("ABC", 2.6, 2.7)]
+    requests = [write(0.3, "a"), write(1.3, "b"), *(read(2.9, name) for name in "ABC")]
+    trace, ops = _simulate(t, 3, requests, until_s=3.0, faults=faults)
+    for final_read in ops[-3:]:
+        _expect_log(t, trace, final_read, ["a", "b"])
 
 
 def _crash_twice(t: Trial) -> None:

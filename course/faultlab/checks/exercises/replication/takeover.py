@@ -5,7 +5,8 @@ of the three have it. A controller may send more messages than it needs to.
 
 The checks try not to charge twice for one mistake. `replaces` grades when failures are detected and repeated failovers,
 and `most_advanced` grades which server is promoted. The others excuse those mistakes (`_fails_over_twice` and
-`_promotes_badly`), but they need a first failover. From revision 2 on, `watches` also requires the detector to fire.
+`_promotes_badly`), but they need a first failover. From revision 2 on, each rule is tested by the checks of the step
+that states it: `watches` requires the detector to fire on time, and `replaces` grades how seals are sent.
 
 A check's `schedule` lists its runs. The shrinker also tries an empty one, which `schedule or ...` turns into one simple
 run. `wrong` and `explain` fail the check, and open the trace at the given event.
@@ -18,6 +19,7 @@ from itertools import pairwise
 from typing import Any, NamedTuple, NoReturn
 
 from faultlab._format import brief
+from faultlab.checks.exercises.replication._sealing import bad_sealing
 from faultlab.checks.exercises.replication.takeover_trace import RESEND_S, Run
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._revisions import applies
@@ -26,7 +28,7 @@ from faultlab.checks.judging.runs import explain, sound, wrong
 from faultlab.checks.judging.subject import Ref, SubjectError
 from faultlab.i18n import N_, _
 from faultlab.models.replication import FIRST, PRIMARY, SERVERS, Position
-from faultlab.models.takeover import CONTROLLER, lost, newest_primary, servers
+from faultlab.models.takeover import CONTROLLER, MISSES, lost, newest_primary, servers
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.faults import crash, cut, delay, drop, duplicate, heal, partition, pause, random_faults, restart
 from faultlab.sim.latency import Constant, Uniform
@@ -44,6 +46,7 @@ NOTICED_S = 4.1  # the latest seal
 LATEST_S = 5.2  # the latest promotion
 ROUND_S = RESEND_S  # the longest gap between health checks or retries
 AT_ONCE_S = 0.15  # the longest delay that counts as immediate
+_RECOVERY_S = 5.0  # the deadline after the controller restarts
 _CRASH_S, _LAGGING_CRASH_S = 3.5, 3.35  # when the scripted runs crash the first primary
 _STEADY = Constant(0.01)  # the default latency
 BOUNDS = Bounds(states_max=12_000)
@@ -282,11 +285,31 @@ def watches(t: Trial, schedule: Schedule) -> None:
             wrong(t, trace, cause.text, cause.event)
         _check_interval(t, trace)
     if not t.hidden and applies(t, "takeover", 2):
-        try:
-            _check_failure_threshold(t, responsive=())
-        except SubjectError as stopped:  # reaching the next step's placeholder means that the detector fired
-            if not stopped.error.is_a("NotImplementedError"):
-                raise
+        for answered in (0, 2):
+            _check_detection(t, answered)
+
+
+def _check_detection(t: Trial, answered: int) -> None:
+    """A responds to its first `answered` health checks and then goes silent. Three more must start a failover."""
+    checks_max = answered + MISSES
+    # The run ends just after the failover is due, so a detector that's late can't reach the placeholder.
+    due_s = checks_max * ROUND_S + AT_ONCE_S
+    try:
+        trace = _with_scripted_servers(t, {FIRST: partial(_Fading, answered)}, until_s=due_s)
+    except SubjectError as stopped:  # reaching the next step's placeholder means that the detector fired
+        if stopped.error.is_a("NotImplementedError"):
+            return
+        raise
+    run = Run(trace)
+    checks_s = sorted({lead.at_s for lead in run.leads if lead.epoch == 1})
+    has_failed_over = bool(run.seals) or any(lead.epoch != 1 for lead in run.leads)
+    if len(checks_s) > checks_max or not has_failed_over:
+        template = N_(
+            "A responded to no health check from {down} s on. Expected your controller to call begin_epoch at {due} s, "
+            "after three unanswered checks, but it didn't. It sent checks at these times, in seconds: {times}"
+        )
+        text = _(template, down=seconds(answered), due=seconds(checks_max), times=times(checks_s))
+        wrong(t, trace, text, event_at(trace, checks_max))
 
 
 def _check_interval(t: Trial, trace: Trace) -> None:
@@ -342,15 +365,24 @@ def replaces(t: Trial, schedule: Schedule) -> None:
         _expect_recovery(t, trace, context, since_s=successor_dead_s, after_s=successor_dead_s + LATEST_S)
     if not t.hidden:
         _check_failure_threshold(t)
+        if applies(t, "takeover", 2):
+            trace = _with_lost_seals(t)
+            if cause := bad_sealing(trace, slowest="C"):
+                wrong(t, trace, cause.text, cause.event)
 
 
-def _check_failure_threshold(t: Trial, responsive: Iterable[str] = SERVERS) -> None:
-    """Fail unless a silent primary gets three health checks. Only `responsive` servers respond to a seal."""
-    trace = _with_silent_servers(t, dict.fromkeys(responsive, (1, 0)), until_s=9.0)
+def _with_lost_seals(t: Trial) -> Trace:
+    """A is dead, B responds to its first seal, and C only to its third."""
+    scripted: dict[str, Factory] = {"B": partial(_Lossy, 1), "C": partial(_Lossy, 3)}
+    return _with_scripted_servers(t, scripted, until_s=7.5)
+
+
+def _check_failure_threshold(t: Trial) -> None:
+    """Fail unless a silent primary gets three health checks."""
+    trace = _with_silent_servers(t, dict.fromkeys(SERVERS, (1, 0)), until_s=9.0)
     leads = _sent(trace, "lead")
     epochs = list(dict.fromkeys(lead.detail[1] for lead in leads))
-    reachable_epochs = epochs[:2] if responsive else epochs[:1]
-    for epoch in reachable_epochs:
+    for epoch in epochs[:2]:
         # Messages sent at the same instant count as one health check.
         checks = list({lead.at_s: lead for lead in leads if lead.detail[1] == epoch}.values())
         allowed = (3,) if epoch == 1 else (3, 4)  # the message that promotes a successor may or may not count
@@ -376,8 +408,38 @@ class _Silent(Node):
             ctx.send(sender, ("sealed", message[1], self.position))
 
 
+class _Fading(Node):
+    """A primary that responds only to its first `answered` health checks."""
+
+    def __init__(self, answered: int) -> None:
+        self.responses_left = answered
+
+    def on_message(self, ctx: Context, sender: str, message: Plain) -> None:
+        if message[0] == "lead" and self.responses_left:
+            self.responses_left -= 1
+            ctx.send(sender, ("leading", message[1]))
+
+
+class _Lossy(Node):
+    """A server that responds only to its `nth` seal."""
+
+    def __init__(self, nth: int) -> None:
+        self.seals_left = nth
+
+    def on_message(self, ctx: Context, sender: str, message: Plain) -> None:
+        if message[0] == "seal":
+            self.seals_left -= 1
+            if self.seals_left == 0:
+                ctx.send(sender, ("sealed", message[1], (1, 0)))
+
+
 def _with_silent_servers(t: Trial, positions: dict[str, Position], until_s: float) -> Trace:
-    nodes: dict[str, Ref | Factory] = {name: partial(_Silent, positions.get(name)) for name in SERVERS}
+    return _with_scripted_servers(t, {name: partial(_Silent, positions[name]) for name in positions}, until_s)
+
+
+def _with_scripted_servers(t: Trial, scripted: dict[str, Factory], until_s: float) -> Trace:
+    """Run the controller against these servers. The others never respond."""
+    nodes: dict[str, Ref | Factory] = {name: scripted.get(name, partial(_Silent, None)) for name in SERVERS}
     scenario = Scenario(until_s, network=Network(_STEADY), events_max=2_000)
     trace = t.world({**nodes, CONTROLLER: t.objects[0]}, scenario).run().trace()
     return _check_trace(t, trace, invariants=[])
@@ -454,7 +516,9 @@ def late(t: Trial, schedule: Schedule) -> None:
             _expect_failover(t, _run(t, [*faults, crash(FIRST, _CRASH_S), heal(8.5)]), dead_s=_CRASH_S)
             _two_servers_down(t)
         elif scenario == "slow":
-            _slow_to_seal(t, server=argument)
+            is_charged = applies(t, "takeover", 2) and bad_sealing(_with_lost_seals(t), slowest="C")
+            if not is_charged:  # by `replaces`
+                _slow_to_seal(t, server=argument)
         else:
             fault = drop if scenario == "lose" else partial(delay, by_s=0.9)
             faults = [crash(FIRST, _CRASH_S), fault(argument, CONTROLLER, 1), fault(argument, CONTROLLER, 2)]
@@ -570,10 +634,33 @@ def restarts(t: Trial, schedule: Schedule) -> None:
             trace = _run(t, [outage, crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + 0.2)], until_s=dead_s + 11.0)
             context = _("Your controller crashed at {at} s and restarted 0.2 s later.", at=seconds(at_s))
             _expect_recovery(t, trace, context, since_s=at_s, after_s=dead_s + 10.0)
+            due_s = at_s + 0.2 + _RECOVERY_S
+            if outage is crashed and applies(t, "takeover", 2) and _expect_failover(t, trace, dead_s)[0] > due_s:
+                _fail_not_replaced(t, trace, dead_s, FIRST, due_s)
     if not t.hidden:
         if _fails_over_twice(t):
             _crash_after_each_promotion(t)
+            if applies(t, "takeover", 2):
+                _crash_during_second_failover(t)
         _search(t, _graded_invariants(t), timers=4, crashes=1)
+
+
+def _crash_during_second_failover(t: Trial) -> None:
+    """The controller crashes as it starts its second failover, so its disk may still describe the first."""
+    first_outage = [crash(FIRST, 0.5), restart(FIRST, 6.0)]
+    _at_s, successor = _expect_failover(t, _run(t, first_outage, until_s=7.0, writing=False), dead_s=0.5)
+    faults = [*first_outage, crash(successor, 7.5)]
+    seals_s = [seal.at_s for seal in _sent(_run(t, faults, until_s=13.0, writing=False), "seal") if seal.at_s > 10.0]
+    if not seals_s:  # `replaces` charges for that
+        return
+    restart_s = seals_s[0] + 0.2
+    faults += [crash(CONTROLLER, seals_s[0] + 0.001), restart(CONTROLLER, restart_s)]
+    trace = _run(t, faults, until_s=restart_s + _RECOVERY_S, writing=False)
+    _expect_failover(t, trace, dead_s=7.5, whose=successor)
+    run = Run(trace)
+    promotion = next((lead for lead in run.leads if lead.at_s >= restart_s), None)
+    if promotion and (cause := run.bad_promotion(promotion.epoch)) and not _promotes_badly(t):
+        wrong(t, trace, cause.text, cause.event)
 
 
 def _crash_after_each_promotion(t: Trial) -> None:
