@@ -20,7 +20,7 @@ def complete(t: Trial, read_in: Callable[[Any], Document | None]) -> None:
     for part in document.parts:
         texts += [part.name, part.what, part.boundary, part.encryption, *part.calls, *part.calls.values()]
     # The notebook's draft has this placeholder wherever the learner has yet to fill something in.
-    if "TODO" in texts:
+    if any(text.startswith("TODO") for text in texts):
         t.not_attempted()
     gaps = document.gaps
     for gap in gaps:

@@ -36,6 +36,7 @@ APART_S = 0.000_7
 APART_STEPS = 700  # keeps the offset under half a second, because the contract guarantees a response within 10 s
 QUIET_S = 150  # the time that the breaker gets to drain its queue after a test case
 LOG_LINES_MAX = 200
+_FEW_FAILURES = 2  # too few for even a hasty breaker to open
 IDLE_TICKS_MIN = 5  # a shorter run is cheaper to deliver tick by tick
 STATES = {
     WORKS: N_("The processor recovers."),
@@ -117,6 +118,10 @@ class Processor:
         self.burst = False  # whether responses should all arrive at the same instant
         self.end_at_probe = False  # whether to stop when the first probe is due
         self._pacing_breach: tuple[str, list[list[str]]] | None = None  # rule 1's first breach: (message, log)
+        self._failure_count = 0
+        self._delay_breach: tuple[str, list[list[str]]] | None = None  # the first request that rule 1 wanted sooner
+        self._late: set[str] = set()  # the payments whose latest response came from before the breaker opened
+        self._late_breach: tuple[str, list[list[str]]] | None = None  # the first of those that was then paid again
         self.tell(_("Ticks that returned no requests are omitted."))
         self.desk: Ref = self.start()  # the learner's breaker
 
@@ -229,16 +234,31 @@ class Processor:
         self.paid[payment] = 0
         is_closed = self.rules.open_until_s is None
         actions = self.ask("pay", payment)
-        if self.strict and is_closed and (SEND, payment) not in actions:
+        if is_closed and (SEND, payment) not in actions:
             text = N_("Rule 1: pay must send a new payment immediately. Expected {expected}, got {got}.")
-            self.fail(_(text, expected=[(SEND, payment)], got=brief(actions)))
+            self._delayed(_(text, expected=[(SEND, payment)], got=brief(actions)))
         self.do(actions, room=1 if is_closed else 0)
+
+    def _delayed(self, message: str, *calls: list[str]) -> None:
+        """Handle a request that rule 1 required and the breaker didn't make. `calls` are added to the log."""
+        if self.strict:
+            self.t.log += calls
+            self.fail(message)
+        # After more failures, the cause could be a breaker that opens too soon, which is rule 2.
+        if self._failure_count <= _FEW_FAILURES and not self._delay_breach:
+            self._delay_breach = message, [*self.t.log, *calls]
 
     def answer(self, payment: str, answer: str) -> None:
         self.out.pop(payment)
         if answer == PAID:
             self.unpaid.pop(payment, None)
-        self.rules.failed(self.now_s, payment, failure=answer in (ERROR, SILENCE))
+        if self.rules.open_until_s is not None and payment != self.rules.probe:
+            self._late.add(payment)
+        else:
+            self._late.discard(payment)
+        is_failure = answer in (ERROR, SILENCE)
+        self._failure_count += is_failure
+        self.rules.failed(self.now_s, payment, failure=is_failure)
         self.do(self.ask("answer", payment, answer), room=0)
 
     def tick(self) -> None:
@@ -248,12 +268,13 @@ class Processor:
             raise _ProbeDue
         waiting = [payment for payment in self.unpaid if payment not in self.out]
         actions = self.ask("tick")
-        if self.strict and requests_max and waiting and not actions:
-            self.t.log.append([f"breaker.tick({self.now_s!r})", "[]"])
-            if is_probe_due:
+        if requests_max and waiting and not actions:
+            idle_call = [f"breaker.tick({self.now_s!r})", "[]"]
+            if self.strict and is_probe_due:
+                self.t.log.append(idle_call)
                 self.fail(_("Rule 3: Expected one probe on this tick, got no requests."))
             text = N_("Rule 1: Expected at least one request on this tick, got none. Waiting payments: {ids}.")
-            self.fail(_(text, ids=brief(waiting)))
+            self._delayed(_(text, ids=brief(waiting)), idle_call)
         self.do(actions, requests_max)
         if is_probe_due and actions:
             _action, self.rules.probe = actions[0]
@@ -318,3 +339,6 @@ class Processor:
             self.tell(_("✗ The processor pays {payment} again.", payment=payment))
             self.t.fail(_("{payment} was paid twice: an earlier send had already gone through.", payment=payment))
         self.tell(_("The processor pays {payment}.", payment=payment))
+        if self.paid[payment] > 1 and payment in self._late and not self._late_breach:
+            text = N_("Rule 4: {payment} was paid twice. Its late response didn't show that it was safe to send again.")
+            self._late_breach = _(text, payment=payment), list(self.t.log)

@@ -19,7 +19,7 @@ from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
 from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
-from faultlab.checks.judging import Schedule, Trial, _revisions, register
+from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, Sheet, report_of
@@ -118,7 +118,24 @@ OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]  # the events that open the breaker
     hidden=HIDDEN,
 )
 def recovers(t: Trial, schedule: Schedule) -> None:
-    Processor(t, strict=True).play([*schedule, [PAY, 1]])
+    processor = Processor(t, strict=True)
+    processor.play([*schedule, [PAY, 1]])
+    if processor._late_breach and _revisions.applies(t, "bank_plans", 2) and _handles_timely_responses(t):
+        _fail_with_log(t, *processor._late_breach)
+
+
+def _handles_timely_responses(t: Trial) -> bool:
+    """Whether a closed breaker pays once after a timeout. If it doesn't, `doubles_nothing` charges for that."""
+    try:
+        Processor(t, strict=False).play([[PAY, 1], [SILENT], [PAY, 1], [WORKS]])
+    except Failed:
+        return False
+    return True
+
+
+def _fail_with_log(t: Trial, message: str, log: list[list[str]]) -> None:
+    t.log[:] = log
+    t.fail(message)
 
 
 def _require_all_paid(t: Trial, schedule: Schedule) -> Processor:
@@ -144,17 +161,20 @@ def _require_all_paid(t: Trial, schedule: Schedule) -> Processor:
         [[REFUSES], [PAY, 1], [WORKS], [WAIT, 5]],
         [[REFUSES], [PAY, 8], [WAIT, 20], [PAY, 3]],
         [[REFUSES], [PAY, 1], [WAIT, 400]],
+        [*_errors(2), [WAIT, 5]],  # a tick can't skip one payment because another is in flight
     ],
     generate=partial(_outages, [REFUSES]),
     hidden=HIDDEN,
 )
 def loses_nothing(t: Trial, schedule: Schedule) -> None:
-    """Pacing is judged last, and only with a backlog, so that it doesn't hide a lost payment."""
+    """Pacing is judged last, and its upper limits only with a backlog, so that it doesn't hide a lost payment."""
     processor = _require_all_paid(t, schedule)
-    if processor._pacing_breach and len(processor.paid) > BATCH and _revisions.applies(t, "bank_plans", 2):
-        message, log = processor._pacing_breach
-        t.log[:] = log
-        t.fail(message)
+    if not _revisions.applies(t, "bank_plans", 2):
+        return
+    if processor._pacing_breach and len(processor.paid) > BATCH:
+        _fail_with_log(t, *processor._pacing_breach)
+    if processor._delay_breach:
+        _fail_with_log(t, *processor._delay_breach)
 
 
 @register(
@@ -168,6 +188,8 @@ def loses_nothing(t: Trial, schedule: Schedule) -> None:
         [[SILENT], [PAY, 1], [REFUSES], [WAIT, 20], [WORKS], [WAIT, 60]],
         # So may a payment that times out while the breaker is already open.
         [[SILENT], [PAY, 8], [WAIT, 12], [WORKS]],
+        # Neither a rejected send nor a failed query about an unpaid payment is the end of it.
+        [[SILENT], [PAY, 2], [WAIT, 9], [REFUSES], [PAY, 1], [WAIT, 1], [WORKS]],
     ],
     generate=partial(_outages, [SILENT, SILENT, REFUSES]),
     hidden=HIDDEN,
@@ -197,6 +219,8 @@ def _outages_with_restarts(rng: random.Random) -> Schedule:
         [[REFUSES], [PAY, 1], [RESTART], [RESTART], [WORKS]],
         [[REFUSES], [PAY, 1], [WORKS], [WAIT, 1], [RESTART]],
         [[SILENT], [PAY, 5], [WAIT, 12], [PAY, 1], [RESTART], [WORKS]],
+        # It restarts between a timeout and the tick that would make the status query.
+        [[SILENT], [PAY, 1], [WAIT, 9.6], [RESTART], [WORKS]],
     ],
     generate=_outages_with_restarts,
     hidden=HIDDEN,

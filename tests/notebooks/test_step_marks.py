@@ -1,0 +1,87 @@
+"""A step's own checks catch a skipped instruction, in exercise 3.7 and the bank capstone.
+
+Each task's mutants.toml covers finished answers. These tests cover unfinished ones, old copies, and ungraded reviews.
+"""
+
+import re
+from collections.abc import Callable
+from contextlib import nullcontext
+
+import pytest
+
+from autograder.calibration.loading import SOLUTION_BLOCK, substitute
+from faultlab.checks.exercises.bank._reviews import review_architecture, review_runbook
+from faultlab.checks.judging import CheckFailed
+from tests.answers import answers, tasks
+
+PLACEHOLDER = ("ctx.disk.update(epoch=self.epoch, primary=None)", "raise NotImplementedError()")
+
+
+def run_check(name: str, code: str, revisions: dict[str, int]) -> None:
+    objects = ", ".join(tasks()[name.partition(".")[0]].objects[name])
+    source = f"{code}\nfrom faultlab.checks import check\ncheck({name!r}, {objects})"
+    exec(source, {"__name__": "__main__", "_CONTRACT_REVISIONS": revisions})
+
+
+@pytest.mark.parametrize("threshold", [3, 4, 8])
+def test_a_late_detector_fails_its_step_although_it_reaches_the_next_placeholder(threshold: int) -> None:
+    edits = [PLACEHOLDER, ("self.unanswered == 3", f"self.unanswered == {threshold}")]
+    code = substitute(tasks()["takeover"].reference, edits, "takeover")
+    with pytest.raises(CheckFailed, match="call begin_epoch at 3 s") if threshold > 3 else nullcontext():
+        run_check("takeover.watches", code, {"takeover": 2})
+
+
+def test_resending_a_timed_out_payment_after_a_restart_fails_before_the_breaker_is_written() -> None:
+    code = re.sub(r"(?s)# Step 4.*?END SOLUTION", "", tasks()["resilience"].reference)
+    run_check("resilience.restarts", code, {})
+    with pytest.raises(CheckFailed, match="p1 was paid twice"):
+        run_check("resilience.restarts", code.replace(" | waiting", ' | dict.fromkeys(waiting, "send")'), {})
+
+
+@pytest.mark.parametrize(
+    ("task", "mutant", "message"),
+    [
+        ("quorum_log", "one_pending_write", "Expected an acknowledgment by 1.3 s"),
+        ("quorum_log", "saves_when_it_acknowledges", r"Expected \['a', 'b'\], got \['a'\]"),
+        ("takeover", "seals_once", "resend seal to A"),
+        ("takeover", "waits_after_a_restart", "by 12.215 s"),
+        ("resilience", "skips_every_other_tick", "at least one request"),
+        ("resilience", "ignores_late_responses", "Rule 4: p1 was paid twice"),
+    ],
+)
+def test_only_a_copy_that_states_a_rule_in_a_step_fails_its_check(task: str, mutant: str, message: str) -> None:
+    (answer,) = (answer for answer in answers(task) if answer.name == mutant)
+    run_check(answer.meant, answer.code, {})
+    with pytest.raises(CheckFailed, match=message):
+        run_check(answer.meant, answer.code, tasks()[task]._revisions)
+
+
+def document(name: str, is_solved: bool) -> dict[str, object]:
+    reference = tasks()["documents"].reference
+    names: dict[str, dict[str, object]] = {}
+    exec(reference if is_solved else SOLUTION_BLOCK.sub("", reference), names)
+    return names[name]
+
+
+@pytest.mark.parametrize(
+    ("name", "review", "goals"), [("RUNBOOK", review_runbook, 1), ("ARCHITECTURE", review_architecture, 5)]
+)
+def test_a_review_accepts_the_solution_but_not_the_draft_or_a_malformed_document(
+    name: str, review: Callable[[object], None], goals: int, capsys: pytest.CaptureFixture[str]
+) -> None:
+    cases = [
+        (document(name, is_solved=True), "✓" * goals),
+        (document(name, is_solved=False), "✗" * goals),
+        ({}, "✗" * goals),
+        ("text", "✗"),
+    ]
+    for data, marks in cases:
+        review(data)
+        assert "".join(line[0] for line in capsys.readouterr().out.splitlines()) == marks
+
+
+def test_the_digit_in_a_regions_name_is_not_a_duration(capsys: pytest.CaptureFixture[str]) -> None:
+    runbook = document("RUNBOOK", is_solved=True)
+    runbook["failover"] = [{"action": "Fence us-east-1 (10 s)."}, *[{"action": "Promote us-west-2."}] * 2]
+    review_runbook(runbook)
+    assert capsys.readouterr().out == '✗ Failover steps whose "action" gives a duration, in digits: 1 (required: 3).\n'
