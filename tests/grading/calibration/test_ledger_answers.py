@@ -70,6 +70,14 @@ TRY_FIRST = {
     "reconcile_settles_without_transaction": 2,
     "restore_deadlocks_with_a_refund": 2,
     "reconcile_refunds_without_lock": 2,
+    "accounts_not_stored": -1,
+    "keys_not_protected": -1,
+    "racing_parameters_not_compared": -1,
+    "bill_amount_not_compared": -4,
+    "bill_account_not_compared": -4,
+    "rejected_bills_forgotten": -3,
+    "bills_ignore_credit": -2,
+    "racing_bill_fails": -1,
 }
 Record = namedtuple("Record", "key account payee amount status")
 

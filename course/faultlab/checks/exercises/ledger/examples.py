@@ -1,7 +1,7 @@
 """The visible test cases, in the language of `cases.py`.
 
 A rule's first example is a basic one that's never skipped. A case avoids the other rules where it can: for example,
-only `limits` goes right up to a credit limit. The cases with unusual values come last, from `_edge_cases.py`.
+only `limits` goes right up to a credit limit. The cases with unusual values are in `_edge_cases.py`.
 """
 
 from faultlab.checks.exercises.ledger._edge_cases import ALICE, EDGE_CASES, EMPTY_BOB, RECONCILE, RELAY, SWITCH
@@ -176,3 +176,16 @@ EXAMPLES: dict[str, list[list[str]]] = {
 }
 for _rule, _cases in EDGE_CASES.items():
     EXAMPLES[_rule] += _cases
+
+# Each step's own checks cover everything that it states, even where another step's checks would find the mistake too.
+_ALICE_WITH_CREDIT = 'account("alice", balance=10000, credit_limit=5000)'
+_LARGE_BILL = 'pay_bill("b1", "alice", "gas", 12000)'
+EXAMPLES["postings"].append([_ALICE_WITH_CREDIT, BOB, TRANSFER])
+EXAMPLES["append_only"].append([ALICE, """tamper("UPDATE entries SET key = 'other'")"""])
+EXAMPLES["retry_race"].append([ALICE, EMPTY_BOB, f'race({TRANSFER}, transfer("t1", "alice", "bob", 4000))'])
+EXAMPLES["outbox"] += [
+    [ALICE, BOB, BILL, 'pay_bill("b1", "alice", "gas", 4000)', 'pay_bill("b1", "bob", "gas", 3000)'],
+    [ALICE, _LARGE_BILL, DEPOSIT, _LARGE_BILL],
+    [_ALICE_WITH_CREDIT, _LARGE_BILL],
+    [ALICE, f"race({BILL}, {BILL})"],
+]

@@ -124,6 +124,9 @@ class Replay:
         match step:
             case Step("account", (name, balance, limit)):
                 self._call_or_fail(Step("open_account", (name, limit)))
+                # Entries alone can stand in for an account, unless it has a limit to remember.
+                if limit and all(event.kind != "sql" for event in self.state.history.latest.events):
+                    self._fail(Finding("account", _("open_account ran no SQL, so the account wasn't stored.")))
                 self.state.accounts.append(name)
                 self.state.models[0].limits[name] = limit
                 if balance:
