@@ -14,6 +14,7 @@ MOUNT = """async ([script, spec, text]) => {
     on: (_event, listener) => { onMessage = listener; },
     off() { onMessage = null; },
     async send(request) {
+      if (window.isOffline) return;
       const message = JSON.parse(await reply(JSON.stringify(request)));
       if (window.repliesToLose) repliesToLose -= 1;
       else onMessage?.(message);

@@ -58,6 +58,28 @@ def test_a_lost_reply_is_requested_again(bench):
     expect(bench.show("BULKHEAD", "day").get_by_role("slider", name="Threads")).to_be_visible()
 
 
+@pytest.mark.parametrize("action", ["slider", "typing", "nothing"])
+def test_the_workbench_recovers_after_a_long_outage(bench, action):
+    bench.page.clock.install()
+    panel = bench.show("BULKHEAD", "day")
+    threads = panel.get_by_role("slider", name="Threads")
+    threads.wait_for()
+    bench.page.evaluate("window.isOffline = true")
+    threads.press("ArrowRight")
+    bench.page.clock.run_for(13_000)
+    expect(panel.get_by_role("alert")).to_contain_text("Python isn't responding")
+    bench.page.evaluate("window.isOffline = false")
+    # A new request mustn't have to wait for the next retry.
+    bench.page.clock.pause_at(bench.page.evaluate("Date.now()") / 1000 + 5)
+    if action == "slider":
+        threads.press("ArrowRight")
+    elif action == "typing":
+        bench.page.evaluate("answer += '  # mine'")
+    bench.page.clock.run_for(30_000 if action == "nothing" else 1000)
+    expect(panel.locator(".wb-problem")).to_be_empty()
+    assert re.search(r'"threads": (9|10),', bench.answer)
+
+
 def test_a_typo_is_one_line_of_text_until_it_is_fixed(bench):
     panel = bench.show("BULKHEAD", "day", STARTER.replace('"queue"', '"<b>queue"'))
     expect(panel.get_by_role("alert")).to_contain_text('unknown key "<b>queue"')

@@ -11,7 +11,9 @@ import { Timeline } from "./timeline.js";
 const POLL_MS = 300;
 // Python keeps no state, so it's safe to retry a request that got no reply.
 const RETRY_MS = 3000;
-const RETRIES_MAX = 4;
+// After this many retries, the kernel is probably gone or busy, so the rest are far apart.
+const QUICK_RETRIES = 4;
+const SLOW_RETRY_MS = 30_000;
 
 const requiredResults = (view) => [...view.requirements, !view.defers_budget && view.budget].filter(Boolean);
 
@@ -33,6 +35,7 @@ class Workbench {
   #problem = "";
   #editedAt = 0;
   #retryTimer = null;
+  #retries = 0;
   #onMessage = (reply) => reply.seq === this.#request?.seq && this.#receive(reply);
 
   constructor(model, host) {
@@ -44,6 +47,7 @@ class Workbench {
     this.scenario = this.spec.scenarios.at(-1)[0];
     this.timeline = new Timeline(this);
     this.root = panelRoot("fl-workbench", this.spec);
+    this.root.dataset.variable = this.spec.variable;
     host.replaceChildren(this.root);
     this.model = model;
     model.on("msg:custom", this.#onMessage);
@@ -59,22 +63,27 @@ class Workbench {
     const names = [this.scenario, ...this.spec.scenarios.map(([name]) => name)];
     const text = this.#text;
     const staleScenario = names.find((name) => this.#verdicts[name]?.text !== text);
-    if (staleScenario && performance.now() - this.#editedAt > POLL_MS) this.#simulate(staleScenario);
+    const isRequested = this.#request && this.#request.cell + this.#request.draft === text;
+    if (staleScenario && !isRequested && performance.now() - this.#editedAt > POLL_MS) this.#simulate(staleScenario);
   }
 
+  // There's one request at a time, but a new one replaces a request that has run out of quick retries.
   #simulate(scenario) {
-    if (this.#request) return;
+    if (this.#request && this.#retries < QUICK_RETRIES) return;
+    clearTimeout(this.#retryTimer);
     const edits = [...this.pendingEdits];
     this.#request = { seq: Math.random(), scenario, cell: this.#cell.text, draft: this.draft, edits };
     this.#send(0);
   }
 
   #send(retries) {
+    this.#retries = retries;
+    const isQuick = retries < QUICK_RETRIES;
     if (retries) {
-      this.#problem = retries < RETRIES_MAX ? this.labels.waiting : this.labels.no_kernel;
+      this.#problem = isQuick ? this.labels.waiting : this.labels.no_kernel;
       this.draw();
     }
-    if (retries < RETRIES_MAX) this.#retryTimer = setTimeout(() => this.#send(retries + 1), RETRY_MS);
+    this.#retryTimer = setTimeout(() => this.#send(retries + 1), isQuick ? RETRY_MS : SLOW_RETRY_MS);
     this.model.send(this.#request);
   }
 
@@ -90,11 +99,18 @@ class Workbench {
     if (!reply.error || !edits.length) {
       const passes = !reply.error && requiredResults(reply).every(({ is_met }) => is_met);
       this.#verdicts[scenario] = { text: this.#text, isInvalid: Boolean(reply.error), passes };
+      if (reply.is_linked) this.#announce(scenario, passes);
     }
     if (scenario === this.scenario && !reply.error) this.#show({ ...reply, scenario });
     if (scenario === this.scenario || !this.#verdicts[this.scenario]?.isInvalid) this.#problem = reply.error ?? "";
     this.draw();
     return this.pendingEdits.length ? this.#simulate(this.scenario) : this.#poll();
+  }
+
+  // The JupyterLab extension marks a design step as done by this (_goals.js).
+  #announce(scenario, isMet) {
+    const detail = { variable: this.spec.variable, scenario, text: this.#cell.text, isMet };
+    this.root.dispatchEvent(new CustomEvent("faultlab-verdict", { bubbles: true, detail }));
   }
 
   // Opens the first group of a new scenario, or one that was just added. Otherwise follows the open one if it moved.
@@ -138,7 +154,10 @@ class Workbench {
   }
 
   // Until the reply arrives, a second click on Remove would hit the next item.
-  act({ path, value }) { if (!this.pendingEdits.length) this.edit(path, value); }
+  act({ path, value }) {
+    if (this.pendingEdits.length) this.#simulate(this.scenario);
+    else this.edit(path, value);
+  }
 
   showGroup(index) {
     this.openGroup = index;
@@ -157,7 +176,7 @@ class Workbench {
     const passes = this.#verdicts[name]?.passes;
     const icon = el("i", {}, { true: "✓", false: "✗" }[passes] ?? "…");
     const attributes = { "aria-pressed": String(name === this.scenario), "data-met": String(passes) };
-    return button([icon, label], () => this.#selectScenario(name), attributes);
+    return button([icon, label], () => this.#selectScenario(name), { ...attributes, "data-scenario": name });
   }
 
   #body() {
