@@ -12,6 +12,9 @@ from tests.waiting import until
 
 PATIENCE_MS = 120_000
 CELLS_MAX = 200
+LAPTOP = {"width": 1366, "height": 768}
+WHEEL_PX = 400
+WHEEL_TURNS_MAX = 40
 # What the summary says about a breaker that opens one failure late, with the other tasks untouched.
 HALF_RIGHT = "19 of 56"
 EDIT = "print('edited', 6 * 7)"
@@ -24,6 +27,19 @@ IS_IDLE = f"""(
     // Beside the results sidebar, the toolbar may have no room for that indicator.
     || /[|] (Idle|Простаивает)/.test(document.getElementById("jp-main-statusbar")?.textContent))
 )"""
+
+# Whether the notebook's window has an answer cell with this text, and whether it has the button for the next step.
+ON_SCREEN = f"""async (text) => {{
+  for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+  const view = {IN_FRONT}.querySelector(".jp-WindowedPanel-outer");
+  const {{ top, bottom }} = view.getBoundingClientRect();
+  const onScreen = (selector) => [...view.querySelectorAll(selector)].filter((node) => {{
+    const box = node.getBoundingClientRect();
+    return node.checkVisibility({{ visibilityProperty: true }}) && top <= box.top && box.bottom <= bottom;
+  }});
+  const hasAnswer = onScreen(".fx-answer .cm-line").some((line) => line.textContent.includes(text));
+  return [hasAnswer, onScreen(".fx-bar-next [data-key=next]").length > 0];
+}}"""
 
 expect = Expect()
 expect.set_options(timeout=PATIENCE_MS)
@@ -194,6 +210,28 @@ class ExercisePage(NotebookPage):
     def expect_score(self, score, caption):
         headline = self.results.locator(".fx-score b, .fx-caption")
         expect(headline).to_have_text([score, re.compile(f"^{caption}")])
+
+
+def scroll_through_task(exercise, name, steps):
+    """Read this many steps with the mouse wheel, skipping the predictions. Each must show the definition of `name`."""
+    page = exercise.page
+    skip = exercise.panel.locator(".fx-gate [data-key=skip]")
+    for step in range(steps):
+        expect(skip.or_(exercise.panel.locator(".fx-bar-next")).first).to_be_attached()
+        if skip.count():
+            skip.click()
+        page.mouse.move(300, 300)
+        page.mouse.wheel(0, -WHEEL_PX * WHEEL_TURNS_MAX)
+        has_seen_answer = has_seen_next = False
+        for _ in range(WHEEL_TURNS_MAX):
+            has_answer, has_next = page.evaluate(ON_SCREEN, f" {name}")
+            has_seen_answer |= has_answer
+            has_seen_next |= has_next
+            if has_seen_answer and has_seen_next:
+                break
+            page.mouse.wheel(0, WHEEL_PX)
+        assert (has_seen_answer, has_seen_next) == (True, True), f"{name}, step {step + 1}"
+        exercise.panel.locator(".fx-bar-next [data-key=next]").click()
 
 
 def tune_the_bulkheads(exercise):

@@ -75,6 +75,9 @@ LABELS = {
     # The score
     "results": N_("Results"),
     "sidebar": N_("Sidebar"),
+    "loading": N_("Loading your progress…"),
+    "plainView": N_("Show the whole notebook"),
+    "guidedView": N_("Back to the guided view"),
     "notAGrade": N_("(estimate)"),
     "outOf": N_("out of {points}"),
     "soFar": N_("out of {points} so far"),
@@ -97,6 +100,9 @@ LABELS = {
     "taskDone": N_("Nice work! You've finished “{title}.”"),
     "taskExamplesDone": N_("Nice work! “{title}” passes its example cases."),
     "stepDone": N_("Step {n} of {total} is done."),
+    "pointsLater": N_("Its points come with step {n}, which checks this goal too."),
+    "noPoints": N_("This step is practice, so it has no points."),
+    "goalUnmet": N_("The workbench still shows an unmet requirement"),
     "runningExamples": N_("Running the example cases…"),
     "nextTask": N_("Next: {title}"),
     "examplesDone": N_("Well done! Every required task passes its example cases."),
@@ -136,6 +142,7 @@ LABELS = {
     "resetBody": N_(
         "This replaces your code in this cell. To get it back, use Edit → Undo before you close the notebook."
     ),
+    "keysIgnored": N_("Press Enter to edit this cell. Single-key shortcuts are off here."),
     "noStarter": N_("The starter code isn't available for this notebook."),
     "instructions": N_("Instructions"),
     "tests": N_("Tests"),

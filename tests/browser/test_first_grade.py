@@ -100,8 +100,13 @@ def test_stray_keys_and_double_clicks_leave_the_cells_alone(page):
     types = "jupyterapp.shell.currentWidget.content.widgets.map((cell) => cell.model.type)"
     before = page.evaluate(types)
     page.keyboard.press("Escape")
-    page.keyboard.type("max_age = 1")
-    expect(exercise.cell("class CircuitBreaker")).to_contain_text("max_age = 1")
+    page.keyboard.type("ddmax_age = 1")
+    answer = exercise.cell("class CircuitBreaker")
+    expect(answer.get_by_role("status")).to_contain_text("Press Enter to edit")
+    assert page.evaluate("jupyterapp.shell.currentWidget.content.activeCell.model.sharedModel.source") == WRONG
+    page.keyboard.press("Enter")
+    expect(answer.locator(".cm-content")).to_be_focused()
+    expect(answer.get_by_role("status")).to_have_count(0)
     word = exercise.panel.locator(".jp-Cell strong").get_by_text("Check and grade")
     word.dblclick(position={"x": 5, "y": 5})
     assert page.evaluate("getSelection().toString()") == "Check"

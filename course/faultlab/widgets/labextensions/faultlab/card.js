@@ -7,6 +7,7 @@ import { isCode, linesOf, nbgrader, sourceOf } from "./outline.js";
 
 // A call and its optional outcome, such as "breaker.call()  # ✗ raised".
 const LOG_LINE = /^(.+?)(?:\s{2,}# (.*))?$/gm;
+const LOG_MIN_PX = 88;  // two calls and their outcomes
 
 const joinCells = (cells) => cells.map(sourceOf).join("\n\n");
 
@@ -22,6 +23,14 @@ export function callLog(log) {
     const selector = outcome.startsWith("✗") ? "span.fx-returned.fx-wrong" : "span.fx-returned";
     return [line, h(selector, {}, outcome, times > 1 && ` (×${times})`)];
   }));
+}
+
+// Makes a log scroll if it would reach below `bottom`, an offset in the sidebar, and scrolls it to the failing call.
+export function fitCallLog(wrongCall, bottom) {
+  const log = wrongCall.parentNode;
+  log.style.maxHeight = `${Math.max(bottom - log.offsetTop, LOG_MIN_PX)}px`;
+  log.tabIndex = 0;
+  log.scrollTop += wrongCall.getBoundingClientRect().bottom - log.getBoundingClientRect().bottom + 6;
 }
 
 // The grader has no card for a test case that reached a placeholder, but the log ends with what it expected.

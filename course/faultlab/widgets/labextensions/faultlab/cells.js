@@ -1,5 +1,6 @@
 // How an exercise's cells look and behave beside the sidebar. The styling isn't saved in the notebook's file.
 
+import { renderNow } from "./_rendering.js";
 import { definitionsIn, isHelper, isUngraded, isPractice, planName, prerequisites, markSeen } from "./demos.js";
 import { action, addFooter, h, holdAtTop, tool } from "./dom.js";
 import { jupyter } from "./host.js";
@@ -36,24 +37,29 @@ export class Cells {
     // The later answers may extend the one that changed, so they run again too.
     const firstStale = needed.findIndex((cell) => !this.runner.isCurrent(cell));
     for (const cell of firstStale < 0 ? [] : needed.slice(firstStale)) {
-      if (isRequired(cell)) this.runner.run([cell]);
+      if (isRequired(cell)) this.#queue(cell);
       else this.runner.runQuietly(cell, definitionsIn(cell));
     }
   }
+
+  // An error in one task, which may be out of sight, mustn't cancel another task's cells.
+  #queue(cell) { return this.runner.run([cell], { stopOnError: false }); }
 
   // Resolves to false if the kernel stopped before it replied.
   async run(cells) {
     await this.runner.connect();
     const replies = await Promise.all(cells.map((cell) => {
       this.#runPrerequisites(cell);
-      return this.runner.run([cell]);
+      return this.#queue(cell);
     }));
     return replies.flat().every(Boolean);
   }
 
   // A panel is about as tall as the window, so it goes to the top. Other output leaves room for some of its code.
   async runDemo(cell) {
-    await this.run([cell]);
+    // A workbench hides its code, and with it JupyterLab's own sign that the cell is running.
+    cell.node.style.setProperty("--fx-waiting", JSON.stringify(this.say("runningCode")));
+    await this.run([cell]).finally(() => cell.node.style.removeProperty("--fx-waiting"));
     if (cell.isDisposed) return;
     this.onReveal(cell);
     cell.outputArea.node.style.scrollMarginTop = OPENS_PANEL.test(sourceOf(cell)) ? "4px" : "160px";
@@ -177,6 +183,7 @@ export class Cells {
     notebook.mode = "command";
     notebook.activeCellIndex = notebook.widgets.indexOf(cell);
     notebook.deselectAll();
+    renderNow(notebook, [cell]);
     await notebook.scrollToCell(cell, align);
     if (align === "start") holdAtTop(notebook, () => cell.node);
     cell.node.focus({ preventScroll: true });

@@ -1,6 +1,6 @@
 // An exercise's ungraded code cells: naive versions, experiments, and panels.
 
-import { isCode, nbgrader, sourceOf } from "./outline.js";
+import { errorsIn, isCode, nbgrader, sourceOf } from "./outline.js";
 
 const PREDICTION = /\*\*(Predict|Прогноз)/;
 // Captures the names in an unindented `class`, `def`, assignment, or import.
@@ -25,9 +25,13 @@ export const isPractice = (cell) => isUngraded(cell) && hasTag(cell, "practice")
 
 export function isUnsolved(cell) {
   if (!isPractice(cell)) return false;
+  // The output is about the code as it was before the last edit.
+  if (cell.model.isDirty) return true;
   const printed = cell.model.outputs.toJSON().map(({ ename, text }) => (ename ? "✗" : text)).join("");
   return printed.includes("✗") || !printed.includes("✓");
 }
+
+export const hasRunWithoutError = (cell) => Boolean(cell.model.executionCount) && !errorsIn(cell).length;
 
 export const markSeen = (cell) => seen.add(cell);
 export const wasSeen = (cell) => seen.has(cell) || Boolean(cell.model.executionCount);

@@ -1,16 +1,17 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
+import { Goals } from "./_goals.js";
 import { linkAnswers } from "./answer-link.js";
 import { lastEdit, watchEdits } from "./bookmark.js";
 import { Cells } from "./cells.js";
-import { button, h } from "./dom.js";
+import { button, h, holdAtTop } from "./dom.js";
 import { Focus } from "./focus.js";
 import { config, inCourse, jupyter, post, translator } from "./host.js";
 import { KernelGrader } from "./kernel-grader.js";
 import { openFile } from "./navigation.js";
-import { errorsIn, isCode, sourceOf, tasksOf } from "./outline.js";
+import { isCode, nbgrader, sourceOf, tasksOf } from "./outline.js";
 import { lineOfStep, workingLine } from "./places.js";
-import { evaluate } from "./results.js";
+import { evaluate, hasError } from "./results.js";
 import { saveAssignment } from "./saving.js";
 import { ServerGrader } from "./server-grader.js";
 import { Sidebar } from "./sidebar.js";
@@ -45,6 +46,8 @@ class Exercise {
   outcome = {};
   tasks = [];
   bestScore = 0;
+  // Until the first results arrive, every task would look untouched.
+  isLoading = true;
   #ranSinceGrade = new WeakSet();  // the cells that have run since the last grade
   #timer = null;
   #refreshedAt = 0;
@@ -54,11 +57,15 @@ class Exercise {
     Object.assign(this, { panel, name, say, isClass: ["student", "staff"].includes(config.role) });
     this.grader = config.role === "site" ? new KernelGrader(panel, name, say) : new ServerGrader(panel, name, say);
     this.cells = new Cells(panel, say, { onAssess: this.assess.bind(this), onReveal: this.#onReveal.bind(this) });
+    this.goals = new Goals(panel);
     this.sidebar = new Sidebar(this);
     this.focus = new Focus(this);
     this.#addToolbar();
     linkAnswers(panel);
     panel.addClass("fx-exercise");
+    panel.addClass("fx-guided");
+    this.loadingNote = h("p.fx.fx-loading", { role: "status" }, say("loading"));
+    panel.content.node.before(this.loadingNote);
     // The chapter's file has the same name.
     panel.title.className += " fx-exercise-tab";
     document.body.style.setProperty("--fx-exercise", JSON.stringify(`${say("exercise")} `));
@@ -107,11 +114,30 @@ class Exercise {
     if (this.#hasResumed || !this.panel.isVisible) return;
     this.#hasResumed = true;
     if (this.focus.page && this.panel.node.offsetWidth < ROOMY_PX) jupyter.app.shell.collapseLeft?.();
-    if (config.role === "site" || this.panel.content.activeCellIndex > 0 || this.tasks.every(isUntouched)) return;
+    const hasMoved = this.panel.content.activeCellIndex > 0 || this.focus.page !== this.focus.pages[0];
+    if (hasMoved || this.tasks.every(isUntouched)) return;
     const unfinished = this.tasks.filter((task) => !isDone(task));
     const { cell, line } = lastEdit(this.panel);
-    if (unfinished.some(({ learnerCells }) => learnerCells.includes(cell))) this.cells.edit(cell, { line });
-    else if (unfinished.length) this.cells.reveal(unfinished[0].start);
+    const lastEdited = unfinished.find(({ learnerCells }) => learnerCells.includes(cell));
+    const underway = unfinished.find((candidate) => !isUntouched(candidate) && !candidate.isOptional);
+    const task = lastEdited ?? underway ?? unfinished[0];
+    if (!task) return;
+    const step = currentStep(task);
+    if (step) this.focus.turnTo(step);
+    this.sidebar.draw();
+    this.sidebar.showFailure();
+    const isLastEditInView = lastEdited && (!step || step.answers.includes(cell) || step.cells.includes(cell));
+    if (isLastEditInView && !step?.design) this.cells.edit(cell, { line });
+    else this.cells.reveal(step?.n > 1 ? step.start : task.start);
+  }
+
+  // The guided view shows one step at a time. The other one is the plain notebook, with its test cells.
+  get isGuided() { return this.panel.hasClass("fx-guided"); }
+
+  toggleView() {
+    this.panel.toggleClass("fx-guided");
+    this.draw();
+    if (this.focus.page) holdAtTop(this.panel.content, () => this.focus.page.start.node);
   }
 
   openTask(title) {
@@ -123,7 +149,9 @@ class Exercise {
 
   editCode(cell, step, rule) {
     if (step) this.focus.turnTo(step);
-    const line = (step && lineOfStep(cell, step.n, rule)) ?? workingLine(cell, this.recorded.starters ?? {});
+    const starters = this.recorded.starters ?? {};
+    const [starter] = starters[nbgrader(cell).grade_id] ?? [];
+    const line = (step && lineOfStep(cell, step.n, rule, starter)) ?? workingLine(cell, starters);
     this.cells.edit(cell, { line });
   }
 
@@ -137,7 +165,7 @@ class Exercise {
   writeCode() {
     const { page } = this.focus;
     this.editCode(page.answers[0], page);
-    this.sidebar.show("instructions");
+    this.sidebar.switchTo("instructions");
   }
 
   // Opens a written answer's rubric. A solo learner's score goes in the gradebook, so the answer must get there first.
@@ -172,9 +200,7 @@ class Exercise {
     // After a restart, the checks would rerun the endless loop that the learner has just stopped.
     if (!(await this.cells.run([cell]))) return;
     const testingTasks = this.tasks.filter((task) => task === this.focus.task || task.ownAnswers.includes(cell));
-    // Otherwise, the checks would test what the cell defined the last time that it worked.
-    const hasFailed = errorsIn(cell).some((name) => !name.includes("NotImplementedError"));
-    if (hasFailed) await this.panel.content.scrollToCell(cell, "end");
+    if (hasError(cell)) await this.panel.content.scrollToCell(cell, "end");
     else await this.runChecks(testingTasks.flatMap(({ checks }) => checks).filter(({ code }) => code === cell));
   }
 
@@ -219,6 +245,7 @@ class Exercise {
     } catch (error) {
       this.outcome = { end: "failed", message: this.say.error(error), isTransient: true };
     }
+    this.isLoading = false;
     this.draw();
     this.#resume();
   }
@@ -247,7 +274,7 @@ class Exercise {
   async #trackJob(run) {
     if (this.job) return;
     const job = { phase: "saving", results: {}, sources: this.panel.content.widgets.map(sourceOf) };
-    Object.assign(this, { job, outcome: {}, previousScore: this.recorded.grade?.score });
+    Object.assign(this, { job, isLoading: false, outcome: {}, previousScore: this.recorded.grade?.score });
     this.sidebar.beginJob();
     this.draw();
     try {
@@ -294,13 +321,14 @@ class Exercise {
     const assessed = config.role === "solo" ? {} : this.assessed;
     const isGrading = Boolean(this.job) && !this.isClass;
     if (isGrading) {
-      this.tasks = evaluate(outline, { ...this.recorded, grade: this.job }, new WeakSet(), assessed);
+      this.tasks = evaluate(outline, { ...this.recorded, grade: this.job }, new WeakSet(), assessed, this.goals);
       for (const task of this.tasks) if (!task.checks.every(({ isGraded }) => isGraded)) task.state = "checking";
     } else {
-      this.tasks = evaluate(outline, this.recorded, this.#ranSinceGrade, assessed);
+      this.tasks = evaluate(outline, this.recorded, this.#ranSinceGrade, assessed, this.goals);
       this.cells.adapt(this.tasks, this.recorded.starters);
     }
     this.focus.draw();
+    this.loadingNote.hidden = !this.isLoading;
     this.button.setAttribute("aria-disabled", Boolean(this.job));
     this.sidebar.draw();
   }

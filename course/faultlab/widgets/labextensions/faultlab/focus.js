@@ -1,5 +1,6 @@
 // Shows an exercise with steps one page at a time. A page is a step, or a section that has no steps.
 
+import { renderNow } from "./_rendering.js";
 import { markSeen, pendingDemo, planName } from "./demos.js";
 import { action, h, icon, primary, redraw } from "./dom.js";
 import { config } from "./host.js";
@@ -22,7 +23,7 @@ export class Focus {
     this.exercise = exercise;
     // The notebook would select the cell on this event, which moves things before the click ends.
     exercise.panel.node.addEventListener("mousedown", (event) => {
-      const heading = event.target.closest('.fx-with-sidebar [data-fx-focus="folded"]');
+      const heading = event.target.closest('.fx-guided [data-fx-focus="folded"]');
       if (!heading && !event.target.closest(".fx-bar, .fx-demo > .fx-footer > button")) return;
       event.preventDefault();
       event.stopPropagation();
@@ -60,7 +61,7 @@ export class Focus {
   async open(page) {
     const { cells, sidebar } = this.exercise;
     this.turnTo(page);
-    sidebar.show();
+    sidebar.switchTo("results");
     const { n, start, section, stubs = [], practiceLeft } = this.page;
     await cells.reveal(practiceLeft || (n === 1 ? section.start : start));
     if (stubs.length && !this.gate) await cells.edit(stubs[0].cell, { line: stubs[0].line, scroll: false });
@@ -110,6 +111,8 @@ export class Focus {
       if (cell.node.dataset.fxFocus !== visibility) cell.node.dataset.fxFocus = visibility;
       cell.toggleClass("fx-gate", cell === gate);
     }
+    const headingsAndPage = notebook.widgets.filter((cell) => cell.node.dataset.fxFocus !== "hidden");
+    if (page) renderNow(notebook, headingsAndPage);
     if (page) this.#drawBars(page, gate ? [] : visible.filter((cell) => !cell.hasClass("fx-folded")));
   }
 
@@ -121,6 +124,7 @@ export class Focus {
       const properties = { title: step.title, "aria-current": step.n === page.n, onclick: () => this.open(step) };
       return h("button", { type: "button", ...properties }, icon(step.state, say), say("step", step));
     };
+    this.#bars.steps.style.visibility = exercise.isLoading ? "hidden" : "";
     this.#placeBar("steps", steps.length > 1 && page.start, steps.map(({ state }) => state), () => steps.map(tab));
 
     // The code to write can be far down a long cell, or in an earlier one.

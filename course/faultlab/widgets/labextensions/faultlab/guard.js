@@ -1,9 +1,22 @@
 // Keeps a stray key or a double click from rearranging a notebook, because a newcomer wouldn't know how to undo that.
 
-const GUIDED = ".fx-tour, .fx-with-sidebar";
-const READ_ONLY = ":is(.fx-chapter, .fx-with-sidebar)";
+import { addFooter, muted } from "./dom.js";
+import { config, translator } from "./host.js";
+
+const GUIDED = ".fx-tour, .fx-guided";
+const READ_ONLY = ":is(.fx-chapter, .fx-guided)";
 const CODE_ANSWER = ".fx-answer, .fx-first-task";
 const COURSE_TEXT = ".jp-MarkdownCell:not(.fx-written)";
+
+// Without this, the keyboard would seem to have stopped working.
+async function explainIgnoredKey(panel, cell) {
+  const say = await translator(panel.model.getMetadata("faultlab")?.language ?? config.language);
+  if (document.activeElement !== cell.node || cell.node.querySelector(".fx-key-hint")) return;
+  const hint = addFooter(cell, muted(say("keysIgnored")));
+  hint.classList.add("fx-key-hint");
+  hint.role = "status";
+  cell.node.addEventListener("blur", () => hint.remove(), { once: true });
+}
 
 export function guard(panel) {
   const notebook = panel.content;
@@ -20,6 +33,6 @@ export function guard(panel) {
     if (key === "Enter" && !event.shiftKey && target.closest(COURSE_TEXT)) event.stopPropagation();
     if (key.trim().length !== 1) return;  // Space, or a named key such as ArrowUp
     event.stopPropagation();
-    if (target.matches(CODE_ANSWER)) notebook.activeCell.editor.focus();
+    if (target.matches(CODE_ANSWER)) explainIgnoredKey(panel, notebook.activeCell).catch(console.warn);
   });
 }

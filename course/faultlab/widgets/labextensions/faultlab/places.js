@@ -6,18 +6,27 @@ const STEP_COMMENT = /# (?:Step|Шаг) (\d+):/;
 const RULES_COMMENT = /#.*\((?:rules?|правил[оа]) ([\d, ]+)\)/;
 const hasCode = (text) => /^\s*[^#\s]/.test(text);
 
+// The function or variable that each line belongs to, such as "CircuitBreaker.call".
+function namesByLine(lines) {
+  let topLevelName = "";
+  let name = "";
+  return lines.map((text) => {
+    const [, indent, defined] = /^( *)(?:async def|def|class) (\w+)/.exec(text) ?? /^()(\w+) = /.exec(text) ?? [];
+    if (defined && !indent) topLevelName = name = defined;
+    else if (defined) name = `${topLevelName}.${defined}`;
+    return name;
+  });
+}
+
 // The placeholders left in a cell, each with the name of its function or variable.
 // Its `step` is the N of a "# Step N:" comment above it with no code in between, or else 0.
 export function stubsInSource(source) {
   const stubs = [];
-  let topLevelName = "";
-  let name = "";
+  const lines = source.split("\n");
+  const names = namesByLine(lines);
   let step = 0;
-  source.split("\n").forEach((text, line) => {
-    const [, indent, defined] = /^( *)(?:async def|def|class) (\w+)/.exec(text) ?? /^()(\w+) = /.exec(text) ?? [];
-    if (defined && !indent) topLevelName = name = defined;
-    else if (defined) name = `${topLevelName}.${defined}`;
-    if (/^\s*raise NotImplementedError\(\)/.test(text)) stubs.push({ line, name, step });
+  lines.forEach((text, line) => {
+    if (/^\s*raise NotImplementedError\(\)/.test(text)) stubs.push({ line, name: names[line], step });
     if (hasCode(text)) step = 0;
     else step ||= Number(STEP_COMMENT.exec(text)?.[1] ?? 0);
   });
@@ -46,16 +55,34 @@ export function workingLine(cell, starters) {
   return firstEdit < 0 ? stubsIn([cell])[0]?.line ?? 0 : firstEdit;
 }
 
-// The first line of code under a step's comment, if the learner has kept the comment.
-// A step can have several, so prefer the one that names `rule`, as in "(rules 7, 8)".
-export function lineOfStep(cell, n, rule) {
-  const lines = linesOf(cell);
-  const forRule = lines.findIndex((text) => RULES_COMMENT.exec(text)?.[1].split(", ").includes(rule));
-  const comment = forRule >= 0 ? forRule : lines.findIndex((text) => Number(STEP_COMMENT.exec(text)?.[1]) === n);
+const namesRule = (rule) => (text) => RULES_COMMENT.exec(text)?.[1].split(", ").includes(rule);
+const namesStep = (n) => (text) => Number(STEP_COMMENT.exec(text)?.[1]) === n;
+
+// The first line of code under a comment, or null if the learner has deleted the comment.
+function lineUnderComment(lines, isComment) {
+  const comment = lines.findIndex(isComment);
   if (comment < 0) return null;
   const code = lines.findIndex((text, line) => line > comment && hasCode(text));
   const isInSameBlock = lines[code]?.search(/\S/) >= lines[comment].search(/\S/);
   return isInSameBlock ? code : comment;
+}
+
+// The definition of the function that has this comment in the starter code, or null if it's gone too.
+function lineOfFunction(lines, isComment, starter) {
+  const provided = starter.split("\n");
+  const comment = provided.findIndex(isComment);
+  const name = namesByLine(provided)[comment];
+  const line = name ? namesByLine(lines).indexOf(name) : -1;
+  return line < 0 ? null : line;
+}
+
+export const hasStepComment = (cell, n) => linesOf(cell).some(namesStep(n));
+
+// Where a step's code is. A step can have several comments, so prefer the one that names `rule`, as in "(rules 7, 8)".
+export function lineOfStep(cell, n, rule, starter = "") {
+  const lines = linesOf(cell);
+  const find = (isComment) => lineUnderComment(lines, isComment) ?? lineOfFunction(lines, isComment, starter);
+  return find(namesRule(rule)) ?? find(namesStep(n));
 }
 
 // The grader numbers the cells in its own way, so a crash is found by the text of its line.

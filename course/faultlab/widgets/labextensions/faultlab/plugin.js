@@ -1,6 +1,7 @@
 // The learner's JupyterLab plugin. It's the same for a local install, a hub, Binder, and the site.
 
 import { openExplanations } from "./_explanations.js";
+import { avoidFullWindowing } from "./_rendering.js";
 import { h } from "./dom.js";
 import { guard } from "./guard.js";
 import { config, inCourse, jupyter, translator } from "./host.js";
@@ -22,20 +23,27 @@ export function plugins(packages) {
 // JupyterLab waits for this before it opens the document in the URL.
 async function activate(app, documents, notebooks, mainMenu, palette, restorer) {
   Object.assign(jupyter, { app, documents });
-  const forEachNotebook = (adapt) => {
-    const whenReady = (panel) => panel.context.ready.then(() => adapt(panel)).catch(console.warn);
-    notebooks.forEach(whenReady);
-    notebooks.widgetAdded.connect((_tracker, panel) => whenReady(panel));
+  const forEachPanel = (adapt) => {
+    notebooks.forEach(adapt);
+    notebooks.widgetAdded.connect((_tracker, panel) => adapt(panel));
   };
+  const whenReady = (panel, adapt) => panel.context.ready.then(() => adapt(panel)).catch(console.warn);
+  const forEachNotebook = (adapt) => forEachPanel((panel) => whenReady(panel, adapt));
   ["base.css", "exercise.css"].forEach(addStyle);
 
   forEachNotebook(guard);
   forEachNotebook(openExplanations);
   const controllers = new WeakMap();
-  forEachNotebook(async (panel) => {
-    if (![...panel.model.cells].some((cell) => cell.getMetadata("nbgrader")?.grade)) return;
-    const { attach } = await import("./exercise.js");
-    controllers.set(panel, await attach(panel));
+  forEachPanel((panel) => {
+    if (!inCourse(panel.context.path)) return;
+    // By the time that we can tell an exercise from another notebook, it would be too late for this.
+    const restoreWindowing = avoidFullWindowing(panel.content);
+    whenReady(panel, async () => {
+      const hasGradedCells = [...panel.model.cells].some((cell) => cell.getMetadata("nbgrader")?.grade);
+      const exercise = hasGradedCells && await (await import("./exercise.js")).attach(panel);
+      if (exercise) controllers.set(panel, exercise);
+      else if (!panel.isDisposed) restoreWindowing();
+    });
   });
   const current = () => controllers.get(notebooks.currentWidget);
   const bind = (command, key, selector, args) => app.commands.addKeyBinding({ command, keys: [key], selector, args });

@@ -14,7 +14,10 @@ const HEADLINE = /^(\S) [^:(\n]+(?:\((\d+)%\))?: (.*)(?:\n {2}(.*))?/;
 
 export const sum = (items, key) => items.reduce((total, item) => total + (item[key] ?? 0), 0);
 
-function resultInCell({ cell, name, id }) {
+// If an answer doesn't run, its check tests whatever the cell defined the last time that it did.
+export const hasError = (cell) => errorsIn(cell).some((name) => !name.includes("NotImplementedError"));
+
+function resultInCell({ cell, name, id, code }) {
   const { outputs, executionCount } = cell.model;
   const items = Array.from({ length: outputs?.length ?? 0 }, (_item, index) => outputs.get(index));
   const card = items.findLast(({ data }) => data["text/html"]);
@@ -22,6 +25,7 @@ function resultInCell({ cell, name, id }) {
   const status = Object.keys(STATUS_ICONS).find((key) => STATUS_ICONS[key] === icon);
   // An output that came with the file could hold any HTML.
   const cellCard = card?.trusted && card.data["text/html"];
+  if (status === "right" && code && hasError(code)) return null;
   if (status) return { status, title, message, cellCard, fraction: status === "right" ? 1 : (percent ?? 0) / 100 };
   const error = items.find(({ type }) => type === "error")?.toJSON();
   if (error?.ename === "NotImplementedError") return { status: "not attempted", fraction: 0 };
@@ -61,14 +65,15 @@ function taskState({ cells, checks, written, ownAnswers, steps }, starters) {
   const passed = checks.filter(isRight);
   const runnable = checks.filter(({ status }) => status !== "not checked here");
   const isPassing = passed.length === runnable.length && (passed.length || !checks.length);
-  if (isPassing && written.every(({ isScored }) => isScored) && !cells.some(isUnsolved)) return "done";
+  const hasWorkLeft = cells.some(isUnsolved) || steps.some(({ design }) => design?.isMet === false);
+  if (isPassing && written.every(({ isScored }) => isScored) && !hasWorkLeft) return "done";
   if (passed.length || written.some(({ isBlank }) => !isBlank)) return "started";
   const isEdited = (cell) => !Object.values(starters).flat().includes(sourceOf(cell));
   return starters && ownAnswers.some(isEdited) ? "started" : "untouched";
 }
 
 // `ranSince` has the cells that ran after the grade. `assessed` has the self-assessments stored in the notebook.
-export function evaluate(tasks, { grade, starters }, ranSince, assessed) {
+export function evaluate(tasks, { grade, starters }, ranSince, assessed, goals) {
   const sources = new Set(grade?.sources);
   const hasChanged = (cell) => Boolean(grade) && !sources.has(sourceOf(cell));
   const graded = ({ id }) => grade?.results[id];
@@ -80,7 +85,7 @@ export function evaluate(tasks, { grade, starters }, ranSince, assessed) {
     const totals = { score: sum([...checks, ...written], "score"), points: sum([...checks, ...written], "points") };
     const isStale = isChanged && checks.some(({ isGraded }) => isGraded);
     const hasNewerError = isStale && task.ownAnswers.flatMap(errorsIn).length > 0;
-    const steps = stepsOf({ ...task, written }, checks, [...sources], starters);
+    const steps = stepsOf({ ...task, written, isStale }, checks, [...sources], starters, goals);
     let state = taskState({ ...task, checks, written, steps }, starters);
     // An optional task that extends required code would fail from the start, so it's untouched until it's read.
     const isExtension = hasSteps && task.isOptional && !task.ownAnswers.length;

@@ -3,6 +3,9 @@
 import { jupyter } from "./host.js";
 import { isCode, sourceOf } from "./outline.js";
 
+// JupyterLab doesn't let an error in a cell with this tag abort the cells that are queued behind it.
+const KEEP_GOING = { tags: ["raises-exception"] };
+
 export class Runner {
   #executedSources = new WeakMap();
 
@@ -49,10 +52,11 @@ export class Runner {
   }
 
   // Queues the cells immediately. Unlike JupyterLab's commands, this doesn't move the selection or scroll.
-  run(cells) {
+  run(cells, { stopOnError = true } = {}) {
+    const metadata = stopOnError ? {} : KEEP_GOING;
     return Promise.all(cells.map(async (cell) => {
       this.markAsRun(cell);
-      const reply = await jupyter.CodeCell.execute(cell, this.panel.sessionContext).catch(console.warn);
+      const reply = await jupyter.CodeCell.execute(cell, this.panel.sessionContext, metadata).catch(console.warn);
       if (reply?.content.status === "aborted") this.#executedSources.delete(cell);
       return reply;
     }));

@@ -2,20 +2,21 @@
 //
 // It's part of the notebook's own panel, so it works the same way in JupyterLab, Jupyter Notebook, and JupyterLite.
 
-import { instructions, pageInstructions } from "./card.js";
+import { fitCallLog, instructions, pageInstructions } from "./card.js";
 import { action, actionRow, button, h, meter, note, primary, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
 import { chapterSection, openChapter, openExercise, openFile, openHome } from "./navigation.js";
 import { leftoverStub } from "./places.js";
 import { sum } from "./results.js";
 import { isDone, isFailing, isUntouched } from "./steps.js";
-import { TaskList } from "./task-list.js";
+import { TaskList, whyNoPoints } from "./task-list.js";
 import { TestList } from "./test-list.js";
 
 // A narrower panel has the results below the notebook.
 const BESIDE_MIN_PX = 860;
 const VIEWS = ["results", "instructions", "tests"];
 const WARNINGS_SHOWN_MAX = 2;
+const FAILURE_MARGIN_PX = 12;
 
 export class Sidebar {
   // While this is null, the panel's width decides whether the sidebar is open.
@@ -37,7 +38,9 @@ export class Sidebar {
     this.caption = h("p.fx-caption.fx-muted");
     this.status = h("div.fx-status", { role: "status" });
     this.progress = h("div.fx-progress");
-    this.body = h("div.fx-body", { tabIndex: -1 }, this.score, this.caption, this.progress, this.status, list.node);
+    this.viewSwitch = action("view", "", () => exercise.toggleView());
+    const parts = [this.score, this.caption, this.progress, this.status, list.node, h("p.fx-view", {}, this.viewSwitch)];
+    this.body = h("div.fx-body", { tabIndex: -1 }, parts);
     this.views = [this.body, this.text, this.tests.node];  // in the order of VIEWS
     const head = h("div.fx-head", {}, this.tabs, this.toggle);
     this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, head, this.views);
@@ -102,10 +105,17 @@ export class Sidebar {
     this.body.scrollTop = 0;
   }
 
-  // Scrolls to the first failure if it's in the bottom 40% or below, unless that would hide a note at the top.
+  // Scrolls just far enough to show the first failure down to its failing call, unless that would hide a problem.
   showFailure() {
-    const top = this.body.querySelector(".fx-failure[open]")?.offsetTop;
-    if (top > this.body.clientHeight * 0.6 && !this.status.querySelector(".fx-note")) this.body.scrollTop = top - 140;
+    const { body } = this;
+    const failure = body.querySelector(".fx-failure[open]");
+    if (!failure || body.hidden || this.status.querySelector(".fx-error, .fx-warning")) return;
+    const wrongCall = failure.querySelector("details[open] .fx-wrong");
+    const room = body.clientHeight - this.score.offsetHeight;
+    if (wrongCall) fitCallLog(wrongCall, failure.offsetTop + room - FAILURE_MARGIN_PX);
+    const end = (wrongCall ?? failure).getBoundingClientRect().bottom + FAILURE_MARGIN_PX;
+    const toEnd = body.scrollTop + end - body.getBoundingClientRect().bottom;
+    body.scrollTop = Math.min(toEnd, failure.offsetTop - this.score.offsetHeight);
   }
 
   #layOut() {
@@ -121,12 +131,14 @@ export class Sidebar {
       this.tabs[index].setAttribute("aria-pressed", !view.hidden);
     });
     this.toggle.setAttribute("aria-expanded", isOpen);
-    this.panel.toggleClass("fx-with-sidebar", isOpen);
     this.panel.fit();
   }
 
   draw() {
-    const { job, checks } = this.exercise;
+    const { job, checks, isLoading, isGuided } = this.exercise;
+    this.viewSwitch.textContent = this.say(isGuided ? "plainView" : "guidedView");
+    this.#drawInstructions();
+    if (isLoading) return;
     const headline = this.#headline();
     redraw(this.score, headline, () => {
       const score = h("b", {}, headline.score === null ? "–" : this.say.number(headline.score));
@@ -142,7 +154,6 @@ export class Sidebar {
     redraw(this.status, notes.map(({ textContent }) => textContent), () => notes);
     this.list.draw();
     this.tests.draw();
-    this.#drawInstructions();
   }
 
   #progress(phase) {
@@ -265,7 +276,8 @@ export class Sidebar {
     if (!next || next.start === focus.page?.start) return null;
     const previous = steps[next.n - 2] ?? steps.findLast(isDone);  // `n` counts from 1
     const link = primary("step", say("nextTask", next), () => focus.open(next));
-    return note("success", say("stepDone", { ...previous, total: steps.length }), link);
+    const sentences = [say("stepDone", { ...previous, total: steps.length }), whyNoPoints(previous, say)];
+    return note("success", sentences.join(" ").trim(), link);
   }
 
   // A button for the next page if it has nothing to grade, because the link to the next task would skip it.

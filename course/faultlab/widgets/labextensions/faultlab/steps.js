@@ -3,12 +3,11 @@
 // A step owns the checks that its text names, and the placeholders under a "# Step 2:" comment.
 // A check that no step names belongs to the step that it's in, or else to the first.
 
-import { isHelper, isUngraded, isUnsolved, planName, wasRead, wasSeen } from "./demos.js";
+import { designIn } from "./_goals.js";
+import { hasRunWithoutError, isHelper, isPractice, isUngraded, isUnsolved, planName, wasRead } from "./demos.js";
 import { defines, nbgrader, sourceOf, stepTitle } from "./outline.js";
-import { lineOfStep, stubsIn, stubsInSource } from "./places.js";
+import { hasStepComment, stubsIn, stubsInSource } from "./places.js";
 
-// The last tab of a workbench is the scenario that its step introduces.
-const UNMET_SCENARIO = '.fl-workbench > .wb-chips > :last-child:not([data-met="true"])';
 // A check with the title "Rules 1 and 2" can fail on either.
 const RULES_TITLE = /^(?:Rules?|Правил[оа]) (\d+)(?: (?:and|и) (\d+))?/;
 
@@ -35,18 +34,20 @@ function stepOfCheck({ name, cell }, steps) {
   return namingStep ?? steps.find(({ cells }) => cells.includes(cell)) ?? steps[0];
 }
 
+// A page with nothing to grade is done once its practice is solved. If it has none, all of its cells must have run.
 export function isExplored({ cells }) {
+  if (cells.some(isPractice)) return !cells.some(isUnsolved);
   const demos = cells.filter((cell) => isUngraded(cell) && !isHelper(cell));
-  const isFinished = (cell) => wasSeen(cell) && !isUnsolved(cell) && !cell.node.querySelector(UNMET_SCENARIO);
-  return wasRead({ start: cells[0], cells }) && demos.every(isFinished);
+  return wasRead({ start: cells[0], cells }) && demos.every(hasRunWithoutError);
 }
 
-function stepState({ checks, written, cells }, wasUnwritten) {
+function stepState({ checks, written, cells, design }, wasUnwritten) {
   const runnable = checks.filter(({ status }) => status !== "not checked here");
   const goalsMet = runnable.map((check) => isRight(check) || check.cause === "halved");
   goalsMet.push(...written.map(({ isScored }) => isScored));
-  // A step with nothing to grade is an experiment.
-  if (!checks.length && !written.length) goalsMet.push(isExplored({ cells }));
+  // A plan that was written without the workbench has no verdict, which matters only if the step has no checks.
+  if (design) goalsMet.push(design.isMet ?? runnable.length > 0);
+  else if (!checks.length && !written.length) goalsMet.push(isExplored({ cells }));
   if (goalsMet.length && goalsMet.every(Boolean) && !cells.some(isUnsolved)) return "done";
   // Code that isn't written yet is expected to fail.
   return !wasUnwritten && checks.some(({ hasFailed }) => hasFailed) ? "failing" : "untouched";
@@ -78,25 +79,38 @@ function unsolvedPrompt(cells) {
   return index > 0 && cells.slice(0, index).findLast(({ model }) => model.type === "markdown");
 }
 
-export function stepsOf(task, allChecks, gradedSources, starters) {
+// A design step without checks is graded by the next step that has some. That step is its `scoredIn`.
+function designOf(step, steps, checksOf, { ownAnswers, isStale }, goals) {
+  const design = designIn(step.cells);
+  if (!design) return null;
+  const isMet = goals.isMet(design, ownAnswers);
+  const scoredIn = !checksOf(step).length && steps.find((later) => later.n > step.n && checksOf(later).length);
+  if (!scoredIn) return { isMet };
+  const hasPassedChecks = !isStale && checksOf(scoredIn).every(isRight);
+  return { isMet: isMet ?? hasPassedChecks, scoredIn };
+}
+
+export function stepsOf(task, allChecks, gradedSources, starters, goals) {
   const steps = splitIntoSteps(task);
+  const checksOf = (step) => allChecks.filter((check) => stepOfCheck(check, steps) === step);
   const unwritten = stubsWhenChecked(task, allChecks, gradedSources).map(({ step }) => step).filter(Boolean);
   const checkCells = allChecks.map(({ cell }) => cell);
   return steps.map((step) => {
     const { n } = step;
-    let checks = allChecks.filter((check) => stepOfCheck(check, steps) === step);
+    let checks = checksOf(step);
     if (unwritten.length && Math.min(...unwritten) > n) checks = checks.map(failIfStubReached);
     const cells = [...step.cells.filter((cell) => !checkCells.includes(cell)), ...checks.map(({ cell }) => cell)];
     const written = task.written.filter(({ cell }) => cells.includes(cell));
     const isPlan = (answer) => cells.map(planName).some((plan) => plan && defines(sourceOf(answer), plan));
-    let answers = task.ownAnswers.filter((cell) => cells.includes(cell) || lineOfStep(cell, n) !== null);
+    let answers = task.ownAnswers.filter((cell) => cells.includes(cell) || hasStepComment(cell, n));
     if (!answers.length) answers = task.answers.filter((cell) => checks.some(({ code }) => code === cell));
     if (!answers.length) answers = task.ownAnswers.filter(isPlan);
     const stubs = stubsIn(task.ownAnswers).filter((stub) => stub.step === n);
     const hadStub = stubsWhenChecked(task, checks, gradedSources).some((stub) => stub.step === n);
-    const state = stepState({ checks, written, cells }, hadStub || isNotReached(step, answers, starters));
+    const design = designOf(step, steps, checksOf, task, goals);
+    const state = stepState({ checks, written, cells, design }, hadStub || isNotReached(step, answers, starters));
     const practiceLeft = checks.length > 0 && checks.every(isRight) && unsolvedPrompt(cells);
-    return { ...step, cells, checks, written, answers, stubs, practiceLeft, state };
+    return { ...step, cells, checks, written, answers, stubs, design, practiceLeft, state };
   });
 }
 

@@ -25,6 +25,12 @@ function distinctFailures(checks) {
   return failed.filter((check, index) => failed.findIndex((peer) => causeKey(peer) === causeKey(check)) === index);
 }
 
+// Without this, a finished step that leaves the score unchanged looks like a grading error.
+export function whyNoPoints({ checks, written, design }, say) {
+  if (design?.scoredIn) return say("pointsLater", design.scoredIn);
+  return checks.length || written.length ? "" : say("noPoints");
+}
+
 export class TaskList {
   node = h("ol.fx-tasks");
   // What the learner has folded or unfolded since the last grade.
@@ -88,7 +94,7 @@ export class TaskList {
       task.checks.some(({ crash }) => crash) ? hasLostPoints : null,
       task.checks.map(({ id, status, message, isGraded, code }) => [id, status, message, isGraded, code?.model.id]),
       task.written.map(({ id, isBlank, isScored, isGraded, score }) => [id, isBlank, isScored, isGraded, score]),
-      task.steps.map(({ state, start }) => [state, start === focus.page?.start]),
+      task.steps.map(({ state, start, design }) => [state, design?.isMet, start === focus.page?.start]),
       allStubs(tasks).map(({ name, step }) => [name, step]),
       focus.ungradedAfter(task).map((page) => [page.title, isExplored(page)]),
     ];
@@ -187,8 +193,9 @@ export class TaskList {
       const key = `${task.title}/${n}`;
       const points = `${say.number(sum(checks, "score"))}/${say.number(sum(checks, "points"))}`;
       const open = () => exercise.focus.open(step);
-      let remark = "";
+      let remark = whyNoPoints(step, say);
       if (step.practiceLeft) remark = say("practiceLeft");
+      else if (step.design?.isMet === false && checks.length && checks.every(isRight)) remark = say("goalUnmet");
       else if (isBlocked) remark = say("blocked");
       else if (state === "failing" && task.isStale) remark = say("edited");
       const summary = [

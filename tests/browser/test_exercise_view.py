@@ -1,0 +1,263 @@
+"""What an exercise shows in JupyterLab: the current step in any window, and only the check marks that are earned."""
+
+import re
+import shutil
+import sys
+
+import nbformat
+import pytest
+
+from faultlab.authoring.build import ROOT
+from tests.answers import code_of, tasks
+from tests.journeys import LAPTOP, PATIENCE_MS, ExercisePage, expect, scroll_through_task
+from tests.sampling import sampled
+from tests.waiting import calmed, until
+from tests.workbench import starter_of
+
+pytestmark = pytest.mark.sandbox
+RESILIENCE, BACKUP = "3.2-resilience", "3.3-backup"
+PHONE = {"width": 390, "height": 844}
+NOTEBOOK = "jupyterapp.shell.currentWidget.content"
+STARTER_PLAN = starter_of("BACKUP_PLAN")
+LOG_ARCHIVE = '{"kind": "log", "location": "other_zone", "interval": "1 min", "retention": "7 days"},'
+SURVIVES_A_DELETION = STARTER_PLAN.replace('"transactions": [', f'"transactions": [{LOG_ARCHIVE}').replace(
+    '"deletion": "failover"', '"deletion": "restore"'
+)
+CHANGE_SETTING = """async ([key, value]) => {
+  const tokens = [...jupyterapp.pluginRegistry._services.keys()];
+  const token = tokens.find(({ name }) => name.endsWith(":ISettingRegistry"));
+  const settings = await jupyterapp.resolveRequiredService(token);
+  await settings.set("@jupyterlab/notebook-extension:tracker", key, value);
+}"""
+
+
+@pytest.fixture(scope="module")
+def course(tmp_path_factory, running_lab):
+    root = tmp_path_factory.mktemp("clone")
+    shutil.copytree(ROOT / "course/en", root / "course/en")
+    (root / "solutions").mkdir()
+    for name in (RESILIENCE, BACKUP):
+        shutil.copy(ROOT / f"solutions/{name}.md", root / "solutions")
+        for folder in (f"exercises/en/{name}", f"exercises/ru/{name}"):
+            shutil.copytree(ROOT / folder, root / folder)
+    with running_lab([sys.executable, "-m", "autograder.cli", "lab"], root, tmp_path_factory.mktemp("home")) as lab:
+        yield lab
+
+
+@pytest.fixture(scope="module")
+def lab_page(course, browser, token):
+    failures = []
+    with calmed(browser.new_context(viewport=LAPTOP)) as context:
+        context.set_default_timeout(PATIENCE_MS)
+        context.on("weberror", lambda failure: failures.append(str(failure.error)))
+        page = context.new_page()
+        page.goto(f"{course.url}/?token={token}")
+        page.get_by_role("button", name="Start the course").wait_for()
+        yield page
+    assert failures == []
+
+
+@pytest.fixture
+def page(lab_page):
+    yield lab_page
+    lab_page.unroute_all()
+    close(lab_page)
+    lab_page.evaluate("localStorage.clear()")
+    lab_page.set_viewport_size(LAPTOP)
+
+
+def close(page):
+    page.evaluate("""async () => {
+      for (const panel of [...jupyterapp.shell.widgets("main")].filter(({ context }) => context)) {
+        await panel.sessionContext.ready;
+        await panel.sessionContext.session.kernel.info;
+        await panel.context.save();
+        await panel.sessionContext.shutdown();
+        panel.dispose();
+      }
+    }""")
+
+
+def write_copy(course, name, **answers):
+    """Replace the learner's copy with a new one that has these answers, by grade ID."""
+    notebook = nbformat.read(ROOT / f"exercises/en/{name}/{name}.ipynb", 4)
+    for cell in notebook.cells:
+        cell.source = answers.pop(cell.metadata.get("nbgrader", {}).get("grade_id"), cell.source)
+    assert answers == {}
+    (course.root / "work" / name).mkdir(parents=True, exist_ok=True)
+    nbformat.write(notebook, course.root / f"work/{name}/{name}.ipynb")
+
+
+def start_opening(page, path):
+    page.evaluate("(path) => { jupyterapp.commands.execute('docmanager:open', { path }) }", path)
+    until(page, "(path) => jupyterapp.shell.currentWidget?.context?.path === path", arg=path)
+
+
+def open_copy(page, name):
+    start_opening(page, f"work/{name}/{name}.ipynb")
+    exercise = ExercisePage(page)
+    exercise.tasks.first.wait_for(state="attached")
+    return exercise
+
+
+def open_step(exercise, task, step):
+    exercise.panel.locator("h2", has_text=task).click()
+    exercise.panel.locator(".fx-bar-steps button").nth(step - 1).click()
+
+
+def expect_marks(exercise, *marks):
+    """The marks of the current task's first steps."""
+    expect(exercise.panel.locator(".fx-bar-steps")).to_have_text(re.compile("^" + r"Step \d".join(marks)))
+
+
+@pytest.mark.parametrize(
+    ("mode",), sampled([("full",), ("defer",), ("none",), ("contentVisibility",)], lambda mode: mode == "full")
+)
+def test_every_step_shows_its_answer_cell_in_any_windowing_mode(page, course, mode):
+    write_copy(course, RESILIENCE)
+    page.evaluate(CHANGE_SETTING, ["windowingMode", mode])
+    try:
+        exercise = open_copy(page, RESILIENCE)
+        scroll_through_task(exercise, "redis_retryable", steps=1)
+        scroll_through_task(exercise, "s3_retryable", steps=1)
+        # When any setting changes, JupyterLab applies them all to every open notebook again.
+        page.evaluate(CHANGE_SETTING, ["maxNumberOutputs", 50 + len(mode)])
+        scroll_through_task(exercise, "CircuitBreaker", steps=4)
+        until(page, f"() => {NOTEBOOK}.widgets.every((cell) => cell.inViewport)")
+
+        start_opening(page, course.write("mine.ipynb", ["pass"]))
+        until(page, f"(mode) => {NOTEBOOK}.notebookConfig.windowingMode === mode", arg=mode)
+    finally:
+        close(page)
+        page.evaluate(CHANGE_SETTING, ["windowingMode", "contentVisibility"])
+
+
+def test_a_phone_and_a_collapsed_sidebar_keep_the_guided_view(page, course, photograph):
+    write_copy(course, RESILIENCE)
+    page.set_viewport_size(PHONE)
+    exercise = open_copy(page, RESILIENCE)
+    code, sidebar = exercise.code.filter(visible=True), exercise.results.get_by_role("button", name="Sidebar")
+    expect(code).to_have_text([re.compile("def redis_retryable")])
+    photograph(page, "exercise-phone")
+    exercise.panel.get_by_role("button", name="Next: Step 2.").click()
+    expect(exercise.panel.get_by_role("heading", name="Step 2. S3")).to_be_in_viewport()
+    expect(sidebar).to_have_attribute("aria-expanded", "false")
+
+    page.set_viewport_size(LAPTOP)
+    expect(sidebar).to_have_attribute("aria-expanded", "true")
+    sidebar.click()
+    test_cells = code.filter(has_text='check("')
+    expect(test_cells).to_have_count(0)
+    sidebar.click()
+    exercise.results.get_by_role("button", name="Show the whole notebook").click()
+    expect(test_cells.first).to_be_visible()
+    exercise.results.get_by_role("button", name="Back to the guided view").click()
+    expect(test_cells).to_have_count(0)
+
+
+def test_skipping_a_prediction_completes_no_step(page, course):
+    write_copy(course, BACKUP)
+    exercise = open_copy(page, BACKUP)
+    open_step(exercise, "Task 3.", 2)
+    exercise.panel.get_by_role("button", name="Skip prediction").click()
+    exercise.panel.get_by_role("button", name="Next: Step 3.").wait_for()
+    assert "✓" not in exercise.panel.locator(".fx-bar-steps").inner_text()
+
+
+def test_practice_loses_its_mark_when_its_code_changes(page, course):
+    write_copy(course, BACKUP)
+    exercise = open_copy(page, BACKUP)
+    practice = exercise.cell("def restore_test")
+    exercise.write(practice, "print('✓')")
+    page.keyboard.press("Shift+Enter")
+    mark = exercise.panel.locator(".fx-bar-steps [aria-current=true] .fx-sign")
+    expect(mark).to_have_text("✓")
+    exercise.write(practice, "print('✗')")
+    expect(mark).to_have_text("○")
+
+
+def test_the_workbench_opens_on_the_first_click_after_an_error_in_another_task(page, course):
+    write_copy(course, BACKUP, restore="def plan_restore():\nreturn 1")
+    exercise = open_copy(page, BACKUP)
+    open_step(exercise, "Task 3.", 1)
+    exercise.panel.get_by_role("button", name="Open the workbench").click()
+    expect(exercise.panel.locator(".wb-body")).to_be_visible()
+
+
+def test_a_design_step_is_done_only_while_the_plan_meets_its_goal(page, course, photograph):
+    write_copy(course, BACKUP, backup_plan=SURVIVES_A_DELETION)
+    exercise = open_copy(page, BACKUP)
+    open_step(exercise, "Task 3.", 2)
+    exercise.panel.get_by_role("button", name="Open the workbench").click()
+    expect(exercise.panel.locator(".wb-chips [data-met=false]")).to_have_count(1)
+    expect_marks(exercise, "✓", "○", "○")
+    exercise.button.click()
+    exercise.expect_score("0", "Graded")
+    expect(exercise.results).to_contain_text(re.compile("Step 1. A dropped table.{0,5}Its points come with step 3"))
+    photograph(page, "design-step")
+
+    # The marks outlive the workbench, but not a change to the plan.
+    close(page)
+    exercise = open_copy(page, BACKUP)
+    expect_marks(exercise, "✓", "○", "○")
+    plan = exercise.cell("BACKUP_PLAN = ")
+    exercise.write(plan, STARTER_PLAN)
+    expect_marks(exercise, "○", "○", "○")
+
+    # A plan that passes the checks doesn't need the workbench.
+    exercise.write(plan, tasks()["backup_plan"].reference)
+    exercise.button.click()
+    expect_marks(exercise, *"✓" * 6)
+
+
+def test_a_failure_shows_its_rule_and_failing_call_and_leads_to_its_function(page, course, photograph):
+    source = code_of(f"{RESILIENCE}/breaker", "late_success_closes_half_open")
+    write_copy(course, RESILIENCE, breaker=source)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 4)
+    exercise.panel.get_by_role("button", name="Skip prediction").click()
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
+    expect(exercise.results.locator(".fx-rule ol")).to_have_attribute("start", "11")
+    photograph(page, "long-failure")
+    expect(exercise.results.locator(".fx-failure[open] .fx-wrong").first).to_be_in_viewport(ratio=0.99)
+    expect(exercise.results.locator(".fx-failure[open] > summary")).to_be_in_viewport(ratio=0.99)
+    assert exercise.results.locator(".fx-rule ol").evaluate("""(list) => {
+      const pen = document.createElement("canvas").getContext("2d");
+      pen.font = getComputedStyle(list).font;
+      return pen.measureText("11. ").width <= parseFloat(getComputedStyle(list).paddingLeft);
+    }""")
+
+    without_comments = re.sub(r" *#.*", "", code_of(f"{RESILIENCE}/breaker", "window_closed_on_the_left"))
+    exercise.write(exercise.cell("class CircuitBreaker"), without_comments)
+    exercise.button.click()
+    exercise.results.locator(".fx-failure[open]", has_text="Rule 2").get_by_role("button", name="Go to my code").click()
+    expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("def _should_open")
+
+
+def test_a_returning_learner_is_told_to_wait_and_then_gets_their_step_without_idle_time(page, course, photograph):
+    write_copy(course, RESILIENCE, breaker=code_of(f"{RESILIENCE}/breaker", "late_success_closes_half_open"))
+    exercise = open_copy(page, RESILIENCE)
+    exercise.button.click()
+    expect(exercise.button).to_have_attribute("aria-disabled", "false")
+    close(page)
+
+    held = []
+    page.route("**/faultlab/learner/results*", lambda route: held.append(route))
+    # JupyterLab renders the cells below the first few when the browser is idle, which a busy one never is.
+    page.evaluate("window.whenIdle = requestIdleCallback; window.requestIdleCallback = () => 1; null")
+    try:
+        with page.expect_request("**/faultlab/learner/results*"):
+            start_opening(page, f"work/{RESILIENCE}/{RESILIENCE}.ipynb")
+        loading = exercise.panel.get_by_text("Loading your progress")
+        expect(loading).to_be_visible()
+        assert "Not started" not in exercise.results.inner_text()
+        photograph(page, "exercise-loading")
+        for route in held:
+            route.continue_()
+        page.unroute_all()
+        expect(exercise.panel.get_by_role("heading", name="Step 4. Late results")).to_be_visible()
+        expect(exercise.panel.get_by_role("button", name="Skip prediction")).to_be_visible()
+        expect(loading).to_be_hidden()
+    finally:
+        page.evaluate("window.requestIdleCallback = whenIdle; null")
