@@ -1,8 +1,9 @@
 """What mybinder.org builds from `binder/`: the real repo2docker takes it, and its steps work for an ordinary user.
 
 Nothing here needs docker: repo2docker renders the Dockerfile, and the steps in it that are ours (pip's line and
-postBuild) run as they stand there, in a fresh environment that holds the Jupyter of Binder's own base. Then a reader
-comes by a README's badge, with Chromium.
+postBuild) run as they stand there, in a fresh environment that holds the Python packages of Binder's base. The server
+starts as BinderHub starts it: `jupyter-lab` under a URL prefix, with 2 GiB of memory and no bubblewrap. Then a reader
+follows a README's badge, in Chromium.
 
 pip takes minutes for its line, so `make test` runs it with uv, after installing the dependencies from our own cache.
 `make thorough` runs the line itself.
@@ -15,11 +16,13 @@ import os
 import platform
 import re
 import shutil
+import signal
 import socket
 import subprocess
 import sys
 import tempfile
 import time
+import tomllib
 import urllib.request
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -37,15 +40,17 @@ from faultlab.live.conda import cache_folder
 from faultlab.live.programs import PACKAGES
 from install import uv_settings
 from tests.answers import code_of
+from tests.binder.container import MEMORY_BYTES_MAX, base_packages, memory_limit
 from tests.browser.conftest import CHROMIUM_OPTIONS, Notebook
 from tests.bytecode import reuse_bytecode
-from tests.journeys import ExercisePage
+from tests.journeys import LAPTOP, ExercisePage, scroll_through_task
 from tests.sampling import THOROUGH
+from tests.waiting import calmed
 
-# In Binder's base these come first, and the course must live with the versions that are there.
-BASE = ("pip", "jupyterlab", "notebook", "jupyter_server", "jupyterlab_server", "ipywidgets", "ipykernel", "nbclient")
 PUBLISHED_AT = "https://github.com/some/where"
 TOKEN = "t"
+HUB_USER = "some-where-x7k2q9ab"
+URL_PREFIX = f"/user/{HUB_USER}"
 ASSIGNMENT = "3.2-resilience"
 ENDLESS = """
 from faultlab.widgets import breaker_panel
@@ -136,12 +141,9 @@ def package_settings() -> dict[str, str]:
     return {"UV_SYSTEM_CERTS": "1", "UV_INDEX_STRATEGY": "unsafe-best-match", **uv_settings(listed), **settings}
 
 
-def base_versions() -> list[str]:
-    """What Binder's base environment has of Jupyter, as repo2docker pins it, in pip's words."""
-    conda = Path(sys.modules["repo2docker"].__file__).parent / "buildpacks" / "conda"
-    lock = (conda / "environment.py-3.12-linux-64.lock").read_text(encoding="utf-8")
-    versions = dict(re.findall(r"/([\w-]+?)-(\d[\w.]*)-[\w]+\.conda", lock))
-    return [f"{name}=={versions[name]}" for name in BASE]
+def pins(path: Path) -> list[str]:
+    """The pinned packages in a requirements file, without their hashes."""
+    return re.findall(r"^([a-z0-9]\S*==[^\\\n]*[^\\\s])", path.read_text(encoding="utf-8"), re.MULTILINE)
 
 
 @pytest.fixture(scope="module")
@@ -163,7 +165,7 @@ def image() -> Iterator[Image]:
         "NB_PYTHON_PREFIX": str(prefix),
         "PATH": f"{prefix}/bin:/usr/local/bin:/usr/bin:/bin",
         "PIP_DISABLE_PIP_VERSION_CHECK": "1",
-        "PIP_NO_COMPILE": "1",  # Python compiles what it uses; compiling all of it takes as long as the rest
+        "PIP_NO_COMPILE": "0",  # pip assigns this to `compile`. Compiling everything would double the install time.
         "REPO_DIR": str(home),
         "USER": "jovyan",
     }
@@ -173,9 +175,12 @@ def image() -> Iterator[Image]:
         environment["FAULTLAB_PROGRAMS"] = str(cache_folder())
     try:
         install = [shutil.copy(uv.find_uv_bin(), folder), "pip", "install", "--quiet", "--python", prefix]
-        steps = [[python_for(bool(user)), "-m", "venv", "--without-pip", prefix], [*install, *base_versions()]]
+        steps = [
+            [python_for(bool(user)), "-m", "venv", "--without-pip", prefix],
+            [*install, "--no-deps", *base_packages()],
+        ]
         if not THOROUGH:  # take the course's dependencies from our cache, because the image's user would download them
-            steps.append([*install, "--requirements", home / "pyproject.toml"])
+            steps.append([*install, "--requirements", home / "pyproject.toml", *pins(home / "binder/requirements.txt")])
         for step in steps:
             made = subprocess.run(step, cwd=home, env={**settings, **os.environ}, capture_output=True, text=True)
             assert made.returncode == 0, made.stderr[-3000:]
@@ -218,10 +223,22 @@ def test_binder_builds_with_a_python_that_the_project_allows(tmp_path: Path) -> 
     assert tuple(map(int, pack.python_version.split("."))) >= (3, 11)
 
 
-def test_binders_own_jupyter_is_not_pinned() -> None:
-    """Binder's notebook and jupyterlab belong together; pip would replace one and exit with 0."""
-    lines = (ROOT / "binder" / "requirements.txt").read_text(encoding="utf-8").split()
-    assert lines == ["-e", "."]
+def test_binder_gets_the_versions_that_we_test() -> None:
+    assert pins(ROOT / "binder" / "requirements.txt") == pins(ROOT / "requirements.txt"), "Run `make lock`."
+
+
+@pytest.mark.parametrize("name", ["jupyterlab", "notebook"])
+def test_an_install_without_the_lock_gets_at_least_the_jupyter_that_we_test(name: str) -> None:
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    (version,) = re.findall(rf"^{name}==(\d+\.\d+)", "\n".join(pins(ROOT / "requirements.txt")), re.MULTILINE)
+    assert f"{name}>={version}" in project["dependencies"]
+
+
+def test_the_memory_limit_kills_a_session_that_exceeds_it() -> None:
+    with subprocess.Popen([sys.executable, "-c", "import time; time.sleep(60)"]) as process:
+        with pytest.raises(AssertionError, match="killed when it reached"), memory_limit(process.pid, bytes_max=1):
+            process.wait()
+    assert process.returncode == -signal.SIGKILL
 
 
 @pytest.mark.parametrize(("name", "language"), READMES.items())
@@ -252,9 +269,8 @@ def dockerfile(image: Image) -> str:
 
 @pytest.fixture(scope="module")
 def address(image: Image, dockerfile: str) -> Iterator[str]:
-    """Where the image's own start command answers."""
-    command = json.loads(re.search(r"^CMD (\[.*\])$", dockerfile, re.MULTILINE)[1])
-    with server(image, [*command, "--LabApp.expose_app_in_browser=True"]) as started:
+    """The address of the session, with its prefix."""
+    with server(image) as started:
         yield started
 
 
@@ -269,10 +285,11 @@ def reader(image: Image, address: str) -> Iterator[Notebook]:
     # Closed before other tests open theirs: two of Playwright's loops do not run in one thread.
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium, args=CHROMIUM_OPTIONS)
-        page = browser.new_page(viewport={"width": 1280, "height": 1300})
+        page = calmed(browser.new_context(viewport=LAPTOP)).new_page()
         page.set_default_timeout(180_000)
-        page.goto(f"{address}/{badge_path('ru')}?token={TOKEN}")
         notebook = Notebook(page, screenshots)
+        page.on("pageerror", notebook.hear)
+        page.goto(f"{address}/{badge_path('ru')}?token={TOKEN}")
         page.get_by_role("button", name="Начать курс").wait_for()
         yield notebook
         browser.close()
@@ -331,17 +348,20 @@ def test_the_assignment_list_fetches_exercises_in_the_language_of_the_badge(imag
 
 @pytest.mark.slow
 @pytest.mark.browser
-@pytest.mark.thorough
-def test_the_button_grades_in_binders_own_jupyterlab(reader: Notebook) -> None:
+def test_every_step_of_a_task_shows_its_answer_cell_and_the_button_grades_it(reader: Notebook) -> None:
     page = reader.page
     page.locator(".lm-TabBar-tab", has_text="Главная").click()
     page.locator(".fx-chapters > li", has_text="3.2").get_by_role("button", name="Упражнение").click()
     page.locator(".fx-results").wait_for()
     exercise = ExercisePage(page)
+    scroll_through_task(exercise, "redis_retryable", steps=1)
+    scroll_through_task(exercise, "s3_retryable", steps=1)
+    scroll_through_task(exercise, "CircuitBreaker", steps=4)
     exercise.write(exercise.cell("class CircuitBreaker"), code_of("3.2-resilience/breaker", "event_log"))
     exercise.button.click()
     exercise.expect_score("40", "Оценено")
     reader.screenshot("binder-graded")
+    assert reader.complaints == []
 
 
 @pytest.mark.slow
@@ -367,34 +387,43 @@ def test_a_panel_stops_a_learners_endless_class_whenever_it_is_asked(image: Imag
 
 
 @contextmanager
-def server(image: Image, command: list[str]) -> Iterator[str]:
-    """The image's own start command on a free port; the value is its address."""
+def server(image: Image) -> Iterator[str]:
+    """Start the server as BinderHub's spawner does (binderspawner_mixin.py), but on loopback. Yields its address."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         port = probe.getsockname()[1]
-    command = [word.replace("0.0.0.0", "127.0.0.1") for word in command]
-    command = [*command, "--no-browser", f"--port={port}", "--ServerApp.port_retries=0"]
-    command.append(f"--IdentityProvider.token={TOKEN}")
+    command = ["jupyter-lab", "--ip=127.0.0.1", f"--port={port}", "--no-browser", "--ServerApp.port_retries=0"]
+    for setting in (f"base_url={URL_PREFIX}/", f"token={TOKEN}", "trust_xheaders=True"):
+        command += [f"--NotebookApp.{setting}", f"--ServerApp.{setting}"]
+    command.append("--LabApp.expose_app_in_browser=True")
+    environment = image.environment | {
+        "BINDER_REPO_URL": PUBLISHED_AT,
+        "JUPYTERHUB_SERVICE_PREFIX": f"{URL_PREFIX}/",
+        "JUPYTERHUB_USER": HUB_USER,
+        "MEM_LIMIT": str(MEMORY_BYTES_MAX),
+        "PATH": f"{image.prefix}/bin",  # leaves out this machine's bubblewrap
+    }
     log = image.home / "server.log"
     with log.open("wb") as out:
         process = subprocess.Popen(
             command,
             cwd=image.home,
-            env=image.environment,
+            env=environment,
             stdin=subprocess.DEVNULL,
             stdout=out,
             stderr=out,
             **image.user,
         )
     try:
-        address = f"http://127.0.0.1:{port}"
+        address = f"http://127.0.0.1:{port}{URL_PREFIX}"
         for _attempt in range(240):
             assert process.poll() is None, log.read_text()[-3000:]
             with suppress(OSError):
                 fetch(f"{address}/api")
                 break
             time.sleep(0.25)
-        yield address
+        with memory_limit(process.pid):
+            yield address
     finally:
         process.terminate()
         try:
