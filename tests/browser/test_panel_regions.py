@@ -15,3 +15,9 @@ def test_the_room_in_the_region_that_is_left_is_dragged_up_and_down(stage):
     wait_for_answers(panel)
     assert panel.locator("text", has_text="Capacity: 6").count() == 2
     assert not stage.complaints
+
+
+def test_the_clock_keeps_its_decimal_at_a_whole_minute(stage):
+    panel = opened(stage, "regions_panel", "reveal=True")
+    clock = evaluate(panel, "({ faultlab: { timeline } }) => { timeline.seek(5); return timeline.clock(); }")
+    assert "5.0" in clock

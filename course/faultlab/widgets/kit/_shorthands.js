@@ -88,8 +88,8 @@ export function shownTime(ctx, opening) {
   return Math.max(ctx.time, ctx.simple ? opening : 0);
 }
 
-// Fills in a text's {n} with a number in the learner's language.
-export const sayNumber = (ctx, text, n, digits) => ctx.say(text, { n: ctx.number(n, digits) });
+// Fills in a text's {n} with a number in the learner's language. With `fixed`, it keeps trailing zeros.
+export const sayNumber = (ctx, text, n, digits, fixed) => ctx.say(text, { n: ctx.number(n, digits, fixed) });
 export const secondsText = (ctx, seconds, digits) => sayNumber(ctx, ctx.words.seconds, seconds, digits);
 
 // Formats a duration as m:ss.
