@@ -1,5 +1,6 @@
 // What a test sees in a panel, and does in it without the way from Python to the page and back. `tests/panels.py` calls these.
 
+const FINGER_PX = 44;
 const frame = () => new Promise(requestAnimationFrame);
 // In an SVG, what is not displayed counts as visible, but has no size.
 const hasPlace = (node) => !node.ownerSVGElement || node.getBoundingClientRect().width + node.getBoundingClientRect().height > 0;
@@ -84,6 +85,9 @@ function* allFlaws(panel) {
     if (width && control.scrollWidth > width + 1 && getComputedStyle(control).textOverflow !== "ellipsis") yield `cut: ${control.textContent}`;
   }
   if (panel.matches(".fl-narrow")) yield* offScreen(panel, around);
+  for (const button of panel.querySelectorAll(".fl-narrow :is(.fl-guide-play, .fl-guide-steps button)")) {
+    if (seen(button) && Math.min(button.offsetWidth, button.offsetHeight) < FINGER_PX) yield `too small to tap: ${button.textContent}`;
+  }
   const speed = panel.querySelector('[data-action="speed"]');
   const { right, top } = speed.getBoundingClientRect();
   for (const { text, box } of placedIn(panel.querySelector(".fl-time-axis"), [])) {
@@ -171,10 +175,10 @@ function snapshot(panel) {
   return copy.outerHTML.replaceAll(panel.faultlab.id(""), `copy-${++copies}-`);
 }
 
-// From the top of the picture to the bottom of the question, if there is one.
+// From the top of the picture to the bottom of the question, if there is one, and after the prediction to the Play button.
 function span(panel) {
-  const [picture, question] = [".fl-views", ".fl-question .fl-question-text"].map((part) => panel.querySelector(part).getBoundingClientRect());
-  return Math.round(Math.max(picture.bottom, question.bottom) - picture.top);
+  const [picture, question, play] = [".fl-views", ".fl-question .fl-question-text", ".fl-guide-play"].map((part) => panel.querySelector(part).getBoundingClientRect());
+  return Math.round(Math.max(picture.bottom, question.bottom, panel.faultlab.revealed ? play.bottom : -Infinity) - picture.top);
 }
 
 // One scenario at all widths: the panel's height and flaws before the prediction, at its guided steps, and in every view under Explore.

@@ -29,7 +29,7 @@ SCRIPT = Path(__file__).with_suffix(".js")
 PANELS = [name for name in widgets.__all__ if name.endswith("_panel")]
 # How high one may be, by its width: what a notebook gives it, and half a screen.
 HEIGHTS_MAX = {848: 720, 640: 900}
-# On a phone, the question and the picture that answers it share one screen.
+# On a phone, the picture shares one screen with its question and its Play button.
 PHONE_HEIGHT = 740
 WIDTHS = [*HEIGHTS_MAX, 360]
 # What is asked for, and the lines before it, where the defaults are not enough or take long.
@@ -192,7 +192,7 @@ def misfits(looks: list[dict]) -> Iterator[tuple[str, str]]:
         if look["height"] > HEIGHTS_MAX.get(look["width"], look["height"]):
             yield where, f"{look['height']} px high"
         if look["simple"] and look["span"] > PHONE_HEIGHT:
-            yield where, f"the question and the picture take {look['span']} px"
+            yield where, f"the picture, its question, and its Play button take {look['span']} px"
     looks = [look for look in looks if not look["simple"]]
     for width in HEIGHTS_MAX.keys() & {look["width"] for look in looks}:
         here = sorted((look for look in looks if look["width"] == width), key=lambda look: look["height"])

@@ -10,6 +10,8 @@ const FRAME_MAX_MS = 250;  // a longer gap between frames counts as this long
 const TRAVEL_MS = 2200;  // the default time to play the rest of the step
 const READING_MS_PER_CHAR = 22;
 const HIGHLIGHT_MARGIN_PX = 4;
+// On a phone, this many finger-sized buttons fit beside Play: the previous, current, next, and last steps.
+const STEP_BUTTONS_MAX = { wide: 12, narrow: 4 };
 
 // Merges boxes that nearly touch, so that they share one outline.
 function mergeNearby(boxes) {
@@ -171,8 +173,9 @@ export class Guide {
   // A long run shows only the steps around the current one, and the last one.
   updateNumbers() {
     const { steps, numbers, index } = this;
-    const count = steps.length < 2 ? 0 : Math.min(steps.length, 12);
-    const first = clamp(index - Math.floor(count / 2), 0, steps.length - count);
+    const countMax = STEP_BUTTONS_MAX[this.panel.ctx.narrow ? "narrow" : "wide"];
+    const count = steps.length < 2 ? 0 : Math.min(steps.length, countMax);
+    const first = clamp(index - Math.floor((count - 1) / 2), 0, steps.length - count);
     const choose = (chosen) => (chosen === this.index + 1 && this.arrived ? this.play(true) : this.show(chosen));
     while (numbers.childElementCount > count) numbers.lastChild.remove();
     const onClick = ({ target }) => choose(Number(target.dataset.step));
@@ -183,6 +186,7 @@ export class Guide {
       setText(node, title);
       const current = stepIndex === index ? "step" : null;
       setAttributes(node, { "data-step": stepIndex, "aria-current": current, "data-done": stepIndex < index, title });
+      node.dataset.number = stepIndex + 1;
     });
   }
 
