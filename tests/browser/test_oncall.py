@@ -25,6 +25,9 @@ def test_a_visitor_follows_the_front_pages_hints_and_shares_the_run(visitor, sit
     visitor.context.grant_permissions(["clipboard-read", "clipboard-write"])
     visitor.goto(f"{site}/en/index.html")
     drill = visitor.locator(".fl-oncall")
+    labels = drill.locator(".oc-change-label")
+    expect(labels.first).to_be_attached()
+    assert set(labels.all_text_contents()) <= {"deploy", "config push", "changes"}
     drill.get_by_role("button", name="Take the page").press("Enter")
     expect(drill.get_by_role("button", name="Continue")).to_be_focused()
     for hinted in ("payments", "By zone", "By version", "Changes"):

@@ -2,11 +2,11 @@
 
 import { svgElement } from "../kit/_dom.js";
 import { centered, indices } from "../kit/_shorthands.js";
-import { axisY, clamp, line, mark, scale, ticks } from "../kit/drawing.js";
+import { axisY, clamp, line, mark, scale, ticks, widthOf } from "../kit/drawing.js";
 import { el, timeOfDay } from "./format.js";
 
 const MARGIN = { left: 52, right: 8, top: 16, bottom: 20 };
-const MIN_LABEL_GAP_PX = { values: 34, times: 52, changes: 36 };
+const MIN_LABEL_GAP_PX = { values: 34, times: 52, changes: 6 };
 const TICK_INTERVALS_S = [180, 300, 600, 900, 1800];
 const AXIS_STEP_S = 180;  // the time axis grows in steps, so that the lines don't shift with every redraw
 const BEFORE_PAGE_S = 480;
@@ -61,13 +61,18 @@ function drawTimeLabels(svg, x, y, clockS) {
   }
 }
 
-// Changes that are close together share a label, which goes at the last of them.
-function changeLabels(changes, x) {
+// A label says what kind of change it marks, and ends at its rule. Labels that would touch are merged into one.
+// `limitX` is where the page's label starts.
+function changeLabels(changes, x, words, limitX) {
   const labels = [];
-  for (const [id, timeS] of changes) {
-    const isNear = labels.length > 0 && x(timeS) - x(labels.at(-1).timeS) < MIN_LABEL_GAP_PX.changes;
-    const text = isNear ? `${labels.pop().text} ${id}` : id;
-    labels.push({ timeS, text });
+  for (const [kind, timeS] of changes) {
+    const rightOf = (text) => Math.min(Math.max(x(timeS), widthOf(text)), limitX - MIN_LABEL_GAP_PX.changes);
+    let text = words[`${kind}_mark`];
+    while (labels.length > 0 && rightOf(text) - widthOf(text) < labels.at(-1).right + MIN_LABEL_GAP_PX.changes) {
+      labels.pop();
+      text = words.changes_mark;
+    }
+    labels.push({ right: rightOf(text), text });
   }
   return labels;
 }
@@ -76,18 +81,18 @@ function drawMarks(svg, x, y, { view, words, cursorS }, clueS) {
   const extent = { y1: MARGIN.top - 3, y2: y(0) };
   const drawRule = (timeS, name) =>
     mark(svg, "line", `${name} ${timeS}`, { x1: x(timeS), x2: x(timeS), ...extent, class: `oc-${name}` });
-  const drawLabel = (timeS, text, anchor, name) =>
-    mark(svg, "text", text, { x: x(timeS), y: MARGIN.top - 5, "text-anchor": anchor, class: `oc-${name}` }, text);
+  const drawLabel = (at, text, anchor, name) =>
+    mark(svg, "text", `${text} ${at}`, { x: at, y: MARGIN.top - 5, "text-anchor": anchor, class: `oc-${name}` }, text);
   if (clueS) {
     drawRule(clueS, "clue");
-    drawLabel(clueS, words.clue_mark, "middle", "clue-label");
+    drawLabel(x(clueS), words.clue_mark, "middle", "clue-label");
   } else {
     const changes = view.change_marks.filter(([, timeS]) => timeS >= x.domain[0]);
     for (const [, timeS] of changes) drawRule(timeS, "change");
-    for (const { timeS, text } of changeLabels(changes, x)) {
-      drawLabel(timeS, text, x(timeS) < MARGIN.left + 16 ? "start" : "end", "change-label");
+    for (const { right, text } of changeLabels(changes, x, words, x(view.paged_s))) {
+      drawLabel(right, text, "end", "change-label");
     }
-    drawLabel(view.paged_s, words.page_mark, "start", "page-label");
+    drawLabel(x(view.paged_s), words.page_mark, "start", "page-label");
   }
   if (cursorS !== null) drawRule(cursorS, "cursor");
   drawRule(view.paged_s, "page");

@@ -13,7 +13,7 @@ const TWO_COLUMNS_FROM_PX = 380;
 
 function cursorCaption({ view, cursorS }) {
   const nearby = view.change_marks.filter(([, timeS]) => Math.abs(timeS - cursorS) <= CURSOR_REACH_S);
-  const describe = ([id, timeS, text]) => ` · ${id}, ${exactTime(view.clock_s + timeS)}: ${text}`;
+  const describe = ([, timeS, text]) => ` · ${exactTime(view.clock_s + timeS)}: ${text}`;
   return [el("b", {}, exactTime(view.clock_s + cursorS)), el("small", {}, nearby.map(describe))];
 }
 

@@ -98,7 +98,9 @@ class Screen:
             "now_s": drill.bank.now_s,
             "nodes": {component: self._map_node(component) for component in COMPONENTS},
             "reads_from": drill.bank.controls.reads_from,
-            "change_marks": [[change.id, change.at_s, self._change_text(change)] for change in drill.scenario.changes],
+            "change_marks": [
+                [change.kind, change.at_s, self._change_text(change)] for change in drill.scenario.changes
+            ],
         }
 
     def _map_node(self, component: str) -> Json:

@@ -143,6 +143,9 @@ def words() -> dict[str, str]:
         "debrief": _("Debrief"),
         "split": _("Split the graphs"),
         "page_mark": _("page"),
+        "deploy_mark": _("deploy"),
+        "config_mark": _("config push"),
+        "changes_mark": _("changes"),
         "clue_mark": _("first clue"),
         "marks": _(
             "Dotted lines are changes, and ▲ is an action. Point at a graph to read it, or click to pin the cursor."
