@@ -129,6 +129,9 @@ class ResultCard:
         if not hasattr(result, "trace"):
             return None
         violated = [f.name for f in result.findings if f.status == VIOLATED and f.name in result.paths]
+        if violated and said(violated[0]) != violated[0]:
+            # The card shows this property by its title, so its name would look like another property.
+            return _("To step through the counterexample, run:"), f"trace_panel({self.name}.trace())"
         for instruction, names in (
             (_("To step through the counterexample, run:"), violated),
             (_("To step through the loop, run:"), result.loops),

@@ -9,6 +9,7 @@ import re
 import pytest
 
 from faultlab import i18n, said
+from faultlab.models import naive_election
 from faultlab.sim import Node, always, eventually, explore, sometimes
 from faultlab.sim.search import Bounds, Result
 from faultlab.sim.trace import Finding
@@ -226,3 +227,14 @@ def test_numbers_are_written_as_the_language_writes_them():
     result = Result(18411, 40000, 12, exhausted=True)
     assert "18,411" in result_card(result).text
     assert re.search(r"18\s411", russian(lambda: result_card(result).text))
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_a_property_with_a_title_is_replayed_without_its_internal_name(language):
+    result = naive_election.elect(naive_election.OneVote)
+    violated = "a leader is found"
+    with i18n.speaking(language):
+        card = result_card(result)
+        assert said(violated) in card.text and violated not in card.text
+        _instruction, code = card.next_step()
+    assert eval(code, {"result": result, "trace_panel": lambda trace: trace}).title == violated
