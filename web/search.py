@@ -4,9 +4,14 @@ import re
 import shutil
 from html import escape
 from pathlib import Path
+from typing import TypedDict
 
+from faultlab.authoring import glossary
 from faultlab.authoring._explanations import END, START
+from faultlab.authoring.build import GLOSSARY, LANGUAGES, ROOT
 from web import tools
+from web.chapters import read
+from web.terms import entry_anchor
 
 # CSS selectors for what stays out of the index: the answers to predictions, and the page's own controls.
 ANSWERS = ".code, .text details:not(.fl-explanation), [data-answer] > :first-child:not(h2):not(h3):not(details)"
@@ -33,6 +38,27 @@ def anchor_explanations(html: str, cell: int) -> str:
     return html
 
 
+class GlossaryEntry(TypedDict):
+    term: str
+    aliases: list[str]
+    anchor: str
+    definition: str
+
+
+def glossary_entries(language: str) -> list[GlossaryEntry]:
+    """Return the entries that `page/search.js` puts first for an exact match. Pagefind ranks whole pages, and the
+    glossary mentions a term less often than a chapter does."""
+    return [
+        GlossaryEntry(
+            term=entry[language],
+            aliases=[alias for alias in (entry["en"], entry.get("abbreviation")) if alias],
+            anchor=entry_anchor(entry[language]),
+            definition=entry["means"][language],
+        )
+        for entry in glossary.load(ROOT / GLOSSARY)
+    ]
+
+
 def build(site: Path) -> None:
     """Index the pages in `site`. Only what's inside `data-pagefind-body` counts, so navigation stays out."""
     target = site / "pagefind"
@@ -42,3 +68,6 @@ def build(site: Path) -> None:
     tools.run([str(program), "--site", str(site.resolve()), *options])
     for unused in [*target.glob("*-ui.*"), *target.glob("pagefind-highlight.js")]:
         unused.unlink()
+    for language in LANGUAGES:
+        index = {"title": read("glossary", language).title, "entries": glossary_entries(language)}
+        tools.write_json(target / f"glossary-{language}.json", index)

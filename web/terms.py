@@ -122,11 +122,15 @@ class Marker:
         )
 
 
+def entry_anchor(term: str) -> str:
+    return re.sub(r"\W+", "-", term)
+
+
 def as_entries(html: str) -> str:
     """Make each term on the glossary page a heading, so that a search result can link to it."""
 
     def entry(match: re.Match[str]) -> str:
-        anchor = re.sub(r"\W+", "-", unescape(match[1]))
+        anchor = entry_anchor(unescape(match[1]))
         # Pagefind adds its own period after a heading.
         definition = re.sub(r"^\.", "<span data-pagefind-ignore>.</span>", match[2])
         return f'<div class="entry"><h3 id="{anchor}">{match[1]}</h3>{definition}</div>'

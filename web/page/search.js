@@ -8,6 +8,7 @@ const dialog = document.querySelector(".search");
 const [input, status, list] = ["input", "[role=status]", "ul"].map((selector) => dialog.querySelector(selector));
 const opener = document.querySelector(".open-search");
 let pagefind;
+let glossary;
 
 async function importPagefind() {
   const module = await import("../pagefind/pagefind.js");
@@ -17,9 +18,35 @@ async function importPagefind() {
 
 const loadPagefind = () => (pagefind ??= importPagefind());
 
+async function fetchGlossary() {
+  try {
+    const url = new URL(`../pagefind/glossary-${document.documentElement.lang}.json`, import.meta.url);
+    return await (await fetch(url)).json();
+  } catch {
+    glossary = null;  // The next search tries again, and this one still has Pagefind's results.
+    return { entries: [] };
+  }
+}
+
+const loadGlossary = () => (glossary ??= fetchGlossary());
+// Case, hyphens, quotes, and the dots over ё don't make a different term.
+const normalize = (text) => text.toLowerCase().replaceAll("ё", "е").replace(/[^\p{L}\p{N}]/gu, "");
+
+// The glossary's entries for exactly this query: by their term, and then by their English name or abbreviation.
+async function exactEntries(query) {
+  const { title, entries } = await loadGlossary();
+  const isQuery = (name) => normalize(name) === normalize(query);
+  const byTerm = entries.filter(({ term }) => isQuery(term));
+  const byAlias = entries.filter(({ aliases }) => aliases.some(isQuery));
+  return [...new Set([...byTerm, ...byAlias])].map(({ term, anchor, definition }) => {
+    return { url: `glossary.html#${anchor}`, title: term, pageTitle: title, text: definition };
+  });
+}
+
 function open() {
   if (!dialog.open) dialog.showModal();
   input.select();
+  loadGlossary();
   loadPagefind().catch(() => { status.textContent = status.dataset.failed; });
 }
 
@@ -52,12 +79,19 @@ function resultUrl(page, section) {
   return hit ? `${page.url}#${hit.id}` : section.url;
 }
 
-function renderResult(page, section) {
+function resultsIn(page) {
+  return bestSections(page).map((section) => {
+    const { title } = section;
+    return { url: resultUrl(page, section), title, pageTitle: page.meta.title, text: excerpt(page, section) };
+  });
+}
+
+function renderResult({ url, title, pageTitle, text }) {
   const item = dialog.querySelector("template").content.cloneNode(true);
-  item.querySelector("a").href = resultUrl(page, section);
-  item.querySelector("b").textContent = section.title;
-  item.querySelector("small").textContent = section.title === page.meta.title ? "" : page.meta.title;
-  item.querySelector("span").append(excerpt(page, section));
+  item.querySelector("a").href = url;
+  item.querySelector("b").textContent = title;
+  item.querySelector("small").textContent = title === pageTitle ? "" : pageTitle;
+  item.querySelector("span").append(text);
   return item;
 }
 
@@ -67,8 +101,11 @@ async function search() {
     const response = query ? await (await loadPagefind()).debouncedSearch(query, {}, 150) : { results: [] };  // 150 ms
     if (response === null) return;  // superseded by a newer search
     const pages = await Promise.all(response.results.slice(0, PAGES_MAX).map((page) => page.data()));
+    const exact = await exactEntries(query);
     if (query !== input.value.trim()) return;
-    list.replaceChildren(...pages.flatMap((page) => bestSections(page).map((section) => renderResult(page, section))));
+    const addressOf = ({ url }) => new URL(url, location.href).href;
+    const others = pages.flatMap(resultsIn).filter((result) => !exact.map(addressOf).includes(addressOf(result)));
+    list.replaceChildren(...[...exact, ...others].map(renderResult));
     const count = list.children.length;
     const summary = count ? `${status.dataset.found} ${count}` : status.dataset.none;
     status.textContent = query ? summary : "";
