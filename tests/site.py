@@ -21,7 +21,13 @@ ROOT = Path(__file__).resolve().parents[1]
 # A project's site is not at the top of its address.
 PLACE = "faultlab"
 # The pages that tests open. All are built before a release, and whenever the site is published.
-PAGES: tuple[str, ...] = () if THOROUGH else ("--only", "index", "start-here", "on-call", "3.1-cap", "3.2-resilience")
+OPENED = ("index", "start-here", "on-call", "glossary", "3.1-cap", "3.2-resilience")
+PAGES: tuple[str, ...] = () if THOROUGH else ("--only", *OPENED)
+
+
+def entry(name: str) -> str:
+    """A JavaScript expression for one of the site's entries in localStorage (web/page/entries.js)."""
+    return f"localStorage['faultlab /{PLACE}/ {name}']"
 
 
 def built(folder: Path, *options: str) -> Path:

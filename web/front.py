@@ -5,6 +5,7 @@ from itertools import chain, repeat
 
 from bs4 import BeautifulSoup, Tag
 
+from faultlab.authoring.build import LANGUAGES
 from web import outline
 from web.chapters import Cell, Chapter
 from web.layout import render
@@ -65,9 +66,26 @@ def chapter_rows(table: Tag, language: str, predictions: Mapping[str, Sequence[s
             "question": question,
             "time": reading_time,
             "exercises": [
-                {"name": exercise, "address": outline.exercise_address(exercise, language), "time": time}
+                {
+                    "label": outline.exercise_label(exercise, language),
+                    "address": outline.exercise_address(exercise, language),
+                    "time": time,
+                }
                 for exercise, time in zip(exercises, times, strict=False)
             ],
             "predictions": [f"prediction/{name}/{prediction}" for prediction in predictions.get(name, ())],
-            "checks": [f"check/{exercise}/{check}" for exercise in exercises for check in outline.checks(exercise)],
+            "scored": [scoring(exercise, language) for exercise in exercises if exercise != outline.NEEDS_POSTGRES],
         }
+
+
+def scoring(exercise: str, language: str) -> dict[str, object]:
+    """Return what `page/scores.js` needs to compute an exercise's score."""
+    cells = outline.graded_cells(exercise)
+    return {
+        "name": exercise,
+        "title": outline.exercise_title(exercise, language),
+        "paths": [outline.exercise_path(exercise, code) for code in LANGUAGES],
+        "points": sum(cell["points"] for cell in cells),
+        "checks": [cell for cell in cells if cell["name"]],
+        "written": [cell for cell in cells if not cell["name"]],
+    }

@@ -72,7 +72,10 @@ def adapt_chapter(notebook: dict[str, Any], name: str, language: str) -> dict[st
         elif exercises:
             with speaking(language):
                 label = _("Open the exercise")
-            links = [f"[{label} `{item}`](../../{outline.exercise_path(item, language)})" for item in exercises]
+            links = [
+                f"[{label}: {outline.exercise_label(item, language)}](../../{outline.exercise_path(item, language)})"
+                for item in exercises
+            ]
             cells.append(cell | {"source": "\n\n".join(links)})
     return notebook | {"cells": cells}
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+from typing import TypedDict
 
 from faultlab.authoring.build import CHAPTERS, ROOT
 
@@ -34,9 +35,29 @@ def exercise_address(exercise: str, language: str) -> str:
     return NOTEBOOK_URL + exercise_path(exercise, language)
 
 
-def checks(exercise: str) -> list[str]:
-    if exercise == NEEDS_POSTGRES:
-        return []
-    cells = json.loads((ROOT / exercise_path(exercise, "en")).read_bytes())["cells"]
-    graded = ["".join(cell["source"]) for cell in cells if cell["metadata"].get("nbgrader", {}).get("grade")]
-    return [match[1] for source in graded if (match := CHECK_CALL.match(source))]
+def exercise_title(exercise: str, language: str) -> str:
+    """Return the notebook's heading, such as "Exercise 3.5: Consensus"."""
+    title_cell = json.loads((ROOT / exercise_path(exercise, language)).read_bytes())["cells"][0]
+    return "".join(title_cell["source"]).partition("\n")[0].removeprefix("# ")
+
+
+def exercise_label(exercise: str, language: str) -> str:
+    """Return the title's subject, such as "A payment service", which tells a chapter's exercises apart."""
+    subject = exercise_title(exercise, language).split(": ", 1)[-1]
+    return subject[:1].upper() + subject[1:]
+
+
+class GradedCell(TypedDict):
+    id: str
+    points: float
+    name: str | None  # the check that the cell calls, or None for a written answer
+
+
+def graded_cells(exercise: str) -> list[GradedCell]:
+    graded = []
+    for cell in json.loads((ROOT / exercise_path(exercise, "en")).read_bytes())["cells"]:
+        grading = cell["metadata"].get("nbgrader", {})
+        if grading.get("grade"):
+            call = CHECK_CALL.match("".join(cell["source"]))
+            graded.append(GradedCell(id=grading["grade_id"], points=grading["points"], name=call[1] if call else None))
+    return graded

@@ -116,7 +116,10 @@ def neighbor(chapter: Chapter, step: int) -> Link | None:
 
 
 def exercise_links(chapter: Chapter) -> str:
-    addresses = {name: outline.exercise_address(name, chapter.language) for name in outline.exercises(chapter.name)}
+    addresses = {
+        outline.exercise_label(name, chapter.language): outline.exercise_address(name, chapter.language)
+        for name in outline.exercises(chapter.name)
+    }
     return templates.get_template("exercises.html.j2").render(exercises=addresses) if addresses else ""
 
 

@@ -12,6 +12,7 @@ from selenium.webdriver.support.wait import WebDriverWait
 
 from tests import engines
 from tests.browser.test_site_notebooks import ANSWER, EXERCISE, READY, RUN, STORED, TASK, WRITE
+from tests.site import entry
 
 PATIENCE_S = 180
 FOCUS_TASK = f"""() => {{
@@ -73,7 +74,7 @@ def test_a_learner_finds_a_chapter_solves_a_task_and_restores_it_from_a_backup(v
     visitor.find("#empty")
     visitor.driver.find_element(By.ID, "backup").send_keys(str(backup[0]))
     visitor.find("#result:not(:empty, [data-failed])")
-    assert visitor.call("() => localStorage['faultlab/progress/check/3.2-resilience/breaker.threshold']")
+    assert visitor.call("() => " + entry("faultlab/progress/check/3.2-resilience/breaker.threshold"))
     visitor.find("#files a").click()
     assert visitor.until(f"() => jupyterapp.shell.currentWidget.context.isReady && {TASK}.source") == answer
 

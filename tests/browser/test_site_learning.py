@@ -6,7 +6,9 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.sampling import THOROUGH
+from tests.site import entry
 from tests.waiting import until
+from web import outline, search
 
 PATIENCE_MS = 60_000
 PANEL = "document.querySelector('.fl-panel')?.faultlab"
@@ -63,7 +65,7 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
     page.locator("button.fl-option").first.click()
     prediction = page.evaluate(f"{PANEL}.prediction")
     page.locator("main h2").nth(2).evaluate("(heading) => heading.scrollIntoView()")
-    until(page, "localStorage['faultlab/progress/last'] === '3.1-cap#3'")
+    until(page, entry("faultlab/progress/last") + " === '3.1-cap#3'")
     page.evaluate("""async () => {
       const { recordCheck } = await import('../assets/progress.js');
       for (const id of ['cp_calls', 'cp_reads', 'unknown']) recordCheck('3.1-cap', `cap_register.${id}`, true);
@@ -72,8 +74,10 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
 
     page.goto(f"{site}/ru/index.html")
     row = page.locator('[data-chapter="3.1-cap"]')
-    predictions, checks = row.locator("[data-facts] span").all_inner_texts()
-    assert predictions.startswith("1/") and checks.startswith("1/") and not row.locator(".read").is_visible()
+    predictions, points = row.locator(".stats span").all_inner_texts()
+    (passed,) = [cell for cell in outline.graded_cells("3.1-cap") if cell["name"] == "cap_register.cp_calls"]
+    assert points == f"{passed['points']:g}/100"
+    assert predictions.startswith("1/") and not row.locator(".read").is_visible()
     counted = row.locator("[data-facts]").first.evaluate("(one) => JSON.parse(one.dataset.facts)")
     page.get_by_role("link", name="Продолжить").click()
     expect(page.locator("main h2").nth(2)).to_be_in_viewport()
@@ -88,11 +92,12 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
           if (!panel.revealed) panel.reveal(panel.question().options[0].value);
         }
       }
-      return Object.keys(localStorage).filter((key) => key.includes('/prediction/'));
+      const { allEntries } = await import('../assets/entries.js');
+      return Object.keys(allEntries()).filter((name) => name.includes('/prediction/'));
     }""")
     assert sorted(stored) == sorted(f"faultlab/progress/{fact}" for fact in counted)
     page.locator(".exercise").first.scroll_into_view_if_needed()
-    until(page, "localStorage['faultlab/progress/read/3.1-cap']")
+    until(page, entry("faultlab/progress/read/3.1-cap"))
     page.goto(f"{site}/en/index.html")
     assert row.locator(".read").is_visible()
     assert page.locator(".hero .button").get_attribute("href").startswith("3.2-resilience.html")
@@ -126,8 +131,9 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
         expect(page.locator(".search p")).to_contain_text("No results")
 
     page.get_by_role("searchbox").fill('"silently discarded the other"')
-    assert "discarded" not in results.inner_text()
-    results.get_by_role("link").click()
+    in_chapter = results.filter(has=page.locator("a[href*='3.1-cap.html']"))
+    assert "discarded" not in in_chapter.inner_text()
+    in_chapter.get_by_role("link").click()
     expect(page.locator(".fl-explanation[open]")).to_contain_text("silently discarded")
     expect(page.locator(".fl-explanation[open]")).to_be_in_viewport()
 
@@ -138,6 +144,28 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
     page.keyboard.press("Enter")
     page.wait_for_url(f"{site}/ru/3.2-resilience.html#*")
     expect(page.locator(":target")).to_be_in_viewport()
+
+
+@pytest.mark.parametrize(
+    ("language", "terms"),
+    [
+        ("en", {"Fencing token": "fencing token", "circuit-breaker": "circuit breaker", "wal": "write-ahead log"}),
+        ("ru", {"журнал предзаписи": "журнал предзаписи", "fencing token": "fencing-токен", "Кворум": "кворум"}),
+    ],
+)
+def test_an_exact_glossary_entry_is_the_first_result(page, site, language, terms):
+    page.goto(f"{site}/{language}/accessibility.html")
+    page.keyboard.press("Control+k")
+    titles = page.locator(".search li b")
+    for query, term in terms.items():
+        page.get_by_role("searchbox").fill(query)
+        expect(titles.first).to_have_text(term, timeout=10_000)
+        assert page.locator(".search li a[href*=glossary] b").all_inner_texts().count(term) == 1
+    page.keyboard.press("Enter")
+    expect(page.locator(":target")).to_have_text(term)
+    anchors = [item["anchor"] for item in search.glossary_entries(language)]
+    headings = page.evaluate("(ids) => ids.map((id) => document.getElementById(id)?.textContent)", anchors)
+    assert headings == [item["term"] for item in search.glossary_entries(language)]
 
 
 def test_a_prediction_opens_only_its_own_explanation_and_is_remembered(page, site):

@@ -16,6 +16,7 @@ from playwright.sync_api import expect
 from faultlab.authoring.build import ROOT
 from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, solve_half_of_the_exercise, tune_the_bulkheads
 from tests.sampling import THOROUGH
+from tests.site import entry
 from tests.waiting import until
 
 # As in JupyterLab (conftest.py), but there is no connection to wait for.
@@ -205,7 +206,8 @@ def check_that_an_answer_survives_an_endless_loop_and_a_reload(page) -> None:
 
     assert page.evaluate(RUN, 'check("breaker.threshold"') == []
     assert page.locator(".fl-card").last.inner_text().startswith("✓")
-    assert page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.threshold']")
+    assert page.evaluate(entry("faultlab/progress/check/3.2-resilience/breaker.threshold"))
+    assert page.evaluate(entry("faultlab/progress/last")) == EXERCISE
     assert "2 of 20 (not run: 18)" in page.evaluate(RUN_LAST)
 
     page.reload()
@@ -217,7 +219,8 @@ def check_that_the_button_grades_in_the_browser(exercise: ExercisePage) -> None:
     exercise.write_text("I sized the pools with Little's law.")
     exercise.button.click()
     exercise.expect_score("40", "Graded in this browser")
-    assert exercise.page.evaluate("localStorage['faultlab/progress/check/3.2-resilience/breaker.settings']")
+    assert exercise.page.evaluate(entry("faultlab/progress/check/3.2-resilience/breaker.settings"))
+    assert '"status":"right"' in exercise.page.evaluate(entry(f"faultlab/results/{EXERCISE}"))
     exercise.assess("2")
     exercise.expect_score("42", "Graded in this browser")
     exercise.results.get_by_role("button", name="Tests").click()

@@ -7,6 +7,7 @@ import re
 import pytest
 
 from tests.journeys import ChapterPage
+from tests.site import entry
 from tests.waiting import until
 
 CHAPTER = "3.2-resilience"
@@ -98,10 +99,29 @@ def test_a_reader_fixes_the_tours_bug_and_continues_with_the_recommended_chapter
 
     for read, following in (("start-here", CHAPTER), (CHAPTER, "3.1-cap")):
         page.locator(".turn").scroll_into_view_if_needed()
-        until(page, f"localStorage['faultlab/progress/read/{read}']")
+        until(page, entry(f"faultlab/progress/read/{read}"))
         page.goto(f"{site}/en/index.html")
         page.get_by_role("link", name="Continue").click()
         page.wait_for_url(f"**/{following}.html")
+
+
+def test_pasted_code_gets_its_own_colors_and_revert_is_clear_of_the_cell(reader):
+    page = reader(f"en/{CHAPTER}.html", viewport={"width": 360, "height": 740})
+    cell = page.locator(".code:has(> .source pre > .kn:nth-child(2)):visible").first
+    cell = code(page, int(cell.get_attribute("data-cell")))
+    source = cell.locator(".source pre")
+    source.click()
+    page.keyboard.press("ControlOrMeta+a")
+    page.keyboard.insert_text('x = "if" if y else 2  # or 3')
+    colors = source.evaluate("(pre) => [pre, ...pre.querySelectorAll('*')].map((one) => getComputedStyle(one).color)")
+    assert len(set(colors)) == 1
+    highlighted = "Object.fromEntries([...CSS.highlights].map(([name, ranges]) => [name, [...ranges].join(' ')]))"
+    assert page.evaluate(highlighted) == {"string": '"if"', "keyword": "if else", "number": "2", "comment": "# or 3"}
+
+    box, revert = cell.locator(".source").bounding_box(), cell.get_by_role("button", name="Revert changes")
+    assert revert.bounding_box()["y"] >= box["y"] + box["height"]
+    revert.click()
+    assert source.locator(".kn").first.evaluate("(keyword) => getComputedStyle(keyword).color") != colors[0]
 
 
 def test_the_tab_key_walks_past_code_in_which_nobody_writes(reader):

@@ -8,17 +8,21 @@ import json
 import pytest
 from playwright.sync_api import expect
 
+from tests.site import entry
+
 EXERCISE = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
 COPY = "exercises/en/3.2-resilience/3.2-resilience (1).ipynb"
 EDITS = "faultlab/3.2-resilience"
 READ = "faultlab/progress/read/3.1-cap"
 SAVE = """async ([entries, files]) => {
-  Object.assign(localStorage, entries);
+  const { writeEntry } = await import("../assets/entries.js");
+  for (const [name, value] of Object.entries(entries)) writeEntry(name, value);
   await (await import("../assets/storage.js")).withFiles(() => files);
 }"""
 STORED = """async () => {
   const files = await (await import("../assets/storage.js")).withFiles();
-  return [{ ...localStorage }, Object.fromEntries([...files].map(([path, file]) => [path, file.content]))];
+  const entries = (await import("../assets/entries.js")).allEntries();
+  return [entries, Object.fromEntries([...files].map(([path, file]) => [path, file.content]))];
 }"""
 # Seeded random backups: each one round-trips, a merge keeps every version, and corruption only ever raises BackupError.
 PROPERTIES = """async () => {
@@ -103,7 +107,8 @@ def restore(page, text):
 
 def test_a_backup_moves_everything_to_another_browser(new_browser):
     odd = notebook("ж", "<img src=x>.ipynb")
-    first = new_browser({READ: "1", "faultlab.language": "ru", "another-site": "private"}, [notebook("mine"), odd])
+    first = new_browser({READ: "1", "faultlab.language": "ru"}, [notebook("mine"), odd])
+    first.evaluate("localStorage['another-site'] = 'private'")
     with first.expect_download() as download:
         first.get_by_role("button", name="Download a backup").click()
     text = download.value.path().read_text("utf-8")
@@ -175,12 +180,12 @@ def test_an_edit_follows_its_cell_when_an_update_renumbers_it(browser, site):
         page.goto(f"{site}/en/3.2-resilience.html")
         editor = page.locator("[role=textbox]:visible").first
         editor.fill("mine")
-        ((key, edit),) = json.loads(page.evaluate("(key) => localStorage[key]", EDITS)).items()
+        ((key, edit),) = json.loads(page.evaluate(entry(EDITS))).items()
         removed = {"998 gone": {"from": "gone", "text": "kept"}}
-        page.evaluate("(entries) => Object.assign(localStorage, entries)", {EDITS: json.dumps({"999": edit} | removed)})
+        page.evaluate(SAVE, [{EDITS: json.dumps({"999": edit} | removed)}, []])
         page.reload()
         expect(editor).to_have_text("mine")
-        assert json.loads(page.evaluate("(key) => localStorage[key]", EDITS)) == {key: edit} | removed
+        assert json.loads(page.evaluate(entry(EDITS))) == {key: edit} | removed
 
 
 def test_a_bad_backup_gets_one_line_and_changes_nothing(new_browser):
@@ -224,9 +229,9 @@ def test_two_tabs_of_a_chapter_keep_each_others_edits_and_a_failed_save_is_repor
         for number, editor in enumerate(editors):
             editor.fill(f"tab_{number}")
             # Tabs share storage asynchronously.
-            tabs[1].wait_for_function(f"() => localStorage['{EDITS}']?.includes('tab_{number}')", polling=50)
+            tabs[1].wait_for_function(f"() => {entry(EDITS)}?.includes('tab_{number}')", polling=50)
         assert tabs[0].evaluate("window.requested")
-        saved = json.loads(tabs[1].evaluate("(key) => localStorage[key]", EDITS))
+        saved = json.loads(tabs[1].evaluate(entry(EDITS)))
         assert [edit["text"] for edit in saved.values()] == ["tab_0", "tab_1"]
 
         expect(tabs[1].locator("[role=textbox]:visible").first).to_have_text("tab_0")

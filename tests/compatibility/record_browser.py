@@ -19,7 +19,7 @@ from faultlab.checks.judging import Verdict, _sidebar
 
 SCRIPTS = Path(faultlab.__file__).resolve().parents[2] / "web" / "page"
 WIDGETS = Path(faultlab.__file__).resolve().parent / "widgets"
-FOLDERS = {"extension": WIDGETS / "labextensions" / "faultlab", "oncall": WIDGETS / "_oncall"}
+FOLDERS = {"faultlab": WIDGETS / "labextensions" / "faultlab", "oncall": WIDGETS / "_oncall"}
 NOTEBOOK = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
 CELL = {"cell_type": "code", "source": "answer = 'ж'", "metadata": {}, "outputs": [], "execution_count": None}
 # JupyterLite's record of each kind of file: its path, type, format, and content.
@@ -32,23 +32,24 @@ FILES = [
 WORK = """async (files) => {
   const { recordCheck, remember } = await import("./assets/progress.js");
   const { editKey } = await import("./assets/edits.js");
+  const { allEntries, writeEntry } = await import("./assets/entries.js");
   const { withFiles } = await import("./assets/storage.js");
   const { serialize } = await import("./assets/backup.js");
   recordCheck("3.2-resilience", "breaker.threshold", true);
   remember("read/3.1-cap");
   remember("last", "3.2-resilience#2");
   const edit = { from: "limit = 3", text: "limit = 5", ran: true };
-  localStorage.setItem("faultlab/3.2-resilience", JSON.stringify({ [editKey(4, edit.from)]: edit }));
-  localStorage.setItem("faultlab.language", "ru");
+  writeEntry("faultlab/3.2-resilience", JSON.stringify({ [editKey(4, edit.from)]: edit }));
+  writeEntry("faultlab.language", "ru");
   const last_modified = "2026-12-27T10:00:00.000Z";
   await withFiles(() => files.map(([path, type, format, content]) =>
     ({ path, name: path.split("/").at(-1), type, format, content, last_modified })));
-  return serialize(localStorage, await withFiles());
+  return serialize(allEntries(), await withFiles());
 }"""
 # Runs the site's grader on a notebook with one answer and one check, whose kernel replies with `result`.
 GRADE = """async ([path, result]) => {
-  const { KernelGrader } = await import("./extension/kernel-grader.js");
-  const { jupyter } = await import("./extension/host.js");
+  const { KernelGrader } = await import("./extensions/faultlab/kernel-grader.js");
+  const { jupyter } = await import("./extensions/faultlab/host.js");
   jupyter.CodeCell = { execute: async () => ({}) };
   const cell = (source, nbgrader) => ({
     hasClass: () => false,

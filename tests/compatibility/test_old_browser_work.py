@@ -10,23 +10,25 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow]
 RESTORE = """async (text) => {
   const { mergeEntries, mergeFiles, parse } = await import("./assets/backup.js");
   const { withFiles } = await import("./assets/storage.js");
+  const { allEntries, writeEntry } = await import("./assets/entries.js");
   const backup = parse(text);
   await withFiles((files) => mergeFiles(files, backup.files, "now").records);
-  Object.assign(localStorage, mergeEntries(localStorage, backup.entries).entries);
+  for (const entry of Object.entries(mergeEntries(allEntries(), backup.entries).entries)) writeEntry(...entry);
 }"""
 READ = """async () => {
   const { recall } = await import("./assets/progress.js");
+  const { readEntry } = await import("./assets/entries.js");
   const { editKey, parseEdits } = await import("./assets/edits.js");
   const { withFiles } = await import("./assets/storage.js");
   return {
     progress: ["check/3.2-resilience/breaker.threshold", "read/3.1-cap", "last"].map(recall),
-    edit: parseEdits(localStorage.getItem("faultlab/3.2-resilience"))[editKey(4, "limit = 3")],
-    language: localStorage.getItem("faultlab.language"),
+    edit: parseEdits(readEntry("faultlab/3.2-resilience"))[editKey(4, "limit = 3")],
+    language: readEntry("faultlab.language"),
     files: [...(await withFiles()).values()].map(({ path, type, format, content }) => [path, type, format, content]),
   };
 }"""
 READ_GRADE = """async (path) => {
-  const { KernelGrader } = await import("./extension/kernel-grader.js");
+  const { KernelGrader } = await import("./extensions/faultlab/kernel-grader.js");
   return (await new KernelGrader({ context: { path } }, "3.2-resilience", String).load()).grade;
 }"""
 READ_LINK = """async (link) => {

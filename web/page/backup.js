@@ -1,12 +1,12 @@
 // A backup of a learner's work, and the rules for merging one into a browser that has work of its own.
 //
-//   { format: "faultlab-work", version: 1, entries: { localStorage key: value }, files: [JupyterLite's file records] }
+//   { format: "faultlab-work", version: 1, entries: { name (entries.js): value }, files: [JupyterLite's file records] }
 
 import { parseEdits } from "./edits.js";
+import { ENTRY_NAME, GRADES } from "./entries.js";
 
 const FORMAT = "faultlab-work";
 const VERSION = 1;
-const SITE_KEY = /^faultlab[./]/;
 const CHAPTER_EDITS_KEY = /^faultlab\/([^/]+)$/;
 
 // `reason` names a message on the "Your work" page, and `place` is the part of the backup that's wrong.
@@ -20,7 +20,7 @@ export class BackupError extends Error {
 const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 
 export function serialize(entries, files) {
-  const siteEntries = Object.fromEntries(Object.entries(entries).filter(([key]) => SITE_KEY.test(key)));
+  const siteEntries = Object.fromEntries(Object.entries(entries).filter(([key]) => ENTRY_NAME.test(key)));
   return JSON.stringify({ format: FORMAT, version: VERSION, entries: siteEntries, files: [...files.values()] });
 }
 
@@ -32,7 +32,7 @@ export function parse(text) {
   if (!isBackup) throw new BackupError("notBackup");
   if (backup.version !== VERSION) throw new BackupError(backup.version > VERSION ? "newer" : "notBackup");
   for (const [key, value] of Object.entries(backup.entries)) {
-    if (!SITE_KEY.test(key) || typeof value !== "string") throw new BackupError("corrupt", key);
+    if (!ENTRY_NAME.test(key) || typeof value !== "string") throw new BackupError("corrupt", key);
   }
   backup.files.forEach((file, index) => {
     if (!isFile(file)) throw new BackupError("corrupt", typeof file?.path === "string" ? file.path : `files[${index}]`);
@@ -66,12 +66,13 @@ function comparableText({ type, content }) {
   return JSON.stringify(content.cells.map((cell) => [cell?.source].flat().join("")));
 }
 
-// The records to save, and the paths of the copies among them. `existing` is a Map of this browser's files by path.
+// The records to save, the paths of the `copies` among them, and the path that each copy was `moved` from.
+// `existing` is a Map of this browser's files by path.
 // If two versions differ, the incoming one takes the path, and this browser's is kept as a copy, like "x (1).ipynb".
 export function mergeFiles(existing, incoming, now) {
   const usedPaths = new Set([...existing.keys(), ...incoming.map(({ path }) => path)]);
   const records = [];
-  const copies = [];
+  const moved = new Map();
   const atPath = (file, path) => ({ ...file, path, name: path.split("/").at(-1) });
   for (const file of incoming.map(decodeNotebook)) {
     const current = existing.get(file.path);
@@ -83,10 +84,10 @@ export function mergeFiles(existing, incoming, now) {
     if (!current || current.type === "directory") continue;
     const copy = unusedName(file.path, usedPaths);
     usedPaths.add(copy);
-    copies.push(copy);
+    moved.set(file.path, copy);
     records.push(atPath(current, copy));
   }
-  return { records, copies };
+  return { records, copies: [...moved.values()], moved };
 }
 
 function unusedName(path, usedPaths) {
@@ -97,10 +98,16 @@ function unusedName(path, usedPaths) {
   }
 }
 
-// The entries to save, and the chapters where this browser's edit of a cell won over the backup's.
-export function mergeEntries(existing, incoming) {
+// The entries to save, and the chapters where this browser's edit of a cell won over the backup's. A value of null
+// removes an entry. `moved` is from `mergeFiles`: a grade follows its notebook to the copy.
+export function mergeEntries(existing, incoming, moved = new Map()) {
   const entries = {};
   const skipped = [];
+  for (const [path, copy] of moved) {
+    if (!(GRADES + path in existing)) continue;
+    entries[GRADES + copy] = existing[GRADES + path];
+    entries[GRADES + path] = incoming[GRADES + path] ?? null;
+  }
   for (const [key, value] of Object.entries(incoming)) {
     const chapter = CHAPTER_EDITS_KEY.exec(key)?.[1];
     if (!chapter) {

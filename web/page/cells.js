@@ -3,6 +3,8 @@
 // Edits are saved in this browser with the code they were based on (edits.js), and are ignored once that code changes.
 
 import { editKey, followMovedCells, parseEdits } from "./edits.js";
+import { readEntry, writeEntry } from "./entries.js";
+import { clearHighlights, highlightEdited } from "./highlight.js";
 import { requestPersistence } from "./storage.js";
 import { makeModel } from "./widgets/kit/recorded.js";
 import { mountPanel } from "./widgets/kit/shell.js";
@@ -24,11 +26,11 @@ function textOf(node) {
 }
 
 export class SavedEdits {
-  constructor(chapter) { this.key = `faultlab/${chapter}`; }
+  constructor(chapter) { this.name = `faultlab/${chapter}`; }
 
   // Read every time, because another tab or a restore may have saved other cells since this page loaded.
   get cells() {
-    try { return parseEdits(localStorage.getItem(this.key)); } catch { return {}; }
+    try { return parseEdits(readEntry(this.name)); } catch { return {}; }
   }
 
   // Move edits to their cells' new numbers. Call this while the sections still show the original code.
@@ -45,7 +47,7 @@ export class SavedEdits {
 
   // Returns false if the browser's storage is blocked or full.
   save(cells) {
-    try { localStorage.setItem(this.key, JSON.stringify(cells)); } catch { return false; }
+    try { writeEntry(this.name, JSON.stringify(cells)); } catch { return false; }
     return true;
   }
 }
@@ -71,6 +73,7 @@ export class Cell {
     const edit = this.edits.get(this.number, this.original.text);
     if (edit && edit.text !== this.text) {
       this.code.textContent = edit.text;
+      highlightEdited(this.code);
       // Running or reverting the cell replaces this note along with the output.
       if (this.output.hasChildNodes()) this.output.prepend(this.staleNote);
     }
@@ -93,6 +96,7 @@ export class Cell {
     code.addEventListener("click", () => { this.isEditing = true; });
     code.addEventListener("keydown", (event) => this.onKey(event));
     code.addEventListener("input", () => {
+      highlightEdited(code);
       requestPersistence();
       this.save({ ran: false });
     });
@@ -102,7 +106,8 @@ export class Cell {
     this.revertButton = element("button", { type: "button", class: "back" }, words.back);
     this.runButton.addEventListener("click", () => (this.running ? this.python.stop(this) : this.run()));
     this.revertButton.addEventListener("click", () => this.revert());
-    code.parentNode.append(element("div", { class: "tools" }, this.runButton, this.revertButton));
+    code.parentNode.append(element("div", { class: "tools" }, this.runButton));
+    code.parentNode.after(this.revertButton);
   }
 
   onKey(event) {
@@ -194,6 +199,7 @@ export class Cell {
     if (this.running) this.python.stop(this);
     this.unmountPanels();
     this.code.innerHTML = this.original.html;
+    clearHighlights(this.code);
     this.output.replaceChildren(...this.original.nodes);
     const ranEditedCode = this.source !== this.original.text;
     this.source = this.original.text;

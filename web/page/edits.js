@@ -1,4 +1,4 @@
-// The format of the code that a reader edits on a page. Each chapter has one localStorage entry, `faultlab/CHAPTER`:
+// The format of the code that a reader edits on a page. Each chapter has one entry (entries.js), `faultlab/CHAPTER`:
 //
 //   { key: { from: the cell's original code, text: the reader's code, ran: whether it last ran without an error } }
 

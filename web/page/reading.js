@@ -1,9 +1,13 @@
 // Page behavior that doesn't need Python: the language choice, the table of contents, and collapsed sections.
 
+import { writeEntry } from "./entries.js";
+// The first page after an update has to finish the migration, whichever page it is.
+import "./grades.js";
+
 // index.html redirects to the saved language.
 addEventListener("click", ({ target }) => {
   const link = target.closest?.("a[hreflang]");
-  if (link) try { localStorage.setItem("faultlab.language", link.hreflang); } catch { /* Storage is blocked. */ }
+  if (link) try { writeEntry("faultlab.language", link.hreflang); } catch { /* Storage is blocked. */ }
 });
 
 const contents = document.querySelector(".contents");

@@ -1,6 +1,7 @@
 // Replace a notebook with the site's current version, and keep the learner's version as a copy.
 
 import { BackupError, mergeFiles } from "./backup.js";
+import { forgetGrade } from "./grades.js";
 import { forgetChecks } from "./progress.js";
 import { withFiles } from "./storage.js";
 
@@ -34,7 +35,7 @@ export async function startOver(path) {
   const exercise = EXERCISE.exec(path)?.[1];
   if (exercise) {
     forgetChecks(exercise);
-    localStorage.removeItem(`faultlab-results/${path}`);  // the last grade, saved by the results sidebar
+    forgetGrade(path);
   }
   return copy;
 }

@@ -1,8 +1,12 @@
-// Where a learner's work is stored: localStorage for chapter pages, and JupyterLite's IndexedDB database for notebooks.
+// The learner's notebooks and other files, in JupyterLite's IndexedDB database. entries.js has the rest of their work.
+
+import { SITE_PATH } from "./entries.js";
 
 // JupyterLite names its database after the site's base path, and keeps one record per file, keyed by path.
-const DATABASE = `JupyterLite Storage - ${new URL("..", import.meta.url).pathname}`;
+const DATABASE_PREFIX = "JupyterLite Storage - ";
+const DATABASE = DATABASE_PREFIX + SITE_PATH;
 const FILE_STORE = "files";
+export const FILES_LOCK = `faultlab ${SITE_PATH} files`;
 
 let persistence = null;
 
@@ -13,9 +17,9 @@ export function requestPersistence(again = false) {
   return persistence;
 }
 
-function openDatabase(version) {
+function openDatabase(name, version) {
   return new Promise((resolve, reject) => {
-    const request = indexedDB.open(DATABASE, version);
+    const request = indexedDB.open(name, version);
     request.onupgradeneeded = () => request.result.createObjectStore(FILE_STORE);
     request.onsuccess = () => resolve(request.result);
     request.onerror = () => reject(request.error);
@@ -25,14 +29,14 @@ function openDatabase(version) {
 // Resolve to a Map of every saved file by path, and atomically save the records that `change` returns for that Map.
 // Autosave takes the same lock, so a notebook in another tab can't overwrite a change that it hasn't seen.
 export function withFiles(change = null) {
-  return navigator.locks?.request("faultlab/files", () => transact(change)) ?? transact(change);
+  return navigator.locks?.request(FILES_LOCK, () => transact(change)) ?? transact(change);
 }
 
 async function transact(change) {
-  let database = await openDatabase();
+  let database = await openDatabase(DATABASE);
   if (!database.objectStoreNames.contains(FILE_STORE)) {
     database.close();
-    database = await openDatabase(database.version + 1);  // only a version upgrade can add a store
+    database = await openDatabase(DATABASE, database.version + 1);  // only a version upgrade can add a store
   }
   return new Promise((resolve, reject) => {
     const transaction = database.transaction(FILE_STORE, change ? "readwrite" : "readonly");
@@ -44,5 +48,22 @@ async function transact(change) {
     };
     transaction.oncomplete = () => resolve(files);
     transaction.onabort = () => reject(transaction.error);
+  }).finally(() => database.close());
+}
+
+// Resolve to the paths of the files that other sites on this origin have stored.
+export async function neighborsFiles() {
+  const databases = await indexedDB.databases?.() ?? [];
+  const neighbors = databases.filter(({ name }) => name.startsWith(DATABASE_PREFIX) && name !== DATABASE);
+  return (await Promise.all(neighbors.map(({ name }) => pathsIn(name)))).flat();
+}
+
+async function pathsIn(name) {
+  const database = await openDatabase(name);
+  return new Promise((resolve, reject) => {
+    if (!database.objectStoreNames.contains(FILE_STORE)) return resolve([]);
+    const request = database.transaction(FILE_STORE).objectStore(FILE_STORE).getAllKeys();
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
   }).finally(() => database.close());
 }

@@ -1,6 +1,8 @@
 // The "Your work" page: list what's saved in this browser, download it as one file, and restore it.
 
 import { BackupError, mergeEntries, mergeFiles, parse, serialize } from "./backup.js";
+import { allEntries, GRADES, removeEntry, writeEntry } from "./entries.js";
+import { parseGrade, resultsReady } from "./grades.js";
 import { canStartOver, startOver } from "./start-over.js";
 import { requestPersistence, withFiles } from "./storage.js";
 
@@ -53,7 +55,7 @@ function startOverButton(path) {
 }
 
 async function download() {
-  const blob = new Blob([serialize(localStorage, await withFiles())], { type: "application/json" });
+  const blob = new Blob([serialize(allEntries(), await withFiles())], { type: "application/json" });
   const localDate = new Date(Date.now() - new Date().getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
   const link = create("a", { href: URL.createObjectURL(blob), download: `faultlab-work-${localDate}.json` });
   link.click();
@@ -69,8 +71,12 @@ async function restore(file) {
     return merged.records;
   });
   await listFiles();
-  const { entries, skipped } = mergeEntries(localStorage, backup.entries);
-  for (const [key, value] of Object.entries(entries)) localStorage.setItem(key, value);
+  const { entries, skipped } = mergeEntries(allEntries(), backup.entries, merged.moved);
+  for (const [name, value] of Object.entries(entries)) {
+    if (value === null) removeEntry(name);
+    else if (name.startsWith(GRADES)) writeEntry(name, JSON.stringify(parseGrade(value)));
+    else writeEntry(name, value);
+  }
   requestPersistence().then(showPersistence);
   const hasChanged = merged.records.length > 0 || Object.keys(entries).length > 0;
   const messages = [format(hasChanged ? "restored" : "unchanged", { name: file.name })];
@@ -94,5 +100,6 @@ $("backup").addEventListener("change", async ({ target }) => {
   target.value = "";
 });
 $("persist").addEventListener("click", async () => showPersistence(await requestPersistence(true), "declined"));
+await resultsReady;
 await report(listFiles);
 showPersistence(await navigator.storage?.persisted?.().catch(() => false) ?? false);

@@ -112,7 +112,7 @@ def test_each_exercise_is_linked_from_the_section_that_describes_it(site):
 
 def test_the_course_map_counts_every_check_of_an_exercise(site):
     checks = re.findall(r'^check\("(.*?)"', (ROOT / "solutions" / "3.1-cap.md").read_text("utf-8"), re.MULTILINE)
-    assert checks and re.findall(r'"check/3.1-cap/(.*?)"', site["ru/index.html"]) == checks
+    assert checks and re.findall(r'"name": "(cap_.*?)"', site["ru/index.html"]) == checks
 
 
 def test_every_page_has_a_description_and_the_front_page_says_what_the_course_is(site, assets):

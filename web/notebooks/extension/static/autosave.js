@@ -3,7 +3,8 @@
 //
 // A stored copy hides the site's copy forever, so an unedited notebook is stored only on an explicit Save after a run.
 
-import { requestPersistence } from "../../../assets/storage.js";
+import { recordWorkIn } from "../../../assets/progress.js";
+import { FILES_LOCK, requestPersistence } from "../../../assets/storage.js";
 import { contentOf, downloadDocument } from "./download.js";
 import { hideNotice, showNotice, words } from "./notice.js";
 
@@ -21,7 +22,7 @@ function writtenText(content) {
 // Keeps other tabs from writing between our read and our write. Plain HTTP has no Web Locks, so only this tab waits.
 let queue = Promise.resolve();
 function withLock(action) {
-  if (navigator.locks) return navigator.locks.request("faultlab/files", action);
+  if (navigator.locks) return navigator.locks.request(FILES_LOCK, action);
   queue = queue.then(action, action);
   return queue;
 }
@@ -76,7 +77,10 @@ export class Autosave {
   #onTimer() {
     this.#timer = null;
     this.model.dirty = this.#isEdited;
-    if (this.model.dirty) requestPersistence();
+    if (this.model.dirty) {
+      requestPersistence();
+      recordWorkIn(this.context.path);
+    }
     // A running cell can change its output constantly, so outputs alone wait until it's done.
     if (this.model.dirty || this.context.sessionContext.session?.kernel?.status !== "busy") this.#syncQuietly();
     else this.#timer = setTimeout(() => this.#onTimer(), DELAY_MS);

@@ -1,12 +1,11 @@
 // Links from a notebook to the site's pages. They're in the top bar, so notebooks that are already stored get them too.
 
+import { exerciseOf } from "../../../assets/progress.js";
 import { canStartOver } from "../../../assets/start-over.js";
 import { element, pageLanguage, settings, words } from "./notice.js";
 import { offerStartOver } from "./reset.js";
 
 const PAGE_LINK = /^\.\.\/(en|ru)\/[\w.-]+\.html(#|$)/;
-
-export const exerciseOf = (path) => /^exercises\/(?:en|ru)\/([^/]+)\//.exec(path)?.[1];
 
 // JupyterLab would look for a page among the notebook's files. A link that it leaves alone is relative to the app.
 export function allowPageLinks({ urlResolver }) {

@@ -1,10 +1,10 @@
 // The site's JupyterLite plugin. `jupyter` has the exports of the packages that remoteEntry.js lists.
 
-import { recordCheck } from "../../../assets/progress.js";
+import { exerciseOf, recordCheck, recordWorkIn } from "../../../assets/progress.js";
 import { Autosave } from "./autosave.js";
 import { replaceDownload } from "./download.js";
 import { offerRestart } from "./interrupt.js";
-import { addNavigation, allowPageLinks, exerciseOf } from "./navigation.js";
+import { addNavigation, allowPageLinks } from "./navigation.js";
 import { honorStopOnError } from "./queue.js";
 
 // Matches a full run of a check. A call with `case=` or `seed=` only reproduces one failure, so it isn't progress.
@@ -28,7 +28,8 @@ export const plugin = (jupyter) => ({
     }
     for (const factory of ["Notebook", "Editor"]) app.docRegistry.addWidgetExtension(factory, { createNew });
     // The Check and grade button runs the checks without their cells.
-    addEventListener("faultlab-graded", ({ detail: { exercise, passed } }) => {
+    addEventListener("faultlab-graded", ({ detail: { exercise, path, passed } }) => {
+      recordWorkIn(path);
       for (const [check, hasPassed] of passed) recordCheck(exercise, check, hasPassed);
     });
     replaceDownload(app);
@@ -42,6 +43,8 @@ function recordChecks(context) {
     if (header.msg_type === "execute_input") checkId = CHECK_CALL.exec(content.code)?.[1];
     const exercise = exerciseOf(context.path);
     const isCard = header.msg_type === "display_data" && content.data["text/html"]?.includes("fl-card");
-    if (exercise && checkId && isCard) recordCheck(exercise, checkId, content.data["text/plain"].startsWith("✓"));
+    if (!exercise || !checkId || !isCard) return;
+    recordCheck(exercise, checkId, content.data["text/plain"].startsWith("✓"));
+    recordWorkIn(context.path);
   });
 }

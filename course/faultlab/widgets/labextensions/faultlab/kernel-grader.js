@@ -14,6 +14,13 @@ const STOP_WAIT_MS = 2000;
 // After an error, the kernel drops requests from the same millisecond.
 const pauseAfterError = () => new Promise((resolve) => setTimeout(resolve, 20));
 
+// The site's `web/page/grades.js`. It's imported on demand, because a Jupyter server doesn't have it.
+async function gradeStore() {
+  const store = await import("../../assets/grades.js");
+  await store.resultsReady;
+  return store;
+}
+
 export class KernelGrader {
   #exerciseData = null;
   #grade = null;
@@ -21,14 +28,12 @@ export class KernelGrader {
   #restartTimer = null;
 
   constructor(panel, name, say) {
-    Object.assign(this, { panel, name, say, key: `faultlab-results/${panel.context.path}` });
+    Object.assign(this, { panel, name, say });
   }
 
   async load() {
-    try {
-      const stored = JSON.parse(localStorage.getItem(this.key));
-      if (stored?.time !== this.#grade?.time && !this.#grade?.isUnsaved) this.#grade = stored;
-    } catch { /* Storage is blocked, so the results last only as long as the page. */ }
+    const stored = (await gradeStore()).loadGrade(this.panel.context.path);
+    if (stored?.time !== this.#grade?.time && !this.#grade?.isUnsaved) this.#grade = stored;
     const { starters } = await this.#fetchExerciseData().catch(() => ({}));
     return { grade: this.#grade, starters };
   }
@@ -91,7 +96,7 @@ export class KernelGrader {
         if (ename) await pauseAfterError();
       }
     }
-    this.#storeGrade({ ...grade, time: new Date().toISOString() }, checks);
+    await this.#storeGrade({ ...grade, time: new Date().toISOString() }, checks);
     return { end: "done" };
   }
 
@@ -113,17 +118,18 @@ export class KernelGrader {
     return result && JSON.parse(result);
   }
 
-  #storeGrade(grade, checks) {
+  async #storeGrade(grade, checks) {
+    const { path } = this.panel.context;
+    const { saveGrade } = await gradeStore();
     this.#grade = grade;
     try {
-      // Cards and logs can be large enough to fill the storage that the learner's progress needs.
-      const omitLarge = (name, value) => (["card", "log"].includes(name) ? undefined : value);
-      localStorage.setItem(this.key, JSON.stringify(grade, omitLarge));
+      saveGrade(path, grade);
     } catch {
+      // Storage is blocked or full, so the results last only as long as the page.
       grade.isUnsaved = true;
     }
     const passed = checks.map(({ id, name }) => [name, grade.results[id].status === "right"]);
-    dispatchEvent(new CustomEvent("faultlab-graded", { detail: { exercise: this.name, passed } }));
+    dispatchEvent(new CustomEvent("faultlab-graded", { detail: { exercise: this.name, path, passed } }));
   }
 
   // In a browser, only a restart stops running code.

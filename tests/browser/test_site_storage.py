@@ -1,0 +1,159 @@
+"""Sites on one origin keep their work apart, and each opens what an earlier release stored without a site's path."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser.test_site_work import COPY, EDITS, EXERCISE, READ, backup, edits, notebook, restore
+from tests.site import served, shared_site
+from web import outline
+
+PASSED = "faultlab/progress/check/3.2-resilience/breaker.threshold"
+GRADE = f"faultlab/results/{EXERCISE}"
+OLD_GRADE = f"faultlab-results/{EXERCISE}"
+CHECKS = [cell for cell in outline.graded_cells("3.2-resilience") if cell["name"]]
+WRITTEN = [cell for cell in outline.graded_cells("3.2-resilience") if not cell["name"]]
+STORE_FILES = """([site, files]) => new Promise((resolve) => {
+  const request = indexedDB.open(`JupyterLite Storage - ${site}`);
+  request.onupgradeneeded = () => {
+    const store = request.result.createObjectStore("files");
+    for (const file of files) store.put(file, file.path);
+  };
+  request.onsuccess = () => resolve(request.result.close());
+})"""
+LOAD_GRADE = "async (path) => (await import('../assets/grades.js')).loadGrade(path)"
+# Leaves room for about 100 characters.
+FILL = """() => {
+  localStorage.room = "x".repeat(100);
+  for (let size = 1 << 23, n = 0; size >= 1; size >>= 1) try { localStorage[n++] = "x".repeat(size); } catch {}
+  delete localStorage.room;
+}"""
+
+
+def grade(checks=CHECKS[:1], **fields):
+    results = {check["id"]: {"status": "right", "fraction": 1, **fields} for check in checks}
+    return json.dumps({"time": "2026-01-02T03:04:00Z", "sources": ["mine"], "results": results})
+
+
+@pytest.fixture(scope="module")
+def origin(tmp_path_factory):
+    """An origin with one site at / and another at /course/."""
+    site, root = shared_site(tmp_path_factory), tmp_path_factory.mktemp("origin")
+    for path in site.iterdir():
+        (root / path.name).symlink_to(path)
+    (root / "course").symlink_to(site)
+    with served(root) as address:
+        yield address
+
+
+@pytest.fixture
+def page(browser, origin):
+    """A blank page on the origin, where no site has run yet. At this width, chapters don't start Python."""
+    options = {"base_url": origin, "viewport": {"width": 360, "height": 740}, "reduced_motion": "reduce"}
+    with browser.new_context(**options) as context:
+        page = context.new_page()
+        page.route("**/blank", lambda route: route.fulfill(body="", content_type="text/html"))
+        page.goto("/blank")
+        yield page
+
+
+def store(page, entries):
+    page.evaluate("(entries) => { Object.assign(localStorage, entries) }", entries)
+
+
+def open_work(page, site):
+    page.goto(f"{site}en/work.html")
+    expect(page.locator("#persistence")).not_to_be_empty()
+
+
+def download(page, site):
+    open_work(page, site)
+    with page.expect_download() as started:
+        page.get_by_role("button", name="Download a backup").click()
+    return json.loads(started.value.path().read_text("utf-8"))
+
+
+def test_nested_sites_share_nothing_and_a_backup_moves_work_between_them(page):
+    page.goto("/course/ru/3.2-resilience.html")
+    page.locator(".bar a[hreflang=en]").click()
+    editor = page.locator("[role=textbox]:visible").first
+    editor.fill("mine")
+    assert download(page, "/")["entries"] == {}
+
+    saved = download(page, "/course/")
+    assert saved["version"] == 1 and saved["entries"]["faultlab.language"] == "en"
+    open_work(page, "/")
+    restore(page, json.dumps(saved))
+    page.goto("/en/3.2-resilience.html")
+    expect(editor).to_have_text("mine")
+
+
+def test_each_site_inherits_old_entries_once_and_a_grade_stays_with_its_notebook(page):
+    shared = {EDITS: edits(c1="mine"), READ: "1", "faultlab.language": "ru"}
+    old = shared | {PASSED: "1", OLD_GRADE: grade()}
+    store(page, old)
+    page.evaluate(STORE_FILES, ["/course/", [notebook("mine")]])
+    page.goto("/")
+    page.wait_for_url("/ru/index.html")
+    assert download(page, "/")["entries"] == shared
+    assert download(page, "/course/")["entries"] == shared | {PASSED: "1", GRADE: grade()}
+
+    page.get_by_role("button", name="Start over").click()
+    expect(page.locator("#result")).to_contain_text("fresh notebook")
+    # A neighbor that runs an older release still has its entries, and what it adds stays its own.
+    assert old.items() <= page.evaluate("({ ...localStorage })").items()
+    store(page, {"faultlab/progress/read/3.3-backup": "1"})
+    assert download(page, "/course/")["entries"] == shared
+
+
+def test_old_entries_stay_in_use_until_there_is_room_to_copy_them(page):
+    store(page, {READ: "1", OLD_GRADE: grade(), EDITS: edits(c1="mine" * 100)})
+    page.evaluate(STORE_FILES, ["/", [notebook("mine")]])
+    page.evaluate(FILL)
+    kept = {READ: "1", EDITS: edits(c1="mine" * 100)}
+    assert download(page, "/")["entries"] == kept | {GRADE: grade()}
+    page.get_by_role("button", name="Start over").click()
+    expect(page.locator("#result")).to_contain_text("fresh notebook")
+
+    page.evaluate("() => { for (let n = 0; n < 24; n++) delete localStorage[n] }")
+    assert download(page, "/")["entries"] == kept
+    assert page.evaluate(f"localStorage['faultlab / {READ}']") == "1"
+
+
+def test_a_restored_grade_is_plain_data_and_the_grade_it_replaces_follows_its_notebook(page):
+    store(page, {OLD_GRADE: grade(title="ours")})
+    page.evaluate(STORE_FILES, ["/", [notebook("ours")]])
+    open_work(page, "/")
+    markup = "<img src=x onerror=alert(1)>"
+    theirs = grade(title="theirs", card=markup, cellCard=markup, score=1000, message=[markup])
+    restore(page, backup(entries={GRADE: theirs, "faultlab/results/broken.ipynb": '{"results": 1}'}))
+    assert page.evaluate(LOAD_GRADE, EXERCISE) == json.loads(grade(title="theirs"))
+    assert page.evaluate(LOAD_GRADE, COPY) == json.loads(grade(title="ours"))
+    assert page.evaluate(LOAD_GRADE, "broken.ipynb") is None
+
+    # An earlier release's backup has no grades.
+    restore(page, backup(files=[notebook("older")]))
+    assert page.evaluate(LOAD_GRADE, EXERCISE) is None
+
+
+def test_the_front_page_shows_points_and_continues_an_exercise_until_it_is_finished(page):
+    assessed = notebook("mine")
+    assessed["content"]["metadata"] = {"faultlab_self_assessment": {cell["id"]: [cell["points"]] for cell in WRITTEN}}
+    page.evaluate(STORE_FILES, ["/", [assessed]])
+    store(page, {"faultlab/progress/last": EXERCISE, OLD_GRADE: grade(CHECKS[:3])})
+    page.goto("/en/index.html")
+    points = sum(cell["points"] for cell in CHECKS[:3] + WRITTEN)
+    row = page.locator('[data-chapter="3.2-resilience"]')
+    expect(row).to_contain_text(f"Exercise points {points:g}/100")
+    button = page.get_by_role("link", name="Continue")
+    expect(button).to_have_attribute("href", outline.exercise_address("3.2-resilience", "en"))
+    expect(page.locator(".resume")).to_have_text("Exercise 3.2: Resilience patterns")
+    assert "capstone-" not in page.locator("main").inner_text()
+
+    store(page, {f"faultlab / {GRADE}": grade(CHECKS)})
+    page.evaluate("dispatchEvent(new Event('storage'))")
+    expect(row).to_contain_text("100/100")
+    expect(button).to_have_attribute("href", "3.1-cap.html#continue")
