@@ -9,6 +9,7 @@ to charge.
 
 import random
 from collections.abc import Iterator
+from itertools import product
 from typing import Any, ClassVar, NamedTuple
 
 from faultlab._compat import retired_names
@@ -75,6 +76,9 @@ class Breaker(Spec):
         "settings": N_("Rule 12: Each breaker has its own settings and state"),
     }
     examples = breaker_examples.EXAMPLES
+    # These blame their own rule, so that the step that states it doesn't pass while a later or earlier step fails.
+    _decisive = (*product(["threshold"], (2, 3, 4)), ("window", 3), ("recovery", 1), *product(["probes"], (3, 4, 5, 6)))
+    _added_in: ClassVar = dict.fromkeys([*_decisive, ("failures", 17), ("settings", 6)], 2)
     prelude = "def request(outcome, lasts_s=0): return stub('request', outcome, lasts_s=lasts_s)"
     waits = (TICK_S, 0.25, 1, 3, 7, 45, 4000)
     dry_run = True
@@ -350,15 +354,15 @@ def _generate_probe_race(rng: random.Random) -> Schedule:
 register(
     "breaker.races",
     title=N_("Rule 10: Requests that finish at the same moment in different threads are recorded one at a time"),
-    examples=[[[2, 1, False]], [["probes", 1, False]], [["overtaken", 1, False]], [["both fail", 1, False]]],
+    examples=[*([[race, 1, False]] for race in (2, "probes", "overtaken", "both fail")), ["late at any line"]],
     generate=lambda rng: [[rng.randint(2, 3), rng.choice([1, 1, 2]), rng.random() < 0.5]],
     hidden=4,  # each wait for a blocked call takes real time
 )(breaker_live.finish_together)
 
 register(
     "breaker.probe_race",
-    title=N_("Rules 9 and 10: When calls arrive at the same moment, at most probes_max become probes"),
-    examples=[[[2, 1, False]]],
+    title=N_("Rules 9 and 10: Probes that start or finish at the same moment take effect one at a time"),
+    examples=[[[2, 1, False]], ["start at any line"], ["finish at any line"], ["reopen at any line"]],
     generate=_generate_probe_race,
     hidden=4,
 )(breaker_live.begin_together)

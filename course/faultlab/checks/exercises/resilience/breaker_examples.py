@@ -33,17 +33,24 @@ OPENED = NEW + wait(100) + TRIP  # opens at t = 100, because code may mistake 0 
 RECOVERED = OPENED + wait(45)  # still open, but the next call is a probe
 TWO_PROBES = new("probes_max=2") + wait(100) + TRIP + wait(45) + begin(1, 2)  # half-open, with both probes in flight
 _LOW_THRESHOLD = new("failure_threshold=1, probes_max=2") + wait(100) + FAIL * 2 + wait(45)  # ready for a probe
+_OPEN_ANOTHER = "CircuitBreaker(clock, 1, 2.0, 3.0, 4).call(request(HTTPError(503)))\n"
 FAILURES = ["HTTPError(500)", "HTTPError(502)", "HTTPError(600)", "ConnectionResetError()", "TimeoutError()"]
 OTHERS = ["HTTPError(404)", "HTTPError(499)", "ValueError()", "S3Error(503, 'SlowDown')", "CircuitOpenError()", "None"]
 _EASILY_MISCOUNTED = ["HTTPError(304)", "HTTPError(408)", "HTTPError(429, 5)", "HTTPError(503, 5)"]  # only 503 counts
 
 EXAMPLES = {
     "answers": [NEW + call("{'balance': 100}") + call("None") + call("HTTPError(404)") + FAIL, RECOVERED + OK],
-    "threshold": [NEW + TRIP + OK, NEW + (wait(0.25) + FAIL) * 13],  # all at one instant, then spread over time
+    "threshold": [
+        NEW + TRIP + OK,  # all at one instant
+        NEW + (wait(0.25) + FAIL) * 13,  # spread over time
+        *(new(f"failure_threshold={n}") + FAIL * n for n in (2, 12)),
+        NEW + FAIL * 3 + NEW + FAIL * 2,  # a new breaker has no failures yet
+    ],
     "window": [
         NEW + FAIL * 3 + wait(12) + TRIP,  # the first three expire
         NEW + (FAIL + OK) * 6,  # a success doesn't reset the count
         NEW + FAIL + wait(7) + FAIL * 2 + wait(4) + FAIL * 4,  # the window slides, so only the first expires
+        new("window_s=2.0") + FAIL * 2 + wait(3) + FAIL * 3,
     ],
     "window_edge": [NEW + FAIL * 3 + wait(age_s) + FAIL * 3 for age_s in (10, 10 - TICK_S)],
     "ends": [
@@ -53,10 +60,14 @@ EXAMPLES = {
     "failures": [
         *(NEW + call(outcome) * 6 for outcome in FAILURES + OTHERS + _EASILY_MISCOUNTED),
         *(RECOVERED + call(outcome) + OK for outcome in ("HTTPError(404)", "None")),  # these probes close it
+        NEW + call("PermissionError()") * 6,  # an OSError, like the two that count
     ],
     "open": [OPENED + OK + wait(10) + OK],  # rejected right away, and again 10 s later
     "retry_after": [OPENED + wait(10) + OK + wait(19.5) + OK, RECOVERED + FAIL + wait(10) + OK],
-    "recovery": [NEW + wait(100) + FAIL + wait(5) + TRIP + wait(29) + OK + wait(2) + OK],  # timed from the opening
+    "recovery": [
+        NEW + wait(100) + FAIL + wait(5) + TRIP + wait(29) + OK + wait(2) + OK,  # timed from the opening
+        new("recovery_time_s=5.0") + wait(100) + TRIP + wait(15) + OK,
+    ],
     "recovery_edge": [OPENED + wait(30) + OK, NEW + TRIP + wait(1) + OK + wait(29) + OK],
     "state": [RECOVERED + "breaker.call(spy('request', lambda: breaker.state))"],
     "closes": [
@@ -69,6 +80,9 @@ EXAMPLES = {
         RECOVERED + begin(1) + OK + wait(45) + OK + finish(1, "'ok'") + OK,  # a hung probe keeps its slot
         TWO_PROBES + OK + finish(1, "'ok'") + OK,  # a third call is rejected, and one success closes it
         TWO_PROBES + finish(1) + finish(2) + wait(45) + begin(3, 4) + OK,  # both slots are free next time
+        RECOVERED + begin(1) + OK,  # the rejection is a CircuitOpenError
+        TWO_PROBES + finish(1) + finish(2, "'ok'"),  # the first to finish decides
+        *(RECOVERED + after + wait(45) + OK for after in (FAIL, OK + TRIP)),  # a finished probe frees its slot
     ],
     "unlocked": [NEW + begin(1, 2) + OK + TRIP + finish(1, "'ok'")],  # calls run while two are in flight
     "late": [  # in the first two, calls from the closed state end while it's open, or while it's half-open
@@ -81,9 +95,10 @@ EXAMPLES = {
     "settings": [  # the third case checks that breakers share no state
         new("failure_threshold=3, recovery_time_s=60.5") + wait(1) + TRIP + wait(60.25) + OK + wait(1) + OK,
         new("window_s=40.0, recovery_time_s=4.0") + FAIL * 3 + wait(30) + FAIL * 3,
-        NEW + FAIL * 3 + NEW + "CircuitBreaker(clock, 1, 2.0, 3.0, 4).call(request(HTTPError(503)))\n" + TRIP,
+        NEW + FAIL * 3 + NEW + _OPEN_ANOTHER + TRIP,
         new("failure_threshold=1") + FAIL * 3,
         new("failure_threshold=12") + FAIL * 14,
         new("recovery_time_s=0.0") + TRIP + OK,  # 0 must not fall back to the default
+        NEW + FAIL * 4 + begin(1) + _OPEN_ANOTHER + finish(1),  # another breaker's transition doesn't make a call late
     ],
 }

@@ -1,7 +1,7 @@
 """The circuit breaker checks that a specification can't express: thread races and a real HTTP server.
 
-To force a race, a check pauses calls at the two points it controls: inside the request and at a clock reading. It can't
-find a race between lines that touch neither.
+To force a race, a check pauses calls at the two points it controls: inside the request and at a clock reading. A race
+between lines that touch neither is left to `_line_races.py`.
 """
 
 import math
@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from functools import cache
 from typing import Any
 
+from faultlab.checks.exercises.resilience import _line_races
 from faultlab.checks.judging import Schedule, Trial, _warm_up
 from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.side_by_side import Row
@@ -166,7 +167,12 @@ def finish_together(t: Trial, case: Schedule) -> None:
         a number        that many requests fail together, which should open the breaker
         "probes"        one probe succeeds and another fails
         "overtaken"     a failed probe pauses while a successful one finishes and a new call arrives
-        "both fail"     the same, with two failed probes"""
+        "both fail"     the same, with two failed probes
+
+    A test case can instead be the name of one of `_line_races.RACES`."""
+    if case and isinstance(case[0], str):
+        _line_races.check_race(t, case[0])
+        return
     if any(race in _OVERTAKING for race, _reading, _reverse in case) and not applies(t, "breaker", 2):
         return  # even a warm-up call could change the score of an answer that shares state between breakers
     threshold = _measure_threshold(t)
@@ -216,7 +222,12 @@ def _race_probes(t: Trial, race: str, threshold: int, reading: int, is_reversed:
 
 
 def begin_together(t: Trial, case: Schedule) -> None:
-    """Each step is [threads, probes_max, whether to resume in reverse]. Each call pauses at its first clock reading."""
+    """Each step is [threads, probes_max, whether to resume in reverse]. Each call pauses at its first clock reading.
+
+    A test case can instead be the name of one of `_line_races.RACES`."""
+    if case and isinstance(case[0], str):
+        _line_races.check_race(t, case[0])
+        return
     _measure_threshold(t)
     for threads, probes_max, reverse in case:
         harness = Harness(t, pausable=True, probes_max=probes_max)

@@ -105,7 +105,7 @@ class Retries(Bucket):
         "deadline_edge": N_("Rule 8: A wait may end exactly at the deadline"),
     }
     examples = retry_examples.RETRY | retry_examples.LONG
-    _added_in: ClassVar = {("attempts", 0): 2}
+    _added_in: ClassVar = dict.fromkeys([("attempts", 0), ("attempts", 3), ("retryable", 3), ("deadline", 6)], 2)
     dry_run = False
     cases_per_seed = 5
     calls_max = 1_200
@@ -167,6 +167,13 @@ class Retries(Bucket):
     def _count_attempts(self, result: Result) -> None:
         """Check only the number of attempts, so that stopping early isn't blamed on an unwritten backoff."""
         self.expect("attempts", len(result.calls), self.settings["attempts_max"], what=_("Number of attempts"))
+
+    @operation("retry.call(stub('operation', KeyError()))", can_raise=True)
+    def _count_unusual_attempts(self, result: Result) -> None:
+        """The same for an error that only `is_retryable` can tell is worth retrying."""
+        why = _("is_retryable returns {value} for {error}.", value=True, error="KeyError")
+        expected = self.settings["attempts_max"]
+        self.expect(["retryable", "attempts"], len(result.calls), expected, why, what=_("Number of attempts"))
 
     def reason_to_give_up(self, error: str, wait_s: float) -> str:
         """Return the first rule that forbids a retry after `wait_s`, or "" if none does."""
@@ -355,6 +362,7 @@ class BudgetedRetries(Retries):
     objects = ("Retry", "RetryBudget")
     rules: ClassVar = {"budget": N_("Rule 10: Each call makes one deposit, and each retry spends one token")}
     examples = retry_examples.BUDGET | retry_examples.RETRY | retry_examples.BUCKET
+    _added_in: ClassVar = {**Retries._added_in, ("budget", 5): 2}
     cases_per_seed = 2
 
     def generate(self, rng: random.Random, **extra: Any) -> Iterator[str]:

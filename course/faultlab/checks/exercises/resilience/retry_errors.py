@@ -11,6 +11,8 @@ from faultlab.i18n import N_
 
 GENERIC = ["ConnectionError()", "ConnectionResetError()", "ConnectionRefusedError()", "TimeoutError()"]
 GENERIC += ["ValueError()", "KeyError()", "PermissionError()", "HTTPError(404)"]
+# By service, an error that resembles those worth retrying, but isn't in the contract.
+_UNLISTED = {"s3": "S3Error(505, '505')"}
 STAGES = ("connect", "rcpt", "data")
 # Each entry is status:code. If a response has no body, the client reports its status as the code.
 S3 = """503:SlowDown 403:AccessDenied 400:RequestTimeout 400:InvalidRequest 400:ExpiredToken 400:EntityTooLarge 408:408
@@ -27,13 +29,15 @@ def register_classifier(
     `visible` and `hidden` hold constructor arguments for `kind`, the service's exception class."""
     errors = [f"{kind.__name__}({', '.join(map(repr, args))})" for args in visible + hidden]
     example = "\n".join(f"{service}_retryable({error})" for error in errors[: len(visible)] + GENERIC)
+    added = [f"{service}_retryable({_UNLISTED[service]})"] if service in _UNLISTED else []
 
     @register_spec
     class Classifier(Spec):
         topic = "retry"
         objects = (f"{service}_retryable",)
         rules: ClassVar = {f"{service}_errors": title}
-        examples: ClassVar = {f"{service}_errors": [example]}
+        examples: ClassVar = {f"{service}_errors": [example, *added]}
+        _added_in: ClassVar = {(f"{service}_errors", 1): 2} if added else {}
         cases_per_seed = 1
 
         @operation(f"{service}_retryable({{error}})")

@@ -30,17 +30,22 @@ DOWN = call(TIMEOUT)  # the last outcome repeats, so every attempt fails
 FLAKY = call(TIMEOUT, TIMEOUT, TIMEOUT, OK)
 RETRY_AFTER = call("HTTPError(429, 30)", "S3Error(503, 'SlowDown', 5.5)", "HTTPError(503)", OK)
 SPEND = "budget.spend()\n"
-_COUNTED = new(attempts_max=3) + "retry.call(stub('operation', TimeoutError()))"
+_COUNT_ATTEMPTS = "retry.call(stub('operation', TimeoutError()))\n"
 
 RETRY = {
     "answers": [NEW + call(TIMEOUT, OK) + call("None"), DEADLINE + call(OK, lasts_s=4)],
-    "attempts": [_COUNTED, *(new(attempts_max=n) + call(TIMEOUT, "HTTPError(503, 1)") * 2 for n in (3, 1))],
+    "attempts": [
+        new(attempts_max=3) + _COUNT_ATTEMPTS,
+        *(new(attempts_max=n) + call(TIMEOUT, "HTTPError(503, 1)") * 2 for n in (3, 1)),
+        new(attempts_max=6) + _COUNT_ATTEMPTS * 2,  # each call has its own count
+    ],
     "refused": [new(attempts_max=0) + new(attempts_max=-1) + new(attempts_max=1)],
     "last_error": [NEW + call(TIMEOUT, PERMANENT), new(attempts_max=2) + call(TIMEOUT, "ConnectionResetError()")],
     "retryable": [
         NEW + call(PERMANENT),
         new(permanent="HTTPError") + call(PERMANENT, "HTTPError(403, 5)"),
         new(permanent="ConnectionResetError") + call("ConnectionResetError()"),
+        new(attempts_max=3) + "retry.call(stub('operation', KeyError()))",
     ],
     "jitter": [new(point) + FLAKY * 2 for point in (0, 0.5, "random")],
     "backoff": [NEW + FLAKY * 2, new(cap_s=1e4) + DOWN, new(base_s=0.0) + FLAKY],
@@ -56,6 +61,7 @@ RETRY = {
         new(deadline_s=0.0) + DOWN,
         new(deadline_s=2.0) + call(TIMEOUT, lasts_s=2),
         new("random", cap_s=1.0, deadline_s=0.75) + DOWN * 6,
+        DEADLINE + DOWN * 2,  # each call has its own deadline
     ],
     "deadline_edge": [new(base_s=s, cap_s=s, deadline_s=2.0) + call(TIMEOUT, lasts_s=2 - s) for s in (1.5, 0.0)],
 }
@@ -81,5 +87,6 @@ BUDGET = {
         EXHAUSTED + call(PERMANENT) + RETRY_AFTER + SPEND * 2,
         EXHAUSTED + deposit(2) + call("HTTPError(503, 0.25)") + SPEND,
         EXHAUSTED + deposit(2) + new(base_s=0.0, budget="budget") + DOWN,
+        EXHAUSTED + deposit(2) + new(attempts_max=1, budget="budget") + DOWN + SPEND * 3,
     ]
 }

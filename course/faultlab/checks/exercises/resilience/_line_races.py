@@ -1,0 +1,49 @@
+"""Runs the searches of `_preemption.py` on a learner's breaker, and explains what they find."""
+
+import inspect
+from typing import NamedTuple
+
+from faultlab.checks.exercises.resilience import _preemption
+from faultlab.checks.judging import Trial
+from faultlab.checks.judging._revisions import applies
+from faultlab.i18n import N_, _
+from faultlab.sim import lanes
+
+
+class Race(NamedTuple):
+    search: str  # a line that calls a function of `_preemption.py`
+    message: str
+
+
+_STARTING = N_(
+    "With probes_max=1, two calls became probes. One paused in {function}, before line {line}, and the other arrived "
+    "just then. Are the check and the update under one lock?"
+)
+_FINISHING = N_(
+    "Two probes finished together, and both changed the state. The failed one paused in {function}, before line "
+    "{line}, while the successful one closed the breaker. Are the check and the update under one lock?"
+)
+_REOPENING = N_(
+    "A failed probe paused in {function}, before line {line}, and a call that arrived just then was admitted. Do "
+    "_let_through and _record use the same lock?"
+)
+RACES = {
+    "start at any line": Race("race_to_start(CircuitBreaker)", _STARTING),
+    "finish at any line": Race("race_to_finish(CircuitBreaker)", _FINISHING),
+    "reopen at any line": Race("race_to_reopen(CircuitBreaker)", _REOPENING),
+    # With this threshold, a late failure reopens the breaker even if it's counted as an ordinary one.
+    "late at any line": Race("race_to_finish(CircuitBreaker, failure_threshold=1)", _FINISHING),
+}
+
+
+def check_race(t: Trial, name: str) -> None:
+    if lanes.are_stacks() or not applies(t, "breaker", 2):  # a browser has no threads to pause
+        return
+    race = RACES[name]
+    limit_s = 0.6 * t.subject.answer_timeout_s  # the search must time out before the request for it does
+    calls_max = 0  # the search uses no stubs
+    options = (inspect.getsource(_preemption), calls_max, limit_s, limit_s, limit_s)
+    # An error or a hang isn't evidence of a race, and the other test cases explain those better.
+    match t.subject.run_program([race.search], {"CircuitBreaker": t.objects[0]}, *options):
+        case [[[str(function), int(line)], None, _calls]]:
+            t.fail(_(race.message, function=function[:80], line=line))
