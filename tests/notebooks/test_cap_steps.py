@@ -67,7 +67,8 @@ def test_a_demo_marks_its_failure(demo, failure, capsys):
     assert re.findall(r"(\w \w+: \w+).*\n +✗", capsys.readouterr().out) == [failure]
 
 
-def test_each_ap_step_fixes_what_the_previous_one_left():
+def ap_steps():
+    """The checks of each step, and a learner's code after it."""
     stub = r"# YOUR CODE HERE\n +raise NotImplementedError\(\)"
     serve = """(number, _name), value = self.store.get(call[1], NOTHING)
         if call[0] == "read":
@@ -81,10 +82,31 @@ def test_each_ap_step_fixes_what_the_previous_one_left():
         "ap_spreads ap_orders": {stub: merge, "# send": "; ctx.broadcast(self.store)"},
         "ap_last_writer ap_heals ap_relay": {"# Step 3.*": "ctx.broadcast(self.store)"},
     }.items():
-        assert not passes(checks, run(source)["APRegister"])
         for gap, code in edits.items():
             source = re.sub(gap, code, source, count=1)
-        assert passes(checks, run(source)["APRegister"]), checks
+        yield checks, source
+
+
+def test_each_ap_step_fixes_what_the_previous_one_left():
+    register = run(cell("class APRegister"))["APRegister"]
+    for checks, source in ap_steps():
+        assert not passes(checks, register)
+        register = run(source)["APRegister"]
+        assert passes(checks, register), checks
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("(number + 1, ctx.name), call[2]", "(0, 0), call[2]", "expected self.store to be {'x': ((1, 'B'), 'cave')}"),
+        ("self.store[call[1]] =", "self.store.clear(); self.store[call[1]] =", "Expected 'kept', got None"),
+        ("return ctx", "self.store[call[1]] = (number + 1, ctx.name), value; return ctx", "the stamp (2, 'B')"),
+    ],
+)
+def test_the_first_ap_step_catches_its_own_mistakes_in_new_copies(old, new, message):
+    register = run(next(ap_steps())[1].replace(old, new))["APRegister"]
+    assert verdict("cap_register.ap_at_once", register, {})
+    assert message in verdict("cap_register.ap_at_once", register, {"cap_register": 2}).message
 
 
 ONE_ROUND = (
@@ -95,6 +117,7 @@ ONE_ROUND = (
         stamp, value = max(answers.values())
         ctx.reply(request, value)""",
 )
+BY_NUMBER = "self.store.get(message[1], NOTHING), message[2], key=lambda entry: entry[0][0]"
 
 
 def cp_steps():
@@ -134,6 +157,22 @@ def test_the_first_cp_step_catches_its_own_mistakes_in_new_copies(mistake):
     register = run(next(cp_steps())[1].replace(*mistake))["CPRegister"]
     assert verdict("cap_register.cp_retry", register, {})
     assert not verdict("cap_register.cp_retry", register, {"cap_register": 2})
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("max(answers.values())", "min(answers.values())", "highest stamp, 'old', but got None"),
+        ("values())", "values(), key=lambda entry: entry[0][0])", "highest stamp, 'of B', but got 'of A'"),
+        ("values())", "values(), key=list(answers.values()).count)", "highest stamp, 'old', but got None"),
+        ("message[2], self.store.get(message[1], NOTHING)", BY_NUMBER, "had reached only 1 of 3 nodes"),
+        ("[0][0] + 1", "[0][0] + 2", "Expected the stamp (1, 'B')"),
+    ],
+)
+def test_the_first_cp_step_requires_choosing_by_the_whole_stamp(old, new, message):
+    checks, source = next(cp_steps())
+    register = run(source.replace(old, new))["CPRegister"]
+    assert any(message in verdict(f"cap_register.{check}", register).message for check in checks.split())
 
 
 def test_a_write_that_was_never_stored_is_named():

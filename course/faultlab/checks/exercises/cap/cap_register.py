@@ -1,8 +1,9 @@
 """Checks for the linearizable (CP) and the always-available (AP) register (exercise 3.1, tasks 2 and 3).
 
 The message format is the learner's choice, so a verdict depends on what clients see (which node got which call, what it
-replied, and when), and on who sent a message to whom. Only `ap_at_once` also grades the stamps in `self.store`, because
-a lone node's replies don't reveal them. Once a check has failed, `register_trace.py` looks for the cause.
+replied, and when), and on who sent a message to whom. Only `ap_at_once` and `cp_retry` also grade the stamps in
+`self.store`, because replies don't reveal them in a task's first step. Once a check has failed, `register_trace.py`
+looks for the cause.
 
 1. In a timed run, each call comes from its own client, so calls to one node can overlap.
 2. In a scripted scenario, a fixed latency of 10 ms determines which messages arrive before a partition starts. Where
@@ -10,9 +11,9 @@ a lone node's replies don't reveal them. Once a check has failed, `register_trac
 3. Only `cp_calls` and `ap_at_once` grade the format of a reply (None for a write, a value without its stamp for a
    read), so that one formatting mistake doesn't fail every check.
 
-A check's `schedule` lists its runs, and its loop names the parameters of one run. `count` is the number of nodes. The
-shrinker also tries an empty schedule, which `schedule or ...` turns into one simple run. `wrong` and `explain` fail the
-check, and open the trace at the given event.
+A check's `schedule` lists its runs, and its loop names the parameters of one run. `count` is the number of nodes. A
+string names a scripted run instead. The shrinker also tries an empty schedule, which `schedule or ...` turns into one
+simple run. `wrong` and `explain` fail the check, and open the trace at the given event.
 """
 
 import random
@@ -20,7 +21,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import pairwise
-from typing import Any, NoReturn
+from typing import Any, NamedTuple, NoReturn
 
 from faultlab._compat import retired_names
 from faultlab._format import brief
@@ -358,12 +359,21 @@ def _random_majority(rng: random.Random) -> Schedule:
 @register(
     "cap_register.cp_majority",
     title=N_("Progress: The majority side keeps serving requests"),
-    examples=[[[3, "BC", "cut", 1]], [[5, "ABD", "down", 2]], [[4, "ACD", "cut", 3]], [[5, "CDE", "cut", 2]]],
+    examples=[
+        [[3, "BC", "cut", 1]],
+        [[5, "ABD", "down", 2]],
+        [[4, "ACD", "cut", 3]],
+        [[5, "CDE", "cut", 2]],
+        ["fast clock"],
+    ],
     generate=_random_majority,
     hidden=5,
 )
 def cp_majority(t: Trial, schedule: Schedule) -> None:
     """Call the majority while the other nodes are partitioned or down (1 s to 4 s), and then call those too."""
+    if schedule == ["fast clock"]:
+        _check_fast_clock(t)
+        return
     for count, majority, failure, seed in schedule or [[3, "BC", "cut", 1]]:
         names, rng = NAMES[:count], random.Random(seed)
         minority = [name for name in names if name not in majority]
@@ -383,6 +393,14 @@ def cp_majority(t: Trial, schedule: Schedule) -> None:
         asks += [read(4.7 + 0.3 * i, node) for i, node in enumerate([*majority, *minority][:4])]
         trace, ops = _lenient_run(t, names, asks, until_s=8.0, faults=faults, network=QUICK, seed=seed)
         _expect_replies(t, trace, ops)
+        _expect_linearizable(t, trace, ops)
+
+
+def _check_fast_clock(t: Trial) -> None:
+    """Fail unless a write beats an earlier one from a node whose clock is ahead."""
+    if applies(t, "cap_register", 2):
+        asks = [write(0.3, "A", "old"), write(0.6, "B", "new"), read(0.9, "C")]
+        trace, ops = _lenient_run(t, "ABC", asks, until_s=1.5, faults=[skew("A", 0.0, by_s=25.0)])
         _expect_linearizable(t, trace, ops)
 
 
@@ -424,12 +442,15 @@ def cp_refusal(t: Trial, schedule: Schedule) -> None:
 @register(
     "cap_register.cp_begun",
     title=N_("A write that's interrupted by a partition either completes or has no effect"),
-    examples=[[[3, 5]], [[3, 15]], [[3, 25]], [[3, 35]], [[5, 15]], [[5, 25]], [[5, 35]]],
+    examples=[[[3, 5]], [[3, 15]], [[3, 25]], [[3, 35]], [[5, 15]], [[5, 25]], [[5, 35]], ["not begun"]],
     generate=lambda rng: [[rng.randint(3, 5), rng.randint(1, 60)]],
     hidden=5,
 )
 def cp_begun(t: Trial, schedule: Schedule) -> None:
     """Isolate A `cut_ms` after it starts two writes, until `healed_s`. One of them writes 0 to a new key."""
+    if schedule == ["not begun"]:
+        _check_safe_rejections(t)
+        return
     healed_s = 5.0
     for count, cut_ms in schedule or [[3, 25]]:
         names = NAMES[:count]
@@ -446,6 +467,14 @@ def cp_begun(t: Trial, schedule: Schedule) -> None:
         _expect_linearizable(t, trace, ops)
         accepted = [op for op in interrupted if op.kind != "refuse"]
         _expect_replies(t, trace, accepted, within_s=REFUSE_MAX_S, after_s=healed_s)
+
+
+def _check_safe_rejections(t: Trial) -> None:
+    """Fail if a node that's cut off from the start leaves a call's outcome unknown. `cp_refusal` judges the rest."""
+    if not applies(t, "cap_register", 2):
+        return
+    trace, ops = _lenient_run(t, "ABC", [write(0.1, "A", "new"), read(0.2, "A", "y")], 3.0, partition("A | B C", 0.0))
+    _expect_rejections(t, trace, [op for op in ops if not op.kind])
 
 
 # Scripted scenarios for three nodes. Each step names the connected nodes, and a client calls the first of them.
@@ -551,12 +580,15 @@ def _read_scenario(scenario: str, names: str, rng: random.Random) -> tuple[list[
 @register(
     "cap_register.cp_retry",
     title=N_("Lost and resent messages neither stall a call nor undo a write"),
-    examples=[[[3, 0, 0.4]], [[5, 15, 0.4]], [[4, 25, 0.05]]],
+    examples=[[[3, 0, 0.4]], [[5, 15, 0.4]], [[4, 25, 0.05]], ["disagreement"]],
     generate=lambda rng: [[rng.randint(3, 5), rng.randint(0, 40), round(rng.uniform(0.02, 0.45), 2)]],
     hidden=4,
 )
 def cp_retry(t: Trial, schedule: Schedule) -> None:
     """Drop all messages for `outage_s`, starting `after_ms` into three concurrent calls."""
+    if schedule == ["disagreement"]:
+        _check_disagreement(t)
+        return
     for count, after_ms, outage_s in schedule or [[3, 0, 0.4]]:
         names = NAMES[:count]
         asks = [write(0.3, "B", "old"), write(1.0, "A", "new"), read(1.0, "B"), read(1.0, "C", "y"), read(4.0, "C")]
@@ -572,8 +604,47 @@ def cp_retry(t: Trial, schedule: Schedule) -> None:
         asks = [write(1.0, "A", "old"), read(1.02, "A"), read(1.07, "C"), write(1.12, "C", "new"), read(2.0, "B")]
         trace, ops = _lenient_run(t, "ABC", asks, until_s=4.0, faults=partition("A | B C", 0.9, 1.015))
         _expect_linearizable(t, trace, ops)
-        for cause in Replicas(trace, ops, "x")._premature_replies():
+        replicas = Replicas(trace, ops, "x")
+        for cause in replicas._premature_replies():
             wrong(t, trace, cause.text, cause.event)
+        if replicas.field == "store" and replicas._entry_at("A", ops[1].asked).value == "old":
+            _expect_newest(t, trace, ops[1], "old")  # only A has it, but the newest entry isn't chosen by a vote
+
+
+def _check_disagreement(t: Trial) -> None:
+    """Fail unless reads and replicas choose by the whole stamp.
+
+    A register that waits for every node stays linearizable with other choices, but step 2's register doesn't."""
+    if not applies(t, "cap_register", 2):
+        return
+    reads = [read(1.11, node) for node in "ABC"]  # these end before the first resend brings C up to date
+    asks = [write(0.3, "C", "old"), write(1.0, "A", "new"), *reads]
+    trace, ops = _lenient_run(t, "ABC", asks, until_s=1.19, faults=partition("A B | C", 0.9, 1.1))
+    for op in ops[2:]:
+        _expect_newest(t, trace, op, "new")
+
+    # A and B pick the same number, and C hears only from A.
+    asks = [write(1.0, "A", "of A"), write(1.0, "B", "of B"), *reads]
+    trace, ops = _lenient_run(t, "ABC", asks, until_s=1.19, faults=[cut("B", "C", 0.9), heal(1.1)])
+    for op in ops[2:]:
+        _expect_newest(t, trace, op, "of B")
+
+    trace, ops = _lenient_run(t, "ABC", asks[:2], until_s=1.5)
+    replicas = Replicas(trace, ops, "x")
+    if replicas.field != "store":
+        return
+    if cause := replicas.cp_cause(len(trace), durable=False):
+        wrong(t, trace, cause.text, cause.event)
+    for event, node, _before, entry in replicas.updates:
+        if node == "B" and entry.value == "of B" and entry.stamp != (1, "B"):
+            wrong(t, trace, _("B stored write {n} as {entry}. Expected the stamp ({n}, 'B').", n=1, entry=entry), event)
+
+
+def _expect_newest(t: Trial, trace: Trace, op: Op, newest: Plain) -> None:
+    """Fail if this read returned another value. A read that's still waiting is for `cp_retry` to judge."""
+    if op.kind == "reply" and not same(op.value, newest):
+        text = N_("The replicas disagreed, so expected the value with the highest stamp, {expected}, but got {got}.")
+        wrong(t, trace, f"{_describe_call(op)} " + _(text, expected=repr(newest), got=brief(op.value)), op.index)
 
 
 _RANDOM_CRASHES = ("all", "one by one", "slow", "slow", "slow")
@@ -889,20 +960,72 @@ def ap_at_once(t: Trial, schedule: Schedule) -> None:
         for name, op in zip(names, own_reads, strict=True):
             _expect_value(t, trace, op, f"own {name}")
     if not t.hidden and applies(t, "cap_register", 2):
+        _check_lone_node(t)
         _check_stamps(t)
 
 
+def _check_lone_node(t: Trial) -> None:
+    """Fail unless an isolated node keeps each of `ODD_VALUES`, without losing another key."""
+    asks = [read(0.1, "B"), write(0.2, "B", "kept", "y")]
+    for i, value in enumerate(ODD_VALUES, start=1):
+        asks += [write(0.2 + 0.2 * i, "B", value), read(0.3 + 0.2 * i, "B")]
+    asks.append(read(1.5, "B", "y"))
+    trace, ops = _simulate(t, "AB", asks, until_s=1.6, faults=partition("A | B", 0.0))
+    reads = [op for op in ops if op.call[0] == READ]
+    for op, expected in zip(reads, [None, *ODD_VALUES, "kept"], strict=True):
+        _expect_value(t, trace, op, expected)
+
+
 def _check_stamps(t: Trial) -> None:
-    """Fail unless an isolated node numbers its writes 1, 2, and 3. This applies only if it has a `self.store`."""
-    asks = [write(0.1 * n, "B", f"v{n}") for n in (1, 2, 3)]
+    """Fail unless an isolated node numbers its writes 1, 2, and 3, despite a read and a repeated value.
+
+    A class that doesn't keep `(stamp, value)` in `self.store` can prove its stamps by resolving a conflict instead."""
+    asks = [write(0.1, "B", "cave"), read(0.15, "B"), write(0.2, "B", "tower"), write(0.3, "B", "tower")]
     trace, ops = _simulate(t, "AB", asks, until_s=0.4, faults=partition("A | B", 0.0))
     replicas = Replicas(trace, ops, "x")
     if replicas.field != "store":
+        _trace, reads = _run_race(t, "higher number")
+        if not all(same(op.value, _RACES["higher number"].winners["x"]) for op in reads):
+            store = trace.state(ops[0].index)["B"].get("store")
+            text = N_("After B's first write, expected self.store to be {expected}, but it was {got}.")
+            wrong(t, trace, _(text, expected=repr({"x": ((1, "B"), "cave")}), got=brief(store)), ops[0].index)
         return
-    for n, update in enumerate(replicas.updates, 1):
-        if update.after.stamp != (n, "B"):
-            text = _("B stored write {n} as {entry}. Expected the stamp ({n}, 'B').", n=n, entry=update.after)
-            wrong(t, trace, text, update.event)
+    for n, op in enumerate((op for op in ops if op.call[0] == WRITE), start=1):
+        entry = replicas._entry_at("B", op.index)
+        if entry.stamp != (n, "B"):
+            text = _("B stored write {n} as {entry}. Expected the stamp ({n}, 'B').", n=n, entry=entry)
+            wrong(t, trace, text, op.index)
+
+
+class _Race(NamedTuple):
+    """Writes that conflict although no message is lost, so a register can resolve them without gossip."""
+
+    writes: list[Ask]
+    winners: dict[str, str]  # the value that each key must end up with
+
+
+def _burst(node: str, count: int) -> list[Ask]:
+    """Return writes that all happen before the first message arrives."""
+    return [write(0.1 + 0.0005 * n, node, f"{node}{n}") for n in range(1, count + 1)]
+
+
+_RACES = {
+    "higher number": _Race([*_burst("A", 2), *_burst("B", 1)], {"x": "A2"}),
+    "two digits": _Race([*_burst("A", 10), *_burst("B", 9)], {"x": "A10"}),
+    "two keys": _Race([write(0.1, "A", "cave"), write(0.1, "B", "lake", "y")], {"x": "cave", "y": "lake"}),
+    # A receives its own value with a higher stamp.
+    "same value": _Race([write(0.1, "A", "cave"), write(0.2, "B", "cave"), write(0.3, "A", "lake")], {"x": "lake"}),
+    # C hears from A first, and may pass that on with its own write.
+    "bystander": _Race([write(0.1, "A", "lake"), write(0.105, "B", "cave"), write(0.112, "C", 0, "y")], {"x": "cave"}),
+}
+
+
+def _run_race(t: Trial, name: str) -> tuple[Trace, list[Op]]:
+    """Return the trace and the final reads from all three nodes."""
+    race = _RACES[name]
+    reads = [read(0.3 + CONVERGE_S, node, key) for node in "ABC" for key in race.winners]
+    trace, ops = _lenient_run(t, "ABC", [*race.writes, *reads], until_s=0.4 + CONVERGE_S)
+    return trace, ops[len(race.writes) :]
 
 
 @register(
@@ -1122,12 +1245,17 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
 @register(
     "cap_register.ap_orders",
     title=N_("Rules 2 and 3: The order of messages doesn't decide which write wins"),
-    examples=[[1], [2]],
+    examples=[[1], [2], *([name] for name in _RACES)],
     generate=lambda rng: [rng.randint(1, 10**6)],
     hidden=2,
 )
 def ap_orders(t: Trial, schedule: Schedule) -> None:
-    """Take seeded random walks through the message orders of three nodes, two of which get writes."""
+    """Take seeded random walks through the message orders of three nodes, two of which get writes.
+
+    A test case can instead be the name of one of `_RACES`."""
+    if schedule and schedule[0] in _RACES:
+        _check_race(t, schedule[0])
+        return
     # A register that never replies, or never replicates, would be safe in every order.
     asks = [write(0.1, "A", 1), read(0.1 + CONVERGE_S, "C")]
     trace, ops = _lenient_run(t, "ABC", asks, until_s=0.2 + CONVERGE_S)
@@ -1150,6 +1278,14 @@ def ap_orders(t: Trial, schedule: Schedule) -> None:
         trace, ops = _lenient_run(t, "AB", asks, until_s=2.2)
         for op in ops[2:]:
             _expect_value(t, trace, op, "cave", _("Both writes have the number 1, so the node's name breaks the tie."))
+
+
+def _check_race(t: Trial, name: str) -> None:
+    if applies(t, "cap_register", 2):
+        trace, reads = _run_race(t, name)
+        for op in reads:
+            because = _("No message was lost, and the expected value has the highest stamp.")
+            _expect_value(t, trace, op, _RACES[name].winners[_key(op)], because)
 
 
 @register(
