@@ -48,6 +48,8 @@ def calls(archive_interval: float, **changes: float) -> list[str]:
 
 
 NIGHTLY = "\n".join(calls(0.25))
+# No value here equals its value in NIGHTLY, and no quotient is a whole number.
+_UNEVEN = "\n".join(calls(0.5, **{key: values[-1] for key, values in VALUE_RANGES.items() if len(values) > 1}))
 
 
 @register_spec
@@ -62,8 +64,11 @@ class Objectives(Spec):
     }
     examples: ClassVar = {rule: [NIGHTLY] for rule in rules} | {
         "loss": [NIGHTLY, "\n".join(calls(2, backup_interval=2, backup_duration=5))],
+        "downtime": [NIGHTLY, _UNEVEN],
         "replay": [NIGHTLY, "\n".join(calls(0.25, wal_rate=0))],
     }
+    _added_in: ClassVar = {("downtime", 1): 2}
+    _contract = "backup_plan"  # the only revision that this exercise declares
     prelude = ACCEPT_OLD_KEYS
     cases_per_seed = 3
 

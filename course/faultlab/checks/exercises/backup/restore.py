@@ -35,6 +35,14 @@ FRI = backup("fri", base="thu", state=96)
 LATE = backup("late", base=None, state=24.5)
 ON_MON = TUE | {"base": "mon"}
 CORRUPT = {"ok": False}
+_FALLBACKS = [THU, MON, WED | CORRUPT, ON_MON, FRI]  # at hour 80, the third candidate is the first that's restorable
+# Until step 2 is written, the planner settles for its first candidate, so only `candidates` itself reveals the others.
+_PRELUDE = """
+def names_of_candidates(backups, target):
+    if "candidates" not in plan_restore.__code__.co_names:
+        return None
+    return [backup["name"] for backup in plan_restore.__globals__["candidates"](backups, target)]
+"""
 
 
 @register_spec
@@ -50,9 +58,20 @@ class Restore(Spec):
         "together": N_("All rules: WAL replay also works with incremental backups and broken chains"),
     }
     examples: ClassVar = {
-        "newest": [call(30, TUE, WED, MON), call(48, TUE, WED), call(30, TUE), call(30, TUE, LATE)],
+        "newest": [
+            call(30, TUE, WED, MON),
+            call(48, TUE, WED),
+            call(30, TUE),
+            call(30, TUE, LATE),
+            f"names_of_candidates({_FALLBACKS}, 80)",
+        ],
         "chain": [call(30, MON, ON_MON), call(100, FRI, WED, THU) + call(100, WED, THU, FRI | {"base": "wed"})],
-        "damaged": [call(80, THU | CORRUPT, WED), call(80, TUE, WED | CORRUPT, THU), call(100, FRI, WED)],
+        "damaged": [
+            call(80, THU | CORRUPT, WED),
+            call(80, TUE, WED | CORRUPT, THU),
+            call(100, FRI, WED),
+            call(100, WED, THU | CORRUPT, FRI),
+        ],
         "nothing": [call(10), call(10, TUE), call(10, MON), call(80, THU)],
         "log": [
             call(40, TUE, wal="(20, 30)"),
@@ -60,9 +79,13 @@ class Restore(Spec):
             call(40, TUE, wal="(20, 30), (31, 50)"),
             call(40, TUE, wal="(20, 35), (20, 30)"),
             call(40, TUE, wal="(20, 30), (20, 35)"),
+            call(40, TUE, wal="(10, 15), (20, 35), (25, 30), (35.25, 50)"),
         ],
         "together": [call(90, WED, THU, wal="(70, 80)"), call(90, THU | CORRUPT, WED, wal="(40, 80)")],
     }
+    _added_in: ClassVar = dict.fromkeys([("newest", 4), ("damaged", 3), ("log", 5)], 2)
+    _contract = "backup_plan"  # the only revision that this exercise declares
+    prelude = _PRELUDE
 
     @operation("plan_restore({backups}, {logs}, {target})", shrink=["backups", "logs"])
     def plan(self, result: Result, backups: list[dict[str, Any]], logs: list[Any], target: float) -> None:
@@ -115,6 +138,22 @@ class Restore(Spec):
         if isinstance(point, int | float):
             why += " " + _replay_hint(point, logs, reached=reached, target=target)
         self.expect(suspects, point, reached, why, what="recovery_point")
+
+    @operation("names_of_candidates({backups}, {target})", then="plan_restore({backups}, [], {target})", can_raise=True)
+    def _candidates(self, result: Result, backups: list[dict[str, Any]], target: float) -> None:
+        """The starter's structure is optional, so a planner that finds the right backup passes however it does that."""
+        oldest_first = sorted(backups, key=lambda entry: entry["state"])
+        chains = _restore_chains(oldest_first)
+        expected = [entry["name"] for entry in reversed(oldest_first) if entry["state"] <= target]
+        best = next((name for name in expected if name in chains), None)
+        self.assume(isinstance(result.value, list) and result.then.error is None)
+        match result.then.value:
+            case [[*names], _point] if best in names:
+                return
+        first_restorable = next((name for name in result.value if isinstance(name, str) and name in chains), None)
+        if first_restorable != best:
+            why = _("The planner tries them in order until one is restorable, so it needs them all, newest first.")
+            self.expect("newest", result.value, expected, why, what="candidates")
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         # Each feature is off in a third of the cases. Otherwise, this is its probability per backup or WAL segment.
