@@ -389,6 +389,11 @@ def test_each_controller_step_passes_only_its_own_checks_and_the_result_works_wi
     for code, checks in ((first, {"watches"}), (second, {"takes_over", "fences", "order", "slow"})):
         expected |= checks
         assert passed("failover", run(code)["FailoverController"]) - {"again"} == expected
+    for old, new, message in [
+        ("self.fail_over(ctx) if", "None if", "to call self.fail_over(ctx) at 7 s"),
+        ("== 3", "== 4", "due at 7 s (±0.5 s), but it started at 8 s"),
+    ]:
+        assert message in verdict("failover.watches", run(first.replace(old, new))["FailoverController"]).message
     names = finished("en")
     assert names["try_lease"](run(second)["FailoverController"], names["Lease"], names["WAIT_S"])
     assert names["try_restart"](run(second)["FailoverController"], names["may_send"])

@@ -2,9 +2,9 @@
 
 The learner writes the controller. The servers, the power switch, and the router come from `faultlab.models.fencing`.
 
-Each mistake is charged to one check. `watches` and `takes_over` judge timing, and `fences` and `order` judge the order
-of the commands. The other checks add one kind of fault and compare the result with a plain failover by the same
-controller, so they charge only for what that fault changes.
+`watches` and `takes_over` judge timing, and `fences` and `order` judge the order of the commands. The other checks add
+one kind of fault and compare the result with a plain failover by the same controller, so they charge only for what that
+fault changes.
 """
 
 import random
@@ -16,9 +16,11 @@ from typing import Any, NamedTuple, NoReturn
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, shared
 from faultlab.checks.judging.runs import Nodes, sound, wrong
 from faultlab.checks.judging.scoring import at_most
+from faultlab.checks.judging.subject import SubjectError
 from faultlab.i18n import N_, _
 from faultlab.models.fencing import CONTROLLER, EAST, MISSES, POWER, ROUTER, WEST, around, safety
 from faultlab.sim.cluster import NO_FAILURE
@@ -27,6 +29,7 @@ from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.scenario import Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
+from faultlab.sim.world import World
 
 __getattr__ = retired_names(__name__)
 
@@ -46,17 +49,28 @@ AT_START_S = 0.001  # before the first ping arrives
 DOWN_S, BEGIN_S = 3.5, 7.0
 _DURING_CUT_S, _AFTER_FAILOVER_S = 7.005, 7.5  # when a paused primary resumes
 NEARLY = 0.75  # the most that a failover earns if it works but breaks a timing rule
+_RESENDS_MIN = 6  # how many resends it takes to judge their interval
 LATE = ["late", EAST, CONTROLLER]  # an entry of a `losses` test case: the primary replies during the failover
 BOUNDS = Bounds(states_max=30_000)
 _TIMERS = 4  # how many timers may fire in the model checker; `_search` raises it for a controller that needs more
 INVARIANTS = {PROMOTE: "one primary", USE: "clients find a primary"}  # what each command breaks if it's sent too early
+_TOO_EARLY = N_("The failover started at {at} s, only {waited} s after the first unanswered ping. Expected 3 s.")
+_TOO_LATE = N_(
+    "The first unanswered ping went out at {since} s, so the failover was due at {due} s (±0.5 s), but it "
+    "started at {at} s."
+)
 
 
-def _simulate(t: Trial, faults: Sequence[Fault], until_s: float = UNTIL_S, seed: int = 1) -> Run:
+def _world(t: Trial, faults: Sequence[Fault], until_s: float, seed: int = 1) -> World:
     network = Network(Uniform(0.005, 0.05) if seed > 1 else Constant(0.01))  # the default seed gives exact times
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, events_max=round(EVENTS_PER_S * until_s))
     nodes: Nodes = {**around(), CONTROLLER: t.objects[0]}
-    return shared(t, ("failover", repr(faults), until_s, seed), lambda: Run(t.world(nodes, scenario).run().trace()))
+    return t.world(nodes, scenario)
+
+
+def _simulate(t: Trial, faults: Sequence[Fault], until_s: float = UNTIL_S, seed: int = 1) -> Run:
+    key = ("failover", repr(faults), until_s, seed)
+    return shared(t, key, lambda: Run(_world(t, faults, until_s, seed).run().trace()))
 
 
 def _fail(t: Trial, run: Run, cause: Cause) -> NoReturn:
@@ -170,6 +184,11 @@ def _fail_on_new_mistakes(t: Trial, base: _Baseline, traces: Collection[Trace]) 
         _fail_on_new_errors(t, trace, charged)
 
 
+def _has_steps(t: Trial) -> bool:
+    """Whether this copy divides the task into steps. Those are the copies that declare revision 2 of the plan."""
+    return applies(t, "dr_plan", 2)
+
+
 def _lost_pings(rng: random.Random) -> Schedule:
     first = rng.randint(1, 6)
     return [[first + offset for offset in (0, 1, 3, 4, 6)]]
@@ -177,17 +196,52 @@ def _lost_pings(rng: random.Random) -> Schedule:
 
 @register(
     "failover.watches",
-    title=N_("Rules 1 and 2: Pings go out once a second, and a healthy primary isn't replaced"),
-    examples=[[[]], [[2, 3]], [[1, 2, 4, 6]]],
+    title=N_("Rules 1 and 2: Pings go out once a second, and a failover starts after three go unanswered"),
+    examples=[[[]], [[2, 3]], [[1, 2, 4, 6]], [DOWN_S], [AT_START_S]],
     generate=_lost_pings,
     hidden=HIDDEN,
 )
 def watches(t: Trial, schedule: Schedule) -> None:
-    """Each entry lists the pings that are lost, at most two in a row."""
+    """Each entry lists the pings that are lost, at most two in a row, or is the time at which the primary dies."""
     for lost in schedule or [[]]:
+        if isinstance(lost, float):
+            _check_detection(t, down_s=lost)
+            continue
         _check_pings(t, _simulate(t, [drop(CONTROLLER, EAST, n) for n in lost]), may_resend=bool(lost))
         if not lost:  # a slow reply must not postpone the next ping
             _check_pings(t, _simulate(t, [delay(EAST, CONTROLLER, 2, 0.6)]), may_resend=False)
+
+
+def _check_detection(t: Trial, down_s: float) -> None:
+    """Fail unless the failover starts on time. Until step 2 is written, it starts by reaching that placeholder."""
+    if not _has_steps(t):
+        return
+    world = _world(t, [crash(EAST, down_s)], UNTIL_S)
+    starts_s = []
+    try:
+        world.run()
+    except SubjectError as failure:
+        if not failure.error.is_a("NotImplementedError"):
+            raise
+        starts_s.append(world.now_s)
+    trace = world.trace()
+    run = Run(trace)
+    starts_s += [packet.at_s for packet in run.sent if packet.peer not in (EAST, CONTROLLER)]
+    unanswered = run.unanswered(len(trace))
+    since_s = unanswered[0].at_s if unanswered else down_s
+    due_s = since_s + MISSES
+    context = _describe_crash(down_s)
+    if not starts_s:
+        sound(t, trace)
+        text = N_("Expected your controller to call self.fail_over(ctx) at {due} s, but no failover started.")
+        wrong(t, trace, f"{context} {_(text, due=seconds(due_s))}", event_at(trace, due_s + PING_SLACK_S))
+    start_s = min(starts_s)
+    if start_s < due_s - PING_SLACK_S:
+        text = _(_TOO_EARLY, at=seconds(start_s), waited=seconds(start_s - since_s))
+        wrong(t, trace, f"{context} {text}", event_at(trace, start_s))
+    if start_s > due_s + QUICK_S:
+        text = _(_TOO_LATE, since=seconds(since_s), due=seconds(due_s), at=seconds(start_s))
+        wrong(t, trace, f"{context} {text}", event_at(trace, due_s + QUICK_S))
 
 
 def _check_pings(t: Trial, run: Run, *, may_resend: bool) -> None:
@@ -253,11 +307,7 @@ def _avoidable_delay(run: Run) -> Cause | None:
     unanswered = run.unanswered(first_command.event)
     if unanswered and first_command.at_s > unanswered[0].at_s + MISSES + QUICK_S:
         since_s = unanswered[0].at_s
-        text = N_(
-            "The first unanswered ping went out at {since} s, so the failover was due at {due} s (±0.5 s), but it "
-            "started at {at} s."
-        )
-        text = _(text, since=seconds(since_s), due=seconds(since_s + MISSES), at=seconds(first_command.at_s))
+        text = _(_TOO_LATE, since=seconds(since_s), due=seconds(since_s + MISSES), at=seconds(first_command.at_s))
         return Cause(unanswered[min(MISSES, len(unanswered) - 1)].event, text)
     return _missed_deadline(run, STEPS, first_command.at_s + QUICK_S)
 
@@ -362,6 +412,10 @@ def losses(t: Trial, schedule: Schedule) -> float:
     _fail_on_new_mistakes(t, base, [run.trace])
     due_s = base.begin_s + base.extra_s + SPARE_S + LOST_S * len(schedule)
     _require_steps_by(t, run, base.steps, due_s, _("The network lost or duplicated messages."))
+    if _has_steps(t) and (hasty := _hasty_resend(run)):
+        t.remark = hasty.text
+        t.keep(run.trace, hasty.event)
+        return NEARLY
     # The failover worked, but for full credit the controller must also stop resending an acknowledged command.
     last = run.commands[-1]
     ack = next((reply for reply in run.received if reply.peer == last.peer and reply.event < last.event), None)
@@ -374,6 +428,19 @@ def losses(t: Trial, schedule: Schedule) -> float:
     t.remark = _(text, ack=ack.message, at=seconds(ack.at_s), command=last.message, end=seconds(last.at_s))
     t.keep(run.trace, next(sent.event for sent in run.commands if sent.peer == last.peer and sent.event > ack.event))
     return NEARLY
+
+
+def _hasty_resend(run: Run) -> Cause | None:
+    """Find a command that was resent more often than once a second, on average, over a long series of losses."""
+    for step in STEPS:
+        resends = run.sends(step)[1:]  # the first resend may come early, at the next tick of a running timer
+        if len(resends) < _RESENDS_MIN:
+            continue
+        gap_s = (resends[-1].at_s - resends[0].at_s) / (len(resends) - 1)
+        if gap_s < 1 - PING_SLACK_S:
+            text = N_("Your controller resent {command} every {gap} s. Expected an interval of 1 s (±0.1 s).")
+            return Cause(resends[1].event, _(text, command=step.command, gap=seconds(gap_s)))
+    return None
 
 
 def _random_link(rng: random.Random) -> list[str]:
