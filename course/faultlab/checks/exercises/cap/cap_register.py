@@ -604,11 +604,9 @@ def cp_retry(t: Trial, schedule: Schedule) -> None:
         asks = [write(1.0, "A", "old"), read(1.02, "A"), read(1.07, "C"), write(1.12, "C", "new"), read(2.0, "B")]
         trace, ops = _lenient_run(t, "ABC", asks, until_s=4.0, faults=partition("A | B C", 0.9, 1.015))
         _expect_linearizable(t, trace, ops)
-        replicas = Replicas(trace, ops, "x")
-        for cause in replicas._premature_replies():
+        for cause in Replicas(trace, ops, "x")._premature_replies():
             wrong(t, trace, cause.text, cause.event)
-        if replicas.field == "store" and replicas._entry_at("A", ops[1].asked).value == "old":
-            _expect_newest(t, trace, ops[1], "old")  # only A has it, but the newest entry isn't chosen by a vote
+        _expect_newest(t, trace, ops[1], "old")  # only A can have it yet, but the newest entry isn't chosen by a vote
 
 
 def _check_disagreement(t: Trial) -> None:
@@ -641,8 +639,13 @@ def _check_disagreement(t: Trial) -> None:
 
 
 def _expect_newest(t: Trial, trace: Trace, op: Op, newest: Plain) -> None:
-    """Fail if this read returned another value. A read that's still waiting is for `cp_retry` to judge."""
-    if op.kind == "reply" and not same(op.value, newest):
+    """Fail if this read returned another value, although `newest` had been acknowledged or stored when it began."""
+    ops = operations(trace)
+    acknowledged = [_value(earlier) for earlier in ops if earlier.kind == "reply" and earlier.index < op.asked]
+    replicas = Replicas(trace, ops, _key(op))
+    stored = [update.after.value for update in replicas.updates if update.event < op.asked]
+    is_written = newest in acknowledged or (replicas.field == "store" and newest in stored)
+    if is_written and op.kind == "reply" and not same(op.value, newest):
         text = N_("The replicas disagreed, so expected the value with the highest stamp, {expected}, but got {got}.")
         wrong(t, trace, f"{_describe_call(op)} " + _(text, expected=repr(newest), got=brief(op.value)), op.index)
 
