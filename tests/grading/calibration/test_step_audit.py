@@ -24,6 +24,9 @@ REVIEWED: dict[str, dict[str, str]] = {
         "accepted without `ctx.cancel_timer(": "Step 2 adds the timer.",
     },
 }
+# In these references, the first step's code relies on a later step's, so the audit can't run it alone. Their steps are
+# solved one at a time in `test_resilience_steps.py` and `test_cap_steps.py` instead.
+INTERWOVEN = ("breaker", "retry", "cap_register")
 QUICK_TASKS = ("objectives", "resolution", "vector_clock")
 OUTLINES = {name: Outline(task) for name, task in tasks().items()}
 # The steps that have checks, and a gap in the starter code that no earlier step shares.
@@ -33,6 +36,8 @@ STEPS = [
     for step in outline.steps
     if step.checks and any(block.steps[:1] == (step,) for block in outline.blocks)
 ]
+SEPARABLE_STEPS = [(name, step) for name, step in STEPS if name not in INTERWOVEN]
+SEPARABLE_TASKS = [[name] for name in OUTLINES if name not in INTERWOVEN]
 
 
 def step_id(task, step):
@@ -51,12 +56,12 @@ def test_an_unwritten_step_fails_its_checks(task, step):
     assert not passes(task, step, outline.code(step, stubs))
 
 
-@pytest.mark.parametrize(("task", "step"), sampled(STEPS, lambda task, _: task in QUICK_TASKS, step_id))
+@pytest.mark.parametrize(("task", "step"), sampled(SEPARABLE_STEPS, lambda task, _: task in QUICK_TASKS, step_id))
 def test_a_written_step_passes_hidden_cases_while_later_steps_are_unwritten(task, step):
     assert passes(task, step, OUTLINES[task].code(step), range(3))
 
 
-@pytest.mark.parametrize("task", sampled([[name] for name in OUTLINES], lambda task: task == "resolution"))
+@pytest.mark.parametrize("task", sampled(SEPARABLE_TASKS, lambda task: task == "resolution"))
 def test_every_gap_has_been_reviewed(task):
     # The audit forks, which is only safe in a process of its own.
     command = [sys.executable, "-m", _step_audit.__name__, "--gaps-only", "--only", tasks()[task].title]
