@@ -60,7 +60,7 @@ def test_a_card_opens_at_the_first_bad_step(name, mutant, text, kind):
     ("mutant", "checks"),
     [
         ("a_late_pong_stops_it", {"slow"}),  # `losses` must not advise resending
-        ("waits_for_ten_misses", {"watches", "takes_over"}),  # both test rule 2  # the model checker must not claim that it never takes over
+        ("waits_for_ten_misses", {"watches", "takes_over"}),  # the model checker must not fail it too
         ("redirects_first", {"order"}),
     ],
 )
