@@ -24,9 +24,9 @@ REVIEWED: dict[str, dict[str, str]] = {
         "accepted without `ctx.cancel_timer(": "Step 2 adds the timer.",
     },
 }
-# In these references, the first step's code relies on a later step's, so the audit can't run it alone. Their steps are
-# solved one at a time in `test_resilience_steps.py` and `test_cap_steps.py` instead.
-INTERWOVEN = ("breaker", "retry", "cap_register")
+# In these references, the first step's code relies on a later step's, so the audit can't run it alone. The first three
+# are solved one step at a time in `test_resilience_steps.py` and `test_cap_steps.py` instead.
+INTERWOVEN = ("breaker", "retry", "cap_register", "quorum_log", "ledger")
 QUICK_TASKS = ("objectives", "resolution", "vector_clock")
 OUTLINES = {name: Outline(task) for name, task in tasks().items()}
 # The steps that have checks, and a gap in the starter code that no earlier step shares.

@@ -52,8 +52,10 @@ def test_a_copy_that_doesnt_state_the_rule_keeps_its_points(task, mutant):
     assert status(task, mutant, RELEASED if mutant in STATED_LATER else {}) == judging.RIGHT
 
 
-def test_the_first_step_of_the_proposer_passes_hidden_cases_without_the_retry_timer():
-    outline = Outline(tasks()["paxos"])
-    (step,) = (step for step in outline.steps if "paxos.answer" in step.checks)
-    bench = harness.Bench(outline.task, loading.Candidate("step 1", outline.code(step)))
-    assert bench.judge(judging.find("paxos.answer"), range(6)).status == judging.RIGHT
+# Their hidden cases once needed the next step: the retry timer, and the saved term.
+@pytest.mark.parametrize("check", ["paxos.answer", "raft.terms"])
+def test_a_check_passes_hidden_cases_before_the_next_step_is_written(check):
+    outline = Outline(tasks()[check.partition(".")[0]])
+    (step,) = (step for step in outline.steps if check in step.checks)
+    bench = harness.Bench(outline.task, loading.Candidate(step.title, outline.code(step)))
+    assert bench.judge(judging.find(check), range(6)).status == judging.RIGHT

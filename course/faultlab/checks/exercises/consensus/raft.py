@@ -638,7 +638,9 @@ def terms(t: Trial, name: str, value: Any) -> None:
     if name in STORIES:
         trace, formed = told(t, ELECTION, name, value)
     else:
-        faults = random_faults(value, NAMES, 3.0, crashes=3, partitions=4, repair_s=(0.3, 0.8), calm_s=0.3)
+        # From revision 3, this check belongs to the step before the one that saves the term.
+        crashes = 0 if _revisions.applies(t, "raft", 3) else 3
+        faults = random_faults(value, NAMES, 3.0, crashes=crashes, partitions=4, repair_s=(0.3, 0.8), calm_s=0.3)
         trace, formed = ran(t, ELECTION, value, 3.0, rough=True, faults=faults)
     raft_view.hold(t, formed, trace, OF_TERMS)
     _obeyed(t, raft_decisions.forgets_leader, trace, formed)
