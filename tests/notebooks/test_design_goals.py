@@ -46,7 +46,7 @@ def test_every_plan_has_a_design_step():
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("variable", "scenario", "checks"),
-    sampled(design_steps(), lambda variable, *_: variable == "BACKUP_PLAN", "{}-{}".format),
+    sampled(design_steps(), lambda variable, *_: variable in ("BACKUP_PLAN", "BULKHEAD"), "{}-{}".format),
 )
 def test_a_plan_that_passes_a_steps_checks_meets_its_goal(variable, scenario, checks):
     (task,) = (task for task in tasks().values() if checks[-1] in task.objects)

@@ -231,6 +231,12 @@ def budget(t: Trial, schedule: Schedule) -> float:
         template = N_("Total {resource}: {total} (the machine has {capacity}).")
         text = _(template, resource=resource, total=number(total, 9), capacity=number(capacity))
         requirements.append(at_most(total, capacity, text, zero_at=NO_CREDIT_ABOVE * capacity))
+    # Step 1 says so. Once there are more pools, they may divide the memory in any way.
+    if len(design.pools) == 1 and applies(t, "bulkhead", 2):
+        memory_mb, half_mb = design.pools[0].memory_mb or MACHINE.memory_mb, MACHINE.memory_mb / 2
+        template = N_("Memory of the only pool: {actual} MB (maximum: {goal} MB, to leave room for more pools).")
+        text = _(template, actual=number(memory_mb), goal=number(half_mb))
+        requirements.append(at_most(memory_mb, half_mb, text, zero_at=MACHINE.memory_mb))
     design = schema.scaled_to_fit(design)
     for result in _runs(t, design, "day", schedule):
         requirements += [_score_workload(design, result, name, Targets(0.5)) for name in FUNCTIONS]
