@@ -195,6 +195,8 @@ def test_a_design_step_is_done_only_while_the_plan_meets_its_goal(page, course, 
     exercise.expect_score("0", "Graded")
     expect(exercise.results).to_contain_text(re.compile("Step 1. A dropped table.{0,5}Its points come with step 3"))
     photograph(page, "design-step")
+    exercise.results.get_by_role("button", name="Tests").click()
+    expect(exercise.results.locator(".fx-tests h4").first).to_have_text("Step 3. A quiet bug")
 
     # The marks outlive the workbench, but not a change to the plan.
     close(page)

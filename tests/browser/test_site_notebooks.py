@@ -213,6 +213,8 @@ def check_that_an_answer_survives_an_endless_loop_and_a_reload(page) -> None:
     page.reload()
     until(page, READY)
     assert page.evaluate(f"{TASK}.source") == answer
+    # It reopens on the task that's underway.
+    expect(page.locator('.jp-Cell[data-fx-focus=""] h2').first).to_contain_text("Task 1.", timeout=PATIENCE_MS)
 
 
 def check_that_the_button_grades_in_the_browser(exercise: ExercisePage) -> None:

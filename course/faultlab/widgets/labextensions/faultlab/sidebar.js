@@ -39,8 +39,8 @@ export class Sidebar {
     this.status = h("div.fx-status", { role: "status" });
     this.progress = h("div.fx-progress");
     this.viewSwitch = action("view", "", () => exercise.toggleView());
-    const parts = [this.score, this.caption, this.progress, this.status, list.node, h("p.fx-view", {}, this.viewSwitch)];
-    this.body = h("div.fx-body", { tabIndex: -1 }, parts);
+    const summary = [this.score, this.caption, this.progress, this.status];
+    this.body = h("div.fx-body", { tabIndex: -1 }, summary, list.node, h("p.fx-view", {}, this.viewSwitch));
     this.views = [this.body, this.text, this.tests.node];  // in the order of VIEWS
     const head = h("div.fx-head", {}, this.tabs, this.toggle);
     this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, head, this.views);

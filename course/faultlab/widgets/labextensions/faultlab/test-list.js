@@ -3,7 +3,6 @@
 import { callLog } from "./card.js";
 import { h, icon, muted, note, redraw, span, withCode } from "./dom.js";
 import { sourceOf } from "./outline.js";
-import { stepsOf } from "./steps.js";
 
 // The paragraph of a task's text that explains the helpers in its test cases.
 const LEGEND = /^(In a test case,|В тестах|В тестовых случаях) .*/m;
@@ -35,8 +34,9 @@ export class TestList {
   }
 
   #taskNodes(task) {
-    const checks = task.checks.map((check) => ({ ...check, ...this.#examples[check.name] }));
-    const steps = stepsOf(task, checks, []);
+    const withExamples = ({ checks }) => checks.map((check) => ({ ...check, ...this.#examples[check.name] }));
+    const checks = withExamples(task);
+    const steps = task.steps.map((step) => ({ ...step, checks: withExamples(step) }));
     const groups = steps.length ? steps.filter((step) => step.checks.length) : [{ checks }];
     const legend = LEGEND.exec(task.text.map(sourceOf).join("\n"))?.[0];
     const rows = ({ n, checks }) => checks.map((check) => this.#row(check, task.steps[n - 1]?.state !== "untouched"));
