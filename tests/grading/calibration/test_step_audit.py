@@ -23,6 +23,12 @@ REVIEWED: dict[str, dict[str, str]] = {
         "promised without `self.chosen is not None`": "Step 2 forbids messages once the value is known.",
         "accepted without `ctx.cancel_timer(": "Step 2 adds the timer.",
     },
+    "takeover": {
+        "begin_epoch without `ctx.disk.update(": "Step 5 adds the disk.",
+        "begin_epoch without `epoch=self.epoch`": "Step 5 adds the disk.",
+        "begin_epoch without `primary=None`": "Step 5 adds the disk.",
+        "on_timer without `self.primary is not None`": "There's always a primary until step 3 adds the failover.",
+    },
 }
 # In these references, the first step's code relies on a later step's, so the audit can't run it alone. The first three
 # are solved one step at a time in `test_resilience_steps.py` and `test_cap_steps.py` instead.
