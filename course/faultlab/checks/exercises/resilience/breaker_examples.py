@@ -91,6 +91,7 @@ EXAMPLES = {
         TWO_PROBES + finish(1, "'ok'") + finish(2) + TRIP,  # a probe that fails after the breaker closes isn't counted
         TWO_PROBES + finish(1) + wait(45) + begin(3) + finish(2, "'ok'"),  # an earlier round's probe can't close it
         _LOW_THRESHOLD + begin(1, 2) + finish(1) + wait(45) + finish(2) + OK,  # a late failure can't delay recovery
+        NEW + FAIL * 4 + begin(1) + _OPEN_ANOTHER + finish(1),  # another breaker's transition doesn't make a call late
     ],
     "settings": [  # the third case checks that breakers share no state
         new("failure_threshold=3, recovery_time_s=60.5") + wait(1) + TRIP + wait(60.25) + OK + wait(1) + OK,
@@ -99,6 +100,5 @@ EXAMPLES = {
         new("failure_threshold=1") + FAIL * 3,
         new("failure_threshold=12") + FAIL * 14,
         new("recovery_time_s=0.0") + TRIP + OK,  # 0 must not fall back to the default
-        NEW + FAIL * 4 + begin(1) + _OPEN_ANOTHER + finish(1),  # another breaker's transition doesn't make a call late
     ],
 }
