@@ -718,7 +718,7 @@ def page(
         data = json.dumps(model, allow_nan=False).replace("<", "\\u003c")
         lines = (line.lstrip() for line in modules.joined([SCRIPT], "").split("\n"))
         script = "\n".join(line for line in lines if line and not line.startswith("// "))
-        css = re.sub(r"/\*.*?\*/", "", style(SCRIPT), flags=re.DOTALL)
+        css = re.sub(r"/\*.*?\*/", "", style(SCRIPT), flags=re.DOTALL).replace(" { ", "{").replace("; }", "}")
         title = escape(spec["title"])
         return PAGE.format(language=i18n.language(), title=title, style=css, script=script, data=data)
 
