@@ -28,8 +28,6 @@ ROOT = Path(__file__).resolve().parents[2]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 NAME = "3.6-consistency"
 TOKEN = "t"
-# nbgrader brings notebook, each version of which wants a JupyterLab of its own.
-BESIDE = ["notebook>=7.4,<7.5"]
 
 
 def run(*command, folder=ROOT, environment=None) -> str:
@@ -86,7 +84,7 @@ def python(tmp_path_factory, wheel) -> Path:
     uv("venv", "--quiet", "--python", sys.executable, place)
     found = place / "bin" / "python"
     tests = [line for line in PROJECT["optional-dependencies"]["test"] if line.startswith(("hypothesis", "pytest"))]
-    wanted = [*PROJECT["dependencies"], *PROJECT["optional-dependencies"]["lab"], *tests, *BESIDE]
+    wanted = [*PROJECT["dependencies"], *tests]
     uv("pip", "install", "--quiet", "--python", found, "--resolution", "lowest-direct", *wanted)
     uv("pip", "install", "--quiet", "--python", found, "--no-deps", wheel)
     reuse_bytecode(*place.glob("lib/*/site-packages/*"))
