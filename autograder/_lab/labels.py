@@ -159,6 +159,8 @@ LABELS = {
     "emptyLine": N_("(empty line)"),
     "leftover": N_("Line {line} still raises NotImplementedError, so the code below it never runs. Delete that line."),
     "crash": N_("Python error on line {line}"),
+    "answerFailed": N_("Your code in “{title}” stops with {error}, so it can't be checked."),
+    "toError": N_("Show the error"),
     "toLine": N_("Go to line {line}"),
     "debug": N_("Show my print() output"),
     "notHere": N_("Can't run here: {n}"),

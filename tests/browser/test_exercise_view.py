@@ -183,6 +183,32 @@ def test_the_workbench_opens_on_the_first_click_after_an_error_in_another_task(p
     exercise.panel.get_by_role("button", name="Open the workbench").click()
     expect(exercise.panel.locator(".wb-body")).to_be_visible()
 
+    # The learner comes back to this step, although task 1 is unfinished too.
+    close(page)
+    exercise = open_copy(page, BACKUP)
+    expect(exercise.panel.get_by_role("heading", name="Step 1. A dropped table")).to_be_in_viewport()
+    error = exercise.results.locator(".fx-error")
+    expect(error).to_contain_text("Task 1. Plan a restore” stops with IndentationError")
+    error.get_by_role("button", name="Show the error").click()
+    expect(exercise.errors.filter(has_text="IndentationError")).to_be_in_viewport()
+
+
+def test_a_syntax_error_withdraws_the_passes_of_the_code_before_it(page, course):
+    source = code_of(f"{BACKUP}/restore", "recursive")
+    write_copy(course, BACKUP)
+    exercise = open_copy(page, BACKUP)
+    answer = exercise.cell("def plan_restore")
+    exercise.write(answer, source)
+    page.keyboard.press("Control+Enter")
+    passes = exercise.panel.locator("[data-fx-output]:not([data-fx-output=hidden]) .fl-card", has_text="✓")
+    expect(passes.first).to_be_attached()
+    exercise.wait_until_idle()
+    exercise.write(answer, f"{source}\n1 +")
+    page.keyboard.press("Control+Enter")
+    expect(exercise.results.locator(".fx-error")).to_contain_text("SyntaxError")
+    expect(passes).to_have_count(0)
+    expect(exercise.tasks.first.locator("[data-kind=done]")).to_have_count(0)
+
 
 def test_a_design_step_is_done_only_while_the_plan_meets_its_goal(page, course, photograph):
     write_copy(course, BACKUP, backup_plan=SURVIVES_A_DELETION)

@@ -1,11 +1,13 @@
-// Lets a learner leave at any moment: edits are saved promptly if autosave is on, and the last edited line is kept.
+// Lets a learner leave at any moment: edits are saved promptly if autosave is on, and their place is kept.
 
 import { jupyter } from "./host.js";
 import { isAnswer, sourceOf } from "./outline.js";
 
 const PAUSE_MS = 700;
 
-const storeKey = (panel) => `faultlab-place ${jupyter.app.serviceManager.serverSettings.baseUrl}${panel.context.path}`;
+const addressOf = (panel) => jupyter.app.serviceManager.serverSettings.baseUrl + panel.context.path;
+const storeKey = (panel) => `faultlab-place ${addressOf(panel)}`;
+const pageKey = (panel) => `faultlab-page ${addressOf(panel)}`;
 
 // If two saves overlap, JupyterLab takes the first one for someone else's change to the file.
 function queueSaves(context) {
@@ -39,6 +41,21 @@ export function watchEdits(panel, isBusy) {
       localStorage.setItem(storeKey(panel), JSON.stringify({ id: cell.model.id, line }));
     } catch { /* Without storage, the exercise opens at its top. */ }
   }, panel);
+}
+
+export function rememberPage(panel, { start }) {
+  try {
+    localStorage.setItem(pageKey(panel), start.model.id);
+  } catch { /* Without storage, the exercise opens at the first unfinished step. */ }
+}
+
+export function lastPage(panel, pages) {
+  try {
+    const id = localStorage.getItem(pageKey(panel));
+    return pages.find(({ start }) => start.model.id === id);
+  } catch {
+    return undefined;
+  }
 }
 
 export function lastEdit(panel) {

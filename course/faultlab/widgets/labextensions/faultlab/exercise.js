@@ -2,7 +2,7 @@
 
 import { Goals } from "./_goals.js";
 import { linkAnswers } from "./answer-link.js";
-import { lastEdit, watchEdits } from "./bookmark.js";
+import { lastEdit, lastPage, rememberPage, watchEdits } from "./bookmark.js";
 import { Cells } from "./cells.js";
 import { button, h, holdAtTop } from "./dom.js";
 import { Focus } from "./focus.js";
@@ -109,26 +109,34 @@ class Exercise {
     return this.tasks.findLast(({ start }) => widgets.indexOf(start) <= activeCellIndex);
   }
 
-  // A returning learner goes back to where they were, unless they've finished that task or have already moved.
+  // A returning learner goes back to where they were, unless they have already moved.
   #resume() {
     if (this.#hasResumed || !this.panel.isVisible) return;
     this.#hasResumed = true;
     if (this.focus.page && this.panel.node.offsetWidth < ROOMY_PX) jupyter.app.shell.collapseLeft?.();
     const hasMoved = this.panel.content.activeCellIndex > 0 || this.focus.page !== this.focus.pages[0];
-    if (hasMoved || this.tasks.every(isUntouched)) return;
-    const unfinished = this.tasks.filter((task) => !isDone(task));
+    if (hasMoved) return;
     const { cell, line } = lastEdit(this.panel);
-    const lastEdited = unfinished.find(({ learnerCells }) => learnerCells.includes(cell));
-    const underway = unfinished.find((candidate) => !isUntouched(candidate) && !candidate.isOptional);
-    const task = lastEdited ?? underway ?? unfinished[0];
-    if (!task) return;
-    const step = currentStep(task);
-    if (step) this.focus.turnTo(step);
+    const place = this.#placeToResume(cell);
+    if (!place) return;
+    if (this.focus.page) this.focus.turnTo(place);
     this.sidebar.draw();
     this.sidebar.showFailure();
-    const isLastEditInView = lastEdited && (!step || step.answers.includes(cell) || step.cells.includes(cell));
-    if (isLastEditInView && !step?.design) this.cells.edit(cell, { line });
-    else this.cells.reveal(step?.n > 1 ? step.start : task.start);
+    const isEditedHere = place.answers.includes(cell) || place.cells.includes(cell);
+    if (isEditedHere && !place.design && !this.focus.gate) this.cells.edit(cell, { line });
+    else if (place.start !== this.focus.pages[0]?.start) this.cells.reveal(place.start);
+  }
+
+  // The page that the learner left, unless it's done. Otherwise, the step or the task that's underway.
+  #placeToResume(lastEditedCell) {
+    const page = lastPage(this.panel, this.focus.pages);
+    if (page && !isDone(page)) return page;
+    if (this.tasks.every(isUntouched)) return undefined;
+    const unfinished = this.tasks.filter((task) => !isDone(task));
+    const lastEdited = unfinished.find(({ learnerCells }) => learnerCells.includes(lastEditedCell));
+    const underway = unfinished.find((candidate) => !isUntouched(candidate) && !candidate.isOptional);
+    const task = lastEdited ?? underway ?? unfinished[0];
+    return task && (currentStep(task) ?? task.steps[0] ?? task);
   }
 
   // The guided view shows one step at a time. The other one is the plain notebook, with its test cells.
@@ -328,6 +336,7 @@ class Exercise {
       this.cells.adapt(this.tasks, this.recorded.starters);
     }
     this.focus.draw();
+    if (this.#hasResumed && this.focus.page) rememberPage(this.panel, this.focus.page);
     this.loadingNote.hidden = !this.isLoading;
     this.button.setAttribute("aria-disabled", Boolean(this.job));
     this.sidebar.draw();

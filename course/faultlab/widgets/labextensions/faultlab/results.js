@@ -17,7 +17,7 @@ export const sum = (items, key) => items.reduce((total, item) => total + (item[k
 // If an answer doesn't run, its check tests whatever the cell defined the last time that it did.
 export const hasError = (cell) => errorsIn(cell).some((name) => !name.includes("NotImplementedError"));
 
-function resultInCell({ cell, name, id, code }) {
+function resultInCell({ cell, name, id }) {
   const { outputs, executionCount } = cell.model;
   const items = Array.from({ length: outputs?.length ?? 0 }, (_item, index) => outputs.get(index));
   const card = items.findLast(({ data }) => data["text/html"]);
@@ -25,7 +25,6 @@ function resultInCell({ cell, name, id, code }) {
   const status = Object.keys(STATUS_ICONS).find((key) => STATUS_ICONS[key] === icon);
   // An output that came with the file could hold any HTML.
   const cellCard = card?.trusted && card.data["text/html"];
-  if (status === "right" && code && hasError(code)) return null;
   if (status) return { status, title, message, cellCard, fraction: status === "right" ? 1 : (percent ?? 0) / 100 };
   const error = items.find(({ type }) => type === "error")?.toJSON();
   if (error?.ename === "NotImplementedError") return { status: "not attempted", fraction: 0 };
@@ -36,7 +35,9 @@ function resultInCell({ cell, name, id, code }) {
 }
 
 function evaluateCheck(check, graded, hasRunSince, isChanged) {
-  const inCell = resultInCell(check);
+  const shown = resultInCell(check);
+  const isFalsePass = shown?.status === "right" && Boolean(check.code) && hasError(check.code);
+  const inCell = isFalsePass ? null : shown;
   // A cell runs only the examples, so until the code changes, it can't clear a hidden case's failure or a score
   // that another check's failure has capped ("halved").
   const gradeHolds = !isChanged && (graded?.hidden || graded?.cause === "halved" || graded?.status === inCell?.status);
@@ -45,7 +46,7 @@ function evaluateCheck(check, graded, hasRunSince, isChanged) {
   const score = result.score ?? Math.round((result.fraction ?? 0) * check.points * 100) / 100;
   const isRunning = hasRunSince && check.cell.model.executionState === "running";
   const hasFailed = FAILED.includes(result.status);
-  const isSuperseded = Boolean(inCell) && !hasRunSince && inCell.status !== result.status;
+  const isSuperseded = isFalsePass || (Boolean(inCell) && !hasRunSince && inCell.status !== result.status);
   return { ...check, ...result, score, hasFailed, isGraded, isRunning, cellResult: inCell, isSuperseded };
 }
 

@@ -6,8 +6,9 @@ import { fitCallLog, instructions, pageInstructions } from "./card.js";
 import { action, actionRow, button, h, meter, note, primary, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
 import { chapterSection, openChapter, openExercise, openFile, openHome } from "./navigation.js";
+import { errorsIn, sourceOf } from "./outline.js";
 import { leftoverStub } from "./places.js";
-import { sum } from "./results.js";
+import { hasError, sum } from "./results.js";
 import { isDone, isFailing, isUntouched } from "./steps.js";
 import { TaskList, whyNoPoints } from "./task-list.js";
 import { TestList } from "./test-list.js";
@@ -205,6 +206,7 @@ export class Sidebar {
       receipt && note(outcome.end === "failed" ? "info" : "success", received),
       receipt && exercise.differsFrom(receipt.sources) && note("warning", say("editedSinceSubmit")),
       !isEdited && this.#warnings(),
+      this.#errorNote(),
       grade?.penalty > 0 && note("warning", say("penalty", { points: grade.penalty })),
       (feedback?.pages ?? []).map((page) => h("p", {}, action(page, say("readFeedback"), () => openFile(page)))),
       exercise.isClass && h("p", {}, action("run", say("runChecks"), () => exercise.runChecks(exercise.checks))),
@@ -222,6 +224,21 @@ export class Sidebar {
     if (notes.length <= WARNINGS_SHOWN_MAX) return notes;
     // A copy from an earlier release can get a warning for every cell that has moved.
     return h("details", { open: isClass }, h("summary", {}, this.say("warnings", { n: notes.length })), notes);
+  }
+
+  // An answer that failed to run. Its traceback may be in a task that's folded.
+  #errorNote() {
+    const { tasks, recorded: { starters } } = this.exercise;
+    const provided = Object.values(starters ?? {}).flat();
+    const isBroken = (cell) => hasError(cell) && !cell.model.isDirty && !provided.includes(sourceOf(cell));
+    const isReported = ({ checks, isStale }) => !isStale && checks.some(({ crash }) => crash);
+    const task = tasks.find((candidate) => candidate.ownAnswers.some(isBroken) && !isReported(candidate));
+    if (!task) return null;
+    const cell = task.ownAnswers.find(isBroken);
+    // In a browser, the name looks like "<class 'NameError'>".
+    const [, error] = /(\w+)\W*$/.exec(errorsIn(cell)[0]) ?? [];
+    const link = action("error", this.say("toError"), () => this.exercise.cells.reveal(cell, "end"));
+    return note("error", this.say("answerFailed", { title: task.title, error }), link);
   }
 
   #leftoverNote() {
