@@ -277,7 +277,9 @@ def walk_through_chapter(notebook):
 
 
 def solve_half_of_the_exercise(notebook):
-    notebook.write(notebook.cell("class CircuitBreaker"), code_of("3.2-resilience/breaker", "one_too_late"))
+    # An editor that was scrolled past has only its last lines in the page, so this cell can't be found by its text.
+    breaker = notebook.panel.locator(".fx-answer").nth(1)
+    notebook.write(breaker, code_of("3.2-resilience/breaker", "one_too_late"))
     notebook.run_all()
     assert HALF_RIGHT in notebook.summary()
     failed = notebook.panel.locator("[data-fx-output] .fl-card", has_text="✗")

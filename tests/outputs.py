@@ -103,7 +103,9 @@ def assert_first_draft_is_judged(notebook, language: str) -> None:
     assert breaker["breaker-reopens"] == word(WRONG, language)
     assert breaker["breaker-threshold"] == word(RIGHT, language)
     assert_panels_are_drawn(notebook)
-    # Without the sidebar, the notebook shows every step.
+    # The plain view shows every step.
+    for switch in notebook.page.locator(".fx-guided:visible [data-key=view]").all():
+        switch.dispatch_event("click")
     for toggle in notebook.page.locator(".fx-toggle[aria-expanded=true]:visible").all():
         toggle.click()
     notebook.whole_page(f"exercise-{language}")
