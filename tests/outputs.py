@@ -104,13 +104,16 @@ def assert_first_draft_is_judged(notebook, language: str) -> None:
     assert breaker["breaker-threshold"] == word(RIGHT, language)
     assert_panels_are_drawn(notebook)
     # The plain view shows every step.
-    for switch in notebook.page.locator(".fx-guided:visible [data-key=view]").all():
+    view_switches = notebook.page.locator(".fx-exercise:visible [data-key=view]").all()
+    for switch in view_switches:
         switch.dispatch_event("click")
     for toggle in notebook.page.locator(".fx-toggle[aria-expanded=true]:visible").all():
         toggle.click()
     notebook.whole_page(f"exercise-{language}")
     assert any(reference != learners for reference, learners in compared(notebook))
     a_story_is_scrubbed_alone(notebook, language)
+    for switch in view_switches:
+        switch.dispatch_event("click")
 
 
 def a_story_is_scrubbed_alone(notebook, language: str) -> None:

@@ -77,14 +77,8 @@ class Breaker(Spec):
     }
     examples = breaker_examples.EXAMPLES
     # These blame their own rule, so that the step that states it doesn't pass while a later or earlier step fails.
-    _decisive = (
-        *product(["threshold"], (2, 3, 4)),
-        ("window", 3),
-        ("recovery", 1),
-        *product(["probes"], (3, 4, 5, 6)),
-        ("late", 5),
-    )
-    _added_in: ClassVar = dict.fromkeys([*_decisive, ("failures", 17)], 2)
+    _decisive = (*product(["threshold"], (2, 3, 4)), ("window", 3), ("recovery", 1), *product(["probes"], (3, 4, 5, 6)))
+    _added_in: ClassVar = dict.fromkeys([*_decisive, ("failures", 17), ("late", 5)], 2)
     prelude = "def request(outcome, lasts_s=0): return stub('request', outcome, lasts_s=lasts_s)"
     waits = (TICK_S, 0.25, 1, 3, 7, 45, 4000)
     dry_run = True
