@@ -1,7 +1,7 @@
 """What mybinder.org builds from `binder/`: the real repo2docker takes it, and its steps work for an ordinary user.
 
 Nothing here needs docker: repo2docker renders the Dockerfile, and the steps in it that are ours (pip's line and
-postBuild) run as they stand there, in a fresh environment that holds the Python packages of Binder's base. The server
+postBuild) run unchanged, in a fresh environment that holds the Python packages of Binder's base. The server
 starts as BinderHub starts it: `jupyter-lab` under a URL prefix, with 2 GiB of memory and no bubblewrap. Then a reader
 follows a README's badge, in Chromium.
 

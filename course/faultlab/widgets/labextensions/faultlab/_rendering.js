@@ -5,7 +5,7 @@
 // and only when the browser is idle, so a late step would take a long time to appear.
 
 // Keeps this notebook out of the "full" mode, even if the settings change. Returns a function that undoes this.
-// Call it before the notebook has cells, because JupyterLab doesn't bring back the ones that it has already removed.
+// Call it before the notebook has cells, because JupyterLab doesn't restore cells it has already removed.
 export function avoidFullWindowing(notebook) {
   const prototype = Object.getPrototypeOf(notebook);
   let requested;

@@ -36,7 +36,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   const controllers = new WeakMap();
   forEachPanel((panel) => {
     if (!inCourse(panel.context.path)) return;
-    // By the time that we can tell an exercise from another notebook, it would be too late for this.
+    // This must happen before the cells load, so we can't yet tell whether the notebook is an exercise.
     const restoreWindowing = avoidFullWindowing(panel.content);
     whenReady(panel, async () => {
       const hasGradedCells = [...panel.model.cells].some((cell) => cell.getMetadata("nbgrader")?.grade);
