@@ -24,7 +24,7 @@ MUTANTS ?=
 BENCH ?=
 
 .DEFAULT_GOAL := help
-.PHONY: help lab setup setup-lab setup-test test thorough quick panel gates mutants bench build messages site reference student-wheel lint lock set-repository clean
+.PHONY: help lab setup setup-lab setup-test test thorough quick panel gates mutants bench build messages site reference student-wheel lint format lock set-repository clean
 .DELETE_ON_ERROR:
 
 help: ## List the available commands.
@@ -34,8 +34,8 @@ help: ## List the available commands.
 lab: setup-lab ## Open the course in JupyterLab. Set LANGUAGE=en or LANGUAGE=ru to override your locale.
 	@PATH="$(CURDIR)/$(VENV)/bin:$$PATH" faultlab --language $(READER) lab -- $(LAB)
 
-setup: setup-test ## Install everything that a contributor needs, including Node.js and oxlint.
-	@$(RUN) -m tests.oxlint --version > /dev/null
+setup: setup-test ## Install everything that a contributor needs, including Node.js and the JavaScript linters.
+	@$(RUN) -m tests.javascript install
 
 setup-lab: ## Install only what a learner needs, without opening the course.
 	@$(call install)
@@ -88,9 +88,6 @@ build: setup-lab ## Generate the notebooks from course/src and solutions.
 messages: setup-lab ## Add new strings to the Russian catalogs, and delete unused ones.
 	@$(RUN) tests/messages.py
 
-# The folders with JavaScript. .oxlintrc.json has the lint rules.
-SCRIPTS := course/faultlab/widgets tests web
-
 site: setup-lab ## Build the static site in build/site. For one chapter, set SITE="--pages --only 3.2-resilience".
 	@$(RUN) -m web $(SITE)
 
@@ -104,9 +101,13 @@ student-wheel: setup-lab ## Build a wheel without solutions in build/student, fo
 lint: setup-test ## Check style and types, and verify that the generated notebooks are up to date.
 	@$(RUN) -m ruff check --quiet --output-format concise .
 	@$(RUN) -m ruff format --check --quiet --output-format concise .
-	@$(RUN) -m tests.oxlint --format unix $(SCRIPTS)
+	@$(RUN) -m tests.javascript check
 	@$(RUN) tests/typecheck.py
 	@$(RUN) -m faultlab.authoring.build --check
+
+format: setup-test ## Format the Python files and the new JavaScript files.
+	@$(RUN) -m ruff format --quiet .
+	@$(RUN) -m tests.javascript format
 
 # requirements.txt has a learner's packages. requirements-dev.txt adds a contributor's, and requirements-hub.txt adds
 # a class server's. binder/requirements.txt repeats a learner's without hashes, which pip can't combine with `-e .`.
@@ -124,7 +125,7 @@ lock: setup-lab ## Update the lock files after changing a dependency.
 	done
 	@$(UV) pip compile web/reference.in --universal --python-version 3.11 --generate-hashes --no-header --no-annotate --quiet \
 	  $(ON_TOP) -o web/reference.txt
-	@$(RUN) -m tests.oxlint --lock
+	@$(RUN) -m tests.javascript lock
 
 set-repository: setup-lab ## Set the repository's public address to URL and rebuild the notebooks. See docs/publishing.md.
 	@$(RUN) -m faultlab.authoring.badge "$(URL)"

@@ -10,7 +10,7 @@ from functools import cache
 
 from playwright.sync_api import Frame, Page
 
-from tests.oxlint.__main__ import install
+from tests.javascript.packages import install
 from tests.waiting import until
 
 LOOKS = [("light", 1100), ("dark", 360), ("dark", 1100), ("light", 360)]
@@ -48,7 +48,7 @@ DRAWN = """() => [...document.querySelectorAll(".fl-recording, #player")].every(
 
 @cache
 def source() -> str:
-    return (install() / "node_modules/axe-core/axe.min.js").read_text("utf-8")
+    return (install() / "axe-core/axe.min.js").read_text("utf-8")
 
 
 def violations(frame: Frame, scope: str | None = None) -> list[str]:

@@ -116,7 +116,7 @@ class Workshop:
 
     def lint(self) -> str:
         """The linter's findings in this panel's scripts. Empty if the linter can't be installed."""
-        command = [sys.executable, "-m", "tests.oxlint", "--format", "unix", SOURCES / "widgets"]
+        command = [sys.executable, "-m", "tests.javascript", "oxlint"]
         found = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
         return "\n".join(line for line in found.splitlines() if self.name.removesuffix("_panel") in line)
 

@@ -51,15 +51,6 @@ def global_names(table):
     return names.union(*map(global_names, table.get_children()))
 
 
-@pytest.mark.parametrize(
-    "definition",
-    ["plan = {}", "plan={}", "plan  =\\\n{}", "plan: dict[str, int] = {}", "cost,plan=1,{}", "async def plan(): ..."],
-)
-def test_a_definition_runs_first_however_it_is_formatted(page, definition):
-    lookalikes = ["plan == 1", "def other():\n    plan = 1", "dict(\n    plan=1,\n)"]
-    assert page.evaluate(PREREQUISITES, [definition, *lookalikes, "print(plan)"]) == [0]
-
-
 @pytest.mark.parametrize("name", EXERCISES)
 def test_any_cell_finds_its_definitions_after_a_restart(page, name):
     sources = sources_of(name, "en", "code")

@@ -90,12 +90,12 @@ def test_the_hub_lock_includes_every_indirect_dependency(tmp_path: Path) -> None
     assert not wheel_errors(LINUX, "3.12", tmp_path, *LEARNER, "-r", str(HUB_LIST))
 
 
-def test_oxlint_and_axe_are_locked_with_hashes_and_without_a_registry() -> None:
-    folder = ROOT / "tests" / "oxlint"
+def test_the_npm_packages_are_locked_with_hashes_and_without_a_registry() -> None:
+    folder = ROOT / "tests" / "javascript"
     wanted = json.loads((folder / "package.json").read_text("utf-8"))["devDependencies"]
     packages = json.loads((folder / "package-lock.json").read_text("utf-8"))["packages"]
     del packages[""]
-    assert {package["version"] for package in packages.values()} == set(wanted.values())
+    assert {name: packages[f"node_modules/{name}"]["version"] for name in wanted} == wanted
     assert all(package["integrity"].startswith("sha512-") for package in packages.values())
     assert not [name for name, package in packages.items() if "resolved" in package]
 

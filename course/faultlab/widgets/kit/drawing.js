@@ -76,7 +76,7 @@ export function marks(parent, key, items, keyOf, drawItem) {
   return group;
 }
 
-const measuringContext = document.createElement("canvas").getContext("2d");
+let measuringContext;  // created on first use, so that Node.js can import this module
 const widthCache = new Map();
 let fontFamily = "sans-serif";
 
@@ -90,6 +90,7 @@ export function measureIn(svg) {
 export function widthOf(text, weight = 400, size = 12) {
   const key = `${weight} ${size} ${text}`;
   if (!widthCache.has(key)) {
+    measuringContext ??= document.createElement("canvas").getContext("2d");
     measuringContext.font = `${weight} ${size}px ${fontFamily}`;
     widthCache.set(key, measuringContext.measureText(text).width);
   }

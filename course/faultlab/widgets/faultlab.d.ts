@@ -1,0 +1,58 @@
+// The objects that the kit and JupyterLab pass to our code. JSDoc can name them without an import, as in
+// `@param {Faultlab.Context} ctx`. Add a member when new code needs it.
+
+declare namespace Faultlab {
+  /** A translated string, or its plural forms from Python's `plural_forms`. */
+  type Text = string | Partial<Record<Intl.LDMLPluralRule, string>>;
+
+  /** Maps values to pixels. `scale` in kit/drawing.js returns one. */
+  interface Scale {
+    (value: number): number;
+    invert(pixel: number): number;
+    domain: number[];
+    range: number[];
+  }
+
+  /** The `ctx` that a picture draws with. The comment at the top of kit/shell.js describes each member. */
+  interface Context<Params = Record<string, unknown>, Words = Record<string, string>> {
+    readonly svg: SVGSVGElement;
+    readonly width: number;
+    readonly height: number;
+    readonly params: Params;
+    readonly words: Words;
+    readonly revealed: boolean;
+    readonly time: number;
+    readonly x: Scale;
+    readonly narrow: boolean;
+    readonly simple: boolean;
+    readonly reduced: boolean;
+    readonly step: { text: string; at: number | null; spot: string; key: boolean; final?: boolean } | null;
+    readonly arrived: boolean;
+    set<Name extends keyof Params>(name: Name, value: Params[Name]): void;
+    seek(time: number): void;
+    grow(bottom: number): void;
+    redraw(): void;
+    id(name: string): string;
+    number(value: number, digits?: number, fixed?: boolean): string;
+    say(text: Text, values?: Record<string, string | number>): string;
+  }
+
+  /** One view of a panel. `Data` comes from its `compute`, and `Params` and `Words` from its `describe`. */
+  interface Picture<Data, Params = Record<string, unknown>, Words = Record<string, string>> {
+    height: number | ((width: number, view: Data, ctx: Context<Params, Words>) => number);
+    draw(view: Data, ctx: Context<Params, Words>): void;
+    tick?(view: Data, ctx: Context<Params, Words>): void;
+    make?(host: HTMLElement, ctx: Context<Params, Words>): void;
+    width?(available: number, ctx: Context<Params, Words>): number;
+    empty?(view: Data, ctx: Context<Params, Words>): boolean;
+  }
+
+  /** The part of JupyterLab's cell widget that the extension reads an exercise from. */
+  interface Cell {
+    readonly model: {
+      readonly type: "code" | "markdown" | "raw";
+      readonly sharedModel: { getSource(): string };
+      getMetadata(key: string): unknown;
+    };
+  }
+}

@@ -1,0 +1,41 @@
+// How the JupyterLab extension reads an exercise's cells.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { designIn } from "../../course/faultlab/widgets/labextensions/faultlab/_goals.js";
+import { prerequisites } from "../../course/faultlab/widgets/labextensions/faultlab/demos.js";
+
+/**
+ * @param {string} source
+ * @param {Record<string, unknown>} metadata
+ * @returns {Faultlab.Cell}
+ */
+function codeCell(source, metadata = {}) {
+  return { model: { type: "code", sharedModel: { getSource: () => source }, getMetadata: (key) => metadata[key] } };
+}
+
+const DEFINITIONS = [
+  "plan = {}",
+  "plan={}",
+  "plan  =\\\n{}",
+  "plan: dict[str, int] = {}",
+  "cost,plan=1,{}",
+  "async def plan(): ...",
+];
+const LOOKALIKES = ["plan == 1", "def other():\n    plan = 1", "dict(\n    plan=1,\n)"];
+
+for (const definition of DEFINITIONS) {
+  test(`${JSON.stringify(definition)} runs before the cell that uses it`, () => {
+    const above = [definition, ...LOOKALIKES].map((source) => codeCell(source));
+    const needed = prerequisites(codeCell("print(plan)"), above, () => false);
+    assert.deepEqual(needed, [above[0]]);
+  });
+}
+
+test("a step's design comes from its workbench, not from a call in the learner's answer", () => {
+  const answer = codeCell('design_panel("OTHER", "mine")', { nbgrader: { grade_id: "plan", solution: true } });
+  const workbench = codeCell("design_panel('DR_PLAN', 'drill')");
+  assert.deepEqual(designIn([answer, workbench]), { variable: "DR_PLAN", scenario: "drill" });
+  assert.equal(designIn([answer]), null);
+});
