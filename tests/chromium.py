@@ -2,7 +2,7 @@
 
 One that is there is taken first. Where there is none, Debian's package is installed if this user may do that, else
 Playwright's own download is tried. A browser counts only once it has opened a page: Ubuntu's `chromium-browser` is a
-stub, and a downloaded one may lack system libraries.
+stub, and a downloaded one may lack system libraries. The fast tests pass `--no-download`, since that takes minutes.
 """
 
 from __future__ import annotations
@@ -53,15 +53,18 @@ def playwrights(download: bool) -> str | None:
         return playwright.chromium.executable_path
 
 
-def candidates() -> Iterator[str | None]:
+def candidates(may_download: bool) -> Iterator[str | None]:
     """Where a Chromium may be, the cheapest first; each step may take minutes, and is taken only if it is reached."""
     yield os.environ.get("FAULTLAB_CHROMIUM")
     yield from map(shutil.which, NAMES)
     yield playwrights(download=False)
+    if not may_download:
+        return
     print("No Chromium here: getting one for the browser tests.", file=sys.stderr)
     yield debian_package()
     yield playwrights(download=True)
 
 
 if __name__ == "__main__":
-    print(next((path for path in candidates() if opens_a_page(path)), ""))
+    places = candidates(may_download="--no-download" not in sys.argv[1:])
+    print(next((path for path in places if opens_a_page(path)), ""))

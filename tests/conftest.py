@@ -6,11 +6,13 @@ import gc
 import os
 import signal
 from collections.abc import Iterator
+from functools import cache
 from pathlib import Path
 
 import pytest
 from hypothesis import settings
 
+from autograder.sandbox import backends
 from faultlab import i18n
 from faultlab.live.conda import cache_folder
 from tests.sampling import THOROUGH, examples
@@ -30,6 +32,18 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         left_out = [item for item in items if item.get_closest_marker("thorough")]
         config.hook.pytest_deselected(items=left_out)
         items[:] = [item for item in items if not item.get_closest_marker("thorough")]
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    # A Mac has no sandbox. CI must have one, so there, these tests run and fail without it.
+    is_ci = os.environ.get("CI", "").lower() in ("1", "true")
+    if item.get_closest_marker("sandbox") and not is_ci and not has_sandbox():
+        pytest.skip("Grading in the sandbox needs Linux with bubblewrap or Landlock.")
+
+
+@cache
+def has_sandbox() -> bool:
+    return bool(backends.available())
 
 
 def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None) -> None:

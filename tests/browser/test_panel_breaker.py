@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import json
 
+import pytest
+
 from tests.panels import act_and_wait, drag, opened, output_of, picture_of, shared_scenario
 from tests.waiting import until
 
@@ -56,6 +58,7 @@ def test_time_plays_steps_and_scrubs_without_asking_python(notebook_page):
     assert not notebook_page.complaints
 
 
+@pytest.mark.essential
 def test_the_outage_is_dragged_with_the_mouse_and_moved_with_the_keys(notebook_page):
     panel = opened(notebook_page, "breaker_panel", "reveal=True")
     start, end = (panel.get_by_role("slider", name=name) for name in ("Outage start", "Outage end"))
@@ -96,6 +99,7 @@ def test_a_scenario_is_copied_pasted_and_refused_in_one_line(notebook_page):
     notebook_page.execute("assert panel.params['threshold'] == 2")
 
 
+@pytest.mark.essential
 def test_a_mistake_in_the_learners_class_is_a_line_and_the_panel_goes_on(notebook_page):
     panel = opened(notebook_page, "breaker_panel", "Mine, reveal=True", before=BROKEN_CLASS)
     status = panel.locator(".fl-status")

@@ -39,6 +39,7 @@ def problems(release: Path, entries: list[api.Entry]) -> dict[api.Entry, str]:
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 @pytest.mark.parametrize("kind", [*api.KINDS, "plan"])
 @each_release
 def test_everything_that_a_release_offered_still_works(release, kind):
@@ -55,6 +56,7 @@ def test_every_kind_of_entry_is_recorded():
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 @each_release
 def test_the_reference_prediction_passes_the_checks_of_its_release(release):
     """PREDICTION has no parser to probe, so its keys are tested by running the checks that read them."""

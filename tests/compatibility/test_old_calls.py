@@ -32,6 +32,7 @@ RECORDED = json.loads((RELEASE / "old_calls.json").read_text("utf-8"))
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 @pytest.mark.parametrize("name", sorted({*old_calls.CALLS, *RECORDED}))
 def test_a_call_returns_what_the_release_returned(name):
     with speaking("en"):
@@ -97,6 +98,7 @@ def test_replay_repeats_a_saved_verdict():
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 def test_trusted_cells_needs_no_course(tmp_path):
     with contextlib.closing(sqlite3.connect(tmp_path / "gradebook.db")) as database:
         database.executescript((RELEASE / "course" / "grading" / "gradebook.sql").read_text("utf-8"))
@@ -106,6 +108,7 @@ def test_trusted_cells_needs_no_course(tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 @pytest.mark.sandbox
 def test_the_grading_step_still_offers_its_seeds_and_workers():
     step = pipeline.JudgeExecute(seeds="3-4")
@@ -114,6 +117,7 @@ def test_the_grading_step_still_offers_its_seeds_and_workers():
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 @pytest.mark.sandbox
 def test_run_notebook_cells_continues_after_a_cell_kills_the_worker():
     view = View()
@@ -136,6 +140,7 @@ def test_run_notebook_cells_continues_after_a_cell_kills_the_worker():
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 def test_the_helpers_inside_the_sandbox_take_their_old_arguments():
     """These take over their process, so run them in a subprocess."""
     program = """

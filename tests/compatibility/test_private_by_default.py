@@ -97,6 +97,7 @@ def undeclared(entries):
 
 
 @pytest.mark.slow
+@pytest.mark.essential
 def test_every_new_public_name_is_declared():
     found = undeclared(modules.entries())
     if found:

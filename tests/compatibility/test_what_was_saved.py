@@ -70,6 +70,7 @@ def as_shown_today(row):
     return [json.loads(text)]
 
 
+@pytest.mark.slow
 @each_saved("scenarios.json")
 def test_a_scenario_that_a_panel_shared_shows_the_same_numbers(saved):
     for scenario in read_json(saved):

@@ -1,7 +1,7 @@
 """Every published exercise, end to end: built, fetched, solved, submitted, graded, and shown as feedback.
 
 Each exercise gets two submissions: the instructor's solution, and one that answers a single task, with a mistake.
-`make test` runs each check's visible cases and one hidden case. `make thorough` runs them all, and also grades an
+By default, each check runs its visible cases and one hidden case. `make thorough` runs them all, and also grades an
 untouched notebook and the whole solution with the same mistake.
 """
 
@@ -217,7 +217,10 @@ def grade(course):
     return functools.cache(lambda name: Graded(course, EXERCISES[name]))
 
 
-@pytest.fixture(params=EXERCISES)
+# One exercise is enough to show `make test` that fetching, submitting, and grading work. This one needs no server.
+@pytest.fixture(
+    params=[pytest.param(name, marks=pytest.mark.essential if name == "backup" else ()) for name in EXERCISES]
+)
 def graded(request, grade):
     return grade(request.param)
 

@@ -1,4 +1,4 @@
-"""oxlint checks all of our JavaScript. TypeScript and Prettier check only the files that aren't in `.prettierignore`."""
+"""oxlint checks all of our JavaScript. TypeScript and Prettier skip the older files in `.prettierignore`."""
 
 from __future__ import annotations
 

@@ -16,7 +16,7 @@ def test_nothing_was_loaded():
     assert [name for name in sys.modules if "faultlab" in name] == ["_faultlab_pytest"]
 """
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.essential]
 
 
 @pytest.fixture(scope="module")

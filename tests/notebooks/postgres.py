@@ -12,7 +12,9 @@ from faultlab.live.postgres.recorded import RecordedLab, recorded_sessions
 PICTURE = re.compile(r"^(from faultlab\.widgets import|\w+_panel\(|asynchronous = |synchronous = )", re.MULTILINE)
 
 with_each_lab = pytest.mark.parametrize(
-    "lab", [PostgresLab, lambda **_options: RecordedLab(recorded_sessions())], ids=["real", "recorded"]
+    "lab",
+    [pytest.param(PostgresLab, marks=pytest.mark.server), lambda **_options: RecordedLab(recorded_sessions())],
+    ids=["real", "recorded"],
 )
 
 

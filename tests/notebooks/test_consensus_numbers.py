@@ -254,6 +254,7 @@ def test_the_connectivity_graph_has_the_links_that_work_at_that_moment():
     assert [connectivity(healed, at_s).degree("E") for at_s in (0.5, 1.5, 2.5)] == [4, 0, 4]
 
 
+@pytest.mark.server
 def test_the_fencing_sql_rejects_a_stale_holder_but_only_because_it_stores_the_token():
     fenced = snippet("sql")
     (column,) = re.findall(r"`(token bigint[^`]*)`", prose("3.5-consensus"))
@@ -272,6 +273,7 @@ def test_the_fencing_sql_rejects_a_stale_holder_but_only_because_it_stores_the_t
         assert db.sql("SELECT body, token FROM reports").rows == (("from 9", 9),)
 
 
+@pytest.mark.server
 def test_the_etcd_command_shows_increasing_tokens_and_the_metrics_exist():
     lock = snippet("sh")
     path = os.pathsep.join((str(require(ETCD.install)), os.environ["PATH"]))  # an installed etcd may lack etcdctl

@@ -181,6 +181,7 @@ def test_the_old_name_is_back_until_the_standby_has_the_change(lab):
     assert re.search(r"0:00:\d\d", told_of) and re.search(r"west +0$", told_of, re.MULTILINE)
 
 
+@pytest.mark.server
 def test_the_lsn_recipe_reads_its_own_write_whatever_state_the_replica_is_in():
     recipe = run(snippet("python"))
     with PostgresLab(payments=1) as db:
@@ -226,6 +227,7 @@ def snippet(language):
     return re.search(rf"```{language}\n(.*?)```", text, re.DOTALL)[1]
 
 
+@pytest.mark.server
 def test_the_streaming_replication_snippets_create_a_replica_with_a_slot():
     with PostgresLab(payments=1) as db:
         primary = db.server("east")
@@ -251,6 +253,7 @@ def test_the_streaming_replication_snippets_create_a_replica_with_a_slot():
         assert primary.ask("SELECT active FROM pg_replication_slots")
 
 
+@pytest.mark.server
 def test_redis_accepts_writes_without_replicas_until_min_replicas_to_write_is_set():
     require(redis_program)
     with RedisServer() as server:

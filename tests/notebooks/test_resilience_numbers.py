@@ -483,6 +483,7 @@ def test_the_timeouts_apply_to_each_socket_operation_and_are_off_by_default(http
     assert [timeout_s for timeout_s, _ in itertools.groupby(timeouts)] == [1, 2, None]
 
 
+@pytest.mark.server
 def test_statement_timeout_is_off_by_default_and_cancels_a_slow_query():
     with PostgresLab(payments=1) as lab, lab.server("east").connect() as connection:
         assert connection.execute("SHOW statement_timeout").fetchone() == ("0",)

@@ -8,6 +8,8 @@ held to the figure is what it is there to show: the livelock, and the order of t
 import math
 from statistics import median
 
+import pytest
+
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, election_times
 
 RUNS = 200
@@ -21,6 +23,7 @@ def test_without_randomness_there_is_no_leader_within_ten_seconds():
     assert election_times((0.150, 0.150), runs=20) == [math.inf] * 20
 
 
+@pytest.mark.slow
 def test_the_wider_the_range_the_fewer_runs_are_long():
     # 513 ms: by then all of the paper's thousand runs of 150-200 ms had their leader.
     by_s = 0.513
@@ -30,6 +33,7 @@ def test_the_wider_the_range_the_fewer_runs_are_long():
     assert shares[-1] > 0.98
 
 
+@pytest.mark.slow
 def test_five_milliseconds_of_randomness_end_the_livelock_and_fifty_make_elections_quick():
     narrow, wide = (election_times(spread_s, RUNS) for spread_s in ((0.150, 0.155), (0.150, 0.200)))
     assert median(wide) < median(narrow)
@@ -42,6 +46,7 @@ def test_nobody_is_elected_before_the_smallest_timeout_is_over():
     assert 0.075 < times_s[0] < 0.150
 
 
+@pytest.mark.slow
 def test_shorter_timeouts_make_shorter_elections_until_they_come_near_the_broadcast_time():
     shortest, *others = (median(election_times(level_s, RUNS)) for level_s in LEVELS_S)
     assert others == sorted(others)

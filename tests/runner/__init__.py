@@ -1,1 +1,1 @@
-"""pytest plugins that schedule the suite by recorded durations and report its progress."""
+"""pytest plugins that split the suite into tiers, schedule it by recorded durations, and report its progress."""

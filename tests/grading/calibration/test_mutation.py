@@ -44,6 +44,7 @@ def test_what_the_grader_withholds_is_withheld_here():
     assert "HTTPError" in names
 
 
+@pytest.mark.slow
 def test_a_wrong_one_is_stopped_at_its_first_failure_unless_all_of_it_is_wanted():
     task = tasks()["bulkhead"]
     candidate = next(c for c in answers(task.name) if c.name == "unbounded_queue")

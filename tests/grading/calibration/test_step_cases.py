@@ -35,6 +35,7 @@ MISTAKES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("topic", "name"), [(topic, name) for topic in MISTAKES for name in MISTAKES[topic]])
 def test_a_mistake_fails_its_own_steps_examples_only_in_new_copies(topic, name):
     task = tasks()[topic]

@@ -41,6 +41,7 @@ def status(task_name, mutant, revisions):
     return bench.judge(judging.find(entry["check"]), []).status
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("task", "mutant"), CASES)
 def test_a_step_catches_its_own_mistake(task, mutant):
     revisions = tasks()[task]._revisions if mutant in STATED_LATER else RELEASED

@@ -16,7 +16,7 @@ from autograder.workflow import instructor
 from tests.commands import faultlab
 from tests.grading import warm
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
+pytestmark = [pytest.mark.sandbox, pytest.mark.slow, pytest.mark.essential]
 
 
 def solve(tiny, code=None, why="Because memory ends."):

@@ -13,7 +13,7 @@ from autograder.nbgrader_ext import _score_audit, registration
 from autograder.workflow import _scores, instructor
 from tests.commands import faultlab
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 
 SYLLABUS = """\
 use = ["counter"]

@@ -25,6 +25,7 @@ def verdicts(*answers, test=TEST):
     return list(judge_cells(cells, confined.starter(unsafe=True), limits=Limits(cell_s=1)).verdicts.values())
 
 
+@pytest.mark.slow
 def test_only_a_correct_answer_earns_points_and_no_failure_reveals_a_hidden_test():
     blank, visible, hidden, leaks, exits, dies, hangs, right = found = verdicts(
         "def double(n): raise NotImplementedError()",

@@ -10,7 +10,7 @@ from autograder.judge.job import Job
 from autograder.workflow import grading_state
 from autograder.workflow.course import CourseError
 
-pytestmark = [pytest.mark.slow, pytest.mark.sandbox]
+pytestmark = [pytest.mark.slow, pytest.mark.sandbox, pytest.mark.essential]
 ME = grading_state.id_or_username(None)
 
 

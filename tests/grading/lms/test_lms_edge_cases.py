@@ -83,6 +83,7 @@ def after_each_kill(course, source, student=None):
         yield
 
 
+@pytest.mark.slow
 def test_a_correction_survives_the_rerun_of_an_import_killed_at_any_point(course):
     take({"bob.ipynb": A, "cy.ipynb": A})
     source = folder({f"{student}/x.ipynb": B for student in ("ann", "bob", "cy", "di")})

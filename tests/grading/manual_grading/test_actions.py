@@ -14,7 +14,7 @@ from autograder.grades import enrollment
 from autograder.manual_grading import handlers, scores, shared
 from autograder.workflow import grading_state, instructor
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 
 QUESTION = {"assignment": "counter", "notebook": "counter", "name": "why"}
 RUBRICS = {
@@ -69,7 +69,7 @@ def save(ask):
     return request
 
 
-@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.slow)])
+@pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=[pytest.mark.slow, pytest.mark.server])])
 def database(request, tiny):
     if request.param == "postgresql":
         instructor.move_gradebook(tiny.course(), request.getfixturevalue("postgres_url"))

@@ -54,6 +54,7 @@ def test_every_kind_of_code_gets_two_cases_and_a_bug(name):
 
 @pytest.mark.sandbox
 @pytest.mark.slow
+@pytest.mark.essential
 def test_code_that_stops_working_after_grading_is_skipped_with_a_note_in_the_examiners_language():
     sheet = sheet_for(["import os\ndef critical_path(steps):\n    os._exit(1)"], TASKS["critical"].objects, "ru")
     assert sheet.questions == []
@@ -62,6 +63,7 @@ def test_code_that_stops_working_after_grading_is_skipped_with_a_note_in_the_exa
 
 @pytest.mark.sandbox
 @pytest.mark.slow
+@pytest.mark.essential
 def test_an_objects_case_is_never_one_that_a_fresh_object_would_answer_the_same_way():
     task, names = TASKS["or_set"], {"copy": deepcopy}
     exec(task.reference, names)

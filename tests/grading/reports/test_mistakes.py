@@ -49,6 +49,7 @@ def test_a_known_mistake_is_named(verdict):
     assert mistakes.skipped == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "reason"),
     [

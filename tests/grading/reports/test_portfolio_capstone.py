@@ -93,6 +93,7 @@ def ledger(tiny, ran=SERVICE):
 
 @pytest.mark.sandbox
 @pytest.mark.slow
+@pytest.mark.essential
 def test_both_halves_make_one_page_under_its_own_file_name(learners_course, report):
     tiny = learners_course
     lines, text = report(
@@ -109,6 +110,7 @@ def test_both_halves_make_one_page_under_its_own_file_name(learners_course, repo
 
 @pytest.mark.sandbox
 @pytest.mark.slow
+@pytest.mark.essential
 def test_one_half_by_name_without_its_outdated_drill(learners_course, report):
     tiny = learners_course
     (warning, written), text = report(LEDGER, {BANK: tiny.filled(), LEDGER: ledger(tiny, ran="old code")})
@@ -119,6 +121,7 @@ def test_one_half_by_name_without_its_outdated_drill(learners_course, report):
 
 @pytest.mark.sandbox
 @pytest.mark.slow
+@pytest.mark.essential
 def test_a_half_that_is_not_started_gets_one_line(learners_course, report):
     tiny = learners_course
     lines, text = report(None, {BANK: tiny.filled(), LEDGER: tiny.assignment()})

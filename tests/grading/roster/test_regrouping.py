@@ -49,6 +49,7 @@ def extensions(school):
     return {row["student_id"]: row["extension"].days for row in grading_state.rows(school.course()) if row["extension"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_each_student_has_the_latest_work_of_their_current_team(school, seed):
     rng = random.Random(seed)
@@ -121,6 +122,7 @@ def test_a_group_download_follows_the_group(school, with_download):
     assert collect(school) == {"ann": "R", "bob": "R", "cat": "B", "dan": "B"}
 
 
+@pytest.mark.slow
 def test_manual_scores_follow_the_work(school):
     def score(students, points):
         with school.course().api.gradebook as gradebook:

@@ -56,6 +56,7 @@ def read(text):
     return dict(teams), "\n".join(notes)
 
 
+@pytest.mark.slow
 def test_a_list_gives_the_same_teams_however_it_is_spelled():
     for rng in map(random.Random, range(examples(200))):
         teams = [[f"s{team}{n}" for n in range(rng.randint(1, 4))] for team in range(rng.randint(1, 5))]

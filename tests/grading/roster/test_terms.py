@@ -115,6 +115,7 @@ def test_a_shared_exchange_keeps_its_permissions_and_its_other_courses(school, t
     assert Course(ARCHIVE.absolute()).exchange.is_relative_to(ARCHIVE.absolute())
 
 
+@pytest.mark.server
 def test_a_postgresql_gradebook_is_archived_as_a_file(school, postgres_server, postgres_url):
     enroll(school)
     instructor.move_gradebook(school.course(), postgres_url)

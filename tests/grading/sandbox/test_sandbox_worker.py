@@ -17,7 +17,7 @@ from autograder.sandbox import Limits, NoSandbox, ProcessEnded, Sandbox, Sandbox
 from autograder.sandbox.process import parse_message
 from faultlab.checks.judging.subject import Subject, SubjectLost, named
 
-pytestmark = pytest.mark.sandbox
+pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 LIMITS = Limits(cpu_s=20, wall_s=60, memory_bytes=256 << 20, output_bytes=10_000, line_bytes=1 << 20)
 WALL_S = 10.0
 

@@ -355,6 +355,7 @@ def test_an_svg_is_shown_as_an_image_so_its_scripts_cannot_run(notebook, data):
     assert page.img["src"] == "data:image/svg+xml;base64,PHN2ZyBvbmxvYWQ9J3gnLz4=" and not page.svg
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("inline", [True, False])
 @pytest.mark.parametrize(("extra_bytes", "is_shown"), [(0, True), (3, False)])
 def test_an_image_over_the_limit_becomes_a_note_and_the_text_after_it_stays(notebook, inline, extra_bytes, is_shown):
@@ -376,6 +377,7 @@ def test_a_remote_image_becomes_a_link_and_a_disguised_script_link_becomes_text(
     assert not page.img and [link["href"] for link in page("a")] == ["https://example.org/a.png"]
 
 
+@pytest.mark.slow
 def test_random_markup_always_renders_without_raw_html(notebook):
     pieces = ["![", "](", ")", "(", "<", ">", "<img ", "src=", '"', "attachment:", "a.png", " ", "\n", "[1]: ", "%"]
     pieces += ["data:image/png;base64,", PNG, "<script>", "`", "> ", "https://", "\\"]

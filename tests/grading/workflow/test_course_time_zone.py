@@ -14,7 +14,7 @@ from autograder.workflow import enrolled
 from autograder.workflow.course import run_step
 from tests.commands import faultlab
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
+pytestmark = [pytest.mark.sandbox, pytest.mark.slow, pytest.mark.essential]
 
 FALL, SPRING = "2026-10-31 20:00", "2026-03-07 20:00"
 

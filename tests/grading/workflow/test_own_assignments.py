@@ -117,6 +117,7 @@ def points(root, name):
         return gradebook.find_assignment(name).max_score
 
 
+@pytest.mark.slow
 def test_the_worked_example_from_build_to_final_grade(example, monkeypatch):
     faultlab("build")
     faultlab("release", NAME)
@@ -173,6 +174,7 @@ def test_the_worked_example_from_build_to_final_grade(example, monkeypatch):
     assert "after grading began: double, double-works" in faultlab("grade", NAME, status=1)
 
 
+@pytest.mark.slow
 def test_changing_points_after_grading_changes_the_scores(example):
     def ann():
         faultlab("export")

@@ -213,6 +213,7 @@ def test_data_survives_deleting_the_build_folder_and_an_earlier_releases_copies_
     assert copies(root, "extra") == [] and len(copies(root, "helpers.py")) == 2
 
 
+@pytest.mark.slow
 def test_grades_that_used_old_data_and_a_copy_that_is_ignored_are_reported(root):
     faultlab("build")
     solve(root, "grading/submitted/ann", contents={"notes.txt": "my own"})

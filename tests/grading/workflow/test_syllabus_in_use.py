@@ -13,7 +13,7 @@ from autograder.reports import progress
 from autograder.workflow import instructor
 from tests.commands import faultlab
 
-pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
+pytestmark = [pytest.mark.sandbox, pytest.mark.slow, pytest.mark.essential]
 
 PER_DAY = "percent_per_day = 10"
 PLUGIN = """

@@ -202,6 +202,7 @@ def test_a_slot_has_one_command_in_every_order_of_events(asked, timers, network,
     assert result.states == states
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(25))
 def test_after_random_faults_the_history_is_linearizable_and_all_logs_agree(seed):
     random = Random(seed)

@@ -37,7 +37,10 @@ MAKERS = {
     "fake redis": lambda: RedisServer(fake=True),
     "proxy": ProxiedHTTP,
 }
-every_kind = pytest.mark.parametrize("make", MAKERS.values(), ids=MAKERS)
+every_kind = pytest.mark.parametrize(
+    "make",
+    [pytest.param(make, id=name, marks=pytest.mark.server if name == "redis" else ()) for name, make in MAKERS.items()],
+)
 
 
 def refuses(server):
@@ -122,7 +125,7 @@ def test_the_proxy_frees_its_port_while_it_refuses(capfd):
     assert capfd.readouterr() == ("", "")
 
 
-@pytest.mark.parametrize("protocol", ["http", "smtp", "s3", "redis"])
+@pytest.mark.parametrize("protocol", ["http", "smtp", "s3", pytest.param("redis", marks=pytest.mark.server)])
 def test_every_fault_in_turn_leaves_nothing_behind_and_says_nothing(protocol, capfd):
     before = set(threading.enumerate())
     plan = ["reset", ("cut_request", 5), ("cut_reply", 5), "lose_request", "lose_reply", "refuse"]

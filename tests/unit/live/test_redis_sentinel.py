@@ -36,6 +36,7 @@ def without_redis(monkeypatch, no_downloads):
     monkeypatch.setattr(shutil, "which", lambda name: None)
 
 
+@pytest.mark.server
 def test_without_redis_a_recorded_run_tells_the_story_and_says_what_it_is(without_redis):
     run = sentinel_failover()
     assert_that_it_tells_the_story(run)
@@ -45,6 +46,7 @@ def test_without_redis_a_recorded_run_tells_the_story_and_says_what_it_is(withou
     assert f"{run.outage_s:.2f}".replace(".", ",") in repr(run)
 
 
+@pytest.mark.server
 def test_a_master_that_needs_a_replica_to_write_loses_nothing(without_redis):
     run = sentinel_failover(min_replicas_to_write=1)
     assert (run.lost, run.extra) == (0, 0)

@@ -18,7 +18,7 @@ from faultlab.live.redis_server import REPLIES, error_reply
 from tests.servers import require
 
 
-@pytest.fixture(scope="module", params=["real", "fake"])
+@pytest.fixture(scope="module", params=[pytest.param("real", marks=pytest.mark.server), "fake"])
 def running(request):
     if request.param == "real":
         require(redis_program)
@@ -109,6 +109,7 @@ def real_redis():
     require(redis_program)
 
 
+@pytest.mark.server
 @pytest.mark.parametrize(
     ("prefix", "setting"),
     [
@@ -130,6 +131,7 @@ def test_the_proxys_error_replies_are_what_a_real_server_says(prefix, setting):
     assert said == error_reply(prefix)[1]
 
 
+@pytest.mark.server
 @pytest.mark.usefixtures("real_redis")
 def test_the_server_ends_with_its_process_even_when_that_is_killed():
     script = "from faultlab.live import RedisServer; s = RedisServer(); s.start(); print(s.port, flush=True); input()"

@@ -142,6 +142,7 @@ def test_the_second_phase_carries_the_value_to_a_majority_before_anybody_hears_o
     assert linearizable(trace.history()).status == "ok"
 
 
+@pytest.mark.slow
 def test_no_order_of_messages_breaks_the_cp_register_of_three_nodes():
     clients = [Client("ann", [("write", "x", 1)], "A"), Client("bob", [("read", "x"), ("read", "x")], "B")]
     holds = always("linearizable", lambda s: linearizable(s.history()).status != "violated")

@@ -297,6 +297,7 @@ class MajorityTM(TransactionManager):
             self.all_prepared(ctx)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("count", "broken", "budget"),
     [

@@ -159,6 +159,7 @@ def test_what_is_not_a_proposal_is_refused():
 # Every order of events
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("title", STAGES)
 def test_paxos_keeps_its_promises_in_every_stage_and_a_value_can_be_chosen(title):
     result = search(
@@ -641,6 +642,7 @@ MUTANTS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("mutant", "stage", "name"), MUTANTS, ids=[f"{m.__name__}-{s}" for m, s, _n in MUTANTS])
 def test_a_proposer_or_acceptor_with_one_rule_less_is_caught(mutant, stage, name):
     # Shared ballots are hidden by acceptors that promise each ballot only once.
@@ -655,6 +657,7 @@ def test_a_proposer_or_acceptor_with_one_rule_less_is_caught(mutant, stage, name
         assert name in [f.name for f in found] and all(f.because for f in found)
 
 
+@pytest.mark.slow
 def test_an_acceptor_that_never_changes_its_mind_breaks_no_promise_and_is_caught_by_a_sometimes():
     """It only refuses more. But four acceptors can then be of two minds for ever, two of each."""
 

@@ -732,12 +732,14 @@ def test_every_command_has_an_answer():
 # Every order of events
 
 
+@pytest.mark.slow
 def test_figure_3_holds_in_every_order_of_two_timeouts():
     result = searched(cluster(), timers=2, symmetry=["ABC"])
     assert result.exhausted and result.ok, result
     assert result.states > 5_000
 
 
+@pytest.mark.slow
 def test_figure_3_holds_through_a_crash_and_with_a_client():
     result = searched(cluster(), **leader(cluster()).then(timers=1, crashes=1))
     assert result.exhausted and result.ok, result
@@ -769,6 +771,7 @@ def test_after_a_split_vote_one_more_timeout_ends_with_a_leader(stage):
     assert result.exhausted and result.ok, result
 
 
+@pytest.mark.slow
 def test_a_search_of_pre_vote_and_of_the_empty_entry_finds_nothing_wrong():
     def careful():
         return Raft(pre_vote=True, no_op=True)
@@ -839,6 +842,7 @@ class Telling(Raft):
         self.turned = (before, event, self.role)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pre_vote", [False, True])
 def test_two_timeouts_make_the_transitions_of_the_table_and_every_one_of_them(pre_vote):
     result = searched(cluster(lambda: Telling(pre_vote=pre_vote)), timers=2, network="fifo")
@@ -945,6 +949,7 @@ def faults_of(trace, after_s):
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_five_nodes_keep_their_promises_in_runs_with_faults(seed):
     trace = faulty_run(Raft, seed)
@@ -1117,6 +1122,7 @@ CHECKS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mistake", MISTAKES, ids=lambda mistake: mistake.__name__)
 def test_every_mistake_is_found(mistake):
     check, what = MISTAKES[mistake]
@@ -1135,6 +1141,7 @@ ALSO = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("check", ALSO)
 def test_the_rules_as_they_are_pass_what_the_mistakes_fail(check):
     assert CHECKS[check](Raft) == []

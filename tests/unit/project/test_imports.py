@@ -138,6 +138,7 @@ def test_imports_between_folders_point_down() -> None:
     assert upward.keys() == ALLOWED_UPWARD
 
 
+@pytest.mark.slow
 def test_checks_need_no_pictures_until_one_is_shown() -> None:
     found = [
         f"{path.relative_to(ROOT)} imports {module}"

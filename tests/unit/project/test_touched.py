@@ -108,6 +108,7 @@ def test_the_tests_next_to_a_model_come_first():
     assert "unit/models/test_raft.py" not in found
 
 
+@pytest.mark.slow
 def test_a_name_that_a_package_hands_on_belongs_to_the_module_that_has_it():
     assert "unit/sim/test_world.py" in names("course/faultlab/sim/world.py")
     assert "unit/sim/test_latency.py" not in names("course/faultlab/live/proxy.py")

@@ -37,6 +37,7 @@ def test_a_mistake_is_explained(call, advice):
         call()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("crashable", "holds"), [("server", False), (["server"], False), ("backup", True), ([], True)])
 def test_only_crashable_nodes_crash_even_if_one_name_is_given_as_a_string(crashable, holds):
     assert bool(explore(NODES, [SERVER_IS_UP], crashes=1, crashable=crashable)) is holds
@@ -48,6 +49,7 @@ def test_one_unknown_name_among_crashable_nodes_is_a_warning():
     assert caught[0].filename == __file__
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "advice"),
     [

@@ -914,12 +914,14 @@ class Asked(Node):
 TO_THE_VOTE = [("deliver", "A", "B", "ask")]
 
 
+@pytest.mark.slow
 def test_what_a_staged_prefix_has_shown_counts_as_seen():
     b_votes = [eventually("b has voted once", lambda s: s["B"].voted and not s["A"].voted)]
     result = explore({"A": Asked, "B": Asked}, b_votes, prefix=[*TO_THE_VOTE, ("deliver", "B", "A", "vote")])
     assert result.exhausted and result.ok
 
 
+@pytest.mark.slow
 def test_what_a_stage_has_passed_is_not_held_against_it():
     never = always("b never votes alone", lambda s: not (s["B"].voted and not s["A"].voted))
     seen = sometimes("a has voted", lambda s: s["A"].voted)

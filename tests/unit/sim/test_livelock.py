@@ -184,6 +184,7 @@ class Retries(Node):
         self.done = True
 
 
+@pytest.mark.slow
 def test_a_run_that_only_ran_out_of_timers_says_so():
     nodes = {"A": Retries, "B": Retries}
     assert "raise timers" in explore(nodes, [DONE], timers=1, losses=2).findings[0].because

@@ -232,6 +232,7 @@ def test_a_pair_of_timeouts_is_true_only_if_it_fits():
     assert all(timeouts.analyse(timeouts.MENDED)) and not all(timeouts.analyse(timeouts.LISTED))
 
 
+@pytest.mark.slow
 def test_a_result_card_is_true_only_on_success_and_shows_the_line_that_raised():
     class Typo(Node):
         def on_start(self, ctx):

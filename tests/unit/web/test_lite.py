@@ -17,6 +17,7 @@ from web.lite import adapt_chapter, settings
 from web.outline import names
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "ru"])
 def test_a_chapter_leads_to_its_exercise_and_asks_for_no_terminal(language: str) -> None:
     for name in names():
@@ -45,6 +46,7 @@ def test_an_exercise_says_how_to_submit_it_and_its_released_cells_are_untouched(
         assert [cell for cell in after["cells"] if not cell["id"].startswith("faultlab-site-")] == before["cells"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "ru"])
 def test_the_grader_does_not_take_the_sites_instructions_for_the_learners_text(language: str) -> None:
     old_paragraph = {

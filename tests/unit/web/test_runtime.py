@@ -62,6 +62,7 @@ def test_a_value_that_is_too_long_for_a_line_has_a_line_for_each_item():
     assert pretty({"a": "x" * 50, "b": "y" * 50}) == f"{{'a': '{'x' * 50}',\n 'b': '{'y' * 50}'}}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "chapter", ["3.1-cap", "3.3-backup", "3.4-disaster-recovery", "3.7-controller-responder", "capstone-banking"]
 )

@@ -74,6 +74,7 @@ def never(write, error, attempt, chance):
     return "later"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("own", "part", "told"),
     [(Design(desk=Silent), "desk", "RuntimeError: not written yet"),

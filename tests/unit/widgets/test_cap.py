@@ -353,6 +353,7 @@ def test_a_class_that_raises_is_named_in_one_line():
     assert panel.view["cap"]["ops"][0]["status"] == "down", "the node crashes of it"
 
 
+@pytest.mark.slow
 def test_a_class_that_hangs_is_stopped():
     assert "endless loop" in cap_panel(mine("Hangs", on_request=hangs)).view["error"]
 

@@ -31,6 +31,7 @@ def cells(text):
     return [re.split(r" {2,}", line.strip()) for line in lines[ruler + 1 :]]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("make", TABLES, ids=lambda make: make.__name__)
 def test_it_fits_a_narrow_window_and_speaks_the_readers_language(make):
     table = make()

@@ -57,6 +57,7 @@ def test_the_first_scenario_is_the_picture_of_the_source_in_which_one_skips_a_va
     assert max(count for _at, count in view["curve"]) == 3 and view["pair"] is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(1, 7))
 def test_the_scenarios_teach_what_they_say_whatever_the_seed(seed):
     assert answer_of(view_of("last", seed=seed), "agree") == "no"

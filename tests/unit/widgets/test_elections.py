@@ -56,6 +56,7 @@ def test_two_panels_that_pause_in_the_same_run_record_it_once(monkeypatch):
     assert elections._TIMES[SPREADS_S[2], elections.BROADCAST_MS, 1] == expected
 
 
+@pytest.mark.slow
 def test_the_curves_do_not_depend_on_how_often_one_asks(monkeypatch, whole):
     monkeypatch.setattr(elections, "_TIMES", {})
     again = elections_panel(slice_s=0.01, **FEW).complete()
@@ -83,6 +84,7 @@ def test_more_runs_prolong_the_curves_and_change_none(whole):
         assert curves(longer, "levels")[name]["runs"] == 40 and c["runs"] == 20
 
 
+@pytest.mark.slow
 def test_every_slider_changes_the_finished_curves(whole):
     def times(panel):
         return [curve["ms"] for curve in panel.view["graphs"]["levels"]]
@@ -93,6 +95,7 @@ def test_every_slider_changes_the_finished_curves(whole):
         assert times(elections_panel(**FEW | {name: value}).complete()) != times(whole), name
 
 
+@pytest.mark.slow
 def test_a_curve_without_any_leader_is_given_up():
     panel = elections_panel(runs=60).complete()
     same = curves(panel, "spreads")["150–150 ms"]
@@ -117,6 +120,7 @@ def test_the_quickest_range_is_the_one_with_the_smallest_median(whole):
     assert elections.range_text(LEVELS_S[int(told)]) == quickest
 
 
+@pytest.mark.slow
 def test_on_a_slow_network_short_timeouts_elect_nobody():
     for _run in range(elections.HOPELESS_RUNS):
         elections.run_more(LEVELS_S[1], elections.SLOW_BROADCAST_MS, 1)
@@ -132,6 +136,7 @@ def test_a_recording_has_all_runs_because_a_page_cannot_ask_for_more():
     assert done == total > 20
 
 
+@pytest.mark.slow
 def test_no_option_has_come_true_until_all_its_runs_are_there():
     panel = elections_panel(seed=99, slice_s=0.0, **FEW)
     assert panel.view["runs"][0] < panel.view["runs"][1] and panel.view["answers"] == {}
@@ -212,6 +217,7 @@ def test_a_close_up_ends_with_the_only_election_that_succeeds(whole):
         assert won == [run["lanes"][0][-1]]
 
 
+@pytest.mark.slow
 def test_the_fastest_range_is_still_marked_at_the_latency_of_another_scenario():
     view = elections_panel(broadcast_ms=elections.SLOW_BROADCAST_MS, **FEW).complete().view
     assert view["answers"]["level"]["because"].startswith(view["guide"][-1]["row"])

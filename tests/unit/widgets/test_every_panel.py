@@ -63,6 +63,7 @@ def shown(panel, values: dict, whole: bool = False) -> str:
 
 
 # The elections panel's first answer depends on the machine's speed, so test_elections.py compares its finished curves.
+@pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name in READY if name != "elections_panel"])
 def test_every_control_changes_what_is_shown_in_some_scenario(name):
     panel = getattr(widgets, name)()
@@ -78,6 +79,7 @@ def test_every_control_changes_what_is_shown_in_some_scenario(name):
     assert not idle
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", READY)
 def test_a_panel_shows_a_seed_exactly_if_it_changes_something_in_some_scenario(name):
     panel = getattr(widgets, name)()
@@ -88,6 +90,7 @@ def test_a_panel_shows_a_seed_exactly_if_it_changes_something_in_some_scenario(n
     assert panel.spec.get("chance", True) == seeds
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "place"), LEARNERS)
 @pytest.mark.parametrize(("mine", "told"), [(Raises, "not written yet"), (Hangs, "endless loop")])
 def test_a_learners_class_that_raises_or_hangs_is_told_and_does_not_end_the_panel(monkeypatch, name, place, mine, told):
@@ -98,6 +101,7 @@ def test_a_learners_class_that_raises_or_hangs_is_told_and_does_not_end_the_pane
     assert panel.spec["title"] in panel.text()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", READY)
 def test_a_panel_is_plain_json_with_at_most_seven_controls_in_sight(name, language):
     panel = getattr(widgets, name)()
@@ -119,6 +123,7 @@ def bets(name: str) -> Iterator[tuple[dict, str]]:
             yield asked, panel.view["answers"][asked["name"]]["answer"]
 
 
+@pytest.mark.slow
 def test_the_longest_option_is_no_more_often_true_than_chance_would_have_it(language):
     found = {(asked["text"], answer): asked["options"] for name in READY for asked, answer in bets(name)}
     true, expected, variance = 0.0, 0.0, 0.0

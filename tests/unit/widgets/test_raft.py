@@ -43,6 +43,7 @@ def test_every_scenario_has_a_question_whose_answer_comes_from_its_run(name):
     assert {"story": name, "faults": panel.params["faults"]}.items() <= chosen["params"].items()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", STORIES)
 def test_raft_keeps_all_its_promises_in_every_scenario_whatever_the_timeouts(name):
     for values in ({}, {"timeouts": "random", "seed": 5}, {"pre_vote": True}, {"no_op": True}):
@@ -115,6 +116,7 @@ def test_the_changes_of_the_logs_add_up_to_the_logs_of_the_trace(name):
             assert [entry[0] for entry in logs[place]] == [term for term, _command in log]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pre_vote", [False, True])
 @pytest.mark.parametrize("name", STORIES)
 def test_every_turn_of_the_model_is_a_row_of_its_table(name, pre_vote):
@@ -125,6 +127,7 @@ def test_every_turn_of_the_model_is_a_row_of_its_table(name, pre_vote):
     assert seen.items() <= table.items()
 
 
+@pytest.mark.slow
 def test_all_rows_of_the_table_are_taken_in_one_scenario_or_another():
     seen = set()
     for name in STORIES:
@@ -197,6 +200,7 @@ def test_there_is_a_limit_to_writes_by_hand():
 # A learner's class
 
 
+@pytest.mark.slow
 def test_a_class_with_the_contract_runs_like_the_model():
     class Mine(Raft):
         pass

@@ -57,6 +57,7 @@ def test_a_correct_answer_passes_even_with_receipts_from_an_earlier_run(pay):
     assert judge(pay).passed and judge(pay).passed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("body", "message"),
     [

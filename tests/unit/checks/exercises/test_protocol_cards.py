@@ -56,6 +56,7 @@ def test_a_card_opens_at_the_first_bad_step(name, mutant, text, kind):
     assert text in verdict.message and Trace.from_json(verdict.trace)[verdict.at].kind == kind
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("mutant", "checks"),
     [

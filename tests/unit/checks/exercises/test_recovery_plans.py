@@ -123,6 +123,7 @@ def weaken_recovery(rng, plan):
             component["strategy"] = "pilot_light" if component["strategy"] == "warm_standby" else "backup_restore"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("topic", "weaken", "cost_check"),
     [("backup_plan", weaken_backups, "budget"), ("dr_plan", weaken_recovery, "money")],

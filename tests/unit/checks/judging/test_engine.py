@@ -137,6 +137,7 @@ def test_code_cannot_skip_hidden_cases_by_imitating_the_runner(name):
     assert "burst" in failed(answer("self.at = self.clock()\n", evade), shorten=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hang", ["while True: pass", "threading.Event().wait(2)"])
 def test_a_hang_costs_its_own_check_and_the_full_timeout_only_once(hang):
     names = answer(

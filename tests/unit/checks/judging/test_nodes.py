@@ -177,6 +177,7 @@ def test_the_model_checker_asks_for_many_steps_at_once():
     assert found.exhausted and len(messages) * 3 < found.handled
 
 
+@pytest.mark.slow
 def test_a_handler_that_does_not_return_is_a_failure_and_is_waited_for_once():
     begun = []
 
@@ -273,6 +274,7 @@ class Dice(Node):
             ctx.send(sender, message - 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_running_ahead_saves_round_trips_and_changes_nothing(seed):
     faults = [crash("A", 0.2501), restart("A", 0.26), skew("B", 0.1, 1.0, 1.5), restart("C", 1.0)]
@@ -348,6 +350,7 @@ def test_a_world_whose_chance_is_elsewhere_cannot_be_copied():
         world.copy()
 
 
+@pytest.mark.slow
 def test_a_loop_without_end_crashes_its_node_and_the_world_goes_on():
     trace = World({"A": remote_factory(subject_of(Held=Held), named("Held")), "B": Busy}, Scenario(3.0)).run().trace()
     assert "ran too long and was stopped" in trace.of("error")[0].detail

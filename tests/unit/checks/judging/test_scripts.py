@@ -27,7 +27,6 @@ class Unscripted(Subject):
         return {}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", CASES)
 def test_a_verdict_is_the_same_whether_the_judge_is_asked_or_a_script_answers(name):
     task, check = TASKS[name.partition(".")[0]], judging.find(name)

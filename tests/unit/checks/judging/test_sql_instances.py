@@ -90,6 +90,7 @@ class Ticks:
         self.count += 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "code",
     [
@@ -121,6 +122,7 @@ def test_a_loop_after_a_crash_and_a_background_thread_end_with_their_run():
     assert_stopped(ticks)
 
 
+@pytest.mark.slow
 def test_interrupting_the_kernel_stops_the_loop_and_restores_the_variables(interruptible):
     code = f"N = 0\ndef count(self):\n global N\n N = 1\n INTERRUPT()\n {STUBBORN.format('BaseException')}"
     names = load(code, TICKS=(ticks := Ticks()), INTERRUPT=_thread.interrupt_main)

@@ -197,6 +197,7 @@ def test_a_run_takes_messages_and_timers_as_long_as_the_story_says():
                 assert took_s in allowed and math.isclose(at_s, round(at_s), abs_tol=0.1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", CASES, ids=lambda c: f"{c.slow_s}{c.d_votes}{c.e_votes}")
 def test_no_run_of_the_simulator_leaves_what_the_search_has_found(case):
     known = {t: {_seen(m.at_s, m.node) for m in all_runs().moments(t, case)} for t in SECONDS}

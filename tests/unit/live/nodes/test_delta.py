@@ -125,6 +125,7 @@ def mutate(rng, value):
     return value + "y" if isinstance(value, str) and rng.random() < 0.5 else generate(rng, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_random_edits_round_trip_exactly(seed):
     rng = random.Random(seed)

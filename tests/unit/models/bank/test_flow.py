@@ -80,6 +80,7 @@ def never(write: bool, error: str, attempt: int, chance: float) -> None:
     return None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("connections", "retry", "about"),
     [(400, retry_at_once, 1.0), (160, never, 0.7), (160, database_retry, 0.15)],

@@ -83,6 +83,7 @@ def test_letting_traffic_back_too_soon_restarts_a_stampede():
     assert outcome(played(stampede, "0:00 shed accounts 80", "12:00 shed accounts 0")).mitigated_s is not None
 
 
+@pytest.mark.slow
 def test_the_score_falls_with_delay_and_with_extra_actions():
     scenario = scenario_at("gray-zone", "zone-a")
     scores = [debrief(scenario, f"{minute}:00 drain zone-a").score for minute in (3, 10, 25)]

@@ -135,6 +135,7 @@ def test_a_noted_timeout_runs_down_from_the_nodes_last_message():
     assert rings == {1, 0.67, 0.33}
 
 
+@pytest.mark.slow
 def test_a_note_on_a_delivery_is_no_timer_and_applies_only_to_the_authors_run():
     trace = explore(NODES, [always("few", lambda s: s["A"].count < 1)]).trace()
     script = {"goal": "win", "notes": {"A start 1": "serves", "B deliver 1": "returns"}}

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 
+import pytest
+
 from faultlab.models.bank.play import NAIVE, SOUND
 from faultlab.widgets import balancing_panel, regions_panel, world_panel
 from faultlab.widgets.bank.parts import PARTS
@@ -47,6 +49,7 @@ def test_what_a_learner_writes_is_no_part_of_the_pages_code():
         assert [one["spec"]["title"] for one in recordings_in(text)] == [HOSTILE] * 2
 
 
+@pytest.mark.slow
 def test_only_what_a_design_changes_counts_as_a_replaced_part_of_the_bank():
     now, before = recorded(replace(NAIVE, bulkheads=SOUND.bulkheads))
     (spoilt,) = (view for preset, view in before.scenarios() if preset["name"] == "fraud")

@@ -148,6 +148,7 @@ FAULTS = st.lists(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=examples(40), deadline=None)
 @given(st.lists(FAULTS, min_size=2, max_size=4))
 def test_patches_add_up_to_the_whole_trace(schedules):

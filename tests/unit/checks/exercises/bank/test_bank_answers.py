@@ -89,6 +89,7 @@ def test_a_slip_in_one_entry_of_a_plan_costs_the_others_nothing(name, answer, fr
     assert verdict_on(name, answer).fraction == pytest.approx(fraction)
 
 
+@pytest.mark.slow
 def test_a_silent_processor_answers_within_ten_seconds():
     def answer(self, now_s, payment, answer):
         assert now_s - sent_s.pop(payment, now_s) <= 10

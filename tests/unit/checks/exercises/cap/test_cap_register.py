@@ -128,10 +128,12 @@ def test_who_knows_what_no_message_has_told_it_keeps_something_outside_itself():
         assert name != "ap_at_once" or "check for a global" in message
 
 
+@pytest.mark.slow
 def test_a_run_that_would_not_end_by_itself_is_ended_and_said_so():
     assert "reached its event limit" in verdict_on("cap_register.ap_heals", NeverRests).message
 
 
+@pytest.mark.slow
 def test_who_tells_the_others_every_30_ms_is_not_taken_for_one_that_never_rests():
     class Talkative(model.APRegister):
         def __init__(self):

@@ -72,6 +72,7 @@ def test_there_is_a_check_for_each_kind_of_data():
     assert {name.split(".")[1] for name in NAMES} == set(KINDS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_right_answer_is_right_with_hidden_seeds_too(name):
     verdict = verdict_on(RIGHT, name, hidden=True)

@@ -102,6 +102,7 @@ def test_a_class_that_raises_is_wrong_and_the_error_is_shown(name):
     assert verdict.status == judging.WRONG and "KeyError in on_start: 'no such thing'" in verdict.message
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_any_part_of_a_schedule_is_a_schedule(name):
     rng = random.Random(name)
@@ -436,6 +437,7 @@ def test_the_judge_reads_no_field_of_a_node():
     assert all(p.look(s)[0] for p in promises(["x"]))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("title", checks.WAYS)
 def test_every_search_begins_where_the_classes_of_the_course_can_be_led(title):
     stage = checks.WAYS[title]

@@ -111,6 +111,7 @@ def test_lists_and_tuples_are_the_same_and_what_a_step_does_not_have_is_filled_i
     assert read.log == read.disk["log"] == ((1, ("ann.1", ("write", "x", (1,)))), (2, None))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("message", "said"),
     [
@@ -285,6 +286,7 @@ def test_a_handler_that_raises_on_the_way_to_a_situation_is_named_with_its_trace
         assert 'raise KeyError("no such call")' in verdict.traceback
 
 
+@pytest.mark.slow
 def test_nodes_that_never_come_to_rest_are_stopped():
     class Storms(Raft):
         def on_message(self, ctx, sender, message):

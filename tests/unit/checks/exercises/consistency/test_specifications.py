@@ -37,6 +37,7 @@ def failures(spec, answer, **options):
     return {rule: verdict for rule, verdict in verdicts.items() if not verdict}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("spec", SPECS)
 def test_generated_cases_exercise_every_rule_and_the_reference_passes(spec):
     subject = Subject(LocalChannel({"Answer": reference(spec.topic, spec.objects[0])}))
@@ -90,6 +91,7 @@ def test_the_correct_sample_carts_follow_the_contract(correct):
     assert not failures(cart.Cart, correct)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("buggy", [one for group in carts.WRONG_CARTS.values() for one in group])
 def test_the_buggy_sample_carts_violate_the_contract(buggy):
     assert failures(cart.Cart, buggy, shorten=False)

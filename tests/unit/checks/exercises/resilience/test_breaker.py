@@ -58,6 +58,7 @@ def test_generated_cases_exercise_every_rule():
     assert satisfied >= set(SPECIFIED)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "expected"),
     [("one_too_late", ["threshold"]), ("never_forgets", ["window"]), ("recovers_after_the_moment", ["recovery_edge"])],

@@ -156,6 +156,7 @@ def test_a_verdict_speaks_the_language_of_the_learner():
     assert "при требуемых 99,5%" in verdict.message and "обычном трафике" in verdict.to_text()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("data", [RIGHT, changed(("pools", 1, "connections"), 0), changed(("routes", "admin"), "api")])
 def test_simulating_compartments_separately_changes_no_result(data):
     design, trial = Design.from_data(data), judging.Trial(Subject(LocalChannel({})), [], 0, False)

@@ -1,0 +1,171 @@
+"""The tiers divide the suite without gaps or overlap, and `make test` keeps its promises about the fast one."""
+
+import os
+import re
+import subprocess
+import sys
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+import pytest
+
+from tests.runner import tiers
+from tests.runner.durations import Durations
+
+ROOT = Path(__file__).resolve().parents[3]
+# Stands in for Python in the Makefile's recipes.
+FAKE_PYTHON = """#!/bin/sh
+case $1 in
+  tests/chromium.py) echo "$FOUND_CHROMIUM" ;;
+  *) echo "$@"; exit "${PYTEST_STATUS:-0}" ;;
+esac
+"""
+MAKE_VARIABLES = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "TESTS", "PYTEST", "SHARD", "FAULTLAB_THOROUGH", "CI")
+
+
+def environment(**variables):
+    """Without the settings of the `make` that's running this test."""
+    return {name: value for name, value in os.environ.items() if name not in MAKE_VARIABLES} | variables
+
+
+@pytest.fixture
+def make(tmp_path):
+    python = tmp_path / "python"
+    python.write_text(FAKE_PYTHON, encoding="utf-8")
+    python.chmod(0o755)
+    (tmp_path / "Makefile").symlink_to(ROOT / "Makefile")
+
+    def run(*arguments, **variables):
+        command = ["make", "install=:", "RUN=./python", *arguments]
+        variables = environment(**{"FOUND_CHROMIUM": "chromium", **variables})
+        return subprocess.run(command, cwd=tmp_path, env=variables, capture_output=True, text=True)
+
+    return run
+
+
+def tiers_run(done):
+    return re.findall(r"--tier (\w+)", done.stdout)
+
+
+@pytest.mark.parametrize("chromium", ["chromium", ""])
+@pytest.mark.parametrize("status", [0, 1])
+def test_make_test_ends_by_naming_the_rest_and_keeps_the_status(make, status, chromium):
+    done = make("test", PYTEST_STATUS=str(status), FOUND_CHROMIUM=chromium)
+    assert tiers_run(done) == ["fast"]
+    assert bool(done.returncode) == bool(status)
+    assert "`make test-rest`" in done.stdout.splitlines()[-1]
+    assert ("not browser" in done.stdout) == (not chromium)
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ["test", "TESTS=tests/browser"],
+        ["test", "PYTEST=-x -k breaker"],
+        ["test", "PYTEST=-m browser"],
+        ["test", "PYTEST=--lf"],
+        ["test", "PYTEST=tests/hub"],
+        ["thorough"],
+    ],
+    ids=" ".join,
+)
+def test_tests_that_are_picked_run_whatever_their_tier(make, arguments):
+    done = make(*arguments)
+    assert tiers_run(done) == ["all"] and "Left out" not in done.stdout
+
+
+@pytest.mark.parametrize("option", ["PYTEST=-x --maxfail=3", "SHARD=2/4", "FAULTLAB_THOROUGH=0"])
+def test_other_options_keep_make_test_fast(make, option):
+    assert tiers_run(make("test", option)) == ["fast"]
+
+
+@pytest.mark.parametrize("name", [name for name in tiers.SELECTIONS if name != tiers.FAST])
+def test_each_selection_has_a_target_that_fails_with_its_tests(make, name):
+    done = make(f"test-{name}", PYTEST_STATUS="1")
+    assert tiers_run(done) == [name] and done.returncode != 0
+
+
+def test_ci_refuses_to_run_without_a_browser(make):
+    done = make("test", CI="true", FOUND_CHROMIUM="")
+    assert done.returncode != 0 and tiers_run(done) == []
+
+
+@pytest.mark.parametrize(
+    ("arguments", "shard", "targets"),
+    [
+        ([], "", ["setup", "lint", "test", "test-rest"]),
+        ([], "2/4", ["setup", "test", "test-rest"]),
+        (["thorough"], "", ["setup", "lint", "thorough"]),
+    ],
+)
+def test_ci_lints_and_runs_the_fast_tests_before_the_rest(tmp_path, arguments, shard, targets):
+    fakes = {"bin/make": 'echo "$@"', "bin/id": "echo 1000", "bin/git": "echo false", ".venv/bin/python": ":"}
+    scripts = {name: f"#!/bin/sh\n{body}\n" for name, body in fakes.items()}
+    for name, text in {**scripts, ".ci/run": (ROOT / ".ci/run").read_text("utf-8")}.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text, encoding="utf-8")
+        (tmp_path / name).chmod(0o755)
+    variables = environment(PATH=f"{tmp_path / 'bin'}{os.pathsep}{os.environ['PATH']}", SHARD=shard)
+    output = subprocess.check_output([tmp_path / ".ci/run", *arguments], env=variables, text=True)
+    assert output.split() == targets
+
+
+@pytest.mark.parametrize(
+    ("path", "markers", "tier"),
+    [
+        ("tests/new/test_new.py", [], "fast"),
+        ("tests/new/test_new.py", ["slow"], "course"),
+        ("tests/grading/test_new.py", ["sandbox"], "grading"),
+        ("tests/grading/test_new.py", ["sandbox", "browser"], "browser"),
+        ("tests/grading/test_new.py", ["sandbox", "essential"], "fast"),
+        ("tests/grading/test_new.py", ["essential", "server"], "servers"),
+        ("tests/hub/test_new.py", [], "servers"),
+    ],
+)
+def test_a_tier_follows_from_the_path_and_the_markers(path, markers, tier):
+    assert tiers.tier_of(path, markers) == tier
+
+
+def test_every_path_that_the_tiers_name_has_tests():
+    files = [path.relative_to(ROOT).as_posix() for path in (ROOT / "tests").rglob("test_*.py")]
+    for patterns in (tiers.SLOW_PATHS, *tiers.PATHS_BY_TIER.values()):
+        assert [pattern for pattern in patterns if not any(fnmatchcase(file, pattern) for file in files)] == []
+
+
+def collect(selection, **variables):
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-p", "no:cacheprovider", "--tier", selection]
+    output = subprocess.check_output(command, cwd=ROOT, env=environment(**variables), text=True)
+    return {line for line in output.splitlines() if line.startswith("tests/") and "::" in line}
+
+
+@pytest.fixture(scope="module")
+def fast():
+    return collect("fast", FAULTLAB_IGNORE_CHANGES="1")
+
+
+@pytest.mark.slow
+def test_the_fast_tier_is_the_same_whatever_has_changed(fast):
+    # An unknown base makes every file count as changed.
+    assert collect("fast", FAULTLAB_IGNORE_CHANGES="", FAULTLAB_BASE="no-such-commit") == fast
+
+
+@pytest.mark.slow
+def test_the_fast_tier_takes_at_most_a_sixth_of_the_recorded_time(fast):
+    """The goal is a fifth, but that includes installing and collecting, which aren't recorded."""
+    rest = collect("rest", FAULTLAB_IGNORE_CHANGES="1")
+    assert not fast & rest
+    durations = Durations(ROOT)
+    assert durations.total_s(fast) <= durations.total_s(fast | rest) / 6, "Mark the slowest new tests as `slow`."
+
+
+@pytest.mark.slow
+def test_the_fast_tier_has_every_package_and_chapter_and_the_main_job(fast):
+    files = {test.partition("::")[0] for test in fast}
+    folders = [*ROOT.glob("tests/unit/*/"), *ROOT.glob("tests/grading/*/")]
+    with_tests = {folder.relative_to(ROOT).as_posix() for folder in folders if any(folder.rglob("test_*.py"))}
+    assert [folder for folder in with_tests if not any(file.startswith(f"{folder}/") for file in files)] == []
+    chapters = {path.relative_to(ROOT).as_posix() for path in ROOT.glob("tests/notebooks/test_*_numbers.py")}
+    assert chapters and chapters <= files
+    assert {"tests/library/test_pytest_plugin.py", "tests/javascript/test_node.py"} <= files
+    assert "tests/grading/test_exercise_graded.py::test_the_solution_has_full_marks[backup]" in fast
+    assert "tests/browser/test_panel_breaker.py" in files
