@@ -9,6 +9,7 @@
    could be imported any more, the next place is drawn: such mistakes say nothing about the tests.
 3. Each mistake is planted in a copy of the project. The files that reach it run until a test fails, that of the same
    name first, then the quick ones. A time-out is a failure.
+4. Only the fast tests, which `make test` runs, get the first try. The mistakes that survive them then face the rest.
 
 A mistake is known by its function and its line, so it is found again after a module has moved. Browser tests are left
 out. What runs only inside the sandbox cannot leave marks: it is taken to be reached by the tests of the sandbox.
@@ -44,7 +45,11 @@ import psutil
 ROOT = Path(__file__).resolve().parents[1]
 PACKAGES = ("course/faultlab/sim", "course/faultlab/models", "course/faultlab/checks", "autograder")
 NOT_OURS = ("answers", "stub")
-SUITE = ("tests/unit", "tests/reference", "tests/notebooks", "tests/compatibility", "tests/grading")
+SUITE = ("tests/unit", "tests/reference", "tests/notebooks", "tests/compatibility", "tests/grading", "tests/library")
+FAST, REST = TIERS = ("fast", "rest")
+PARALLEL = ("-n", "auto", "--maxprocesses", "4")
+# Tests that take less than this together finish sooner without the workers' startup.
+PARALLEL_FROM_S = 40
 CONFINED = ("autograder/sandbox/worker.py", "launch.py")
 TIMED = ("tests/grading", "tests/unit/live")
 SPARE = 4
@@ -57,7 +62,7 @@ ARITHMETIC = {ast.Add: ("+", "-"), ast.Sub: ("-", "+"), ast.Mult: ("*", "+"), as
 ARITHMETIC |= {ast.FloorDiv: ("//", "*"), ast.Mod: ("%", "+")}
 BOOLEAN = {ast.And: ("and", "or"), ast.Or: ("or", "and")}
 # Leaves a mark where somebody takes them, and is None everywhere.
-MARK = "(getattr(__import__('builtins'), 'reached_', bool)(NUMBER) and None)"
+MARK = "(getattr(__import__('builtins'), 'reached_', bool)(_mark_number_) and None)"
 TAKE_MARKS = """
 import builtins, os
 seen = set()
@@ -81,7 +86,7 @@ WORDS = {"_", "N_", "note", "log", "debug", "info", "warning", "error", "excepti
 @dataclass
 class Mutant:
     """A line of a function, and what it becomes. `nth` counts equal lines in the function; `marked` is the line with a
-    mark where it would change."""
+    mark where it would change. `reached` has the test files that reach the line in each tier."""
 
     path: str
     function: str
@@ -91,8 +96,9 @@ class Mutant:
     before: str
     after: str
     marked: str = ""
-    reached: list[str] = field(default_factory=list)
+    reached: dict[str, list[str]] = field(default_factory=dict)
     killed_by: str | None = None
+    killed_in: str | None = None
 
     def __str__(self) -> str:
         change = f"    - {self.before.strip()}\n    + {self.after.strip()}"
@@ -262,7 +268,7 @@ class Copy:
         self.environment = {**os.environ, "PYTHONPATH": os.pathsep.join(paths), "PYTHONDONTWRITEBYTECODE": "1"}
         # The copy has no Git history, so every sample would otherwise widen beyond what `make test` runs.
         self.environment["FAULTLAB_IGNORE_CHANGES"] = "1"
-        self.seconds: dict[str, float] = defaultdict(float)
+        self.seconds: dict[str, dict[str, float]] = {tier: defaultdict(float) for tier in TIERS}
         self.failing: list[str] = []
 
     def compile(self) -> None:
@@ -295,7 +301,8 @@ class Copy:
             while (status := process.poll()) is None:
                 time.sleep(0.2)
                 with contextlib.suppress(psutil.Error, ProcessLookupError):  # it may end meanwhile
-                    if time.monotonic() > end_s or process.memory_info().rss > MEMORY_BYTES_MAX:
+                    largest = max(one.memory_info().rss for one in (process, *process.children()))
+                    if time.monotonic() > end_s or largest > MEMORY_BYTES_MAX:
                         os.killpg(process.pid, signal.SIGKILL)
             output.seek(0)
             return status, output.read()
@@ -310,66 +317,78 @@ class Copy:
         file.write_text("\n".join(changed), encoding="utf-8")
         return text
 
-    def mark(self, mutants: list[Mutant], suite: list[str]) -> None:
-        """Run the suite once, and note for each mistake the test files that reach its line."""
+    def mark(self, mutants: list[Mutant], suite: list[str], tier: str) -> None:
+        """Run a tier of the suite once, and note for each mistake the test files that reach its line."""
         marked: dict[str, dict[int, str]] = defaultdict(dict)
         for number, mutant in enumerate(mutants):
-            marked[mutant.path].setdefault(mutant.line, mutant.marked.replace("NUMBER", str(number)))
+            marked[mutant.path].setdefault(mutant.line, mutant.marked.replace("_mark_number_", str(number)))
         before = {path: self.change(path, lines) for path, lines in marked.items()}
         self.compile()
-        status, output = self.test(
-            f"--junitxml={self.report}", "-o", "junit_family=xunit1", *suite, MARKS=str(self.marks)
-        )
+        self.marks.unlink(missing_ok=True)
+        self.report.unlink(missing_ok=True)
+        report = (f"--junitxml={self.report}", "-o", "junit_family=xunit1")
+        status, output = self.test(f"--tier={tier}", *PARALLEL, *report, *suite, MARKS=str(self.marks))
         for path, text in before.items():
             (self.root / path).write_text(text, encoding="utf-8")
         self.compile()
-        if status not in (0, 1) or not self.report.exists():
+        if status not in (0, 1, 5) or not self.report.exists():
             sys.exit(output[-3000:])
+        seconds = self.seconds[tier]
         for case in ElementTree.parse(self.report).iter("testcase"):
             file = case.get("file") or ""
-            self.seconds[file] += float(case.get("time") or 0)
+            seconds[file] += float(case.get("time") or 0)
             if case.find("failure") is not None or case.find("error") is not None:
                 self.failing.append(f"{file}::{case.get('name')}")
+                print(f"Ignoring {self.failing[-1]}, which fails without a mutant.", flush=True)
         files: dict[tuple[str, int], set[str]] = defaultdict(set)
         for line in self.marks.read_text("utf-8").splitlines() if self.marks.exists() else ():
             index, _space, file = line.partition(" ")
             files[mutants[int(index)].path, mutants[int(index)].line].add(file)
-        inside = [file for file in self.seconds if "sandbox" in Path(file).name]
+        inside = [file for file in seconds if "sandbox" in Path(file).name]
         for mutant in mutants:
             found = files[mutant.path, mutant.line] | set(inside if mutant.path.endswith(CONFINED) else ())
-            mutant.reached = self.in_order(mutant.path, [file for file in found if file in self.seconds])
+            mutant.reached[tier] = self.in_order(mutant.path, [file for file in found if file in seconds], tier)
 
-    def in_order(self, path: str, files: list[str]) -> list[str]:
+    def in_order(self, path: str, files: list[str], tier: str) -> list[str]:
         """That of the same name first, then the quick ones."""
         stem = Path(path).stem
-        return sorted(files, key=lambda file: (stem not in Path(file).stem, self.seconds[file]))
+        return sorted(files, key=lambda file: (stem not in Path(file).stem, self.seconds[tier][file]))
 
-    def kill(self, mutant: Mutant) -> bool:
+    def total_s(self, files: list[str], tier: str) -> float:
+        return sum(self.seconds[tier][file] for file in files)
+
+    def kill(self, mutant: Mutant, tier: str) -> bool:
         """Whether the mistake was planted; `killed_by` says what noticed it."""
         before = self.change(mutant.path, {mutant.line: mutant.after})
+        reached = mutant.reached[tier]
         try:
-            for files in filter(None, (mutant.reached[:1], mutant.reached[1:])):
-                status, mutant.killed_by = self.noticed(files, [])
+            for files in filter(None, (reached[:1], reached[1:])):
+                status, mutant.killed_by = self.noticed(files, [], tier)
                 if status not in (0, 1, 5) and not mutant.killed_by:
                     return False
                 if mutant.killed_by:
+                    mutant.killed_in = tier
                     break
             return True
         finally:
             (self.root / mutant.path).write_text(before, encoding="utf-8")
 
-    def noticed(self, files: list[str], but: list[str]) -> tuple[int, str | None]:
+    def noticed(self, files: list[str], but: list[str], tier: str) -> tuple[int, str | None]:
         """The status of these tests, and the one that failed; `but` are not asked."""
         unasked = [f"--deselect={test}" for test in [*self.failing, *but] if test.partition("::")[0] in files]
-        status, output = self.test("-x", *unasked, *files, cpu_s=60 + int(3 * sum(self.seconds[f] for f in files)))
+        expected_s = self.total_s(files, tier)
+        workers = PARALLEL if len(files) > 1 and expected_s >= PARALLEL_FROM_S else ()
+        status, output = self.test("-x", f"--tier={tier}", *workers, *unasked, *files, cpu_s=60 + int(3 * expected_s))
         if status < 0:
             return status, f"time-out of {files[0]}"
         failed = re.search(r"^(?:FAILED|ERROR) (.+?)(?: - .*)?$", output, re.MULTILINE)
-        if status != 1 or not failed:
+        # With workers, -x ends the run as an interruption, whose status is 2.
+        stopped = status == 1 or (status == 2 and "stopping after" in output)
+        if not stopped or not failed:
             return status, None
         # What measures real time may fail on a busy machine for no other reason, but seldom twice.
         if failed[1].startswith(TIMED) and self.test(failed[1])[0] == 0:
-            return self.noticed(files, [*but, failed[1]])
+            return self.noticed(files, [*but, failed[1]], tier)
         return status, failed[1]
 
 
@@ -408,27 +427,44 @@ def main() -> int:
             for package in options.package or PACKAGES
             for part in drawn(root, package, options.count, options.seed)
         ]
-    planted: list[Mutant] = []
     with tempfile.TemporaryDirectory(prefix="mutants-") as place:
         copy = Copy(root, Path(place), options.pytest)
-        copy.mark([mutant for _package, part in parts for mutant in part], [*options.suite])
-        for test in copy.failing:
-            print(f"Ignoring {test}, which fails without a mutant.", flush=True)
+        for tier in TIERS:
+            copy.mark([mutant for _package, part in parts for mutant in part], [*options.suite], tier)
+        planted: list[Mutant] = []
         for _package_of, part in parts:
             for mutant in part:
-                if (mutant.reached or options.again) and copy.kill(mutant):
+                if (any(mutant.reached.values()) or options.again) and copy.kill(mutant, FAST):
                     planted.append(mutant)
-                    print(f"{mutant}\n    {mutant.killed_by or 'SURVIVES'}", flush=True)
-                    options.result.parent.mkdir(parents=True, exist_ok=True)
-                    options.result.write_text(
-                        json.dumps([asdict(m) for m in planted], indent=1) + "\n", encoding="utf-8"
-                    )
+                    print(f"{mutant}\n    {mutant.killed_by or 'survives the fast tests'}", flush=True)
+                    save(planted, options.result)
                     break
-    killed = Counter(_package(m.path) for m in planted if m.killed_by)
-    for package, count in Counter(_package(m.path) for m in planted).items():
-        print(f"{package:24} {killed[package]:3} of {count} noticed")
-    print(f"{'together':24} {killed.total():3} of {len(planted)}")
+        survivors = [mutant for mutant in planted if not mutant.killed_by]
+        for mutant in sorted(survivors, key=lambda one: copy.total_s(one.reached[REST], REST)):
+            copy.kill(mutant, REST)
+            print(f"{mutant}\n    {mutant.killed_by or 'SURVIVES'}", flush=True)
+            save(planted, options.result)
+    print(*summary(planted), sep="\n")
     return 0
+
+
+def save(planted: list[Mutant], path: Path) -> None:
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(json.dumps([asdict(mutant) for mutant in planted], indent=1) + "\n", encoding="utf-8")
+
+
+def summary(planted: list[Mutant]) -> list[str]:
+    groups: dict[str, list[Mutant]] = defaultdict(list)
+    for mutant in planted:
+        groups[_package(mutant.path)].append(mutant)
+    groups["total"] = planted
+    lines = [f"{'':24}{'injected':>10}{'caught':>10}{'by make test':>14}"]
+    for name, mutants in groups.items():
+        caught = [mutant for mutant in mutants if mutant.killed_by]
+        caught_fast = [mutant for mutant in caught if mutant.killed_in == FAST]
+        share = f" ({len(caught_fast) / len(caught):.0%})" if caught else ""
+        lines.append(f"{name:24}{len(mutants):10}{len(caught):10}{len(caught_fast):14}{share}")
+    return lines
 
 
 def _package(path: str) -> str:

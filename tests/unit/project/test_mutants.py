@@ -3,7 +3,7 @@
 import ast
 import shutil
 
-from tests.mutants import ROOT, Places, drawn, found_again
+from tests.mutants import FAST, REST, ROOT, Mutant, Places, drawn, found_again, summary
 
 EXAMPLE = '''
 LIMIT = 1
@@ -51,3 +51,16 @@ def test_the_same_mistake_is_found_after_its_module_has_moved(tmp_path):
     shutil.copy(ROOT / one.path, place)
     again = found_again(tmp_path, one)
     assert (again.path, again.after) == ("course/faultlab/elsewhere.py", one.after)
+
+
+def test_the_fast_tiers_share_is_of_the_mistakes_that_any_test_catches():
+    def planted(path, tier):
+        return Mutant(path, "f", 0, 1, "constant", "0", "1", killed_by=tier and "a test", killed_in=tier)
+
+    mutants = [planted("autograder/cli.py", tier) for tier in (FAST, FAST, FAST, REST, None)]
+    _heading, *rows = summary([*mutants, planted("course/faultlab/sim/node.py", None)])
+    assert [row.split() for row in rows] == [
+        ["autograder", "5", "4", "3", "(75%)"],
+        ["course/faultlab/sim", "1", "0", "0"],
+        ["total", "6", "4", "3", "(75%)"],
+    ]
