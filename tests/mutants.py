@@ -266,7 +266,7 @@ class Copy:
         (place / "sitecustomize.py").write_text(TAKE_MARKS, encoding="utf-8")
         paths = [str(p) for p in (place, self.root / "course", self.root)]
         self.environment = {**os.environ, "PYTHONPATH": os.pathsep.join(paths), "PYTHONDONTWRITEBYTECODE": "1"}
-        # The copy has no Git history, so every sample would otherwise widen beyond what `make test` runs.
+        # The copy has no Git history, so every sample would otherwise widen beyond what `make test-all` runs.
         self.environment["FAULTLAB_IGNORE_CHANGES"] = "1"
         self.seconds: dict[str, dict[str, float]] = {tier: defaultdict(float) for tier in TIERS}
         self.failing: list[str] = []

@@ -1,4 +1,4 @@
-"""What `make test` takes of what could be tested, and what only `make thorough` does.
+"""What `make test-all` takes of what could be tested, and what only `make thorough` does.
 
 A test that is worth its time only before a release is marked `thorough`. Of a list of cases `sampled` marks all but a
 few, and a property-based test takes its number of examples from `examples`.
@@ -17,7 +17,7 @@ MORE = 10
 
 
 def examples(number: int) -> int:
-    """How many examples hypothesis tries where `number` will do for `make test`."""
+    """How many examples hypothesis tries where `number` will do for `make test-all`."""
     return number * MORE if THOROUGH else number
 
 

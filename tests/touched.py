@@ -4,7 +4,7 @@
     python tests/touched.py breaker       every quick test of one topic
 
 A test is the nearer the fewer imports lie between its file and one that was changed. What has not begun when the time
-is up is left to `make test`, and said.
+is up is left to `make test-all`, and said.
 """
 
 from __future__ import annotations
@@ -155,7 +155,7 @@ class Limited:
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
         if self.left:
-            terminalreporter.write_line(f"The time was up: {self.left} tests further away are left to `make test`.")
+            terminalreporter.write_line(f"The time was up: {self.left} tests further away are left to `make test-all`.")
 
 
 def main(arguments: list[str]) -> int:

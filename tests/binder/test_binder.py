@@ -5,7 +5,7 @@ postBuild) run unchanged, in a fresh environment that holds the Python packages 
 starts as BinderHub starts it: `jupyter-lab` under a URL prefix, with 2 GiB of memory and no bubblewrap. Then a reader
 follows a README's badge, in Chromium.
 
-pip takes minutes for its line, so `make test` runs it with uv, after installing the dependencies from our own cache.
+pip takes minutes for its line, so by default we run it with uv, after installing the dependencies from our own cache.
 `make thorough` runs the line itself.
 """
 

@@ -35,9 +35,9 @@ from tests.touched import touches
 from tests.waiting import until
 from tests.workshop import Workshop, inspected, served
 
-# The panels share their controls, so `make test` operates only these, plus those that get every check.
+# The panels share their controls, so `make test-browser` operates only these, plus those that get every check.
 OPERATED = ("breaker_panel", "trace_panel", "crdt_panel", "cart_merge_panel")
-# Every check takes about 15 seconds more per panel, so `make test` leaves the rest of a wide change to `make thorough`.
+# Every check takes about 15 seconds more per panel, so the rest of a wide change is left to `make thorough`.
 WIDENED_MAX = 3
 
 

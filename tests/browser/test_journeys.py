@@ -1,6 +1,6 @@
 """A learner's path through a chapter and an exercise, on the site and in JupyterLab, using only what's on the screen.
 
-`make test` follows chapter 3.2: here as a page, and in JupyterLab as the start of the story in `test_grading_pages.py`.
+The default is chapter 3.2: here as a page, and in JupyterLab as the start of the story in `test_grading_pages.py`.
 Its exercise is in that story too, and in `test_site_notebooks.py`. `make thorough` adds every other chapter.
 """
 

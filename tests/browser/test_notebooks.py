@@ -4,7 +4,7 @@ Each runs once, in one language and one theme; `make thorough` adds the other tw
 languages, so that the other one can differ in words only, and those are held together without a kernel
 (`tests/notebooks`). Copies are opened, never the committed notebooks: running one saves outputs into it.
 
-`make test` runs chapter 3.2 and its exercise in `test_grading_pages.py` instead, by clicking.
+`make test-browser` runs chapter 3.2 and its exercise in `test_grading_pages.py` instead, by clicking.
 """
 
 from __future__ import annotations

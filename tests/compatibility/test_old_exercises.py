@@ -1,6 +1,6 @@
 """An exercise that was fetched from an earlier release, and solved correctly, still earns full marks.
 
-Most answers are the same from one release to the next. `make test` runs a check on each distinct answer once, with its
+Most answers are the same from one release to the next. The default runs a check on each distinct answer once, with its
 examples and one hidden seed, and leaves today's answers to `tests/grading`. `make thorough` runs every check of every
 copy with all its seeds.
 """

@@ -1,6 +1,6 @@
 """The reference solutions and the alternative solutions get full marks.
 
-In `make test`, each task's first alternative runs on the visible cases and one hidden seed, and the other solutions run
+By default, each task's first alternative runs on the visible cases and one hidden seed, and the other solutions run
 on the visible cases, except in `SLOW_TASKS`. After a change, and in `make thorough`, they all get two hidden seeds.
 `test_exercise_graded.py` grades the references in full, and `test_ledger_answers.py` has the ledger's solutions.
 """

@@ -1,4 +1,4 @@
-"""The known answers of capstone-ledger. They run on PostgreSQL, so `make test` does less than for other tasks.
+"""The known answers of capstone-ledger. They run on PostgreSQL, so `make test-grading` does less than for other tasks.
 
 A mutant runs once instead of twice, and three alternative solutions get only the first example of each check. The
 reference is graded in `test_exercise_graded.py`. `make thorough` and `make gates` run everything.

@@ -1,6 +1,6 @@
 """Every failure card ends with a snippet that fails for the wrong answer and passes for the reference.
 
-`make test` tries one mutant per task, and `make thorough` tries them all.
+`make test-grading` tries one mutant per task, and `make thorough` tries them all.
 """
 
 import pytest

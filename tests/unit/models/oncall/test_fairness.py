@@ -36,7 +36,7 @@ def test_the_smallest_and_the_largest_incident_that_a_seed_can_pick_are_solvable
             assert is_solved(debrief(scenario)), (target, size)
 
 
-# A long log takes a replay per action, so `make test` tries it on only a few kinds.
+# A long log takes a replay per action, so `make test-all` tries it on only a few kinds.
 @pytest.mark.parametrize("response", BLIND)
 def test_a_response_that_ignores_the_telemetry_scores_poorly(response):
     log = BLIND[response]
