@@ -32,7 +32,10 @@ BLOCK = re.compile(r"^<!-- links: (\w+) (\w+) -->\n.*?^<!-- /links -->$", re.DOT
 _CLONE = re.compile(r"git clone (?:<repository URL>|https://\S+)")
 # What each kind of block says once there's an address, and what it says until then.
 PUBLISHED = {
-    "readme": N_("**[Open the course in your browser]({site})** · [![Launch on Binder]({badge})]({binder})"),
+    "readme": N_(
+        "**[Open the course in your browser]({site})** · [![Launch on Binder]({badge})]({binder}) · "
+        "`git clone {address}`"
+    ),
     "index": N_("Open [the course site]({site}), launch [Binder]({binder}), or clone [the repository]({address})."),
     "site": N_(
         "You're on the course site now. You can also launch [Binder]({binder}) or clone [the repository]({address})."

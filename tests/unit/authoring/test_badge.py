@@ -80,7 +80,7 @@ def test_a_new_address_replaces_the_old_one_everywhere(copy, new):
     assert all(new in text and "first/place" not in text for text in texts.values())
     for name, language in READMES.items():
         assert re.findall(r"https://mybinder\.org/v2/[^)]+", texts[name]) == [launch_url(new, language)]
-        assert f"({site_url(new)})" in texts[name]
+        assert f"({site_url(new)})" in texts[name] and f"git clone {new}" in texts[name]
         assert launch_url(new, language) in texts[INDEX]
     assert "Открыть курс в браузере" in texts["README.ru.md"]
     assert set_repository(new, copy) == []
