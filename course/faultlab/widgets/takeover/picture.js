@@ -2,9 +2,9 @@
 // the controller's decisions (`view.decisions`), and the writes (`view.writes`: [sent at, server, outcome, done at]).
 
 import { clusterView } from "../kit/_cluster/view.js";
-import { centered, drawPath, drawRect, firstFit, markByName, markEach, measure, moveTo, overriding,
+import { centered, drawPath, drawRect, firstFit, markByName, markEach, markIf, measure, overriding,
   rightAligned, shownIf, textAt } from "../kit/_shorthands.js";
-import { arrowHead, hatch, mark, marks, round, shapes, widthOf } from "../kit/drawing.js";
+import { arrowHead, hatch, mark, marks, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 
 const ROW = { top: 10, step: 48, band: 22 };
 // In a wide panel, each server is level with its log. On a phone, the logs go underneath.
@@ -185,9 +185,12 @@ function drawLogs(view, ctx, { x, y, width }) {
       const pale = !hue || names.every((server) => has(server, write));
       const stateClass = `fl-entry fl-hue-${hue} ${pale ? "fl-takeover-pale" : ""}`;
       const className = erased ? "fl-entry fl-hue-failed" : stateClass;
-      moveTo(g, column(write), rowY(i), { class: stored ? className : "fl-log-slot", "data-open": erased || !acked.includes(write) });
-      drawRect(g, "box", { x: -boxWidth / 2, y: -boxHeight / 2, width: boxWidth, height: boxHeight, rx: boxWidth / 5 });
-      centered(g, "number", { y: 5, display: !(stored && cellWidth > 20) && "none" }, erased ? "✕" : k + 1, cellWidth > 30 ? "fl-big" : "fl-strong");
+      // Every cell moves when a column is added. Moving its group instead would make the browser restyle it too.
+      setAttributes(g, { class: stored ? className : "fl-log-slot", "data-open": erased || !acked.includes(write) });
+      const [middleX, middleY] = [column(write), rowY(i)];
+      drawRect(g, "box", { x: middleX - boxWidth / 2, y: middleY - boxHeight / 2, width: boxWidth, height: boxHeight, rx: boxWidth / 5 });
+      markIf(g, "number", stored && cellWidth > 20, (group) =>
+        centered(group, "text", [middleX, middleY + 5], erased ? "✕" : k + 1, cellWidth > 30 ? "fl-big" : "fl-strong"));
     });
   });
   const loss = lost.length && (!ctx.step || ctx.step.final) ? ctx.say(words.lost, { n: lost.length }) : "";
