@@ -26,7 +26,7 @@ from faultlab.models.bank import desk as desks
 from faultlab.models.bank.demand import CLIENT_S, CUT, ERRORS, LINES, MEAN_USD, SAMPLE, SILENCE, STUTTER, WEST, Fault
 from faultlab.models.bank.desk import Action, Desk, Store
 from faultlab.models.bank.flow import ATTEMPTS_MAX, CONNECTION, TIMEOUT, Retry, Second
-from faultlab.models.bank.recovery import Recovery, Roles
+from faultlab.models.bank.recovery import Recovery, Roles, Span
 from faultlab.sim.streams import stream
 
 TWICE, LOST, MADE, FORGOTTEN = WRONGS = ("twice", "lost", "made", "forgotten")
@@ -119,6 +119,13 @@ class Count:
         return min(wrong, key=lambda payment: (len(payment.story), payment.at_s), default=None)
 
 
+def _covers(spans: Sequence[Span], at_s: float) -> bool:
+    for span in spans:  # noqa: SIM110 (this is a hot loop, and `any` with a generator is several times slower)
+        if span.has(at_s):
+            return True
+    return False
+
+
 class Till:
     """A discrete-event simulation of the sampled payments, with success rates and latencies taken from a `Flow`."""
 
@@ -160,8 +167,17 @@ class Till:
             self.after(second + 0.999, self._tick)  # at the end of each second
         for at_s in self.roles.starts:
             self.after(at_s, self._restart)
-        while self.events:
-            self.now_s, _serial, handler, arguments = heappop(self.events)
+        # These thousands of events are known up front. Keeping them out of the heap makes it small and fast.
+        planned = sorted(self.events)
+        pending = self.events = []
+        for event in planned:
+            while pending and pending[0] < event:
+                self.now_s, _serial, handler, arguments = heappop(pending)
+                handler(*arguments)
+            self.now_s, _serial, handler, arguments = event
+            handler(*arguments)
+        while pending:
+            self.now_s, _serial, handler, arguments = heappop(pending)
             handler(*arguments)
         if self.recovery.reconcile and self.roles.starts:
             self._reconcile(payments)
@@ -175,7 +191,7 @@ class Till:
             name = f"p{len(payments) + 1}"
             payment = Payment(name, at_s, usd, outside=rng.random() < OUTSIDE, west=rng.random() < WEST)
             payments.append(payment)
-            self.after(at_s, partial(self._attempt, payment, attempt=1))
+            self.after(at_s, self._attempt, payment, 1)
         return payments
 
     def on(self, kind: str) -> Fault | None:
@@ -216,7 +232,7 @@ class Till:
             # A span's share is exactly WEST only if a partition caused the split-brain (see `recovery._on_partition`).
             has_second_primary = any(span.share == WEST and span.has(self.now_s) for span in self.roles.astray)
             return not has_second_primary and payment.usd > self.west_usd_max
-        return any(span.has(self.now_s) for span in self.roles.down)
+        return _covers(self.roles.down, self.now_s)
 
     def _time_out(self, payment: Payment, attempt: int) -> None:
         self.tell(payment, UNSURE)
@@ -232,7 +248,7 @@ class Till:
             self.after(wait_s, self._attempt, payment, attempt + 1)
 
     def _commit(self, payment: Payment, acknowledge: bool) -> None:
-        if self._reaches_second_primary(payment) or any(span.has(self.now_s) for span in self.roles.forgotten):
+        if self._reaches_second_primary(payment) or _covers(self.roles.forgotten, self.now_s):
             self.tell(payment, GONE)
         else:
             payment.entered.append(self.now_s)
