@@ -7,7 +7,8 @@ import json
 import pytest
 
 from faultlab.i18n import use_language
-from faultlab.models.bulkhead import erlang_b, office_day, one_pool, simulate, three_pools
+from faultlab.models.bulkhead import SERVED, erlang_b, office_day, one_pool, simulate, three_pools
+from faultlab.widgets import bulkhead as widget
 from faultlab.widgets.bulkhead import (
     API,
     DURATION_S,
@@ -169,3 +170,17 @@ def test_the_panel_speaks_russian():
 
 def test_the_result_derives_the_time_of_the_first_error():
     assert bulkhead_panel().view["guide"][-1]["says"] == "80 threads ÷ 8/s ≈ 10 s"
+
+
+@pytest.mark.parametrize("reports_threads", [20, 90], ids=["queued", "killed"])
+def test_the_panels_shortcuts_give_the_same_run_as_the_public_simulation(reports_threads):
+    scenario = office_day(api_rate_per_s=20)
+    design = three_pools(5, reports_threads, 2)
+    result = simulate(design, scenario, seed=3)
+    assert bool(result.pools["reports"].kills) == (reports_threads == 90)
+    shown = widget._run("own", "Own", design, scenario, seed=3)
+    assert shown.result.classes == result.classes
+    assert sorted(shown.lost) == sorted((kind, at_s) for kind, at_s, fate, _ in result.requests if fate != SERVED)
+    for name in design.routes:
+        assert shown.busy[name, name] == at_steps([slot[2:4] for slot in result.slots if slot[0] == name])
+        assert shown.waiting[name] == at_steps([wait[1:] for wait in result.waits if wait[0] == name])

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from faultlab.legacy._widgets.labels import released
 from faultlab.models.bulkhead import Design, RequestClass, Result, Scenario, simulate
-from faultlab.widgets.bulkhead import CLASSES, REPORTS, Run, _run, _waits, _words
+from faultlab.widgets.bulkhead import CLASSES, REPORTS, Run, _run, _words
 
 HUNG = len(CLASSES)  # the fourth kind of bar: a report that only waits for its database to come back
 GAP_S = 0.04
@@ -69,3 +69,10 @@ def _pieces(from_s: float, to_s: float, kind: RequestClass) -> list[tuple[int, f
             work = CLASSES.index(REPORTS)
             return [(work, from_s, asked_s), (HUNG, asked_s, hang_to_s), (work, hang_to_s, to_s)]
     return [(CLASSES.index(REPORTS), from_s, to_s)]
+
+
+def _waits(result: Result) -> dict[str, list[tuple[float, float]]]:
+    waits: dict[str, list[tuple[float, float]]] = {name: [] for name in result.pools}
+    for pool, from_s, to_s in result.waits:
+        waits[pool].append((from_s, to_s))
+    return waits

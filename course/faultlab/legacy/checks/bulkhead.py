@@ -10,7 +10,8 @@ from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN, API, MAC
 from faultlab.checks.judging import Trial
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.i18n import N_, _, number, percent
-from faultlab.models.bulkhead import _LIMITS, LOST, REJECTED, SERVED, TIMED_OUT, ClassResult, Design, Result
+from faultlab.models._bulkhead.records import LIMITS as _LIMITS
+from faultlab.models.bulkhead import LOST, REJECTED, SERVED, TIMED_OUT, ClassResult, Design, Result
 
 DAY_PERCENT_MIN = {API: 99.5, REPORTS: 95, ADMIN: 99}
 SLIP_FRACTION = 0.75

@@ -12,15 +12,18 @@ A learner's design (the exercise's `BULKHEAD`) replaces the dedicated pools. The
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import lru_cache
+from itertools import chain
 from math import sqrt
+from operator import attrgetter, itemgetter
 from statistics import fmean, stdev
 from typing import Any
 
 from faultlab._compat import old_parameter, old_signature, retired_names
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import bulkhead as model
+from faultlab.models._bulkhead.simulation import Request, Simulation, require_fit
 from faultlab.models.bulkhead import SERVED, ClassResult, Design, PoolSpec, RequestClass, Result, Scenario, erlang_b
 from faultlab.widgets.kit._answers import classify
 from faultlab.widgets.kit._guide import Step, step
@@ -114,10 +117,25 @@ def _cached_run(
 ) -> Run:
     """Simulate a design, given in hashable form. The cache makes it free to change an unrelated control."""
     design = Design(pools, dict(routes))
-    result = model.simulate(design, scenario, seed, _requests(scenario, seed))
-    totals = replace(result, slots=[], requests=[], waits=[])
-    waiting = {pool: at_steps(intervals) for pool, intervals in _waits(result).items()}
-    return Run(key, name, design, scenario, totals, bars={}, busy=_busy(result), waiting=waiting, lost=_lost(result))
+    require_fit(design, scenario.machine)
+    simulation = Simulation(design, scenario)
+    # Reading the requests directly is much faster than going through the result's per-request records.
+    totals = simulation.run(_requests(scenario, seed), details=False)
+    started: dict[str, list[Request]] = {kind.name: [] for kind in scenario.classes}
+    lost = []
+    for request in simulation.ended:
+        if request.thread >= 0:
+            started[request.kind.name].append(request)
+        if request.outcome != SERVED:
+            lost.append((request.kind.name, request.arrived_s))
+    busy = {}
+    for kind, requests in started.items():
+        starts_s, ends_s = map(attrgetter("started_s"), requests), map(attrgetter("ended_s"), requests)
+        busy[design.routes[kind], kind] = _open_at_steps(starts_s, ends_s)
+    waiting = {}
+    for pool in totals.pools:
+        waiting[pool] = at_steps([(from_s, to_s) for queue, from_s, to_s in simulation.waits if queue == pool])
+    return Run(key, name, design, scenario, totals, bars={}, busy=busy, waiting=waiting, lost=lost)
 
 
 def _busy(result: Result) -> dict[tuple[str, str], list[int]]:
@@ -127,18 +145,20 @@ def _busy(result: Result) -> dict[tuple[str, str], list[int]]:
     return {pool_and_kind: at_steps(intervals) for pool_and_kind, intervals in occupied.items()}
 
 
-def _waits(result: Result) -> dict[str, list[tuple[float, float]]]:
-    waits: dict[str, list[tuple[float, float]]] = {name: [] for name in result.pools}
-    for pool, from_s, to_s in result.waits:
-        waits[pool].append((from_s, to_s))
-    return waits
-
-
 def _lost(result: Result) -> list[tuple[str, float]]:
     return [(kind, at_s) for kind, at_s, fate, _latency in result.requests if fate != SERVED]
 
 
-_requests = lru_cache(maxsize=4)(model.arrivals_of)  # Both designs get the same requests.
+@lru_cache(maxsize=4)
+def _requests(scenario: Scenario, seed: int) -> list[model.Arrival]:
+    """Return the requests that both designs get. A control changes one workload, so the others come from the cache."""
+    workloads = (_workload_requests(kind, scenario.duration_s, seed) for kind in scenario.classes)
+    return sorted(chain.from_iterable(workloads), key=itemgetter(0))
+
+
+@lru_cache(maxsize=8)
+def _workload_requests(kind: RequestClass, duration_s: float, seed: int) -> list[model.Arrival]:
+    return model.arrivals_of(Scenario((kind,), duration_s), seed)
 
 
 @lru_cache(maxsize=64)
@@ -165,8 +185,11 @@ def blocking_curve(servers: int) -> list[float]:
 
 def at_steps(intervals: Collection[tuple[float, float]]) -> list[int]:
     """Count the intervals [from, to) that contain each multiple of `STEP_S`."""
-    starts = sorted(from_s for from_s, _to_s in intervals)
-    ends = sorted(to_s for _from_s, to_s in intervals)
+    return _open_at_steps(map(itemgetter(0), intervals), map(itemgetter(1), intervals))
+
+
+def _open_at_steps(starts_s: Iterable[float], ends_s: Iterable[float]) -> list[int]:
+    starts, ends = sorted(starts_s), sorted(ends_s)
     return [bisect_right(starts, i * STEP_S) - bisect_right(ends, i * STEP_S) for i in range(STEPS + 1)]
 
 

@@ -15,6 +15,7 @@ from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN, API, CAP
 from faultlab.checks.judging._design_parts import rate
 from faultlab.i18n import N_, _, number, percent
 from faultlab.models import bulkhead as model
+from faultlab.models._bulkhead.simulation import Pool, Simulation
 from faultlab.widgets._workbench import view as ui
 
 SCENARIOS = {
@@ -42,21 +43,21 @@ class Run(NamedTuple):
     early_success_rate: float  # of the reports that end before the fault begins
 
 
-def _bottleneck(pool: model._Pool, now_s: float) -> str:
+def _bottleneck(pool: Pool, now_s: float) -> str:
     if pool.down_until_s > now_s:
         return N_("Out of memory")
     if len(pool.free) == pool.spec.threads:
         return OK
     if pool.connections.waiting:
         return N_("No free connections")
-    if pool.cpu._requests and pool.cpu._speed < 0.6:  # mild contention is normal
+    if pool.cpu.is_slower_than(0.6):  # mild contention is normal
         return N_("CPU saturated")
     return OK if pool.free else N_("No free threads")
 
 
 @lru_cache(maxsize=128)
 def _simulate(pools: tuple[model.PoolSpec, ...], routes: tuple[tuple[str, str], ...], scenario: str, seed: int) -> Run:
-    simulation = model._Simulation(model.Design(pools, dict(routes)), checks.SCENARIOS[scenario])
+    simulation = Simulation(model.Design(pools, dict(routes)), checks.SCENARIOS[scenario])
     arrivals = chain.from_iterable(checks._arrivals(workload, seed) for workload in simulation.scenario.classes)
     bottlenecks: dict[str, list[str]] = {pool.name: [] for pool in pools}
 

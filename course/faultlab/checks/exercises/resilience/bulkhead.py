@@ -31,6 +31,7 @@ from faultlab.checks.judging.schema import parse_plan, shown
 from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, credit_for, score, target
 from faultlab.i18n import N_, _, ngettext, number, percent
 from faultlab.models import bulkhead as model
+from faultlab.models._bulkhead.simulation import Simulation
 from faultlab.models.bulkhead import Design, PoolSpec, RequestClass, Result, Scenario
 
 __getattr__ = retired_names(__name__)
@@ -118,7 +119,7 @@ def _simulate(t: Trial, design: Design, scenario_name: str, seed: int) -> Result
         key = (__name__, pools, tuple(routes.items()), routed, seed)
         if key not in t.subject.memo:
             arrivals = sorted(chain.from_iterable(_arrivals(workload, seed) for workload in routed), key=itemgetter(0))
-            simulation = model._Simulation(Design(pools, routes), replace(SCENARIOS[scenario_name], classes=routed))
+            simulation = Simulation(Design(pools, routes), replace(SCENARIOS[scenario_name], classes=routed))
             t.subject.memo[key] = simulation.run(arrivals, details=False)
         result.classes |= t.subject.memo[key].classes
         result.pools |= t.subject.memo[key].pools
