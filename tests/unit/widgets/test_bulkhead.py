@@ -184,3 +184,9 @@ def test_the_panels_shortcuts_give_the_same_run_as_the_public_simulation(reports
     for name in design.routes:
         assert shown.busy[name, name] == at_steps([slot[2:4] for slot in result.slots if slot[0] == name])
         assert shown.waiting[name] == at_steps([wait[1:] for wait in result.waits if wait[0] == name])
+
+
+def test_a_restart_after_running_out_of_memory_is_explained():
+    # 82 stuck reports of 200 MB each don't fit in 16 GB, but 80 do.
+    assert bulkhead_panel(api_threads=50).view["notice"] is None
+    assert bulkhead_panel(api_threads=52).view["notice"].startswith("Shared pool: a pool ran out of memory")

@@ -329,7 +329,15 @@ class BulkheadPanel(Panel):
                 notice = _("Can't simulate your design: {what}", what=reason)
         shared = model.one_pool(threads_of(dedicated), max(pool.queue for pool in dedicated.pools))
         runs.append(_run("shared", _("Shared pool"), shared, scenario, seed))
-        return _view(params, runs) | {"notice": notice}
+        return _view(params, runs) | {"notice": notice or _restart_notice(runs)}
+
+
+def _restart_notice(runs: list[Run]) -> str | None:
+    """The picture doesn't show memory, so a restart would otherwise look like a recovery."""
+    for run in runs:
+        if any(pool.kills for pool in run.result.pools.values()):
+            return _("{design}: a pool ran out of memory and restarted, losing all its requests.", design=run.name)
+    return None
 
 
 def _view(params: Mapping[str, Json], runs: list[Run]) -> dict[str, Json]:
