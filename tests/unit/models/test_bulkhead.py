@@ -403,3 +403,10 @@ def test_the_fewest_servers_are_enough_and_one_less_is_not(load, blocking_max):
     servers = servers_for(load, blocking_max)
     assert erlang_b(servers, load) <= blocking_max
     assert servers == 0 or erlang_b(servers - 1, load) > blocking_max
+
+
+def test_unlimited_cores_never_slow_a_request():
+    work = RequestClass("work", rate_per_s=50, cpu_s=1.0, wait_s=0)
+    scenario = Scenario((work,), duration_s=2, machine=Machine(cores=float("inf")))
+    served = simulate(Design((PoolSpec("all", 500),), {"work": "all"}), scenario).classes["work"]
+    assert served.served > 50 and served.latencies_s == pytest.approx([1.0] * served.arrived)

@@ -5,6 +5,7 @@ The bulkhead panel runs it twice for every change, so it's written for speed. `m
 
 from __future__ import annotations
 
+import sys
 from bisect import bisect_right
 from collections import deque
 from collections.abc import Callable, Iterable
@@ -67,7 +68,8 @@ class Cpu:
 
     def __init__(self, cores: float) -> None:
         self._cores = cores
-        self._whole_cores = int(cores)  # Comparing two integers is faster than comparing one with a float.
+        # Comparing two integers is faster than comparing one with a float. `cores` can be infinite.
+        self._whole_cores = int(min(cores, sys.maxsize))
         self._goals_s: list[float] = []  # Sorted, and parallel to `_requests`.
         self._requests: list[Request] = []
         self._virtual_s = self._updated_s = 0.0
