@@ -13,7 +13,6 @@ from tests.javascript.packages import install
 from web import tools
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDERS = ("autograder", "course", "docs", "tests", "web")
 SUFFIXES = (".js", ".mjs", ".cjs", ".ts")
 INTERFACES = "course/faultlab/widgets/faultlab.d.ts"
 # A diagnostic continues on indented lines.
@@ -31,14 +30,10 @@ def exempt_files(root: Path = ROOT) -> set[str]:
 
 
 def all_files(root: Path = ROOT) -> list[str]:
-    names = []
-    for folder in FOLDERS:
-        for path in (root / folder).rglob("*"):
-            relative = path.relative_to(root)
-            is_ours = not any(part.startswith(".") or part == "node_modules" for part in relative.parts)
-            if path.suffix in SUFFIXES and is_ours:
-                names.append(relative.as_posix())
-    return sorted(names)
+    """The scripts anywhere in the project, including untracked ones, unless Git ignores them."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    names = tools.run(command, root).split("\0")
+    return sorted({name for name in names if name.endswith(SUFFIXES) and (root / name).exists()})
 
 
 def new_files(root: Path = ROOT) -> list[str]:

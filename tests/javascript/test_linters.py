@@ -2,6 +2,7 @@
 
 import re
 import shutil
+import subprocess
 
 import pytest
 
@@ -12,14 +13,18 @@ from tests.javascript.linters import INTERFACES, ROOT
 WIDGETS = "course/faultlab/widgets"
 # The files that predate the rules. Lower this number when you rewrite or delete one.
 EXEMPT_COUNT = 164
-IMPORT = 'import { clockOf } from "./kit/_shorthands.js";\n\n'
+IMPORT = f'import {{ clockOf }} from "./{WIDGETS}/kit/_shorthands.js";\n\n'
 # By file name: source with one mistake, and part of the expected message.
 MISTAKES = {
-    "untyped.js": ("export const double = (n) => 2 * n;\n", "implicitly has an 'any' type"),
+    "scripts/untyped.js": ("export const double = (n) => 2 * n;\n", "implicitly has an 'any' type"),
     "extra_argument.js": (f"{IMPORT}export const noon = clockOf(0, true);\n", "Expected 0-1 arguments, but got 2"),
     "misspelled.mjs": (
         "/** @param {Faultlab.Context} ctx */\nexport const widthOf = (ctx) => ctx.widht;\n",
         "Property 'widht' does not exist",
+    ),
+    "plural_without_number.js": (
+        '/** @param {Faultlab.Context} ctx */\nexport const text = (ctx) => ctx.say({ other: "{n} nodes" });\n',
+        "is not assignable",
     ),
     "unformatted.js": ("export const one   = 1\n", "Run `make format`"),
     "undefined_name.js": ("export const one = missing;\n", "no-undef"),
@@ -33,11 +38,13 @@ def project(tmp_path_factory):
     shutil.copytree(ROOT / WIDGETS / "kit", root / WIDGETS / "kit", ignore=shutil.ignore_patterns("__pycache__"))
     for name in (".oxlintrc.json", ".prettierignore", ".prettierrc.json", "tsconfig.json", INTERFACES):
         shutil.copy(ROOT / name, root / name)
+    subprocess.run(["git", "init", "-q"], cwd=root, check=True)
     guide = (ROOT / "docs/contributing/panels.md").read_text("utf-8")
     (root / WIDGETS / "_copies").mkdir()
     (root / WIDGETS / "_copies/picture.js").write_text(re.search(r"```js\n(.*?)```", guide, re.DOTALL)[1], "utf-8")
     for name, (source, _message) in MISTAKES.items():
-        (root / WIDGETS / name).write_text(source, "utf-8")
+        (root / name).parent.mkdir(exist_ok=True)
+        (root / name).write_text(source, "utf-8")
     return root
 
 
@@ -50,7 +57,7 @@ def report(project):
 @pytest.mark.parametrize("name", MISTAKES)
 def test_a_mistake_in_a_new_file_is_reported_with_the_file(report, name):
     _source, message = MISTAKES[name]
-    assert [line for line in report if line.startswith(f"{WIDGETS}/{name}") and message in line], report
+    assert [line for line in report if line.startswith(name) and message in line], report
 
 
 @pytest.mark.slow

@@ -1,16 +1,16 @@
-"""Runs each `*.test.mjs` in this folder with `node --test`, so that every pytest run includes them."""
+"""Runs each script that imports `node:test` with `node --test`, so that every pytest run includes them."""
 
 import re
 import subprocess
-from pathlib import Path
 
 import pytest
 
 from faultlab.live import conda
+from tests.javascript.linters import ROOT, all_files
 from tests.servers import require
 from web.tools import NODE_SPEC
 
-FILES = sorted(Path(__file__).parent.rglob("*.test.*js"))
+FILES = [ROOT / name for name in all_files() if "node:test" in (ROOT / name).read_text("utf-8")]
 
 
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.name)

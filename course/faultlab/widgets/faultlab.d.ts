@@ -2,8 +2,8 @@
 // `@param {Faultlab.Context} ctx`. Add a member when new code needs it.
 
 declare namespace Faultlab {
-  /** A translated string, or its plural forms from Python's `plural_forms`. */
-  type Text = string | Partial<Record<Intl.LDMLPluralRule, string>>;
+  /** The result of Python's `plural_forms`. */
+  type PluralForms = Partial<Record<Intl.LDMLPluralRule, string>>;
 
   /** Maps values to pixels. `scale` in kit/drawing.js returns one. */
   interface Scale {
@@ -28,13 +28,14 @@ declare namespace Faultlab {
     readonly reduced: boolean;
     readonly step: { text: string; at: number | null; spot: string; key: boolean; final?: boolean } | null;
     readonly arrived: boolean;
-    set<Name extends keyof Params>(name: Name, value: Params[Name]): void;
+    set<Name extends keyof Params>(name: Name, value: Params[Name], options?: { fork?: boolean }): void;
     seek(time: number): void;
     grow(bottom: number): void;
     redraw(): void;
     id(name: string): string;
     number(value: number, digits?: number, fixed?: boolean): string;
-    say(text: Text, values?: Record<string, string | number>): string;
+    say(text: string, values?: Record<string, string | number>): string;
+    say(text: PluralForms, values: { n: number } & Record<string, string | number>): string;
   }
 
   /** One view of a panel. `Data` comes from its `compute`, and `Params` and `Words` from its `describe`. */
