@@ -52,45 +52,36 @@ install = export FAULTLAB_LANGUAGE=$(READER); for python in "$(PYTHON)" $(VENV)/
 # tests/runner divides the files among the workers. For a debugger, set PYTEST=-n0.
 SIDE_BY_SIDE := -n auto --maxprocesses 4 -q --progress -o console_output_style=classic $(if $(SHARD),--shard $(SHARD))
 
-# $(call run_tier,TIER,OPTIONS) runs a tier of tests/runner/tiers.py and sets `status`. OPTIONS are for tests/chromium.py.
+# $(call run_tier,TIER,OPTIONS) runs a tier of tests/runner/tiers.py. OPTIONS are for tests/chromium.py.
 run_tier = FAULTLAB_CHROMIUM=$$($(RUN) tests/chromium.py $2); export FAULTLAB_CHROMIUM; \
-	if [ -n "$$FAULTLAB_CHROMIUM" ]; then $(RUN) -m pytest --tier $1 $(SIDE_BY_SIDE) $(PYTEST) $(TESTS); status=$$?; \
+	if [ -n "$$FAULTLAB_CHROMIUM" ]; then browser=; \
 	elif [ "$$CI" = true ]; then echo "The browser tests need Chromium. Install it and try again." >&2; exit 1; \
-	else $(RUN) -m pytest --tier $1 $(SIDE_BY_SIDE) -m 'not browser' $(PYTEST) $(TESTS); status=$$?; \
-	  echo "Skipped the browser tests because Chromium wasn't found. Install it to run them."; fi
+	else browser=--without-browser; fi; \
+	$(RUN) -m pytest --tier $1 $$browser $(SIDE_BY_SIDE) $(PYTEST) $(TESTS)
 
-# Anyone who picks tests by path, keyword, marker, or earlier failure gets all of them, fast or not.
-PICKED := $(TESTS)$(filter tests tests/% -k% -m% --lf --last-failed,$(PYTEST))$(filter-out 0,$(FAULTLAB_THOROUGH))
-
-test: setup-test ## Run the fast tests, in under five minutes. Set TESTS=tests/unit to run everything under a path instead.
-ifeq ($(PICKED),)
-	@$(call run_tier,fast,--no-download); \
-	echo 'Left out: the slow course, grading, server, and browser tests. Run `make test-rest` for them, or see `make help`.'; \
-	exit $$status
-else
-	@$(call run_tier,all); exit $$status
-endif
+test: setup-test ## Run the fast tests, in about five minutes. Set TESTS=tests/unit to run everything under a path instead.
+	@$(call run_tier,auto,$(if $(TESTS),,--no-download))
 
 test-course: setup-test ## Run the slow tests of the simulator, models, checks, panels, and notebooks.
-	@$(call run_tier,course); exit $$status
+	@$(call run_tier,course)
 
 test-grading: setup-test ## Run the slow tests of the grader, the sandbox, and data from earlier releases.
-	@$(call run_tier,grading); exit $$status
+	@$(call run_tier,grading)
 
 test-servers: setup-test ## Run the slow tests of the labs' servers, the hub, and installation.
-	@$(call run_tier,servers); exit $$status
+	@$(call run_tier,servers)
 
 test-browser: setup-test ## Run the slow tests of JupyterLab, the panels, and the site in a browser.
-	@$(call run_tier,browser); exit $$status
+	@$(call run_tier,browser)
 
 test-rest: setup-test ## Run all four of the above, which is everything that `make test` leaves out.
-	@$(call run_tier,rest); exit $$status
+	@$(call run_tier,rest)
 
 test-all: setup-test ## Run both the fast tests and the rest.
-	@$(call run_tier,all); exit $$status
+	@$(call run_tier,all)
 
 thorough: ## Run every case of every test before a release. This takes more than an hour.
-	@FAULTLAB_THOROUGH=1 $(MAKE) --no-print-directory test
+	@FAULTLAB_THOROUGH=1 $(MAKE) --no-print-directory test-all
 
 quick: setup-test ## Run the tests nearest to your changes, for up to a minute. Set TOPIC=breaker to test one topic instead.
 	@$(RUN) tests/touched.py "$(TOPIC)" $(PYTEST)

@@ -441,7 +441,8 @@ def main() -> int:
                     break
         survivors = [mutant for mutant in planted if not mutant.killed_by]
         for mutant in sorted(survivors, key=lambda one: copy.total_s(one.reached[REST], REST)):
-            copy.kill(mutant, REST)
+            if not copy.kill(mutant, REST):  # Counting it as a survivor would flatter the fast tests.
+                mutant.killed_by, mutant.killed_in = "an error in pytest", REST
             print(f"{mutant}\n    {mutant.killed_by or 'SURVIVES'}", flush=True)
             save(planted, options.result)
     print(*summary(planted), sep="\n")

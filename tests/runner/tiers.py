@@ -12,9 +12,13 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 import pytest
+from xdist.workermanage import WorkerController
+
+from tests.sampling import THOROUGH
 
 FAST, COURSE, GRADING, SERVERS, BROWSER = TIERS = ("fast", "course", "grading", "servers", "browser")
 SELECTIONS: dict[str, tuple[str, ...]] = {tier: (tier,) for tier in TIERS} | {"rest": TIERS[1:], "all": TIERS}
+AUTO = "auto"
 
 SLOW_MARKERS = {"slow", "sandbox", "browser"}
 # Using one of these counts as the `server` marker.
@@ -64,26 +68,58 @@ def tier_of(path: str, markers: Collection[str]) -> str:
     return COURSE
 
 
+def selection_of(config: pytest.Config) -> str:
+    """The selection that `--tier` names. "auto" is the fast tier, unless other options ask for particular tests."""
+    if hasattr(config, "workerinput"):
+        return config.workerinput["tier"]
+    if config.getoption("tier") != AUTO:
+        return config.getoption("tier")
+    has_paths = config.args_source == pytest.Config.ArgsSource.ARGS
+    has_filter = any(config.getoption(name, None) for name in ("keyword", "markexpr", "lf"))
+    needs_every_test = THOROUGH or config.getoption("record_durations")
+    return "all" if has_paths or has_filter or needs_every_test else FAST
+
+
 class TierFilter:
+    def __init__(self, config: pytest.Config) -> None:
+        self.selection = selection_of(config)
+        self.has_browser = not config.getoption("without_browser")
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_configure_node(self, node: WorkerController) -> None:
+        node.workerinput["tier"] = self.selection
+
     def pytest_ignore_collect(self, collection_path: Path, config: pytest.Config) -> bool | None:
         """Spare the fast tier from importing the slow files that can't have a test for it."""
-        if config.getoption("tier") != FAST or not collection_path.match("test_*.py"):
+        if self.selection != FAST or not collection_path.match("test_*.py"):
             return None
         path = Path(os.path.relpath(collection_path, config.rootpath)).as_posix()
         if matches(path, SLOW_PATHS) and "mark.essential" not in collection_path.read_text("utf-8"):
             return True
         return None
 
+    def is_selected(self, item: pytest.Item) -> bool:
+        markers = {marker.name for marker in item.iter_markers()}
+        if "browser" in markers and not self.has_browser:
+            return False
+        if not SERVER_FIXTURES.isdisjoint(getattr(item, "fixturenames", ())):
+            markers.add("server")
+        return tier_of(item.nodeid.partition("::")[0], markers) in SELECTIONS[self.selection]
+
     # Last, because a folder's conftest.py may add markers.
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
-        wanted = SELECTIONS[config.getoption("tier")]
         selected, deselected = [], []
         for item in items:
-            markers = {marker.name for marker in item.iter_markers()}
-            if not SERVER_FIXTURES.isdisjoint(getattr(item, "fixturenames", ())):
-                markers.add("server")
-            tier = tier_of(item.nodeid.partition("::")[0], markers)
-            (selected if tier in wanted else deselected).append(item)
+            (selected if self.is_selected(item) else deselected).append(item)
         config.hook.pytest_deselected(items=deselected)
         items[:] = selected
+
+    # This is the only hook that runs after pytest's own summary.
+    def pytest_unconfigure(self, config: pytest.Config) -> None:
+        if hasattr(config, "workerinput"):
+            return
+        if not self.has_browser:
+            print("Skipped the browser tests because Chromium wasn't found. Install it to run them.")
+        if self.selection == FAST:
+            print("Left out the slow course, grading, server, and browser tests. To run them, use `make test-rest`.")

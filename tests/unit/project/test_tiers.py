@@ -20,6 +20,14 @@ case $1 in
   *) echo "$@"; exit "${PYTEST_STATUS:-0}" ;;
 esac
 """
+SAMPLE = """import pytest
+def test_plain(): pass
+@pytest.mark.slow
+def test_slow(): pass
+@pytest.mark.browser
+@pytest.mark.essential
+def test_panel(): pass
+"""
 MAKE_VARIABLES = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL", "TESTS", "PYTEST", "SHARD", "FAULTLAB_THOROUGH", "CI")
 
 
@@ -49,34 +57,41 @@ def tiers_run(done):
 
 @pytest.mark.parametrize("chromium", ["chromium", ""])
 @pytest.mark.parametrize("status", [0, 1])
-def test_make_test_ends_by_naming_the_rest_and_keeps_the_status(make, status, chromium):
+def test_make_test_passes_or_fails_with_pytest_with_or_without_a_browser(make, status, chromium):
     done = make("test", PYTEST_STATUS=str(status), FOUND_CHROMIUM=chromium)
-    assert tiers_run(done) == ["fast"]
+    assert tiers_run(done) == ["auto"]
     assert bool(done.returncode) == bool(status)
-    assert "`make test-rest`" in done.stdout.splitlines()[-1]
-    assert ("not browser" in done.stdout) == (not chromium)
+    assert ("--without-browser" in done.stdout) == (not chromium)
 
 
+def test_make_thorough_runs_every_tier(make):
+    assert tiers_run(make("thorough")) == ["all"]
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
-    "arguments",
+    ("options", "passed", "is_fast"),
     [
-        ["test", "TESTS=tests/browser"],
-        ["test", "PYTEST=-x -k breaker"],
-        ["test", "PYTEST=-m browser"],
-        ["test", "PYTEST=--lf"],
-        ["test", "PYTEST=tests/hub"],
-        ["thorough"],
+        ("-n 1", 2, True),
+        ("--without-browser", 1, True),
+        ("--ignore tests/other -x", 2, True),
+        ("-n 1 ./tests", 3, False),
+        ("tests/test_a.py::test_slow", 1, False),
+        ("-xk slow", 1, False),
+        ("-m slow", 1, False),
+        ("--record-durations", 3, False),
     ],
-    ids=" ".join,
 )
-def test_tests_that_are_picked_run_whatever_their_tier(make, arguments):
-    done = make(*arguments)
-    assert tiers_run(done) == ["all"] and "Left out" not in done.stdout
-
-
-@pytest.mark.parametrize("option", ["PYTEST=-x --maxfail=3", "SHARD=2/4", "FAULTLAB_THOROUGH=0"])
-def test_other_options_keep_make_test_fast(make, option):
-    assert tiers_run(make("test", option)) == ["fast"]
+def test_only_the_fast_tier_runs_unless_tests_are_picked_and_the_last_line_says_so(tmp_path, options, passed, is_fast):
+    (tmp_path / "tests").mkdir()
+    (tmp_path / "tests/test_a.py").write_text(SAMPLE, encoding="utf-8")
+    (tmp_path / "pytest.ini").write_text("[pytest]\ntestpaths = tests", encoding="utf-8")
+    command = [sys.executable, "-m", "pytest", "-p", "xdist.plugin", "-p", "tests.runner.plugin", "--tier", "auto"]
+    variables = environment(PYTHONPATH=str(ROOT), PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
+    output = subprocess.check_output([*command, *options.split()], cwd=tmp_path, env=variables, text=True)
+    assert f" {passed} passed" in output
+    assert ("`make test-rest`" in output.splitlines()[-1]) == is_fast
+    assert ("Chromium wasn't found" in output) == (options == "--without-browser")
 
 
 @pytest.mark.parametrize("name", [name for name in tiers.SELECTIONS if name != tiers.FAST])
