@@ -31,32 +31,42 @@ function valuesOf(control, now, count) {
   return [...new Set(places)].map((place) => +(control.min + place * control.step).toFixed(6)).filter((value) => value !== now).concat(now);
 }
 
+async function time(panel, act, asks) {
+  await atRest();
+  const answer = asks ? drawn(panel) : null;
+  const start = performance.now();
+  act();
+  await answer;
+  panel.getBoundingClientRect();
+  return performance.now() - start;
+}
+
+export const reseed = (panel, seed) => time(panel, () => panel.faultlab.set("seed", seed), true);
+
+// The times of one control, for about `count` of its values.
+export async function controlTimings(panel, [name, count]) {
+  const shell = panel.faultlab;
+  const control = shell.controlsByName().get(name);
+  const times = [];
+  for (const value of valuesOf(control, shell.params[name], count)) {
+    if (!same(value, shell.params[name])) times.push(await time(panel, () => shell.set(name, value), !control.local));
+  }
+  clearTimeout(shell.debounceTimer);
+  return times;
+}
+
 // Every control by its name, whether Python is asked, and its times; and those of the time cursor.
 export async function timings(panel, count) {
   const shell = panel.faultlab;
   const found = [];
-  async function time(act, asks) {
-    await atRest();
-    const answer = asks ? drawn(panel) : null;
-    const start = performance.now();
-    act();
-    await answer;
-    panel.getBoundingClientRect();
-    return performance.now() - start;
-  }
-  for (const control of shell.spec.controls) {
-    const { name, local = false } = control;
-    const times = [];
-    for (const value of valuesOf(control, shell.params[name], count)) {
-      if (!same(value, shell.params[name])) times.push(await time(() => shell.set(name, value), !local));
-    }
+  for (const { name, local = false } of shell.spec.controls) {
+    const times = await controlTimings(panel, [name, count]);
     if (times.length) found.push([name, !local, times]);
-    clearTimeout(shell.debounceTimer);
   }
   const { timeline } = shell;
   const times = [];
-  for (let i = 0; timeline && i < 3 * count; i++) {
-    times.push(await time(() => timeline.seek(timeline.start + (timeline.end - timeline.start) * ((i * 0.37) % 1)), false));
+  for (let i = 0; timeline && i < 9 * count; i++) {
+    times.push(await time(panel, () => timeline.seek(timeline.start + (timeline.end - timeline.start) * ((i * 0.37) % 1)), false));
   }
   if (times.length) found.push(["the time cursor", false, times]);
   return found;

@@ -21,6 +21,8 @@ from tests.panels import PANELS, SUBJECTS, explore, in_page, opened
 
 SCRIPT = Path(__file__).with_suffix(".js")
 CHANGES = 5
+# The two sides of a pair take turns, so that a slow moment of the machine affects both.
+ROUNDS = 5
 SLOWEST = 6
 # By topic: the control that both sides move, and the values of `interact`'s slider.
 PEERS = {
@@ -62,8 +64,13 @@ def test_beside_interact_with_matplotlib(notebook_page, topic):
     panel = explore(notebook_page.show(PAIR.format(topic=topic, values=values), topic))
     output = notebook_page.page.locator(".widget-interact .widget-output, .widget-interact .jp-OutputArea").first
     output.locator("img").first.wait_for(state="attached")
-    ours = {name: median(times) for name, _asks, times in in_page(panel, "timings", CHANGES, SCRIPT)}[control]
-    pairs.append((f"{topic}: {control}", ours, median(in_page(output, "peerTimings", CHANGES, SCRIPT))))
+    ours_ms, peer_ms = [], []
+    for number in range(ROUNDS):
+        # Otherwise, a panel would answer from its cache after the first round.
+        in_page(panel, "reseed", 100 + number, SCRIPT)
+        ours_ms += in_page(panel, "controlTimings", [control, CHANGES], SCRIPT)
+        peer_ms += in_page(output, "peerTimings", CHANGES - 1, SCRIPT)  # an even number, so the slider doesn't drift
+    pairs.append((f"{topic}: {control}", median(ours_ms), median(peer_ms)))
 
 
 def show(title: str, controls: list[tuple[float, str]]) -> tuple[float, float]:

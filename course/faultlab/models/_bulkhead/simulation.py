@@ -80,6 +80,11 @@ class Cpu:
         self._virtual_s += (now_s - self._updated_s) * self._speed
         self._updated_s = now_s
         goal_s = self._virtual_s + request.kind.cpu_s
+        if not self._goals_s:  # An idle CPU is the usual case, and needs no search.
+            self._goals_s.append(goal_s)
+            self._requests.append(request)
+            self._reschedule(now_s)
+            return
         index = bisect_right(self._goals_s, goal_s)
         self._goals_s.insert(index, goal_s)
         self._requests.insert(index, request)
@@ -102,7 +107,10 @@ class Cpu:
         """Remove and return the request that finishes at `now_s`, which must equal `next_s`."""
         self._updated_s = now_s
         self._virtual_s = self._goals_s.pop(0)  # Snap to the goal so that rounding errors don't accumulate.
-        self._reschedule(now_s)
+        if self._goals_s:
+            self._reschedule(now_s)
+        else:
+            self.next_s = inf
         return self._requests.pop(0)
 
     def _reschedule(self, now_s: float) -> None:
@@ -270,7 +278,11 @@ class Simulation:
 
     def _finish_query(self, request: Request, now_s: float) -> None:
         if not request.outcome:  # Otherwise, its pool was killed during the query.
-            self._release_connection(request.pool.connections, now_s)
+            connections = request.pool.connections
+            if connections.waiting:
+                self._release_connection(connections, now_s)
+            else:  # The usual case, which saves a call.
+                connections.free += 1
             self._finish(request, now_s)
 
     def _release_connection(self, connections: Connections, now_s: float) -> None:
@@ -329,13 +341,15 @@ class Simulation:
         classes = {kind.name: ClassResult(kind.name) for kind in self.scenario.classes}
         for request in self.ended:
             totals, ended_s = classes[request.kind.name], request.ended_s
-            totals.counts[request.outcome] += 1
             if request.outcome == SERVED:
                 totals.latencies_s.append(ended_s - request.arrived_s)
+            else:
+                totals.counts[request.outcome] += 1
             if request.thread >= 0 and request.started_s < duration_s:
                 busy_until_s = ended_s if ended_s < duration_s else duration_s
                 request.pool.result.busy_slot_s += busy_until_s - request.started_s
         for totals in classes.values():
+            totals.counts[SERVED] = len(totals.latencies_s)
             totals.latencies_s.sort()
         return Result(duration_s, classes, {name: pool.result for name, pool in self.pools.items()})
 

@@ -35,6 +35,7 @@ API, REPORTS, ADMIN = CLASSES = ("api", "reports", "admin")
 DURATION_S = 40.0
 STEP_S = 0.25
 STEPS = int(DURATION_S / STEP_S)
+_STEP_TIMES_S = [i * STEP_S for i in range(STEPS + 1)]
 SURGE_S = (12.0, 20.0)  # When the API traffic spike starts and ends.
 CPU_SHARES = {API: 0.6, REPORTS: 0.3, ADMIN: 0.1}
 BLOCKING_MAX = 0.01  # The rejection rate that the recommended pool sizes allow.
@@ -56,7 +57,8 @@ def scenario_of(params: Mapping[str, Json]) -> Scenario:
     hangs = (_hang_period(params),) if params["hang_s"] else ()
     surges = ((*SURGE_S, params["api_surge"]),) if params["api_surge"] > 1 else ()
     api_cpu_s, reports_cpu_s = params["api_cpu_ms"] / 1000, params["reports_cpu_ms"] / 1000
-    api = RequestClass(API, params["api_rate"], api_cpu_s, wait_s=0.1, memory_mb=4, timeout_s=2, surges=surges)
+    # Arithmetic that mixes integers with floats is slower, and the API has nearly all of the requests.
+    api = RequestClass(API, params["api_rate"], api_cpu_s, wait_s=0.1, memory_mb=4.0, timeout_s=2.0, surges=surges)
     reports = RequestClass(
         REPORTS, params["reports_rate"], reports_cpu_s, wait_s=1.0, memory_mb=200, timeout_s=30, hangs=hangs
     )
@@ -190,7 +192,7 @@ def at_steps(intervals: Collection[tuple[float, float]]) -> list[int]:
 
 def _open_at_steps(starts_s: Iterable[float], ends_s: Iterable[float]) -> list[int]:
     starts, ends = sorted(starts_s), sorted(ends_s)
-    return [bisect_right(starts, i * STEP_S) - bisect_right(ends, i * STEP_S) for i in range(STEPS + 1)]
+    return [bisect_right(starts, at_s) - bisect_right(ends, at_s) for at_s in _STEP_TIMES_S]
 
 
 def lane(one: Run) -> dict[str, Json]:

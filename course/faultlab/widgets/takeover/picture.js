@@ -158,7 +158,8 @@ function drawLogs(view, ctx, { x, y, width }) {
   const names = view.rows.map(({ name }) => name);
   const has = (name, { id }) => entryAt(view.logs[name], time)[1].includes(id);
   const everStored = (name, { id }, until) => view.logs[name].some(([from, log]) => from <= until && log.includes(id));
-  const horizon = Math.max(time, view.guide.at(-1).at);  // reserve columns for the writes that the guide will show
+  // Reserve columns for the writes that the guide will show, and after that for all of them, so that cells stay in place.
+  const horizon = time <= view.guide.at(-1).at + 1e-9 ? view.guide.at(-1).at : Infinity;
   const allWrites = view.writes.map(([, server, outcome, doneAt], id) => ({ id, server, outcome, doneAt }));
   const writes = allWrites.filter((write) => names.some((name) => everStored(name, write, horizon)));
   writes.sort((a, b) => a.server.localeCompare(b.server));
@@ -185,7 +186,7 @@ function drawLogs(view, ctx, { x, y, width }) {
       const pale = !hue || names.every((server) => has(server, write));
       const stateClass = `fl-entry fl-hue-${hue} ${pale ? "fl-takeover-pale" : ""}`;
       const className = erased ? "fl-entry fl-hue-failed" : stateClass;
-      // Every cell moves when a column is added. Moving its group instead would make the browser restyle it too.
+      // Every cell moves when columns are added. Moving its group instead would make the browser restyle it too.
       setAttributes(g, { class: stored ? className : "fl-log-slot", "data-open": erased || !acked.includes(write) });
       const [middleX, middleY] = [column(write), rowY(i)];
       drawRect(g, "box", { x: middleX - boxWidth / 2, y: middleY - boxHeight / 2, width: boxWidth, height: boxHeight, rx: boxWidth / 5 });
