@@ -13,6 +13,7 @@ import matplotlib.pyplot as plt
 import networkx as nx
 
 from faultlab.models import breaker as model
+from faultlab.widgets.bulkhead import _cached_run
 
 
 def view_of(panel: Any, **changed: Any) -> dict[str, Any]:
@@ -43,6 +44,8 @@ def breaker(panel: Any, rate: float) -> None:
 
 def bulkhead(panel: Any, hang_s: int) -> None:
     """The busy threads of each workload, the queues below, and Erlang's curves."""
+    # The peer's slider alternates between two values. Without this, only our side would run the simulation.
+    _cached_run.cache_clear()
     view = view_of(panel, hang_s=hang_s)
     step_s, colors = view["step_s"], ["#0072B2", "#E69F00", "#CC79A7"]
     _figure, axes = plt.subplots(len(view["lanes"]) * 2 + 1, 1, figsize=(10, 9))
