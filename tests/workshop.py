@@ -6,7 +6,7 @@
     make panel NAME=quorum PICTURES=build SCENARIO=name  the same for one scenario
 
 The page talks to the panel as a notebook does, with the same three traits. It is no JupyterLab: its themes have the
-colours of JupyterLab's, and `make test-all` uses the panel in the real one. A mistake in the panel is told in the page,
+colors of JupyterLab's, and `make test-all` uses the panel in the real one. A mistake in the panel is told in the page,
 with its file and line.
 """
 

@@ -10,7 +10,7 @@ from web.tools import SiteError
 
 
 def run(command: str) -> list[str]:
-    """Run a command, and return the problems that it found."""
+    """Run a command, and return any problems it finds."""
     match command:
         case "install":
             packages.install()

@@ -1,4 +1,4 @@
-"""The tiers divide the suite without gaps or overlap, and `make test` keeps its promises about the fast one."""
+"""The tiers divide the suite without gaps or overlap, and the fast one has a fixed scope and a time budget."""
 
 import os
 import re
@@ -13,7 +13,7 @@ from tests.runner import tiers
 from tests.runner.durations import Durations
 
 ROOT = Path(__file__).resolve().parents[3]
-# Stands in for Python in the Makefile's recipes.
+# A stub for Python in the Makefile's recipes.
 FAKE_PYTHON = """#!/bin/sh
 case $1 in
   tests/chromium.py) echo "$FOUND_CHROMIUM" ;;
