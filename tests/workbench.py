@@ -42,7 +42,7 @@ class WorkbenchPage:
     def __init__(self, page):
         self.page = page
         self.panel = page.locator(".fl-workbench")
-        page.set_content(f"<!doctype html><style>{Workbench._css}</style><body style='margin: 0'><main></main>")
+        page.set_content("<!doctype html><body style='margin: 0'><main></main>")
         page.expose_function("reply", self._reply)
 
     def _reply(self, request):

@@ -97,7 +97,7 @@ class Workshop:
             key = query.get("key") or self.make(str(told["language"]))
             panel = self.panels[key]
             data = {"spec": panel.spec, "params": panel.params, "view": panel.view}
-            told |= {"key": key, "style": panel._css, "data": data}
+            told |= {"key": key, "data": data}
         except Exception as error:
             told["error"] = f"{type(error).__name__}: {error}"
         return json.dumps(told)

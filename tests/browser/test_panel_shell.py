@@ -105,3 +105,15 @@ def test_full_screen_scales_the_panel_to_fit_and_it_keeps_working(notebook_page)
     until(
         page, "([p, width]) => p.getBoundingClientRect().width === width", arg=[panel.element_handle(), before["width"]]
     )
+
+
+def test_panels_share_one_copy_of_the_common_style_rules(notebook_page):
+    """Each extra copy slows every frame of every panel, until the page is reloaded."""
+    for name in ("breaker_panel", "takeover_panel", "breaker_panel"):
+        panel = opened(notebook_page, name)
+    sheets = panel.page.locator("head > style").all_text_contents()
+    rules = [".fl-panel .fl-button {", ".fl-node-lid {", ".fl-takeover-seal {"]
+    positions = [[i for i, css in enumerate(sheets) if rule in css] for rule in rules]
+    [common], [cluster], [own] = positions
+    assert common < cluster < own
+    assert panel.evaluate("(panel) => getComputedStyle(panel).borderRadius") == "10px"

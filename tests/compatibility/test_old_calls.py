@@ -62,11 +62,22 @@ def test_a_panel_can_choose_its_picture_by_parts():
         topic = "own"
         parts = ("breaker",)
 
-    assert (Own._esm, Own._css) == (BreakerPanel._esm, BreakerPanel._css)
-    assert (panel.front_end(parts=["breaker"]), panel.style(["breaker"])) == (BreakerPanel._esm, BreakerPanel._css)
+    assert Own._esm == panel.front_end(parts=["breaker"]) == BreakerPanel._esm
+    assert panel.style(["breaker"]) == panel.style(BreakerPanel.picture)
     assert panel.front_end(player.PARTS) == player.TracePanel._esm
     assert panel.front_end((*player.PARTS, "raft")) == panel.front_end(raft.RaftPanel.parts) == raft.RaftPanel._esm
-    assert BreakerPanel._esm.startswith(panel.script(["breaker"]))
+    assert set(panel.script(["breaker"]).splitlines()) <= set(BreakerPanel._esm.splitlines())
+
+
+def test_a_subclass_with_its_own_script_keeps_the_style_of_its_picture():
+    class Own(BreakerPanel):
+        _esm = (
+            panel.script(["breaker"]) + "export default { render: ({ model, el }) => mountPanel(model, el, picture) };"
+        )
+
+    assert Own()._css == panel.style(["breaker"])
+    assert ".fl-panel {" in Own._css
+    assert ".fl-breaker-wire" in Own._css
 
 
 def test_messages_of_properties_are_still_translated():

@@ -15,9 +15,9 @@ import traitlets
 from faultlab.i18n import _, language
 from faultlab.widgets._workbench import source
 from faultlab.widgets._workbench.view import Design
-from faultlab.widgets.kit import modules
+from faultlab.widgets.kit._styles import widget_script
 from faultlab.widgets.kit.learner import explain
-from faultlab.widgets.kit.panel import _placeholder, shell_labels, style, uncollected
+from faultlab.widgets.kit.panel import _placeholder, shell_labels, uncollected
 
 SCRIPT = Path(__file__).with_name("workbench.js")
 FOREVER_S = 1e15  # JSON has no infinity. timeline.js has the same constant.
@@ -48,8 +48,7 @@ def _labels(variable: str) -> dict[str, str]:
 
 
 class Workbench(anywidget.AnyWidget):
-    _esm = modules.joined([SCRIPT], "export default { render };\n")
-    _css = style(SCRIPT)
+    _esm = widget_script([SCRIPT], "render")
 
     spec = traitlets.Dict().tag(sync=True)
 

@@ -30,7 +30,7 @@ import traitlets
 
 from faultlab._compat import old_parameter
 from faultlab.i18n import _, language
-from faultlab.widgets.kit import modules, theme
+from faultlab.widgets.kit import _styles, modules
 
 # These three constants are re-exported for compatibility.
 from faultlab.widgets.kit.learner import LEARNER_TIME_MAX_S as LEARNER_TIME_MAX_S
@@ -150,16 +150,14 @@ def script(parts: Iterable[str]) -> str:
 
 @old_parameter("parts", _picture_of)
 def front_end(picture: Path) -> str:
-    """Bundle the shell and a picture module into an anywidget script."""
-    render = "export default { render: ({ model, el }) => mountPanel(model, el, picture) };\n"
-    return modules.joined([HERE / "shell.js", picture], render)
+    """Bundle the shell, a picture module, and their style sheets into an anywidget script."""
+    return _styles.widget_script([HERE / "shell.js", picture], "({ model, el }) => mountPanel(model, el, picture)")
 
 
 @old_parameter("parts", _picture_of)
 def style(picture: Path) -> str:
     """Return a panel's style sheet: the theme's variables, the common rules, and the picture's own rules."""
-    paths = [HERE / "theme.css", *modules.styles([picture])]
-    return "\n".join([theme.css_variables(), *(path.read_text("utf-8") for path in paths)])
+    return "\n".join(_styles.sheets_of(picture).values())
 
 
 def assemble_spec(described: Mapping[str, Json], topic: str, seed: int, reveal: bool) -> dict[str, Json]:
@@ -212,6 +210,8 @@ class Panel(anywidget.AnyWidget):
             cls.parts = (cls.topic,)
         if cls.picture and "_esm" not in cls.__dict__:
             cls._esm = front_end(cls.picture)
+        elif not hasattr(cls, "_css") and cls.picture:
+            # A subclass's own script may not include the style sheets.
             cls._css = style(cls.picture)
         super().__init_subclass__(**kwargs)
 

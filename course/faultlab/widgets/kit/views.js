@@ -111,7 +111,6 @@ function makeSizer(panel, node, drawings) {
 
   function heightOf({ svg, view }, width) {
     ctx.svg = svg;
-    measureIn(svg);
     return typeof view.height === "function" ? view.height(width, panel.view, ctx) : view.height;
   }
   function zoomFor(width) {
@@ -125,6 +124,7 @@ function makeSizer(panel, node, drawings) {
   // Returns each drawing's own height. Under Explore, a wide panel is as tall as its tallest view. The opening view
   // takes only its own height, as does any view in a narrow panel, where the controls have to stay close below it.
   function layOut(width) {
+    measureIn(panel.root);
     zoom = zoomFor(width);
     panel.main.style.setProperty("--fl-zoom", zoom);
     const heights = drawings.map((page) => heightOf(page, Math.round(width / zoom)));

@@ -90,10 +90,9 @@ def test_without_a_widget_the_notebook_shows_the_title():
 
 
 def test_every_panel_gets_its_own_front_end_and_nothing_from_a_network():
-    esm, css = breaker_panel()._esm, breaker_panel()._css
+    esm = breaker_panel()._esm
     assert "export default" in esm and "const picture" in esm
-    for text in (esm, css):
-        assert not re.findall(r"https?://(?!www\.w3\.org)", text)
+    assert not re.findall(r"https?://(?!www\.w3\.org)", esm)
     assert not re.search(r"^\s*import\b", esm, re.MULTILINE)
 
 
