@@ -172,7 +172,15 @@ def run_lane(make: Callable[[VirtualClock], Any], calls: Sequence[model.Call]) -
         return guards[0]
 
     driven = model.drive(guarded, calls, until_s=DURATION_S)
-    broken = guards[0].broken
+    return _lane_of(driven, guards[0].broken)
+
+
+def _run_builtin_lane(make: Callable[[VirtualClock], Any], calls: Sequence[model.Call]) -> dict[str, Any]:
+    """Like `run_lane`, for the course's breakers. They need no guard, which costs as much as the breaker itself."""
+    return _lane_of(model.drive(make, calls, until_s=DURATION_S), broken=None)
+
+
+def _lane_of(driven: model.Drive, broken: tuple[float, str] | None) -> dict[str, Any]:
     end_s = broken[0] if broken else DURATION_S
     outcomes = "".join(CODES[kind] for at_s, kind in driven.outcomes if not broken or at_s < end_s)
     ribbon = [[round(a, 3), round(min(b, end_s), 3), state] for a, b, state in driven.ribbon if a < end_s or a == 0]
@@ -356,9 +364,13 @@ class BreakerPanel(Panel):
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         calls = client_calls(params)
         fates = "".join(fate(call) for call in calls)
-        first = _windowed(params["threshold"], params["window_s"], params["recovery_s"])
-        breakers = {"A": first, "B": self._second(params)}
-        lanes = [run_lane(make, calls) | {"name": name, "rule": rule} for name, (make, rule) in breakers.items()]
+        make_a, rule_a = _windowed(params["threshold"], params["window_s"], params["recovery_s"])
+        make_b, rule_b = self._second(params)
+        run_b = run_lane if params["other"] == "mine" else _run_builtin_lane
+        lanes = [
+            _run_builtin_lane(make_a, calls) | {"name": "A", "rule": rule_a},
+            run_b(make_b, calls) | {"name": "B", "rule": rule_b},
+        ]
         for lane in lanes:
             lane["counts"] = count(lane, fates)
         a, b = (lane["counts"] for lane in lanes)
