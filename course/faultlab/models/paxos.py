@@ -562,17 +562,42 @@ def remembered(trace: Trace, index: int | None = None) -> Snapshot:
     ballot looking at the end is looking at all of it. What an acceptor would still accept, and whether a value was
     chosen when somebody said so, are questions about a moment: `judge_remembering` asks them at each one that matters.
     """
-    last = len(trace) - 1 if index is None else index
-    status = trace.status(last)
-    nodes = {}
-    for name, fields in trace.state(last).items():
-        disk = {k.removeprefix("disk."): v for k, v in fields.items() if k.startswith("disk.")}
-        own = {k: v for k, v in fields.items() if not k.startswith("disk.")}
-        nodes[name] = NodeView(name, own, disk, status[name] != "crashed")
-    rows = trace.rows[: last + 1]
-    sent = [(row[2], row[3], row[5]) for row in rows if row[1] == "send"]
-    failure = next((joined([row[2], row[5]], ": ") for row in rows if row[1] == "error"), "")
-    return Snapshot(nodes, [row[5] for row in rows if row[1] == "reply"], sent, failure=failure)
+    return _Memory(trace).after(len(trace) - 1 if index is None else index)
+
+
+class _Memory:
+    """Makes the snapshots of `remembered` at increasing indexes, reading each event only once."""
+
+    def __init__(self, trace: Trace, ignored: tuple[str, ...] = ()) -> None:
+        self.trace = trace
+        self.ignored = ignored  # the kinds of message to leave out
+        self.events_read = 0
+        self.sent: list[tuple[str, str, Plain]] = []
+        self.replies: list[tuple[str, Plain]] = []
+        self.failure = ""
+
+    def after(self, last: int) -> Snapshot:
+        status = self.trace.status(last)
+        nodes = {}
+        for name, fields in self.trace.state(last).items():
+            disk = {k.removeprefix("disk."): v for k, v in fields.items() if k.startswith("disk.")}
+            own = {k: v for k, v in fields.items() if not k.startswith("disk.")}
+            nodes[name] = NodeView(name, own, disk, status[name] != "crashed")
+        for row in self.trace.rows[self.events_read : last + 1]:
+            self.read(Event(*row))
+        self.events_read = last + 1
+        return Snapshot(nodes, list(self.replies), list(self.sent), failure=self.failure)
+
+    def read(self, event: Event) -> None:
+        match event.kind, event.detail:
+            case "send", (kind, *_rest) if kind in self.ignored:
+                pass
+            case "send", message:
+                self.sent.append((event.node, event.other, message))
+            case "reply", reply:
+                self.replies.append(reply)
+            case "error", text if not self.failure:
+                self.failure = joined([event.node, text], ": ")
 
 
 # The fields and events on which the properties above turn, and what belongs to a handler that began before.
@@ -590,8 +615,10 @@ def judge_remembering(trace: Trace, acceptors: Sequence[str], values: Iterable[P
     """
     watched = [*safety(acceptors, values), *progress(acceptors)]
     found: dict[str, Finding] = {}
+    # No property reads these messages, which are half of a duel's.
+    memory = _Memory(trace, ignored=("prepare", "nack"))
     for handled, last in _telling_moments(trace, set(acceptors)):
-        s = remembered(trace, last)
+        s = memory.after(last)
         for p in watched:
             if p.name not in found and (p.kind == ALWAYS) != (looked := p.look(s))[0]:
                 verdict = (VIOLATED, looked[1]) if p.kind == ALWAYS else (OK, "")

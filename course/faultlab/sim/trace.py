@@ -64,7 +64,7 @@ KINDS = ("start", "send", "duplicate", "deliver", "lose", "timer", "request", "r
 KINDS += ("error", "pause", "resume", "cut", "loss", "skew", "note", "end")
 # What happens at a node, in its own time; the others befall messages (it is the network that copies), clients, or all.
 AT_NODE = frozenset(KINDS) - {"duplicate", "lose", "give up", "cut", "loss", "end"}
-CHECKPOINT_EVERY = 256
+CHECKPOINT_EVERY = 64
 GONE = "(gone)"
 LABEL_CHARS_MAX = 16
 

@@ -378,6 +378,20 @@ def test_a_rule_that_is_left_out_breaks_a_run_that_holds_with_it(rule):
         assert judge_remembering(trace, ACCEPTORS, "xy").violated == names_
 
 
+@pytest.mark.parametrize("rule", LEFT_OUT)
+def test_judging_a_run_agrees_with_looking_at_every_message_after_every_event(rule):
+    role, broken_class = LEFT_OUT[rule]
+    faults, apart_s, _expected = ONE_LEFT_OUT[rule]
+    asking = clients("x", "y", apart_s=apart_s)
+    trace = simulate(paxos(2, **{role: broken_class}), 0.4, network=STEADY, faults=faults, clients=asking)
+    # A handler's messages follow its event, so look only once they've all been sent.
+    ends = [i - 1 for i, event in enumerate(trace) if i and event.kind not in ("send", "reply", "note")]
+    snapshots = [remembered(trace, index) for index in ends]
+    violated = [p.name for p in safety(ACCEPTORS, "xy") if not all(p.look(s)[0] for s in snapshots)]
+    assert violated
+    assert judge_remembering(trace, ACCEPTORS, "xy").violated == violated
+
+
 def test_what_a_snapshot_has_forgotten_is_remembered():
     """x was chosen, told to nobody, and overwritten: no state of the run shows it beside y."""
     faults, apart_s, _names = ONE_LEFT_OUT["disk"]
