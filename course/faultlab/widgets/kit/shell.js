@@ -263,9 +263,12 @@ class FaultlabPanel {
     this.holdHeights(true);
     this.params = { ...this.params, [name]: value };
     if (this.preset && !this.matches(this.preset)) this.preset = null;
-    this.showValues();
     clearTimeout(this.debounceTimer);
-    if (!this.controlsByName().get(name)?.local) return this.link.ask(this.params);
+    const isLocal = this.controlsByName().get(name)?.local;
+    // Python can compute while the controls update.
+    if (!isLocal) this.link.ask(this.params);
+    this.showValues();
+    if (!isLocal) return;
     // A local control needs no new data. Python gets the value after a pause, to update the numbers and the summary.
     this.draw();
     this.debounceTimer = setTimeout(() => this.link.ask(this.params), LOCAL_DEBOUNCE_MS);
