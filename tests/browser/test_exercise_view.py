@@ -289,3 +289,18 @@ def test_a_returning_learner_is_told_to_wait_and_then_gets_their_step_without_id
         expect(loading).to_be_hidden()
     finally:
         page.evaluate("window.requestIdleCallback = whenIdle; null")
+
+
+def test_reloading_from_disk_keeps_the_cells_in_order(page, course):
+    write_copy(course, BACKUP)
+    exercise = open_copy(page, BACKUP)
+    headings = exercise.panel.locator(".jp-Cell :is(h1, h2):visible")
+    expect(exercise.panel.locator(".fx-bar-steps")).to_be_visible()
+    before = headings.all_text_contents()
+    messages = []
+    page.on("console", lambda message: messages.append(message.text))
+    page.evaluate("() => jupyterapp.shell.currentWidget.context.revert()")
+    until(page, f"() => {NOTEBOOK}.widgets.every((cell) => cell.inViewport)")
+    expect(exercise.panel.locator(".fx-bar-steps")).to_be_visible()
+    expect(headings).to_have_text(before)
+    assert [message for message in messages if "TypeError" in message] == []
