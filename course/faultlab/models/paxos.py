@@ -615,7 +615,7 @@ def judge_remembering(trace: Trace, acceptors: Sequence[str], values: Iterable[P
     """
     watched = [*safety(acceptors, values), *progress(acceptors)]
     found: dict[str, Finding] = {}
-    # No property reads these messages, which are half of a duel's.
+    # No property reads these messages, so skipping them only saves time.
     memory = _Memory(trace, ignored=("prepare", "nack"))
     for handled, last in _telling_moments(trace, set(acceptors)):
         s = memory.after(last)

@@ -176,7 +176,7 @@ def run_lane(make: Callable[[VirtualClock], Any], calls: Sequence[model.Call]) -
 
 
 def _run_builtin_lane(make: Callable[[VirtualClock], Any], calls: Sequence[model.Call]) -> dict[str, Any]:
-    """Like `run_lane`, for the course's breakers. They need no guard, which costs as much as the breaker itself."""
+    """Like `run_lane`, for the course's breakers. They're trusted, so they run without the slower `Guard`."""
     return _lane_of(model.drive(make, calls, until_s=DURATION_S), broken=None)
 
 

@@ -136,8 +136,8 @@ def _card(trace: Trace, ballot: BallotView, names: Names) -> dict[str, Any]:
     card = {"name": names[ballot.ballot], "rank": rank, "hue": HUES.get(ballot.proposer), "ended": None}
     if ballot.is_chosen:
         return card | {"ended": ballot.chosen_at, "fate": _("{value} is chosen", value=shown(ballot.value))}
-    if refusals := ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {}):
-        name, event = refusals.popitem()
+    if rejections := ballot.at.get("refused in 1", {}) | ballot.at.get("refused in 2", {}):
+        name, event = rejections.popitem()
         winner = names[_promised_ballot(trace.state(event)[name])]
         card |= {"ended": event, "by": winner, "fate": _("Outbid by {ballot}", ballot=winner)}
     return card

@@ -86,7 +86,7 @@ class Exercise {
     panel.disposed.connect(() => listening.abort());
     this.draw();
     panel.content.activeCellChanged.connect(() => {
-      // This also fires while cells are being replaced, as on a reload from disk, when the tasks are out of date.
+      // This also fires while cells are being replaced, as on a reload from disk. In that case, `tasks` is stale.
       const isInSync = panel.content.widgets.length === panel.model.cells.length;
       if (isInSync && !this.tasks.some(({ start }) => start.isDisposed)) this.focus.draw();
       this.#drawSoon();
