@@ -4,20 +4,25 @@ There are two peers. The same checks without the sandbox, on threads in one proc
 can't show that the checks themselves got slower, so each exercise also has a budget, as a multiple of what stock
 nbgrader spends on a trivial notebook. The ledger's budget applies to each of its alternative solutions too.
 
-To run only some, name them: `make bench BENCH="checks 3.2 serializable"`.
+New checks mustn't make learners wait much longer either, so every exercise is also compared with an earlier release.
+
+To run only some, name them: `make bench BENCH="checks 3.2 serializable"`. Add `growth` to run only the comparison with
+the earlier release, which is much quicker: `make bench BENCH="checks growth 3.2"`.
 """
 
 from __future__ import annotations
 
 import sys
+from pathlib import Path
 
+import earlier_commit
 import goals
 import judge_solution
 import stock_nbgrader
 from cost import measure
 from judge_solution import LEDGER, ledger_designs
 
-from faultlab.authoring.build import ROOT
+from faultlab.authoring.build import ASSIGNMENTS, ROOT
 
 BUDGETS = {
     "3.1-cap": 14,
@@ -28,21 +33,32 @@ BUDGETS = {
     LEDGER: 32,
 }
 SANDBOX_COST_MAX = 2.5
+EXERCISES = sorted(path.stem for path in (ROOT / ASSIGNMENTS).glob("*.md") if path.stem.startswith(("3.", "capstone")))
+BASELINE_COMMIT = "61bdc561"
+GROWTH_MAX = 1.5
+ONLY_GROWTH = "growth"
 
 
-def cpu_s(*arguments: str) -> float:
+def cpu_s(*arguments: str, root: Path = ROOT) -> float:
     """Each measurement gets a new process, so that none benefits from another's caches."""
-    return measure(ROOT, judge_solution.__file__, *arguments).cpu_s
+    script = root / Path(judge_solution.__file__).resolve().relative_to(ROOT)
+    return measure(root, str(script), *arguments).cpu_s
 
 
-def main(arguments: list[str]) -> int:
-    names = [*BUDGETS, *ledger_designs()]
-    if unknown := [word for word in arguments if not any(name.startswith(word) for name in names)]:
-        sys.exit(f"Nothing matches {unknown[0]}. Choose from {', '.join(names)}.")
+def compare_with_baseline(exercises: list[str]) -> None:
+    if not earlier_commit.exists(BASELINE_COMMIT):
+        goals.skip(f"the comparison with commit {BASELINE_COMMIT}, which isn't in this clone")
+        return
+    with earlier_commit.exported(BASELINE_COMMIT) as baseline:
+        for name in exercises:
+            before_s, ours_s = cpu_s("sandboxed", name, root=baseline), cpu_s("sandboxed", name)
+            print(f"{name}: {ours_s:.1f} s of CPU, and {before_s:.1f} s at commit {BASELINE_COMMIT}")
+            goals.at_most(f"{name}, CPU time vs. commit {BASELINE_COMMIT}", ours_s / before_s, GROWTH_MAX)
+
+
+def compare_with_peers(names: list[str]) -> None:
     stock_s = stock_nbgrader.cpu_per_notebook_s()
     for name in names:
-        if arguments and not name.startswith(tuple(arguments)):
-            continue
         if name in BUDGETS:
             ours_s, peer_s = cpu_s("sandboxed", name), cpu_s("unsandboxed", name)
             print(f"{name}: {ours_s:.1f} s of CPU, or {peer_s:.1f} s without the sandbox")
@@ -52,6 +68,19 @@ def main(arguments: list[str]) -> int:
             ours_s = cpu_s("sandboxed", LEDGER, name)
             print(f"{LEDGER} with {name}: {ours_s:.1f} s of CPU")
             goals.at_most(f"{LEDGER} with {name}, CPU time vs. stock nbgrader", ours_s / stock_s, BUDGETS[LEDGER])
+
+
+def main(arguments: list[str]) -> int:
+    prefixes = tuple(word for word in arguments if word != ONLY_GROWTH)
+    names = [*EXERCISES, *ledger_designs()]
+    if unknown := [word for word in prefixes if not any(name.startswith(word) for name in names)]:
+        sys.exit(f"Nothing matches {unknown[0]}. Choose from {', '.join(names)}.")
+    chosen = [name for name in names if name.startswith(prefixes or "")]
+    if exercises := [name for name in chosen if name in EXERCISES]:
+        compare_with_baseline(exercises)
+    with_budget = [name for name in chosen if name in BUDGETS or name not in EXERCISES]
+    if with_budget and ONLY_GROWTH not in arguments:
+        compare_with_peers(with_budget)
     return goals.exit_status()
 
 

@@ -25,9 +25,13 @@ class Cost(NamedTuple):
 
 
 def measure(root: Path, *arguments: str) -> Cost:
-    """Run `python ARGUMENTS` with `root` as its course folder. Exits with the command's output if it fails."""
+    """Run `python ARGUMENTS` with `root` as its course folder. Exits with the command's output if it fails.
+
+    If `root` is a copy of the project, the command imports that copy's code."""
     environment = {**os.environ, "FAULTLAB_ROOT": str(root), "FAULTLAB_LANGUAGE": "en"}
     environment.pop("PYTHONDONTWRITEBYTECODE", None)
+    if (root / "autograder").is_dir():
+        environment["PYTHONPATH"] = os.pathsep.join([str(root), str(root / "course")])
     # A killed sandbox's CPU time isn't added to its parent's, so we sample each process while it's alive.
     cpu_s: dict[psutil.Process, float] = {}
     peak_bytes, start_s = 0, time.monotonic()
