@@ -9,6 +9,7 @@ is an alternative solution, and `mutants.toml` has the wrong answers:
     check = "breaker.threshold"      # the check that it must fail, or "*" for every check
     description = "Never opens."     # the class overview shows this to instructors
     kind = "safety"                  # optional; see below
+    found_by = "hidden cases"        # optional: no example is expected to fail it
     [[mutant.replace]]               # one or more, applied in order; `old` must match exactly once
     old = 'self.state = "OPEN"'
     new = 'pass'
@@ -42,8 +43,9 @@ ANSWERS = Path(__file__).resolve().with_name("answers")
 # The answer folders of earlier releases, where an instructor may still keep their own.
 _OLD_MUTANTS = "autograder/wrong"
 _OLD_ALTERNATIVES = "autograder/right"
+_HIDDEN_CASES = "hidden cases"
 REQUIRED_KEYS = ("name", "check", "description")
-KEYS = (*REQUIRED_KEYS, "kind", "base", "replace", "code")
+KEYS = (*REQUIRED_KEYS, "kind", "found_by", "base", "replace", "code")
 SOLUTION_BLOCK = re.compile(r"^ *### BEGIN SOLUTION\n.*?### END SOLUTION\n", re.DOTALL | re.MULTILINE)
 _compile = cache(compile)  # compiling takes most of the loading time
 
@@ -78,6 +80,7 @@ class Candidate:
     meant: str = ""
     description: str = ""
     kind: str = ""
+    _passes_examples: bool = field(default=False, repr=False)
 
 
 OnError = Callable[[GateError], None]
@@ -227,7 +230,7 @@ def _mutant(entry: dict[str, Any], task: Task, bases: dict[str, str], where: str
         line = (error.text or "").strip()
         raise GateError(f"{where}: invalid Python at line {error.lineno} ({line!r}): {error.msg}") from None
     kind = entry.get("kind", LAZY if entry["check"] == EVERY else "")
-    return Candidate(entry["name"], code, meant=entry["check"], description=entry["description"], kind=kind)
+    return Candidate(entry["name"], code, entry["check"], entry["description"], kind, "found_by" in entry)
 
 
 def _problems(entry: dict[str, Any], task: Task, bases: dict[str, str]) -> Iterator[str]:
@@ -244,6 +247,8 @@ def _problems(entry: dict[str, Any], task: Task, bases: dict[str, str]) -> Itera
         yield f"{task.title} has no check {entry['check']!r}; use one of {', '.join(task.objects)}"
     if entry.get("kind", LAZY) not in KINDS:
         yield f"unknown kind {entry['kind']!r}; use {' or '.join(KINDS)}, or leave it out for a single mistake"
+    if entry.get("found_by", _HIDDEN_CASES) != _HIDDEN_CASES:
+        yield f"unknown found_by {entry['found_by']!r}; use {_HIDDEN_CASES!r}, or leave it out"
     is_derived = "base" in entry or "replace" in entry
     if ("code" in entry) == is_derived:
         yield "give it either code, or replacements and an optional base"

@@ -106,7 +106,7 @@ def _examine_closely(bench: Bench, check: judging.Check, result: Result, seeds: 
     alarm = ""
     plays = [(check, [])]
     alone = dataclasses.replace(check, examples=[])
-    plays += [(alone, [seed]) for seed in range(seeds)] if check.generate else []
+    plays += [(alone, [seed]) for seed in range(seeds)] if check._has_hidden_cases else []
     for play, chosen in plays:
         begun = time.monotonic()
         verdicts = [bench.judge(play, chosen)]

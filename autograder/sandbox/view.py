@@ -23,6 +23,8 @@ HERE = Path(__file__).resolve().parent
 # The only parts of the checks that run next to the learner's code.
 JUDGING_MODULES = (
     "_leftover_threads",
+    "_leftovers",
+    "_sharing",
     "_sql_batches",
     "_sql_state",
     "_sql_threads",

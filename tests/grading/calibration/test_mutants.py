@@ -37,6 +37,10 @@ def run(bench, check):
     return bench.judge(replace(check, examples=[]), range(seeds))
 
 
+def needs_hidden_cases(mutant):
+    return mutant.name in CONTRIVED or mutant._passes_examples
+
+
 def in_sample(task, mutant):
     return mutant.name not in SLOW or has_task_changed(task.name)
 
@@ -54,6 +58,8 @@ def with_tier(case):
     marks = list(case.marks)
     if "retry.redis_server" in targets_of(task, mutant):
         marks.append(pytest.mark.server)
+    elif mutant._passes_examples:
+        pass  # it takes a whole batch of hidden cases, and then shrinking
     elif mutant.name not in SLOW and (task.name not in SLOW_TASKS or is_first(mutant)):
         marks.append(pytest.mark.essential)
     return pytest.param(task, mutant, id=case.id, marks=marks)
@@ -78,7 +84,7 @@ def test_a_mutant_fails_its_check_and_a_visible_case(task, mutant):
     for name, verdict in verdicts.items():
         assert verdict.status in FAILED, (name, verdict.status, verdict.message)
 
-    if all(verdict.hidden for verdict in verdicts.values()) and mutant.name not in CONTRIVED:
+    if all(verdict.hidden for verdict in verdicts.values()) and not needs_hidden_cases(mutant):
         others = (bench.judge(judging.find(name), []) for name in task.objects if name not in targets)
         assert any(verdict.status in FAILED for verdict in others), "only hidden cases find this mistake"
 

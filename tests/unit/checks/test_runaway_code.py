@@ -61,7 +61,7 @@ def short_limits(monkeypatch):
 
 
 def notebook(code):
-    names = {"__name__": "__main__", "check": judging.check, "entered": []}
+    names = {"__name__": "__main__", "check": judging.check, "entered": bytearray()}  # a check would reset a list
     exec(compile(code, "<cell>", "exec"), names)
     return names
 

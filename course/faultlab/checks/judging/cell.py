@@ -52,7 +52,7 @@ def _find(name: str) -> Check:
 def _with_only_case(definition: Check, case: str | None) -> Check:
     """Return a check that runs only `case` or, if that's None, only hidden cases."""
     if case is None:
-        if definition.generate is None:
+        if not definition._has_hidden_cases:
             raise BadArgument(_("{name} has no hidden test cases, so it doesn't take a seed.", name=definition.name))
         return replace(definition, examples=[])
     if definition.parse is None:

@@ -5,6 +5,7 @@
   unless simpler evidence already shows that one of the others is broken.
 - A check passes only if its rule was seen to hold. If other failures keep the test cases from getting that far, it
   fails and says so.
+- Of a batch's hard cases (`_hard_cases.py`), only the first failure counts, and only once all the examples pass.
 """
 
 import ast
@@ -12,14 +13,16 @@ import importlib
 import random
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache, partial
 from typing import Any, TypeVar
 
 from faultlab._format import seconds
+from faultlab.checks.judging import _hard_cases, _sharing
 from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.evidence import shared
+from faultlab.checks.judging.program import TWIN
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, RemoteError, SubjectError, SubjectLost
@@ -32,7 +35,7 @@ SEEDS = 20  # for the hidden cases
 HANGS_MAX = 8  # after this many hangs (or one, without hidden cases), only `required` cases still run
 BLOCKED_S_MIN = 0.4  # the least real time that a line gets while another call is paused
 LOG_LINES_MAX = 60
-FATAL = ("Stuck", "InvalidCase", "NoLanes")  # the errors after which `program.py` runs no more lines
+FATAL = ("Stuck", "InvalidCase", "NoLanes", "SharedData")  # the errors after which `program.py` runs no more lines
 _ENGINES: "dict[str, Engine]" = {}  # by the name of each check
 
 SpecType = TypeVar("SpecType", bound=type[Spec])
@@ -44,6 +47,14 @@ class Pasted(list[str]):
 
 class Original(list[str]):
     """An example or a generated test case. Unlike a shrunk one, it's known to be valid."""
+
+
+class Hard(Original):
+    """One of a batch's hard cases. It applies to the copies that state this revision of the contract."""
+
+    def __init__(self, lines: Iterable[str], batch: int, revision: int = 1) -> None:
+        super().__init__(lines)
+        self.batch_number, self.revision = batch, revision
 
 
 @dataclass
@@ -68,6 +79,7 @@ class Findings:
 
     reports: dict[tuple[str, ...], Report] = field(default_factory=dict)  # by the lines of the case
     broken: dict[bool, set[str]] = field(default_factory=dict)  # rules to blame, by whether hidden cases count
+    hard_failures: dict[int, Hard | None] = field(default_factory=dict)  # the first one of each batch
     hangs: int = 0
     hopeless: Schedule | None = None  # a case that hangs and fails every check, so nothing else needs to run
 
@@ -96,6 +108,7 @@ def register_spec(spec: SpecType) -> SpecType:
             pool=engine.pool,
             simplify=engine.simplify,
             parse=engine.parse,
+            _batch_cases=engine.hard_cases if spec._hard_cases or spec._isolation else None,
         )
     return spec
 
@@ -118,6 +131,7 @@ class Engine:
         self._generated = lru_cache(maxsize=2_000)(self._generate)
         self._expanded = lru_cache(maxsize=20_000)(self._expand)
         self.hidden = cache(self._hidden)
+        self.hard_cases = lru_cache(maxsize=4)(self._generate_batch)
 
     def _match(self, line: str) -> tuple[str, Operation, dict[str, Any]] | None:
         with suppress(SyntaxError, ValueError, RecursionError, MemoryError):
@@ -135,29 +149,51 @@ class Engine:
             raise ValueError(_(text, line=line[:80], forms=forms))
         return step
 
+    def _is_line(self, line: object) -> bool:
+        if not isinstance(line, str):
+            return False
+        if self.spec._isolation is None:
+            return self.match(line) is not None
+        return line in _sharing.DIRECTIVES or self.match(line.removeprefix(TWIN)) is not None
+
     def _expand(self, line: str) -> tuple[str, ...]:
+        if _hard_cases.is_unmodeled(line):
+            return (line,)
         _name, operation, values = self._parse_line(line)
         return (line, operation.then.render(values)) if operation.then else (line,)
 
     def parse(self, text: str) -> Schedule:
         case = Pasted(_case_lines(text))
         for line in case:
-            self._parse_line(line)  # raises ValueError for an unknown line
+            if not self._is_line(line):
+                self._parse_line(line)  # raises ValueError
         return case
 
     def generate(self, rng: random.Random) -> Schedule:
         return self._generated(rng.getrandbits(64))
 
-    def _generate(self, seed: int) -> Schedule:
+    def _generate(self, seed: int, generator: str = "generate") -> Schedule:
         model = self.spec()
         case = Original()
         with suppress(StopCase):
-            for line in model.generate(random.Random(seed)):
+            for line in getattr(model, generator)(random.Random(seed)):
                 case.append(line)
                 if model.dry_run:
                     name, _declared, values = self._parse_line(line)
                     getattr(model, name)(Result(then=Result()), **values)
         return case
+
+    def _generate_batch(self, batch: int) -> list[Hard]:
+        rng = random.Random(f"{self.pool}/batch {batch}")
+        cases = []
+        # Cases that reveal shared state go first, because it can also cause any other failure.
+        if isolation := self.spec._isolation:
+            ordinary = partial(self.generate, rng)
+            cases += [Hard(lines, batch) for lines in isolation.cases(ordinary, rng)]
+        for generator, count, revision in self.spec._hard_cases:
+            rng = random.Random(f"{self.pool}/batch {batch}/{generator}")
+            cases += [Hard(self._generate(rng.getrandbits(64), generator), batch, revision) for _case in range(count)]
+        return cases
 
     def _hidden(self) -> list[Schedule]:
         check = CHECKS[f"{self.spec.topic}.{next(iter(self.spec.rules))}"]
@@ -182,7 +218,7 @@ class Engine:
         """Run a case, unless it has run already. One that isn't `required` is skipped if it can't run or may hang."""
         findings = self._findings(t)
         key = tuple(case)
-        if key in self._added_in and not applies(t, self.spec._contract or self.spec.topic, self._added_in[key]):
+        if not applies(t, self.spec._contract or self.spec.topic, self._revision_of(case, key)):
             return Report()
         if key not in findings.reports:
             hangs_max = HANGS_MAX if t.hidden else 1
@@ -190,6 +226,7 @@ class Engine:
                 return Report()
             try:
                 report = findings.reports[key] = self._compare(case, self._run(t, case, findings))
+                self._blame_twin(t, case, report)
                 if findings.hangs and any(EVERY_RULE in violation.rules[:1] for violation in report.violations):
                     findings.hopeless = case
             except NoLanes:
@@ -204,8 +241,30 @@ class Engine:
             t.fail(_("Your code didn't finish: {what}.", what=earlier_loss))
         return findings.reports[key]
 
+    def _revision_of(self, case: Schedule, key: tuple[str, ...]) -> int:
+        """Return the first revision of the contract that covers this case."""
+        if self.spec._isolation and case and case[0] in _sharing.DIRECTIVES:
+            return self.spec._isolation.revision
+        return case.revision if isinstance(case, Hard) else self._added_in.get(key, 1)
+
+    def _blame_twin(self, t: Trial, case: Schedule, report: Report) -> None:
+        """If a case passes without its twin's lines, whatever went wrong is due to state that the two share."""
+        if not report.violations or self.spec._isolation is None:
+            return
+        alone = [line for line in case if not line.startswith(TWIN)]
+        if len(alone) == len(case):
+            return
+        t.subject.forget()
+        if not self.report(t, alone).violations:
+            first = report.violations[0]
+            message = f"{first.message} {_hard_cases.twin_explanation()}"
+            report.violations = [replace(first, rules=(self.spec._isolation.rule,), message=message)]
+
     def _run(self, t: Trial, case: Schedule, findings: Findings) -> list[Result]:
         lines = [part for line in case for part in self._expanded(line)]
+        t.subject.forget()  # one trial can run many cases
+        if t.hidden:
+            t.subject.tally.update(cases=1, calls=len(lines))
         blocked_s = max(BLOCKED_S_MIN, 8 * t.subject.settle_s)  # `program.py` splits this into 8 waits
         timeout_s = t.subject.answer_timeout_s
         # A line must time out before the whole request does. After the first hang, it gets a tenth of the time.
@@ -252,8 +311,12 @@ class Engine:
         return report
 
     def _judge_line(self, model: Spec, line: str, results: Iterator[Result], report: Report, is_original: bool) -> None:
-        name, operation, values = self._parse_line(line)
         result = next(results)
+        if _hard_cases.is_unmodeled(line):
+            report.results.append((result, model.now))
+            model.assume(result.error is None)
+            return
+        name, operation, values = self._parse_line(line)
         parts = [result]
         if operation.then:
             result.then = next(results, None) or Result(operation.then.render(values), error=result.error)
@@ -262,6 +325,8 @@ class Engine:
         model.assume("InvalidCase" not in errors or is_original)
         violations_before = len(model.violations)
         try:
+            if "SharedData" in errors and self.spec._isolation:
+                self._report_shared_data(model, self.spec._isolation.rule, parts)
             getattr(model, name)(result, **values)
         finally:
             report.results.append((result, model.now))
@@ -272,6 +337,12 @@ class Engine:
             for part in must_not_raise:
                 model.value_of(next(iter(self.spec.rules)), part)
         model.assume(not ends_program)
+
+    def _report_shared_data(self, model: Spec, rule: str, parts: Sequence[Result]) -> None:
+        error = next(part.error for part in parts if part.error and part.error.type == "SharedData")
+        for part in parts:
+            part.error = None  # the guard raised it, so the call log mustn't attribute it to the learner's code
+        model.require(rule, False, _hard_cases.sharing_explanation(error.attrs))
 
     def _replay(self, t: Trial, case: Schedule) -> list[list[str]]:
         """Return the call log of a case, whether or not it passes."""
@@ -291,9 +362,11 @@ class Engine:
         # Earlier releases added fixed steps to every case, so their cases often shrank to an empty list.
         is_legacy_empty = not case and not isinstance(case, Pasted | Original)
         has_run = isinstance(case, Original) and tuple(case) in self._findings(t).reports
-        is_program = has_run or all(isinstance(line, str) and self.match(line) for line in case)
+        is_program = has_run or isinstance(case, Hard) or all(map(self._is_line, case))
         if is_legacy_empty or not is_program:
             return self._judge_released_format(rule, t, case)
+        if isinstance(case, Hard) and case is not self._first_hard_failure(t, case.batch_number):
+            return None
         is_pasted = isinstance(case, Pasted)
         is_rule_example = case in self.examples[rule]
         if hopeless := self._findings(t).hopeless:
@@ -321,6 +394,15 @@ class Engine:
             self._fill_card(t, report, cause)
             t.fail(_("{what} Fix this first, so that the rest of the check can run.", what=cause.message))
         return None
+
+    def _first_hard_failure(self, t: Trial, batch: int) -> Hard | None:
+        failures = self._findings(t).hard_failures
+        if batch not in failures:
+            failures[batch] = None  # if the batch loses the learner's process, only this check pays
+            if not any(self.report(t, example).violations for example in self.visible):
+                failing = (case for case in self.hard_cases(batch) if self.report(t, case).violations)
+                failures[batch] = next(failing, None)
+        return failures[batch]
 
     def _broken_rules(self, t: Trial) -> set[str]:
         """Return a small set of rules that explains every violation, starting with the visible cases."""

@@ -6,7 +6,8 @@ import itertools
 import json
 import re
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import Any
 
 from faultlab.checks.judging import _money
@@ -14,7 +15,7 @@ from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, 
 from faultlab.checks.judging.registry import Check
 from faultlab.checks.judging.side_by_side import bounded
 from faultlab.checks.judging.subject import Ref, Subject, SubjectError, SubjectLost
-from faultlab.checks.judging.trial import TOO_SLOW, Failed, NotHere, Trial
+from faultlab.checks.judging.trial import MINIMIZED, TOO_SLOW, Failed, NotHere, Trial
 from faultlab.i18n import N_, _
 from faultlab.sim._property_errors import checking
 from faultlab.sim.lanes import NoLanes
@@ -27,6 +28,8 @@ SNIPPET_LINES_MAX, SNIPPET_CHARS_MAX = 25, 2_000
 EVENTS_AFTER = 40
 TRACE_EVENTS_MAX = 6_000
 TRACE_CHARS_MAX = 2_000_000
+
+Play = tuple[Schedule, int, bool]  # a test case, its seed, and whether it's hidden
 
 
 def judge(
@@ -44,10 +47,31 @@ def judge(
     schedule of it. A verdict that is `lost` (the code hangs or its process has ended) means that the subject cannot be
     used any more.
     """
-    plays = [(schedule, index, False) for index, schedule in enumerate(check.examples)]
-    if hidden:
-        chosen = range(check.hidden) if seeds is None else seeds
-        plays += [(case, seed, True) for seed in chosen for case in check.hidden_cases(seed)]
+    hidden_seeds = list(range(check.hidden) if seeds is None else seeds) if hidden else []
+    verdict = _judge_plays(check, subject, objects, _plays(check, subject, hidden_seeds), shorten)
+    if not verdict.lost:
+        # This resets any state that the last case left in the learner's classes and globals.
+        with suppress(SubjectLost):
+            subject.forget()
+    return verdict
+
+
+def _plays(check: Check, subject: Subject, seeds: Sequence[int]) -> Iterator[Play]:
+    for index, example in enumerate(check.examples):
+        yield example, index, False
+    for seed in seeds:
+        for case in check.hidden_cases(seed):
+            if not check.pool:  # a pool's cases are counted where they run, which is only once
+                subject.tally["cases"] += 1
+            yield case, seed, True
+    if seeds and check._batch_cases is not None:
+        for case in check._batch_cases(seeds[0]):
+            yield case, seeds[0], True
+
+
+def _judge_plays(
+    check: Check, subject: Subject, objects: Sequence[Ref], plays: Iterable[Play], shorten: bool
+) -> Verdict:
     fraction, advice = 1.0, ""
     worst: Verdict | None = None
     verdicts = (play_once(check, subject, objects, *play) for play in plays)
@@ -57,7 +81,7 @@ def judge(
         if verdict.status == WRONG:
             if check.name in _money.TASKS:
                 verdict = _costliest(verdict, verdicts)
-            can_shrink = shorten and not verdict.lost and verdict.cause != TOO_SLOW
+            can_shrink = shorten and not verdict.lost and verdict.cause not in (TOO_SLOW, MINIMIZED)
             return _shrink(check, subject, objects, verdict) if can_shrink else verdict
         if verdict.fraction < fraction:
             fraction, worst = verdict.fraction, verdict
@@ -126,6 +150,8 @@ def play_once(
     if verdict.status in (WRONG, PARTLY) and trial is not None:
         verdict.traceback = verdict.traceback or trial.traceback
         verdict.log, verdict.cause = trial.log, trial.cause
+        if trial.cause == MINIMIZED:
+            verdict.schedule = list(trial.minimal_case)
         verdict.loses_money = trial._loses_money
         verdict.side_by_side = trial.side_by_side and bounded(trial.side_by_side)
         verdict.snippet = _snippet(verdict, objects, trial.minimal_case)
@@ -180,7 +206,7 @@ def _shrink(check: Check, subject: Subject, objects: Sequence[Ref], verdict: Ver
 
     while True:
         before = case = verdict.schedule or []
-        for size in (size for size in (16, 4, 1) if size == 1 or len(case) >= 4 * size):
+        for size in (size for size in (1024, 256, 64, 16, 4, 1) if size == 1 or len(case) >= 4 * size):
             position = len(case) - size
             while position >= 0:
                 shorter = case[:position] + case[position + size :]

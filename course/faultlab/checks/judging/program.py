@@ -8,6 +8,9 @@ A line can use the learner's objects, the prelude, the exceptions in `faultlab.e
     begin(key, method)              starts `method(request)` in a thread, and returns once it's inside `request`
     finish(key, outcome)            ends that request, and returns or raises what `method` then does
 
+A line that starts with "twin: " runs in a second program, which has its own variables and clock. A first line of
+`forbid_changes()` or `forbid_sharing()` watches the arguments and results of the learner's code (`_sharing.py`).
+
 This file is copied into the sandbox. It only records what happens; `spec.py` judges the record from outside.
 """
 
@@ -19,14 +22,15 @@ import queue
 import re
 import threading
 import time
-from collections import Counter, defaultdict, deque
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from functools import lru_cache
 from traceback import walk_tb
-from types import CodeType, FunctionType, TracebackType
+from types import CodeType, TracebackType
 from typing import Any
 
 from faultlab import errors
+from faultlab.checks.judging import _sharing
 from faultlab.checks.judging.wire import CASE_FILE, describe_exception, encode, learner_frames
 from faultlab.sim import _unwinding, lanes, ticks
 from faultlab.sim.limit import Watchdog
@@ -34,7 +38,7 @@ from faultlab.sim.limit import Watchdog
 WAITS = 8  # `blocked_s` is split into this many waits, so a pause of the whole process uses up only one of them
 NO_THREAD_S = 1.0  # how long to keep trying if a thread can't be started
 ERRORS = {name: value for name, value in vars(errors).items() if isinstance(value, type)}
-_compile_prelude = lru_cache(maxsize=16)(compile)
+TWIN = "twin: "
 
 
 class Stuck(BaseException):
@@ -62,12 +66,18 @@ class Clock:
         self._now_s += seconds
 
 
+@lru_cache(maxsize=32)
+def _compile_prelude(prelude: str, is_guarded: bool) -> CodeType:
+    return compile(_sharing.guarded(prelude, "exec") if is_guarded else prelude, CASE_FILE, "exec")
+
+
 @lru_cache(maxsize=4096)
-def _compile_line(line: str) -> tuple[str, CodeType]:
+def _compile_line(line: str, is_guarded: bool) -> tuple[str, CodeType]:
     """Return the variable that a line assigns (or "") and its compiled expression."""
+    variable = ""
     if assignment := re.match(r"(\w+) = ", line):
-        return assignment[1], compile(line[assignment.end() :], CASE_FILE, "eval")
-    return "", compile(line, CASE_FILE, "eval")
+        variable, line = assignment[1], line[assignment.end() :]
+    return variable, compile(_sharing.guarded(line, "eval") if is_guarded else line, CASE_FILE, "eval")
 
 
 def _no_reference(_value: Any) -> int:
@@ -83,7 +93,9 @@ class Program:
         self._calls_max = calls_max
         self._limit_s, self._blocked_s, self._cpu_s = limit_s, blocked_s, cpu_s
         self._clock = Clock()
-        self._snapshots = [(container, container.copy()) for container in _shared_containers(objects.values())]
+        self._objects, self._prelude = objects, prelude
+        self._is_guarded = False
+        self._twin: Program | None = None
         self._is_over = False
         self._results: list[Any] = []  # [value, error, stub calls] for each finished line
         self._calls: list[Any] = []  # [name, arguments, time] for each stub call of the current line
@@ -92,7 +104,7 @@ class Program:
         self._thread_id = 0
         tools = {"clock": self._clock, "stub": self.stub, "spy": self.spy, "begin": self.begin, "finish": self.finish}
         self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, **tools, **objects}
-        exec(_compile_prelude(prelude, CASE_FILE, "exec"), self._namespace)
+        exec(_compile_prelude(prelude, False), self._namespace)
 
     def run(self, lines: Sequence[str]) -> list[Any]:
         """Return an encoded [value, error, stub calls] for each line, until the program ends or can't continue."""
@@ -110,11 +122,6 @@ class Program:
             self._is_over = True
             for outcomes, _events in list(self._paused.values()):
                 outcomes.put(None)
-            # State that leaked into the next case would fail unrelated rules, and no snippet could reproduce that.
-            for container, contents in self._snapshots:
-                container.clear()
-                refill = container.extend if isinstance(container, list | deque) else container.update
-                refill(contents)
         return self._results
 
     def _stuck_traceback(self) -> TracebackType | None:
@@ -138,11 +145,15 @@ class Program:
                 raise
             except BaseException as error:
                 self._results.append(self._error_result(error))
-                if isinstance(error, InvalidCase | lanes.NoLanes):
+                if isinstance(error, InvalidCase | lanes.NoLanes | _sharing.SharedData):
                     return
 
     def _evaluate(self, line: str) -> Any:
-        variable, code = _compile_line(line)
+        if line.startswith(TWIN):
+            return self._evaluate_in_twin(line.removeprefix(TWIN))
+        if line in _sharing.DIRECTIVES:
+            return self._start_guard(is_strict=line == _sharing.FORBID_SHARING)
+        variable, code = _compile_line(line, self._is_guarded)
         try:
             # In a browser, the program runs in place, where nothing can time out a wait for a lock.
             if self._paused and lanes.are_stacks() and not line.startswith(("begin(", "finish(")):
@@ -159,6 +170,20 @@ class Program:
             self._namespace[variable] = value
         return value
 
+    def _evaluate_in_twin(self, line: str) -> None:
+        if self._twin is None:
+            limits = (self._calls_max, self._limit_s, self._blocked_s, self._cpu_s)
+            self._twin = Program(self._objects, self._prelude, *limits)
+        self._twin._calls = []
+        # The twin is there only to disturb this program, so nothing judges its results.
+        with suppress(Exception, KeyboardInterrupt, SystemExit, TooManyCalls):
+            self._twin._evaluate(line)
+
+    def _start_guard(self, is_strict: bool) -> None:
+        self._is_guarded = True
+        self._namespace[_sharing.HOOK] = _sharing.Guard(self._objects.values(), is_strict).wrap
+        exec(_compile_prelude(self._prelude, True), self._namespace)
+
     def _error_result(self, error: BaseException) -> list[Any]:
         details = describe_exception(error, _no_reference)
         raised_by = self._raised.get(id(error))
@@ -174,7 +199,7 @@ class Program:
             self._calls.append([name, [encode(a, _no_reference) for a in (*args, *kwargs.values())], self._clock()])
             try:
                 return function(*args, **kwargs)
-            except Exception as error:
+            except BaseException as error:
                 self._raised[id(error)] = index
                 raise
 
@@ -259,17 +284,7 @@ class Program:
         return limit_s if limit_s and not self._paused else self._blocked_s
 
 
-def _shared_containers(objects: Collection[Any]) -> list[Any]:
-    """Return the mutable class attributes and default arguments of the learner's classes and functions."""
-    classes = [base for value in objects if isinstance(value, type) for base in value.__mro__[:-1]]
-    attributes = [item for cls in classes for item in vars(cls).items()]
-    members = [member for name, member in attributes if name == "__init__" or not name.startswith("__")]
-    functions = [value for value in (*objects, *members) if isinstance(value, FunctionType)]
-    defaults = [default for function in functions for default in function.__defaults__ or ()]
-    return [value for value in (*members, *defaults) if type(value) in (list, dict, set, deque, defaultdict, Counter)]
-
-
 def _return_or_raise(outcome: Any) -> Any:
-    if isinstance(outcome, Exception):
+    if isinstance(outcome, BaseException):
         raise outcome.with_traceback(None)
     return outcome

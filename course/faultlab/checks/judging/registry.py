@@ -30,6 +30,12 @@ class Check:
     pool: str = ""
     simplify: Callable[[Schedule], Iterable[Schedule]] | None = None
     parse: Callable[[str], Schedule] | None = None
+    # Costly hidden cases, which come in numbered batches. `judge` runs one batch, whose number is its first seed.
+    _batch_cases: Callable[[int], Iterable[Schedule]] | None = None
+
+    @property
+    def _has_hidden_cases(self) -> bool:
+        return self.generate is not None or self._batch_cases is not None
 
     def hidden_cases(self, seed: int) -> Iterator[Schedule]:
         rng = random.Random(f"{self.pool or self.name}/{seed}")

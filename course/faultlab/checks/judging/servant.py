@@ -40,7 +40,8 @@ Messages to the servant
     {"op": "world", "id", "target", "steps"}                     steps of a world's nodes: see `world_steps.py`
     {"op": "reply", "ask", "value"} or {..., "error"}            answers a callback
     {"op": "probe", "lane"}                                      whether that call waits for a lock; done as id -lane
-    {"op": "forget"}                                             drops the references of the trial before
+    {"op": "leftovers", "id"}                                    names the shared state that has changed, in "outcomes"
+    {"op": "forget"}                                             drops the last trial's references and resets that state
 Messages from the servant
     {"ev": "ask", "ask", "id", "handle", "args", "kwargs"}       lane `id` (None: a foreign thread) called a callback
     {"ev": "done", "id", "value"} or {..., "error"}              a call ended
@@ -62,6 +63,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
+from faultlab.checks.judging._leftovers import Leftovers
 from faultlab.checks.judging.scripts import Script, Scripts
 from faultlab.checks.judging.shapes import _unpack_step
 from faultlab.checks.judging.transfer import opaque
@@ -164,6 +166,7 @@ class Servant:
         self._hosts: dict[str, Any] = {}
         # Finding a node's classes costs more than a short run, so they're kept from one test case to the next.
         self._classes: dict[str, Classes] = {}
+        self._leftovers = Leftovers()
         self._encoder = Encoder()
         self._numbers = itertools.count(1)
         self._asks = itertools.count(1)
@@ -186,6 +189,7 @@ class Servant:
             case "forget":
                 self._objects = {}
                 self._hosts = {}
+                self._leftovers.reset()
                 self._scripts = Scripts()
             case "probe":
                 thread = self._threads.get(message["lane"])
@@ -258,6 +262,8 @@ class Servant:
                 answer["outcomes"] = self._steps(message["target"], message["steps"])
             elif message["op"] == "world":
                 answer["outcomes"] = self._world_steps(message["target"], message["steps"])
+            elif message["op"] == "leftovers":
+                answer["outcomes"] = self._leftovers.changed()
             else:
                 answer["value"] = self._carry_out(message, answer)
         except _TooLate:
@@ -358,6 +364,8 @@ class Servant:
     def forget_classes(self) -> None:
         """Call this when the learner's code may have changed."""
         self._classes = {}
+        self._leftovers.reset()
+        self._leftovers = Leftovers()
 
     def _keep(self, item: Any) -> int:
         number = next(self._numbers)
@@ -367,9 +375,11 @@ class Servant:
     def _reference(self, data: Message) -> Any:
         if "$name" in data:
             try:
-                return self._lookup(data["$name"])
+                target = self._lookup(data["$name"])
             except KeyError:
                 raise UnknownName(data["$name"]) from None
+            self._leftovers.watch(target)
+            return target
         if "$cb" in data:
             return self._proxy(data["$cb"], data.get("name", "callback"), data.get("script", ()))
         if "$served" in data:

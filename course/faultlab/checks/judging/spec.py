@@ -12,6 +12,7 @@ from typing import Any, ClassVar, NamedTuple, TypeVar
 
 from faultlab._format import seconds as seconds
 from faultlab._format import shorten
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.subject import RemoteError
 from faultlab.checks.judging.templates import Template
 from faultlab.i18n import _
@@ -139,6 +140,8 @@ class Spec:
     # Examples, as (rule, index), whose last line fails that rule even if another rule is the likelier cause. They let a
     # step catch its own mistake when the blame would otherwise go to an earlier step.
     _decisive: ClassVar[Sequence[tuple[str, int]]] = ()
+    _hard_cases: ClassVar[Sequence[HardCases]] = ()
+    _isolation: ClassVar[Isolation | None] = None
     prelude: ClassVar[str] = ""  # Python that defines helpers for the test cases
     waits: ClassVar[Sequence[float]] = ()  # how far a generated case may advance the clock, besides to a boundary
     length: ClassVar[int] = 20  # operations in a generated case, after the first

@@ -100,7 +100,7 @@ def _value(node: Any, as_code: bool) -> Any:
             return -_value(operand, as_code)
         case ast.Call(ast.Name(name), args, keywords):
             error_class = getattr(errors, name, None) or getattr(builtins, name, None)
-            if isinstance(error_class, type) and issubclass(error_class, Exception):
+            if isinstance(error_class, type) and issubclass(error_class, Exception | KeyboardInterrupt):
                 error = error_class(*_value(args, as_code=False), **_value(_dict_node(keywords), as_code=False))
                 return Code(ast.unparse(node)) if as_code else error
     return ast.literal_eval(node)

@@ -15,8 +15,10 @@ from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
 from faultlab._format import brief
+from faultlab.checks.exercises.replication._log_swarm import LogSimulation
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by, trigger
 from faultlab.checks.judging.runs import explain, run, wrong
@@ -532,6 +534,8 @@ def _crash_with_unreplicated_entry(t: Trial) -> None:
         if op.call[0] == READ:
             _expect_log(t, trace, op, ["a", "b"] if op.at_s < last_write.at_s else ["a", "b", "c"])
 
+
+register_simulation(LogSimulation)
 
 # Names from earlier releases.
 played = _simulate

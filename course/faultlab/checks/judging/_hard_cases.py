@@ -1,0 +1,77 @@
+"""What a `Spec` can add to its ordinary test cases: long runs, awkward values, and tests for shared state.
+
+These come in batches (`Check._batch_cases`), so adding some leaves each seed's ordinary cases as they were.
+"""
+
+import random
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from faultlab.checks.judging import _sharing
+from faultlab.checks.judging.program import TWIN
+from faultlab.i18n import N_, _
+
+NAME_CHARS_MAX = 100
+EXPLANATIONS = {
+    _sharing.CHANGED_ARGUMENT: N_("`{call}` changed an argument that belongs to its caller. Work on a copy."),
+    _sharing.CHANGED_EARLIER_ARGUMENT: N_("`{call}` changed an argument that was passed to `{origin}`. Store a copy."),
+    _sharing.CHANGED_RESULT: N_("`{call}` changed a value that `{origin}` had already returned. Return a copy."),
+    _sharing.KEPT_ARGUMENT: N_(
+        "`{call}` kept a reference to its argument, or to a part of it, which the caller can still change. Store a "
+        "copy."
+    ),
+    _sharing.RETURNED_STATE: N_(
+        "`{call}` returned a part of the object's own state, which the caller can now change. Return a copy."
+    ),
+}
+
+
+class HardCases(NamedTuple):
+    """`per_batch` cases from the method `generator`, which works like `Spec.generate`."""
+
+    generator: str
+    per_batch: int
+    revision: int = 1  # the first revision of the contract that covers these cases
+
+
+class Isolation(NamedTuple):
+    """Charges shared state to `rule`.
+
+    Every copy of the exercise gets cases in which a twin uses its own objects between the lines, because no contract
+    lets those change a result. Copies from `revision` on also get cases that start with `directive`."""
+
+    rule: str
+    revision: int
+    directive: str = _sharing.FORBID_CHANGES
+    per_batch: int = 6  # cases of each kind
+
+    def cases(self, ordinary: Callable[[], Sequence[str]], rng: random.Random) -> Iterator[list[str]]:
+        for _case in range(self.per_batch):
+            yield [self.directive, *ordinary()]
+        for _case in range(self.per_batch):
+            yield interleave(ordinary(), ordinary(), rng)
+
+
+def interleave(lines: Sequence[str], twin_lines: Sequence[str], rng: random.Random) -> list[str]:
+    # A paused call would outlive the twin, and could hold a lock that's shared without harm.
+    twin = [TWIN + line for line in twin_lines if not line.startswith(("begin(", "finish("))]
+    sources = [iter(lines)] * len(lines) + [iter(twin)] * len(twin)
+    rng.shuffle(sources)
+    return list(map(next, sources))
+
+
+def is_unmodeled(line: str) -> bool:
+    return line.startswith(TWIN) or line in _sharing.DIRECTIVES
+
+
+def twin_explanation() -> str:
+    return _(
+        "This passes without the lines marked `twin`, which use separate objects. Look for state in a global, a class "
+        "attribute, or a default argument."
+    )
+
+
+def sharing_explanation(details: Mapping[str, object]) -> str:
+    """Explain a `SharedData` error. Its attributes come from the learner's process, so they can be anything."""
+    text = EXPLANATIONS.get(str(details.get("kind")), EXPLANATIONS[_sharing.CHANGED_ARGUMENT])
+    return _(text, call=str(details.get("call"))[:NAME_CHARS_MAX], origin=str(details.get("origin"))[:NAME_CHARS_MAX])

@@ -1,0 +1,11 @@
+"""Swarm testing for protocols: long random schedules, in which each run mixes its own subset of the faults.
+
+    lines       a schedule's lines, such as `crash("A")`, and their parser
+    workload    generates schedules
+    cluster     runs a schedule's faults and waits
+    simulation  the base class of a task's monitors, which see every event
+    shrinking   minimizes a failing schedule
+    checks      adds a simulation to a task's checks, and decides which of them a failure costs
+
+docs/contributing/exercises.md explains how to use them.
+"""

@@ -1,0 +1,147 @@
+"""Adds a `Simulation` to a task's checks, which share one batch of schedules.
+
+- A batch finds at most one failure, so one mistake costs only the checks that `Simulation.blame` names.
+- The failure counts only if the examples of all those checks pass. Until then, it most likely comes from a mistake that
+  they already charge for, or from a step that isn't written yet.
+"""
+
+import random
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import NoReturn, TypeVar
+
+from faultlab.checks.judging._swarm import lines
+from faultlab.checks.judging._swarm.shrinking import Failure, shrink
+from faultlab.checks.judging._swarm.simulation import SHARED_STATE, Simulation
+from faultlab.checks.judging.card import NOT_HERE, RIGHT, Schedule
+from faultlab.checks.judging.evidence import shared
+from faultlab.checks.judging.play import judge
+from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.checks.judging.runs import wrong
+from faultlab.checks.judging.subject import SubjectLost
+from faultlab.checks.judging.trial import MINIMIZED, Trial
+
+SimulationType = TypeVar("SimulationType", bound=type[Simulation])
+FAILURES_MAX = 4  # how long to keep looking for a safety violation, after one of another kind
+
+
+class Batch(list[str]):
+    """The test case that stands for all the schedules of one batch."""
+
+    def __init__(self, number: int) -> None:
+        super().__init__()
+        self.number = number
+
+
+@dataclass
+class Finding:
+    is_started: bool = False
+    failure: Failure | None = None
+    blamed: Sequence[str] = ()
+
+
+def register_simulation(simulation: SimulationType) -> SimulationType:
+    """Extend the checks that the class names, which must be registered already. Each can then also run a schedule."""
+    for name in simulation.checks:
+        check = CHECKS[name]
+        run = partial(_run, simulation, check)
+        run.__module__ = check.run.__module__
+        CHECKS[name] = replace(
+            check,
+            run=run,
+            hidden=max(1, check.hidden),
+            parse=partial(_parse, simulation),
+            _batch_cases=lambda number: [Batch(number)],
+        )
+    return simulation
+
+
+def generate(simulation: type[Simulation], batch: int, number: int) -> lines.Lines:
+    rng = random.Random(f"{simulation.__name__}/{batch}/{number}")
+    return simulation.workload(rng, number).schedule()
+
+
+def _parse(simulation: type[Simulation], text: str) -> Schedule:
+    schedule = lines.split(text)
+    owner: type = simulation
+    for line in schedule:
+        lines.parse(owner, line)
+    if not _is_schedule(schedule):
+        raise simulation.no_cluster()
+    return schedule
+
+
+def _is_schedule(case: Schedule) -> bool:
+    return bool(case) and isinstance(case[0], str) and case[0].startswith("cluster(")
+
+
+def _run(simulation: type[Simulation], check: Check, t: Trial, case: Schedule) -> float | None:
+    if isinstance(case, Batch):
+        finding = shared(t, (simulation.__name__, case.number), Finding)
+        # If the batch lost the learner's process, only the check that ran it pays.
+        if not finding.is_started:
+            finding.is_started = True
+            _investigate(simulation, t, case.number, finding)
+        if finding.failure is not None and check.name in finding.blamed:
+            _report(simulation, t, finding.failure)
+        return None
+    if not _is_schedule(case):
+        return check.run(t, case)
+    try:
+        violation = simulation(t).run(case)
+    except lines.InvalidStep as error:
+        t.fail(str(error))
+    if violation is not None:
+        _report(simulation, t, Failure(case, violation))
+    return None
+
+
+def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Finding) -> None:
+    failures: list[Failure] = []
+    handlers_left = simulation.batch_handlers
+    for number in range(simulation.batch_runs):
+        schedule = generate(simulation, batch, number)
+        run = simulation(t)
+        violation = run.run(schedule)
+        t.subject.tally.update(run.tally())
+        handlers_left -= run.handlers
+        if violation is not None:
+            if not failures and not _examples_pass(simulation, t):
+                return
+            failures.append(Failure(schedule, violation))
+            if violation.is_safety or violation.is_hang or len(failures) == FAILURES_MAX:
+                break
+        if handlers_left <= 0:
+            break
+    if failures:
+        worst = max(failures, key=lambda failure: failure.violation.is_safety)
+        finding.failure = shrink(simulation, t, worst)
+        schedule, violation = finding.failure
+        monitor = simulation(t)
+        is_shared_state = violation.rule == SHARED_STATE
+        finding.blamed = [monitor.shared_state_check()] if is_shared_state else monitor.blame(violation, schedule)
+
+
+def _examples_pass(simulation: type[Simulation], t: Trial) -> bool:
+    # The later checks go first, because they're the ones that an unfinished solution fails.
+    for name in reversed([*simulation.prerequisites, *simulation.checks]):
+        verdict = judge(CHECKS[name], t.subject, t.objects, shorten=False)
+        if verdict.lost:
+            raise SubjectLost(verdict.message)
+        if verdict.status not in (RIGHT, NOT_HERE):
+            return False
+    return True
+
+
+def _report(simulation: type[Simulation], t: Trial, failure: Failure) -> NoReturn:
+    schedule, violation = failure
+    t.minimal_case, t.cause = schedule, MINIMIZED
+    t.log = [[line, ""] for line in schedule]  # the card shows this if the trace is too long
+    if violation.is_hang:
+        t.fail(violation.message)
+    # Only now are the nodes' states worth recording.
+    run = simulation(t, keeps_states=True)
+    if run.run(schedule) is None:
+        t.fail(violation.message)
+    wrong(t, run.world.trace(), violation.message, max(0, violation.event), violation.traceback)
