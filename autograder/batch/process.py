@@ -10,6 +10,7 @@ import signal
 import sys
 import threading
 import time
+from typing import Protocol, TypeVar
 
 from autograder.judge.job import Job, Judged
 from autograder.sandbox import NoSandbox, watch
@@ -20,6 +21,13 @@ ATTEMPTS = 3  # per job, if the child crashes
 END_S = 5.0  # how long the child gets to stop its sandboxes and servers
 # The child's program. Its arguments are `judges` and the parent's import path.
 MAIN = "import sys; sys.path[:] = sys.argv[2:]; from autograder.batch.process import serve; serve(int(sys.argv[1]))"
+_Result_co = TypeVar("_Result_co", covariant=True)
+
+
+class _Runnable(Protocol[_Result_co]):
+    """A `Job`, or other work that can be pickled."""
+
+    def run(self) -> _Result_co: ...
 
 
 class NotJudged(Exception):
@@ -35,7 +43,7 @@ class JudgeProcess:
         self._closed = False
         self._lock = threading.Lock()
 
-    def run(self, job: Job) -> Judged:
+    def run(self, job: _Runnable[_Result_co]) -> _Result_co:
         for _attempt in range(ATTEMPTS):
             with self._lock:
                 if self._closed:

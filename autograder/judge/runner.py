@@ -19,6 +19,7 @@ the worker over RPC.
 
 import platform
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -206,6 +207,7 @@ class _CellRunner:
         self.revisions: _revisions.Revisions = {}  # by task, the contract revision that the notebook declares
         self.sources: dict[int, str] = {}  # by position, for messages about failed cells
         self.memo: dict[Any, Any] = {}  # see `Subject.memo`
+        self.tally: Counter[str] = Counter()  # see `Subject.tally`
         self.hung_tasks: set[str] = set()  # tasks in which a check lost its worker, or the worker stopped a hang
         self.unavailable: dict[str, str] = {}  # why a task can't run here, so that we try to install a server only once
         self._start_worker = start
@@ -474,6 +476,7 @@ def _judge_check(
 
     subject = connect(worker)
     subject.memo = runner.memo
+    subject.tally = runner.tally
     subject._revisions = runner.revisions
     subject.elsewhere = rerun_in_replicas
     try:
