@@ -94,7 +94,7 @@ panel: setup ## Preview a panel, such as NAME=quorum. Add PICTURES=build SCENARI
 	  $(call option,--scenario,$(SCENARIO))
 
 gates: setup-lab ## Verify that the checks reject wrong solutions and accept correct ones.
-	@$(RUN) -m autograder.calibration.mutation $(GATES)
+	@$(RUN) -m autograder.calibration.mutation --mechanical 25 $(GATES)
 
 mutants: setup-test ## Inject bugs into the code and count how many the tests catch. This takes hours.
 	@$(RUN) tests/mutants.py $(MUTANTS)

@@ -14,10 +14,11 @@ import resource
 import signal
 import sys
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from ctypes import c_double
 from dataclasses import replace
+from functools import partial
 from multiprocessing import get_context
 
 from autograder.calibration.loading import Candidate, GateError, Task, tasks
@@ -36,6 +37,7 @@ OUTCOMES = (KILLED, SURVIVED, CRASHED)  # indexed by the child's exit status
 MEMORY_BYTES_MAX = 3 << 30  # 3 GiB of address space per mutant
 # A mutant has hung once a check takes SLOWDOWN_MAX times the CPU time of the reference's slowest, plus EXTRA_CPU_S.
 SLOWDOWN_MAX, EXTRA_CPU_S = 3, 1.0
+_Verdicts = Callable[[], Iterator[judging.Verdict]]
 
 
 def _verdicts(task: Task, code: str, seeds: int | None) -> Iterator[judging.Verdict]:
@@ -51,10 +53,14 @@ def run(task: Task, code: str, seeds: int | None, limit_s: float = 0.0) -> tuple
     """Run the checks up to the first failure, and return the outcome and the CPU time of the slowest check.
 
     `seeds` caps the hidden cases per check. `limit_s` is the CPU time allowed per check, or 0 for no limit."""
+    return _run_forked(partial(_verdicts, task, code, seeds), limit_s)
+
+
+def _run_forked(verdicts: _Verdicts, limit_s: float) -> tuple[str, float]:
     untrusted.discard()  # A child can't share this process's database connections, so it starts its own server.
     context = get_context("fork")
     slowest_s = context.RawValue(c_double)  # shared memory, so that the child can report back
-    child = context.Process(target=_run_child, args=(task, code, seeds, limit_s, slowest_s), daemon=True)
+    child = context.Process(target=_run_child, args=(verdicts, limit_s, slowest_s), daemon=True)
     child.start()
     child.join()
     # Any other status means that a signal killed the child, normally the CPU timer's SIGPROF.
@@ -62,14 +68,14 @@ def run(task: Task, code: str, seeds: int | None, limit_s: float = 0.0) -> tuple
     return outcome_by_status.get(child.exitcode, HUNG), slowest_s.value
 
 
-def _run_child(task: Task, code: str, seeds: int | None, limit_s: float, slowest_s: c_double) -> None:
+def _run_child(verdicts: _Verdicts, limit_s: float, slowest_s: c_double) -> None:
     outcome = CRASHED
     start_s = time.process_time()
     try:
         with suppress(ValueError):  # macOS doesn't support this limit
             resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES_MAX, MEMORY_BYTES_MAX))
         signal.setitimer(signal.ITIMER_PROF, limit_s)
-        for verdict in _verdicts(task, code, seeds):
+        for verdict in verdicts():
             if not verdict:
                 outcome = CRASHED if verdict.status == judging.GRADER_ERROR else KILLED
                 return

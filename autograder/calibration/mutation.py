@@ -285,6 +285,9 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument(
         "--snippets", action="store_true", help="verify that each failure's snippet fails the mutant, not the reference"
     )
+    parser.add_argument(
+        "--mechanical", type=int, default=0, metavar="N", help="also grade N mechanical mutants of each code task"
+    )
     options = parser.parse_args(arguments)
     show_everything()
     try:
@@ -296,6 +299,10 @@ def main(arguments: list[str] | None = None) -> int:
             with_penalties=not options.no_penalties,
             with_snippets=options.snippets,
         )
+        if options.mechanical > 0:
+            from autograder.calibration import _catch_rate, _rounds  # they import this module
+
+            fine &= _catch_rate.run(_rounds.code_tasks(options.only), options.mechanical, jobs=options.jobs)
     except GateError as error:
         print(error, file=sys.stderr)
         return 2
