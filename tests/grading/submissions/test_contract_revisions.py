@@ -14,8 +14,8 @@ from faultlab.workspace.material import ROOT
 from tests.answers import code_of
 
 NAME = "3.5-consensus"
-LINE = '_CONTRACT_REVISIONS = {"raft": 3, "paxos": 2}'
-REVISIONS = {"raft": 3, "paxos": 2}
+LINE = '_CONTRACT_REVISIONS = {"raft": 4, "paxos": 2}'
+REVISIONS = {"raft": 4, "paxos": 2}
 
 
 def released(language="en"):

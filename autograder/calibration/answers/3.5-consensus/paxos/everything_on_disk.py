@@ -58,7 +58,7 @@ class Proposer(Durable):
         number = self.kept["round"] + 1
         self.kept |= {"round": number, "ballot": (number, ctx.name), "promises": {}, "value": None, "votes": set()}
         self.tell(ctx, ("prepare", self.kept["ballot"]))
-        least_s = min(1.6, 0.1 * 2**self.ballots_since)
+        least_s = 0.1 * min(16, 2**self.ballots_since)
         self.ballots_since += 1
         ctx.set_timer("retry", least_s + least_s * ctx.random.random())
 

@@ -44,7 +44,7 @@ class Proposer(Node):
         self.promised_by[self.ballot], self.highest[self.ballot] = set(), (NOTHING, None)
         for name in self.acceptors:
             ctx.send(name, ("prepare", self.ballot))
-        least_s = min(0.1 * 2 ** (self.attempts - 1), 1.6)
+        least_s = min(2 ** (self.attempts - 1), 16) / 10
         ctx.set_timer("retry", least_s * (1 + ctx.random.random()))
 
     def on_message(self, ctx, sender, message):

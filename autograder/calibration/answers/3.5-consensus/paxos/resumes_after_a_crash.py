@@ -60,7 +60,7 @@ class Proposer(Role):
         self.reports, self.voters = {}, []
         for acceptor in self.all(ctx):
             ctx.send(acceptor, ("prepare", self.ballot))
-        wait_s = min(1.6, 0.05 * 2 ** (self.opened + 1))
+        wait_s = 1.6 if self.opened > 4 else 0.05 * 2 ** (self.opened + 1)
         self.opened += 1
         ctx.set_timer("retry", ctx.random.uniform(wait_s, wait_s * 2))
 
