@@ -16,7 +16,7 @@ A dataset has one of four shapes. A "register" is overwritten, a "counter" is in
    `partition_read` says whether to reject a read, serve it anyway, or serve it marked as possibly stale.
    `partition_write` says whether to reject a write or accept it provisionally on the reachable replicas.
 4. A region caches each read for `cache_s`. If no replica is reachable, it also serves expired entries, unless
-   `partition_read` is "refuse". These correspond to HTTP's max-age and stale-if-error.
+   `partition_read` is "refuse". These correspond to HTTP's max-age and stale-if-error, so 0 doesn't disable the latter.
 5. No read returns data older than `stale_s`, if that's set. Age is measured from when the replicas were queried. If the
    read and write quorums needn't overlap (read + write <= replicas), it's measured from the last time that one of the
    queried replicas had heard from all the others.
@@ -446,7 +446,7 @@ class _Run:
     # Reads
 
     def _read(self, op: Operation) -> Steps:
-        if self._serve_from_cache(op, age_s_max=self.strategy.cache_s):
+        if self.strategy.cache_s and self._serve_from_cache(op, age_s_max=self.strategy.cache_s):
             return
         quorum = self.strategy.read
         while self.clock.now_s - op.start_s < RETRY_S_MAX:
@@ -501,8 +501,7 @@ class _Run:
         current_s = sent_s
         if not self._overlaps_writes(len(responses)):  # The read may have missed a write, so rely on anti-entropy.
             current_s = min(sent_s, max(replicas_current_s))
-        if self.strategy.cache_s:
-            self.cache[op.region, op.key] = (sent_s, current_s, state, op.marked)
+        self.cache[op.region, op.key] = (sent_s, current_s, state, op.marked)
         if self._too_stale(current_s):
             self._reject(op)
         else:
@@ -510,8 +509,6 @@ class _Run:
 
     def _serve_from_cache(self, op: Operation, age_s_max: float) -> bool:
         """Serve a read from an entry fetched within the last `age_s_max`, and return whether that was possible."""
-        if not self.strategy.cache_s:
-            return False
         # Caches start warm, as if every key had been fetched at time 0.
         fetched_s, current_s, state, marked = self.cache.get((op.region, op.key), (0.0, 0.0, NOTHING, False))
         if self.clock.now_s - fetched_s > age_s_max or self._too_stale(current_s):
