@@ -38,7 +38,7 @@ class Isolation(NamedTuple):
     """Charges shared state to `rule`.
 
     Every copy of the exercise gets cases in which a twin uses its own objects between the lines, because no contract
-    lets those change a result. Copies from `revision` on also get cases that start with `directive`."""
+    lets those change a result. Copies from `revision` on also get cases that start with `directive`, if any."""
 
     rule: str
     revision: int
@@ -46,7 +46,7 @@ class Isolation(NamedTuple):
     per_batch: int = 6  # cases of each kind
 
     def cases(self, ordinary: Callable[[], Sequence[str]], rng: random.Random) -> Iterator[list[str]]:
-        for _case in range(self.per_batch):
+        for _case in range(self.per_batch if self.directive else 0):
             yield [self.directive, *ordinary()]
         for _case in range(self.per_batch):
             yield interleave(ordinary(), ordinary(), rng)

@@ -68,10 +68,18 @@ class Guard:
         watched = [*(Tracked(part, CHANGED_ARGUMENT, name) for part in arguments.values()), *self._tracked]
         # The test case may change its own data between calls, so take new snapshots each time.
         snapshots = [Snapshot(item.container) for item in watched]
-        result = function(*args, **kwargs)
-        for item, snapshot in zip(watched, snapshots, strict=True):
-            if snapshot.has_changed():
-                raise SharedData(item.kind, name, item.origin)
+
+        def require_unchanged() -> None:
+            for item, snapshot in zip(watched, snapshots, strict=True):
+                if snapshot.has_changed():
+                    raise SharedData(item.kind, name, item.origin)
+
+        try:
+            result = function(*args, **kwargs)
+        except Exception:
+            require_unchanged()
+            raise
+        require_unchanged()
         returned = self._data_in((result,))
         if self._is_strict and owner is not None:
             own = mutable_parts([owner], {type(owner).__module__})

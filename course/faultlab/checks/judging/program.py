@@ -5,6 +5,7 @@ A line can use the learner's objects, the prelude, the exceptions in `faultlab.e
     clock(), clock.advance(s)       a virtual clock that starts at 0
     stub(name, *outcomes, lasts_s)  a function that returns or raises each outcome in turn, and repeats the last one
     spy(name, function)             `function`, with its calls recorded like a stub's
+    subclass(error, **attributes)   a copy of `error`, whose class is a new subclass with these class attributes
     begin(key, method)              starts `method(request)` in a thread, and returns once it's inside `request`
     finish(key, outcome)            ends that request, and returns or raises what `method` then does
 
@@ -66,6 +67,18 @@ class Clock:
         self._now_s += seconds
 
 
+def subclass(error: BaseException, *, is_falsy: bool = False, **attributes: object) -> BaseException:
+    if not isinstance(error, BaseException):
+        raise TypeError("not an exception")
+    if is_falsy:  # like an exception that wraps an empty list of errors
+        attributes["__len__"] = lambda _error: 0
+    derived: type[BaseException] = type("CustomError", (type(error),), attributes)
+    copy = derived.__new__(derived)
+    copy.args = error.args
+    vars(copy).update(vars(error))
+    return copy
+
+
 @lru_cache(maxsize=32)
 def _compile_prelude(prelude: str, is_guarded: bool) -> CodeType:
     return compile(_sharing.guarded(prelude, "exec") if is_guarded else prelude, CASE_FILE, "exec")
@@ -103,7 +116,7 @@ class Program:
         self._paused: dict[Any, tuple[Any, Any]] = {}  # a paused call's key -> its queues of outcomes and events
         self._thread_id = 0
         tools = {"clock": self._clock, "stub": self.stub, "spy": self.spy, "begin": self.begin, "finish": self.finish}
-        self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, **tools, **objects}
+        self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, "subclass": subclass, **tools, **objects}
         exec(_compile_prelude(prelude, False), self._namespace)
 
     def run(self, lines: Sequence[str]) -> list[Any]:

@@ -46,7 +46,7 @@ def test_an_exception_is_built_but_no_other_call_is():
     template = Template("f({x})")
     error = template.match("f(HTTPError(429, retry_after_s=5))")["x"]
     assert (type(error), error.status, error.retry_after_s) == (HTTPError, 429, 5)
-    assert [template.match(line) for line in ("f(print(1))", "f(SystemExit())", "f(1, 2)", "g(1)")] == [None] * 4
+    assert [template.match(line) for line in ("f(print(1))", "f(subclass(1))", "f(1, 2)", "g(1)")] == [None] * 4
 
 
 def test_a_repeated_placeholder_has_one_value():

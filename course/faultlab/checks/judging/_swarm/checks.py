@@ -9,7 +9,7 @@ import random
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from typing import NoReturn, TypeVar
+from typing import TypeVar
 
 from faultlab.checks.judging._swarm import lines
 from faultlab.checks.judging._swarm.shrinking import Failure, shrink
@@ -84,7 +84,7 @@ def _run(simulation: type[Simulation], check: Check, t: Trial, case: Schedule) -
             finding.is_started = True
             _investigate(simulation, t, case.number, finding)
         if finding.failure is not None and check.name in finding.blamed:
-            _report(simulation, t, finding.failure)
+            return _report(simulation, t, finding.failure)
         return None
     if not _is_schedule(case):
         return check.run(t, case)
@@ -93,21 +93,24 @@ def _run(simulation: type[Simulation], check: Check, t: Trial, case: Schedule) -
     except lines.InvalidStep as error:
         t.fail(str(error))
     if violation is not None:
-        _report(simulation, t, Failure(case, violation))
+        return _report(simulation, t, Failure(case, violation))
     return None
 
 
 def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Finding) -> None:
     failures: list[Failure] = []
     handlers_left = simulation.batch_handlers
+    required = [
+        name for name in (*simulation.prerequisites, *simulation.checks) if name not in simulation.optional_checks
+    ]
     for number in range(simulation.batch_runs):
         schedule = generate(simulation, batch, number)
         run = simulation(t)
         violation = run.run(schedule)
         t.subject.tally.update(run.tally())
         handlers_left -= run.handlers
-        if violation is not None:
-            if not failures and not _examples_pass(simulation, t):
+        if violation is not None and not _needs_skipped_work(run, Failure(schedule, violation)):
+            if not failures and not _examples_pass(required, t):
                 return
             failures.append(Failure(schedule, violation))
             if violation.is_safety or violation.is_hang or len(failures) == FAILURES_MAX:
@@ -115,7 +118,7 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
         if handlers_left <= 0:
             break
     if failures:
-        worst = max(failures, key=lambda failure: failure.violation.is_safety)
+        worst = max(failures, key=lambda failure: (failure.violation.is_safety, -failure.violation.credit))
         finding.failure = shrink(simulation, t, worst)
         schedule, violation = finding.failure
         monitor = simulation(t)
@@ -123,9 +126,17 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
         finding.blamed = [monitor.shared_state_check()] if is_shared_state else monitor.blame(violation, schedule)
 
 
-def _examples_pass(simulation: type[Simulation], t: Trial) -> bool:
+def _needs_skipped_work(run: Simulation, failure: Failure) -> bool:
+    if not run.optional_checks or failure.violation.is_hang:
+        return False
+    blamed = run.blame(failure.violation, failure.schedule[: failure.violation.line + 1])
+    optional = (name for name in blamed if name in run.optional_checks)
+    return not all(shared(run.t, ("examples", name), partial(_examples_pass, [name], run.t)) for name in optional)
+
+
+def _examples_pass(names: Sequence[str], t: Trial) -> bool:
     # The later checks go first, because they're the ones that an unfinished solution fails.
-    for name in reversed([*simulation.prerequisites, *simulation.checks]):
+    for name in reversed(names):
         verdict = judge(CHECKS[name], t.subject, t.objects, shorten=False)
         if verdict.lost:
             raise SubjectLost(verdict.message)
@@ -134,7 +145,7 @@ def _examples_pass(simulation: type[Simulation], t: Trial) -> bool:
     return True
 
 
-def _report(simulation: type[Simulation], t: Trial, failure: Failure) -> NoReturn:
+def _report(simulation: type[Simulation], t: Trial, failure: Failure) -> float:
     schedule, violation = failure
     t.minimal_case, t.cause = schedule, MINIMIZED
     t.log = [[line, ""] for line in schedule]  # the card shows this if the trace is too long
@@ -144,4 +155,8 @@ def _report(simulation: type[Simulation], t: Trial, failure: Failure) -> NoRetur
     run = simulation(t, keeps_states=True)
     if run.run(schedule) is None:
         t.fail(violation.message)
+    if violation.credit:
+        t.remark = violation.message
+        t.keep(run.world.trace(), max(0, violation.event))
+        return violation.credit
     wrong(t, run.world.trace(), violation.message, max(0, violation.event), violation.traceback)

@@ -35,6 +35,7 @@ class Violation(Exception):
     traceback: str = ""
     is_hang: bool = False
     line: int = 0  # the index of the schedule's line that was running
+    credit: float = 0.0  # the fraction of their points that the blamed checks keep
 
 
 @dataclass
@@ -87,6 +88,8 @@ class Simulation(Cluster):
 
     checks: ClassVar[Sequence[str]]  # those that `blame` can return
     prerequisites: ClassVar[Sequence[str]] = ()  # the other checks of the same class, whose examples must pass first
+    # Those of `checks` that a learner may skip. While one fails its examples, only the failures it shares are ignored.
+    optional_checks: ClassVar[Sequence[str]] = ()
     workload: ClassVar[type[Workload]]
     # A batch ends at whichever limit it reaches first, so a chatty solution costs no more to grade.
     batch_runs: ClassVar[int] = 30
