@@ -78,11 +78,7 @@ def _is_schedule(case: Schedule) -> bool:
 
 def _run(simulation: type[Simulation], check: Check, t: Trial, case: Schedule) -> float | None:
     if isinstance(case, Batch):
-        finding = shared(t, (simulation.__name__, case.number), Finding)
-        # If the batch lost the learner's process, only the check that ran it pays.
-        if not finding.is_started:
-            finding.is_started = True
-            _investigate(simulation, t, case.number, finding)
+        finding = _finding(simulation, t, case.number)
         if finding.failure is not None and check.name in finding.blamed:
             return _report(simulation, t, finding.failure)
         return None
@@ -95,6 +91,15 @@ def _run(simulation: type[Simulation], check: Check, t: Trial, case: Schedule) -
     if violation is not None:
         return _report(simulation, t, Failure(case, violation))
     return None
+
+
+def _finding(simulation: type[Simulation], t: Trial, batch: int) -> Finding:
+    finding = shared(t, (simulation.__name__, batch), Finding)
+    # If the batch lost the learner's process, only the check that ran it pays.
+    if not finding.is_started:
+        finding.is_started = True
+        _investigate(simulation, t, batch, finding)
+    return finding
 
 
 def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Finding) -> None:
@@ -110,6 +115,8 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
         t.subject.tally.update(run.tally())
         handlers_left -= run.handlers
         if violation is not None and not _needs_skipped_work(run, Failure(schedule, violation)):
+            if simulation.builds_on and _finding(simulation.builds_on, t, batch).failure:
+                return
             if not failures and not _examples_pass(required, t):
                 return
             failures.append(Failure(schedule, violation))

@@ -90,6 +90,7 @@ class Simulation(Cluster):
     prerequisites: ClassVar[Sequence[str]] = ()  # the other checks of the same class, whose examples must pass first
     # Those of `checks` that a learner may skip. While one fails its examples, only the failures it shares are ignored.
     optional_checks: ClassVar[Sequence[str]] = ()
+    builds_on: ClassVar["type[Simulation] | None"] = None  # one with fewer kinds of faults, which must pass first
     workload: ClassVar[type[Workload]]
     # A batch ends at whichever limit it reaches first, so a chatty solution costs no more to grade.
     batch_runs: ClassVar[int] = 30
