@@ -41,6 +41,7 @@ class SteeredWorld(World):
         super().__init__(nodes, Scenario(seed=seed, network=Network(Constant(LATENCY_S))), states=states)
         self._observe = observe
         self.payloads: list[Plain] = []  # each message, by its number
+        self.timer_changes: dict[str, float | None] = {}  # the last handler's: a new deadline, or None if canceled
         self.weather = Weather()
         # The extra delay of each of a link's next messages. Infinity loses the message.
         self.delays: defaultdict[Link, deque[float]] = defaultdict(deque)
@@ -100,6 +101,22 @@ class SteeredWorld(World):
         """Whether a timer that was set before `timer_mark` returned `mark` is still pending."""
         return any(serial <= mark for slot in self._slots.values() for serial in slot.timers.values())
 
+    def has_timer(self, node: str, timer: str) -> bool:
+        return timer in self._slots[node].timers
+
+    def fire_timer(self, node: str, timer: str) -> None:
+        """Fire a timer now, ahead of its deadline. Do nothing if it isn't set."""
+        slot = self._slots[node]
+        if timer in slot.timers:
+            self._fire(slot, timer, slot.timers[timer])
+
+    def inject(self, source: str, target: str, message: Plain) -> None:
+        """Send a message on behalf of `source`, with no latency."""
+        number = len(self.payloads)
+        self.payloads.append(message)
+        self._log("send", source, target, number, message)
+        self._deliver(self._slots[source].links[target], number, message, 0)
+
     def strike(self, kind: str, node: str, by_s: float = 0.0) -> None:
         """Crash, restart, pause, resume, or skew a node now."""
         self._strike(Fault(self.now_s, kind, node, by_s=by_s))
@@ -142,10 +159,12 @@ class SteeredWorld(World):
         return replace(super().trace(title), clients=tuple(self._clients), scenario=None)
 
     def _handle(self, slot: Any, handler: Callable[..., Any], *args: Any) -> None:
+        self.timer_changes = {}
         super()._handle(slot, handler, *args)
         self._observe(slot.name)
 
     def _show_timer(self, name: str, due_s: float | None) -> None:
+        self.timer_changes[name] = due_s
         if self._states:
             super()._show_timer(name, due_s)
 

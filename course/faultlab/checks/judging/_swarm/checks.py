@@ -117,7 +117,7 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
         if violation is not None and not _needs_skipped_work(run, Failure(schedule, violation)):
             if simulation.builds_on and _finding(simulation.builds_on, t, batch).failure:
                 return
-            if not failures and not _examples_pass(required, t):
+            if not failures and (simulation.is_charged_elsewhere(t) or not _examples_pass(required, t)):
                 return
             failures.append(Failure(schedule, violation))
             if violation.is_safety or violation.is_hang or len(failures) == FAILURES_MAX:

@@ -72,6 +72,10 @@ class Copy:
         self._step.update(fields=outcome["fields"], disk=outcome["disk"])
         return list(outcome["effects"])
 
+    @property
+    def fields(self) -> State:
+        return dict(self._step["fields"])
+
     def rebooted(self) -> "Copy":
         self._step["fields"] = {}
         self.handle("start")
@@ -118,6 +122,11 @@ class Simulation(Cluster):
     def blame(self, violation: Violation, schedule: Lines) -> Sequence[str]:
         """Return the checks that this violation fails, given its minimized schedule."""
         raise NotImplementedError
+
+    @classmethod
+    def is_charged_elsewhere(cls, t: Trial) -> bool:
+        """Whether to ignore a batch's failure, for a reason that `prerequisites` can't express."""
+        return False
 
     def shared_state_check(self) -> str:
         """Return the check that fails for state outside of `self` and `ctx.disk`, or "" if this copy allows that."""
