@@ -7,7 +7,7 @@ import contextlib
 import json
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
@@ -71,6 +71,11 @@ def for_submission() -> Iterator[None]:
 def deadline(until_s: float) -> contextlib.AbstractContextManager[None]:
     """Stop any SQL in this block when `time.monotonic()` reaches `until_s`."""
     return override(limits.DEADLINE_S, until_s)
+
+
+def _time_limit(left_s: Callable[[], float]) -> contextlib.AbstractContextManager[None]:
+    """Like `deadline`, for a limit that can stretch: stop any SQL in this block once `left_s()` reaches zero."""
+    return override(limits._LEFT_S, left_s)
 
 
 @cache

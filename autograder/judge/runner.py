@@ -28,6 +28,7 @@ from typing import Any, Protocol
 from autograder.judge import _progress, asserts, missing_names, postgres
 from autograder.judge.hangs import HangMonitor
 from autograder.judge.private import Private as Private
+from autograder.sandbox._fair_time import Deadline
 from autograder.sandbox.process import deeper_than
 from autograder.sandbox.statements import statements
 from autograder.sandbox.watch import patience as patience
@@ -48,6 +49,7 @@ LOG_LINE_CHARS_MAX = 2_000
 FIRST_LINE_CHARS_MAX = 80
 MESSAGE_DEPTH_MAX = 120  # levels of nesting in a worker's message
 _EXCEPTION_BASES_MAX = 100
+_POLL_S_MAX = 0.01  # a wait that's shorter than this is a poll, which a busy machine doesn't extend
 # When several checks judge one cell, the status that comes first here wins.
 WORST_FIRST = (GRADER_ERROR, NOT_HERE, WRONG, judging.NOT_ATTEMPTED, judging.PARTLY, RIGHT)
 
@@ -58,7 +60,7 @@ class WorkerFailed(Exception):
 
 @dataclass(frozen=True)
 class Limits:
-    """The limits for one submission. Times are wall-clock seconds on an idle machine, and are scaled by `patience`."""
+    """The limits for one submission. Times are seconds on an idle machine, and stretch on a busy one."""
 
     submission_s: float = 300.0
     cell_s: float = 10.0  # also caps `answer_s`, so this one setting bounds any endless loop
@@ -124,7 +126,9 @@ class GuardedChannel:
 
     def __init__(self, worker: Worker, until: float, messages_max: int, bytes_max: int = Limits.bytes_max) -> None:
         self._worker = worker
-        self._until = until  # the deadline, on the `time.monotonic` clock
+        # `until` is on the `time.monotonic` clock. The judge replaces this with a limit that follows the load.
+        self._left_s: Callable[[], float] = lambda: until - time.monotonic()
+        self._patience = 1.0  # what the callers' timeouts have already been scaled by
         self._messages_left = messages_max
         self._bytes_max = worker.received_bytes + bytes_max  # the worker's count includes earlier checks
         self.hangs = HangMonitor()
@@ -134,14 +138,7 @@ class GuardedChannel:
         self._worker.send(message)
 
     def receive(self, timeout_s: float) -> dict[str, Any] | None:
-        now = time.monotonic()
-        if now >= self._until:
-            raise SubjectLost(_("the check timed out"), timed_out=True)
-        wait_until = min(now + timeout_s, self._until)
-        message = self._worker.receive(max(0.0, wait_until - now))
-        while self.hangs.is_report(message):
-            left_s = wait_until - time.monotonic()
-            message = self._worker.receive(left_s) if left_s > 0 else None
+        message = self._next_message(timeout_s)
         if message is None:
             return None
         if not _is_valid_message(message):
@@ -153,6 +150,17 @@ class GuardedChannel:
         if self._worker.received_bytes > self._bytes_max:
             raise SubjectLost(_("it returned too much data"))
         self.hangs.received(message)
+        return message
+
+    def _next_message(self, timeout_s: float) -> dict[str, Any] | None:
+        if (check_left_s := self._left_s()) <= 0:
+            raise SubjectLost(_("the check timed out"), timed_out=True)
+        deadline = Deadline(timeout_s, self._patience)
+        message = self._worker.receive(max(0.0, min(timeout_s, check_left_s)))
+        while self.hangs.is_report(message) or (message is None and timeout_s > _POLL_S_MAX):
+            if (left_s := min(deadline.left_s(), self._left_s())) <= 0:
+                return None
+            message = self._worker.receive(left_s)
         return message
 
 
@@ -203,7 +211,8 @@ class _CellRunner:
     ) -> None:
         self.limits = limits
         self.judgement = judgement
-        self.until = time.monotonic() + limits.submission_s * patience()
+        time_scale = patience()
+        self.deadline = Deadline(limits.submission_s * time_scale, time_scale)
         self.revisions: _revisions.Revisions = {}  # by task, the contract revision that the notebook declares
         self.sources: dict[int, str] = {}  # by position, for messages about failed cells
         self.memo: dict[Any, Any] = {}  # see `Subject.memo`
@@ -228,7 +237,15 @@ class _CellRunner:
 
     @property
     def left_s(self) -> float:
-        return self.until - time.monotonic()
+        return self.deadline.left_s()
+
+    @property
+    def until(self) -> float:
+        return time.monotonic() + self.left_s
+
+    def judge(self, cell: Cell, position: int, *, private: Private, hidden: bool, python: str) -> Verdict:
+        verdict = _judge_test(cell, position, self, private=private, hidden=hidden)
+        return bounded(_defer_if_newer_python(verdict, python))
 
     def run(self, position: int, source: str) -> list[dict[str, Any]]:
         """Run a learner's cell and return its outputs. Raises SubjectLost after `restarts_max` restarts."""
@@ -271,8 +288,11 @@ class _CellRunner:
             return "", str(lost)
         return run.error, run.lost
 
+    def execute(self, position: int, source: str) -> CellRun:
+        return self.worker().run_cell(source, self._cell_timeout_s)
+
     def _run_in_worker(self, position: int, source: str) -> CellRun:
-        run = self.worker().run_cell(source, self._cell_timeout_s)
+        run = self.execute(position, source)
         if run.lost:
             self.judgement.skipped[position] = run.lost
             self.drop()
@@ -324,7 +344,6 @@ class _CellRunner:
         self._worker, self._replicas = None, {}
 
 
-@postgres.for_submission()
 def judge_cells(
     cells: Sequence[Cell],
     start: Callable[..., Worker],
@@ -341,11 +360,23 @@ def judge_cells(
     The model checker repeats some steps in a worker from `start(hash_seed)` for each of `hash_seeds`, to catch code
     that depends on a set's iteration order. `hidden` includes the hidden test cases and the private checks. `python` is
     the version that the notebook was written with, if known. `progress` gets each test's grade ID before it runs."""
-    private = private or Private()
-    judgement = Judgement()
-    started_s = time.monotonic()
-    runner = _CellRunner(start, limits or Limits(), judgement, hash_seeds)
+    runner = _CellRunner(start, limits or Limits(), Judgement(), hash_seeds)
     runner.revisions = _revisions.declared_in(cell.source for cell in cells)
+    return _judge_in_order(cells, runner, private=private or Private(), hidden=hidden, python=python, progress=progress)
+
+
+@postgres.for_submission()
+def _judge_in_order(
+    cells: Sequence[Cell],
+    runner: _CellRunner,
+    *,
+    private: Private,
+    hidden: bool,
+    python: str,
+    progress: Callable[[str], None] = lambda name: None,
+) -> Judgement:
+    judgement = runner.judgement
+    started_s = time.monotonic()
     try:
         for position, cell in enumerate(cells):
             if cell.grade_id is None:
@@ -356,8 +387,7 @@ def judge_cells(
                     judgement.skipped[position] = str(lost)
             else:
                 progress(cell.grade_id)
-                verdict = _judge_test(cell, position, runner, private=private, hidden=hidden)
-                verdict = bounded(_defer_if_newer_python(verdict, python))
+                verdict = runner.judge(cell, position, private=private, hidden=hidden, python=python)
                 judgement.verdicts[cell.grade_id] = verdict
                 _progress.report(cell.grade_id, verdict)
     except Exception as error:
@@ -458,14 +488,20 @@ def _judge_check(
     except SubjectLost as lost:
         return _unfinished_verdict(check, lost)
     time_scale = patience()
-    deadline_s = min(runner.until, time.monotonic() + limits.check_s * time_scale)
+    deadline = Deadline(limits.check_s * time_scale, time_scale)
     channels: list[GuardedChannel] = []  # the worker's channel, then those of its replicas
 
+    def left_s() -> float:
+        return min(deadline.left_s(), runner.left_s)
+
     def connect(worker: Worker) -> Subject:
-        channel = GuardedChannel(worker, deadline_s, limits.messages_max, limits.bytes_max)
+        channel = GuardedChannel(worker, runner.until, limits.messages_max, limits.bytes_max)
+        channel._left_s, channel._patience = left_s, time_scale
         channels.append(channel)
         answer_s, settle_s = limits.call_s * time_scale, limits.settle_s * time_scale
-        return Subject(channel, answer_timeout_s=answer_s, settle_s=settle_s, patience=time_scale)
+        subject = Subject(channel, answer_timeout_s=answer_s, settle_s=settle_s, patience=time_scale)
+        subject._countdown = lambda seconds: Deadline(seconds, time_scale).left_s
+        return subject
 
     def rerun_in_replicas(target: Ref, steps: Sequence[Step]) -> list[list[Outcome]]:
         outcomes = []
@@ -481,7 +517,7 @@ def _judge_check(
     subject.elsewhere = rerun_in_replicas
     try:
         seeds = private.seeds_for(check) if hidden else None
-        with postgres.deadline(deadline_s):
+        with postgres._time_limit(left_s):
             verdict = judging.judge(check, subject, [named(name) for name in objects], hidden=hidden, seeds=seeds)
     except SubjectLost as lost:
         verdict = replace(_unfinished_verdict(check, lost), lost=True)

@@ -1,9 +1,10 @@
 """Run a notebook cell in a sandboxed worker, and notice if it hangs or kills the worker."""
 
-import time
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from autograder.sandbox import watch
+from autograder.sandbox._fair_time import Deadline
 from autograder.sandbox.kernel import NOTE_CHARS_MAX, NOTES_MAX
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Message, ProcessEnded, SandboxedProcess
 from faultlab._compat import retired_names
@@ -36,18 +37,21 @@ class CellResult:
 
 def run_cell(process: SandboxedProcess, id_: str, source: str, cell_wall_s: float) -> CellResult:
     """Run one cell. Raises ProcessEnded if it hangs, kills the process, or breaks the protocol."""
-    deadline_s = time.monotonic() + cell_wall_s
+    patience = watch.patience()  # the caller has already scaled the limit by this
+    deadline = Deadline(cell_wall_s, patience)
     # These events reset the deadline, to exclude IPython's startup. Learners can forge them, so each works only once.
     timeouts_s = {"starting": cell_wall_s + LAUNCH_TIMEOUT_S, "started": cell_wall_s}
     process.send({"op": "run_cell", "id": id_, "source": source, "timeout_s": cell_wall_s})
     while True:
-        message = process.receive(max(0.0, deadline_s - time.monotonic()))
+        message = process.receive(max(0.0, deadline.left_s()))
         if message is None:
+            if deadline.left_s() > 0:
+                continue
             process.kill("killed: wall time", f"the cell ran longer than {cell_wall_s:g} s")
             raise ProcessEnded(process.reason() or "killed: wall time", process.detail())
         event = str(message.get("ev"))
         if event in timeouts_s:
-            deadline_s = time.monotonic() + timeouts_s.pop(event)
+            deadline = Deadline(timeouts_s.pop(event), patience)
         # An earlier cell's threads may still be sending messages.
         if event == "cell" and message.get("id") == id_:
             return _cell_result(id_, message)

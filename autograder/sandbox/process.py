@@ -28,7 +28,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from autograder.sandbox import cgroup, watch
+from autograder.sandbox import _fair_time, cgroup, watch
 
 MIB = 1 << 20
 REASONS = (
@@ -377,8 +377,10 @@ class SandboxedProcess:
 
     def _watch(self) -> None:
         turn = 0
+        _fair_time.METER.add(self._popen.pid)
         while not self._ended.is_set():
             self._drain(WATCH_INTERVAL_S)
+            _fair_time.METER.sample()
             turn += 1
             if self._popen.poll() is not None:
                 self._drain(0)
@@ -387,6 +389,7 @@ class SandboxedProcess:
                 verdict = self._exceeded(turn)
             if verdict is not None:
                 self._end(*verdict)
+        _fair_time.METER.remove(self._popen.pid)
 
     def _drain(self, wait_s: float) -> None:
         """Read what was written past the protocol; keep the beginning."""

@@ -36,6 +36,7 @@ from faultlab.checks.judging.wire import CASE_FILE, describe_exception, encode, 
 from faultlab.sim import _unwinding, lanes, ticks
 from faultlab.sim.limit import Watchdog
 
+_COMPUTING_SHARE_MIN = 0.05  # a line that uses less of a CPU than this counts as blocked
 WAITS = 8  # `blocked_s` is split into this many waits, so a pause of the whole process uses up only one of them
 NO_THREAD_S = 1.0  # how long to keep trying if a thread can't be started
 ERRORS = {name: value for name, value in vars(errors).items() if isinstance(value, type)}
@@ -281,17 +282,23 @@ class Program:
         poll_s = self._blocked_s / WAITS
         waited_s = 0.0
         lines_done = len(self._results)
-        while waited_s < self._timeout_s(limit_s):
+        started_cpu_s = time.process_time()
+        while waited_s < self._timeout_s(limit_s) or self._is_starved(waited_s, time.process_time() - started_cpu_s):
             try:
                 value, error = events.get(timeout=poll_s)
             except queue.Empty:
-                waited_s = waited_s + poll_s if lines_done == len(self._results) else 0
-                lines_done = len(self._results)
+                waited_s += poll_s
+                if lines_done != len(self._results):
+                    waited_s, started_cpu_s, lines_done = 0.0, time.process_time(), len(self._results)
                 continue
             if error is not None:
                 raise error
             return value
         raise Stuck
+
+    def _is_starved(self, waited_s: float, used_s: float) -> bool:
+        """Whether a line is late only because the machine is busy: it's computing, and has CPU time left."""
+        return not self._paused and not lanes.are_stacks() and waited_s * _COMPUTING_SHARE_MIN < used_s < self._cpu_s
 
     def _timeout_s(self, limit_s: float | None) -> float:
         return limit_s if limit_s and not self._paused else self._blocked_s

@@ -91,7 +91,7 @@ class Connection:
         poll_s = FIRST_POLL_S
         try:
             while self.busy:
-                if time.monotonic() > limits.DEADLINE_S.get():
+                if limits._LEFT_S.get()() <= 0:
                     self.guard.fail("deadline")
                 if not self.read(poll_s):
                     if is_blocked():

@@ -1,6 +1,7 @@
 """The limits on untrusted SQL. None of them relies on a setting that the role can change."""
 
 import math
+import time
 from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -15,6 +16,8 @@ Kind = Literal["time", "deadline", "memory", "disk", "statement", "result", "tra
 # The grader sets these two: when the current check must end, and a command prefix that sandboxes the server.
 DEADLINE_S: ContextVar[float] = ContextVar("deadline_s", default=math.inf)
 LAUNCHER: ContextVar[Callable[[], Sequence[str]]] = ContextVar("launcher", default=tuple)
+# Returns the time that's left. The grader replaces it to move the deadline when the machine gets busy.
+_LEFT_S: ContextVar[Callable[[], float]] = ContextVar("left_s", default=lambda: DEADLINE_S.get() - time.monotonic())
 
 
 class LimitExceeded(Exception):
