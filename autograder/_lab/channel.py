@@ -18,18 +18,19 @@ from typing import Any
 class Channel:
     def __init__(self) -> None:
         self._output = os.fdopen(os.dup(1), "w", encoding="ascii")
+        self._output_lock = threading.Lock()  # each judge reports from its own thread
         os.dup2(2, 1)  # Redirect stdout to stderr, so that a print() in an instructor's check can't corrupt an event.
-        self._requests: queue.SimpleQueue[dict[str, str] | None] = queue.SimpleQueue()
+        self._requests: queue.SimpleQueue[dict[str, Any] | None] = queue.SimpleQueue()
         self._is_closed = self._is_interruptible = False
         signal.signal(signal.SIGTERM, lambda _number, _frame: self._close())
         threading.Thread(target=self._read_requests, daemon=True).start()
 
-    def requests(self) -> Iterator[dict[str, str]]:
+    def requests(self) -> Iterator[dict[str, Any]]:
         while not self._is_closed and (request := self._requests.get()):
             yield request
 
     def send(self, **event: Any) -> None:
-        with contextlib.suppress(BrokenPipeError):
+        with contextlib.suppress(BrokenPipeError), self._output_lock:
             print(json.dumps(event), file=self._output, flush=True)
 
     @contextlib.contextmanager

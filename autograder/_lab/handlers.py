@@ -83,16 +83,19 @@ class LearnerHandler(APIHandler):
             self.course.config = await asyncio.to_thread(settings.load, self.course.root)
         if action in actions.ACTIONS:
             return await asyncio.to_thread(actions.ACTIONS[action], self.course, name, body)
-        await self._run_job(action, name)
+        await self._run_job(action, name, body)
         return self.jobs.status(name)
 
     # Grading runs the notebook's code, so it takes the same permission as a kernel.
     @authorized("execute", "kernels")
-    async def _run_job(self, action: str, name: str) -> None:
+    async def _run_job(self, action: str, name: str, body: Json) -> None:
         self.course.released(name)  # raises CourseError if it isn't released
         is_solo = self.course.role == "solo"
         markers.touch(self.course, markers.opened("exercise", name))
-        if action == "start":
-            self.jobs.start("grade" if is_solo else "submit", name)
+        if action == "start" and is_solo:
+            first = body.get("first")  # the grade IDs of the step that the learner is on
+            self.jobs.start("grade", name, first=first if isinstance(first, list) else [])
+        elif action == "start":
+            self.jobs.start("submit", name)
         elif is_solo:
             self.jobs.prepare(name)

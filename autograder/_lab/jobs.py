@@ -28,6 +28,7 @@ class Job:
     action: str
     name: str
     language: str
+    options: Json = field(default_factory=dict)  # the action's keyword arguments
     id: str = field(default_factory=lambda: uuid.uuid4().hex)
     events: list[Json] = field(default_factory=list)
     is_canceled: bool = False
@@ -56,10 +57,10 @@ class Jobs:
             self._prepared.add(name)
             self._enqueue(Job("prepare", name, language()))
 
-    def start(self, action: str, name: str) -> None:
+    def start(self, action: str, name: str, **options: Any) -> None:
         """Grade or submit. This supersedes a running job, which may have read an older version of the notebook."""
         self.cancel(name)
-        self._latest[name] = Job(action, name, language())
+        self._latest[name] = Job(action, name, language(), options)
         self._enqueue(self._latest[name])
 
     def cancel(self, name: str) -> None:
@@ -121,7 +122,7 @@ class Jobs:
             return
         self._running = job
         worker = self._worker  # canceling resets the attribute
-        request = {"action": job.action, "name": job.name, "language": job.language}
+        request = {"action": job.action, "name": job.name, "language": job.language, "options": job.options}
         worker.stdin.write(json.dumps(request).encode() + b"\n")
         while not job.has_ended and (line := await worker.stdout.readline()):
             job.events.append(json.loads(line))

@@ -5,9 +5,12 @@ the submission makes exactly the same job, so they can't change a grade.
 """
 
 import contextlib
+from collections.abc import Collection
 from dataclasses import dataclass, field
 
 from autograder import sandbox
+from autograder._lab.pool import POOL
+from autograder._lab.remote_judge import load_checks
 from autograder.batch.local import InPlace, Judges
 from autograder.batch.run import Run
 from autograder.judge import postgres
@@ -15,21 +18,21 @@ from autograder.judge.job import Job, Judged, versions
 from autograder.nbgrader_ext import _own_work, pipeline
 from autograder.submissions import _released_files, files, sanitize
 from autograder.workflow.course import CourseError
-from faultlab.checks.judging import find
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.checks.judging import _warm_up
 
 
 @dataclass
 class _CachingJudge(InPlace):
-    """Runs jobs in this process, and reuses the result of an identical earlier job."""
+    """Runs jobs on the pool, and reuses the result of an identical earlier job."""
 
+    first: Collection[str] = ()  # the grade IDs to start with
     results: list[tuple[Job, Judged]] = field(default_factory=list)
 
     def _run(self, job: Job) -> Judged:
         for earlier, judged in self.results:
             if earlier == job:
                 return judged
-        judged = job.run()
+        judged = POOL.run(job, self.first)
         self.results.append((job, judged))
         return judged
 
@@ -39,18 +42,18 @@ class OwnRun(Run):
     _judge: _CachingJudge = field(default_factory=_CachingJudge)
 
     def warm_up(self) -> None:
-        """Import the exercise's checks and find the sandbox. This runs none of the learner's code."""
-        _own_work.permit_working_copy(self._settings, self.course.config).starter()
+        """Load the checks, find the sandbox, and start the servers and judges. This runs none of the learner's code."""
+        settings = _own_work.permit_working_copy(self._settings, self.course.config)
+        settings.starter()
         versions()  # cached for later
-        for source in self._test_sources():
-            with contextlib.suppress(NotATest, KeyError):
-                check = find(parse_test(source)[0])
-                # Checks with a `pool` share cached test cases, so generating them here saves time later.
-                for seed in range(check.hidden if check.pool else 0):
-                    list(check.hidden_cases(seed))
+        sources = list(self._test_sources())
+        load_checks(sources)
+        POOL.warm_up(settings, sources)
+        _warm_up.run_setups(sources)
 
-    def judge_working_copy(self) -> None:
+    def judge_working_copy(self, first: Collection[str] = ()) -> None:
         """Judge the notebooks in `work/`. Any that can't be judged are skipped, because grading will say why."""
+        self._judge.first = first
         if postgres.is_needed(self._test_sources()) and (problem := postgres.problem()):
             raise CourseError(problem)
         settings = _own_work.permit_working_copy(self._settings, self.course.config)

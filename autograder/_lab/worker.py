@@ -4,16 +4,17 @@ nbgrader's steps change the working directory and the logging, so they can't run
 with these events:
 
     {"phase": "waiting" | "checking" | "recording"}
-    {"check": grade ID, "result": {...}}
+    {"check": grade ID, "result": {...}}, in any order, and again if a check is judged again
     {"end": "done", "warnings": [...]} or {"end": "failed", "message": ...}
 """
 
 import contextlib
 import gc
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator
 
 from autograder import errors
 from autograder._lab.channel import Channel
+from autograder._lab.pool import POOL
 from autograder.grades import enrollment
 from autograder.grades.syllabus import SyllabusError
 from autograder.judge import _progress
@@ -21,7 +22,7 @@ from autograder.judge.job import fewer_collections
 from autograder.submissions import instructions, preflight
 from autograder.workflow import grading_state, instructor, learner, releasing, terms
 from autograder.workflow.course import Course, CourseError
-from faultlab.checks.judging import Verdict, _sidebar, _warm_up
+from faultlab.checks.judging import Verdict, _sidebar
 from faultlab.i18n import _, use_language
 
 
@@ -36,19 +37,21 @@ def prepare(course: Course, name: str, channel: Channel) -> list[str]:
     with _grading_lock(course, channel):
         instructor.register(course, name)
         releasing.release(course, name)
-    run = OwnRun(course, name, say=lambda _line: None)
-    run.warm_up()
-    _warm_up.run_setups(run._test_sources())
+    OwnRun(course, name, say=lambda _line: None).warm_up()
     gc.freeze()  # keeps the garbage collector from rescanning everything that was just loaded
     return []
 
 
-def grade(course: Course, name: str, channel: Channel) -> list[str]:
-    """Do what `faultlab submit` and `faultlab grade --again` do, and return the warnings."""
+def grade(course: Course, name: str, channel: Channel, first: Collection[str] = ()) -> list[str]:
+    """Do what `faultlab submit` and `faultlab grade --again` do, checking the grade IDs in `first` first."""
     from autograder._lab.own_run import OwnRun
 
+    reported: dict[str, Verdict] = {}
+
     def report(grade_id: str, verdict: Verdict) -> None:
-        channel.send(check=grade_id, result=_sidebar.describe(verdict))
+        if reported.get(grade_id) is not verdict:  # the in-order pass repeats the verdicts that it reuses
+            reported[grade_id] = verdict
+            channel.send(check=grade_id, result=_sidebar.describe(verdict))
 
     with _grading_lock(course, channel):
         instructor.register(course, name)
@@ -57,7 +60,7 @@ def grade(course: Course, name: str, channel: Channel) -> list[str]:
         run = OwnRun(course, name, say=lambda _line: None)
         channel.send(phase="checking")
         with channel.interruptible(), _progress.reporting(report):
-            run.judge_working_copy()
+            run.judge_working_copy(first)
         channel.send(phase="recording")
         warnings = submit(course, name, channel)
         instructor.collect(course, name)
@@ -78,13 +81,14 @@ def _grading_lock(course: Course, channel: Channel) -> Iterator[None]:
 
 def main() -> None:
     channel = Channel()
-    actions = {"prepare": prepare, "grade": grade, "submit": submit}
+    actions: dict[str, Callable[..., list[str]]] = {"prepare": prepare, "grade": grade, "submit": submit}
     for request in channel.requests():
         use_language(request["language"])
         course = Course()  # rereads the configuration
         try:
             with fewer_collections():
-                channel.send(end="done", warnings=actions[request["action"]](course, request["name"], channel))
+                warnings = actions[request["action"]](course, request["name"], channel, **request.get("options", {}))
+                channel.send(end="done", warnings=warnings)
         except (CourseError, enrollment.EnrollmentError, SyllabusError) as error:
             channel.send(end="failed", message=str(error))
         except Exception as error:
@@ -93,4 +97,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    with contextlib.closing(POOL):
+        main()

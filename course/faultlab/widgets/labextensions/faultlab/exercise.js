@@ -111,6 +111,8 @@ class Exercise {
     return this.tasks.findLast(({ start }) => widgets.indexOf(start) <= activeCellIndex);
   }
 
+  get #currentChecks() { return (this.focus.page ?? this.currentTask)?.checks ?? []; }
+
   // A returning learner goes back to where they were, unless they have already moved.
   #resume() {
     if (this.#hasResumed || !this.panel.isVisible) return;
@@ -278,7 +280,7 @@ class Exercise {
     }
     this.cells.clearErrors();
     if (this.isOtherCopy) await this.#adoptCopy();
-    else await this.#trackJob((onEvent) => this.grader.run(onEvent));
+    else await this.#trackJob((onEvent) => this.grader.run(onEvent, this.#currentChecks.map(({ id }) => id)));
   }
 
   async #trackJob(run) {
@@ -291,7 +293,8 @@ class Exercise {
       this.outcome = await run(({ phase, check, result }) => {
         if (check) job.results[check] = result;
         else job.phase = phase;
-        if (check && this.tasks.some(({ checks }) => checks.at(-1)?.id === check)) this.draw();
+        const finishes = (checks) => checks.some(({ id }) => id === check) && checks.every(({ id }) => job.results[id]);
+        if (finishes(this.#currentChecks) || this.tasks.some(({ checks }) => finishes(checks))) this.draw();
         else this.#drawSoon();
       });
       await this.#load();

@@ -25,7 +25,8 @@ export class ServerGrader {
   // Warms up the grader. Resolves to true if a job is running, for example because another tab started it.
   async prepare() { return (await this.#post("prepare")).running; }
 
-  async run(onEvent) {
+  // `first` has the IDs of the checks to start with.
+  async run(onEvent, first) {
     this.#isCanceled = false;
     try {
       // Even a notebook without edits may differ from its file, if another tab has saved since.
@@ -36,7 +37,7 @@ export class ServerGrader {
       return { end: "failed", message: this.say("notSaved") };
     }
     if (this.#isCanceled) return { end: "canceled" };
-    const { job } = await this.#post("start");
+    const { job } = await this.#post("start", { first });
     return this.follow(onEvent, job);
   }
 

@@ -78,10 +78,20 @@ export class TaskList {
       const item = this.node.children[index] ?? this.node.appendChild(h("li"));
       const isOpen = task === current || (!focus.page && task.written.some(needsScore));
       const isEditing = task.ownAnswers.includes(activeCell) || task === focus.page?.task;
-      const build = () => [this.#task(task, isOpen, isEditing), this.#ungradedRows(task)];
+      const shown = task.state === "checking" ? this.#earlyResults(task) : task;
+      const build = () => [this.#task(shown, isOpen, isEditing), this.#ungradedRows(task)];
       item.dataset.state = task.state;
-      redraw(item, this.#redrawInputs(task, isOpen, isEditing), build);
+      redraw(item, this.#redrawInputs(shown, isOpen, isEditing), build);
     });
+  }
+
+  // The current step is graded first. It's all that a task shows until the other steps are graded too.
+  #earlyResults(task) {
+    const { focus, job } = this.exercise;
+    const isReady = ({ checks }) => checks.length > 0 && checks.every(({ id }) => job?.results[id]);
+    const steps = task.steps.filter((step) => step.start === focus.page?.start && isReady(step));
+    const checks = steps.flatMap((step) => step.checks);
+    return { ...task, steps, checks, score: sum(checks, "score") };
   }
 
   // A task is redrawn only if one of these has changed.
@@ -150,10 +160,13 @@ export class TaskList {
       span(h("b", {}, title), h("small", {}, this.#progressLabel(task, hasResults))),
       h("span.fx-points", {}, `${hasResults ? say.number(task.score) : "–"}/${say.number(task.points)}`),
     ];
-    if (state === "checking") return h("div.fx-row", {}, summary);
     // A cell's card is repeated here only while the learner is in their code, where they can't see it.
     const withCard = (check) => ({ ...check, card: check.card ?? (isEditing && check.cellCard) });
     const failuresIn = (subset) => distinctFailures(subset).map(withCard);
+    if (state === "checking") {
+      const early = steps.length > 0 && h("div.fx-content.fx-early", {}, ...this.#steps(task, failuresIn));
+      return [h("div.fx-row", {}, summary), early];
+    }
     const failures = () => (state === "untouched" ? [] : failuresIn(checks));
     const isWholeStep = (answer) => steps.some((step) => step.written.includes(answer) && !step.checks.length);
     const canCompare = state === "done" && this.exercise.recorded.hasSolution && task.answers.length > 0;

@@ -1,0 +1,87 @@
+"""Judges one notebook on every usable core, starting with the learner's current step.
+
+This process is one of the judges. If any judge fails, the final in-order pass (`judge/_ahead.py`) does its work.
+"""
+
+import contextvars
+import threading
+import time
+from collections.abc import Callable, Collection, Sequence
+from contextlib import closing, suppress
+
+from autograder._lab.remote_judge import RemoteJudge
+from autograder._lab.scheduler import LOCAL, Scheduler, items_of
+from autograder.batch.process import END_S
+from autograder.judge import _ahead, _progress
+from autograder.judge._cores import usable_cores
+from autograder.judge.job import Job, Judged, Settings
+from autograder.judge.runner import Cell
+from faultlab.checks.judging import custom
+
+JUDGES_MAX = 8  # an exercise has only about this many slow parts, so more judges would just take memory
+
+
+class JudgePool:
+    def __init__(self) -> None:
+        self._remotes: list[RemoteJudge] = []
+
+    def warm_up(self, settings: Settings, test_sources: Sequence[str]) -> None:
+        """Start any missing judges, and have them all load these checks. This doesn't wait for them."""
+        items = items_of([Cell(source, "") for source in test_sources], settings)
+        self._start_judges(len(items))
+        for remote in self._remotes:
+            _in_background(remote.warm_up, settings, test_sources)
+
+    def run(self, job: Job, first: Collection[str] = ()) -> Judged:
+        """Do what `job.run()` does, but begin with the test cells whose grade IDs are in `first`."""
+        started_s = time.monotonic()
+        custom.load(job.settings.checks)  # this also unloads any that have been deleted
+        items = items_of(job.cells, job.settings)
+        if not items:
+            return job.run()
+        scheduler = Scheduler(items, first)
+        with closing(_ahead.EarlyJudge(job)) as local:
+            self._start_judges(len(items))
+            for number, remote in enumerate(self._remotes, LOCAL + 1):
+                _in_background(_work_remotely, scheduler, number, remote, job)
+            _work(scheduler, LOCAL, local)
+        judged = _ahead.assemble(job, *scheduler.results())
+        judged.judgement.seconds = time.monotonic() - started_s
+        return judged
+
+    def close(self) -> None:
+        """Stop the other judges and their sandboxes, even in the middle of a job."""
+        while self._remotes:
+            self._remotes.pop().process.stop(grace_s=END_S)
+
+    def _start_judges(self, tests: int) -> None:
+        for crashed in [remote for remote in self._remotes if remote.process.poll() is not None]:
+            self._remotes.remove(crashed)
+            crashed.process.stop()
+        with suppress(OSError):  # the account may be out of processes
+            for _missing in range(min(usable_cores(), JUDGES_MAX, tests) - 1 - len(self._remotes)):
+                self._remotes.append(RemoteJudge())
+
+
+POOL = JudgePool()
+
+
+def _in_background(function: Callable[..., None], *args: object) -> None:
+    # The context has the language, and the listener for verdicts.
+    threading.Thread(target=contextvars.copy_context().run, args=(function, *args), daemon=True).start()
+
+
+def _work_remotely(scheduler: Scheduler, number: int, remote: RemoteJudge, job: Job) -> None:
+    with remote.lock, suppress(ConnectionError), closing(remote.open(job)):
+        _work(scheduler, number, remote)
+
+
+def _work(scheduler: Scheduler, number: int, judge: _ahead.EarlyJudge | RemoteJudge) -> None:
+    runs: _ahead.CellRuns = {}
+    with suppress(Exception):  # if the error happens again in the in-order pass, that pass reports it
+        while item := scheduler.take(number):
+            early = judge.judge(item.position)
+            scheduler.record(item, early)
+            _progress.report(item.grade_id, early.verdict)
+        runs = judge.cell_runs()
+    scheduler.leave(number, runs)

@@ -1,0 +1,75 @@
+"""An `EarlyJudge` in a child process, which stays alive between clicks and exits when its parent does."""
+
+import gc
+import signal
+import sys
+import threading
+from collections.abc import Sequence
+from contextlib import closing, suppress
+from typing import Self, cast
+
+from autograder.batch import process
+from autograder.judge._ahead import CellRuns, EarlyJudge, EarlyVerdict
+from autograder.judge.job import Job, Settings, fewer_collections
+from autograder.sandbox import NoSandbox
+from faultlab.checks.judging import find
+from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.live._child import Parent, PythonChild
+
+MAIN = "import sys; sys.path[:] = sys.argv[1:]; from autograder._lab.remote_judge import serve; serve()"
+
+
+def load_checks(test_sources: Sequence[str]) -> None:
+    for source in test_sources:
+        with suppress(NotATest, KeyError):
+            check = find(parse_test(source)[0])
+            # Checks with a `pool` share cached test cases, so generating them here saves time later.
+            for seed in range(check.hidden if check.pool else 0):
+                list(check.hidden_cases(seed))
+
+
+class RemoteJudge:
+    """Hold `lock` while using it. Its requests raise ConnectionError once the process has exited."""
+
+    def __init__(self) -> None:
+        self.lock = threading.Lock()
+        self.process = PythonChild("-c", MAIN, *sys.path)
+
+    def warm_up(self, settings: Settings, test_sources: Sequence[str]) -> None:
+        with self.lock, suppress(ConnectionError):
+            self.process.call((settings, test_sources))
+
+    def open(self, job: Job) -> Self:
+        self.process.call(job)
+        return self
+
+    def judge(self, position: int) -> EarlyVerdict:
+        return cast(EarlyVerdict, self.process.call(position))
+
+    def cell_runs(self) -> CellRuns:
+        return cast(CellRuns, self.process.call("cell_runs"))
+
+    def close(self) -> None:
+        self.process.call("close")
+
+
+def serve() -> None:
+    signal.signal(signal.SIGTERM, lambda _number, _frame: sys.exit())
+    parent = Parent(on_disconnect=process._shut_down)
+    while True:
+        match parent.receive():
+            case Job() as job:
+                _serve_job(parent, job)
+            case (Settings() as settings, test_sources):
+                with fewer_collections(), suppress(NoSandbox):
+                    settings.starter()
+                    load_checks(test_sources)
+                gc.freeze()
+        parent.respond(None)
+
+
+def _serve_job(parent: Parent, job: Job) -> None:
+    with closing(EarlyJudge(job)) as judge:
+        parent.respond(None)
+        while (request := parent.receive()) != "close":
+            parent.respond(judge.cell_runs() if request == "cell_runs" else judge.judge(request))

@@ -1,0 +1,100 @@
+"""Decides which judge takes which test cell next, and which early verdicts can go into the grade."""
+
+import threading
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+
+from autograder.judge._ahead import CellRuns, EarlyVerdict
+from autograder.judge.job import Settings
+from autograder.judge.runner import Cell
+from faultlab.checks.exercises import TOPICS
+from faultlab.checks.judging import _warm_up, custom, find
+from faultlab.checks.judging.cell import NotATest, parse_test
+
+LOCAL = 0  # the number of the judge in this process, which is the only one with the checks' servers running
+
+
+class Item(NamedTuple):
+    """A test cell. Those with none of the learner's cells between them have the same `block`."""
+
+    position: int
+    block: int
+    grade_id: str
+    task: str
+    pool: tuple[int, str]  # checks in a pool share the results of their test cases, so one judge takes them all
+    needs_server: bool
+
+
+def items_of(cells: Sequence[Cell], settings: Settings) -> list[Item]:
+    """Return the test cells, or none if there are tests by an instructor, because those may rely on the order."""
+    if settings.private_dir or settings.checks:
+        return []
+    items: list[Item] = []
+    for position, cell in enumerate(cells):
+        if cell.grade_id is None:
+            continue
+        try:
+            name, _objects = parse_test(cell.source)
+        except NotATest:
+            return []
+        block, task = position - len(items), name.partition(".")[0]
+        if task not in TOPICS or not custom.is_built_in(name):
+            return []
+        pool = (block, find(name).pool or name)
+        items.append(Item(position, block, cell.grade_id, task, pool, name in _warm_up.SETUPS))
+    return items
+
+
+class Scheduler:
+    """One job's work queue, which the judges' threads share. `first` has the grade IDs of the learner's step."""
+
+    def __init__(self, items: Sequence[Item], first: Collection[str]) -> None:
+        self._waiting, self._first = list(items), first
+        self._changed = threading.Condition()
+        self._blocks: dict[int, int] = {}  # where each active judge is
+        self._owners = {item.pool: LOCAL for item in items if item.needs_server}
+        self._verdicts: dict[Item, EarlyVerdict] = {}
+        self._hangs: list[Item] = []
+        self._runs: CellRuns = {}
+
+    def take(self, judge: int) -> Item | None:
+        """Return this judge's next test cell, if any. Once it has taken one, it must eventually `leave`."""
+        with self._changed:
+            available = [item for item in self._waiting if self._owners.get(item.pool, judge) == judge]
+            # The learner sees their step's verdicts early, even if those have to be judged again.
+            useful = [item for item in available if item.grade_id in self._first or not self._must_be_in_order(item)]
+            if not useful:
+                return None
+            item = min(useful, key=lambda candidate: self._rank(candidate, judge))
+            self._waiting.remove(item)
+            self._owners[item.pool], self._blocks[judge] = judge, item.block
+            return item
+
+    def _rank(self, item: Item, judge: int) -> tuple[int, ...]:
+        """After the learner's step, avoid what repeats work: going back, and joining another judge's block."""
+        own_block = self._blocks.get(judge, 0)
+        is_joining = item.block != own_block and item.block in self._blocks.values() and item.pool not in self._owners
+        return item.grade_id not in self._first, item.block < own_block, is_joining, item.position
+
+    def _must_be_in_order(self, item: Item) -> bool:
+        return any(hang.task == item.task and hang.block <= item.block for hang in self._hangs)
+
+    def record(self, item: Item, early: EarlyVerdict) -> None:
+        with self._changed:
+            self._verdicts[item] = early
+            if not early.is_final:
+                self._hangs.append(item)
+
+    def leave(self, judge: int, runs: CellRuns) -> None:
+        with self._changed:
+            self._runs = runs | self._runs
+            self._blocks.pop(judge, None)
+            self._changed.notify_all()
+
+    def results(self) -> tuple[CellRuns, dict[int, EarlyVerdict]]:
+        """Wait for the active judges, and return what can be reused. A judge that's still starting gets no work."""
+        with self._changed:
+            self._changed.wait_for(lambda: not self._blocks)
+            self._waiting.clear()
+            reusable = [item for item in self._verdicts if not self._must_be_in_order(item)]
+            return self._runs, {item.position: self._verdicts[item] for item in reusable}

@@ -1,0 +1,120 @@
+"""Judging out of order, on several cores, gives the verdicts that `faultlab grade` gives."""
+
+import contextlib
+from dataclasses import replace
+
+import psutil
+import pytest
+
+from autograder._lab import pool, scheduler
+from autograder.calibration import loading
+from autograder.judge import _ahead, _cores, _progress
+from autograder.judge.job import Job, Settings
+from autograder.judge.runner import Cell, Limits
+
+SETTINGS = Settings(Limits(answer_s=1), 512, "", False, "", {})
+SERVICES = ("redis", "s3", "smtp")
+WRONG = "def s3_retryable(error):\n    return True"
+HANGS = "def s3_retryable(error):\n    while True:\n        pass"
+EXITS = "import os\nos._exit(1)\ndel smtp_retryable"
+
+
+def job_with(change=""):
+    """Checks the reference classifiers, runs `change`, and checks them again."""
+    (task,) = (task for task in loading.tasks_of("3.2-resilience") if task.name == "retry")
+    before, after = (
+        [Cell(f'check("retry.{name}_errors", {name}_retryable)', f"{name}-{when}") for name in SERVICES]
+        for when in ("before", "after")
+    )
+    return Job([Cell(task.reference), *before, Cell(change), *after, Cell("print('end')")], {}, "ru", "", SETTINGS)
+
+
+def summary(judged):
+    judgement = judged.judgement
+    verdicts = [(key, v.status, v.fraction, v.message, v.log, v.snippet) for key, v in judgement.verdicts.items()]
+    return verdicts, judgement.outputs, judgement.errors, judgement.skipped
+
+
+@pytest.fixture(scope="module")
+def judges():
+    with pytest.MonkeyPatch.context() as patch, contextlib.closing(pool.JudgePool()) as judges:
+        patch.setattr(pool, "usable_cores", lambda: 2)
+        yield judges
+
+
+def ready_remote(judges, job):
+    judges._start_judges(2)
+    (remote,) = judges._remotes
+    remote.warm_up(job.settings, [cell.source for cell in job.cells if cell.grade_id])
+    return remote
+
+
+@pytest.mark.slow
+@pytest.mark.sandbox
+@pytest.mark.parametrize("change", ["", WRONG, HANGS, EXITS], ids=["correct", "wrong", "hangs", "exits"])
+def test_the_verdicts_match_those_of_judging_in_order(judges, change):
+    job, streamed = job_with(change), {}
+    ready_remote(judges, job)
+    with _progress.reporting(streamed.__setitem__):
+        judged = judges.run(job, first=["smtp-after", "s3-after"])
+    assert summary(judged) == summary(job.run())
+    assert streamed == judged.judgement.verdicts and all(streamed.values()) == (not change)
+    assert list(streamed).index("smtp-after") < list(streamed).index("redis-after")
+
+
+@pytest.mark.slow
+@pytest.mark.sandbox
+def test_a_judge_that_dies_costs_no_points(judges, monkeypatch):
+    job = job_with()
+    remote = ready_remote(judges, job)
+    judge = remote.judge
+    monkeypatch.setattr(remote, "judge", lambda position: remote.process.kill() or judge(position))
+    assert [bool(verdict) for verdict in judges.run(job).judgement.verdicts.values()] == [True] * 6
+
+
+@pytest.mark.sandbox
+def test_early_verdicts_count_toward_the_submissions_time_limit():
+    job = job_with()
+    with contextlib.closing(_ahead.EarlyJudge(job)) as judge:
+        verdicts = {position: judge.judge(position) for position in (1, 2, 3, 5, 6, 7)}
+        runs = judge.cell_runs()
+    runs[4, ""] = (runs[4, ""][0], job.settings.limits.submission_s + 1)
+    judgement = _ahead.assemble(job, runs, verdicts).judgement
+    assert [bool(verdict) for verdict in judgement.verdicts.values()] == [True] * 3 + [False] * 3
+
+
+def test_an_instructors_tests_are_judged_in_order():
+    cells = job_with().cells
+    assert len(scheduler.items_of(cells, SETTINGS)) == 6
+    assert not scheduler.items_of([*cells, Cell("assert True", "own")], SETTINGS)
+    assert not scheduler.items_of(cells, replace(SETTINGS, private_dir="private"))
+
+
+def test_a_pool_stays_with_one_judge_and_servers_stay_in_this_process():
+    names = ["answers", "open", "http"]
+    cells = [Cell(f'check("breaker.{name}", CircuitBreaker)', name) for name in names]
+    queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=["open", "http"])
+    taken = [queue.take(judge) for judge in (1, 2, scheduler.LOCAL, 1)]
+    assert [item and item.grade_id for item in taken] == ["open", None, "http", "answers"]
+
+
+@pytest.mark.parametrize(
+    ("variables", "files", "expected"),
+    [
+        ({"CPU_LIMIT": "", "MEM_LIMIT": "0"}, {"cpu.max": "max 100000", "memory.max": "max"}, 16),
+        ({"MEM_LIMIT": str(2 << 30)}, {}, 1),
+        ({"CPU_LIMIT": "0.5"}, {}, 1),
+        ({}, {"cpu.max": "300000 100000"}, 3),
+        ({}, {"memory.max": str(4 << 30)}, 4),
+    ],
+)
+def test_the_judges_fit_within_the_accounts_limits(tmp_path, monkeypatch, variables, files, expected):
+    memory = psutil.virtual_memory()._replace(total=64 << 30)
+    monkeypatch.setattr(psutil, "virtual_memory", lambda: memory)
+    monkeypatch.setattr(_cores.watch, "cores", lambda: 16)
+    monkeypatch.setattr(_cores.cgroup, "_own_groups", lambda: {"": (tmp_path, tmp_path / "server")})
+    for name in ("CPU_LIMIT", "MEM_LIMIT"):
+        monkeypatch.setenv(name, variables.get(name, ""))
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    assert _cores.usable_cores() == expected
