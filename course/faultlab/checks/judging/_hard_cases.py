@@ -11,6 +11,7 @@ from faultlab.checks.judging import _sharing
 from faultlab.checks.judging.program import TWIN
 from faultlab.i18n import N_, _
 
+Generator = Callable[[random.Random], Iterator[str]]  # yields one or more lines at a time
 NAME_CHARS_MAX = 100
 EXPLANATIONS = {
     _sharing.CHANGED_ARGUMENT: N_("`{call}` changed an argument that belongs to its caller. Work on a copy."),
@@ -27,9 +28,9 @@ EXPLANATIONS = {
 
 
 class HardCases(NamedTuple):
-    """`per_batch` cases from the method `generator`, which works like `Spec.generate`."""
+    """`per_batch` cases from the method `generator`, which works like `Spec.generate`, or from a function."""
 
-    generator: str
+    generator: str | Generator
     per_batch: int
     revision: int = 1  # the first revision of the contract that covers these cases
 

@@ -172,7 +172,9 @@ class Engine:
     def generate(self, rng: random.Random) -> Schedule:
         return self._generated(rng.getrandbits(64))
 
-    def _generate(self, seed: int, generator: str = "generate") -> Schedule:
+    def _generate(self, seed: int, generator: str | _hard_cases.Generator = "generate") -> Schedule:
+        if callable(generator):
+            return Original(line for text in generator(random.Random(seed)) for line in _case_lines(text))
         model = self.spec()
         case = Original()
         with suppress(StopCase):
@@ -191,7 +193,7 @@ class Engine:
             ordinary = partial(self.generate, rng)
             cases += [Hard(lines, batch) for lines in isolation.cases(ordinary, rng)]
         for generator, count, revision in self.spec._hard_cases:
-            rng = random.Random(f"{self.pool}/batch {batch}/{generator}")
+            rng = random.Random(f"{self.pool}/batch {batch}/{getattr(generator, '__name__', generator)}")
             cases += [Hard(self._generate(rng.getrandbits(64), generator), batch, revision) for _case in range(count)]
         return cases
 
