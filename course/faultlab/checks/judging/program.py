@@ -196,6 +196,7 @@ class Program:
     def _start_guard(self, is_strict: bool) -> None:
         self._is_guarded = True
         self._namespace[_sharing.HOOK] = _sharing.Guard(self._objects.values(), is_strict).wrap
+        self._namespace.update(self._objects)  # the prelude may have replaced one with a wrapper that has no guard
         exec(_compile_prelude(self._prelude, True), self._namespace)
 
     def _error_result(self, error: BaseException) -> list[Any]:
