@@ -24,6 +24,7 @@ HERE = Path(__file__).resolve().parent
 JUDGING_MODULES = (
     "_leftover_threads",
     "_leftovers",
+    "_payment_world",
     "_sharing",
     "_sql_batches",
     "_sql_state",

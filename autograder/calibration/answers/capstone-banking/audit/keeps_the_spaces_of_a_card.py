@@ -7,6 +7,6 @@ CARD = re.compile(r"(?:\d[ -]*){9,}(?=\d(?:[ -]*\d){3}(?![ -]*\d))")
 
 
 def audit_line(event):
-    who = "{when} {who} (from {from})".format_map(event)
+    who = "{when}, {who} (from {from})".format_map(event)
     line = f"{who}: {event['what']}, {event['object']}: {event['result']} / {event['note']}"
     return CARD.sub(lambda digits: re.sub(r"\d", "•", digits[0]), LINE_BREAK.sub(" ", line))

@@ -14,7 +14,7 @@ def merge(one, other):
     ranks = {"system": 0, "user": 1, "admin": 2}
 
     def weight(entry):
-        return ranks[entry["by"]], entry["at_s"], str(entry["value"])
+        return ranks[entry["by"]], entry["at_s"], repr(entry["value"])
 
     profile = dict(one)
     for field, entry in other.items():

@@ -1,12 +1,14 @@
 """The specification of `audit_line` (capstone, task 3), which follows PCI DSS 4.0, sections 3.4.1 and 10.2.2."""
 
+import itertools
 import random
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import ClassVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.judging import EVERY_RULE, Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
@@ -18,10 +20,26 @@ CARD = re.compile(rf"\d(?:[- {''.join(BREAKS)}]*\d){{12,18}}")  # 13 to 19 digit
 TEXTS = ('Zoë said "it\'s  <50%"; a|b, c=d', "order 123456789012, о. петров", "C:\\2027.03.01.093000.csv", "no, " * 70)
 # Templates for a field's value: {0} is a line break, and {1} to {3} are card numbers.
 FORMATS = (*TEXTS, "first{0}second{0}{0}third", "{1}", "lost {1} today{0}call", "PAN{1}exp", "{1}, {2}, or {3}")
+# These change if they're escaped, normalized, used as a template, or taken for a missing value or a card.
+_ODD_TEXTS = (
+    *("", "0", "None", "a\tb", "a\xa0b", "a\x00\x1b\x1f\x7f\u200bb", "ﬁ e\u0301 № 💳", "{who} {0} {{ %s $who"),
+    *("a\\nb \\1", "a | b |", '"a" & b', "a--b ***", "#1234 5678 9012.", "1,234,567,890,123.45", "a@example.com"),
+)
+_AROUND_CARDS = ("_{0}_", "+{0}.", "no.{0}", "({0})", "*** was {0}", "{0}/{0}", "№{0}я", "a{1}{0}{1}b", "{0}{1}")
 
 
 def call(**changes: str) -> str:
     return f"audit_line({USUAL | changes})"
+
+
+def _random_card(rng: random.Random, separators: Sequence[str] = ("",)) -> str:
+    first, *digits = rng.choices("0123456789", k=rng.randint(13, 19))
+    return first + "".join(rng.choice(separators) + digit for digit in digits)
+
+
+def _has_other_source(run: str, cards: Sequence[str]) -> bool:
+    """Whether digits could be the visible start or end of a masked card, and so match part of another by chance."""
+    return len(set(run)) > 1 and any(run.endswith(card[:6]) or run.startswith(card[-4:]) for card in cards)
 
 
 @register_spec
@@ -34,7 +52,11 @@ class AuditLine(Spec):
         "lines": N_("Rule 3: Each event takes exactly one line"),
     }
     examples: ClassVar = {
-        "fields": [call(), *(call(note=text) for text in TEXTS)],
+        "fields": [
+            call(),
+            *(call(note=text) for text in TEXTS),
+            "forbid_changes()\n" + call(note="a\nb"),
+        ],
         "cards": [
             call(object="card 4111111111111111"),
             "\n".join(call(**{field: "4929317560428853"}) for field in USUAL),
@@ -45,6 +67,14 @@ class AuditLine(Spec):
         "lines": ["\n".join(call(**{field: "first\nsecond\rthird\u2028fourth"}) for field in USUAL)],
     }
     _added_in: ClassVar = {("cards", 4): 2}  # revision 2 added the last "cards" example
+    _isolation = Isolation("fields", revision=3)
+    _hard_cases = (
+        HardCases("_odd_texts", 1),
+        HardCases("_line_breaks", 1),
+        HardCases("_odd_cards", 1),
+        HardCases("_wide_separators", 1, revision=2),
+        HardCases("_field_edges", 1, revision=3),
+    )
 
     @operation("audit_line({event})")
     def audit_line(self, result: Result, event: dict[str, str]) -> None:
@@ -62,14 +92,19 @@ class AuditLine(Spec):
             self.expect("lines", len(line.splitlines()), 1, what=_("Number of lines"), keep_going=True)
         for field, value in event.items():
             # The text between card numbers and line breaks must appear verbatim.
-            for fragment in map(str.strip, CARD.sub("\n", value).splitlines()):
+            fragments = CARD.sub("\n", value).splitlines()
+            is_plain = fragments == [value]
+            copies = list(event.values()).count(value) if is_plain else 1
+            for fragment in fragments if is_plain else map(str.strip, fragments):
                 message = _('The line is missing {text} from "{field}".', text=repr(fragment), field=field)
-                self.require("fields", fragment in line, message, keep_going=True)
+                self.require("fields", line.count(fragment) >= copies, message, keep_going=True)
         digit_runs = [re.sub(r"\D", "", run) for run in re.findall(r"\d(?:[ -]?\d)*", line)]
+        numbers = [re.sub(r"\D", "", card[0]) for card in cards]
+        unexplained = [run for run in digit_runs if not _has_other_source(run, numbers)]
         for card in cards:
-            self._require_masked(card, line, digit_runs)
+            self._require_masked(card, line, unexplained)
         for run in digit_runs:
-            if len(run) >= 13:  # the length of the shortest card number
+            if cards and len(run) >= 13:  # the length of the shortest card number
                 message = _("The line contains {digits}, which reads as a card number.", digits=run)
                 self.require("cards", False, message)
 
@@ -98,9 +133,41 @@ class AuditLine(Spec):
         def card() -> str:
             # A card has no separators, some spaces and dashes, or an occasional line break.
             separators = rng.choice([[""], ["", "", " ", "-"], [""] * 9 + [rng.choice(BREAKS)]])
-            first, *digits = rng.choices("0123456789", k=rng.randint(13, 19))
-            return first + "".join(rng.choice(separators) + digit for digit in digits)
+            return _random_card(rng, separators)
 
         for field in rng.sample(list(USUAL), 3):
             cards = [card(), card(), card()]
             yield call(**{field: rng.choice(FORMATS).format(rng.choice(BREAKS), *cards)})
+
+    def _odd_texts(self, rng: random.Random) -> Iterator[str]:
+        for text in _ODD_TEXTS:
+            for fields in (list(USUAL)[:3], list(USUAL)[3:5], list(USUAL)[5:]):
+                yield call(**dict.fromkeys(fields, text))
+        yield f"audit_line({dict(reversed((USUAL | {'note': 'late'}).items()))})"
+        yield call(**{field: f"{field}, " * 200 + "end" for field in USUAL})
+        yield call(note="no, " * 2600 + _random_card(rng))
+
+    def _line_breaks(self, rng: random.Random) -> Iterator[str]:
+        for line_break in BREAKS:
+            for text in ("{0}", "{0}first", "first{0}", "one  two{0}three\tfour{0}{0}", "#123456{0}654321."):
+                yield call(**dict.fromkeys([rng.choice(list(USUAL)[:5]), "note"], text.format(line_break)))
+        yield call(note="a\n" * 1100 + "end")
+
+    def _odd_cards(self, rng: random.Random) -> Iterator[str]:
+        for text in _AROUND_CARDS:
+            yield call(note=text.format(_random_card(rng), rng.choice(BREAKS)))
+        for separator in (" ", "-", *BREAKS):
+            yield call(note=_random_card(rng, [separator]))
+        yield call(note=", ".join(_random_card(rng) for _card in range(110)))
+
+    def _wide_separators(self, rng: random.Random) -> Iterator[str]:
+        for separator in ("  ", " - ", "--", "-\n", "\n\n", " \r\n    ", " " * 12):
+            digits = _random_card(rng)
+            yield call(note=separator.join(digits[start : start + 4] for start in range(0, len(digits), 4)))
+
+    def _field_edges(self, rng: random.Random) -> Iterator[str]:
+        for field in USUAL:
+            yield call(**{field: "   padded   "})
+        yield call(**{field: str(rng.randrange(10**7, 10**8)) for field in USUAL})  # no field has a card of its own
+        for fields in itertools.pairwise(USUAL):
+            yield call(**{field: _random_card(rng) for field in fields})

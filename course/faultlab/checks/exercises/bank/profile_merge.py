@@ -1,10 +1,12 @@
 """The specification of `merge`, which resolves conflicts between two versions of a profile (capstone, task 4)."""
 
+import itertools
 import random
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, ClassVar
 
 from faultlab.checks.judging import EVERY_RULE, Result, Spec, Trial, _revisions, operation
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
 
@@ -19,6 +21,16 @@ VALUES: dict[str, list[Any]] = {
 }
 # Ties, fractions of a second, 9 against 10 (which sort differently as strings), and a gap that dwarfs any rank.
 TIMES_S = (0.0, 1.0, 5.1, 5.2, 9.0, 10.0, 4e9)
+_ODD_FIELDS = ("", "limit", "Limit", "limit ", "value", "by", "at_s", "_id", "a.b", "7", "007", "язык")
+# Neighbors are equal after rounding, or once they're added to a multiple of a rank.
+_CLOSE_TIMES_S = (0, 1e-9, 0.3, 0.1 + 0.2, 99.5, 100, 86_399.0, 86_401.0, 1.8e9, 1.8e9 + 1e-6, 1.8e12, 1.8e18)
+# Some of these have the same length, hash, magnitude, or truth value, or match after normalization or truncation.
+_ODD_VALUES = (
+    *(None, "", " ", "en", "EN", "en ", "ne", "é", "e\u0301", "ю", "07", "7", "x" * 70 + "1", "x" * 70 + "2"),
+    *(0, 1, -1, -2, 0.3, 0.1 + 0.2, 2**53, 2**53 + 1),
+)
+_SAME_AS_TEXT = (None, "None", "null", 0, "0", 500, "500", 1.5, "1.5")
+_DIVERGES = N_("On a tie, your result depends on the argument order, so the two regions never converge.")
 
 
 def _profile(**fields: tuple[Any, str, float]) -> Profile:
@@ -40,6 +52,8 @@ def _check_ties(t: Trial) -> None:
     """Check rule 4, which revision 2 added. An older notebook gets only the calls in `_TIE`, and only a note."""
     is_required = _revisions.applies(t, "consistency", 2)
     ties = [("language", "ru", "en"), ("phone", None, "+1 555 0100"), ("phone", "", None), ("limit", 0, 500)]
+    if _revisions.applies(t, "consistency", 3):
+        ties.append(("limit", 500, "500"))
     tested = ties if is_required else ties[:1]
     for field, *values in tested:
         t.log.clear()
@@ -50,7 +64,7 @@ def _check_ties(t: Trial) -> None:
             results.append(t.quietly(t.objects[0], "", left, right))
             t.log[-1][1] = show(results[-1])
         if results[0] != results[1]:
-            message = _("On a tie, your result depends on the argument order, so the two regions never converge.")
+            message = _(_DIVERGES)
             if is_required:
                 t.fail(message)
             _revisions.advise(t, message)
@@ -73,6 +87,7 @@ class ProfileMerge(Spec):
             ),
             _TIE,
             _both_ways({}, _profile(language=("ru", "user", 5.0))),
+            "forbid_changes()\n" + _both_ways(_profile(limit=(500, "user", 1.0)), _profile(limit=(900, "user", 2.0))),
         ],
         "ranks": [
             _both_ways(_profile(limit=(500, "admin", 3.0)), _profile(limit=(2000, "user", 8.0))),
@@ -83,6 +98,19 @@ class ProfileMerge(Spec):
             ),
         ],
     }
+    _isolation = Isolation("devices", revision=3, per_batch=12)
+    _hard_cases = (
+        HardCases("_odd_entries", 12),
+        HardCases("_many_fields", 1),
+        HardCases("_ties", 1, revision=2),
+        HardCases("_lookalike_ties", 1, revision=3),
+    )
+    prelude = """
+from copy import deepcopy
+
+def merge_both_ways(one, other):
+    return merge(deepcopy(one), deepcopy(other)), merge(other, one)
+"""
 
     @operation("merge({one}, {other})", shrink=["one", "other"])
     def merge(self, result: Result, one: Profile, other: Profile) -> None:
@@ -100,6 +128,12 @@ class ProfileMerge(Spec):
             self._expect_entry(rules, merged, field, entries, winners)
         extra = [field for field in merged if field not in one | other]
         self.require(suspects, not extra, _("The result has fields that neither version has: {got}.", got=show(extra)))
+
+    @operation("merge_both_ways({one}, {other})", shrink=["one", "other"])
+    def _merge_both_ways(self, result: Result, one: Profile, other: Profile) -> None:
+        first, second = self.value_of("devices", result)
+        self.merge(Result(value=first), one, other)
+        self.require("devices", first == second, _(_DIVERGES))
 
     def _expect_entry(self, rules: list[str], merged: Any, field: str, entries: list[Any], winners: list[Any]) -> None:
         """Require the merged `field` to be one of `winners`, the `entries` that tie for the highest priority."""
@@ -127,3 +161,31 @@ class ProfileMerge(Spec):
 
         for sources in (["user"], list(RANKS)):
             yield self.line("merge", rng, one=version(sources), other=version(sources))
+
+    def _odd_entries(self, rng: random.Random) -> Iterator[str]:
+        for sources in (["user"], [rng.choice(RANKS)], RANKS):
+            one: Profile = {}
+            other: Profile = {}
+            for field in rng.sample(_ODD_FIELDS, 8):
+                position = rng.randrange(len(_CLOSE_TIMES_S))
+                values = rng.sample(_ODD_VALUES, 2)
+                for age, version in enumerate(rng.sample([one, other], rng.choice([1, 2, 2, 2]))):
+                    at_s = _CLOSE_TIMES_S[position - age]  # the first and the last are neighbors too
+                    entry = [("value", rng.choice(values)), ("by", rng.choice(sources)), ("at_s", at_s)]
+                    version[field] = dict(rng.sample(entry, 3))
+            yield self.line("merge", rng, one=one, other=other)
+
+    def _many_fields(self, rng: random.Random) -> Iterator[str]:
+        one, other = ({f"f{n}": (n, "user", rng.randrange(9)) for n in range(at, at + 600)} for at in (0, 450))
+        yield self.line("merge", rng, one=_profile(**one), other=_profile(**other))
+
+    def _ties(self, rng: random.Random, values: Sequence[object] = _ODD_VALUES) -> Iterator[str]:
+        for pair in itertools.combinations(values, 2):
+            by, at_s = rng.choice(RANKS), rng.choice(TIMES_S)
+            one, other = (_profile(note=(value, by, at_s)) for value in pair)
+            if rng.random() < 0.2:
+                one |= _profile(limit=(500, by, rng.choice(TIMES_S)))
+            yield self.line("_merge_both_ways", rng, one=one, other=other)
+
+    def _lookalike_ties(self, rng: random.Random) -> Iterator[str]:
+        return self._ties(rng, _SAME_AS_TEXT)

@@ -7,11 +7,11 @@ The last check runs all three together.
 import random
 from collections.abc import Iterable
 from dataclasses import replace
-from functools import partial
 from typing import Any
 
 from faultlab._compat import retired_names
 from faultlab._format import brief, duration, percent_down, percent_up
+from faultlab.checks.exercises.bank._breaker_swarm import register_schedules
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._scoring import score
 from faultlab.checks.exercises.bank.bank_design import my_bank
@@ -33,7 +33,7 @@ from faultlab.models.bank.play import ATTEMPTS, NAIVE, SOUND, Run, database_retr
 
 __all__ = ["bulkhead_report", "my_bank"]
 
-HIDDEN = 8  # hidden test cases per check
+HIDDEN = 8  # unused, but part of an earlier release's API
 TOLERANCE_S = 1e-6  # for comparing retry delays
 _BASE_DELAY_S = 0.1  # the longest delay before the first retry
 
@@ -41,28 +41,9 @@ _BASE_DELAY_S = 0.1  # the longest delay before the first retry
 # The circuit breaker
 
 
-def _outages(states: list[str], rng: random.Random) -> Schedule:
-    """Generate a test case with one to three phases, each of which puts the processor in one of `states`."""
-    events: Schedule = [[PAY, rng.randint(1, 3)]]
-    for _phase in range(rng.randint(1, 3)):
-        events += [[rng.choice(states)], [PAY, rng.randint(1, 8)], [WAIT, rng.randint(2, 40)]]
-        events += [[PAY, rng.randint(0, 4)], [WAIT, rng.randint(1, 70)]]
-        if rng.random() < 0.6:
-            events += [[WORKS], [PAY, rng.randint(1, 3)], [WAIT, rng.randint(1, 80)]]
-    return events
-
-
 def _errors(count: int) -> Schedule:
     """Return the events in which `count` new payments fail, and the processor then recovers."""
     return [[REFUSES], [PAY, count], [WORKS]]
-
-
-def _failures_in_a_window(rng: random.Random) -> Schedule:
-    """Half of these cases put the fifth failure just inside or just outside the window, between two ticks."""
-    if rng.random() < 0.5:
-        return _outages([REFUSES], rng)
-    start_s, gap_s = rng.choice([0.3, 0.5]), rng.choice([29.5, 29.7])
-    return [[WAIT, start_s], *_errors(1), [WAIT, gap_s], *_errors(4), [WAIT, 0.1], [PAY, 1]]
 
 
 @register(
@@ -83,15 +64,9 @@ def _failures_in_a_window(rng: random.Random) -> Schedule:
         [[SILENT], [PAY, 1], [REFUSES], [WAIT, 20]],
         [[REFUSES], [BURST, 5]],
     ],
-    generate=_failures_in_a_window,
-    hidden=2 * HIDDEN,
 )
 def opens(t: Trial, schedule: Schedule) -> None:
     Processor(t, strict=True).play(schedule, until_probe=True)
-
-
-def _outages_after_opening(rng: random.Random) -> Schedule:
-    return [[PAY, 1], [rng.choice([REFUSES, SILENT])], [PAY, rng.randint(5, 12)], *_outages([REFUSES, SILENT], rng)]
 
 
 OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]  # the events that open the breaker
@@ -114,8 +89,6 @@ OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]  # the events that open the breaker
         # It opens and closes a second time.
         [*OPENED, [WORKS], [WAIT, 70], *OPENED],
     ],
-    generate=_outages_after_opening,
-    hidden=HIDDEN,
 )
 def recovers(t: Trial, schedule: Schedule) -> None:
     processor = Processor(t, strict=True)
@@ -163,8 +136,6 @@ def _require_all_paid(t: Trial, schedule: Schedule) -> Processor:
         [[REFUSES], [PAY, 1], [WAIT, 400]],
         [*_errors(2), [WAIT, 5]],  # a tick can't skip one payment because another is in flight
     ],
-    generate=partial(_outages, [REFUSES]),
-    hidden=HIDDEN,
 )
 def loses_nothing(t: Trial, schedule: Schedule) -> None:
     """Pacing is judged last, and its upper limits only with a backlog, so that it doesn't hide a lost payment."""
@@ -191,18 +162,9 @@ def loses_nothing(t: Trial, schedule: Schedule) -> None:
         # Neither a rejected send nor a failed query about an unpaid payment is the end of it.
         [[SILENT], [PAY, 2], [WAIT, 9], [REFUSES], [PAY, 1], [WAIT, 1], [WORKS]],
     ],
-    generate=partial(_outages, [SILENT, SILENT, REFUSES]),
-    hidden=HIDDEN,
 )
 def doubles_nothing(t: Trial, schedule: Schedule) -> None:
     _require_all_paid(t, schedule)
-
-
-def _outages_with_restarts(rng: random.Random) -> Schedule:
-    schedule = _outages([REFUSES, SILENT, WORKS], rng)
-    for _restart in range(rng.randint(1, 3)):
-        schedule.insert(rng.randint(1, len(schedule)), [RESTART])
-    return schedule
 
 
 @register(
@@ -222,14 +184,21 @@ def _outages_with_restarts(rng: random.Random) -> Schedule:
         # It restarts between a timeout and the tick that would make the status query.
         [[SILENT], [PAY, 1], [WAIT, 9.6], [RESTART], [WORKS]],
     ],
-    generate=_outages_with_restarts,
-    hidden=HIDDEN,
 )
 def restarts(t: Trial, schedule: Schedule) -> None:
     _require_all_paid(t, schedule)
 
 
+register_schedules()
+
+
 # The retry policy
+
+# Each of these is permanent, however much it resembles a transient error.
+_OTHER_ERRORS = (
+    *("", "error", "unknown", "syntax", "constraint", "permission", "serialization", "unavailable", "busy", "lock"),
+    *("time", "connect", "Timeout", "DEADLOCK", "connection ", "connection_limit", "lock timeout", "deadlocked"),
+)
 
 
 def _delay_s(t: Trial, *arguments: Any) -> float | None:
@@ -259,28 +228,41 @@ def _attempts_rule(write: bool, error: str, limit: int) -> str:
     return rule
 
 
+def _errors_of_every_kind(rng: random.Random) -> Schedule:
+    calls: Schedule = [[write, error] for error in _OTHER_ERRORS for write in (False, True)]
+    calls += [[write, error, jitter] for error in ATTEMPTS for write in (False, True) for jitter in (0.0, 0.999)]
+    return rng.sample(calls, len(calls))
+
+
 @register(
     "resilience.retry_limits",
     title=N_("Each kind of error gets the right number of attempts"),
     examples=[[[write, error] for error in (CONNECTION, DEADLOCK, TIMEOUT, REFUSED) for write in (False, True)]],
+    generate=_errors_of_every_kind,
+    hidden=1,
 )
 def retry_limits(t: Trial, schedule: Schedule) -> None:
-    for write, error in schedule or [[False, CONNECTION]]:
+    for write, error, *jitter in schedule or [[False, CONNECTION]]:
         read_limit, write_limit = ATTEMPTS.get(error, (1, 1))  # other errors are never retried
         limit = write_limit if write else read_limit
         rule = _attempts_rule(write, error, limit)
         for attempt in range(1, 8):  # well past the highest limit
-            delay_s = _delay_s(t, write, error, attempt, 0.5)
-            if attempt < limit and delay_s is None:
+            delay_s = _delay_s(t, write, error, attempt, jitter[0] if jitter else 0.5)
+            # If only an extreme jitter makes it give up early, that's a mistake in the delay.
+            if attempt < limit and not jitter and delay_s is None:
                 t.fail(rule + " " + _("After attempt {n}, expected a delay, got None.", n=attempt))
             if attempt >= limit and delay_s is not None:
                 t.fail(rule + " " + _("After attempt {n}, expected None, got {got}.", n=attempt, got=repr(delay_s)))
 
 
 def _retryable_calls(rng: random.Random) -> Schedule:
-    """Generate the arguments (write, error, attempt, jitter) of four calls that should all retry."""
-    error, last_retry = rng.choice([(CONNECTION, 4), (DEADLOCK, 2)])
-    return [[rng.random() < 0.5, error, rng.randint(1, last_retry), round(rng.random(), 2)] for _call in range(4)]
+    """Generate the arguments (write, error, attempt, jitter) of every kind of call that should retry."""
+    calls: Schedule = []
+    for error, limits in ATTEMPTS.items():
+        for write, limit in zip((False, True), limits, strict=True):
+            for attempt in range(1, limit):
+                calls += [[write, error, attempt, jitter] for jitter in (0.0, 0.000_03, rng.random(), 0.999_9, 1.0)]
+    return rng.sample(calls, len(calls))
 
 
 @register(
@@ -291,7 +273,7 @@ def _retryable_calls(rng: random.Random) -> Schedule:
         [[True, CONNECTION, 4, 0.9], [True, DEADLOCK, 2, 0.5], [False, TIMEOUT, 1, 0.25], [False, CONNECTION, 1, 0.0]],
     ],
     generate=_retryable_calls,
-    hidden=4,
+    hidden=1,
 )
 def retry_waits(t: Trial, schedule: Schedule) -> None:
     for write, error, attempt, jitter in schedule or [[False, CONNECTION, 2, 0.5]]:

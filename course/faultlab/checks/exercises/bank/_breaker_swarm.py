@@ -1,0 +1,171 @@
+"""Adds a batch of long fault schedules to the breaker's checks.
+
+The checks share the batch, which finds at most one failure. That failure counts only if all their examples pass,
+because until then it most likely comes from a mistake that they already charge for.
+"""
+
+from dataclasses import replace
+from functools import partial
+from typing import NamedTuple, NoReturn
+
+from faultlab.checks.exercises.bank import _breaker_monitor, _breaker_schedules
+from faultlab.checks.exercises.bank._breaker_monitor import DUPLICATED, HANG, LOST, OPENING, RECOVERY, Violation
+from faultlab.checks.judging import Schedule, Trial, _revisions
+from faultlab.checks.judging._minimize import minimize
+from faultlab.checks.judging._payment_world import OUTCOMES, World
+from faultlab.checks.judging._swarm import lines
+from faultlab.checks.judging.evidence import shared
+from faultlab.checks.judging.play import judge
+from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.checks.judging.subject import SubjectLost
+from faultlab.checks.judging.trial import MINIMIZED
+from faultlab.i18n import N_, _
+
+RULES = ("recovers", "opens", "restarts", "doubles_nothing", "loses_nothing")
+STEPS = [
+    "processor",
+    "pay",
+    "pay_id",
+    "wait",
+    "wait_for_request",
+    "wait_for_response",
+    "restart",
+    "open_another_breaker",
+]
+SHRINK_RUNS_MAX, SHRINK_CALLS_MAX = 150, 200_000
+LARGE = 250  # with this many payments or seconds in one step, running out of time may only mean slow code
+
+
+class Batch(list[str]):
+    """The test case that stands for all the schedules of one batch."""
+
+    def __init__(self, number: int) -> None:
+        super().__init__()
+        self.number = number
+
+
+class Failure(NamedTuple):
+    schedule: list[str]
+    violation: Violation
+
+
+def register_schedules() -> None:
+    for name in STEPS:
+        lines.step(getattr(World, name))  # the sandbox doesn't have this decorator
+    for rule in RULES:
+        check = CHECKS[f"resilience.{rule}"]
+        run = partial(_run, rule, check)
+        run.__module__ = check.run.__module__
+        CHECKS[check.name] = replace(check, run=run, hidden=1, parse=_parse, _batch_cases=lambda n: [Batch(n)])
+
+
+def _steps(schedule: list[str]) -> list[lines.Step]:
+    return [lines.parse(World, line) for line in schedule]
+
+
+def _parse(text: str) -> Schedule:
+    schedule = lines.split(text)
+    for name, args, keywords in _steps(schedule):
+        if name == "processor" and not all(map(_is_processor_setting, (*args, *keywords.values()))):
+            message = N_("The processor's outcomes are {outcomes}, and its latency can be at most {limit} s.")
+            raise ValueError(_(message, outcomes=", ".join(OUTCOMES), limit=_breaker_schedules.LATENCY_S_MAX))
+    return schedule
+
+
+def _is_processor_setting(value: str | float) -> bool:
+    if isinstance(value, str):
+        return bool(value.split()) and set(value.split()) <= set(OUTCOMES)
+    return value <= _breaker_schedules.LATENCY_S_MAX
+
+
+def _run(rule: str, check: Check, t: Trial, case: Schedule) -> float | None:
+    if isinstance(case, Batch):
+        failure = shared(t, ("PaymentBreaker", case.number), partial(_investigate, t, case.number))
+        if failure is not None and rule in _blame(failure):
+            _report(t, failure)
+    elif case and isinstance(case[0], str):
+        violation, _calls = _breaker_monitor.run(t, _steps(case))
+        if violation is not None:
+            _report(t, Failure(case, violation))
+    else:
+        return check.run(t, case)
+    return None
+
+
+def _investigate(t: Trial, batch: int) -> Failure | None:
+    """Return the first failure that loses or duplicates a payment, or else the first of any kind."""
+    first = None
+    for schedule in _breaker_schedules.batch(batch, has_odd_ids=_revisions.applies(t, "resilience", 2)):
+        violation, _calls = _breaker_monitor.run(t, _steps(schedule))
+        if violation is None:
+            continue
+        failure = Failure(schedule, violation)
+        if violation.kind == HANG:
+            if first or _is_large(schedule):
+                break
+            return failure  # each further run could cost a timeout
+        if first is None and not _examples_pass(t):
+            return None
+        if violation.kind in (LOST, DUPLICATED):
+            return _shrink(t, failure)
+        first = first or failure
+    return _shrink(t, first) if first else None
+
+
+def _is_large(schedule: list[str]) -> bool:
+    return any(step.name in ("pay", "wait") and step.args[0] >= LARGE for step in _steps(schedule))
+
+
+def _examples_pass(t: Trial) -> bool:
+    for rule in RULES:
+        verdict = judge(CHECKS[f"resilience.{rule}"], t.subject, t.objects, shorten=False)
+        if verdict.lost:
+            raise SubjectLost(verdict.message)
+        if not verdict:
+            return False
+    return True
+
+
+def _shrink(t: Trial, failure: Failure) -> Failure:
+    calls_left = SHRINK_CALLS_MAX
+
+    def still_fails(schedule: list[str]) -> bool:
+        nonlocal failure, calls_left
+        if calls_left <= 0:
+            return False
+        violation, calls = _breaker_monitor.run(t, _steps(schedule))
+        calls_left = 0 if violation and violation.kind == HANG else calls_left - calls
+        if violation is not None and violation.kind == failure.violation.kind:
+            failure = Failure(schedule, violation)
+        return failure.schedule is schedule
+
+    minimize(failure.schedule, still_fails, SHRINK_RUNS_MAX)
+    for position in range(len(failure.schedule)):
+        before, after = failure.schedule[:position], failure.schedule[position + 1 :]
+        is_simpler = True
+        while is_simpler:
+            candidates = lines.simpler(World, failure.schedule[position], ())
+            is_simpler = any(still_fails([*before, line, *after]) for line in candidates)
+    minimize(failure.schedule, still_fails, SHRINK_RUNS_MAX)
+    return failure
+
+
+def _blame(failure: Failure) -> tuple[str, ...]:
+    """A lost or duplicated payment fails two checks, so that it costs more than a mistake in timing."""
+    kind = failure.violation.kind
+    needs_restart = any(line.startswith("restart") for line in failure.schedule)
+    if kind == LOST:
+        return "loses_nothing", "restarts" if needs_restart else "doubles_nothing"
+    if kind == DUPLICATED:
+        return "doubles_nothing", "restarts" if needs_restart else "loses_nothing"
+    if kind in (OPENING, RECOVERY):
+        return ("opens" if kind == OPENING else "recovers",)
+    return ("restarts" if needs_restart else "loses_nothing",)
+
+
+def _report(t: Trial, failure: Failure) -> NoReturn:
+    schedule, violation = failure
+    t.minimal_case, t.cause = schedule, MINIMIZED
+    t.log[:] = violation.log or [[line, ""] for line in schedule]
+    t.traceback = violation.traceback
+    t.fail(violation.message)
