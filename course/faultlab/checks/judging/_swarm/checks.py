@@ -2,7 +2,7 @@
 
 - A batch finds at most one failure, so one mistake costs only the checks that `Simulation.blame` names.
 - The failure counts only if the examples of all those checks pass. Until then, it most likely comes from a mistake that
-  they already charge for, or from a step that isn't written yet.
+  they already charge for, or from a step that isn't written yet. `Simulation.safety_check` makes an exception.
 """
 
 import random
@@ -108,6 +108,7 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
     required = [
         name for name in (*simulation.prerequisites, *simulation.checks) if name not in simulation.optional_checks
     ]
+    only_check = ""  # set if the examples fail, but a safety violation would still cost this check
     for number in range(simulation.batch_runs):
         schedule = generate(simulation, batch, number)
         run = simulation(t)
@@ -118,7 +119,9 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
             if simulation.builds_on and _finding(simulation.builds_on, t, batch).failure:
                 return
             if not failures and (simulation.is_charged_elsewhere(t) or not _examples_pass(required, t)):
-                return
+                only_check = run.safety_check()
+                if not only_check:
+                    return
             failures.append(Failure(schedule, violation))
             if violation.is_safety or violation.is_hang or len(failures) == FAILURES_MAX:
                 break
@@ -126,7 +129,12 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
             break
     if failures:
         worst = max(failures, key=lambda failure: (failure.violation.is_safety, -failure.violation.credit))
+        if only_check and not worst.violation.is_safety:
+            return
         finding.failure = shrink(simulation, t, worst)
+        if only_check:
+            finding.blamed = [only_check]
+            return
         schedule, violation = finding.failure
         monitor = simulation(t)
         is_shared_state = violation.rule == SHARED_STATE

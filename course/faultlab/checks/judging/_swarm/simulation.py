@@ -132,6 +132,10 @@ class Simulation(Cluster):
         """Return the check that fails for state outside of `self` and `ctx.disk`, or "" if this copy allows that."""
         return ""
 
+    def safety_check(self) -> str:
+        """After a failed run, return the check that a safety violation costs even if some examples fail, if any."""
+        return ""
+
     # The hooks for one handler run in the order of its events, and all of them see the node's state after it.
 
     def on_start(self, node: str, is_restart: bool) -> None: ...
