@@ -9,8 +9,9 @@ import time
 from collections.abc import Callable, Collection, Sequence
 from contextlib import closing, suppress
 
+from autograder._lab import preview
 from autograder._lab.remote_judge import RemoteJudge
-from autograder._lab.scheduler import LOCAL, Scheduler, items_of
+from autograder._lab.scheduler import LOCAL, Item, Scheduler, items_of
 from autograder.batch.process import END_S
 from autograder.judge import _ahead, _progress
 from autograder.judge._cores import usable_cores
@@ -24,6 +25,7 @@ JUDGES_MAX = 8  # an exercise has only about this many slow parts, so more judge
 class JudgePool:
     def __init__(self) -> None:
         self._remotes: list[RemoteJudge] = []
+        self._durations: preview.Durations = {}  # from the previous job
 
     def warm_up(self, settings: Settings, test_sources: Sequence[str]) -> None:
         """Start any missing judges, and have them all load these checks. This doesn't wait for them."""
@@ -39,13 +41,19 @@ class JudgePool:
         items = items_of(job.cells, job.settings)
         if not items:
             return job.run()
-        scheduler = Scheduler(items, first)
+        step = [item for item in items if item.grade_id in first]
+        shortcut = preview.preview_of(job, step, items, self._durations)
+        scheduler = Scheduler(items, () if shortcut else first)
         with closing(_ahead.EarlyJudge(job)) as local:
             self._start_judges(len(items))
             for number, remote in enumerate(self._remotes, LOCAL + 1):
                 _in_background(_work_remotely, scheduler, number, remote, job)
+            if shortcut:
+                _show_preview(scheduler, shortcut, step)
             _work(scheduler, LOCAL, local)
-        judged = _ahead.assemble(job, *scheduler.results())
+        runs, verdicts = scheduler.results()
+        self._durations = preview.durations(job, runs, verdicts)
+        judged = _ahead.assemble(job, runs, verdicts)
         judged.judgement.seconds = time.monotonic() - started_s
         return judged
 
@@ -69,6 +77,15 @@ POOL = JudgePool()
 def _in_background(function: Callable[..., None], *args: object) -> None:
     # The context has the language, and the listener for verdicts.
     threading.Thread(target=contextvars.copy_context().run, args=(function, *args), daemon=True).start()
+
+
+def _show_preview(scheduler: Scheduler, job: Job, step: Sequence[Item]) -> None:
+    with suppress(Exception), closing(_ahead.EarlyJudge(job)) as judge:
+        for item in step:
+            early = judge.judge(item.position)
+            if not early.is_final:  # so that no judge waits for the same hang before the in-order pass does
+                scheduler.record(item, early)
+            _progress.report(item.grade_id, early.verdict)
 
 
 def _work_remotely(scheduler: Scheduler, number: int, remote: RemoteJudge, job: Job) -> None:

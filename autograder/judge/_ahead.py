@@ -45,6 +45,7 @@ class _ReusingRunner(runner._CellRunner):
             if run.lost or self._worker is None:
                 self.deadline.spend(seconds)
                 return run
+        self.worker()  # starting it isn't part of this cell's duration
         started_s = _fair_time.now_s()
         run = super().execute(position, source)
         if self.left_s > 0:  # otherwise, the cell may have been cut short

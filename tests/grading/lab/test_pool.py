@@ -55,6 +55,7 @@ def ready_remote(judges, job):
 def test_the_verdicts_match_those_of_judging_in_order(judges, change):
     job, streamed = job_with(change), {}
     ready_remote(judges, job)
+    judges._durations = {}
     with _progress.reporting(streamed.__setitem__):
         judged = judges.run(job, first=["smtp-after", "s3-after"])
     assert summary(judged) == summary(job.run())
@@ -70,6 +71,18 @@ def test_a_judge_that_dies_costs_no_points(judges, monkeypatch):
     judge = remote.judge
     monkeypatch.setattr(remote, "judge", lambda position: remote.process.kill() or judge(position))
     assert [bool(verdict) for verdict in judges.run(job).judgement.verdicts.values()] == [True] * 6
+
+
+@pytest.mark.sandbox
+def test_a_preview_skips_a_slow_demo_but_never_decides_the_grade(monkeypatch):
+    monkeypatch.setattr(pool, "usable_cores", lambda: 1)
+    demo = "def demo():\n    global s3_retryable\n    s3_retryable = bool\n\ndemo()"
+    judges, streamed = pool.JudgePool(), []
+    judges._durations = {demo: 5.0}
+    with _progress.reporting(lambda grade_id, verdict: streamed.append((grade_id, bool(verdict)))):
+        judged = judges.run(job_with(demo), first=["s3-after"])
+    assert streamed[0] == ("s3-after", True)
+    assert not dict(streamed)["s3-after"] and not judged.judgement.verdicts["s3-after"]
 
 
 @pytest.mark.sandbox
