@@ -207,6 +207,17 @@ class ExercisePage(NotebookPage):
         self.results.get_by_role("combobox").first.select_option(points)
         self.results.get_by_role("button", name="Save my score").click()
 
+    def stress_test(self) -> None:
+        """Start the finished task's stress test, and cancel it after its first round."""
+        link = self.results.get_by_role("button", name="Stress-test my code")
+        if not self.results.locator("[data-state=done] > details[open]").count():
+            self.results.locator("[data-state=done] > details > summary").first.click()
+        link.click()
+        expect(self.results.locator(".fx-stress .fx-progress")).to_contain_text("operations")
+        self.results.get_by_role("button", name="Cancel").click()
+        expect(self.results).to_contain_text("Your code survived")
+        expect(link).to_be_focused()
+
     def expect_score(self, score, caption):
         headline = self.results.locator(".fx-score b, .fx-caption")
         expect(headline).to_have_text([score, re.compile(f"^{caption}")])

@@ -9,7 +9,7 @@ import sys
 from contextlib import redirect_stdout, suppress
 
 from autograder._lab import Json
-from faultlab.checks.judging import custom
+from faultlab.checks.judging import _stress, custom
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.checks.judging.engine import _ENGINES
 from faultlab.checks.judging.registry import find
@@ -22,8 +22,8 @@ SHOWS_STATE = re.compile(r"copy\(|\.state\(\)")  # A CRDT's state is the learner
 
 
 def describe(cells: list[Json]) -> Json:
-    """Return the `title` and `cases` of each built-in check, by name. Cases have outcomes only in a solved notebook."""
-    checks = {}
+    """Describe each built-in check, by name. Its `cases` have outcomes only in a solved notebook."""
+    checks: dict[str, Json] = {}
     namespace: Json = {}
     for cell in cells:
         if cell["cell_type"] != "code" or not cell["metadata"].get("nbgrader"):
@@ -39,6 +39,7 @@ def describe(cells: list[Json]) -> Json:
             continue
         if custom.is_built_in(name):
             checks[name] = {"title": _(find(name).title), "cases": _cases(name, list(arguments), namespace)}
+            checks[name]["isStressable"] = _stress.is_stressable(find(name))
     return checks
 
 

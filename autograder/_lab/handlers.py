@@ -42,7 +42,8 @@ def install(server: Any) -> None:
     }
     any_action = "|".join([*actions.ACTIONS, *JOB_ACTIONS])
     route = url_path_join(server.base_url, f"faultlab/learner/({any_action})")
-    server.web_app.add_handlers(".*$", [(route, LearnerHandler, {"root": course_root, "jobs": Jobs(course_root)})])
+    state = {"root": course_root, "jobs": Jobs(course_root), "stress_jobs": Jobs(course_root)}
+    server.web_app.add_handlers(".*$", [(route, LearnerHandler, state)])
 
 
 class LearnerHandler(APIHandler):
@@ -50,8 +51,8 @@ class LearnerHandler(APIHandler):
 
     auth_resource = "contents"
 
-    def initialize(self, root: Path, jobs: Jobs) -> None:
-        self.course, self.jobs = Course(root), jobs
+    def initialize(self, root: Path, jobs: Jobs, stress_jobs: Jobs) -> None:
+        self.course, self.jobs, self.stress_jobs = Course(root), jobs, stress_jobs
 
     @web.authenticated
     @authorized
@@ -74,17 +75,19 @@ class LearnerHandler(APIHandler):
         await self.finish(result)
 
     async def _respond(self, action: str, name: str, body: Json) -> Json:
+        # Stress tests have their own queue, so that one can't delay a submission or be mistaken for a grade.
+        jobs = self.stress_jobs if "stress" in body else self.jobs
         if action == "cancel":
-            self.jobs.cancel(name)
+            jobs.cancel(name)
         if action in ("status", "cancel"):
-            return self.jobs.status(name, body.get("job"), body.get("seen"))
+            return jobs.status(name, body.get("job"), body.get("seen"))
         if action != "labels":
             # Letting `Course` load its config would set FAULTLAB_ROOT for a server that may serve other courses.
             self.course.config = await asyncio.to_thread(settings.load, self.course.root)
         if action in actions.ACTIONS:
             return await asyncio.to_thread(actions.ACTIONS[action], self.course, name, body)
         await self._run_job(action, name, body)
-        return self.jobs.status(name)
+        return jobs.status(name)
 
     # Grading runs the notebook's code, so it takes the same permission as a kernel.
     @authorized("execute", "kernels")
@@ -92,7 +95,11 @@ class LearnerHandler(APIHandler):
         self.course.released(name)  # raises CourseError if it isn't released
         is_solo = self.course.role == "solo"
         markers.touch(self.course, markers.opened("exercise", name))
-        if action == "start" and is_solo:
+        if action == "start":
+            self.stress_jobs.cancel(name)
+        if action == "start" and "stress" in body:
+            self.stress_jobs.start("stress", name, checks=body["stress"] if isinstance(body["stress"], list) else [])
+        elif action == "start" and is_solo:
             first = body.get("first")  # the grade IDs of the step that the learner is on
             self.jobs.start("grade", name, first=first if isinstance(first, list) else [])
         elif action == "start":

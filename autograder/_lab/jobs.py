@@ -97,8 +97,8 @@ class Jobs:
             with contextlib.suppress(OSError, ValueError, NotImplementedError):
                 await self._run_in_worker(job)
             self._running = None
-            # Submitting is rare, so don't keep a worker for each student on a hub. An unended job leaves it unusable.
-            if job.action == "submit" or not job.has_ended:
+            # These are rare, so don't keep a worker for each student on a hub. An unended job leaves it unusable.
+            if job.action in ("submit", "stress") or not job.has_ended:
                 self._dismiss_worker()
             if not job.has_ended:
                 message = _("The grader stopped unexpectedly. Your notebook is saved, so you can try again.")

@@ -169,6 +169,12 @@ LABELS = {
     "toRules": N_("Read the task"),
     "toFailure": N_("Show the failure"),
     "nothingPrinted": N_("Your code printed nothing in this test case."),
+    # Stress tests
+    "stress": N_("Stress-test my code"),
+    "stressProgress": N_("Stress test progress"),
+    "stressHint": N_("Looking for a failure with fresh random seeds. This doesn't affect your grade."),
+    "stressFailed": N_("The stress test found a failure. Your grade hasn't changed."),
+    "stressFailedEarlier": N_("The stress test found this failure before your last edit."),
     # Written answers
     "written": N_("Written answer"),
     "words": N_("Words: {n}"),

@@ -5,6 +5,7 @@ with these events:
 
     {"phase": "waiting" | "checking" | "recording"}
     {"check": grade ID, "result": {...}}, in any order, and again if a check is judged again
+    {"stress": a `StressReport`}
     {"end": "done", "warnings": [...]} or {"end": "failed", "message": ...}
 """
 
@@ -15,6 +16,7 @@ from collections.abc import Callable, Collection, Iterator
 from autograder import errors
 from autograder._lab.channel import Channel
 from autograder._lab.pool import POOL
+from autograder._lab.stress import stress
 from autograder.grades import enrollment
 from autograder.grades.syllabus import SyllabusError
 from autograder.judge import _progress
@@ -81,7 +83,12 @@ def _grading_lock(course: Course, channel: Channel) -> Iterator[None]:
 
 def main() -> None:
     channel = Channel()
-    actions: dict[str, Callable[..., list[str]]] = {"prepare": prepare, "grade": grade, "submit": submit}
+    actions: dict[str, Callable[..., list[str]]] = {
+        "prepare": prepare,
+        "grade": grade,
+        "submit": submit,
+        "stress": stress,
+    }
     for request in channel.requests():
         use_language(request["language"])
         course = Course()  # rereads the configuration

@@ -42,7 +42,7 @@ def sample(task: Task, count: int | None) -> list[Mutation]:
 def classify(task: Task, code: str, rounds: int) -> Outcome:
     judging.find(next(iter(task.objects)))  # import the checks once, instead of in each fork
     mutant = Candidate("mechanical", code)
-    stages = {
+    stages: dict[Outcome, mechanical._Verdicts] = {
         Outcome.EXAMPLES: partial(mechanical._verdicts, task, code, 0),
         Outcome.HIDDEN: partial(_rounds.verdicts, task, mutant, [0]),
         Outcome.MISSED: partial(_rounds.verdicts, task, mutant, range(1, rounds + 1)),

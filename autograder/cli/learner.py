@@ -87,11 +87,20 @@ def fetch(assignment: str, language: str | None, again: bool) -> None:
 )
 @click.argument("notebook", required=False)
 @click.option("--all", "show_all", is_flag=True, help=N_("Show every check's result, not just what to fix first."))
-def check(notebook: str | None, show_all: bool = False) -> None:
+@click.option(
+    "--stress",
+    type=click.IntRange(min=1),
+    metavar="SECONDS",
+    help=N_("Test your finished tasks with fresh random seeds for about this long. It doesn't affect your grade."),
+)
+def check(notebook: str | None, show_all: bool = False, stress: int | None = None) -> None:
+    from autograder._stress.terminal import stress_test
     from autograder.workflow.check import cards, original_of, run_notebook, submit_argument, summary_of, warnings_for
 
     course = Course()
     path = learner.find_notebook(course, notebook)
+    if stress:
+        sys.exit(stress_test(course, path, stress))
     checked = run_notebook(course, path)
     summary = summary_of(checked)
     _echo_lines(cards(summary, show_all))

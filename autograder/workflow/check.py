@@ -83,6 +83,14 @@ def submit_argument(course: Course, path: Path) -> str:
 
 def run_notebook(course: Course, path: Path, limits: Limits | None = None) -> Checked:
     """Run a notebook's cells and visible tests. Raises CourseError if it's ungradable or matches no assignment."""
+    notebook, supporting_files = _load(course, path)
+    start_worker = confined.starter(unsafe=True, files=supporting_files)
+    judgement = judge_cells(cells_of(notebook), start_worker, hidden=False, hash_seeds=HASH_SEEDS, limits=limits)
+    return Checked(notebook, supporting_files, judgement)
+
+
+def _load(course: Course, path: Path) -> tuple[dict[str, Any], dict[str, bytes]]:
+    """Return the sanitized notebook and its supporting files, and register the checks that came with it."""
     original = original_of(course, path)
     examined = sanitize.examine(path.read_bytes(), trusted_in(files.read_notebook(original)))
     if examined.ungradable:
@@ -96,10 +104,7 @@ def run_notebook(course: Course, path: Path, limits: Limits | None = None) -> Ch
         released_files = replace(released_files, starters=frozenset(released_files.files()))
     language = sanitize.language_of(examined.notebook)
     supporting_files = released_files.merge(path.parent, {path.name, original.name}, language, links=True).files
-    start_worker = confined.starter(unsafe=True, files=supporting_files)
-    cells = cells_of(examined.notebook)
-    judgement = judge_cells(cells, start_worker, hidden=False, hash_seeds=HASH_SEEDS, limits=limits)
-    return Checked(examined.notebook, supporting_files, judgement)
+    return examined.notebook, supporting_files
 
 
 def cells_of(notebook: dict[str, Any]) -> list[Cell]:

@@ -212,6 +212,8 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     page.keyboard.press("ControlOrMeta+Shift+Enter")
     page.evaluate("jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
     exercise.expect_score("40", "Graded")
+    exercise.stress_test()
+    exercise.expect_score("40", "Graded")
     exercise.results.get_by_role("button", name="Compare with our solution").click()
     expect(page.locator(".fx-solution")).to_contain_text("self._failures.popleft()")
     page.keyboard.press("Escape")

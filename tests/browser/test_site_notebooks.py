@@ -223,6 +223,7 @@ def check_that_the_button_grades_in_the_browser(exercise: ExercisePage) -> None:
     exercise.expect_score("40", "Graded in this browser")
     assert exercise.page.evaluate(entry("faultlab/progress/check/3.2-resilience/breaker.settings"))
     assert '"status":"right"' in exercise.page.evaluate(entry(f"faultlab/results/{EXERCISE}"))
+    exercise.stress_test()
     exercise.assess("2")
     exercise.expect_score("42", "Graded in this browser")
     exercise.results.get_by_role("button", name="Tests").click()

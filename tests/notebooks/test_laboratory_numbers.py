@@ -251,3 +251,8 @@ def test_a_wrong_move_in_the_ping_puzzle_ends_with_equal_counts(cells: dict[str,
         view = names["panel"].view_of({"seed": 1, **attempt["params"]})
         equal = view["history"]["rows"][-1]["states"] == {"A": ["pongs received: 2"], "B": ["pings received: 2"]}
         assert equal == view["goal"].startswith("✗") == attempt["name"].startswith("ping")
+
+
+def test_swarm_testing_finds_the_lock_bug_in_20_runs_that_all_have_a_slow_network(cells):
+    assert len(cells["failing_seeds"]) == 20
+    assert all(10 ** cells["Random"](seed).uniform(-3, 0) > 0.1 for seed in cells["failing_seeds"])

@@ -2,14 +2,18 @@
 
 import json
 import re
-from collections.abc import Mapping
-from typing import Any
+import time
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Any, TypedDict
 
-from faultlab.checks.judging import cell
+from faultlab.checks.judging import _stress, cell
 from faultlab.checks.judging.card import NOT_HERE, Verdict
+from faultlab.checks.judging.registry import Check
 from faultlab.i18n import _
 
 MIME_TYPE = "application/vnd.faultlab.result"
+STRESS_S = 60
 # Matches "SyntaxError: invalid syntax (line 3: def f(:). " in a verdict's message.
 SYNTAX_ERROR = re.compile(r"(?P<error>(?:Syntax|Indentation|Tab)Error: .+?) \(line (?P<line>\d+): (?P<code>.*?)\)\. ")
 # Exceptions that always mean a bug. Any other may be one that the task asks for, raised at the wrong time.
@@ -68,3 +72,43 @@ def grade(source: str, scope: dict[str, Any], follows_check: bool) -> None:
         objects = {argument: scope[argument] for argument in arguments if argument in scope}
         verdict = cell._judge(cell._find(name), arguments, objects, scope, hidden=True, memo=_memo)
     display({MIME_TYPE: json.dumps(describe(verdict))}, raw=True)
+
+
+class StressReport(TypedDict):
+    fraction: float
+    progress: str
+    summary: str  # what to show if the test ends here without a failure
+    skipped: list[str]
+    failure: Mapping[str, object] | None
+
+
+def describe_stress(findings: _stress.Findings, elapsed_s: float) -> StressReport:
+    return StressReport(
+        fraction=min(1.0, elapsed_s / STRESS_S),
+        progress=_stress.describe_progress(findings.tally, elapsed_s, STRESS_S),
+        summary=_stress.describe_survival(findings.tally),
+        skipped=_stress.describe_skipped(findings.skipped),
+        failure=None if findings.failure is None else describe(findings.failure),
+    )
+
+
+class KernelStress:
+    """A stress test on the site. The sidebar asks for one round at a time, so that it can cancel in between."""
+
+    def __init__(self, test_cells: Sequence[str], scope: dict[str, Any]) -> None:
+        self._test_cells, self._scope = test_cells, scope
+        self._findings = _stress.Findings()
+        self._start_s = time.monotonic()
+
+    def run_round(self) -> None:
+        from IPython.display import display
+
+        _memo.clear()
+        self._findings.add(_stress.run_round(self._test_cells, self._judge))
+        report = describe_stress(self._findings, time.monotonic() - self._start_s)
+        display({MIME_TYPE: json.dumps(report)}, raw=True)
+
+    def _judge(self, check: Check, names: list[str], round_number: int, tally: Counter[str]) -> Verdict:
+        objects = {name: self._scope[name] for name in names if name in self._scope}
+        seeds = list(_stress.seeds_of_round(check, round_number))
+        return cell._judge(check, names, objects, self._scope, hidden=True, seeds=seeds, memo=_memo, tally=tally)

@@ -5,16 +5,35 @@ The cases add what they did to `Subject.tally`: "cases", "calls", "events", "cra
 """
 
 import random
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, field, replace
 
 from faultlab._format import duration
-from faultlab.checks.judging.registry import Check
+from faultlab.checks.judging._test_cells import parse_test
+from faultlab.checks.judging.card import GRADER_ERROR, NOT_HERE, Verdict
+from faultlab.checks.judging.registry import Check, find
 from faultlab.i18n import _, ngettext, number
 
 SEEDS_PER_ROUND = 1_000
 ROUNDS = 1_000_000
+# Takes a check, the names of its objects, a round's number, and the tally to add to.
+Judge = Callable[[Check, list[str], int, Counter[str]], Verdict]
 # A plan is tuned for the scenarios that its task describes, so it may fairly miss a target in another one.
 PLANS = ("bulkhead", "cap_strategy")
+
+
+@dataclass
+class Findings:
+    tally: Counter[str] = field(default_factory=Counter)  # of the rounds that the code survived
+    failure: Verdict | None = None
+    skipped: dict[str, str] = field(default_factory=dict)  # why a check couldn't run, by its name
+
+    def add(self, other: "Findings") -> None:
+        self.tally += other.tally
+        self.skipped |= other.skipped
+        if self.failure is None:
+            self.failure = other.failure
 
 
 def is_stressable(check: Check) -> bool:
@@ -26,8 +45,22 @@ def seeds_of_round(check: Check, round_number: int) -> range:
     return range(first, first + check.hidden)
 
 
-def fresh_round() -> int:
-    return random.SystemRandom().randrange(1, ROUNDS)  # the learner's code may have seeded `random`
+def run_round(test_cells: Iterable[str], judge: Judge) -> Findings:
+    """Run a random round. Checks share their cases, so those count as survived only if every check passes."""
+    round_number = random.SystemRandom().randrange(1, ROUNDS)  # the learner's code may have seeded `random`
+    findings = Findings()
+    for name, objects in map(parse_test, test_cells):
+        if not is_stressable(find(name)):
+            continue
+        tally: Counter[str] = Counter()
+        verdict = judge(replace(find(name), examples=[]), objects, round_number, tally)
+        if verdict.status in (NOT_HERE, GRADER_ERROR):
+            findings.skipped[name] = verdict.message
+        elif verdict:
+            findings.tally += tally
+        else:
+            return Findings(failure=replace(verdict, loses_money=False))  # no points are at stake
+    return findings
 
 
 def describe_tally(tally: Mapping[str, int]) -> str:
@@ -43,3 +76,19 @@ def describe_tally(tally: Mapping[str, int]) -> str:
     if simulated_s := tally.get("simulated seconds"):
         parts.append(_("{duration} of simulated time", duration=duration(simulated_s)))
     return ", ".join(parts)
+
+
+def describe_progress(tally: Mapping[str, int], elapsed_s: float, seconds: int) -> str:
+    if elapsed_s >= seconds:
+        return _("Finishing the last round: {counts}", counts=describe_tally(tally))
+    return _("{elapsed} of {total} s: {counts}", elapsed=int(elapsed_s), total=seconds, counts=describe_tally(tally))
+
+
+def describe_survival(tally: Mapping[str, int]) -> str:
+    if not tally.get("cases"):
+        return _("Stopped before the first round finished.")
+    return _("No failures found. Your code survived {counts}.", counts=describe_tally(tally))
+
+
+def describe_skipped(reasons: Mapping[str, str]) -> list[str]:
+    return [_("Skipped `{check}`. {why}", check=check, why=why) for check, why in reasons.items()]

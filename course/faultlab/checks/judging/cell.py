@@ -3,6 +3,7 @@
 import sys
 import textwrap
 import threading
+from collections import Counter
 from collections.abc import Sequence
 from contextlib import redirect_stderr
 from dataclasses import replace
@@ -107,6 +108,7 @@ def _judge(
     hidden: bool,
     seeds: list[int] | None = None,
     memo: dict[Any, Any] | None = None,
+    tally: Counter[str] | None = None,
 ) -> Verdict:
     """Run a check in this process. `by_name` holds the objects for those `names` that the learner has defined."""
     earlier_threads = set(threading.enumerate())
@@ -115,6 +117,8 @@ def _judge(
         subject = Subject(LocalChannel(by_name))
         if memo is not None:
             subject.memo = memo
+        if tally is not None:
+            subject.tally = tally
         subject._revisions = _revisions.highest(scope.get(_revisions.VARIABLE))
         subject.elsewhere = lambda ref, steps: _run_in_other_processes(by_name[ref.target[1]], steps)
         try:

@@ -1,6 +1,7 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
 import { Goals } from "./_goals.js";
+import { StressTests } from "./_stress.js";
 import { linkAnswers } from "./answer-link.js";
 import { lastEdit, lastPage, rememberPage, watchEdits } from "./bookmark.js";
 import { Cells } from "./cells.js";
@@ -58,6 +59,7 @@ class Exercise {
     this.grader = config.role === "site" ? new KernelGrader(panel, name, say) : new ServerGrader(panel, name, say);
     this.cells = new Cells(panel, say, { onAssess: this.assess.bind(this), onReveal: this.#onReveal.bind(this) });
     this.goals = new Goals(panel);
+    this.stress = new StressTests(this);
     this.sidebar = new Sidebar(this);
     this.focus = new Focus(this);
     this.#addToolbar();
@@ -272,6 +274,8 @@ class Exercise {
   }
 
   async start() {
+    // On the site, a stress test uses the kernel that grading needs.
+    if (this.stress.isRunning) await this.stress.stop();
     this.sidebar.show();
     if (this.job) {
       // Results arrive task by task, so a learner can fix the first failure before the job ends.

@@ -6,11 +6,13 @@ import { linesOf, sourceOf, tasksOf } from "./outline.js";
 
 // As in `checks/judging/_sidebar.py`.
 const RESULT_MIME = "application/vnd.faultlab.result";
-const GRADE = "__import__('importlib').import_module('faultlab.checks.judging._sidebar').grade";
+const MODULE = "__import__('importlib').import_module('faultlab.checks.judging._sidebar')";
+const GRADE = `${MODULE}.grade`;
 // Otherwise, a cell that no longer runs would be graded on what it defined earlier.
 const FORGET_VARIABLES = "get_ipython().reset(new_session=False)";
 const STOP_WAIT_MS = 2000;
 
+const isRunnable = (cell) => cell.model?.type === "code" && !cell.hasClass("fx-summary");
 // After an error, the kernel drops requests from the same millisecond.
 const pauseAfterError = () => new Promise((resolve) => setTimeout(resolve, 20));
 
@@ -49,7 +51,14 @@ export class KernelGrader {
   async examples() { return (await this.#fetchExerciseData()).examples; }
   async prepare() { return false; }
 
-  async run(onEvent) {
+  run(onEvent) { return this.#withKernel(onEvent, () => this.#runCells(onEvent)); }
+
+  stressTester(names) {
+    const run = (onEvent) => this.#withKernel(onEvent, () => this.#stress(names, onEvent));
+    return { run, cancel: () => this.cancel() };
+  }
+
+  async #withKernel(onEvent, work) {
     if (config.needsServer === this.name) return { end: "failed", message: this.say("needsServer") };
     const { sessionContext, context } = this.panel;
     this.#isCanceled = false;
@@ -59,7 +68,7 @@ export class KernelGrader {
     try {
       await sessionContext.ready;
       if (!sessionContext.session?.kernel) await sessionContext.changeKernel({ name: "python" });
-      return await this.#runCells(onEvent);
+      return await work();
     } catch (error) {
       console.warn(error);
       return this.#isCanceled ? { end: "canceled" } : { end: "failed", message: this.say("kernelStopped") };
@@ -85,19 +94,44 @@ export class KernelGrader {
         grade.results[check.id] = result;
         followsCheck = "True";
         onEvent({ check: check.id, result });
-      } else if (cell.hasClass("fx-demo")) {
-        // It may define something that an answer uses, but its output would give away a prediction.
+      } else if (isRunnable(cell)) {
         followsCheck = "False";
-        await this.#execute(definitionsIn(cell)).catch(pauseAfterError);
-      } else if (cell.model?.type === "code" && !cell.hasClass("fx-summary")) {
-        followsCheck = "False";
-        const { ename, evalue } = (await jupyter.CodeCell.execute(cell, this.panel.sessionContext))?.content ?? {};
-        if (ename && !ename.includes("NotImplementedError")) errors.set(cell, this.#cellFailure(cell, ename, evalue));
-        if (ename) await pauseAfterError();
+        errors.set(cell, await this.#runCell(cell));
       }
     }
     await this.#storeGrade({ ...grade, time: new Date().toISOString() }, checks);
     return { end: "done" };
+  }
+
+  async #stress(names, onEvent) {
+    const cells = [...this.panel.content.widgets];
+    const checks = tasksOf(cells, "").flatMap((task) => task.checks);
+    const tests = checks.filter(({ name }) => names.includes(name)).map(({ cell }) => cell);
+    await this.#execute(FORGET_VARIABLES);
+    for (const cell of cells.slice(0, cells.indexOf(tests.at(-1))).filter(isRunnable)) {
+      if (this.#isCanceled) return { end: "canceled" };
+      if (!checks.some((check) => check.cell === cell)) await this.#runCell(cell);
+    }
+    await this.#execute(`_stress_test = ${MODULE}.KernelStress(${JSON.stringify(tests.map(sourceOf))}, globals())`);
+    while (!this.#isCanceled && !this.panel.isDisposed) {
+      const stress = await this.#execute("_stress_test.run_round()");
+      onEvent({ stress });
+      if (stress.failure || stress.fraction === 1) return { end: "done" };
+    }
+    return this.panel.isDisposed ? {} : { end: "canceled" };
+  }
+
+  // Resolves to the cell's failure, or null.
+  async #runCell(cell) {
+    if (cell.hasClass("fx-demo")) {
+      // It may define something that an answer uses, but its output would give away a prediction.
+      await this.#execute(definitionsIn(cell)).catch(pauseAfterError);
+      return null;
+    }
+    const { ename, evalue } = (await jupyter.CodeCell.execute(cell, this.panel.sessionContext))?.content ?? {};
+    if (!ename) return null;
+    await pauseAfterError();
+    return ename.includes("NotImplementedError") ? null : this.#cellFailure(cell, ename, evalue);
   }
 
   // A check's result if the cell that should define its objects has failed. `type` looks like "<class 'NameError'>".

@@ -4,23 +4,26 @@ import { post } from "./host.js";
 import { saveAssignment } from "./saving.js";
 
 const POLL_MS = 60;
+const STRESS_POLL_MS = 300;
 
 export class ServerGrader {
   #isCanceled = false;
 
-  constructor(panel, name, say) {
-    Object.assign(this, { panel, name, say });
+  // With `stress`, a list of check names, this runs their stress test instead of grading.
+  constructor(panel, name, say, stress) {
+    Object.assign(this, { panel, name, say, stress });
   }
 
   #post(action, body) {
     const notebook = this.panel.context.path.split("/").at(-1).replace(/\.ipynb$/, "");
-    return post(action, { name: this.name, notebook, language: this.say.language, ...body });
+    return post(action, { name: this.name, notebook, language: this.say.language, stress: this.stress, ...body });
   }
 
   load() { return this.#post("results"); }
   assess(question, change) { return this.#post("assess", { question, ...change }); }
   examples() { return this.#post("examples"); }
   solution() { return this.#post("solution"); }
+  stressTester(names) { return new ServerGrader(this.panel, this.name, this.say, names); }
 
   // Warms up the grader. Resolves to true if a job is running, for example because another tab started it.
   async prepare() { return (await this.#post("prepare")).running; }
@@ -60,7 +63,7 @@ export class ServerGrader {
         if (event.end) return event;
         onEvent(event);
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await new Promise((resolve) => setTimeout(resolve, this.stress ? STRESS_POLL_MS : POLL_MS));
     }
     return {};
   }

@@ -154,6 +154,7 @@ export class Sidebar {
     const notes = job ? [] : this.#statusNotes(headline).flat().filter(Boolean);
     redraw(this.status, notes.map(({ textContent }) => textContent), () => notes);
     this.list.draw();
+    this.exercise.stress.draw();
     this.tests.draw();
   }
 

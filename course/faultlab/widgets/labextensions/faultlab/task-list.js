@@ -174,6 +174,7 @@ export class TaskList {
       ...(steps.length ? this.#steps(task, failuresIn) : this.#checks(task, failures(), hasResults)),
       task.written.filter((answer) => !isWholeStep(answer)).map((answer) => this.#written(answer)),
       canCompare && actionRow(action(`${title}/solution`, say("compare"), () => showSolution(this.exercise, task))),
+      this.exercise.stress.nodeFor(task),
     ]);
   }
 
