@@ -85,7 +85,7 @@ class CircuitBreaker:
             period = self.now.enter()
         try:
             answer = request()
-        except Exception as error:
+        except BaseException as error:
             server = isinstance(error, HTTPError) and error.status > 499
             with self.guard:
                 if server or isinstance(error, (ConnectionError, TimeoutError)):

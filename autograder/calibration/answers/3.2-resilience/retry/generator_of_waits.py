@@ -86,7 +86,7 @@ def smtp_retryable(error):
 
 def s3_retryable(error):
     match error:
-        case S3Error(code="RequestTimeout" | "SlowDown") | S3Error(status=429 | 500 | 502 | 503 | 504):
+        case S3Error(code="RequestTimeout") | S3Error(status=429 | 500 | 502 | 503 | 504):
             return True
     return isinstance(error, LOST)
 

@@ -84,8 +84,7 @@ def lost(error):
 
 
 def smtp_retryable(error):
-    final = getattr(error, "stage", "") == "after_data" or getattr(error, "code", 0) >= 500
-    return lost(error) or (isinstance(error, errors.SMTPError) and not final)
+    return lost(error) or (isinstance(error, errors.SMTPError) and error.stage != "after_data" and error.code < 500)
 
 
 def s3_retryable(error):

@@ -3,6 +3,7 @@
 
 def critical_path(steps):
     end = {name: step["minutes"] for name, step in steps.items()}
+    depth = dict.fromkeys(steps, 0)  # this keeps growing even in a cycle that takes no time
     via = dict.fromkeys(steps)
     for _round in range(len(steps) + 1):
         moved = False
@@ -10,6 +11,8 @@ def critical_path(steps):
             for before in step["after"]:
                 if before not in steps:
                     raise ValueError(before)
+                if depth[name] <= depth[before]:
+                    depth[name], moved = depth[before] + 1, True
                 if via[name] is None or end[before] + step["minutes"] > end[name]:
                     end[name], via[name], moved = end[before] + step["minutes"], before, True
         if not moved:

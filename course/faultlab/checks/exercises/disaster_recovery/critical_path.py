@@ -6,7 +6,9 @@ from itertools import pairwise
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.disaster_recovery import _runbook_cases
 from faultlab.checks.judging import Raises, Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.spec import equal, show
 from faultlab.i18n import N_, _
 
@@ -65,6 +67,8 @@ class CriticalPath(Spec):
         "length": [call(fence=(2, "decide"), notify=(30,), decide=(5,)), call(detect=(0,))],
         "path": [SEQUENCE, _BRANCHES, call(detect=(0,), fence=(0.1, "detect"), promote=(0.2, "fence"))],
     }
+    _hard_cases = (HardCases(_runbook_cases.awkward, 24, revision=2), HardCases(_runbook_cases.large, 1, revision=2))
+    prelude = _runbook_cases.PRELUDE
 
     @operation("critical_path({steps})", shrink=["steps"])
     def find(self, result: Result, steps: dict[str, Any]) -> None:
@@ -78,8 +82,11 @@ class CriticalPath(Spec):
             case _:
                 message = _("Expected (minutes, names), but your code {did}.", did=result)
                 self.require(["length", "path"], False, message)
-        if not names or not all(isinstance(name, str) and name in steps for name in names):
+        if not names or not all(isinstance(name, str) for name in names):
             self.require("path", False, _("names: expected a list of step names, got {got}.", got=show(names)))
+        if unknown := [name for name in names if name not in steps]:
+            text = N_("Your path has steps that aren't in this runbook: {names}. Are they left from an earlier call?")
+            self.require("path", False, _(text, names=show(unknown)))
         for a, b in pairwise(names):
             if a not in steps[b]["after"]:
                 self.require("path", False, _("{b} follows {a} in your path, but doesn't depend on it.", a=a, b=b))
@@ -89,6 +96,10 @@ class CriticalPath(Spec):
         # If the path adds up to the reported minutes, one mistake explains both, so it can be charged to either rule.
         rules = ["path", "length"] if equal(minutes, path_minutes, TOLERANCE) else ["path"]
         self.expect(rules, path_minutes, expected, what=_("Total minutes along your path"), tolerance=TOLERANCE)
+
+    @operation("critical_path(load_into(runbook, {steps}))", shrink=["steps"])
+    def _find_in_loaded(self, result: Result, steps: dict[str, Any]) -> None:
+        self.find(result, steps)
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         for minutes in ([1, 2, 3], [0.5, 1, 2, 5, 8, 90], [0, 0, 0.1, 0.2, 0.7, 3]):
@@ -101,13 +112,19 @@ class InvalidSteps(Spec):
 
     topic = "critical"
     objects = ("critical_path",)
-    rules: ClassVar = {"circle": N_("Rule 4: A cycle or an unknown prerequisite raises ValueError")}
+    rules: ClassVar = {"circle": N_("Rule 4: Invalid input raises ValueError, and no input is modified")}
     examples: ClassVar = {
         "circle": [
             call(detect=(1,), fence=(1, "start"), promote=(2, "fence"), start=(6, "promote")) + SEQUENCE,
             call(verify=(3, "redirect")) + call(fence=(1, "fence")),
         ]
     }
+    _hard_cases = (
+        HardCases(_runbook_cases.awkward_invalid, 24, revision=2),
+        HardCases(_runbook_cases.large_invalid, 1, revision=2),
+    )
+    _isolation = Isolation("circle", revision=2, per_batch=1)
+    prelude = _runbook_cases.PRELUDE
     cases_per_seed = 2
 
     @operation("critical_path({steps})", shrink=["steps"], can_raise=True)
@@ -117,6 +134,10 @@ class InvalidSteps(Spec):
             self.expect("circle", result, Raises("ValueError"), _("At least one of these steps can never start."))
         elif result.error and result.error.is_a("ValueError"):
             self.require("circle", False, _("These steps are valid, but your code {did}.", did=result))
+
+    @operation("critical_path(load_into(runbook, {steps}))", shrink=["steps"], can_raise=True)
+    def _reject_loaded(self, result: Result, steps: dict[str, Any]) -> None:
+        self.reject(result, steps)
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         steps = random_steps(rng, [0.5, 1, 2])

@@ -14,9 +14,11 @@ from itertools import pairwise
 from typing import Any, NamedTuple, NoReturn
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.disaster_recovery._failover_swarm import FailoverSimulation
 from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, shared
 from faultlab.checks.judging.runs import Nodes, sound, wrong
 from faultlab.checks.judging.scoring import at_most
@@ -478,3 +480,6 @@ def again(t: Trial, schedule: Schedule) -> None:
 
 def _restart_faults(at_s: float) -> list[Fault]:
     return [crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + _REBOOT_S)]
+
+
+register_simulation(FailoverSimulation)

@@ -8,14 +8,16 @@ to charge.
 """
 
 import random
+from bisect import bisect_right
 from collections.abc import Iterator
 from itertools import product
 from typing import Any, ClassVar, NamedTuple
 
 from faultlab._compat import retired_names
 from faultlab._format import seconds
-from faultlab.checks.exercises.resilience import breaker_examples, breaker_live
+from faultlab.checks.exercises.resilience import _breaker_cases, _odd_outcomes, breaker_examples, breaker_live
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Schedule, Spec, operation, register, register_spec
+from faultlab.checks.judging._hard_cases import Isolation
 from faultlab.checks.judging.spec import TICK_S, equal
 from faultlab.errors import HTTPError
 from faultlab.i18n import N_, _
@@ -79,7 +81,9 @@ class Breaker(Spec):
     # These blame their own rule, so that the step that states it doesn't pass while a later or earlier step fails.
     _decisive = (*product(["threshold"], (2, 3, 4)), ("window", 3), ("recovery", 1), *product(["probes"], (3, 4, 5, 6)))
     _added_in: ClassVar = dict.fromkeys([*_decisive, ("failures", 17), ("late", 5)], 2)
-    prelude = "def request(outcome, lasts_s=0): return stub('request', outcome, lasts_s=lasts_s)"
+    _hard_cases = _breaker_cases.HARD_CASES
+    _isolation = Isolation("settings", revision=1, directive="", per_batch=3)
+    prelude = _breaker_cases.PRELUDE + _odd_outcomes.PRELUDE
     waits = (TICK_S, 0.25, 1, 3, 7, 45, 4000)
     dry_run = True
     breakers = 0  # how many the test case has created
@@ -94,6 +98,7 @@ class Breaker(Spec):
         self.opened_s = 0.0  # when the current state began, which matters only while it's OPEN
         self.has_calls = False
         self.history: list[Finished] = []  # the outcomes counted since the breaker last closed
+        self._failure_times: list[float] = []  # these also cover the calls of `traffic` and `nested`
         self.in_flight: dict[int, tuple[int, float]] = {}  # key -> (period, time) when the call began
         # The rules that have come into play since the last transition. Any of them could explain a wrong state.
         self.involved: set[str] = set()
@@ -140,6 +145,59 @@ class Breaker(Spec):
             if began_s < self.now and self.state == CLOSED:
                 self.involved.add("ends")
             self.record(result, outcome, period, runs=1 + len(result.calls))
+
+    @operation("breaker.call(spy('request', lambda: {name})) is {name}", then=STATE, can_raise=True)
+    def _return_object(self, result: Result, name: str) -> None:
+        self.call(result, outcome=True, timing={})
+
+    @operation("breaker.call(spy('request', get_ident)) == get_ident()", then=STATE, can_raise=True)
+    def _compare_threads(self, result: Result) -> None:
+        self.call(result, outcome=True, timing={})
+
+    @operation("traffic(breaker, {pattern}, times={times}, every_s={every_s})", then=STATE, can_raise=True)
+    def _traffic(self, result: Result, pattern: str, times: int, every_s: float) -> None:
+        period, sent = self.period, 0
+        for outcome in pattern * times:
+            self.now += every_s
+            sent += self._simulate_nested(outcome)
+        rule = "window" if sent else "open"
+        if self.period > period + 1:  # there were probes
+            rule = "closes" if "." in pattern else "reopens"
+        self.involved.add("window")
+        why = _("`traffic` makes one call for each character of its pattern: x fails, and a dot succeeds.")
+        self._judge_many_calls(result, sent, rule, why)
+
+    @operation("nested(breaker, {pattern})", then=STATE, can_raise=True)
+    def _nested(self, result: Result, pattern: str) -> None:
+        self._require_returned(result)
+        rule = "late" if self.state == CLOSED else "probes"
+        why = _("`nested` makes each call inside the previous one's request: x fails, and a dot succeeds.")
+        self._judge_many_calls(result, self._simulate_nested(pattern), rule, why)
+
+    def _judge_many_calls(self, result: Result, sent: int, rule: str, why: str) -> None:
+        self.has_calls = True
+        self.expect(rule, result, sent, why, what=_("Requests sent"))
+        self.expect(rule, result.then, self.state, why)
+
+    def _simulate_nested(self, pattern: str) -> int:
+        """Update the model for calls that aren't observed one by one, and return how many it admits."""
+        if self.state == OPEN and self.now >= self.opened_s + self.settings["recovery_time_s"]:
+            self.enter(HALF_OPEN)
+        room = {CLOSED: len(pattern), OPEN: 0, HALF_OPEN: int(self.settings["probes_max"]) - self.probes}[self.state]
+        admitted, period = pattern[: max(0, room)], self.period
+        for outcome in reversed(admitted):
+            if self.period != period:
+                break
+            if self.state == HALF_OPEN:
+                self.enter(OPEN if outcome == "x" else CLOSED)
+            elif outcome == "x":
+                self._failure_times.append(self.now)
+                if len(self._recent_failures()) >= self.settings["failure_threshold"]:
+                    self.enter(OPEN)
+        return len(admitted)
+
+    def _recent_failures(self) -> list[float]:
+        return self._failure_times[bisect_right(self._failure_times, self.now - self.settings["window_s"]) :]
 
     def admit(self, result: Result) -> bool:
         """Judge the decision to admit or reject a call, and return whether the request was sent."""
@@ -210,6 +268,8 @@ class Breaker(Spec):
         elif self.state == HALF_OPEN:
             expected, rules, why = self._finish_probe(is_failure(outcome))
             rules = [*outcome_rules, *rules]
+            if _odd_outcomes.is_interrupt(outcome) and result.then.value == HALF_OPEN:  # it may just free its slot
+                expected = HALF_OPEN
         else:
             self.involved.update(outcome_rules)
             expected, rules, why = self.count(is_failure(outcome))
@@ -217,7 +277,7 @@ class Breaker(Spec):
         answer_rules = ["late", "answers"] if is_late else ["answers"]
         if result.error:  # the breaker may have crashed while updating its state
             answer_rules += rules
-        if isinstance(outcome, Exception):
+        if isinstance(outcome, BaseException):
             text = N_("Expected the request's own {error} to reach the caller, but the call {did}.")
             message = _(text, error=type(outcome).__name__, did=result)
             is_reraised = result.error is not None and result.error.raised_by is not None
@@ -240,9 +300,10 @@ class Breaker(Spec):
         """Add an outcome to a closed breaker. Return its expected state, the rules that decide it, and the reason."""
         self.history.append(Finished(self.now, failed))
         window_s, threshold = self.settings["window_s"], self.settings["failure_threshold"]
-        failure_times = [request.at_s for request in self.history if request.failed]
-        recent = [at_s for at_s in failure_times if self.now - at_s < window_s]
-        if any(abs(self.now - at_s - window_s) <= TICK_S for at_s in failure_times):
+        if failed:
+            self._failure_times.append(self.now)
+        recent = self._recent_failures()
+        if any(abs(self.now - at_s - window_s) <= TICK_S for at_s in self._failure_times):
             self.involved.add("window_edge")
         if any(not request.failed or request.at_s != self.now for request in self.history):
             self.involved.add("window")
@@ -305,12 +366,15 @@ class Breaker(Spec):
         self.probes = 0
         self.opened_s = self.now
         self.history = []
+        self._failure_times = []
 
     def describe(self, result: Result) -> str:
-        is_call = result.line.startswith(("breaker.call", "begin", "finish"))
+        is_call = result.line.startswith(("breaker.call", "begin", "finish", "traffic", "nested"))
         outcome = str(result) if result.error or is_call else ""
         if result.line.startswith("begin") and result.calls:
             outcome = _("request running")
+        if result.then is None:  # a twin's line
+            return outcome
         state = result.then.value if result.then.value in (CLOSED, OPEN, HALF_OPEN) else f"state {result.then}"
         return "; ".join(filter(None, [outcome, state]))
 

@@ -7,15 +7,23 @@ After a wrong wait, the model continues from the actual time, so that one mistak
 import math
 import random
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from fractions import Fraction
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
 from faultlab._format import seconds
-from faultlab.checks.exercises.resilience import retry_errors, retry_examples, retry_live  # noqa: F401  # adds checks
+from faultlab.checks.exercises.resilience import (
+    _odd_outcomes,
+    _retry_cases,
+    retry_errors,  # noqa: F401  # adds checks
+    retry_examples,
+    retry_live,  # noqa: F401  # adds checks
+)
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Spec, operation, register_spec
-from faultlab.checks.judging.spec import TICK_S, show
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging.spec import TICK_S, Call, show
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
@@ -30,8 +38,12 @@ ERRORS += [Code("S3Error(503, 'SlowDown', 17)"), Code("CircuitOpenError(2.5)")]
 RESULTS: list[Any] = ["ok", None, False, 0, "", [], {"etag": "abc"}]
 PRELUDE = """
 from random import Random
-def operation(outcomes, lasts_s=0): return stub('operation', *outcomes, lasts_s=lasts_s)
-def all_except(permanent): return lambda error: not isinstance(error, permanent)
+def operation(outcomes, lasts_s=0, reenters=None):
+    attempt = stub('operation', *outcomes, lasts_s=lasts_s)
+    return attempt if reenters is None else lambda: reenters.call(lambda: None) or attempt()
+def all_except(permanent):
+    if isinstance(permanent, int): return lambda error: getattr(error, 'status', None) != permanent
+    return lambda error: not isinstance(error, permanent)
 def uniform_at(point): return Random(1).uniform if point == 'random' else lambda a, b: a + point * (b - a)
 def repeat(times, method):
     for _ in range(times): method()
@@ -47,7 +59,9 @@ class Bucket(Spec):
         "tenths": N_("Rule 9: Small deposits add up without rounding errors"),
     }
     examples = retry_examples.BUCKET
-    prelude = PRELUDE
+    _hard_cases: ClassVar[Sequence[HardCases]] = _retry_cases.BUCKET
+    _isolation: ClassVar[Isolation | None] = Isolation("tokens", revision=1, directive="", per_batch=3)
+    prelude = PRELUDE + _odd_outcomes.PRELUDE
     dry_run = True
     cases_per_seed = 3
 
@@ -69,6 +83,16 @@ class Bucket(Spec):
         self.expect(self.token_rules, result, self.tokens >= 1, self.balance())
         if self.tokens >= 1:
             self.tokens -= 1
+
+    @operation("budget = RetryBudget()")
+    def _default_budget(self, result: Result) -> None:
+        self.new_budget(result, ratio=0.1, initial=10.0, tokens_max=10.0)
+
+    @operation("sum(budget.spend() for _ in range({times}))")
+    def _drain(self, result: Result, times: int) -> None:
+        spent = min(times, int(self.tokens))
+        self.expect(self.token_rules, result, spent, self.balance())
+        self.tokens -= spent
 
     def balance(self) -> str:
         return _("Tokens available: {n}.", n=f"{float(self.tokens):g}")
@@ -106,6 +130,8 @@ class Retries(Bucket):
     }
     examples = retry_examples.RETRY | retry_examples.LONG
     _added_in: ClassVar = dict.fromkeys([("attempts", 0), ("attempts", 3), ("retryable", 3), ("deadline", 6)], 2)
+    _hard_cases = _retry_cases.RETRY
+    _isolation = Isolation("attempts", revision=1, directive="", per_batch=6)
     dry_run = False
     cases_per_seed = 5
     calls_max = 1_200
@@ -125,6 +151,7 @@ class Retries(Bucket):
             self.point, self.permanent, self.settings = point, permanent, settings
             self.attempt = 0
             self.saw_retry_after = False
+            self._paused: dict[int, float] = {}  # when each paused call began
             self.has_budget = "budget" in settings
             self.jitter: list[float] = []  # each random wait, as a fraction of its upper bound
 
@@ -133,26 +160,67 @@ class Retries(Bucket):
     )
     def call(self, result: Result, script: list[Any], timing: dict[str, float]) -> None:
         self.assume(bool(script))
-        start_times = [call.at_s for call in result.calls]
-        began_s = self.now
-        self.now = result.then.value if isinstance(result.then.value, float) else max([began_s, *start_times])
-        self.deadline_s = began_s + self.settings["deadline_s"]
-        self.is_reused = self.attempt > 0
-        self.attempt = 0
+        if self._paused or "reenters" in timing:
+            self._require_unblocked(result)
+        self._deposit_for_call()
+        self._judge_attempts(result, script, timing, began_s=self.now)
+
+    @operation("begin({key}, retry.call)", can_raise=True)
+    def _begin(self, result: Result, key: int) -> None:
+        self._require_unblocked(result)
+        self.expect("attempts", len(result.calls), 1, what=_("Number of attempts"))
+        self._deposit_for_call()
+        self._paused[key] = self.now
+
+    @operation("finish({key}, {outcome})", then="clock()", can_raise=True)
+    def _finish(self, result: Result, key: int, outcome: Any) -> None:
+        """The paused attempt ends now, and each retry has the same outcome."""
+        self.assume(key in getattr(self, "_paused", ()))
+        self._require_unblocked(result)
+        # Number the attempts from the paused one, which an earlier line recorded.
+        error = result.error
+        if error and error.raised_by is not None:
+            error = replace(error, raised_by=len(result.calls))
+        whole_call = replace(result, error=error, calls=[Call("request", [], self.now), *result.calls])
+        self._judge_attempts(whole_call, [outcome], {}, began_s=self._paused.pop(key))
+
+    @operation("retry.call(spy('operation', lambda: {name})) is {name}", then="clock()", can_raise=True)
+    def _return_object(self, result: Result, name: str) -> None:
+        self.call(result, script=[True], timing={})
+
+    def _require_unblocked(self, result: Result) -> None:
+        if result.is_stuck:
+            rule = "budget" if self.has_budget else "attempts"
+            self.require(rule, False, _("This call blocked while another one was running. Is a lock held throughout?"))
+
+    def _deposit_for_call(self) -> None:
         if self.has_budget:
             self.tokens = min(self.tokens_max, self.tokens + self.ratio)
             self.token_rules = ["budget", "tokens"]
+
+    def _judge_attempts(self, result: Result, script: list[Any], timing: dict[str, float], began_s: float) -> None:
+        start_times = [call.at_s for call in result.calls]
+        first_s = self.now
+        self.now = result.then.value if isinstance(result.then.value, float) else max([first_s, *start_times])
+        self.deadline_s = began_s + self.settings["deadline_s"]
+        self.is_reused = self.attempt > 0 or "reenters" in timing or bool(self._paused)
+        self.attempt = 0
         if not start_times:
             self.expect([*self.limit_rules(), "answers"], 0, 1, what=_("Number of attempts"))
-        if start_times[0] != began_s:
-            self.expect("backoff", start_times[0] - began_s, 0, what=_("Seconds waited before the first attempt"))
+        if start_times[0] != first_s:
+            self.expect("backoff", start_times[0] - first_s, 0, what=_("Seconds waited before the first attempt"))
         for start_s in start_times:
             self.attempt += 1
             outcome = script[min(self.attempt, len(script)) - 1]  # the last outcome repeats
             self.end_s = start_s + timing.get("lasts_s", 0)
             self.retry_after_s = getattr(outcome, "retry_after_s", None) or 0.0
             self.saw_retry_after |= hasattr(outcome, "retry_after_s")
-            if not isinstance(outcome, Exception):
+            self._is_permanent = self.permanent in (type(outcome).__name__, getattr(outcome, "status", None))
+            if "reenters" in timing:
+                self._deposit_for_call()
+            if _odd_outcomes.is_interrupt(outcome):
+                self._judge_interrupt(type(outcome).__name__, result)
+            elif not isinstance(outcome, Exception):
                 why = _("Attempt {n} returned {value}.", n=self.attempt, value=show(outcome))
                 self.expect("answers", len(start_times), self.attempt, why, what=_("Number of attempts"))
                 self.expect("answers", result, outcome, why, what=_("Result of the call"))
@@ -175,11 +243,17 @@ class Retries(Bucket):
         expected = self.settings["attempts_max"]
         self.expect(["retryable", "attempts"], len(result.calls), expected, why, what=_("Number of attempts"))
 
+    def _judge_interrupt(self, error: str, result: Result) -> None:
+        why = _("{error} isn't an Exception, so it must end the call.", error=error)
+        self.expect("retryable", len(result.calls), self.attempt, why, what=_("Number of attempts"))
+        self.expect("last_error", result, Raises(error), why)
+        self.expect_no_wait(["last_wait"])
+
     def reason_to_give_up(self, error: str, wait_s: float) -> str:
         """Return the first rule that forbids a retry after `wait_s`, or "" if none does."""
         reasons = {
             "attempts": self.attempt >= self.settings["attempts_max"],
-            "retryable": error == self.permanent,
+            "retryable": self._is_permanent,
             "deadline": self.end_s + wait_s > self.deadline_s + TOLERANCE_S,
             "budget": self.has_budget and self.tokens < 1,
         }
@@ -306,7 +380,7 @@ class Retries(Bucket):
         times = {"wait": seconds(wait_s), "end": seconds(self.end_s + wait_s), "deadline": seconds(self.deadline_s)}
         facts = {
             "attempts": _("attempts_max is {n}.", n=self.settings["attempts_max"]),
-            "retryable": _("is_retryable returns {value} for {error}.", value=error != self.permanent, error=error),
+            "retryable": _("is_retryable returns {value} for {error}.", value=not self._is_permanent, error=error),
             "deadline": _("A wait of {wait} ends at t = {end}, and the deadline is t = {deadline}.", **times),
         }
         if self.has_budget:
@@ -317,6 +391,8 @@ class Retries(Bucket):
         point = re.search(r"uniform_at\(([\d.]+)\)", result.line)
         if point and not result.error:
             return f"uniform(a, b) = a + {point[1]} * (b - a)"
+        if result.line.startswith("begin(") and not result.error:
+            return _("request running")
         if not result.calls:
             return "" if result.error is None and "spend" not in result.line else str(result)
         times = [f"{call.at_s:.8g}" for call in result.calls]
@@ -363,6 +439,8 @@ class BudgetedRetries(Retries):
     rules: ClassVar = {"budget": N_("Rule 10: Each call makes one deposit, and each retry spends one token")}
     examples = retry_examples.BUDGET | retry_examples.RETRY | retry_examples.BUCKET
     _added_in: ClassVar = {**Retries._added_in, ("budget", 5): 2}
+    _hard_cases = _retry_cases.BUDGET
+    _isolation = Isolation("budget", revision=1, directive="", per_batch=3)
     cases_per_seed = 2
 
     def generate(self, rng: random.Random, **extra: Any) -> Iterator[str]:

@@ -5,7 +5,9 @@ from collections.abc import Callable, Iterator
 from itertools import product
 from typing import Any, ClassVar
 
+from faultlab.checks.exercises.resilience import _odd_outcomes
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases
 from faultlab.errors import RedisError, S3Error, SMTPError
 from faultlab.i18n import N_
 
@@ -19,6 +21,18 @@ S3 = """503:SlowDown 403:AccessDenied 400:RequestTimeout 400:InvalidRequest 400:
 403:RequestTimeTooSkewed 404:NoSuchBucket 429:TooManyRequests 500:InternalError 501:NotImplemented 502:BadGateway
 503:503 503:ServiceUnavailable 504:GatewayTimeout"""
 REDIS = "LOADING BUSY WRONGTYPE OOM READONLY NOAUTH ERR NOPERM BUSYKEY BUSYGROUP TRYAGAIN"
+_S3_CODES = ("RequestTimeout", "RequestTimeoutException", "Timeout", "requesttimeout", "SlowDown", "AccessDenied", "")
+_REDIS_PREFIXES = ("", "LOAD", "BUS", "ING", "loading", "busy", "LOADINGX", "CLUSTERDOWN", "MASTERDOWN", "ASK")
+_SMTP_CODES = (432, *range(450, 456), *range(550, 555), 599)
+# By service, errors that differ from a retryable one in just one detail.
+_NEAR_MISSES = {
+    "s3": [
+        *(f"S3Error{args}" for args in product((400, 403, 404, 501, 503), _S3_CODES)),
+        *(f"S3Error({status}, 'InternalError')" for status in (0, 50, 200, 307, 401, 412, 425, 509, 520, 599, 600)),
+    ],
+    "redis": [f"RedisError({prefix!r})" for prefix in _REDIS_PREFIXES],
+    "smtp": [f"SMTPError{args}" for args in product(_SMTP_CODES, STAGES)],
+}
 
 
 def register_classifier(
@@ -31,6 +45,11 @@ def register_classifier(
     example = "\n".join(f"{service}_retryable({error})" for error in errors[: len(visible)] + GENERIC)
     added = [f"{service}_retryable({_UNLISTED[service]})"] if service in _UNLISTED else []
 
+    def odd_errors(_rng: random.Random) -> Iterator[str]:
+        subclasses = [f"subclass({error})" for error in errors[:4]]
+        others = [*_odd_outcomes.ERRORS, *_odd_outcomes.INTERRUPTS, "HTTPError(503)", "HTTPError(429, 5)"]
+        return (f"{service}_retryable({error})" for error in [*subclasses, *others, *_NEAR_MISSES.get(service, ())])
+
     @register_spec
     class Classifier(Spec):
         topic = "retry"
@@ -38,6 +57,7 @@ def register_classifier(
         rules: ClassVar = {f"{service}_errors": title}
         examples: ClassVar = {f"{service}_errors": [example, *added]}
         _added_in: ClassVar = {(f"{service}_errors", 1): 2} if added else {}
+        _hard_cases = (HardCases(odd_errors, 1, revision=3),)
         cases_per_seed = 1
 
         @operation(f"{service}_retryable({{error}})")
