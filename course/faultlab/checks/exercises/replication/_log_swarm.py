@@ -2,11 +2,14 @@
 
 import math
 import random
+from collections import defaultdict
 from collections.abc import Sequence
 from functools import partial
 from typing import ClassVar
 
 from faultlab._format import brief
+from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm.cluster import ALL, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, line, step
 from faultlab.checks.judging._swarm.simulation import Call, Simulation, Violation
 from faultlab.checks.judging._swarm.workload import Steps, Workload
@@ -15,17 +18,26 @@ from faultlab.checks.judging.evidence import seconds
 from faultlab.checks.judging.runs import Nodes
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import N_, _
+from faultlab.sim._steered import LATENCY_S
 from faultlab.sim.plain import Plain
+from faultlab.sim.text import fingerprint
 
 PRIMARY = "A"
 DEADLINE_S = 1.01  # to acknowledge a write or update a replica, with a little slack for timers
-VALUES: Sequence[Plain] = ("a", "b", "c", 0, False, "", 1, True, "1", None, 1.0, ("a",), ["a"])
+VALUES: Sequence[Plain] = ("a", "b", "c", 0, False, "", 1, True, "1", None, 1.0, ("a",), ["a"], [], {1: "a, b\n"})
 CRASH_STEPS = ("crash(", "reboot(")
+BACKLOG = 260  # more than a byte can count, or CPython's cache of small integers holds
+SHORT_LOG = 10
+REPEATS_A_SECOND_MAX = 10  # how often a node may resend the same message to the same peer
+EVENTS_MAX = 25_000  # a solution that resends each entry separately takes quadratic time
+SHOWN_ENTRIES = 6
 
 
 class LogWorkload(Workload):
     sizes = (3, 3, 4, 5)
     lengths = (10, 20, 35)
+    outage_every = 8
+    faults: ClassVar = {**Workload.faults, "burst": 0.4, "replica_write": 0.3}
 
     def __init__(self, rng: random.Random, number: int) -> None:
         super().__init__(rng, number)
@@ -37,11 +49,56 @@ class LogWorkload(Workload):
     def operation(self) -> Steps:
         yield line("write", self.rng.choice(self.values))
 
+    def schedule(self) -> list[str]:
+        # Random schedules come first, because their failures are cheaper to shrink.
+        special = {3: self.blackout, 4: self.idle_hours, 6: self.backlog, 8: self.crash_loop}.get(self.number)
+        return [line("cluster", 3), *special()] if special else super().schedule()
+
+    def blackout(self) -> Steps:
+        """Give a retry limit or a backoff hours to take effect, and end the outage just after a retry is lost."""
+        yield line("isolate", PRIMARY)
+        yield line("write_many", 4)
+        yield line("wait", 30_000)
+        yield line("wait_for", "send", ALL, 5.0)
+
+    def idle_hours(self) -> Steps:
+        yield from self.operation()
+        yield line("wait", 30_000)
+        yield line("wait_for", "timer", ALL, 5.0)
+        yield line("lose", PRIMARY, ALL, 1)
+        yield from self.operation()
+
+    def backlog(self) -> Steps:
+        """Pile up pending writes, and commit them while one replica still has only the first few."""
+        yield line("write_many", 9)
+        yield line("wait", 0.5)
+        yield line("isolate", PRIMARY)
+        yield line("write_many", BACKLOG)
+        yield line("reconnect")
+        yield line("isolate", self.rng.choice("BC"))
+        yield line("wait", 1.1)
+        yield line("recover")
+        yield line("reboot", ALL)
+        yield from self.operation()
+
+    def crash_loop(self) -> Steps:
+        for _crash in range(22):
+            yield from self.operation()
+            yield line("wait", self.rng.choice([0.015, 0.05]))
+            yield line("reboot", ALL)
+
+    def burst(self) -> Steps:
+        yield line("write_many", self.rng.choice([3, 11]))
+
+    def replica_write(self) -> Steps:
+        yield line("write_to_replica", self.rng.choice(self.names[1:]))
+
 
 class LogSimulation(Simulation):
     checks: ClassVar = [f"quorum_log.{rule}" for rule in ("copies", "catches_up", "majority", "remembers")]
     workload = LogWorkload
-    batch_handlers = 6_000
+    batch_runs, batch_handlers = 20, 12_000
+    long_wait_handlers = 1_100
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)
@@ -49,51 +106,127 @@ class LogSimulation(Simulation):
         self.lengths: dict[str, int] = {}  # of each node's log when it was last read
         self.saved: dict[str, int] = {}  # how much of the log each node would recover, where that's known
         self.primary_crash = -1  # the event of A's last crash
+        self.indexes: dict[str, int] = {}  # of each write, by its request
+        self.grew_s = -math.inf  # when a replica last gained an entry
+        self.jitter_s = 0.0  # the most so far, because slow messages can outlast the weather
+        self.is_mid_burst = False  # only a burst's last write is followed by a read and a deadline
+        self.in_timer = False
+        self.retries_s: defaultdict[str, list[float]] = defaultdict(list)  # when each message was resent
 
     def nodes(self, size: int) -> Nodes:
         return dict.fromkeys("ABCDE"[:size], self.t.objects[0])
 
+    def shared_state_check(self) -> str:
+        return "quorum_log.remembers" if applies(self.t, "quorum_log", 3) else ""
+
+    def safety_check(self) -> str:
+        return "quorum_log.majority"  # it's the last step's, so this can't hold up an earlier one
+
     def blame(self, violation: Violation, schedule: Lines) -> Sequence[str]:
-        restarts = ["quorum_log.remembers"] if any(text.startswith(CRASH_STEPS) for text in schedule) else []
-        if violation.rule == "quorum":
+        has_crash = any(text.startswith(CRASH_STEPS) for text in schedule)
+        restarts = ["quorum_log.remembers"] if has_crash else []
+        if violation.is_safety:
             return [*restarts, "quorum_log.majority"]
         if restarts:
             return restarts
         if violation.rule == "acknowledgment":
             return ["quorum_log.catches_up" if len(schedule) > 2 else "quorum_log.majority"]
-        return ["quorum_log.catches_up" if violation.rule == "catching up" else "quorum_log.copies"]
+        return ["quorum_log.catches_up" if violation.rule in ("catching up", "rate") else "quorum_log.copies"]
 
     @step
     def write(self, value: Plain) -> None:
         if not self.world.is_up(PRIMARY):
             return
         self.log.append(value)
+        self.retries_s.clear()  # a write may reset a timer
         call = self.call(PRIMARY, (WRITE, value))
-        self.after(DEADLINE_S, partial(self._require_acknowledgment, call))
+        self.indexes[call.request] = len(self.log)
+        if not self.is_mid_burst:
+            self.after(DEADLINE_S, partial(self._require_acknowledgment, call))
+
+    @step
+    def write_many(self, count: int) -> None:
+        """Write this many numbers at the same instant."""
+        for left in reversed(range(min(count, 2 * BACKLOG))):
+            self.is_mid_burst = left > 0
+            self.write(len(self.log) + 1)
+
+    @step
+    def write_to_replica(self, node: str) -> None:
+        if node in self.world.names[1:] and self.world.is_up(node):
+            self.after(DEADLINE_S, partial(self._require_rejection, self.call(node, (WRITE, "not here"))))
+
+    def _require_rejection(self, call: Call) -> None:
+        if call.outcome != "refuse":
+            text = N_("{node} is a replica, so it should have rejected {call} with ctx.refuse, but it didn't.")
+            self.fail("rejection", _(text, node=call.node, call=call.payload), at=call.event)
 
     def on_crash(self, node: str) -> None:
+        if node == PRIMARY and self.shared_state_check() and self.t.subject.changed_shared_state():
+            raise Inconclusive  # `run` reports it, and by the end of the schedule it could be gone
+        self.retries_s.clear()
         if node == PRIMARY:
             self.primary_crash = self.event
 
+    def on_start(self, node: str, is_restart: bool) -> None:
+        if is_restart:
+            self._read(node, is_restart=True)
+
+    def on_timer(self, node: str, timer: str) -> None:
+        self.in_timer = True
+
+    def on_send(self, source: str, target: str, message: Plain) -> None:
+        self.jitter_s = max(self.jitter_s, self.world.weather.jitter_s)
+        # Only the primary's timers are limited here, because a node may respond to every duplicate that it gets.
+        if not self.in_timer or source != PRIMARY or target == PRIMARY:
+            return
+        sent_s = self.retries_s[fingerprint((target, message))]
+        sent_s[:] = [*(at_s for at_s in sent_s if at_s > self.now_s - 0.999), self.now_s]
+        if len(sent_s) > REPEATS_A_SECOND_MAX + 1:
+            text = N_(
+                "{node} sent {payload} to {other} at a rate of {rate} per second. The limit is {limit} per second."
+            )
+            rates = {"rate": len(sent_s), "limit": REPEATS_A_SECOND_MAX}
+            self.fail("rate", _(text, node=source, payload=brief(message), other=target, **rates))
+
     def after_handler(self, node: str, changed_fields: bool, wrote_disk: bool) -> None:
+        self.in_timer = False
+        if self.event > EVENTS_MAX:
+            raise Inconclusive
         if wrote_disk:
             self.saved.pop(node, None)
-        if changed_fields or wrote_disk:
+        if not self.is_mid_burst and (changed_fields or wrote_disk or node not in self.lengths):
             self._read(node)
 
-    def _read(self, node: str) -> None:
+    def _read(self, node: str, is_restart: bool = False) -> None:
         log = self.copy_of(node).ask((READ,))
         length = len(log) if isinstance(log, list) else -1
-        shortest = len(self.log) if node == PRIMARY else self.lengths.get(node, 0)
+        before = self.lengths.get(node, 0)
+        shortest = before if is_restart or applies(self.t, "quorum_log", 2) else 0
+        if node == PRIMARY:
+            shortest = len(self.log)
         if length < shortest or repr(log) != repr(self.log[:length]):
             text = N_("A client read {node}'s log at {at} s. Expected {expected}, got {got}.")
-            expected = self.log[: max(shortest, length)]
-            message = _(text, node=node, at=seconds(self.now_s), expected=brief(expected), got=brief(log))
-            self.fail("log", message, is_safety=True)
+            expected, got = _excerpts(self.log[: max(shortest, length)], log)
+            message = _(text, node=node, at=seconds(self.now_s), expected=expected, got=got)
+            self.fail("recovery" if is_restart else "log", message, is_safety=is_restart)
+        if node != PRIMARY and length > before:
+            self.grew_s = self.now_s
         self.lengths[node] = length
 
+    def _due_s(self, since_s: float) -> float:
+        """Return the deadline for work that became possible then. It moves while a replica is busy catching up."""
+        round_trip_s = 2 * (LATENCY_S + self.jitter_s)
+        grace_s = 1.1 * round_trip_s
+        if len(self.log) > SHORT_LOG and not applies(self.t, "quorum_log", 3):  # these copies promise short logs
+            since_s += len(self.log) * round_trip_s
+            grace_s = DEADLINE_S
+        return max(since_s + DEADLINE_S + 4 * self.jitter_s, self.grew_s + grace_s)
+
     def on_response(self, call: Call) -> None:
-        index = list(self.calls).index(call.request) + 1
+        if call.node != PRIMARY:
+            return
+        index = self.indexes.get(call.request, len(self.log))  # an immediate reply comes before `write` can record it
         if call.outcome != "reply":
             text = N_("A received {call} at {at} s. Expected it to acknowledge the write, but it rejected it.")
             self.fail("acknowledgment", _(text, call=call.payload, at=seconds(call.at_s)))
@@ -114,7 +247,7 @@ class LogSimulation(Simulation):
         return len(self.world.names) // 2 + 1
 
     def _would_recover(self, node: str, index: int) -> bool:
-        if self.saved.get(node, 0) < index <= self.lengths[node]:
+        if node not in self.saved:
             log = self.copy_of(node).rebooted().ask((READ,))
             is_prefix = isinstance(log, list) and repr(log) == repr(self.log[: len(log)])
             self.saved[node] = len(log) if is_prefix else 0
@@ -127,8 +260,8 @@ class LogSimulation(Simulation):
         since_s = max(call.at_s, connected_s[self._quorum - 1])
         if since_s == math.inf:
             return  # `require_progress` takes over
-        if self.now_s < since_s + DEADLINE_S:
-            self.after(since_s + DEADLINE_S - self.now_s + 1e-6, partial(self._require_acknowledgment, call))
+        if self.now_s < (due_s := self._due_s(since_s)):
+            self.after(due_s - self.now_s + 1e-6, partial(self._require_acknowledgment, call))
             return
         text = N_(
             "A received {call} at {at} s and could reach a quorum from {since} s on. Expected an acknowledgment "
@@ -138,10 +271,27 @@ class LogSimulation(Simulation):
         self.fail("acknowledgment", _(text, call=call.payload, **times))
 
     def require_progress(self) -> None:
-        self.run_until(self.now_s + DEADLINE_S + 1e-6)
+        repaired_s = self.now_s
+        self.refresh_links()
+        while self.now_s <= self._due_s(repaired_s):
+            self.run_until(self._due_s(repaired_s) + 1e-6)
         for node in self.world.names:
             if self.lengths[node] < len(self.log):
-                text = N_("Expected {node} to catch up within 1 s after everything was repaired, but it has {got}.")
-                self.fail("catching up", _(text, node=node, got=brief(self.log[: self.lengths[node]])))
-        for call in self.calls.values():
-            self._require_acknowledgment(call)
+                text = N_(
+                    "Expected {node} to catch up within 1 s after everything was repaired, but its log's length is "
+                    "{got} instead of {expected}."
+                )
+                self.fail("catching up", _(text, node=node, got=self.lengths[node], expected=len(self.log)))
+        for request in self.indexes:
+            self._require_acknowledgment(self.calls[request])
+
+
+def _excerpts(expected: list[Plain], got: Plain) -> tuple[str, str]:
+    """Format two logs so that their first difference is visible."""
+    start = 0
+    if isinstance(got, list):
+        differences = (i for i, (one, other) in enumerate(zip(expected, got, strict=False)) if repr(one) != repr(other))
+        start = next(differences, min(len(expected), len(got))) - SHOWN_ENTRIES
+    if start <= 0:
+        return brief(expected), brief(got)
+    return "[..., " + brief(expected[start:])[1:], "[..., " + brief(got[start:])[1:]

@@ -6,7 +6,7 @@ a check repeats the run, cuts the power at that moment, and then restarts and re
 
 A check's `schedule` lists its runs, and its loop names the parameters of one run. `count` is the number of nodes. The
 shrinker also tries an empty schedule, which `schedule or ...` turns into one simple run. `wrong` and `explain` fail the
-check, and open the trace at the given event.
+check, and open the trace at the given event. The hidden cases are in `_log_swarm.py`.
 """
 
 import random
@@ -15,7 +15,7 @@ from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
 from faultlab._format import brief
-from faultlab.checks.exercises.replication._log_swarm import LogSimulation
+from faultlab.checks.exercises.replication._log_swarm import REPEATS_A_SECOND_MAX, LogSimulation
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.checks import register_simulation
@@ -35,7 +35,6 @@ from faultlab.sim.trace import Trace
 NAMES = "ABCDE"
 PRIMARY = "A"
 ANSWER_S, CATCH_UP_S = 1.0, 1.0  # the deadlines to acknowledge a write and to update a replica, once it's reachable
-REPEATS_A_SECOND_MAX = 10  # how often a node may resend the same message to the same peer
 STEADY = Network(Constant(0.01))
 QUICK = Network(Uniform(0.005, 0.05))
 VALUES = ("one", 0, "", "one", False, 2, "one")  # includes duplicates and falsy values
@@ -72,6 +71,7 @@ def _simulate(
     clients = [Client(f"c{i}", [call], node, at_s, timeout_s=until_s) for i, (at_s, node, call) in numbered]
     events_max = max(2_000, round(300 * count * until_s))  # stops a run that would never end
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=events_max)
+    t.subject.forget()  # so that an earlier run's globals can't fail this one
     trace = run(t, dict.fromkeys(names, t.objects[0]), scenario)
     ops = operations(trace)
     if compared:
@@ -198,8 +198,6 @@ def _expect_consecutive(t: Trial, trace: Trace, writes: Iterable[Op]) -> None:
     "quorum_log.copies",
     title=N_("Rules 1 to 3: Every server ends up with the primary's log"),
     examples=[[[3, 1]], [[5, 2]]],
-    generate=lambda rng: [[rng.randint(3, 5), rng.randint(2, 10**6)]],
-    hidden=4,
 )
 def copies(t: Trial, schedule: Schedule) -> None:
     """Write and read on a healthy network, including two concurrent writes and a write to a replica."""
@@ -250,18 +248,10 @@ def _check_never_shrinks(t: Trial, from_s: float, faults: Faults = ()) -> None:
             _expect_log(t, trace, after, before.value)
 
 
-def _random_minority(rng: random.Random) -> Schedule:
-    count = rng.randint(3, 5)
-    minority = rng.sample(NAMES[1:count], (count - 1) // 2)
-    return [[count, "".join(sorted(minority))]]
-
-
 @register(
     "quorum_log.majority",
     title=N_("Rule 1: A write is acknowledged once a quorum has it on disk, and no sooner"),
     examples=[[[3, "C"]], [[5, "BD"]], [[4, "D"]]],
-    generate=_random_minority,
-    hidden=4,
 )
 def majority(t: Trial, schedule: Schedule) -> None:
     """Partition A from a minority (1 s to 3 s), and then from a majority (4 s to 6 s), with one write in each."""
@@ -428,8 +418,6 @@ STAGED = {"long": _long_outage, "busy": _continuous_writes, "late": _late_messag
     title=N_("Rules 3 and 4: Replicas catch up within 1 s after the network recovers"),
     # Crashes come last, so that a missing retry isn't reported as a problem with the disk.
     examples=[[[3, scenario, 1]] for scenario in STAGED] + [[[4, "lost", 2]], [[5, "cut", 3]], [[3, "down", 1]]],
-    generate=lambda rng: [[rng.randint(3, 5), rng.choice(["lost", "down", "cut"]), rng.randint(2, 10**6)]],
-    hidden=5,
 )
 def catches_up(t: Trial, schedule: Schedule) -> None:
     """Run a `STAGED` scenario, or write during an outage: messages are "lost", or replicas are "down" or "cut" off."""
@@ -467,8 +455,6 @@ def catches_up(t: Trial, schedule: Schedule) -> None:
     "quorum_log.remembers",
     title=N_("Rule 5: Logs survive crashes, and replication resumes"),
     examples=[[[3, 2.0]]],
-    generate=lambda rng: [[rng.randint(3, 5), round(rng.uniform(1.9, 2.4), 2)]],
-    hidden=3,
 )
 def remembers(t: Trial, schedule: Schedule) -> None:
     """Crash every node at `off_s`, restart them in isolation half a second later, and then reconnect them."""

@@ -1,7 +1,8 @@
 """Checks for the failover controller, which must not lose an acknowledged write (exercise 3.7, task 2).
 
 The learner writes the controller. The servers come from `faultlab.models.replication`, and acknowledge a write once two
-of the three have it. A controller may send more messages than it needs to.
+of the three have it. A controller may send more messages than it needs to. The hidden cases are in
+`_takeover_swarm.py`.
 
 The checks try not to charge twice for one mistake. `replaces` grades when failures are detected and repeated failovers,
 and `most_advanced` grades which server is promoted. The others excuse those mistakes (`_fails_over_twice` and
@@ -12,7 +13,6 @@ A check's `schedule` lists its runs. The shrinker also tries an empty one, which
 run. `wrong` and `explain` fail the check, and open the trace at the given event.
 """
 
-import random
 from collections.abc import Iterable
 from functools import partial
 from itertools import pairwise
@@ -20,9 +20,11 @@ from typing import Any, NamedTuple, NoReturn
 
 from faultlab._format import brief
 from faultlab.checks.exercises.replication._sealing import bad_sealing
+from faultlab.checks.exercises.replication._takeover_swarm import TakeoverSimulation
 from faultlab.checks.exercises.replication.takeover_trace import RESEND_S, Run
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.evidence import Cause, event_at, received_by, seconds, shared, times
 from faultlab.checks.judging.runs import explain, sound, wrong
 from faultlab.checks.judging.subject import Ref, SubjectError
@@ -39,7 +41,6 @@ from faultlab.sim.scenario import Client, Link, Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Event, Finding, Trace
 
-HIDDEN = 4
 # Deadlines after a crash. Detection takes three health checks a second apart, and up to a second before the first.
 SOONEST_S = 2.9  # the earliest promotion
 NOTICED_S = 4.1  # the latest seal
@@ -123,6 +124,7 @@ def _simulate(
     clients += more
     network = network or Network(_STEADY)
     scenario = Scenario(until_s, seed=seed, network=network, faults=list(faults), clients=clients, events_max=20_000)
+    t.subject.forget()  # so that an earlier run's globals can't fail this one
     return t.world({**servers(), CONTROLLER: t.objects[0]}, scenario).run().trace()
 
 
@@ -190,7 +192,8 @@ def _expect_timely_failover(t: Trial, trace: Trace, dead_s: float, whose: str = 
     """Return the server that takes over after `whose` crashes. Fail if that happens too early or too late."""
     soonest_s, latest_s = dead_s + SOONEST_S, dead_s + LATEST_S
     for at_s, node, _epoch in _promotions(trace):
-        if dead_s - 1.0 < at_s < soonest_s:  # anything earlier belongs to a previous failover
+        is_early = dead_s - 1.0 < at_s < soonest_s  # anything earlier belongs to a previous failover
+        if is_early and not _is_too_eager(t):
             template = N_(
                 "Your controller promoted {node} at {at} s, but {name} went down at {down} s. Expected no failover "
                 "before {due} s."
@@ -258,17 +261,20 @@ def _fails_over_twice(t: Trial) -> bool:
     return shared(t, "fails over twice", simulate)
 
 
-def _random_lost_checks(rng: random.Random) -> Schedule:
-    first = rng.randint(1, 5)
-    return [[first + offset for offset in (0, 1, 3, 4, 6)]]  # never three in a row
+def _is_too_eager(t: Trial) -> bool:
+    """Whether the controller replaces a primary that has missed only two health checks, which `watches` charges for."""
+
+    def simulate() -> bool:
+        drops = [drop(CONTROLLER, FIRST, n) for n in (2, 3)]
+        return bool(_promotions(_simulate(t, drops, network=Network(Constant(0.15)), writing=False)))
+
+    return shared(t, "too eager", simulate)
 
 
 @register(
     "takeover.watches",
     title=N_("Rules 1 and 2: Health checks run once a second and tell a live primary from a dead one"),
     examples=[[[]], [[2, 3]], [[1, 2, 4, 6]]],
-    generate=_random_lost_checks,
-    hidden=HIDDEN,
 )
 def watches(t: Trial, schedule: Schedule) -> None:
     """Each entry lists the health checks that are lost, at most two in a row."""
@@ -340,8 +346,6 @@ def _check_startup(t: Trial) -> None:
     "takeover.replaces",
     title=N_("Rules 2 to 4: A dead primary is replaced on time, and so is its successor"),
     examples=[[3.5], [0.5]],
-    generate=lambda rng: [rng.randint(2, 16) / 4 + 0.125],
-    hidden=HIDDEN,
 )
 def replaces(t: Trial, schedule: Schedule) -> None:
     """Each entry is the time at which the primary crashes. It comes back later, and then its successor crashes."""
@@ -386,7 +390,7 @@ def _check_failure_threshold(t: Trial) -> None:
         # Messages sent at the same instant count as one health check.
         checks = list({lead.at_s: lead for lead in leads if lead.detail[1] == epoch}.values())
         allowed = (3,) if epoch == 1 else (3, 4)  # the message that promotes a successor may or may not count
-        if len(checks) not in allowed:
+        if len(checks) > max(allowed) or (len(checks) < min(allowed) and not _is_too_eager(t)):
             template = N_(
                 "{name} didn't respond to any {command}. Expected your controller to start a new epoch after "
                 "{expected} of them, but it sent {count}."
@@ -441,6 +445,7 @@ def _with_scripted_servers(t: Trial, scripted: dict[str, Factory], until_s: floa
     """Run the controller against these servers. The others never respond."""
     nodes: dict[str, Ref | Factory] = {name: scripted.get(name, partial(_Silent, None)) for name in SERVERS}
     scenario = Scenario(until_s, network=Network(_STEADY), events_max=2_000)
+    t.subject.forget()
     trace = t.world({**nodes, CONTROLLER: t.objects[0]}, scenario).run().trace()
     return _check_trace(t, trace, invariants=[])
 
@@ -488,6 +493,7 @@ def _isolate(server: str, from_s: float, until_s: float | None = None) -> Faults
 def _search(t: Trial, invariants: list[Property], **budget: int) -> None:
     nodes: dict[str, Ref | Factory] = {**servers(), CONTROLLER: t.objects[0]}
     writer = [Client("ann", [("write", "x")], FIRST)]
+    t.subject.forget()
     result = t.explore(nodes, invariants, clients=writer, bounds=BOUNDS, audit=False, **budget)
     for name in result.paths:
         _check_trace(t, result.trace(name), invariants)
@@ -497,8 +503,6 @@ def _search(t: Trial, invariants: list[Property], **budget: int) -> None:
     "takeover.late",
     title=N_("Rules 3 to 5: A failover tolerates delayed, lost, and duplicated messages"),
     examples=[[["lose", "B"]], [["late", "C"]], [["old", FIRST]], [["storm", 2]], [["twice", "B"]], [["slow", "C"]]],
-    generate=lambda rng: [["storm", rng.randint(3, 10**6)]],
-    hidden=5,
 )
 def late(t: Trial, schedule: Schedule) -> None:
     """Each entry is a scenario and its argument: the server whose responses are affected, or the seed of a "storm"."""
@@ -618,8 +622,6 @@ def _storm(t: Trial, seed: int) -> None:
     "takeover.restarts",
     title=N_("Rule 6: The controller recovers safely from its own crashes"),
     examples=[[3.5]],
-    generate=lambda rng: [rng.randint(8, 20) / 4 + 0.125],
-    hidden=HIDDEN,
 )
 def restarts(t: Trial, schedule: Schedule) -> None:
     """Each entry is the time at which the primary fails. The controller restarts at several points of the failover."""
@@ -675,7 +677,10 @@ def _crash_after_each_promotion(t: Trial) -> None:
         faults.append([crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + 0.2)])
 
 
+register_simulation(TakeoverSimulation)
+
 # Names from earlier releases.
+HIDDEN = 4
 rules = _invariants
 played = _run_strictly
 orders = _sent
