@@ -2,18 +2,23 @@
 
 import math
 import random
+from collections import Counter
 from collections.abc import Iterator
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
-from faultlab._format import seconds
+from faultlab._format import first_few, seconds
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
 
 PENALTY_S = 10  # how long a failed request counts as in flight
-_NEAR_S = 0.0625  # how close a test gets to a penalty's expiry; exact in binary, like all generated times
+_NEAR_S = 0.0625  # how close a test gets to a penalty's expiry; exact in binary
+_ROUNDING_S = 0.0011  # a solution may count in milliseconds, so this close to an expiry, either result is allowed
+_MANY = 1_100
+_NAMES = [*(f"w{number}" for number in range(1, 13)), "W1", "w"]
 REQUESTS = 1000  # the sample size for `TwoChoices`
 NOISE = 80  # five standard deviations of a worker's count
 
@@ -58,13 +63,25 @@ class Balancer(Spec):
         ],
     }
     _added_in: ClassVar = {("turns", 4): 2}
+    cases_per_seed = 3
+    time_factor = 2
+    _isolation = Isolation("turns", revision=3, per_batch=4)
+    _hard_cases = (HardCases("_odd_times", 8), HardCases("_many_workers", 2), HardCases("_backlog", 1))
+    prelude = """
+def start_requests(balancer, count, now_s):
+    return [balancer.choose(now_s) for _ in range(count)]
+def finish_requests(balancer, count, worker, now_s, ok):
+    for _ in range(count):
+        balancer.done(worker, now_s, ok)
+"""
 
     @operation("balancer = Balancer({workers})", shrink=["workers"])
     def new(self, result: Result, workers: list[str]) -> None:
         self.assume(bool(workers))
         self.workers, self.order = workers, list(workers)  # `order` starts with the least recently chosen
         self.in_flight: dict[str, str] = {}  # each request's worker
-        self.failed: list[tuple[str, float]] = []  # (worker, time)
+        self._active = dict.fromkeys(workers, 0)
+        self.failed: Counter[tuple[str, float]] = Counter()  # by worker and time
 
     @operation("balancer = Balancer(names := {workers})")
     def _new_with_named_list(self, result: Result, workers: list[str]) -> None:
@@ -78,9 +95,14 @@ class Balancer(Spec):
     @operation("balancer.done({request}, {now_s}, {ok})")
     def done(self, result: Result, request: str, now_s: float, ok: bool) -> None:
         self.assume(request in self.in_flight)
-        worker = self.in_flight.pop(request)
+        self._finish(result, 1, self.in_flight.pop(request), now_s, ok)
+
+    @operation("finish_requests(balancer, {count}, {worker}, {now_s}, {ok})")
+    def _finish(self, result: Result, count: int, worker: str, now_s: float, ok: bool) -> None:
+        self.assume(0 < count <= self._active.get(worker, 0))
+        self._active[worker] -= count
         if not ok:
-            self.failed.append((worker, now_s))
+            self.failed[worker, now_s] += count
         if result.error:
             self.value_of(self._load_rules(), result)
 
@@ -90,16 +112,26 @@ class Balancer(Spec):
 
     @operation("{request} = balancer.choose({now_s})")
     def choose(self, result: Result, request: str, now_s: float) -> None:
-        self.assume(all(now_s - at_s != PENALTY_S for _worker, at_s in self.failed))  # the contract allows either
-        active = {worker: list(self.in_flight.values()).count(worker) for worker in self.workers}
-        penalized = [worker for worker, at_s in self.failed if now_s - at_s < PENALTY_S]
-        load = {worker: active[worker] + penalized.count(worker) for worker in self.workers}
+        self._judge_choice(result, now_s)
+        self.in_flight[request] = result.value
+
+    @operation("start_requests(balancer, {count}, {now_s})")
+    def _start(self, result: Result, count: int, now_s: float) -> None:
+        for chosen in result.value if isinstance(result.value, list) else [None]:
+            self._judge_choice(Result(value=chosen, error=result.error), now_s)
+            self.assume(not self.violations)
+
+    def _judge_choice(self, result: Result, now_s: float) -> None:
+        active, load = self._active, dict(self._active)
+        for (worker, at_s), count in self.failed.items():
+            self.assume(abs(now_s - at_s - PENALTY_S) > _ROUNDING_S)
+            load[worker] += count * (now_s - at_s < PENALTY_S)
         best = min(self.order, key=load.__getitem__)
-        chosen = result.value
-        explanation = _("In flight: {active}.", active=active)
+        chosen: Any = result.value
+        explanation = _("In flight: {active}.", active=active) if chosen != best else ""
         if self.failed and chosen != best:
-            ages = ", ".join(f"{worker}: {seconds(now_s - at_s)}" for worker, at_s in self.failed)
-            explanation += " " + _("Time since each failure: {ages}.", ages=ages)
+            ages = (f"{worker}: {seconds(now_s - at_s)}" for worker, at_s in self.failed.elements())
+            explanation += " " + _("Time since each failure: {ages}.", ages=first_few(ages, 12))
         if chosen not in self.workers or load[chosen] > load[best]:
             self.expect(self._load_rules(), result, best, explanation, what="choose")
         # A rule counts as satisfied only where it decides the outcome.
@@ -108,26 +140,62 @@ class Balancer(Spec):
             self.satisfied.add("failures")
         if chosen != best:
             explanation += " " + _("Least recently chosen first: {order}.", order=self.order)
-            self.expect(["turns", *self._load_rules()], result, best, explanation, what="choose", keep_going=True)
+            rules = ["turns", *self._load_rules()]
+            if any(now_s - at_s > PENALTY_S for _worker, at_s in self.failed):
+                rules.insert(0, "failures")  # it's more likely to have missed an expiry than to break this tie wrongly
+            self.expect(rules, result, best, explanation, what="choose", keep_going=True)
         elif best != min(self.workers, key=load.__getitem__):
             self.expect("turns", result, best, what="choose", keep_going=True)
-        self.in_flight[request] = chosen
+        active[chosen] += 1
         self.order.sort(key=lambda worker: worker == chosen)  # moves it to the end
 
     def describe(self, result: Result) -> str:
         return str(result) if ".choose" in result.line else super().describe(result)
 
     def generate(self, rng: random.Random) -> Iterator[str]:
-        workers = rng.sample("ABCD", rng.choice([1, 2, 2, 3, 3, 4]))
+        return self._case(rng, rng.sample("ABCD", rng.choice([1, 2, 2, 3, 3, 4])), [0.375, 3], _NEAR_S)
+
+    def _odd_times(self, rng: random.Random) -> Iterator[str]:
+        return self._case(rng, rng.sample(_NAMES, 2), [1 / 3, 0.007, rng.choice([61.3, 90_000.1, 1.7e9])], 0.002, 45)
+
+    def _many_workers(self, rng: random.Random) -> Iterator[str]:
+        workers = rng.sample(_NAMES, len(_NAMES))
+        yield self.line("new", rng, workers=workers)
+        yield self.line("_start", rng, count=3 * len(workers), now_s=0)
+        for worker in rng.sample(workers, 9):
+            yield self.line("_finish", rng, count=rng.randint(1, 3), worker=worker, now_s=1, ok=rng.random() < 0.7)
+        for now_s in (2, 12):
+            yield self.line("_start", rng, count=2 * len(workers), now_s=now_s)
+
+    def _backlog(self, rng: random.Random) -> Iterator[str]:
+        """Build up long queues, and then probe each rule where a miscount can't pass for a tie."""
+        one, other = rng.sample("AB", 2)
+        yield self.line("new", rng, workers=[one, other])
+        yield from [self.line("_start", rng, count=_MANY // 2, now_s=0)] * 4
+        day_s = 90_000
+        # How many requests finish, where, and how; and how many start afterward, and when.
+        for finished, worker, ok, started, now_s in (
+            (2, other, True, 4, day_s),
+            (300, one, True, 302, day_s),
+            (_MANY, one, False, 0, day_s),
+            (2, other, True, 4, day_s + 9),
+            (_MANY - 2, other, True, 4, day_s + 11),
+        ):
+            yield self.line("_finish", rng, count=finished, worker=worker, now_s=now_s, ok=ok)
+            yield self.line("_start", rng, count=started, now_s=now_s)
+
+    def _case(
+        self, rng: random.Random, workers: list[str], waits_s: list[float], near_s: float, length: int = 30
+    ) -> Iterator[str]:
         failure_rate = rng.choice([0, 0.3, 0.7])
         yield self.line("new", rng, workers=workers)
         now_s = rng.choice([0, 0.75, 500.5])
         requests: list[Code] = []
         expiries: list[float] = []
-        for number in range(1, 31):
+        for number in range(1, length + 1):
             # Sometimes jump to just before or after a penalty expires.
-            edges = [at_s + rng.choice([-_NEAR_S, _NEAR_S]) for at_s in expiries if at_s > now_s + _NEAR_S]
-            now_s = rng.choice([now_s] * 5 + [now_s + rng.choice([0.375, 3]), *edges[-2:]])
+            edges = [at_s + rng.choice([-near_s, near_s]) for at_s in expiries if at_s > now_s + near_s]
+            now_s = rng.choice([now_s] * 5 + [now_s + rng.choice(waits_s), *edges[-2:]])
             if rng.random() < 0.03:
                 yield self.line("another_balancer", rng, workers=workers)
             elif len(requests) < rng.randint(1, 6):
@@ -145,7 +213,8 @@ class Balancer(Spec):
 class TwoChoices(Spec):
     """A statistical test: `count_choices` sets up the given loads, and then counts where further requests go.
 
-    It can't choose a worker, so it starts requests until each has at least its load, and then finishes the surplus."""
+    It can't choose a worker, so it starts requests until each has at least its load, and then finishes the surplus.
+    The other operations need no statistics, because a worker that's busier than all the others can never win."""
 
     topic = "balancer"
     objects = ("TwoChoices",)
@@ -153,9 +222,14 @@ class TwoChoices(Spec):
     examples: ClassVar = {
         "two_choices": ["count_choices({'A': 2, 'B': 1})", "count_choices({'A': 0, 'B': 2, 'C': 1, 'D': 3})"]
     }
-    cases_per_seed, length = 1, 0
+    cases_per_seed = 1
+    time_factor = 2
+    _isolation = Isolation("two_choices", revision=3, per_batch=4)
+    _hard_cases = (HardCases("_distribution", 4), HardCases("_many_workers", 2), HardCases("_backlog", 1))
     prelude = f"""
 import collections, random
+random.seed(0)
+{Balancer.prelude}
 def count_choices(in_flight):
     random.seed(repr(in_flight))  # so a submission always gets the same grade
     balancer, wanted, started = TwoChoices(list(in_flight)), collections.Counter(in_flight), collections.Counter()
@@ -190,3 +264,49 @@ def count_choices(in_flight):
             actual = counts.get(worker) if isinstance(counts, dict) else None
             label = _("Requests sent to {name}", name=worker)
             self.expect("two_choices", actual, expected, why, what=label, tolerance=tolerance)
+
+    @operation("balancer = TwoChoices({workers})")
+    def _new(self, result: Result, workers: list[str]) -> None:
+        self.assume(len(set(workers)) > 1)
+        self._active = dict.fromkeys(workers, 0)
+
+    @operation("start_requests(balancer, {count}, {now_s})")
+    def _start(self, result: Result, count: int, now_s: float) -> None:
+        choices = self.value_of("two_choices", result)
+        for chosen in choices if isinstance(choices, list) else [None]:
+            second_highest = sorted(self._active.values())[-2]
+            allowed = [worker for worker, load in self._active.items() if load <= second_highest]
+            if chosen not in allowed:
+                why = _("In flight: {active}.", active=self._active)
+                self.expect("two_choices", chosen, allowed[0], why, what="choose")
+            self._active[chosen] += 1
+        self.satisfied.add("two_choices")
+
+    @operation("finish_requests(balancer, {count}, {worker}, {now_s}, {ok})", ok=[True, False])
+    def _finish(self, result: Result, count: int, worker: str, now_s: float, ok: bool) -> None:
+        self.assume(0 < count <= self._active.get(worker, 0))
+        self._active[worker] -= count
+
+    def generate(self, rng: random.Random, scale: int = 1) -> Iterator[str]:
+        """Two workers' loads must even out, so the generator knows them without seeing the choices."""
+        now_s = 0.0
+        yield self.line("_new", rng, workers=rng.sample("AB", 2))
+        yield self.line("_start", rng, count=6 * scale, now_s=now_s)
+        for _round in range(4):
+            now_s += rng.choice([0, 1 / 3, 11, 90_000])
+            count = rng.randint(1, 3) * min(scale, 10)
+            yield self.line("_finish", rng, count=count, worker=rng.choice("AB"), now_s=now_s)
+            yield self.line("_start", rng, count=count + rng.choice([0, 2]), now_s=now_s)
+
+    def _backlog(self, rng: random.Random) -> Iterator[str]:
+        return self.generate(rng, scale=_MANY // 3)
+
+    def _distribution(self, rng: random.Random) -> Iterator[str]:
+        for names in ("ABC", "ABCD", "ABCDEF"):
+            yield self.line("count_choices", rng, loads=dict(zip(names, rng.sample(range(6), 6), strict=False)))
+        yield self.line("count_choices", rng)
+
+    def _many_workers(self, rng: random.Random) -> Iterator[str]:
+        """Only the least loaded workers get more than `NOISE` requests, so put one where sampling might miss it."""
+        loads = {name: rng.randint(1, 4) for name in _NAMES}
+        yield self.line("count_choices", rng, loads=loads | {_NAMES[-1]: 0})

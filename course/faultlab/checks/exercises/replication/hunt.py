@@ -1,7 +1,7 @@
 """Checks for the bug hunt (exercise 3.7): the learner's schedule exposes a bug, and their class fixes it.
 
-These aren't built on `Spec`. The same schedule has to run on both the original and the repaired class, and it's the
-learner's data, so it must never become code that the grader runs.
+Schedules aren't built on `Spec`. The same schedule has to run on both the original and the repaired class, and it's
+the learner's data, so it must never become code that the grader runs. `_hunt_specs.py` has the hard cases.
 """
 
 import ast
@@ -11,8 +11,10 @@ from functools import partial
 from typing import Any
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.replication._hunt_specs import RULE, SPECS
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
+from faultlab.checks.judging.engine import Engine
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.spec import show
@@ -81,7 +83,9 @@ def _parse_event(case: Case, number: int, event: Any) -> Event:
     return (name, *args)
 
 
-def _parse_case(case: Case, text: str) -> Schedule:
+def _parse_case(case: Case, engine: Engine, text: str) -> Schedule:
+    if f" = {case.given.__name__}(" in text:
+        return engine.parse(text)
     try:
         events = [ast.literal_eval(line.strip()) for line in text.splitlines() if line.strip()]
     except (SyntaxError, ValueError):
@@ -134,8 +138,11 @@ def _check_schedule(case: Case, t: Trial, _schedule: Schedule) -> None:
     t.expect(_exposes_bug(case, t, parse_plan(t, partial(events_of, case))), _(HOLDS))
 
 
-def _check_repair(case: Case, t: Trial, schedule: Schedule) -> None:
+def _check_repair(case: Case, engine: Engine, t: Trial, schedule: Schedule) -> None:
     """Run `schedule` on the repaired class. An empty one stands for the learner's own schedule."""
+    if schedule and isinstance(schedule[0], str):  # a program, not a list of events
+        engine.judge(RULE, t, schedule)
+        return
     own = parse_plan(t, partial(events_of, case), t.objects[1])
     # Otherwise, a failure card for the unchanged class would give the bug away.
     t.expect(_exposes_bug(case, t, own), _("Your fix is graded only once your schedule reproduces the bug."))
@@ -151,7 +158,7 @@ def _generate(name: str, rng: random.Random) -> Schedule:
     events = []
     for number, kind in enumerate(rng.choices(kinds, weights, k=rng.randint(4, 24))):
         if kind == "submit":
-            # The contract doesn't say whether two tasks with the same name are distinct, so every task has its own.
+            # Older copies don't say whether two tasks with the same name are distinct, so every task has its own.
             events.append([kind, f"t{number}"])
         else:
             events.append([kind, *map(rng.choice, DOMAINS[name].get(kind, ()))])
@@ -159,14 +166,16 @@ def _generate(name: str, rng: random.Random) -> Schedule:
 
 
 for _name, _case in CASES.items():
+    _engine = Engine(SPECS[_name])
     register(f"hunt.{_name}", title=TITLES[_name][0], examples=[[]])(partial(_check_schedule, _case))
     # `register` doesn't take `parse`, which reads a test case that's written as text.
     CHECKS[f"hunt.{_name}_repaired"] = Check(
         name=f"hunt.{_name}_repaired",
         title=TITLES[_name][1],
-        run=partial(_check_repair, _case),
+        run=partial(_check_repair, _case, _engine),
         examples=[[], *EXAMPLES[_name]],
         generate=partial(_generate, _name),
         hidden=HIDDEN,
-        parse=partial(_parse_case, _case),
+        parse=partial(_parse_case, _case, _engine),
+        _batch_cases=_engine.hard_cases,
     )

@@ -6,16 +6,21 @@ eligible if it has reached both.
 
 import random
 from collections.abc import Iterator
+from itertools import product
 from typing import ClassVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
 
 # Log positions, as (epoch, index).
 POSITIONS = [(1, 0), (1, 1), (1, 9), (1, 10), (1, 11), (1, 5_000_000), (2, 3), (2, 4), (2, 10), (3, 1)]
+# Around these, a number gets another digit, or overflows the field that it's packed into.
+_LIMITS = [10, 100, 256, 1000, 2**16, 10**9, 2**32, 2**53 + 1, 2**64]
+_MANY = 1_100
 REASONS = {"own_writes": N_("This user wrote at {seen}."), "no_way_back": N_("This user has already read at {seen}.")}
 
 
@@ -57,7 +62,9 @@ class Session(Spec):
             example("read((1, 9))", "read((2, 3))", "choose({'B': (2, 3)})", "choose({'B': (3, 1)})"),
         ],
     }
-    cases_per_seed = 12
+    cases_per_seed = 8
+    _isolation = Isolation("own_writes", revision=2, per_batch=15)
+    _hard_cases = (HardCases("_large_positions", 2), HardCases("_many_replicas", 4), HardCases("_long_session", 1))
 
     @operation("session = Session()")
     def new(self, result: Result) -> None:
@@ -96,6 +103,46 @@ class Session(Spec):
             self.require(rules, False, message)
         elif replicas:  # it rightly chose the primary over replicas that are all behind
             self.satisfied.add("spares_primary")
+
+    @operation("len([session.wrote(({epoch}, index)) for index in range(1, {stop})])")
+    def _wrote_many(self, result: Result, epoch: int, stop: int) -> None:
+        self.wrote(result, (epoch, stop - 1))
+
+    @operation("len([session.read(({epoch}, index)) for index in range(1, {stop})])")
+    def _read_many(self, result: Result, epoch: int, stop: int) -> None:
+        self.read(result, (epoch, stop - 1))
+
+    @operation("list(dict.fromkeys(session.choose({replicas}) for _ in range({count})))")
+    def _choose_many(self, result: Result, replicas: dict[str, tuple[int, int]], count: int) -> None:
+        for choice in result.value if isinstance(result.value, list) else [None]:
+            self.choose(Result(value=choice, error=result.error), replicas)
+
+    def _large_positions(self, rng: random.Random) -> Iterator[str]:
+        for method, limit in product(("wrote", "read"), _LIMITS):
+            epoch = rng.choice([2, *_LIMITS[:5]])
+            rising = [(epoch - 1, limit - 1), (epoch - 1, limit), (epoch - 1, limit + 9), (epoch, 1)]
+            yield self.line("new", rng)
+            for older, newer in (rising[:2], rising[2:]):
+                yield from (self.line(method, rng, position=one) for one in rng.sample([older, newer], 2))
+                yield from (self.line("choose", rng, replicas={"B": one}) for one in (older, newer))
+
+    def _many_replicas(self, rng: random.Random) -> Iterator[str]:
+        yield self.line("new", rng)
+        yield self.line(rng.choice(["wrote", "read"]), rng, position=(1, 7))
+        count = rng.choice([12, 40])
+        for eligible in (count - 1, rng.randrange(count)):
+            yield self.line("choose", rng, replicas={f"r{n}": (1, 6 + (n == eligible)) for n in range(count)})
+
+    def _long_session(self, rng: random.Random) -> Iterator[str]:
+        """Neither many reloads nor many late calls may make the session forget its position."""
+        for method in ("wrote", "read"):
+            yield self.line("new", rng)
+            yield self.line(method, rng, position=(2, 5))
+            for index in (4, 5, 4):
+                yield self.line("_choose_many", rng, replicas={"B": (2, index)}, count=_MANY)
+            for epoch, index in ((1, 4), (2, _MANY - 2)):
+                yield self.line(f"_{method}_many", rng, epoch=epoch, stop=_MANY)
+                yield self.line("choose", rng, replicas={"B": (2, index)})
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         positions = rng.sample(POSITIONS, 4)

@@ -1,0 +1,60 @@
+"""What a mistake costs in exercise 3.7, and which copies its newer rules apply to."""
+
+from dataclasses import replace
+
+import pytest
+
+from autograder.calibration import loading
+from autograder.calibration.harness import Bench
+from faultlab.checks import judging
+from tests.answers import answers, tasks
+
+
+def bench_of(topic, mutant):
+    return Bench(tasks()[topic], next(one for one in answers(topic) if one.name == mutant))
+
+
+def hidden_verdict(bench, name):
+    return bench.judge(replace(judging.find(name), examples=[]), [0])
+
+
+@pytest.mark.parametrize(
+    ("mutant", "status"), [("the_same_epoch_after_two_crashes", judging.WRONG), ("forgets_its_epochs", judging.RIGHT)]
+)
+def test_split_brain_also_costs_the_safety_check_once_the_controller_uses_its_disk(mutant, status):
+    assert hidden_verdict(bench_of("takeover", mutant), "takeover.most_advanced").status == status
+
+
+def test_an_eager_failover_is_charged_once():
+    assert bench_of("takeover", "two_misses").judge(judging.find("takeover.replaces"), []).status == judging.RIGHT
+
+
+def test_a_missed_expiry_is_not_blamed_on_tie_breaking():
+    task = tasks()["balancer"]
+    choice = "chosen = min(self.workers"
+    expire_one = "del self.failures[: bool(self.failures and self.failures[0][1] + 10 <= now_s)]\n        "
+    code = loading.substitute(task.reference, [(" and now_s < at_s + 10", ""), (choice, expire_one + choice)], "")
+    bench = Bench(task, loading.Candidate("answer", code))
+    assert [name for name in task.objects if not bench.judge(judging.find(name), [])] == ["balancer.failures"]
+
+
+@pytest.mark.parametrize(
+    ("name", "mutant"),
+    [
+        ("hunt.tasks_repaired", "changes_the_list_of_workers"),
+        ("session.own_writes", "empties_the_callers_dict"),
+        ("map_reduce.result", "sorts_the_keys"),
+        ("map_reduce.death", "any_error_is_a_death"),
+    ],
+)
+def test_an_older_copy_is_not_held_to_a_newer_rule(name, mutant):
+    bench = bench_of(name.partition(".")[0], mutant)
+    bench._subject._revisions = {}
+    assert hidden_verdict(bench, name).status == judging.RIGHT
+
+
+def test_a_hard_case_of_the_bug_hunt_replays():
+    bench, check = bench_of("hunt", "keeps_a_thousand_writes"), judging.find("hunt.client_repaired")
+    found = hidden_verdict(bench, check.name)
+    replayed = bench.judge(replace(check, examples=[check.parse(found.snippet.split('"""')[1])]), [])
+    assert (replayed.status, replayed.message) == (judging.WRONG, found.message)
