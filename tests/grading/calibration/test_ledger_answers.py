@@ -12,6 +12,7 @@ import pytest
 from autograder.calibration import harness, loading, mutation
 from autograder.reports.overview.mistakes import Mistakes
 from faultlab.checks import judging
+from faultlab.checks.exercises.ledger import _hard_cases
 from faultlab.checks.exercises.ledger.examples import ALICE, BILL
 from faultlab.checks.judging import _money
 from faultlab.live.postgres import untrusted
@@ -26,6 +27,7 @@ ANSWERS = answers("ledger")
 CORRECT = [answer for answer in ANSWERS if not answer.meant]
 SAMPLE = ("advisory_locks", "deadlock_retries", "serializable_with_retries")
 MUTANTS = [(answer,) for answer in ANSWERS if answer.meant]
+VISIBLE_MISTAKES = [(mutant,) for (mutant,) in MUTANTS if not mutant._passes_examples]
 SINGLE_MISTAKES = [(mutant,) for (mutant,) in MUTANTS if mutant.kind != loading.LAZY]
 LARGE_BACKLOGS = ("statement_has_one_page", "reconciles_the_latest_records")
 PRICED = ("limit_is_exclusive", "checks_status_without_lock", "key_scoped_to_parameters")
@@ -98,7 +100,19 @@ class Processor:
         return list(self.decided.values())
 
 
-@pytest.mark.parametrize("mutant", sampled(MUTANTS, lambda m: m.name not in LARGE_BACKLOGS, lambda m: m.name))
+@pytest.mark.parametrize("mutant", [mutant for (mutant,) in MUTANTS if mutant._passes_examples], ids=lambda m: m.name)
+def test_a_hard_case_finds_a_mutant_and_its_snippet_reproduces_the_failure(mutant, monkeypatch):
+    monkeypatch.setattr(_hard_cases, "_is_charged_elsewhere", lambda *args: False)  # it would run every example
+    bench, check = harness.Bench(TASK, mutant), judging.find(mutant.meant)
+    verdict = bench.judge(replace(check, examples=[], generate=None), [0])
+    assert verdict.status == judging.WRONG
+    assert verdict.loses_money == (mutant.kind == loading.SAFETY)
+    case = check.parse(verdict.snippet.split('"""')[1])
+    assert len(case) <= 10
+    assert bench.judge(replace(check, examples=[case]), []).message == verdict.message
+
+
+@pytest.mark.parametrize("mutant", sampled(VISIBLE_MISTAKES, lambda m: m.name not in LARGE_BACKLOGS, lambda m: m.name))
 def test_a_mutant_fails_a_visible_case_of_its_check(mutant):
     bench = harness.Bench(TASK, mutant)
     for check in map(judging.find, TASK.objects if mutant.meant == loading.EVERY else [mutant.meant]):

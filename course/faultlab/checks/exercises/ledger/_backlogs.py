@@ -10,8 +10,8 @@ from faultlab.checks.exercises.ledger.cases import _REPEATS_MAX, Step
 from faultlab.checks.exercises.ledger.scheduler import Run
 from faultlab.checks.judging import Trial
 
-# The methods that have to get through a whole backlog in one call.
-_DRAINING_METHODS = ("statement", "balance", "relay", "reconcile")
+# The methods that have to get through a whole backlog in one call, or to remember its oldest key.
+_DRAINING_METHODS = ("statement", "balance", "relay", "reconcile", "transfer")
 _SAMPLE_SIZE = 10  # how many keys to check at each end of a backlog
 
 

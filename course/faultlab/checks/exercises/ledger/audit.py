@@ -33,7 +33,13 @@ def expected_postings(model: Model, ledger: LedgerState) -> dict[str, Posting]:
     """Return the model's postings, plus the refunds that the service was free to post early and did."""
     keys = {entry.key for entry in ledger.entries}
     refunded = (key for key in model.bills if "declined" in model.statuses(key) and refund_key(key) in keys)
-    return model.postings | {refund_key(key): model.refund(key) for key in refunded}
+    postings = model.postings | {refund_key(key): model.refund(key) for key in refunded}
+    # Reconciliation may record a lost decline without any entries, and a client's retry then adds none.
+    for key, record in model.lost.items():
+        if record.status == "declined" and key not in keys:
+            postings.pop(key, None)
+            postings.pop(refund_key(key), None)
+    return postings
 
 
 def expected_balances(model: Model, ledger: LedgerState) -> dict[str, int]:

@@ -6,6 +6,7 @@ transfer(...), pay_bill(...), relay(), ...         call the service
 crash(transfer(...))                               crash the call after each of its steps in turn
 race(transfer(...), transfer(...))                 try the interleavings of two calls that have one preemption
 race(..., preemptions=2)                           try those with two as well, within 20 runs in all
+crash(..., after=3), race(..., schedule=[0, 3])    try only this crash point or schedule; a case can have many of these
 many(101, pending(...))                            repeat a step at least so often, with "-1", "-2", ... after its key
 switch_instance()                                  send later calls to the other of two instances
 tamper("DELETE FROM entries")                      run SQL that must have no effect
@@ -34,13 +35,13 @@ BILL = {"key": str, "account": str, "payee": str, "amount": int}
 # Calls that change the ledger. Only these can crash or race.
 WRITES: dict[str, dict[str, Any]] = {
     "transfer": {"key": str, "source": str, "target": str, "amount": int | float | str | None},
-    "pay_bill": BILL,
+    "pay_bill": BILL | {"amount": int | float | str | None},
     "relay": {},
     "reconcile": {},
 }
 PARAMETERS: dict[str, dict[str, Any]] = {
     **WRITES,
-    "account": {"account": str, "balance": int, "credit_limit": int},
+    "account": {"account": str, "balance": int, "credit_limit": int | None},
     "pending": BILL,
     "balance": {"account": str},
     "statement": {"account": str},
@@ -76,6 +77,20 @@ class Step(NamedTuple):
     @property
     def calls(self) -> "tuple[Step, ...]":
         return self.args if self.name in FAULTS else (self,)
+
+
+class _FixedFault(Step):
+    """A crash or race that runs only once. `point` has the step to crash after, or the race's schedule."""
+
+    point: tuple[int, ...] = ()
+
+    def __repr__(self) -> str:  # a case's repr identifies it in the cache
+        return f"{super().__repr__()} at {self.point}"
+
+
+def _is_explored(step: Step) -> bool:
+    """Return whether a step repeats its case for each crash point or interleaving."""
+    return step.name in FAULTS and not isinstance(step, _FixedFault)
 
 
 def literal(value: Any) -> str:
@@ -114,11 +129,12 @@ def parse(lines: Sequence[str]) -> list[Step]:
             step = _parse_step(ast.parse(line, mode="eval").body)
         except (SyntaxError, ValueError, TypeError, KeyError, RecursionError, MemoryError):
             raise ValueError(_("This isn't a valid step of a test case: {line}", line=brief(line))) from None
-        if step.name in FAULTS and any(earlier.name in FAULTS for earlier in steps):
+        faults = [fault for fault in (*steps, step) if fault.name in FAULTS]
+        if len(faults) > 1 and any(map(_is_explored, faults)):
             raise ValueError(_("A test case can have only one crash or race: {line}", line=brief(line)))
         if step.name == "account":
-            if step.args[0] in accounts or any(earlier.name != "account" for earlier in steps):
-                raise ValueError(_("Open each account once, before the other steps: {line}", line=brief(line)))
+            if step.args[0] in accounts:
+                raise ValueError(_("Open each account once: {line}", line=brief(line)))
             accounts.add(step.args[0])
         elif not all(_accounts_exist(call, accounts) for call in step.calls):
             raise ValueError(_("This step uses an account that the test case doesn't open: {line}", line=brief(line)))
@@ -166,6 +182,10 @@ def _parse_fault(name: str, node: ast.Call) -> Step:
             return Step(name, calls)
         case "race", [("preemptions", "1" | "2" as count)]:
             return Step(name, calls, preemptions=int(count))
+        case ("crash", [("after", text)]) | ("race", [("schedule", text)]):
+            fault = _FixedFault(name, calls)
+            fault.point = (int(text),) if name == "crash" else tuple(map(int, text.strip("[]").split(",")))
+            return fault
     raise ValueError
 
 

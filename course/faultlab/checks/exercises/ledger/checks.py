@@ -15,8 +15,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import cast
+from typing import NoReturn, cast
 
+from faultlab.checks.exercises.ledger import _hard_cases
 from faultlab.checks.exercises.ledger._edge_cases import BACKLOG, themes
 from faultlab.checks.exercises.ledger.cases import Step, lines_of, parse
 from faultlab.checks.exercises.ledger.examples import EXAMPLES, TOO_MUCH
@@ -28,7 +29,7 @@ from faultlab.checks.judging import Failed, Schedule, Trial, _money, register
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.side_by_side import printable
 from faultlab.checks.judging.subject import Ref, SubjectError
-from faultlab.checks.judging.trial import TOO_SLOW
+from faultlab.checks.judging.trial import MINIMIZED, TOO_SLOW
 from faultlab.i18n import N_, _
 
 TITLES = {
@@ -69,17 +70,28 @@ NEED_LOCKS = ("lost_update", "deadlock")
 
 
 def run(rule: str, trial: Trial, lines: Schedule) -> None:
+    if isinstance(lines, _hard_cases.HardCase):
+        if failure := _hard_cases.find_failure(rule, trial, lines):
+            trial.minimal_case, found = failure
+            trial.cause = TOO_SLOW if found.cause == TOO_SLOW else MINIMIZED
+            trial._loses_money = found._loses_money
+            _fail(trial, found)
+        return
     try:
         steps = parse(lines)
     except ValueError:
         return  # The shrinker deleted an account that the case needs.
     if violation := _chargeable_violation(rule, trial, steps, is_required=_is_part_of(lines, EXAMPLES[rule][0])):
         trial.cause = violation.cause
-        trial.side_by_side = violation.view
-        trial.traceback = violation.traceback
         trial.minimal_case = lines if violation.view else ()
         trial._loses_money = violation._loses_money and not _is_inherited(rule, trial, steps, violation)
-        raise Failed(printable(violation.message))
+        _fail(trial, violation)
+
+
+def _fail(trial: Trial, violation: Violation) -> NoReturn:
+    trial.side_by_side = violation.view
+    trial.traceback = violation.traceback
+    raise Failed(printable(violation.message))
 
 
 def _chargeable_violation(rule: str, trial: Trial, steps: Sequence[Step], is_required: bool) -> Violation | None:
@@ -213,5 +225,5 @@ def _controls_concurrency(trial: Trial, steps: Sequence[Step]) -> bool:
 for _rule, _title in TITLES.items():
     _name = f"ledger.{_rule}"
     register(_name, title=_title, examples=EXAMPLES[_rule], generate=GENERATORS[_rule], hidden=1)(partial(run, _rule))
-    CHECKS[_name] = replace(CHECKS[_name], parse=lines_of)
+    CHECKS[_name] = replace(CHECKS[_name], parse=lines_of, _batch_cases=partial(_hard_cases.batch_cases, _rule))
     _money.TASKS[_name] = _class_name(_rule)

@@ -102,6 +102,8 @@ def _describe_setup(step: Step) -> str:
     match step:
         case Step("account", (name, balance, 0)):
             return _("{account} has {balance}.", account=literal(name), balance=money(balance))
+        case Step("account", (name, balance, None)):
+            return _("{account} has {balance} and no credit limit.", account=literal(name), balance=money(balance))
         case Step("account", (name, balance, limit)):
             values = {"account": literal(name), "balance": money(balance), "limit": money(limit)}
             return _("{account} has {balance} and a credit limit of {limit}.", **values)

@@ -106,7 +106,12 @@ def retry_race(rng: Random) -> list[str]:
     names, setup = _accounts(rng, 2)
     (key,) = _keys(rng, 1)
     amount = _small_amount(rng)
-    return [*setup, f"race({line('transfer', key, *names, amount)}, {line('transfer', key, *names, amount + 1)})"]
+    # The two share no account, so only their key can make one of them wait.
+    first, second = (
+        line("transfer", key, names[0], "cash", amount),
+        line("transfer", key, names[1], "processor", amount),
+    )
+    return [*setup, f"race({first}, {second})"]
 
 
 def overdraft(rng: Random) -> list[str]:

@@ -7,7 +7,7 @@ from typing import Any, NoReturn
 from faultlab.checks.exercises.ledger import _backlogs, evidence, responses
 from faultlab.checks.exercises.ledger._losses import Attempt, loses_money
 from faultlab.checks.exercises.ledger.audit import MONEY_LOSSES, Entry, Finding, LedgerState, _total, audit
-from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, FAULTS, WRITES, Step
+from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, FAULTS, WRITES, Step, _FixedFault
 from faultlab.checks.exercises.ledger.checkpoints import Checkpoint, State
 from faultlab.checks.exercises.ledger.model import Model, after_call, after_crash, after_race
 from faultlab.checks.exercises.ledger.processor import Record
@@ -128,7 +128,8 @@ class Replay:
                 if limit and all(event.kind != "sql" for event in self.state.history.latest.events):
                     self._fail(Finding("account", _("open_account ran no SQL, so the account wasn't stored.")))
                 self.state.accounts.append(name)
-                self.state.models[0].limits[name] = limit
+                for model in self.state.models:
+                    model.limits[name] = limit
                 if balance:
                     # A name can be any text, but a key can't have a colon.
                     label = name if name.isalpha() and len(name) < 20 else len(self.state.accounts)
@@ -168,6 +169,8 @@ class Replay:
     def _execute(self, step: Step) -> Sequence[Outcome]:
         calls = [Call(call.name, call.args) for call in step.calls]
         start = len(self.run.events)
+        if isinstance(step, _FixedFault):
+            self.crash_after, self.schedule = step.point[0], step.point
         try:
             try:
                 if step.name == "race":
@@ -225,6 +228,8 @@ class Replay:
         if outcomes and step.calls[0].name in ("relay", "reconcile") and step.name != "race" and self.audits:
             for key in _backlogs.oldest_and_newest(list(state.models[0].bills)):
                 self._check_status(Step("payment_status", (key,)), self.rules, after=action)
+        if isinstance(step, _FixedFault):  # otherwise, each fault would double the number of models
+            state.models = [model for index, model in enumerate(state.models) if model not in state.models[:index]]
         state.history.add(action, before[0])
 
     def _audit(self, before: Model, judged: Sequence[tuple[Model, list[Finding]]], hint: str) -> None:

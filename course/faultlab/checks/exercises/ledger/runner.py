@@ -5,7 +5,7 @@ from contextlib import suppress
 from functools import partial
 
 from faultlab.checks.exercises.ledger import _backlogs
-from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, FAULTS, Step
+from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, Step, _is_explored
 from faultlab.checks.exercises.ledger.checkpoints import Checkpoint
 from faultlab.checks.exercises.ledger.interleavings import explore
 from faultlab.checks.exercises.ledger.replay import Replay, Violation
@@ -25,7 +25,7 @@ def first_violation(trial: Trial, steps: Sequence[Step], waived: frozenset[str] 
     key = ("ledger case", repr(steps), waived, *trial.objects)
     if key in trial.subject.memo:
         return None
-    fault = next((step for step in steps if step.name in FAULTS), None)
+    fault = next((step for step in steps if _is_explored(step)), None)
     replay = partial(Replay, trial, steps, waived)
     try:
         if fault is not None:

@@ -64,6 +64,8 @@ def test_a_damaged_case_is_parsed_or_rejected_in_one_line() -> None:
         ('account("a", 1, balance=2)', "isn't a valid step"),
         ('crash(account("a"))', "isn't a valid step"),
         ("race(relay(), relay(), preemptions=9)", "isn't a valid step"),
+        ("crash(relay(), after=[])", "isn't a valid step"),
+        ("crash(relay(), after=1)\ncrash(relay())", "only one crash or race"),
         ("many(5000, relay())", "isn't a valid step"),
         ("many(2, crash(relay()))", "isn't a valid step"),
         ('payment_status("k" * 10000000000)', "isn't a valid step"),

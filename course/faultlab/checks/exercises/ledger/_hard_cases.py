@@ -1,0 +1,89 @@
+"""Runs a check's batch of hard cases: `_combinations.py`, and then a long run from `_mixed_runs.py`.
+
+These cases depend on many rules at once. So that a mistake is charged only once, a failure counts only if the examples
+of this task and the earlier ones pass, and so do the hidden cases before it.
+"""
+
+import copy
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from functools import partial
+from random import Random
+
+from faultlab.checks.exercises.ledger._combinations import COMBINATIONS
+from faultlab.checks.exercises.ledger._mixed_runs import LENGTHS, RULES, Workload
+from faultlab.checks.exercises.ledger.cases import parse
+from faultlab.checks.exercises.ledger.replay import Violation
+from faultlab.checks.exercises.ledger.runner import first_violation
+from faultlab.checks.judging import Trial, _money
+from faultlab.checks.judging._minimize import minimize
+from faultlab.checks.judging.evidence import shared
+from faultlab.checks.judging.registry import CHECKS
+from faultlab.checks.judging.subject import SubjectError, named
+from faultlab.checks.judging.trial import TOO_SLOW
+
+SHRINK_RUNS_MAX = 60
+
+
+class HardCase(list[str]):
+    def __init__(self, lines: Iterable[str], batch: int) -> None:
+        super().__init__(lines)
+        self.batch = batch
+
+
+def batch_cases(rule: str, batch: int) -> Iterator[HardCase]:
+    for lines in COMBINATIONS.get(rule, ()):
+        yield HardCase(lines, batch)
+    if rule in LENGTHS:
+        yield HardCase(Workload(rule, Random(f"ledger.{rule}/batch {batch}")).generate(), batch)
+
+
+def find_failure(rule: str, trial: Trial, case: HardCase) -> tuple[list[str], Violation] | None:
+    """Return the minimized case and its violation, if this check pays for one."""
+    try:
+        violation = _violation(trial, case)
+        if violation is None or _is_charged_elsewhere(rule, trial, case.batch):
+            return None
+    except SubjectError:
+        return None  # A method isn't written yet, which its own check reports.
+    return (list(case), violation) if violation.cause == TOO_SLOW else _shrink(trial, list(case), violation)
+
+
+def _violation(trial: Trial, lines: list[str]) -> Violation | None:
+    return shared(trial, ("ledger violation", *lines), partial(first_violation, trial, parse(lines)))
+
+
+def _is_charged_elsewhere(rule: str, trial: Trial, batch: int) -> bool:
+    own_class = _money.TASKS[f"ledger.{rule}"]
+    for other in RULES:
+        check, is_earlier = CHECKS[f"ledger.{other}"], RULES.index(other) < RULES.index(rule)
+        class_name, probe = _money.TASKS[check.name], copy.copy(trial)
+        if class_name != own_class:
+            probe.objects = [named(class_name)]
+            if not is_earlier or not _is_defined(probe):
+                continue
+        cases = [*check.examples, *check.hidden_cases(batch), *(batch_cases(other, batch) if is_earlier else ())]
+        if any(_violation(probe, lines) for lines in cases):
+            return True
+    return False
+
+
+def _is_defined(trial: Trial) -> bool:
+    """In a notebook, a check can reach only the class that it's given."""
+    with suppress(SubjectError):
+        return bool(trial.subject.get(trial.objects[0], "__name__"))
+    return False
+
+
+def _shrink(trial: Trial, lines: list[str], violation: Violation) -> tuple[list[str], Violation]:
+    def still_fails(shorter: list[str]) -> bool:
+        nonlocal violation
+        with suppress(ValueError):  # the case has lost an account that it needs
+            found = _violation(trial, shorter)
+            if found and (found.cause, found._loses_money) == (violation.cause, violation._loses_money):
+                violation = found
+                return True
+        return False
+
+    lines = minimize(lines, still_fails, SHRINK_RUNS_MAX)
+    return lines, violation
