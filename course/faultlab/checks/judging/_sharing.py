@@ -58,7 +58,9 @@ class Guard:
         owner = getattr(function, "__self__", None)
         if isinstance(owner, self._classes):
             return lambda *args, **kwargs: self._call(function, owner, args, kwargs)
-        if any(function is item for item in self._objects):
+        name = getattr(function, "__name__", "")
+        is_static = any(getattr(cls, name, None) is function or cls is owner for cls in self._classes)
+        if is_static or any(function is item for item in self._objects):
             return lambda *args, **kwargs: self._call(function, None, args, kwargs)
         return function
 
