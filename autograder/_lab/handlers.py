@@ -79,6 +79,8 @@ class LearnerHandler(APIHandler):
         jobs = self.stress_jobs if "stress" in body else self.jobs
         if action == "cancel":
             jobs.cancel(name)
+        if action == "status":
+            await jobs.wait_for_event(name, body.get("job"), body.get("seen"))
         if action in ("status", "cancel"):
             return jobs.status(name, body.get("job"), body.get("seen"))
         if action != "labels":

@@ -18,6 +18,7 @@ from faultlab.i18n import _, language
 
 IDLE_S = 30 * 60  # An idle worker exits to free its memory. The sidebar asks for a new one when the learner is back.
 EVENT_BYTES_MAX = 128 * 2**20  # An event is one line, and asyncio's default limit for a line is 64 KiB.
+LONG_POLL_S = 0.3  # The sidebar sends Cancel between two polls, so this can't be much longer.
 WORKER_COMMAND = (sys.executable, "-P", "-m", "autograder._lab.worker")
 
 
@@ -32,6 +33,7 @@ class Job:
     id: str = field(default_factory=lambda: uuid.uuid4().hex)
     events: list[Json] = field(default_factory=list)
     is_canceled: bool = False
+    has_news: asyncio.Event = field(default_factory=asyncio.Event)
 
     @property
     def has_ended(self) -> bool:
@@ -82,6 +84,14 @@ class Jobs:
         events = job.events[seen:] if job_id == job.id and isinstance(seen, int) else []
         return {"job": job.id, "running": not job.has_ended, "events": events}
 
+    async def wait_for_event(self, name: str, job_id: object, seen: object) -> None:
+        """Briefly hold a poll that would return nothing, because frequent polling takes CPU from the judges."""
+        job = self._latest.get(name)
+        if job and job.id == job_id and seen == len(job.events) and not job.has_ended:
+            job.has_news.clear()
+            with contextlib.suppress(TimeoutError):
+                await asyncio.wait_for(job.has_news.wait(), LONG_POLL_S)
+
     def _enqueue(self, job: Job) -> None:
         task = asyncio.create_task(self._run(job))
         self._tasks.add(task)  # asyncio holds only a weak reference
@@ -126,6 +136,7 @@ class Jobs:
         worker.stdin.write(json.dumps(request).encode() + b"\n")
         while not job.has_ended and (line := await worker.stdout.readline()):
             job.events.append(json.loads(line))
+            job.has_news.set()
 
     def _dismiss_worker(self) -> None:
         if self._worker is not None:

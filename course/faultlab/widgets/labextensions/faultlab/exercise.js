@@ -295,11 +295,14 @@ class Exercise {
     this.draw();
     try {
       this.outcome = await run(({ phase, check, result }) => {
+        const isRepeat = Boolean(job.results[check]);
         if (check) job.results[check] = result;
         else job.phase = phase;
-        const finishes = (checks) => checks.some(({ id }) => id === check) && checks.every(({ id }) => job.results[id]);
-        if (finishes(this.#currentChecks) || this.tasks.some(({ checks }) => finishes(checks))) this.draw();
-        else this.#drawSoon();
+        const ends = (checks) => checks.some(({ id }) => id === check) && checks.every(({ id }) => job.results[id]);
+        // A full redraw takes CPU from the grader, so it waits until there's a whole step or task to show.
+        if (isRepeat) this.#drawSoon();
+        else if (ends(this.#currentChecks) || this.tasks.some(({ checks }) => ends(checks))) this.draw();
+        else this.sidebar.drawProgress();
       });
       await this.#load();
     } catch (error) {

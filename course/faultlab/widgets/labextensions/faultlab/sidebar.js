@@ -136,7 +136,7 @@ export class Sidebar {
   }
 
   draw() {
-    const { job, checks, isLoading, isGuided } = this.exercise;
+    const { job, isLoading, isGuided } = this.exercise;
     this.viewSwitch.textContent = this.say(isGuided ? "plainView" : "guidedView");
     this.#drawInstructions();
     if (isLoading) return;
@@ -148,14 +148,19 @@ export class Sidebar {
       return [h("p", {}, score, " ", outOf, " ", change), !job && meter(headline.score ?? 0, headline.points)];
     });
     this.caption.textContent = job ? "" : headline.caption;
-    redraw(this.progress, job?.phase ?? null, () => (job ? this.#progress(job.phase) : []));
-    const checksDone = Object.keys(job?.results ?? {}).length;
-    if (checksDone) Object.assign(this.progress.firstChild, { max: checks.length, value: checksDone });
+    this.drawProgress();
     const notes = job ? [] : this.#statusNotes(headline).flat().filter(Boolean);
     redraw(this.status, notes.map(({ textContent }) => textContent), () => notes);
     this.list.draw();
     this.exercise.stress.draw();
     this.tests.draw();
+  }
+
+  drawProgress() {
+    const { job, checks } = this.exercise;
+    redraw(this.progress, job?.phase ?? null, () => (job ? this.#progress(job.phase) : []));
+    const checksDone = Object.keys(job?.results ?? {}).length;
+    if (checksDone) Object.assign(this.progress.firstChild, { max: checks.length, value: checksDone });
   }
 
   #progress(phase) {
