@@ -6,6 +6,7 @@ from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.spec import equal
 from faultlab.i18n import N_, _
 from faultlab.models.objectives import RENAMED_KEYS
@@ -25,6 +26,18 @@ VALUE_RANGES: dict[str, list[Any]] = {  # the examples use the first value
     "decision_time": [0.5, 0, 0.25, 2],
     "verification_time": [1, 0, 0.625],
 }
+# The ranges of the hard cases' values, and the keys that they sometimes set to 0.
+_EXTREMES = {
+    "backup_interval": (0.1, 1_000),
+    "backup_duration": (0.02, 200),
+    "data_size": (0.3, 500_000),
+    "restore_rate": (0.3, 20_000),
+    "replay_rate": (0.1, 5_000),
+    "detection_time": (0.01, 200),
+    "decision_time": (0.01, 50),
+    "verification_time": (0.01, 50),
+}
+_MAY_BE_ZERO = ("backup_duration", "data_size", "wal_rate", "detection_time", "decision_time", "verification_time")
 # For answers written before the keys were renamed. One dict with both sets would break a function that unpacks it.
 # If both tries fail, the first error is raised, unless the second mentions no renamed key and so shows the real bug.
 ACCEPT_OLD_KEYS = f"""
@@ -45,6 +58,10 @@ def calls(archive_interval: float, **changes: float) -> list[str]:
     """Return two calls for one policy: first without WAL archiving, and then with it."""
     policy = {key: values[0] for key, values in VALUE_RANGES.items()} | changes
     return [f"worst_case({policy | {'archive_interval': interval}})" for interval in (None, archive_interval)]
+
+
+def _log_uniform(rng: random.Random, low: float, high: float) -> float:
+    return float(f"{low * (high / low) ** rng.random():.4g}")
 
 
 NIGHTLY = "\n".join(calls(0.25))
@@ -69,8 +86,10 @@ class Objectives(Spec):
     }
     _added_in: ClassVar = {("downtime", 1): 2}
     _contract = "backup_plan"  # the only revision that this exercise declares
+    _hard_cases = (HardCases("_awkward", 8), HardCases("_one_change_at_a_time", 1))
+    _isolation = Isolation("log", revision=3, per_batch=3)
     prelude = ACCEPT_OLD_KEYS
-    cases_per_seed = 3
+    cases_per_seed = 2
 
     def __init__(self) -> None:
         super().__init__()
@@ -113,6 +132,27 @@ class Objectives(Spec):
         if replay_ratio:
             why += f" {worst_moment}"
         self.expect(downtime_rule, downtime, expected_h, why, what="downtime", tolerance=TOLERANCE_H, keep_going=True)
+
+    def _awkward(self, rng: random.Random) -> Iterator[str]:
+        for zero in ("", *_MAY_BE_ZERO):
+            policy = {key: _log_uniform(rng, *limits) for key, limits in _EXTREMES.items()}
+            replay_rate, interval_h = policy["replay_rate"], policy["backup_interval"]
+            is_even = rng.random() < 0.1
+            policy["wal_rate"] = replay_rate if is_even else _log_uniform(rng, replay_rate / 500, replay_rate * 5)
+            if zero:
+                policy[zero] = 0
+            archive_h = rng.choice([interval_h, _log_uniform(rng, 0.001, interval_h), round(interval_h * 0.7, 3)])
+            yield from calls(min(archive_h, interval_h), **policy)
+
+    def _one_change_at_a_time(self, rng: random.Random) -> Iterator[str]:
+        """A cache between calls would have to take every key into account."""
+        yield from [*calls(0.25), *calls(0.5)]
+        for key, (_usual, *others) in VALUE_RANGES.items():
+            if others:
+                yield from calls(0.25, **{key: rng.choice(others)})
+        # A dict's order has no meaning.
+        policy = {key: values[0] for key, values in sorted(VALUE_RANGES.items())}
+        yield self.line("worst_case", rng, policy=policy)
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         policy = {key: rng.choice(values) for key, values in VALUE_RANGES.items() if key != "archive_interval"}

@@ -10,13 +10,16 @@ from string import ascii_lowercase
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.backup import _catalogs
 from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.i18n import N_, _
 from faultlab.models.backup import replay
 
 __getattr__ = retired_names(__name__)
 
 _LONG_CHAIN = 14  # the size of a generated catalog that has only one full backup
+_ROUNDING_H = 1e-9  # adding up durations is a fine way to reach the recovery point
 
 
 def backup(name: str, base: str | None, state: float, ok: bool = True) -> dict[str, Any]:
@@ -85,7 +88,10 @@ class Restore(Spec):
     }
     _added_in: ClassVar = dict.fromkeys([("newest", 4), ("damaged", 3), ("log", 5)], 2)
     _contract = "backup_plan"  # the only revision that this exercise declares
+    _hard_cases = (HardCases("_awkward", 30), HardCases("_large", 1), HardCases("_huge", 1, revision=3))
+    _isolation = Isolation("together", revision=3)
     prelude = _PRELUDE
+    cases_per_seed = 3
 
     @operation("plan_restore({backups}, {logs}, {target})", shrink=["backups", "logs"])
     def plan(self, result: Result, backups: list[dict[str, Any]], logs: list[Any], target: float) -> None:
@@ -132,6 +138,8 @@ class Restore(Spec):
             self.expect(suspects, result, (chains[best], reached), why)
         self.expect(suspects, names, chains[best], why, what="names")
 
+        if isinstance(point, float) and abs(point - reached) < _ROUNDING_H:
+            point = reached
         is_combined = features and (reached != states[best] or reached != point)
         suspects = ["together", "log"] if is_combined else ["log"]
         why = _("Backup {name} restores the database to {state}.", name=repr(best), state=states[best])
@@ -154,6 +162,26 @@ class Restore(Spec):
         if first_restorable != best:
             why = _("The planner tries them in order until one is restorable, so it needs them all, newest first.")
             self.expect("newest", result.value, expected, why, what="candidates")
+
+    @operation(f"plan_restore({_catalogs.HOURLY_BACKUPS}, {_catalogs.HOURLY_SEGMENTS}, {{target}})")
+    def _plan_hourly(self, result: Result, target: float, **shape: int) -> None:
+        corrupt = range(shape["bad_from"], shape["bad_to"])
+        backups = [
+            backup(str(hour), str(hour - 1) if hour % shape["links"] else None, hour, ok=hour not in corrupt)
+            for hour in range(shape["count"])
+        ]
+        self.plan(result, backups, [(hour, hour + 1) for hour in range(shape["hours"]) if hour != shape["gap"]], target)
+
+    def _awkward(self, rng: random.Random) -> Iterator[str]:
+        return (self.line("plan", rng, **values) for values in _catalogs.awkward(rng))
+
+    def _large(self, rng: random.Random) -> Iterator[str]:
+        for size in (35, 140):
+            yield from (self.line("_plan_hourly", rng, **values) for values in _catalogs.large(rng, size, links=size))
+
+    def _huge(self, rng: random.Random) -> Iterator[str]:
+        for size, links in ((300, 300), (1_100, 2)):
+            yield from (self.line("_plan_hourly", rng, **values) for values in _catalogs.large(rng, size, links))
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         # Each feature is off in a third of the cases. Otherwise, this is its probability per backup or WAL segment.
