@@ -173,8 +173,9 @@ def test_a_cache_answers_without_asking_until_its_content_is_too_old():
 
 
 @pytest.mark.parametrize(("policy", "answered"), [("refuse", False), ("serve", True)])
-def test_in_a_cut_a_cache_goes_on_with_old_content_unless_reads_are_to_be_refused(policy, answered):
-    result = run(Strategy(("a",), merge="set", cache_s=5, partition_read=policy), reads=5, keys=1)
+@pytest.mark.parametrize("ttl_s", [0, 5])
+def test_in_a_cut_a_cache_goes_on_with_old_content_unless_reads_are_to_be_refused(policy, answered, ttl_s):
+    result = run(Strategy(("a",), merge="set", cache_s=ttl_s, partition_read=policy), reads=5, keys=1)
     late = of(result, READ, "c", 16, 30)
     assert late and all((op.outcome == ANSWERED) is answered for op in late)
 

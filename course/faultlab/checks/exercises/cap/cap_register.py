@@ -3,7 +3,7 @@
 The message format is the learner's choice, so a verdict depends on what clients see (which node got which call, what it
 replied, and when), and on who sent a message to whom. Only `ap_at_once` and `cp_retry` also grade the stamps in
 `self.store`, because replies don't reveal them in a task's first step. Once a check has failed, `register_trace.py`
-looks for the cause.
+looks for the cause. Most of the hidden cases are the long random runs in `_ap_swarm.py` and `_cp_swarm.py`.
 
 1. In a timed run, each call comes from its own client, so calls to one node can overlap.
 2. In a scripted scenario, a fixed latency of 10 ms determines which messages arrive before a partition starts. Where
@@ -17,7 +17,7 @@ simple run. `wrong` and `explain` fail the check, and open the trace at the give
 """
 
 import random
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import pairwise
@@ -25,19 +25,27 @@ from typing import Any, NamedTuple, NoReturn
 
 from faultlab._compat import retired_names
 from faultlab._format import brief
+from faultlab.checks.exercises.cap._ap_swarm import APCrashSimulation, APSimulation
+from faultlab.checks.exercises.cap._cp_swarm import CPCrashSimulation, CPSimulation
+from faultlab.checks.exercises.cap._linearizability import describe_stale_read, first_nonlinearizable
 from faultlab.checks.exercises.cap.register_trace import Entry, Replicas, _key, _value, out_of_touch, stopped_sending
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations, same
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by
+from faultlab.checks.judging.nodes import Remote
 from faultlab.checks.judging.runs import explain, run, sound, wrong
 from faultlab.checks.judging.shapes import bare, exact_key
 from faultlab.i18n import N_, _, number
+from faultlab.sim.explore import explore
 from faultlab.sim.faults import Fault, crash, cut, delay, heal, loss, partition, random_faults, restart, skew
 from faultlab.sim.faults import Schedule as Faults
 from faultlab.sim.history import VIOLATED, causal_convergence, linearizable
 from faultlab.sim.history.recorded import recorded
+from faultlab.sim.host import Outcome, Step
 from faultlab.sim.latency import Constant, Uniform
+from faultlab.sim.node import Node
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import Property, Snapshot, _ignoring_messages, always
 from faultlab.sim.scenario import Client, Network, Scenario
@@ -193,13 +201,10 @@ def _expect_linearizable(t: Trial, trace: Trace, ops: Sequence[Op], durable: boo
         if op.kind == "reply":
             _check_write_reply(t, trace, op)
             _check_not_visible(t, trace, rejected, op)
-    stale = _first_nonlinearizable(ops)
+    stale = first_nonlinearizable(ops)
     if stale is None:
         return
-    template = N_("{node} replied to {call} with {got}, which isn't linearizable.")
-    text = _(template, node=stale.node, call=stale.call, got=brief(stale.value))
-    if expected := _allowed_values(ops, stale):
-        text += " " + _("Given the earlier responses, expected {expected}.", expected=" / ".join(expected))
+    text = describe_stale_read(ops, stale)
     _blame(t, trace, text, stale.index, Replicas(trace, ops, _key(stale)).cp_cause(stale.index, durable=durable))
 
 
@@ -216,30 +221,6 @@ def _check_not_visible(t: Trial, trace: Trace, rejected_writes: Iterable[Op], op
             replicas = Replicas(trace, [rejected], key)
             cause = min(replicas.without_quorum(), default=None) or replicas.rejected_too_late(rejected)
             _blame(t, trace, text, rejected.index, cause)
-
-
-def _first_nonlinearizable(ops: Sequence[Op]) -> Op | None:
-    """Return the first completed call that no linearization can explain."""
-    ordered = sorted(ops, key=lambda op: op.asked)
-    # Each is (position in the trace, history entry). The checker identifies an operation by its place in `ordered`.
-    events = [(op.asked, (op.at_s, "call", f"c{n}.1", op.call)) for n, op in enumerate(ordered)]
-    events += [(op.index, (op.back_s, op.kind, f"c{n}.1", op.value)) for n, op in enumerate(ordered) if op.kind]
-    events.sort(key=lambda pair: pair[0])
-    verdict = linearizable(recorded(entry for _event, entry in events))
-    return ordered[verdict.operations[0]] if verdict.status == VIOLATED else None
-
-
-def _allowed_values(ops: Sequence[Op], stale: Op) -> list[str]:
-    """Return the `repr` of each value that would have made this read linearizable."""
-    history = []
-    for op in ops:
-        if _key(op) == _key(stale) and op.asked < stale.index and op is not stale:
-            if op.kind == "reply" and op.index > stale.index:
-                op = replace(op, kind="")  # it was still pending
-            history.append(op)
-    written = [_value(op) for op in history if op.call[0] == WRITE]
-    reads = {repr(value): replace(stale, value=value) for value in [None, *written]}
-    return [text for text, candidate in reads.items() if not _first_nonlinearizable([*history, candidate])]
 
 
 def _check_provenance(t: Trial, trace: Trace, ops: Iterable[Op]) -> None:
@@ -329,7 +310,7 @@ ODD_VALUES = (0, "", False, 1, "one")
     title=N_("Every node serves reads and writes when nothing fails"),
     examples=[[[3, 1]], [[4, 2]], [[5, 3]]],
     generate=_random_cluster,
-    hidden=4,
+    hidden=1,
 )
 def cp_calls(t: Trial, schedule: Schedule) -> None:
     """Make random calls one at a time, then concurrent writes on one node, and then on two."""
@@ -367,7 +348,7 @@ def _random_majority(rng: random.Random) -> Schedule:
         ["fast clock"],
     ],
     generate=_random_majority,
-    hidden=5,
+    hidden=1,
 )
 def cp_majority(t: Trial, schedule: Schedule) -> None:
     """Call the majority while the other nodes are partitioned or down (1 s to 4 s), and then call those too."""
@@ -415,7 +396,7 @@ def _random_minority(rng: random.Random) -> Schedule:
     title=N_("Rejection: A node without a quorum rejects calls, and rejected writes have no effect"),
     examples=[[[3, "A", 1]], [[5, "BC", 2]], [[4, "AD", 3]]],
     generate=_random_minority,
-    hidden=5,
+    hidden=1,
 )
 def cp_refusal(t: Trial, schedule: Schedule) -> None:
     """Call a minority that's partitioned from 0.8 s to 5 s. Half of all messages are duplicated."""
@@ -444,7 +425,7 @@ def cp_refusal(t: Trial, schedule: Schedule) -> None:
     title=N_("A write that's interrupted by a partition either completes or has no effect"),
     examples=[[[3, 5]], [[3, 15]], [[3, 25]], [[3, 35]], [[5, 15]], [[5, 25]], [[5, 35]], ["not begun"]],
     generate=lambda rng: [[rng.randint(3, 5), rng.randint(1, 60)]],
-    hidden=5,
+    hidden=1,
 )
 def cp_begun(t: Trial, schedule: Schedule) -> None:
     """Isolate A `cut_ms` after it starts two writes, until `healed_s`. One of them writes 0 to a new key."""
@@ -534,7 +515,7 @@ STORIES = ("writer", "third", "seldom", *OF_THREE)  # the `cp_reads` scenarios t
         *([[scenario, 3, 1]] for scenario in ("two writers", "beside", *STEPS)),
     ],
     generate=lambda rng: [[rng.choice(STORIES), rng.choice([3, 5]), rng.randint(1, 10**6)]],
-    hidden=5,
+    hidden=1,
 )
 def cp_reads(t: Trial, schedule: Schedule) -> None:
     """Run a scenario in which replicas disagree, and then read from every node on a healthy network."""
@@ -582,7 +563,7 @@ def _read_scenario(scenario: str, names: str, rng: random.Random) -> tuple[list[
     title=N_("Lost and resent messages neither stall a call nor undo a write"),
     examples=[[[3, 0, 0.4]], [[5, 15, 0.4]], [[4, 25, 0.05]], ["disagreement"]],
     generate=lambda rng: [[rng.randint(3, 5), rng.randint(0, 40), round(rng.uniform(0.02, 0.45), 2)]],
-    hidden=4,
+    hidden=1,
 )
 def cp_retry(t: Trial, schedule: Schedule) -> None:
     """Drop all messages for `outage_s`, starting `after_ms` into three concurrent calls."""
@@ -663,7 +644,7 @@ _RANDOM_CRASHES = ("all", "one by one", "slow", "slow", "slow")
         *([[scenario, 3, 0]] for scenario in ("again", "begun", "stale read", "stale write", *STEPS_WITH_CRASHES)),
     ],
     generate=lambda rng: [[rng.choice(_RANDOM_CRASHES), rng.randint(3, 5), rng.randint(1, 10**6)]],
-    hidden=6,
+    hidden=1,
 )
 def cp_memory(t: Trial, schedule: Schedule) -> None:
     """Run a crash scenario, and then read both keys from every node."""
@@ -758,9 +739,17 @@ def _normalized_history(history: Sequence[tuple[str, str, Plain]]) -> Iterable[t
         yield float(position), kind, request, value
 
 
+class _StoppedClock(Remote):
+    """The model checker has no time, but the contract lets a register read its clock, for example to pace gossip."""
+
+    def each(self, steps: Sequence[Step]) -> Iterator[Outcome]:
+        return super().each([{**step, "now_s": 0.0} for step in steps])
+
+
 def _counterexample(t: Trial, invariant: Property, **options: Any) -> Trace | None:
     """Search for a run of three nodes that violates the invariant. Fail if a handler raises."""
-    result = t.explore(dict.fromkeys("ABC", t.objects[0]), [invariant], history=True, audit=False, **options)
+    steppers = dict.fromkeys("ABC", _StoppedClock(t.subject, t.objects[0]))
+    result = explore(dict.fromkeys("ABC", Node), [invariant], steppers=steppers, history=True, audit=False, **options)
     return sound(t, result.trace()) if result.paths else None
 
 
@@ -797,7 +786,7 @@ def _describe_responses(ops: Iterable[Op]) -> str:
     title=N_("Linearizability: One write and two reads stay consistent when messages are reordered"),
     examples=[["every order"], [["walks", 1]]],
     generate=lambda rng: [["walks", rng.randint(1, 10**6)]],
-    hidden=2,
+    hidden=1,
 )
 def cp_orders(t: Trial, schedule: Schedule) -> None:
     """Search "every order" of messages after the write's first round, or take seeded random "walks" from the start."""
@@ -816,8 +805,8 @@ def cp_orders(t: Trial, schedule: Schedule) -> None:
     "cap_register.cp_cost",
     title=N_("When nothing fails, calls stay within the message budget"),
     examples=[[[3, 1]], [[5, 2]]],
-    generate=_random_cluster,
-    hidden=2,
+    generate=lambda rng: [[count, rng.randint(1, 10**6)] for count in (3, 4)],
+    hidden=1,
 )
 def cp_cost(t: Trial, schedule: Schedule) -> None:
     """Alternate writes and reads. A call is allowed two rounds, but from revision 2 on, these reads get only one."""
@@ -826,7 +815,10 @@ def cp_cost(t: Trial, schedule: Schedule) -> None:
         asks: list[Ask] = []
         for i in range(8):
             node, at_s = rng.choice(names), 0.3 + 0.3 * i
-            asks.append(write(at_s, node, f"{node}{i}") if i % 2 == 0 else read(at_s, node))
+            # Hidden cases also read a key that was never written, and falsy values.
+            value = ODD_VALUES[i // 2] if t.hidden else f"{node}{i}"
+            key = "z" if t.hidden and i == 7 else "x"
+            asks.append(write(at_s, node, value) if i % 2 == 0 else read(at_s, node, key))
         trace, ops = _lenient_run(t, names, asks, until_s=8.0, network=QUICK, seed=seed)
         _expect_replies(t, trace, ops)
         _expect_linearizable(t, trace, ops)
@@ -872,8 +864,6 @@ def _run_storm(t: Trial, count: int, seed: int, extra_faults: Faults = ()) -> tu
     "cap_register.cp_storm",
     title=N_("The CP register stays linearizable under random crashes, partitions, and message loss"),
     examples=[[[5, 1]], [[3, 2]]],
-    generate=lambda rng: [[5, rng.randint(1, 10**6)]],
-    hidden=5,
 )
 def cp_storm(t: Trial, schedule: Schedule) -> None:
     for count, seed in schedule or [[3, 1]]:
@@ -944,7 +934,7 @@ def _random_partition(rng: random.Random) -> Schedule:
     title=N_("Rules 1 and 2: A node replies immediately and stamps its writes"),
     examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]]],
     generate=_random_partition,
-    hidden=4,
+    hidden=1,
 )
 def ap_at_once(t: Trial, schedule: Schedule) -> None:
     """Partition some nodes at 1 s, and all of them from 3 s to 5 s, when each must still read its own write."""
@@ -1036,7 +1026,7 @@ def _run_race(t: Trial, name: str) -> tuple[Trace, list[Op]]:
     title=N_("Every write reaches all nodes immediately on a healthy network"),
     examples=[[[3, 1]], [[5, 2]], [[2, 3]]],
     generate=lambda rng: [[rng.randint(2, 5), rng.randint(1, 10**6)]],
-    hidden=4,
+    hidden=1,
 )
 def ap_spreads(t: Trial, schedule: Schedule) -> None:
     for count, seed in schedule or [[3, 1]]:
@@ -1062,7 +1052,7 @@ def ap_spreads(t: Trial, schedule: Schedule) -> None:
     title=N_("Rule 4: Replicas converge within 2 s after a partition heals"),
     examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]], ["long"], ["many keys"], ["busy"], ["one way"]],
     generate=_random_partition,
-    hidden=5,
+    hidden=1,
 )
 def ap_heals(t: Trial, schedule: Schedule) -> None:
     """Write on both sides of a partition that lasts from 0.5 s to 4 s. A string names a `_check_catch_up` scenario."""
@@ -1114,7 +1104,7 @@ def _check_catch_up(t: Trial, scenario: str) -> None:
     title=N_("Rule 4: Nodes relay the values they receive"),
     examples=[[["B", "A", "C"]], [["C", "B", "A"]]],
     generate=lambda rng: [rng.sample("ABCDE", rng.choice([3, 4]))],
-    hidden=3,
+    hidden=1,
 )
 def ap_relay(t: Trial, schedule: Schedule) -> None:
     """Write on the first node of a chain, and connect each pair of neighbors in turn for 2 s."""
@@ -1158,7 +1148,7 @@ def _random_writers(rng: random.Random) -> Schedule:
         [["apart", 2, [["A", 10], ["B", 9]]]],
     ],
     generate=_random_writers,
-    hidden=5,
+    hidden=1,
 )
 def ap_last_writer(t: Trial, schedule: Schedule) -> None:
     for scenario, count, writers in schedule or [["apart", 2, [["A", 2], ["B", 1]]]]:
@@ -1208,7 +1198,7 @@ def _conflict_scenario(scenario: str, names: str, writers: Sequence[Any]) -> tup
     title=N_("Crash recovery: The AP register keeps the values it wrote and received"),
     examples=[[["own", "A"]], [["heard", "B"]], [["stamp", "A"]], [["own", "C"]], [["both", "B"]]],
     generate=lambda rng: [[rng.choice(["own", "heard", "stamp"]), rng.choice("ABC")]],
-    hidden=4,
+    hidden=1,
 )
 def ap_memory(t: Trial, schedule: Schedule) -> None:
     """Crash a node and restart it in isolation, so that it has to recover from its disk.
@@ -1250,7 +1240,7 @@ def ap_memory(t: Trial, schedule: Schedule) -> None:
     title=N_("Rules 2 and 3: The order of messages doesn't decide which write wins"),
     examples=[[1], [2], *([name] for name in _RACES)],
     generate=lambda rng: [rng.randint(1, 10**6)],
-    hidden=2,
+    hidden=1,
 )
 def ap_orders(t: Trial, schedule: Schedule) -> None:
     """Take seeded random walks through the message orders of three nodes, two of which get writes.
@@ -1295,8 +1285,6 @@ def _check_race(t: Trial, name: str) -> None:
     "cap_register.ap_storm",
     title=N_("The AP register converges after random crashes, partitions, and message loss"),
     examples=[[[5, 1]], [[3, 2]]],
-    generate=lambda rng: [[5, rng.randint(1, 10**6)]],
-    hidden=5,
 )
 def ap_storm(t: Trial, schedule: Schedule) -> None:
     """After the replicas have had time to converge, crash them all, so that the final reads come from their disks."""
@@ -1308,6 +1296,9 @@ def ap_storm(t: Trial, schedule: Schedule) -> None:
         final_reads = [op for op in ops if op.at_s >= _FINAL_READS_S]
         _expect_later_wins(t, trace, ops, final=_expect_agreement(t, trace, final_reads, healed_s=STORM_S))
 
+
+for _simulation in (APSimulation, APCrashSimulation, CPSimulation, CPCrashSimulation):
+    register_simulation(_simulation)
 
 # Names from earlier releases.
 played = _simulate

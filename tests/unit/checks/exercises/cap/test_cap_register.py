@@ -2,7 +2,6 @@
 here are edges that the contract leaves open, sentences, and what goes along with a verdict."""
 
 import json
-import random
 from functools import cache
 
 import pytest
@@ -153,8 +152,8 @@ def test_the_registers_of_the_course_pass_an_empty_schedule(name):
 def test_schedules_are_plain_data_that_the_seed_decides(name):
     found = judging.find(name)
     for seed in range(5):
-        schedule = found.generate(random.Random(seed))
-        assert schedule == found.generate(random.Random(seed)) == json.loads(json.dumps(schedule))
+        schedules = list(found.hidden_cases(seed))
+        assert schedules == list(found.hidden_cases(seed)) == json.loads(json.dumps(schedules))
     assert found.hidden > 0
 
 
@@ -267,6 +266,16 @@ def test_every_sentence_is_said_in_russian():
     use_language("ru")
     verdict = verdict_on("cap_register.cp_refusal", model.APRegister)
     assert "не собрав кворум" in verdict.message
+
+
+@pytest.mark.parametrize("name", ["cap_register.ap_orders", "cap_register.cp_orders"])
+def test_a_register_may_read_its_clock_in_the_model_checker(name):
+    class ReadsTheClock(getattr(model, object_of(name))):
+        def on_start(self, ctx):
+            super().on_start(ctx)
+            self.started_s = ctx.now_s
+
+    assert verdict_on(name, ReadsTheClock, with_schedule(name, [])).status == judging.RIGHT
 
 
 # What is asked of a trace
