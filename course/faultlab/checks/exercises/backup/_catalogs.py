@@ -2,6 +2,7 @@
 
 import random
 from collections.abc import Iterator
+from itertools import product
 from typing import Any
 
 Arguments = dict[str, Any]  # the values for one line of a test case
@@ -13,6 +14,20 @@ HOURLY_BACKUPS = (
     "for h in range({count})][::{order}]"
 )
 HOURLY_SEGMENTS = "[(h, h + 1) for h in range({hours}) if h != {gap}][::{order}]"
+
+
+def near_misses(rng: random.Random) -> Iterator[Arguments]:
+    """Yield calls in which any tolerance or rounding changes the result."""
+    for origin, hair in ((0, 0.004), (rng.uniform(1, 50), 1e-7), (490_000, 1e-4)):
+        first, second, third = (origin + number * hair for number in range(3))
+        old, new = ({"name": name, "base": None, "state": at, "ok": True} for name, at in (("a", first), ("b", second)))
+        for backups, target in product(([old, new], [new, old]), (first, third)):
+            yield {"backups": backups, "logs": [], "target": target}
+        after_gap = (third, origin + 2)
+        for logs, target in product(
+            ([after_gap], [(first, second), after_gap], [(first, third)]), (second, origin + 1)
+        ):
+            yield {"backups": [old], "logs": logs, "target": target}
 
 
 def awkward(rng: random.Random) -> Iterator[Arguments]:

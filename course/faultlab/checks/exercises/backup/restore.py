@@ -88,7 +88,12 @@ class Restore(Spec):
     }
     _added_in: ClassVar = dict.fromkeys([("newest", 4), ("damaged", 3), ("log", 5)], 2)
     _contract = "backup_plan"  # the only revision that this exercise declares
-    _hard_cases = (HardCases("_awkward", 30), HardCases("_large", 1), HardCases("_huge", 1, revision=3))
+    _hard_cases = (
+        HardCases("_near_misses", 1),
+        HardCases("_awkward", 30),
+        HardCases("_large", 1),
+        HardCases("_huge", 1, revision=3),
+    )
     _isolation = Isolation("together", revision=3)
     prelude = _PRELUDE
     cases_per_seed = 3
@@ -171,6 +176,9 @@ class Restore(Spec):
             for hour in range(shape["count"])
         ]
         self.plan(result, backups, [(hour, hour + 1) for hour in range(shape["hours"]) if hour != shape["gap"]], target)
+
+    def _near_misses(self, rng: random.Random) -> Iterator[str]:
+        return (self.line("plan", rng, **values) for values in _catalogs.near_misses(rng))
 
     def _awkward(self, rng: random.Random) -> Iterator[str]:
         return (self.line("plan", rng, **values) for values in _catalogs.awkward(rng))
