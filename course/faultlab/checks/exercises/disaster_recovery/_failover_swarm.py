@@ -13,10 +13,12 @@ from typing import ClassVar, NamedTuple
 from faultlab.checks.exercises.disaster_recovery._failover_workload import FailoverWorkload
 from faultlab.checks.exercises.disaster_recovery.failover_trace import RESEND_S, STEPS, USE, Run, Step
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm.cached_node import Cache, CachedNode
 from faultlab.checks.judging._swarm.cluster import COUNT_MAX
 from faultlab.checks.judging._swarm.lines import Lines, step
-from faultlab.checks.judging._swarm.simulation import Simulation, Violation
-from faultlab.checks.judging.evidence import seconds
+from faultlab.checks.judging._swarm.simulation import SHARED_STATE, Simulation, Violation
+from faultlab.checks.judging.evidence import seconds, shared
+from faultlab.checks.judging.nodes import Remote
 from faultlab.checks.judging.runs import Nodes
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import N_, _
@@ -82,6 +84,7 @@ class FailoverSimulation(Simulation):
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)
         self.process = Process()
+        self.cache: Cache = shared(t, CachedNode, dict)
         self.involves: set[str] = set()
         self.ever_acked: set[Step] = set()
         self.last_command: Step | None = None
@@ -93,7 +96,10 @@ class FailoverSimulation(Simulation):
         self.bad_resend: Violation | None = None
 
     def nodes(self, size: int) -> Nodes:
-        return {**around(), CONTROLLER: self.t.objects[0]}
+        return {**around(), CONTROLLER: partial(CachedNode, Remote(self.t.subject, self.t.objects[0]), self.cache)}
+
+    def refresh_links(self) -> None:
+        """No deadline here depends on how long a link has been reliable, so skip the cost of tracking that."""
 
     def shared_state_check(self) -> str:
         return WATCHES if applies(self.t, "failover", 2) else ""
@@ -102,6 +108,8 @@ class FailoverSimulation(Simulation):
         violation = super().run(schedule)
         if violation is None:
             return None
+        if violation.rule == SHARED_STATE:  # the handlers have to run again to reproduce this
+            self.cache.clear()
         if self.world.trace().of("duplicate"):
             self.involves.add(LOSSES)
         return Diagnosis(**vars(violation), involves=sorted(self.involves))
