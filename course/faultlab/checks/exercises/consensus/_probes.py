@@ -100,16 +100,21 @@ SAVED = ("log", "term", "voted_for")
 Probe = Callable[[Trial], Iterator[str]]
 
 
-def evaluate(t: Trial, line: str) -> Plain:
-    """Return the value of a call to one of the prelude's functions, or None if it raises."""
+def run_lines(t: Trial, lines: list[str], prelude: str) -> list[Plain]:
+    """Return each line's raw result, as [value, error, calls]."""
     limit_s = 0.6 * t.subject.answer_timeout_s  # the line must time out before the whole request does
-    options = (PRELUDE, 0, limit_s, limit_s, limit_s / t.subject.patience)
+    options = (prelude, 0, limit_s, limit_s, limit_s / t.subject.patience)
     watch, t.subject.watch = t.subject.watch, lambda kind, **what: None  # the learner can't repeat this call
     try:
-        results = t.subject.run_program([line], {"Mine": t.objects[0]}, *options)
+        results = t.subject.run_program(lines, {"Mine": t.objects[0]}, *options)
     finally:
         t.subject.watch = watch
-    match results:
+    return results if isinstance(results, list) else []
+
+
+def evaluate(t: Trial, line: str, prelude: str = PRELUDE) -> Plain:
+    """Return the value of a call to one of the prelude's functions, or None if it raises."""
+    match run_lines(t, [line], prelude):
         case [[value, None, _]]:
             return value
     return None

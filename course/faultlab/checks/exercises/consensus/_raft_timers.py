@@ -26,20 +26,24 @@ def violations(trace: Trace) -> Breaches:
             is_running[step.node] = timer_changes["election"] is not None
         elif (step.kind, step.given) == ("timer", "election"):
             is_running[step.node] = False
-        if step.kind != "deliver" or after["role"] == LEADER:
-            continue
-        if not is_running[step.node]:
-            text = N_(
-                "Election timer: {node} has no election timer running after it handled `{kind}` from {other}, so it "
-                "can't start an election. Every follower and candidate needs one, including a leader that steps down."
-            )
-            yield step.at, _(text, node=step.node, kind=step.given[0], other=step.other)
-        elif "election" in timer_changes and before["role"] != LEADER and not _may_reset(step, before):
-            rule = _(
-                "A follower or candidate may reset it only when it starts an election, grants a vote, or receives "
-                "AppendEntries from the current leader. Extra resets let nodes that can't win hold back one that can."
-            )
-            yield step.at, f"{_describe_reset(step, before)} {rule}"
+        yield from after_delivery(step, before, after, is_running[step.node], "election" in timer_changes)
+
+
+def after_delivery(step: Handled, before: Fields, after: Fields, is_running: bool, was_set: bool) -> Breaches:
+    if step.kind != "deliver" or after["role"] == LEADER:
+        return
+    if not is_running:
+        text = N_(
+            "Election timer: {node} has no election timer running after it handled `{kind}` from {other}, so it "
+            "can't start an election. Every follower and candidate needs one, including a leader that steps down."
+        )
+        yield step.at, _(text, node=step.node, kind=step.given[0], other=step.other)
+    elif was_set and before["role"] != LEADER and not _may_reset(step, before):
+        rule = _(
+            "A follower or candidate may reset it only when it starts an election, grants a vote, or receives "
+            "AppendEntries from the current leader. Extra resets let nodes that can't win hold back one that can."
+        )
+        yield step.at, f"{_describe_reset(step, before)} {rule}"
 
 
 def _may_reset(step: Handled, before: Fields) -> bool:

@@ -6,7 +6,8 @@ mistake in one class costs nothing in the other, except in the checks of both.
 
 Three ways to look (`judging/paxos_rules.py` has the judgement): runs in virtual time, in which each handler is held to
 the contract; the model checker, from the start and from staged ways that lead close to where a rule matters; and runs
-under random faults, of which only the outcome is judged.
+under random faults, of which only the outcome is judged. Grading adds long random runs of each role
+(`_paxos_swarm.py`) and decisions at large sizes (`_paxos_scale.py`).
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from contextlib import suppress
 from functools import partial
 from typing import NoReturn
 
-from faultlab.checks.exercises.consensus import _paxos_retries, _probes
+from faultlab.checks.exercises.consensus import _paxos_retries, _paxos_scale, _paxos_swarm, _probes, _scale
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.paxos_rules import (
     ANSWER,
@@ -49,6 +50,7 @@ from faultlab.checks.exercises.consensus.paxos_rules import (
 from faultlab.checks.exercises.consensus.searching import CachedRemote, memo, remote, search
 from faultlab.checks.judging import Failed, Schedule, Trial, register
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.nodes import Remote
 from faultlab.checks.judging.runs import Nodes, run, sound, wrong
 from faultlab.checks.judging.subject import Ref
@@ -260,15 +262,6 @@ def _apart_from_accepting(t: Trial, schedule: Schedule, learners: int = 0) -> tu
     return trace, [breach for breach in found if breach.at < end or breach.about == TOLD]
 
 
-def _steps(rng: random.Random, words_: Sequence[str], count: int) -> Schedule:
-    """A way of some messages of low rounds, in any order; "restart" stands for a crash."""
-    found: Schedule = []
-    for _step in range(count):
-        word = rng.choice(words_)
-        found.append([word] if word == "restart" else [word, rng.choice(COURIERS), rng.randint(1, 3)])
-    return found
-
-
 @register(
     "paxos.promise",
     title=N_("Rules 1 and 3: An acceptor promises higher ballots and ignores lower ones"),
@@ -281,8 +274,6 @@ def _steps(rng: random.Random, words_: Sequence[str], count: int) -> Schedule:
         ["a promise after an accepted value"],
         ["a promise is stored first"],
     ],
-    generate=lambda rng: _steps(rng, ["prepare"], 6),
-    hidden=4,
 )
 def promise(t: Trial, schedule: Schedule) -> None:
     """The schedule: the prepares that arrive."""
@@ -304,8 +295,6 @@ def promise(t: Trial, schedule: Schedule) -> None:
         [["accept", "p2", 1], ["prepare", "p1", 2], ["accept", "p1", 2], ["prepare", "p3", 2]],
         [["accept", "p1", 1, ""], ["prepare", "p2", 1]],
     ],
-    generate=lambda rng: [*_steps(rng, ["prepare", "accept"], 6), ["accept", "p1", 4], ["prepare", "p2", 5]],
-    hidden=4,
 )
 def report(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive."""
@@ -325,8 +314,6 @@ def report(t: Trial, schedule: Schedule) -> None:
         SAME_VALUE,
         [["prepare", "p1", 1], ["restart"], ["accept", "p1", 1], ["restart"], ["accept", "p2", 2]],
     ],
-    generate=lambda rng: [*_steps(rng, ["prepare", "accept", "accept"], 6), ["accept", "p2", 4], ["accept", "p1", 4]],
-    hidden=4,
 )
 def accept(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive."""
@@ -338,8 +325,6 @@ def accept(t: Trial, schedule: Schedule) -> None:
     "paxos.told",
     title=N_("Rule 2: The proposer and every learner each get one `accepted` message"),
     examples=[[0, ["prepare", "p1", 1], ["accept", "p1", 1]], [2, ["prepare", "p2", 1], ["accept", "p2", 1]]],
-    generate=lambda rng: [rng.randint(1, 3), *_steps(rng, ["prepare", "accept"], 4), ["accept", "p1", 4]],
-    hidden=2,
 )
 def told(t: Trial, schedule: Schedule) -> None:
     """The schedule: how many learners there are, and the messages that arrive."""
@@ -348,16 +333,6 @@ def told(t: Trial, schedule: Schedule) -> None:
     for breach in found:
         if breach.about == TOLD:
             _blame(t, trace, breach)
-
-
-def _make_memory(rng: random.Random) -> Schedule:
-    return [
-        *_steps(rng, ["prepare", "accept"], 3),
-        ["restart"],
-        *_steps(rng, ["prepare", "accept"], 2),
-        ["restart"],
-        *_steps(rng, ["prepare", "accept"], 3),
-    ]
 
 
 @register(
@@ -371,8 +346,6 @@ def _make_memory(rng: random.Random) -> Schedule:
         [*SAME_VALUE, ["restart"]],
         ["a value is stored first"],
     ],
-    generate=_make_memory,
-    hidden=5,
 )
 def memory(t: Trial, schedule: Schedule) -> None:
     """The schedule: the messages that arrive, and restarts. Before the first restart nothing is judged."""
@@ -480,17 +453,10 @@ def scripted(t: Trial, schedule: Schedule, about: Sequence[str]) -> Schedule:
     return [step for step in schedule if not isinstance(step, str)]
 
 
-def _make_ballots(rng: random.Random) -> Schedule:
-    crashes = sorted(rng.uniform(0.02, 1.2) for _crash in range(rng.randint(1, 3)))
-    return [[round(at_s, 3) for at_s in crashes] + [rng.randint(1, 10**6)]]
-
-
 @register(
     "paxos.ballots",
     title=N_("Rule 5: Each ballot has its proposer's name and a higher round, even after a crash"),
     examples=[["a second client in phase 2"], [[1]], [[0.05, 1]], [[0.25, 0.9, 2]]],
-    generate=_make_ballots,
-    hidden=4,
 )
 def ballots(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run the moments at which the proposer crashes, and a seed. It hears nothing until
@@ -503,17 +469,10 @@ def ballots(t: Trial, schedule: Schedule) -> None:
         all_answered(t, trace, ["c1"])
 
 
-def _make_majority(rng: random.Random) -> Schedule:
-    acceptors = rng.randint(2, 6)
-    return [[acceptors, rng.randint(0, (acceptors - 1) // 2), rng.randint(1, 10**6)]]
-
-
 @register(
     "paxos.majority",
     title=N_("Rule 6: A proposer sends `accept` as soon as a quorum has promised, and no earlier"),
     examples=[[[1, 0, 1]], [[3, 1, 1]], [[4, 0, 2]], [[4, 1, 3]], [[5, 2, 4]], ["a vote after the retry"]],
-    generate=_make_majority,
-    hidden=5,
 )
 def majority(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run how many acceptors there are, how many are down, and a seed. Messages are so late that
@@ -542,11 +501,6 @@ PASTS = [
 ]
 
 
-def _make_pasts(rng: random.Random) -> list[list[Plain] | None]:
-    kinds = [None, OLD, OLD, NEW, NEW] + [LATER] * rng.randint(0, 1)
-    return [rng.choice(kinds) for _acceptor in range(rng.choice([3, 4, 5]))]
-
-
 _QUORUM = "only a quorum counts"
 
 
@@ -562,8 +516,6 @@ def _waits_for_quorum(t: Trial) -> None:
     "paxos.adopt",
     title=N_("Rule 6: A proposer adopts the value with the highest reported ballot, or else a client's"),
     examples=[*([[pasts, seed]] for seed, pasts in enumerate(PASTS)), ["promises after a restart"], [_QUORUM]],
-    generate=lambda rng: [[_make_pasts(rng), rng.randint(1, 10**6)]],
-    hidden=8,
 )
 def adopt(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run what each acceptor has accepted before ([round, name, value] or nothing), and a seed.
@@ -589,8 +541,6 @@ def adopt(t: Trial, schedule: Schedule) -> None:
         [[[EMPTY, EMPTY, None], 4]],
         ["a second client in phase 2", "a vote before the retry", "a vote after the retry"],
     ],
-    generate=lambda rng: [[rng.choice([_make_pasts(rng), [None] * rng.randint(2, 5)]), rng.randint(1, 10**6)]],
-    hidden=6,
 )
 def answer(t: Trial, schedule: Schedule) -> None:
     """The schedule as in `adopt`. The network is slow and loses votes; the third client comes when all is over."""
@@ -608,8 +558,6 @@ LONG_CUT = "a long cut"
     "paxos.retry",
     title=N_("Rules 8 and 9: A proposer retries with exponential backoff and jitter"),
     examples=[[[0.0, 1]], [[4.0, 2]], [LONG_CUT]],
-    generate=lambda rng: [[round(rng.uniform(1.0, 6.0), 2), rng.randint(1, 10**6)]],
-    hidden=4,
 )
 def retry(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run until when no acceptor can be reached, and a seed. A run of 6 s is always among them:
@@ -714,7 +662,7 @@ DUEL_S = 20.0
     "paxos.duel",
     title=N_("Rule 8: Competing proposers don't livelock, even on a slow network"),
     examples=[[[2, 0.01, 1]], [[3, 0.05, 1]], [[1, 0.3, 1]]],
-    generate=lambda rng: [[rng.randint(2, 4), rng.choice([0.02, 0.05, 0.1, 0.2]), rng.randint(1, 10**6)]],
+    generate=lambda rng: [[rng.randint(2, 4), rng.choice([0.02, 0.05, 0.1]), rng.randint(1, 10**6)]],
     hidden=4,
 )
 def duel(t: Trial, schedule: Schedule) -> None:
@@ -915,3 +863,9 @@ def _one_outcome(t: Trial, trace: Trace, values: Sequence[Plain]) -> None:
         t.keep(trace, broken - 1)
         _unsafe(t, trace, said[promise_.name], _submitted(t, trace))
         wrong(t, trace, said[promise_.name], broken - 1)
+
+
+register_simulation(_paxos_swarm.AcceptorSimulation)
+register_simulation(_paxos_swarm.ProposerSimulation)
+for _name, _suite in _paxos_scale.SUITES.items():
+    _scale.extend(_name, _suite)

@@ -14,6 +14,7 @@ A check takes the class of its step, runs three to five nodes of it in the judge
 5. Cases (`judging/raft_decisions.py`) hold single decisions to the contract. Most come first among the examples,
    because their cards name the decision and not the harm that comes of it later.
 6. Whatever fails, `raft_diagnosis` looks for the first rule violation in the trace, and the card leads with that.
+7. Grading adds long random runs (`_raft_swarm.py`) and decisions at large sizes (`_raft_scale.py`).
 """
 
 from __future__ import annotations
@@ -29,8 +30,11 @@ from typing import Any
 from faultlab._compat import old_signature
 from faultlab.checks.exercises.consensus import (
     _probes,
+    _raft_scale,
     _raft_steps,
+    _raft_swarm,
     _raft_timers,
+    _scale,
     raft_decisions,
     raft_diagnosis,
     raft_view,
@@ -51,6 +55,7 @@ from faultlab.checks.exercises.consensus.raft_view import (
 from faultlab.checks.exercises.consensus.raft_view import HANDLED as HANDLED  # re-exported for compatibility
 from faultlab.checks.exercises.consensus.searching import _OnDemand, memo, remote, search
 from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register, runs
+from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.nodes import Remote, RemoteNode
 from faultlab.checks.judging.shapes import bare
 from faultlab.checks.judging.subject import SubjectError, SubjectLost
@@ -593,7 +598,7 @@ SAFE_ELECTIONS = ("two timeouts", "rivals", "four nodes", "old votes", "votes of
     "raft.election_safety",
     title=N_("There's at most one leader per term"),
     examples=shown(*SAFE_ELECTIONS),
-    generate=lambda rng: orders(rng, *SAFE_ELECTIONS),
+    generate=lambda rng: orders(rng, *rng.sample(SAFE_ELECTIONS, 2)),
     hidden=1,
 )
 @_by_step(ELECTION)
@@ -630,7 +635,7 @@ OF_TERMS = (promised.ONE_VOTE, promised.TERMS_GROW, promised.TERMS_EXCHANGED)
     "raft.terms",
     title=N_("Nodes adopt higher terms, and a node's term never decreases"),
     examples=shown("a candidate is two terms behind", "an old question", "an old leader"),
-    generate=lambda rng: [*orders(rng, "an old question", "an old leader"), ["faults", rng.randrange(10**6)]],
+    generate=lambda rng: orders(rng, "an old question", "an old leader"),
     hidden=1,
 )
 @_by_step(ELECTION)
@@ -955,30 +960,13 @@ def figure_8(t: Trial, situation: str, order: str) -> None:
     "raft.append_only",
     title=N_("A leader never deletes or changes its own entries"),
     examples=shown("a leader is refused"),
-    generate=lambda rng: [*orders(rng, "a leader is refused"), ["faults", rng.randrange(10**6)]],
+    generate=lambda rng: orders(rng, "a leader is refused"),
     hidden=1,
 )
 @_by_step(REPLICATION, raft_decisions.votes, raft_decisions.commits)
 def append_only(t: Trial, name: str, value: Any) -> None:
-    if name in STORIES:
-        trace, formed = told(t, REPLICATION, name, value)
-        raft_view.hold(t, formed, trace, (promised.LEADER_APPEND_ONLY,))
-    else:
-        _torn(t, value)
-
-
-def _torn(t: Trial, seed: int) -> None:
-    """Five nodes that are cut apart again and again, and clients on all sides."""
-    until_s = 2.8
-    calls = [[("write", "x", 100 * i + k) for k in range(16)] for i in range(2)]
-    clients = [
-        Client(f"c{i}", asked, to=list(NAMES[i:] + NAMES[:i]), start_s=0.5, pause_s=0.05, timeout_s=0.15)
-        for i, asked in enumerate(calls)
-    ]
-    faults = random_faults(seed, NAMES, until_s, crashes=2, partitions=4, repair_s=(0.3, 0.7), calm_s=0.3)
-    trace, formed = ran(t, REPLICATION, seed, until_s, faults=faults, clients=clients, rough=True)
+    trace, formed = told(t, REPLICATION, name, value)
     raft_view.hold(t, formed, trace, (promised.LEADER_APPEND_ONLY,))
-    _something(t, trace, formed)
 
 
 @register(
@@ -1156,7 +1144,7 @@ def _calls_and_answers(seed: int, count: int = 6) -> tuple[list[Plain], list[Pla
     "raft.applied",
     title=N_("All nodes apply the same entries in the same order, even after a restart"),
     examples=shown("a call on its way", "an entry that was given up"),
-    generate=lambda rng: [*orders(rng, "an entry that was given up"), ["restarts", rng.randrange(10**6)]],
+    generate=lambda rng: orders(rng, "an entry that was given up"),
     hidden=1,
 )
 @_by_step(RAFT)
@@ -1168,28 +1156,10 @@ def applied(t: Trial, name: str, value: Any) -> None:
         }
         explored(t, name, value, [*promises(Reader(RAFT), promised.STATE_MACHINE_SAFETY), done], words)
         return
-    trace, formed = told(t, RAFT, name, value) if name in STORIES else _restarted(t, value)
+    trace, formed = told(t, RAFT, name, value)
     raft_view.hold(t, formed, trace, (promised.STATE_MACHINE_SAFETY,))
     if not any(fields.get("last_applied") for fields in formed.state(len(formed) - 1).values()):
         runs.wrong(t, trace, _("No node had applied any entries by the end of the run."))
-
-
-def _restarted(t: Trial, seed: int) -> tuple[Trace, Trace]:
-    """Three nodes under load. One is cut off, then all crash, one after the other, and come back with their disks."""
-    names, back_s = NAMES[:3], 1.6
-    lone = Random(seed).choice(names)
-    faults = [[crash(name, 1.2 + 0.01 * i), restart(name, back_s)] for i, name in enumerate(names)]
-    clients = writers(seed, names, 2, 9, start_s=0.4, pause_s=0.08)
-    # In the term of the leader after the restart there must be something to commit.
-    late = [("write", "z", i) for i in range(20)]
-    clients.append(Client("late", late, to=list(names), start_s=back_s + 0.2, pause_s=0.05, timeout_s=0.2, retry=True))
-
-    def again(up: Mapping[str, NodeView], trace: Trace) -> bool:
-        return trace.end_s > back_s + 0.1 and all(view.last_applied > 2 for view in up.values())
-
-    end_s = back_s + LEADER_WITHIN_S + 0.5
-    cuts = _apart(names, lone, 0.9, back_s)
-    return ran(t, RAFT, seed, end_s, 3, faults=[*faults, *cuts], clients=clients, done=again)
 
 
 @register(
@@ -1269,8 +1239,6 @@ AGAIN = ("impatient", "answers are lost", "the leader is lost", "too late", "an 
     "raft.sessions",
     title=N_("A retried request is executed once, and every retry gets its result"),
     examples=[*shown("a number is skipped"), *([[name, 1]] for name in (*AGAIN, "a third time"))],
-    generate=lambda rng: [[name, rng.randrange(10**6)] for name in AGAIN],
-    hidden=1,
 )
 @_by_step(RAFT)
 def sessions(t: Trial, name: str, value: Any) -> None:
@@ -1499,25 +1467,13 @@ def _leader_lost(t: Trial, seed: int) -> None:
     "raft.reads",
     title=N_("Reads never return stale data"),
     examples=shown("an old leader is asked"),
-    generate=lambda rng: [*orders(rng, "an old leader is asked"), ["cut off", rng.randrange(10**6)]],
+    generate=lambda rng: orders(rng, "an old leader is asked"),
     hidden=1,
 )
 @_by_step(RAFT)
 def reads(t: Trial, name: str, value: Any) -> None:
-    if name in STORIES:
-        trace, _formed = told(t, RAFT, name, value)
-        consistent(t, trace, 2)
-        return
-    # Every node is cut off in its turn, with a client at its side that goes on reading.
-    names = NAMES[:3]
-    cuts = [_apart(names, one, 0.8 + 0.5 * i, 1.2 + 0.5 * i) for i, one in enumerate(Random(value).sample(names, 3))]
-    clients = [
-        Client(f"at {one}", [("read", "x")] * 9, to=one, start_s=0.7, pause_s=0.1, timeout_s=0.1) for one in names
-    ]
-    writes = [("write", "x", i) for i in range(12)]
-    clients.append(Client("writer", writes, to=list(names), start_s=0.5, pause_s=0.1, timeout_s=0.15, retry=True))
-    trace, _formed = ran(t, RAFT, value, 2.3, 3, faults=cuts, clients=clients)
-    consistent(t, trace, 1)
+    trace, _formed = told(t, RAFT, name, value)
+    consistent(t, trace, 2)
 
 
 EVERYTHING = (
@@ -1537,8 +1493,6 @@ EVERYTHING = (
     "raft.faults",
     title=N_("All guarantees hold under crashes, partitions, and lost or duplicated messages"),
     examples=[[["faults", 1], ["faults", 17]]],
-    generate=seeded("faults"),
-    hidden=1,
 )
 @_by_step(RAFT)
 def faults(t: Trial, _name: str, seed: int) -> None:
@@ -1555,8 +1509,6 @@ def faults(t: Trial, _name: str, seed: int) -> None:
     "raft.recovery",
     title=N_("Service resumes within 2 seconds of a quorum becoming available"),
     examples=[[["calm", 1]]],
-    generate=seeded("calm"),
-    hidden=1,
 )
 @_by_step(RAFT)
 def recovery(t: Trial, _name: str, seed: int) -> None:
@@ -1590,6 +1542,10 @@ def recovery(t: Trial, _name: str, seed: int) -> None:
         )
         runs.wrong(t, trace, said, trace.index_at(calm_s + LEADER_WITHIN_S))
 
+
+register_simulation(_raft_swarm.RaftSimulation)
+for _name, _suite in _raft_scale.SUITES.items():
+    _scale.extend(_name, _suite)
 
 # Unused here, but part of an earlier release's API.
 ENTRY = (1, ("ann.1", ("write", "x", 1)))

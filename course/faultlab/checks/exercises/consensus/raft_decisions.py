@@ -10,7 +10,7 @@
    three to five nodes. So the rules read only messages and the fields in `raft_view.FIELDS`.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -29,6 +29,8 @@ Fields = dict[str, Any]  # a node's state, by field name
 Breaches = Iterator[tuple[int, str]]
 # A rule takes a trace that `raft_view.normalized` returned.
 Rule = Callable[[Trace], Breaches]
+_Tallies = dict[tuple[str, int], set[str]]  # by (candidate, term)
+_MatchIndexes = dict[tuple[str, int], dict[str, int]]  # by (leader, term)
 
 
 def transitions(trace: Trace) -> Iterator[tuple[Handled, Fields, Fields]]:
@@ -72,13 +74,17 @@ def _responded_yes(step: Handled, name: str) -> bool:
 def stands(trace: Trace) -> Breaches:
     """Candidacy: on an election timeout, a node starts the next term and votes for itself."""
     for step, before, after in transitions(trace):
-        if (step.kind, step.given) == ("timer", "election") and before["role"] != LEADER:
-            text = N_(
-                "Candidacy: {node}'s election timer fired in term {term}, so it must start the next term and vote for "
-                "itself."
-            )
-            context = _(text, node=step.node, term=before["term"])
-            yield from expect(step, after, context, role=CANDIDATE, term=before["term"] + 1, voted_for=step.node)
+        yield from _candidacy(step, before, after)
+
+
+def _candidacy(step: Handled, before: Fields, after: Fields) -> Breaches:
+    if (step.kind, step.given) == ("timer", "election") and before["role"] != LEADER:
+        text = N_(
+            "Candidacy: {node}'s election timer fired in term {term}, so it must start the next term and vote for "
+            "itself."
+        )
+        context = _(text, node=step.node, term=before["term"])
+        yield from expect(step, after, context, role=CANDIDATE, term=before["term"] + 1, voted_for=step.node)
 
 
 def votes(trace: Trace, compares_logs: bool = True) -> Breaches:
@@ -89,22 +95,27 @@ def votes(trace: Trace, compares_logs: bool = True) -> Breaches:
         _name, term, last_index, last_term = step.given
         if after["term"] < term or not (isinstance(last_index, int) and isinstance(last_term, int)):
             return  # the mistake is in the step-down or in the request, so no later vote can be judged
-        is_stale = term < before["term"]
-        prior_vote = None if term > before["term"] else before["voted_for"]
-        theirs = (last_term, last_index)
-        own = (_last_term(before["log"]), len(before["log"]))
-        should_grant = not is_stale and prior_vote in (None, step.other) and theirs >= own
-        granted = _responded_yes(step, "vote")
-        details = {"node": step.node, "candidate": step.other, "term": term}
-        if granted != should_grant:
-            text = _wrong_vote_text(step.other, prior_vote, is_stale, granted, compares_logs)
-            yield step.at, _(text, current=before["term"], vote=prior_vote, theirs=theirs, own=own, **details)
-        elif granted:
-            context = _("Voting: {node} voted for {candidate} in term {term}.", **details)
-            yield from expect(step, after, context, voted_for=step.other)
-        else:
-            context = _("Voting: {node} rejected {candidate}'s vote request for term {term}.", **details)
-            yield from expect(step, after, context, voted_for=prior_vote)
+        yield from _vote(step, before, after, compares_logs)
+
+
+def _vote(step: Handled, before: Fields, after: Fields, compares_logs: bool = True) -> Breaches:
+    _name, term, last_index, last_term = step.given
+    is_stale = term < before["term"]
+    prior_vote = None if term > before["term"] else before["voted_for"]
+    theirs = (last_term, last_index)
+    own = (_last_term(before["log"]), len(before["log"]))
+    should_grant = not is_stale and prior_vote in (None, step.other) and theirs >= own
+    granted = _responded_yes(step, "vote")
+    details = {"node": step.node, "candidate": step.other, "term": term}
+    if granted != should_grant:
+        text = _wrong_vote_text(step.other, prior_vote, is_stale, granted, compares_logs)
+        yield step.at, _(text, current=before["term"], vote=prior_vote, theirs=theirs, own=own, **details)
+    elif granted:
+        context = _("Voting: {node} voted for {candidate} in term {term}.", **details)
+        yield from expect(step, after, context, voted_for=step.other)
+    else:
+        context = _("Voting: {node} rejected {candidate}'s vote request for term {term}.", **details)
+        yield from expect(step, after, context, voted_for=prior_vote)
 
 
 def _wrong_vote_text(candidate: str, prior_vote: str | None, is_stale: bool, granted: bool, compares_logs: bool) -> str:
@@ -142,31 +153,35 @@ def _wrong_vote_text(candidate: str, prior_vote: str | None, is_stale: bool, gra
 
 def wins(trace: Trace) -> Breaches:
     """Quorum: a candidate becomes the leader exactly when a majority has voted for it in its current term."""
-    tallies: dict[tuple[str, int], set[str]] = {}  # by (candidate, term)
+    tallies: _Tallies = {}
     for step, before, after in received(trace, "vote"):
-        _name, term, granted = step.given
-        if term > before["term"]:
-            continue
-        if before["role"] != CANDIDATE or term < before["term"] or not granted:
-            if after["role"] != before["role"] or step.named("append_entries"):
-                text = N_(
-                    "Counting: {node} counted {sent} from {voter} while its role was {role} in term {term}. Only "
-                    "a candidate counts votes, and only those granted in its current term."
-                )
-                state = {"role": repr(before["role"]), "term": before["term"]}
-                yield step.at, _(text, node=step.node, sent=repr(step.given), voter=step.other, **state)
-            continue
-        voters = tallies.setdefault((step.node, term), {step.node})
-        voters.add(step.other)
-        quorum = len(trace.nodes) // 2 + 1
-        text = N_(
-            "Quorum: In term {term}, candidate {node} has votes from {voters}. That's {n} of {nodes}, and a "
-            "quorum is {quorum}."
-        )
-        tally = {"voters": ", ".join(sorted(voters)), "n": len(voters), "nodes": len(trace.nodes), "quorum": quorum}
-        context = _(text, node=step.node, term=term, **tally)
-        role = LEADER if len(voters) >= quorum else CANDIDATE
-        yield from expect(step, after, context, role=role)
+        yield from _count(step, before, after, trace.nodes, tallies)
+
+
+def _count(step: Handled, before: Fields, after: Fields, nodes: Sequence[str], tallies: _Tallies) -> Breaches:
+    _name, term, granted = step.given
+    if term > before["term"]:
+        return
+    if before["role"] != CANDIDATE or term < before["term"] or not granted:
+        if after["role"] != before["role"] or step.named("append_entries"):
+            text = N_(
+                "Counting: {node} counted {sent} from {voter} while its role was {role} in term {term}. Only "
+                "a candidate counts votes, and only those granted in its current term."
+            )
+            state = {"role": repr(before["role"]), "term": before["term"]}
+            yield step.at, _(text, node=step.node, sent=repr(step.given), voter=step.other, **state)
+        return
+    voters = tallies.setdefault((step.node, term), {step.node})
+    voters.add(step.other)
+    quorum = len(nodes) // 2 + 1
+    text = N_(
+        "Quorum: In term {term}, candidate {node} has votes from {voters}. That's {n} of {nodes}, and a "
+        "quorum is {quorum}."
+    )
+    tally = {"voters": ", ".join(sorted(voters)), "n": len(voters), "nodes": len(nodes), "quorum": quorum}
+    context = _(text, node=step.node, term=term, **tally)
+    role = LEADER if len(voters) >= quorum else CANDIDATE
+    yield from expect(step, after, context, role=role)
 
 
 def saw_higher_term(step: Handled, before: Fields) -> str:
@@ -181,18 +196,26 @@ def saw_higher_term(step: Handled, before: Fields) -> str:
 def adopts(trace: Trace) -> Breaches:
     """Step-down: a node that sees a higher term moves to it as a follower."""
     for step, before, after in transitions(trace):
-        if step.kind == "deliver" and step.given[1] > before["term"]:
-            context = saw_higher_term(step, before)
-            yield from expect(step, after, context, term=step.given[1], role=FOLLOWER)
-            if step.given[0] in ("vote", "appended"):
-                yield from expect(step, after, context, voted_for=None)
+        yield from _step_down(step, before, after)
+
+
+def _step_down(step: Handled, before: Fields, after: Fields) -> Breaches:
+    if step.kind == "deliver" and step.given[1] > before["term"]:
+        context = saw_higher_term(step, before)
+        yield from expect(step, after, context, term=step.given[1], role=FOLLOWER)
+        if step.given[0] in ("vote", "appended"):
+            yield from expect(step, after, context, voted_for=None)
 
 
 def forgets_leader(trace: Trace) -> Breaches:
     """Step-down: only AppendEntries can tell a node the leader of its new term."""
     for step, before, after in transitions(trace):
-        if step.kind == "deliver" and step.given[1] > before["term"] and step.given[0] != "append_entries":
-            yield from expect(step, after, saw_higher_term(step, before), leader=None)
+        yield from _old_leader(step, before, after)
+
+
+def _old_leader(step: Handled, before: Fields, after: Fields) -> Breaches:
+    if step.kind == "deliver" and step.given[1] > before["term"] and step.given[0] != "append_entries":
+        yield from expect(step, after, saw_higher_term(step, before), leader=None)
 
 
 def restarted(node: str) -> str:
@@ -219,48 +242,58 @@ def remembers(*fields: str) -> Rule:
 def merges(trace: Trace) -> Breaches:
     """Log repair: a follower adds missing entries, and truncates its log only at a conflict."""
     for step, before, after in received(trace, "append_entries"):
-        _name, _term, prev_index, _prev_term, entries, _commit = frozen(step.given)
-        is_well_formed = isinstance(entries, tuple) and all(type(entry) is tuple and entry for entry in entries)
-        if not (_responded_yes(step, "appended") and isinstance(prev_index, int) and is_well_formed):
-            continue
-        old_terms, sent_terms, actual = terms_of(before["log"]), terms_of(entries), terms_of(after["log"])
-        has_entries = old_terms[prev_index : prev_index + len(sent_terms)] == sent_terms
-        expected = old_terms if has_entries else old_terms[:prev_index] + sent_terms
-        if actual != expected:
-            text = N_(
-                "Log repair: {node}'s log had the terms {before} when it received entries with the terms "
-                "{entries} and prev_log_index={index}. It must add the entries it lacks and truncate only "
-                "at a conflict. Expected the log's terms to be {expected}, but they're {actual}."
-            )
-            terms = {"before": old_terms, "entries": sent_terms, "expected": expected, "actual": actual}
-            yield step.at, _(text, node=step.node, index=prev_index, **terms)
+        yield from _merge(step, before, after)
+
+
+def _merge(step: Handled, before: Fields, after: Fields) -> Breaches:
+    _name, _term, prev_index, _prev_term, entries, _commit = frozen(step.given)
+    is_well_formed = isinstance(entries, tuple) and all(type(entry) is tuple and entry for entry in entries)
+    if not (_responded_yes(step, "appended") and isinstance(prev_index, int) and is_well_formed):
+        return
+    old_terms, sent_terms, actual = terms_of(before["log"]), terms_of(entries), terms_of(after["log"])
+    has_entries = old_terms[prev_index : prev_index + len(sent_terms)] == sent_terms
+    expected = old_terms if has_entries else old_terms[:prev_index] + sent_terms
+    if actual != expected:
+        text = N_(
+            "Log repair: {node}'s log had the terms {before} when it received entries with the terms "
+            "{entries} and prev_log_index={index}. It must add the entries it lacks and truncate only "
+            "at a conflict. Expected the log's terms to be {expected}, but they're {actual}."
+        )
+        terms = {"before": old_terms, "entries": sent_terms, "expected": expected, "actual": actual}
+        yield step.at, _(text, node=step.node, index=prev_index, **terms)
 
 
 def commits(trace: Trace) -> Breaches:
     """Commit: a leader commits the highest entry from its own term that a quorum has stored (Raft 5.4.2).
 
     Checking stops when a node loses its disk, because the leader may or may not lower its match index."""
-    match_indexes: dict[tuple[str, int], dict[str, int]] = {}  # by (leader, term)
+    match_indexes: _MatchIndexes = {}
     disk_losses = (at for at, event in enumerate(trace) if event.kind == "start" and event.detail == "without its disk")
     for step, before, after in received(trace.head(next(disk_losses, len(trace))), "appended"):
-        _name, term, success, index = step.given
-        if (before["role"], before["term"]) != (LEADER, term) or not success or not isinstance(index, int):
-            continue
-        terms = terms_of(before["log"])
-        stored = match_indexes.setdefault((step.node, term), dict.fromkeys(sorted(trace.nodes), 0))
-        stored |= {step.node: len(terms), step.other: max(index, stored[step.other])}
-        quorum_index = sorted(stored.values(), reverse=True)[len(stored) // 2]  # the highest index on a majority
-        quorum_terms = terms[:quorum_index]
-        expected = before["commit_index"]
-        if quorum_terms and quorum_terms[-1] == term:
-            expected = max(expected, quorum_index)
-        text = N_(
-            "Commit: {node} is the leader in term {term}, and its log has the terms {terms}. The highest "
-            "index known to be stored on each node is {held}. It must commit the highest entry from its own term "
-            "that's stored on a quorum, and nothing beyond that."
-        )
-        context = _(text, node=step.node, term=term, terms=terms, held=stored)
-        yield from expect(step, after, context, commit_index=expected)
+        yield from _commit(step, before, after, trace.nodes, match_indexes)
+
+
+def _commit(
+    step: Handled, before: Fields, after: Fields, nodes: Sequence[str], match_indexes: _MatchIndexes
+) -> Breaches:
+    _name, term, success, index = step.given
+    if (before["role"], before["term"]) != (LEADER, term) or not success or not isinstance(index, int):
+        return
+    terms = terms_of(before["log"])
+    stored = match_indexes.setdefault((step.node, term), dict.fromkeys(sorted(nodes), 0))
+    stored |= {step.node: len(terms), step.other: max(index, stored[step.other])}
+    quorum_index = sorted(stored.values(), reverse=True)[len(stored) // 2]  # the highest index on a majority
+    quorum_terms = terms[:quorum_index]
+    expected = before["commit_index"]
+    if quorum_terms and quorum_terms[-1] == term:
+        expected = max(expected, quorum_index)
+    text = N_(
+        "Commit: {node} is the leader in term {term}, and its log has the terms {terms}. The highest "
+        "index known to be stored on each node is {held}. It must commit the highest entry from its own term "
+        "that's stored on a quorum, and nothing beyond that."
+    )
+    context = _(text, node=step.node, term=term, terms=terms, held=stored)
+    yield from expect(step, after, context, commit_index=expected)
 
 
 @dataclass(frozen=True)

@@ -1,6 +1,6 @@
 """Finds the first step in a failing Raft trace at which a node broke a rule.
 
-This runs only after a check has failed, so it changes the card but never the grade. It applies the graded rules of
+`violations` runs only after a check has failed, so it changes the card but never the grade. It applies the rules of
 `raft_decisions` and adds the ones below. Those marked "Raft protocol" cover the provided code, which learners with an
 earlier copy of the exercise wrote themselves. No rule may flag a correct implementation.
 """
@@ -14,6 +14,7 @@ from typing import Any
 
 from faultlab.checks.exercises.consensus import raft_decisions as decisions
 from faultlab.checks.exercises.consensus import raft_view
+from faultlab.checks.exercises.consensus.paxos_rules import Handled
 from faultlab.checks.exercises.consensus.raft_decisions import Breaches, Fields, Rule, expect, received, transitions
 from faultlab.checks.judging.shapes import bare
 from faultlab.i18n import N_, _
@@ -229,25 +230,29 @@ def _check_append_entries(trace: Trace) -> Breaches:
 def _check_log_changes(trace: Trace) -> Breaches:
     """Persistence for the log, and the steps in which a log may change at all."""
     for step, before, after in transitions(trace):
-        if step.kind == "start" or before["log"] == after["log"]:
-            continue
-        new_log = _format_log(after["log"])
-        saved = after.get("disk.log", ())
-        leader_appends = step.kind == "request" and after["role"] == LEADER and after["log"][:-1] == before["log"]
-        is_replication = step.kind == "deliver" and step.given[0] == "append_entries"
-        if not leader_appends and not is_replication:
-            text = N_(
-                "{node} changed its log from {before} to {after}. A log changes only when a leader appends a client's "
-                "request or a follower accepts AppendEntries."
-            )
-            yield step.at, _protocol(text, node=step.node, before=_format_log(before["log"]), after=new_log)
-        elif step.sends and saved != after["log"]:
-            text = N_(
-                "Persistence: {node} told another node about its log without persisting entry {index}. Expected "
-                '`ctx.disk["log"]` to hold {after}, but it holds {saved}.'
-            )
-            first_unsaved = agreed(saved, after["log"]) + 1
-            yield step.at, _(text, node=step.node, index=first_unsaved, after=new_log, saved=_format_log(saved))
+        yield from _log_change(step, before, after)
+
+
+def _log_change(step: Handled, before: Fields, after: Fields) -> Breaches:
+    if step.kind == "start" or before["log"] == after["log"]:
+        return
+    new_log = _format_log(after["log"])
+    saved = after.get("disk.log", ())
+    leader_appends = step.kind == "request" and after["role"] == LEADER and after["log"][:-1] == before["log"]
+    is_replication = step.kind == "deliver" and step.given[0] == "append_entries"
+    if not leader_appends and not is_replication:
+        text = N_(
+            "{node} changed its log from {before} to {after}. A log changes only when a leader appends a client's "
+            "request or a follower accepts AppendEntries."
+        )
+        yield step.at, _protocol(text, node=step.node, before=_format_log(before["log"]), after=new_log)
+    elif step.sends and saved != after["log"]:
+        text = N_(
+            "Persistence: {node} told another node about its log without persisting entry {index}. Expected "
+            '`ctx.disk["log"]` to hold {after}, but it holds {saved}.'
+        )
+        first_unsaved = agreed(saved, after["log"]) + 1
+        yield step.at, _(text, node=step.node, index=first_unsaved, after=new_log, saved=_format_log(saved))
 
 
 def _format_log(log: Any) -> str:

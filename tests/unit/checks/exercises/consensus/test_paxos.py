@@ -106,7 +106,7 @@ def test_a_class_that_raises_is_wrong_and_the_error_is_shown(name):
 @pytest.mark.parametrize("name", NAMES)
 def test_any_part_of_a_schedule_is_a_schedule(name):
     rng = random.Random(name)
-    for schedule in [judging.find(name).generate(random.Random(7)), judging.find(name).examples[-1]]:
+    for schedule in [*judging.find(name).hidden_cases(7), judging.find(name).examples[-1]]:
         part = [step for step in schedule if rng.random() < 0.6]
         verdict = verdict_on(name, with_schedule(name, part))
         assert verdict.status == judging.RIGHT, (part, verdict.to_text())
@@ -116,8 +116,8 @@ def test_any_part_of_a_schedule_is_a_schedule(name):
 def test_schedules_are_plain_data_that_the_seed_decides(name):
     found = judging.find(name)
     for seed in range(5):
-        schedule = found.generate(random.Random(seed))
-        assert schedule == found.generate(random.Random(seed)) == json.loads(json.dumps(schedule))
+        schedules = list(found.hidden_cases(seed))
+        assert schedules == list(found.hidden_cases(seed)) == json.loads(json.dumps(schedules))
     assert found.hidden > 0
 
 

@@ -1,7 +1,6 @@
 """The checks of the Raft exercise: what the gates do not show. Whatever a class keeps, sends or answers, the verdict is
 one clear line and never a grader error; and the schedules are what they should be."""
 
-import random
 import threading
 
 import pytest
@@ -384,8 +383,8 @@ def test_correct_nodes_follow_each_case_to_its_end(name):
 @pytest.mark.parametrize("name", NAMES)
 def test_every_step_of_a_schedule_is_a_known_situation_story_or_run(name):
     check = judging.find(name)
-    made = [check.generate(random.Random(f"{name}/{seed}")) for seed in SEEDS]
-    assert made == [check.generate(random.Random(f"{name}/{seed}")) for seed in SEEDS]
+    made = [case for seed in SEEDS for case in check.hidden_cases(seed)]
+    assert made == [case for seed in SEEDS for case in check.hidden_cases(seed)]
     for what, value in (step for schedule in [*check.examples, *made] for step in schedule):
         if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES | raft._REVISED | _probes.PROBES:
             assert sorted(value) == list(raft.NAMES)

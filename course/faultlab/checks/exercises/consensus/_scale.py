@@ -1,0 +1,132 @@
+"""Hidden cases that test one node's decisions with thousands of entries, terms, or ballots.
+
+A simulation copies a node's state at every event, so it can't afford those sizes. These cases run next to the learner's
+class, and play the part of all the other nodes. They're sorted by size, so the first one that fails is a small one.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from random import Random
+from typing import NamedTuple
+
+from faultlab._format import shorten
+from faultlab.checks.exercises.consensus import _prerequisites, _probes
+from faultlab.checks.judging import Schedule, Trial
+from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.i18n import _
+from faultlab.sim.plain import Plain
+
+AT_SCALE = "at scale"
+SMALL = 30
+# Where text order, packed numbers, small-integer identity, and recursion stop working.
+BOUNDARIES = (10, 100, 257, 1000)
+DRIVER = """
+from faultlab.sim.node import REPLY, SEND, TIMER, Context, fired
+
+class UncopiedContext(Context):
+    def send(self, to, message):
+        self.effects.append((SEND, to, message))
+
+def fresh(number):
+    return int(str(number))
+
+class Driver:
+    def __init__(self, name, peers):
+        self.ctx, self.peers = UncopiedContext(name, peers), peers
+        self.start()
+
+    def start(self):
+        if self.ctx.draft is not None:
+            self.ctx.commit()
+        self.node = Mine()
+        self.run("on_start")
+
+    def run(self, handler, *args):
+        self.ctx.effects = []
+        getattr(self.node, handler)(self.ctx, *args)
+
+    def receive(self, sender, *message):
+        self.run("on_message", sender, message)
+
+    def fire(self, timer):
+        self.run("on_timer", fired(self.ctx, timer))
+
+    def sent(self, kind):
+        return [effect[2] for effect in self.ctx.effects if effect[0] == SEND and effect[2][0] == kind]
+
+    def effects(self, kind):
+        return {effect[1]: effect[2] for effect in self.ctx.effects if effect[0] == kind}
+"""
+
+
+class Case(NamedTuple):
+    size: int
+    line: str  # a call to one of the prelude's functions
+    expected: Plain
+    text: str  # the rule, what happened, and what the result is, marked with N_
+    details: dict[str, Plain]
+    history: str = ""  # anything else that the node went through, already translated
+
+
+@dataclass(frozen=True)
+class Suite:
+    prelude: str  # defines the cases' functions, and `is_supported()`
+    cases: Callable[[Random], Iterable[Case]]
+    prerequisites: Sequence[str]
+    contract: tuple[str, int]  # the task and revision of the first copies that these cases apply to
+
+
+def extend(name: str, suite: Suite) -> None:
+    """Add the suite to the hidden cases of a check that's registered already."""
+    check = CHECKS[name]
+
+    def batch_cases(seed: int) -> list[Schedule]:
+        others = check._batch_cases(seed) if check._batch_cases else ()
+        return [*others, [[AT_SCALE, seed]]]
+
+    run = partial(_run, check, suite)
+    run.__module__ = check.run.__module__
+    CHECKS[name] = replace(check, run=run, hidden=max(1, check.hidden), _batch_cases=batch_cases)
+
+
+def _run(check: Check, suite: Suite, t: Trial, schedule: Schedule) -> float | None:
+    match schedule:
+        case [[name, seed]] if name == AT_SCALE:
+            if applies(t, *suite.contract):
+                _run_suite(suite, t, Random(f"{check.name}/{seed}"))
+            return None
+    return check.run(t, schedule)
+
+
+def _results(t: Trial, cases: Sequence[Case], prelude: str) -> Iterator[tuple[Case, Plain]]:
+    """Only small cases share a request, because a request that runs out of time loses the learner's process."""
+    start = 0
+    while start < len(cases):
+        chunk = [case for case in cases[start : start + SMALL] if case.size <= SMALL] or [cases[start]]
+        yield from zip(chunk, _probes.run_lines(t, [case.line for case in chunk], prelude), strict=False)
+        start += len(chunk)
+
+
+def _run_suite(suite: Suite, t: Trial, rng: Random) -> None:
+    prelude = DRIVER + suite.prelude
+    if _probes.evaluate(t, "is_supported()", prelude) is not True:
+        return
+    cases = sorted(suite.cases(rng), key=lambda case: case.size)
+    for case, result in _results(t, cases, prelude):
+        t.subject.tally["cases"] += 1
+        match result:
+            case [value, None, _calls] if repr(value) == repr(case.expected):
+                continue
+            case [value, None, _calls]:
+                shown = {"expected": repr(case.expected), "got": shorten(repr(value), 300)}
+                outcome, traceback = _("Expected {expected}, got {got}.", **shown), ""
+            case [None, [[*types], str(message), *_more, str(traceback)], _calls] if "Exception" in types:
+                outcome = _("Your code raised {error}.", error=f"{types[0]}: {message}")
+            case _:
+                return  # slow code breaks no rule, and the larger cases would run out of time too
+        if _prerequisites.all_pass(t, suite.prerequisites):
+            t.traceback = traceback
+            t.fail(f"{_(case.text, **case.details)} {outcome} {case.history}".rstrip())
+        return

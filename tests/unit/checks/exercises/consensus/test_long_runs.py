@@ -1,0 +1,51 @@
+"""The hidden cases of Raft and Paxos: long random runs, and decisions at large sizes."""
+
+from functools import cache
+
+import pytest
+
+from autograder.calibration import loading
+from autograder.calibration.harness import submission
+from faultlab.checks import judging
+from faultlab.checks.judging.play import play_once
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+
+
+@cache
+def answers(task_name):
+    (task,) = (task for task in loading.tasks_of("3.5-consensus") if task.name == task_name)
+    return task, {candidate.name: candidate for candidate in loading.candidates(task)}
+
+
+def play(check, answer, case, revisions=None):
+    task, candidates = answers(check.partition(".")[0])
+    subject = Subject(LocalChannel(submission(candidates[answer])))
+    subject._revisions = revisions
+    return play_once(judging.find(check), subject, [*map(named, task.objects[check])], case, 0, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("check", "mutant", "rule"),
+    [
+        ("raft.faults", "guards_only_its_first_commit", "Commit:"),
+        ("paxos.promise", "compares_proposers_by_number", "Rule"),
+    ],
+)
+def test_a_failure_is_short_names_its_rule_and_replays(check, mutant, rule):
+    (batch,) = judging.find(check)._batch_cases(0)
+    verdict = play(check, mutant, batch)
+    assert verdict.message.startswith(rule) and len(verdict.schedule) <= 15
+    assert play(check, mutant, verdict.schedule).message == verdict.message
+    assert play(check, "reference", verdict.schedule).status == judging.RIGHT
+
+
+def test_only_a_copy_that_warns_of_the_overflow_loses_points_for_it():
+    case = [["at scale", 0]]
+    assert "OverflowError" in play("paxos.retry", "backoff_overflows", case).message
+    assert play("paxos.retry", "backoff_overflows", case, {"raft": 3}).status == judging.RIGHT
+
+
+def test_a_proposer_that_learned_the_value_after_a_restart_needs_no_timer():
+    case = ["cluster(1)", "propose('x')", "wait(0.035)", "reboot('p3')", "wait(0.02)"]
+    assert play("paxos.retry", "log_of_messages", case).status == judging.RIGHT
