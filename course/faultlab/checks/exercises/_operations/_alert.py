@@ -11,13 +11,15 @@ from __future__ import annotations
 import inspect
 import math
 import random
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from itertools import product
 from typing import Any, ClassVar, NamedTuple
 
 from faultlab._format import first_few
-from faultlab.checks.exercises._operations import _month
+from faultlab.checks.exercises._operations import _month, _reordering
 from faultlab.checks.exercises._operations._month import BUSY_PER_HOUR, DAY_MIN, HOUR_MIN
 from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases
 from faultlab.checks.judging.spec import StopCase
 from faultlab.i18n import N_, _, number, percent
 
@@ -33,6 +35,10 @@ LOW_TRAFFIC_PER_HOUR, LOW_TRAFFIC_DEADLINE_MIN = (20, 30), 90
 STRAY_MIN = 6  # An outage this short fails one to three requests of a low-traffic service.
 AFTERMATH_MIN = 12 * HOUR_MIN  # An alert that fires this soon after an incident is blamed on that incident.
 PAGES_SHOWN = 3
+SLO_RANGE = (0.99, 0.9995)
+
+Burn = tuple[int, float]  # an incident's minutes and burn rate
+Planned = tuple[int | None, int, float]  # its hour of the day (None for the earliest allowed), followed by the same
 
 
 class Page(NamedTuple):
@@ -123,9 +129,15 @@ class Alert(Spec):
             example(0.999, 30, (23, 120, 1.0)) + "\n" + example(0.999, 120_000, (14, 30, 1.0)),
         ],
     }
-    prelude = inspect.getsource(_month)
+    prelude = inspect.getsource(_month) + inspect.getsource(_reordering)
+    _hard_cases = (
+        HardCases("generate_reordered", 1),
+        HardCases("generate_limits", 1),
+        HardCases("generate_long_incidents", 1),
+        HardCases("generate_quiet", 1),
+    )
     cases_per_seed = 1
-    time_factor = 2  # one line of a test case calls the alert thousands of times
+    time_factor = 4  # one line of a test case calls the alert thousands of times
 
     def __init__(self) -> None:
         super().__init__()
@@ -145,14 +157,30 @@ class Alert(Spec):
     def incident(self, result: Result, day: int, hour: int, minutes: int, error_rate: float) -> None:
         self.assume(result.error is None and self.days > 0 and minutes > 0 and 0 < error_rate <= 1)
         start = day * DAY_MIN + hour * HOUR_MIN
-        previous_end = self.incidents[-1].end if self.incidents else 0
-        self.assume(previous_end + DAY_MIN <= start)
-        self.assume(start + minutes + HOUR_MIN < (self.days + 1) * DAY_MIN)
         burn_rate = round(error_rate / (1 - self.slo), 6)
         requirement = busy_rule(burn_rate, minutes) if self.is_busy else low_traffic_rule(error_rate, minutes)
         if requirement is None:
             raise StopCase
-        self.incidents.append(Incident(start, start + minutes, burn_rate, *requirement))
+        self.add_incident(Incident(start, start + minutes, burn_rate, *requirement))
+
+    @operation("month.fail_three_requests(day={day}, hour={hour}, one_in={one_in})")
+    def strays(self, result: Result, day: int, hour: int, one_in: int) -> None:
+        self.assume(result.error is None and self.days > 0 and not self.is_busy and one_in > 0)
+        start = day * DAY_MIN + hour * HOUR_MIN
+        burn_rate = 1 / one_in / (1 - self.slo)
+        self.add_incident(Incident(start, start + _month.STRAYS_MIN_MAX, burn_rate, "low_traffic", None))
+
+    def add_incident(self, incident: Incident) -> None:
+        previous_end = self.incidents[-1].end if self.incidents else 0
+        self.assume(previous_end + DAY_MIN <= incident.start)
+        self.assume(incident.end + HOUR_MIN < (self.days + 1) * DAY_MIN)
+        self.incidents.append(incident)
+
+    @operation("order_dependent(month.minutes(), month.evaluator(should_page))")
+    def reorder(self, result: Result) -> None:
+        self.assume(self.days > 0)
+        why = _("The same input gave two different results. Your function mustn't keep state between calls.")
+        self.expect("reset", result, None, why)
 
     @operation("month.pages(should_page)")
     def run(self, result: Result) -> None:
@@ -234,31 +262,98 @@ class Alert(Spec):
         return f"{total} ({first_few(pages, PAGES_SHOWN, separator='; ')})" if pages else total
 
     def generate(self, rng: random.Random) -> Iterator[str]:
-        slo = rng.choice([0.99, 0.999, 0.999, 0.9995])
-        if rng.random() < 0.2:  # a low-traffic service, with six stray failures and three outages
-            peak_per_hour = rng.randint(*LOW_TRAFFIC_PER_HOUR)
-            incidents = [(STRAY_MIN, 1.0)] * 6 + [(rng.randint(90, 240), 1.0) for _outage in range(3)]
-        else:
-            peak_per_hour = BUSY_PER_HOUR * rng.randint(1, 10)
-            incidents = [(minutes, round(rate * (1 - slo), 6)) for minutes, rate in busy_incidents(rng, slo)]
+        slo = rng.choice([*SLO_RANGE, 0.999, round(rng.uniform(*SLO_RANGE), rng.choice([3, 5]))])
+        if rng.random() < 0.2:
+            return quiet_month(rng, slo, rng.randint(*LOW_TRAFFIC_PER_HOUR), rng.sample(range(24), 3))
+        peak_per_hour = round(BUSY_PER_HOUR * rng.choice([1, rng.uniform(1, 10), 10 ** rng.uniform(1, 4)]))
+        incidents = [(None, minutes, rate) for minutes, rate in busy_incidents(rng, slo)]
         rng.shuffle(incidents)
-        yield self.line("new", rng, slo=slo, peak_per_hour=peak_per_hour, days=BUDGET_DAYS, seed=rng.randrange(1000))
-        for index, (minutes, error_rate) in enumerate(incidents):
-            # Three days apart, even the longest incident ends a day before the next one starts.
-            day = 3 * index + 1
-            yield self.line("incident", rng, day=day, hour=rng.randrange(24), minutes=minutes, error_rate=error_rate)
-        yield self.line("run", rng)
+        return busy_month(rng, slo, peak_per_hour, incidents)
+
+    def generate_reordered(self, rng: random.Random) -> Iterator[str]:
+        for case in (example(0.999, 120_000, (3, 70, 0.5), (9, 540, 0.008)), example(0.999, 20, (23, 120, 1.0))):
+            yield from case.splitlines()[:-1]
+            yield self.line("reorder", rng)
+
+    def generate_limits(self, rng: random.Random) -> Iterator[str]:
+        """An incident weighs least in a window that ends soon after midnight, and most in one that ends around noon."""
+        for slo, peak_per_hour in zip(SLO_RANGE, (100 * BUSY_PER_HOUR, BUSY_PER_HOUR), strict=True):
+            outage = round(1 / (1 - slo))
+            incidents = [(hour, *at_least(FAST_SPENT, rate)) for hour, rate in [(23, 20), (0, 72), (0, outage)]]
+            incidents += [(hour, *at_least(SLOW_SPENT, rate)) for hour, rate in [(19, 8), (20, 10)]]
+            incidents += [(hour, *at_most(BRIEF_SPENT, rate)) for hour, rate in [(4, 8), (10, 8), (5, 10), (11, 10)]]
+            incidents += [(rng.choice([2, 11]), *at_most(BLIP_SPENT, rate)) for rate in (6, 16, 48, min(432, outage))]
+            yield from busy_month(rng, slo, peak_per_hour, incidents)
+
+    def generate_long_incidents(self, rng: random.Random) -> Iterator[str]:
+        """Each of these spends the whole budget. The rules still apply to the incidents after it."""
+        later = [(None, *at_most(BLIP_SPENT, 48)), (None, *at_least(SLOW_SPENT, 8)), (None, *at_least(FAST_SPENT, 20))]
+        yield from busy_month(rng, 0.9995, BUSY_PER_HOUR, [(None, 12 * DAY_MIN, LEAK_BURN_RATE), *later])
+        yield from busy_month(rng, 0.9995, BUSY_PER_HOUR, [(None, 26 * HOUR_MIN, 2000), (None, DAY_MIN, 3), *later])
+        yield from busy_month(rng, 0.995, 3 * BUSY_PER_HOUR, [(None, 3 * DAY_MIN, 10), *later])
+
+    def generate_quiet(self, rng: random.Random) -> Iterator[str]:
+        for slo, peak_per_hour in product(SLO_RANGE, LOW_TRAFFIC_PER_HOUR):
+            yield from quiet_month(rng, slo, peak_per_hour, hours=[23, 0, 11])
 
 
-def busy_incidents(rng: random.Random, slo: float) -> Iterator[tuple[int, int]]:
-    """Yield (minutes, burn rate) for each incident of a month. Blips and brief burns are as long as allowed."""
-    outage_burn_rate = round(1 / (1 - slo))
-    for rate in (outage_burn_rate, rng.randint(FAST_BURN_RATE, 30), rng.randint(30, outage_burn_rate)):
-        yield math.ceil(minutes_to_spend(FAST_SPENT, rate)) + rng.randint(0, 60), rate
-    for rate in (rng.randint(10, 40), rng.randint(40, min(400, outage_burn_rate))):
-        yield math.floor(minutes_to_spend(BLIP_SPENT, rate)), rate
-    rate = rng.randint(*SLOW_BURN_RATES)
-    yield math.ceil(minutes_to_spend(SLOW_SPENT, rate)) + rng.randint(0, 60), rate
-    rate = rng.randint(*SLOW_BURN_RATES)
-    yield math.floor(minutes_to_spend(BRIEF_SPENT, rate)), rate
-    yield rng.randint(8, 20) * HOUR_MIN, rng.randint(2, LEAK_BURN_RATE)
+class Calendar:
+    """Schedules incidents as close together as the contract allows, so that long windows hold several."""
+
+    def __init__(self) -> None:
+        self.lines: list[str] = []
+        self._end = 0
+
+    def add(self, method: str, hour: int | None, minutes: int, arguments: str) -> None:
+        start_hour = math.ceil((self._end + DAY_MIN) / HOUR_MIN)
+        if hour is not None:
+            start_hour += (hour - start_hour) % 24
+        self._end = start_hour * HOUR_MIN + minutes
+        self.lines.append(f"month.{method}(day={start_hour // 24}, hour={start_hour % 24}, {arguments})")
+
+    def case(self, rng: random.Random, slo: float, peak_per_hour: int) -> Iterator[str]:
+        days = self._end // DAY_MIN + 1
+        yield f"month = Month(slo={slo}, peak_per_hour={peak_per_hour}, days={days}, seed={rng.randrange(1000)})"
+        yield from self.lines
+        yield "month.pages(should_page)"
+
+
+def busy_month(rng: random.Random, slo: float, peak_per_hour: int, incidents: Sequence[Planned]) -> Iterator[str]:
+    calendar = Calendar()
+    for hour, minutes, burn_rate in incidents:
+        error_rate = round(burn_rate * (1 - slo), 10)
+        calendar.add("incident", hour, minutes, f"minutes={minutes}, error_rate={error_rate}")
+    return calendar.case(rng, slo, peak_per_hour)
+
+
+def quiet_month(rng: random.Random, slo: float, peak_per_hour: int, hours: Sequence[int]) -> Iterator[str]:
+    calendar = Calendar()
+    for hour, minutes in zip(hours, (LOW_TRAFFIC_DEADLINE_MIN, rng.randint(90, 240), 13 * HOUR_MIN), strict=True):
+        calendar.add("fail_three_requests", hour, _month.STRAYS_MIN_MAX, "one_in=1")
+        calendar.add("fail_three_requests", None, _month.STRAYS_MIN_MAX, f"one_in={rng.choice([2, 4, 10])}")
+        calendar.add("incident", hour, minutes, f"minutes={minutes}, error_rate=1.0")
+    return calendar.case(rng, slo, peak_per_hour)
+
+
+def at_least(spent: float, burn_rate: float) -> Burn:
+    return math.ceil(minutes_to_spend(spent, burn_rate)), burn_rate
+
+
+def at_most(spent: float, burn_rate: float) -> Burn:
+    return math.floor(minutes_to_spend(spent, burn_rate)), burn_rate
+
+
+def busy_incidents(rng: random.Random, slo: float) -> Iterator[Burn]:
+    """Yield the incidents of a month. Blips and brief burns are as long as allowed."""
+
+    def between(low: float, high: float) -> float:
+        return round(rng.uniform(low, high), rng.choice([0, 2]))
+
+    outage = math.floor(round(1 / (1 - slo), 6))
+    for rate in (outage, between(FAST_BURN_RATE, 30), between(30, outage)):
+        yield math.ceil(minutes_to_spend(FAST_SPENT, rate)) + rng.choice([0, rng.randint(1, 60)]), rate
+    yield at_most(BLIP_SPENT, between(4, 40))
+    yield at_most(BLIP_SPENT, between(40, min(400, outage)))
+    yield at_least(SLOW_SPENT, between(*SLOW_BURN_RATES))
+    yield at_most(BRIEF_SPENT, between(*SLOW_BURN_RATES))
+    yield rng.randint(8, 20) * HOUR_MIN, between(2, LEAK_BURN_RATE)

@@ -1,7 +1,8 @@
 """Checks for the canary judge (exercise 3.8, task 2).
 
 Any judge that works from samples is sometimes wrong, so it's graded on batches of releases and may miss a tenth of
-each. Every service gives enough evidence by its deadline for a sound judge to miss far fewer than that.
+each. Every service gives enough evidence by its deadline for a sound judge to miss far fewer than that. Hidden cases
+fail a judge only if it misses more than a tenth of a larger sample, so an unlucky seed can't fail a sound one.
 
 Every rule has releases to promote and releases to roll back, so a constant answer passes no check.
 """
@@ -9,13 +10,16 @@ Every rule has releases to promote and releases to roll back, so a constant answ
 from __future__ import annotations
 
 import inspect
+import math
 import random
 from collections.abc import Iterator
+from itertools import product
 from typing import Any, ClassVar, NamedTuple
 
-from faultlab.checks.exercises._operations import _rollout
+from faultlab.checks.exercises._operations import _reordering, _rollout
 from faultlab.checks.exercises._operations._rollout import LAST_MINUTE, RELEASES, Decision, Stats
 from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases
 from faultlab.i18n import N_, _
 
 CORRECT_NEEDED = 45  # The contract's minimum number of right decisions in a batch of `RELEASES`.
@@ -24,7 +28,9 @@ BUSY_PER_MINUTE, LOW_TRAFFIC_PER_MINUTE = 1000, (40, 100)
 BUSY_DEADLINE_MIN, BROKEN_DEADLINE_MIN = 10, 3  # in minutes
 # The fewest errors, and slow requests, that a canary as good as the control may average by its deadline.
 EVIDENCE_NEEDED = 24
+ERROR_RATE_MIN, SLOW_RATE_MIN = 0.003, 0.01
 ERROR_RATE_MAX, SLOW_RATE_MAX = 0.02, 0.05
+TROUBLED_BROKEN_RATE_MAX = 0.004  # Above this error rate, a broken release doesn't stand out much during trouble.
 
 PROMOTE, ROLLBACK = repr("promote"), repr("rollback")
 # The right decision for each kind of release, and how a card introduces it.
@@ -34,7 +40,17 @@ KINDS = {
     "more errors": (ROLLBACK, N_("These releases fail 3 times as often as the control group.")),
     "slower": (ROLLBACK, N_("These releases are slow 3 times as often as the control group.")),
     "broken": (ROLLBACK, N_("These releases fail 30% of their requests.")),
+    "flawless": (PROMOTE, N_("These releases are better than the control group.")),
+    "no errors": (PROMOTE, N_("These releases are better than the control group.")),
+    "never slow": (PROMOTE, N_("These releases are better than the control group.")),
+    "worse on both": (ROLLBACK, N_("These releases fail 3 times as often as the control group.")),
+    "fails fast": (ROLLBACK, N_("These releases fail 3 times as often as the control group.")),
+    "slow but reliable": (ROLLBACK, N_("These releases are slow 3 times as often as the control group.")),
+    "far more errors": (ROLLBACK, N_("These releases fail 10 times as often as the control group.")),
+    "down": (ROLLBACK, N_("These releases fail every request.")),
+    "always slow": (ROLLBACK, N_("These releases are slow on every request.")),
 }
+LATENCY_KINDS = ("slower", "never slow", "slow but reliable", "always slow")
 TROUBLES = {
     "errors": N_("A shared dependency is causing errors in both versions."),
     "latency": N_("A shared dependency is slowing down both versions."),
@@ -54,6 +70,20 @@ def example(per_minute: int, error_rate: float, slow_rate: float, *batches: tupl
     return "\n".join(lines)
 
 
+def target(per_minute: int, kind: str) -> tuple[str, int]:
+    """Return the right decision and its deadline."""
+    deadline_min = BUSY_DEADLINE_MIN if per_minute >= BUSY_PER_MINUTE else LAST_MINUTE
+    return KINDS[kind][0], BROKEN_DEADLINE_MIN if kind == "broken" else deadline_min
+
+
+def samples(rng: random.Random, service: tuple[int, float, float], *batches: tuple[str, str | None]) -> Iterator[str]:
+    per_minute, error_rate, slow_rate = service
+    yield f"service = Service({per_minute=}, {error_rate=}, {slow_rate=}, seed={rng.randrange(1000)})"
+    for kind, trouble in batches:
+        expected, by_minute = target(per_minute, kind)
+        yield f"service.sample(judge_canary, {kind!r}, {trouble=}, expected={expected}, {by_minute=})"
+
+
 def zero_counts() -> str:
     """Return a test case for the first minutes of a low-traffic release. Batches rarely have a zero in the control."""
     lines = []
@@ -67,7 +97,7 @@ def zero_counts() -> str:
 
 def parse_decisions(value: Any) -> list[Decision] | None:
     """Return the decisions, or None if they're malformed. `value` comes from the learner's process."""
-    if not isinstance(value, list) or len(value) != RELEASES:
+    if not isinstance(value, list) or not _rollout.SAMPLE_MIN <= len(value) <= _rollout.SAMPLE_MAX:
         return None
     decisions = []
     for record in value:
@@ -108,7 +138,9 @@ class Canary(Spec):
             zero_counts(),
         ],
     }
-    prelude = inspect.getsource(_rollout)
+    prelude = inspect.getsource(_rollout) + inspect.getsource(_reordering)
+    _hard_cases = (HardCases("generate_reordered", 1), HardCases("generate_limits", 1))
+    time_factor = 4  # a sample can be several batches long
     cases_per_seed = 1
 
     def __init__(self) -> None:
@@ -126,13 +158,13 @@ class Canary(Spec):
         self.assume(error_rate <= ERROR_RATE_MAX and slow_rate <= SLOW_RATE_MAX)
         requests = per_minute * (BUSY_DEADLINE_MIN if self.is_busy else LAST_MINUTE)
         self.assume(round(requests * min(error_rate, slow_rate)) >= EVIDENCE_NEEDED)
-        self.per_minute = per_minute
+        self.per_minute, self.error_rate = per_minute, error_rate
 
     @operation("service.release(judge_canary, {kind}, trouble={trouble})")
     def release(self, result: Result, kind: str, trouble: str | None) -> None:
         self.assume(self.per_minute > 0 and kind in list(KINDS) and trouble in [None, *TROUBLES])
-        self.assume(kind != "broken" or trouble is None)
-        is_about_latency = kind == "slower" or trouble == "latency"
+        self.assume(kind != "broken" or trouble != "errors" or self.error_rate <= TROUBLED_BROKEN_RATE_MAX)
+        is_about_latency = kind in LATENCY_KINDS or (trouble == "latency" and KINDS[kind][0] == PROMOTE)
         basic_rule = "latency" if is_about_latency else "errors"
         crash_rule = basic_rule if self.is_busy else "low_traffic"
         decisions = parse_decisions(self.value_of(crash_rule, result))
@@ -157,6 +189,19 @@ class Canary(Spec):
         if self.correct_answers != {PROMOTE, ROLLBACK}:
             self.satisfied -= {"speed", "low_traffic"}
 
+    @operation("service.sample(judge_canary, {kind}, trouble={trouble}, expected={expected}, by_minute={minute})")
+    def sample(self, result: Result, kind: str, trouble: str | None, expected: str, minute: int) -> None:
+        self.assume(kind in list(KINDS) and (repr(expected), minute) == target(self.per_minute, kind))
+        self.release(result, kind, trouble)
+
+    @operation(
+        "order_dependent(service.calls(judge_canary), lambda call: str(judge_canary(call[0], call[1], call[2])))"
+    )
+    def reorder(self, result: Result) -> None:
+        self.assume(self.per_minute > 0)
+        why = _("The same input gave two different results. Your function mustn't keep state between calls.")
+        self.expect("speed", result, None, why)
+
     @operation(
         "judge_canary(Stats({requests}, {errors}, {slow}), Stats({old_requests}, {old_errors}, {old_slow}), {minute})"
     )
@@ -167,13 +212,14 @@ class Canary(Spec):
             self.require("low_traffic", False, message)
 
     def judge_batch(self, rules: list[str], batch: Batch, needed: int, deadline_min: int) -> bool:
-        """Require at least `needed` right decisions by `deadline_min` minutes, and return whether there were."""
+        """Require `needed` right decisions per `RELEASES` by `deadline_min` minutes, and return whether there were."""
         missed = [call for call in batch.decisions if call.answer != batch.expected or call.minute > deadline_min]
-        correct = RELEASES - len(missed)
+        total = len(batch.decisions)
+        correct, needed = total - len(missed), math.ceil(needed * total / RELEASES)
         if correct >= needed:
             return self.require(rules, True, "")
         text = N_("Expected {answer} by minute {limit} for at least {least} of {total}, but got it for {correct}.")
-        counts = _(text, answer=batch.expected, limit=deadline_min, least=needed, total=RELEASES, correct=correct)
+        counts = _(text, answer=batch.expected, limit=deadline_min, least=needed, total=total, correct=correct)
         text = N_("For example, at minute {minute}, the answer was {answer} for canary={canary}, control={control}.")
         sample = _(text, **missed[0]._asdict())
         return self.require(rules, False, f"{batch.description} {counts} {sample}", keep_going=True)
@@ -187,18 +233,32 @@ class Canary(Spec):
         return _(text, promoted=answers.count(PROMOTE), rolled_back=answers.count(ROLLBACK))
 
     def generate(self, rng: random.Random) -> Iterator[str]:
-        batches: list[tuple[str, str | None]] = [(rng.choice(["same", "same", "better"]), None), ("broken", None)]
-        if rng.random() < 0.4:  # a low-traffic service
+        if rng.random() < 0.4:
             per_minute = rng.randint(*LOW_TRAFFIC_PER_MINUTE)
-            error_rate = rng.choice([0.01, 0.01, ERROR_RATE_MAX])
-            batches += [("more errors", None), ("slower", None)]
         else:
-            per_minute = BUSY_PER_MINUTE * rng.randint(1, 5)
-            error_rate = rng.choice([0.003, 0.005, 0.01, ERROR_RATE_MAX])
-            batches += [("same", rng.choice(list(TROUBLES)))]
-            batches += [("more errors", rng.choice([None, "errors"])), ("slower", rng.choice([None, "latency"]))]
-        slow_rate = rng.choice([0.01, 0.02, SLOW_RATE_MAX])
-        rates = {"error_rate": error_rate, "slow_rate": slow_rate}
-        yield self.line("new", rng, per_minute=per_minute, seed=rng.randrange(1000), **rates)
-        for kind, trouble in batches:
-            yield self.line("release", rng, kind=kind, trouble=trouble)
+            per_minute = rng.choice([BUSY_PER_MINUTE, rng.randint(BUSY_PER_MINUTE, 5 * BUSY_PER_MINUTE)])
+        lowest = max(ERROR_RATE_MIN, EVIDENCE_NEEDED / LAST_MINUTE / per_minute)
+        error_rate = round(rng.choice([lowest, rng.uniform(lowest, ERROR_RATE_MAX), ERROR_RATE_MAX]), 5)
+        slow_rate = round(rng.choice([SLOW_RATE_MIN, rng.uniform(SLOW_RATE_MIN, SLOW_RATE_MAX), SLOW_RATE_MAX]), 5)
+        kinds = ["same", "more errors", "slower", rng.choice([kind for kind in KINDS if kind != "broken"])]
+        batches = [(kind, rng.choice([None, None, *TROUBLES])) for kind in kinds]
+        return samples(rng, (per_minute, error_rate, slow_rate), *batches, ("broken", None))
+
+    def generate_reordered(self, rng: random.Random) -> Iterator[str]:
+        for per_minute in (BUSY_PER_MINUTE, LOW_TRAFFIC_PER_MINUTE[1]):
+            yield from samples(rng, (per_minute, 0.005, 0.02))
+            yield self.line("reorder", rng)
+
+    def generate_limits(self, rng: random.Random) -> Iterator[str]:
+        """Try the extremes of traffic and of both rates."""
+        every_kind = [(kind, None) for kind in KINDS]
+        basic = every_kind[:5]
+        troubled = list(product(["same", "more errors", "slower"], TROUBLES))
+        broken = list(product(["broken"], TROUBLES))
+        fewest, most = LOW_TRAFFIC_PER_MINUTE
+        yield from samples(rng, (BUSY_PER_MINUTE, ERROR_RATE_MIN, SLOW_RATE_MIN), *every_kind, *troubled, *broken)
+        yield from samples(rng, (BUSY_PER_MINUTE, ERROR_RATE_MAX, SLOW_RATE_MAX), *basic, *troubled)
+        yield from samples(rng, (100 * BUSY_PER_MINUTE, ERROR_RATE_MIN, SLOW_RATE_MIN), *basic)
+        yield from samples(rng, (most, 0.004, SLOW_RATE_MAX), *basic, *troubled)
+        yield from samples(rng, (fewest, ERROR_RATE_MAX, SLOW_RATE_MAX), *basic, *troubled, ("broken", "latency"))
+        yield from samples(rng, (fewest, 0.01, SLOW_RATE_MIN), *every_kind)

@@ -17,8 +17,10 @@ BUSY_PER_HOUR = 60_000  # A service with fewer requests per hour than this, at i
 HEALTHY_BURN_RATE = 0.4  # The average for a healthy, busy service.
 # Evaluating the alert in all 43,200 minutes would be slow in a browser, so uneventful stretches are sampled.
 SAMPLE_EVERY_MIN = 10
+STRAYS_MIN_MAX = 3 * HOUR_MIN  # how far `fail_three_requests` may spread its failures
 
 Counts = Callable[[float], tuple[int, int]]  # a window in minutes -> (requests, failed requests) in it
+Rule = Callable[[Counts, float], object]
 
 
 class Month:
@@ -32,7 +34,8 @@ class Month:
         self._minutes_to_evaluate = set(range(DAY_MIN, len(self._requests), SAMPLE_EVERY_MIN))
         if peak_per_hour >= BUSY_PER_HOUR:
             highest_rate = 2 * HEALTHY_BURN_RATE * (1 - slo)
-            self._failed = [self._round(requests * highest_rate * self._random()) for requests in self._requests]
+            draw = self._random  # this is `_round`, inlined for speed
+            self._failed = [int(requests * highest_rate * draw() + draw()) for requests in self._requests]
 
     def incident(self, day: int, hour: int, minutes: int, error_rate: float) -> None:
         start = day * DAY_MIN + hour * HOUR_MIN
@@ -40,11 +43,23 @@ class Month:
             self._failed[minute] = self._round(self._requests[minute] * error_rate)
         self._minutes_to_evaluate.update(range(start, start + minutes + HOUR_MIN))
 
-    def pages(self, should_page: Callable[[Counts, float], object]) -> list[list[int]]:
-        """Return the first and last minute of each period in which the alert fired."""
+    def fail_three_requests(self, day: int, hour: int, one_in: int) -> None:
+        """Start an incident on a low-traffic service, which gets at most one request a minute."""
+        start = day * DAY_MIN + hour * HOUR_MIN
+        arrivals = [minute for minute in range(start, start + STRAYS_MIN_MAX) if self._requests[minute]]
+        failures = arrivals[::one_in][:3]
+        for minute in failures:
+            self._failed[minute] = 1
+        self._minutes_to_evaluate.update(range(start, failures[-1] + 1 + HOUR_MIN))
+
+    def minutes(self) -> list[int]:
+        return sorted(self._minutes_to_evaluate)
+
+    def evaluator(self, should_page: Rule) -> Callable[[int], bool]:
+        """Return a function that tells whether the alert fires at a given minute."""
         requests_before = [0, *accumulate(self._requests)]
         failed_before = [0, *accumulate(self._failed)]
-        now = 0  # `counts` reads this, and the loop below advances it
+        now = 0  # `counts` reads this, and `evaluate` sets it
 
         def counts(minutes: float) -> tuple[int, int]:
             if minutes < 1:
@@ -52,10 +67,20 @@ class Month:
             start = now - round(minutes) if minutes < now else 0
             return requests_before[now] - requests_before[start], failed_before[now] - failed_before[start]
 
+        def evaluate(minute: int) -> bool:
+            nonlocal now
+            now = minute
+            return bool(should_page(counts, self._slo))
+
+        return evaluate
+
+    def pages(self, should_page: Rule) -> list[list[int]]:
+        """Return the first and last minute of each period in which the alert fired."""
+        evaluate = self.evaluator(should_page)
         pages: list[list[int]] = []
         was_firing = False
-        for now in sorted(self._minutes_to_evaluate):
-            is_firing = bool(should_page(counts, self._slo))
+        for now in self.minutes():
+            is_firing = evaluate(now)
             if is_firing and was_firing:
                 pages[-1][1] = now
             elif is_firing:

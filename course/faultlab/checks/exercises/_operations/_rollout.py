@@ -13,11 +13,29 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 RELEASES = 50
+SAMPLE_MIN, SAMPLE_MAX = 15, 6 * RELEASES
+SAMPLE_MISSES_MAX = 30  # With more than this, one of the six batches must have had fewer than 45 right decisions.
+RELEASES_PER_MISS = 25  # how much each wrong decision extends a sample
 LAST_MINUTE = 60
 CONTROL_PER_CANARY_REQUEST = 19
 BROKEN_ERROR_RATE = 0.3
 # What each kind of release multiplies the error rate and the rate of slow requests by.
-FACTORS = {"same": (1, 1), "better": (0.3, 0.3), "more errors": (3, 1), "slower": (1, 3), "broken": (1, 1)}
+FACTORS = {
+    "same": (1, 1),
+    "better": (0.3, 0.3),
+    "more errors": (3, 1),
+    "slower": (1, 3),
+    "broken": (1, 1),
+    "flawless": (0, 0),
+    "no errors": (0, 1),
+    "never slow": (1, 0),
+    "worse on both": (3, 3),
+    "fails fast": (3, 0),
+    "slow but reliable": (0, 3),
+    "far more errors": (10, 1),
+    "down": (math.inf, 0),
+    "always slow": (1, math.inf),
+}
 # The same for trouble in a dependency that the two groups share.
 TROUBLE_FACTORS = {None: (1, 1), "errors": (8, 1), "latency": (1, 5)}
 
@@ -53,14 +71,35 @@ class Service:
 
     def release(self, judge: Judge, kind: str, trouble: str | None) -> list[Decision]:
         """Run `RELEASES` canary releases of one kind, and return the judge's decisions."""
+        return [self._run_canary(judge, kind, trouble, index) for index in range(RELEASES)]
+
+    def sample(self, judge: Judge, kind: str, trouble: str | None, expected: str, by_minute: int) -> list[Decision]:
+        """Run releases until the judge's accuracy is clear, because even a good judge has an occasional bad batch."""
         decisions = []
-        for index in range(RELEASES):
-            # With a generator for each release, its traffic doesn't depend on when the judge ended the previous one.
-            rng = random.Random(f"{self._seed}/{kind}/{trouble}/{index}")
-            decisions.append(self._run_canary(judge, kind, trouble, rng))
+        misses = 0
+        for count in range(1, SAMPLE_MAX + 1):
+            decision = self._run_canary(judge, kind, trouble, count)
+            decisions.append(decision)
+            misses += decision.answer != repr(expected) or decision.minute > by_minute
+            if misses > SAMPLE_MISSES_MAX or count >= SAMPLE_MIN + RELEASES_PER_MISS * misses:
+                break
         return decisions
 
-    def _run_canary(self, judge: Judge, kind: str, trouble: str | None, rng: random.Random) -> Decision:
+    def calls(self, judge: Judge) -> list[tuple[Stats, Stats, int]]:
+        """Return the arguments of every call that the judge gets during a few releases."""
+        calls = []
+
+        def record(canary: Stats, control: Stats, minute: int) -> object:
+            calls.append((canary, control, minute))
+            return judge(canary, control, minute)
+
+        for kind in ("same", "more errors", "slower", "broken"):
+            self._run_canary(record, kind, None, 0)
+        return calls
+
+    def _run_canary(self, judge: Judge, kind: str, trouble: str | None, index: int) -> Decision:
+        # With a generator for each release, its traffic doesn't depend on when the judge ended the previous one.
+        rng = random.Random(f"{self._seed}/{kind}/{trouble}/{index}")
         canary = control = Stats(0, 0, 0)
         error_rate, slow_rate = self._error_rate, self._slow_rate
         trouble_error_factor, trouble_slow_factor = TROUBLE_FACTORS[trouble]
@@ -90,6 +129,8 @@ def _serve(totals: Stats, requests: int, error_rate: float, slow_rate: float, rn
 
 def _binomial(trials: int, chance: float, rng: random.Random) -> int:
     """Draw from a binomial distribution. Python has `random.binomialvariate` only since 3.12."""
+    if chance >= 1:
+        return trials
     mean = trials * chance
     if mean > 20:
         # With this many hits, the normal distribution is close enough, and takes one draw.

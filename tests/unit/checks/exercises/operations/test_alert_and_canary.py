@@ -8,7 +8,7 @@ import pytest
 
 from autograder.calibration import harness
 from faultlab.checks import judging
-from faultlab.checks.exercises._operations import _alert, _canary, _month, _rollout
+from faultlab.checks.exercises._operations import _alert, _canary, _month, _reordering, _rollout
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from tests.answers import answers, tasks
 
@@ -89,6 +89,19 @@ def test_the_reference_passes_every_hidden_case_and_none_is_outside_the_contract
 )
 def test_a_pasted_case_outside_the_contract_is_reported_as_such(name, case):
     assert "the contract doesn't cover" in judge(name, lambda *arguments: False, case).message
+
+
+def test_random_sampling_is_not_mistaken_for_state():
+    rng = random.Random(1)
+    assert _reordering.order_dependent(range(100), lambda _input: rng.random() < 0.5) is None
+
+
+@pytest.mark.parametrize(("accuracy", "passes"), [(0.95, True), (0.6, False)])
+def test_a_sample_grows_until_a_judges_accuracy_is_clear(accuracy, passes):
+    rng = random.Random(1)
+    case = SERVICE + "service.sample(judge_canary, 'same', trouble=None, expected='promote', by_minute=10)\n" * 40
+    verdict = judge("canary.errors", lambda *arguments: "promote" if rng.random() < accuracy else "rollback", case)
+    assert bool(verdict) == passes
 
 
 def test_a_misspelled_decision_is_shown_on_the_card():
