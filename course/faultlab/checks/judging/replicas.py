@@ -7,16 +7,20 @@ in effect (Burckhardt et al., "Replicated Data Types: Specification, Verificatio
 
 from __future__ import annotations
 
+import ast
 import math
 import random
 import re
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
+from functools import cache, lru_cache
 from itertools import pairwise
 from typing import Any, ClassVar, NamedTuple
 
 from faultlab._compat import retired_names
+from faultlab.checks.judging._sharing import DIRECTIVES
 from faultlab.checks.judging.spec import Call, Operation, Raises, Result, Spec, operation, show
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.templates import Code, Template
@@ -26,6 +30,7 @@ __getattr__ = retired_names(__name__)
 
 TEXT_CHARS, NUMBER_BITS = 32, 64  # how much of a string or an int counts as one unit of size
 STATE_CHARS_MAX = 1_000
+_ITEMS_JUDGED_MAX = 12  # with more items than this, a merge finds suspects only for the wrong ones
 READ = "read({replica})"  # `Replicated.operations` replaces this with the data type's own query
 PRELUDE = """
 from faultlab.checks.judging.servant import bounded
@@ -44,10 +49,15 @@ def restart(replica, state):
 
 def repeat(times, *lines):
     names = {**globals(), "copy": transmit}
+    compiled = {line: compile(line, "<test case>", "exec") for line in lines}
     for i in range(times):
         for line in lines:
+            code = compiled[line]
+            if "{i}" in line:
+                constants = [c.replace("{i}", str(i)) if type(c) is str else c for c in code.co_consts]
+                code = code.replace(co_consts=tuple(constants))
             try:
-                exec(compile(line.replace("{i}", str(i)), "<test case>", "exec"), names)
+                exec(code, names)
             except ValueError:
                 pass
     globals().update(names, copy=copy)
@@ -79,13 +89,15 @@ class Merge(NamedTuple):
 
 def size(value: Any) -> int:
     """Return the size of a state, as the exercise defines it. Empty containers count because they could encode data."""
+    if isinstance(value, str):
+        return math.ceil(len(value) / TEXT_CHARS) or 1
+    if isinstance(value, int):
+        return math.ceil(value.bit_length() / NUMBER_BITS) or 1
     if isinstance(value, dict):
         return max(1, sum(size(key) + size(item) for key, item in value.items()))
     if isinstance(value, list | tuple | set):
         return max(1, sum(map(size, value)))
-    if isinstance(value, str):
-        return max(1, math.ceil(len(value) / TEXT_CHARS))
-    return max(1, math.ceil(value.bit_length() / NUMBER_BITS)) if isinstance(value, int) else 1
+    return 1
 
 
 def is_plain(value: Any) -> bool:
@@ -130,6 +142,12 @@ class Replicated(Spec):
         super().__init__()
         self.created: list[str] = []
         self.updates: list[Update] = []
+        self._names: dict[str, str] = {}  # by the replica's variable
+        self._used_names: set[str] = set()
+        self._positions: dict[Update, int] = {}  # in `updates`
+        # By item, with all of them under None. A removal's only effect is to cancel others, so it's never live.
+        self._writes: defaultdict[Any, set[Update]] = defaultdict(set)
+        self._removals: defaultdict[Any, set[Update]] = defaultdict(set)
         # By variable: a replica, or a state or context that was taken from one.
         self.known: dict[str, set[Update]] = {}
         self.canceled: dict[str, set[Update]] = {}
@@ -138,6 +156,11 @@ class Replicated(Spec):
 
     @classmethod
     def operations(cls) -> dict[str, Operation]:
+        return dict(cls._operations())
+
+    @classmethod
+    @cache
+    def _operations(cls) -> dict[str, Operation]:
         query = Template(f"{{replica}}.{cls.query}()")
         operations = {name: declared for name, declared in super().operations().items() if name != "advance"}
         return operations | {name: replace(op, then=query) for name, op in operations.items() if op.then}
@@ -154,13 +177,16 @@ class Replicated(Spec):
             new = f"{cls.objects[0]}({name!r})"
             return f"{replica} = {new}" if action == "new" else f"{replica} = restart({new}, copy({replica}.state()))"
         for pattern, line in SHORTHAND.items():
-            step = re.sub(f"^{pattern}$", line, step)
+            if match := re.fullmatch(pattern, step):
+                return match.expand(line)
         return step
 
     @classmethod
     def script(cls, scenario: str, replicas: Sequence[str] = ()) -> list[str]:
         used = [name for name in cls.replicas if name in replicas or re.search(rf"\b{name}\b", scenario)]
-        return [cls.expand(step) for step in (*(f"new {name}" for name in used), *scenario.split("; "))]
+        steps = [*(f"new {name}" for name in used), *scenario.split("; ")]
+        steps.sort(key=lambda step: step not in DIRECTIVES)  # a directive must be the first line
+        return [cls.expand(step) for step in steps]
 
     def expected(self, live: list[Update]) -> Any:
         """Return the query's result when these updates are in effect."""
@@ -181,11 +207,19 @@ class Replicated(Spec):
         raise NotImplementedError
 
     def live(self, replica: str, item: Any = None) -> list[Update]:
-        in_effect = self.known[replica] - self.canceled[replica]
-        return [update for update in self.updates if update in in_effect and item in (None, update.item)]
+        in_effect = (self._writes[item] - self.canceled[replica]) & self.known[replica]
+        return sorted(in_effect, key=self._positions.__getitem__)
+
+    def _history(self, replica: str, item: Any) -> set[Update]:
+        """Return all the updates of this item that the replica knows, including removals and canceled ones."""
+        return (self._writes[item] | self._removals[item]) & self.known[replica]
 
     def update(self, result: Result, update: Update, rules: Sequence[str], cancels: Iterable[Update] = ()) -> None:
-        update = replace(update, line=result.line)
+        update = Update(update.replica, update.kind, update.item, update.amount, result.line)
+        index = self._removals if update.kind == "remove" else self._writes
+        index[update.item].add(update)
+        index[None].add(update)
+        self._positions[update] = len(self.updates)
         self.updates.append(update)
         self.known[update.replica].add(update)
         self.canceled[update.replica].update(cancels)
@@ -213,7 +247,9 @@ class Replicated(Spec):
 
     def involving(self, rules: Sequence[str], holds: bool) -> list[str]:
         """Add suspects: a restart, whose bugs show up late, and every rule after an unobserved `repeat`."""
-        others = [rule for rule in self.rules if self.has_repeated and not holds and rule not in self.independent]
+        others = []
+        if self.has_repeated and not holds:
+            others = [rule for rule in self.rules if rule not in self.independent]
         return [*when(self.has_restarted, self.restart_rule), *rules, *others]
 
     def compare(self, query: Result, replica: str, rules: Mapping[Any, Sequence[str]], why: str = "") -> None:
@@ -231,7 +267,7 @@ class Replicated(Spec):
             wrong_items.discard(item)
 
     def explain(self, replica: str, item: Any) -> str:
-        lines = [update.line for update in self.live(replica, item) if update.kind != "remove"]
+        lines = [update.line for update in self.live(replica, item)]
         if item is not None and not lines:
             return _("`{replica}` has seen no uncanceled addition of {item}.", item=show(item), replica=replica)
         if not 0 < len(lines) <= 5:  # a longer list wouldn't help
@@ -251,12 +287,15 @@ class Replicated(Spec):
 
     @operation("{replica} = restart({cls}({name}), copy({replica}.state()))", then=READ, weight=0)
     def restart(self, result: Result, replica: str, cls: str, name: str) -> None:
+        self.assume(self._names.get(replica) == name)
         self.has_restarted = True
         self.observe(result, replica, {None: [self.merge_rule, self.local_rule]})
 
     @operation("{replica} = {cls}({name})", then=READ, weight=0)
     def create(self, result: Result, replica: str, cls: str, name: str) -> None:
-        self.assume(replica not in self.known)
+        self.assume(isinstance(name, str) and name not in self._used_names)
+        self._used_names.add(name)
+        self._names[replica] = name
         self.created.append(replica)
         self.known[replica], self.canceled[replica] = set(), set()
         self.value_of(self.local_rule, result)
@@ -267,18 +306,25 @@ class Replicated(Spec):
     @operation("{replica}.merge(copy({source}.state()))", then=READ, weight=0)
     def sync(self, result: Result, replica: str, source: str) -> None:
         local, incoming = self.known[replica], self.known[source]
+        merge = self._describe_merge(replica, source) if self.step >= 0 else None
+        local |= incoming
+        self.canceled[replica] |= self.canceled[source]
+        if merge:
+            items = {update.item for update in local} - {None}
+            if len(items) > _ITEMS_JUDGED_MAX:
+                items &= self.differences(result.then.value, self.expected(self.live(replica)))
+            judged = (*sorted(items)[:_ITEMS_JUDGED_MAX], None)
+            self.observe(result, replica, {item: self.suspects(replica, item, merge) for item in judged})
+
+    def _describe_merge(self, replica: str, source: str) -> Merge:
+        local, incoming = self.known[replica], self.known[source]
         sender = self.senders.get(source, source)
-        merge = Merge(
+        return Merge(
             before=local - self.canceled[replica],
             overlaps=not local.isdisjoint(incoming),
             is_stale=incoming <= local or any(update.replica == sender for update in local - incoming),
             is_relayed=any(update.replica != sender for update in incoming - local),
         )
-        local |= incoming
-        self.canceled[replica] |= self.canceled[source]
-        if self.step >= 0:
-            items = sorted({update.item for update in local} - {None})
-            self.observe(result, replica, {item: self.suspects(replica, item, merge) for item in (*items, None)})
 
     @operation("{replica}.merge(copy({source}))", then=READ, weight=0)
     def deliver(self, result: Result, replica: str, source: str) -> None:
@@ -295,22 +341,33 @@ class Replicated(Spec):
     def repeat(self, result: Result, times: int, lines: list[str]) -> None:
         """Run the lines without observing the replicas. In a string, `{i}` stands for the round number."""
         calls = [self._parse_line(line) for line in lines]
-        for _name, values in calls:
-            replica = values.get("replica")
-            self.assume(replica in self.known and values.get("source", replica) in self.known)
+        self.assume(all(name for name, _values in calls))
         self.has_repeated = True
+        rounds = times if self.step >= 0 else 1  # a generator needs to know only which variables and items exist
+        results = [Result(line, then=Result()) for line in lines]
         with self.unobserved():
-            for i in range(times):
-                for line, (name, values) in zip(lines, calls, strict=True):
-                    item = {"item": values["item"].replace("{i}", str(i))} if "item" in values else {}
-                    getattr(self, name)(Result(line, then=Result()), **values | item)
+            for i in range(rounds):
+                for unseen, (name, values) in zip(results, calls, strict=True):
+                    if i == 0:
+                        self._assume_defined(unseen.line, values)
+                    numbered = {key: values[key].replace("{i}", str(i)) for key in ("item", "name") if key in values}
+                    getattr(self, name)(unseen, **values | numbered)
         self.value_of(self.involving([self.local_rule], holds=False), result)
 
-    def _parse_line(self, line: str) -> tuple[str, dict[str, Any]]:
+    def _assume_defined(self, line: str, values: Mapping[str, Any]) -> None:
+        """Shrinking may have deleted the line that assigns one of this line's variables."""
+        used = {value for value in values.values() if isinstance(value, Code)}
+        self.assume(used <= {*self.known, *self.objects, line.partition(" = ")[0]})
+
+    @classmethod
+    @lru_cache(maxsize=4_000)
+    def _parse_line(cls, line: str) -> tuple[str, dict[str, Any]]:
         """Return a line's operation and arguments, or ("", {}) if it matches none."""
-        for name, declared in self.operations().items():
-            if values := declared.template.match(line):
-                return name, values
+        with suppress(SyntaxError, ValueError, TypeError):
+            tree = ast.parse(line)
+            for name, declared in cls._operations().items():
+                if values := declared.template.match(tree):
+                    return name, values
         return "", {}
 
     def generate(self, rng: random.Random) -> Iterator[str]:

@@ -1,6 +1,7 @@
 """One flat dict of five numbers under "item|device", which crosses as JSON text."""
 
 import json
+from urllib.parse import quote, unquote
 
 
 class Cart:
@@ -8,7 +9,7 @@ class Cart:
         self.device, self.entries, self.index = device, {}, {}
 
     def entry(self, item, device):
-        key = f"{item}|{device}"
+        key = f"{item}|{quote(device)}"
         if key not in self.entries:
             self.entries[key] = [0, 0, 0, 0, 0]
             self.index.setdefault(item, []).append(key)
@@ -50,7 +51,8 @@ class Cart:
 
     def merge(self, state):
         for key, *theirs in json.loads(json.dumps(state)):
-            mine = self.entry(*key.rsplit("|", 1))
+            item, device = key.rsplit("|", 1)
+            mine = self.entry(item, unquote(device))
             if theirs[2] > mine[2]:
                 mine[4] = theirs[4]
             mine[:4] = map(max, mine[:4], theirs[:4])

@@ -47,7 +47,8 @@ class Cart:
 
     def state(self):
         rows = [(item, device, put, self.floor.get((item, device), 0)) for (item, device), put in self.put.items()]
-        return {"rows": rows, "settings": self.settings, "seen": self.seen}
+        settings = {item: dict(dots) for item, dots in self.settings.items()}
+        return {"rows": rows, "settings": settings, "seen": dict(self.seen)}
 
     def merge(self, state):
         for item, device, put, gone in state["rows"]:

@@ -1,6 +1,7 @@
 """The whole state is one dataclass, which holds frozensets of named tuples."""
 
 from collections import Counter, defaultdict
+from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -37,12 +38,12 @@ class ORSet:
         return frozenset(self.mine.dots)
 
     def state(self):
-        return self.mine
+        return deepcopy(self.mine)
 
     def merge(self, state):
         merged = State(seen=self.mine.seen | state.seen)
         for item in self.mine.dots.keys() | state.dots.keys():
-            ours, theirs = self.mine.dots[item], state.dots[item]
+            ours, theirs = self.mine.dots[item], state.dots.get(item, frozenset())
             if dots := (ours & theirs) | state.unseen(ours) | self.mine.unseen(theirs):
                 merged.dots[item] = dots
         self.mine = merged

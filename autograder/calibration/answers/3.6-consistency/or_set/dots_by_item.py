@@ -1,5 +1,7 @@
 """For each item the dots of its additions, and one vector of what has been seen."""
 
+from copy import deepcopy
+
 
 class ORSet:
     def __init__(self, replica):
@@ -21,7 +23,7 @@ class ORSet:
         return list(self.dots)
 
     def state(self):
-        return {"dots": self.dots, "seen": self.seen}
+        return deepcopy({"dots": self.dots, "seen": self.seen})
 
     def merge(self, state):
         theirs, seen = state["dots"], state["seen"]

@@ -1,5 +1,7 @@
 """For each replica its items with the number of its last addition of them; all as rows of one sorted list."""
 
+from copy import deepcopy
+
 
 class ORSet:
     def __init__(self, replica):
@@ -30,9 +32,10 @@ class ORSet:
         return tuple(sorted({row[1] for row in self._rows}))
 
     def state(self):
-        return [self._rows, self._clock]
+        return deepcopy([self._rows, self._clock])
 
     def merge(self, state):
+        state = deepcopy(state)
         rows, clock = state
         other = dict(clock)
         kept = [row for row in self._rows if row in rows or row[2] > other.get(row[0], 0)]

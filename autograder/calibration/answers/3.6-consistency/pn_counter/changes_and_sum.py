@@ -24,7 +24,7 @@ class PNCounter:
         return sum(total for _number, total in self._last.values())
 
     def state(self):
-        return self._last
+        return dict(self._last)
 
     def merge(self, state):
         for replica, last in state.items():

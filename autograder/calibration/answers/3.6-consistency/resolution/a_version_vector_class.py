@@ -29,7 +29,7 @@ class Register:
         self.replica, self.values, self.seen = replica, {}, Vector()
 
     def read(self):
-        return list(self.values.values()), self.seen
+        return list(self.values.values()), Vector(self.seen.counts)
 
     def write(self, value, context):
         self.merge(({}, context or Vector()))
@@ -38,7 +38,7 @@ class Register:
         self.seen |= Vector({dot.replica: dot.number})
 
     def state(self):
-        return self.values, self.seen
+        return dict(self.values), Vector(self.seen.counts)
 
     def merge(self, state):
         values, seen = state

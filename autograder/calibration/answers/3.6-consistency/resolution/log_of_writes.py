@@ -17,11 +17,11 @@ class Register:
 
     def write(self, value, context):
         # Also the names of writes that are known elsewhere only: they may come later.
-        number = sum(name.startswith(f"{self._replica}:") for name in self._writes)
-        self._writes[f"{self._replica}:{number}"] = (value, context or [])
+        number = sum(name.rpartition(":")[0] == self._replica for name in self._writes)
+        self._writes[f"{self._replica}:{number}"] = (value, tuple(context or ()))
 
     def state(self):
-        return self._writes
+        return dict(self._writes)
 
     def merge(self, state):
         self._writes.update(state)

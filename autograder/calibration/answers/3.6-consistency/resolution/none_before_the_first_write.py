@@ -17,7 +17,7 @@ class Register:
         self.writes[uuid.uuid4().hex] = value
 
     def state(self):
-        return (self.writes, self.gone) if self.writes or self.gone else None
+        return (dict(self.writes), set(self.gone)) if self.writes or self.gone else None
 
     def merge(self, state):
         if state:

@@ -34,7 +34,7 @@ class Register:
         self.seen = sorted((name, max(mine.get(name, 0), known.get(name, 0))) for name in {*mine, *known})
 
     def state(self):
-        return self.siblings, self.seen
+        return set(self.siblings), list(self.seen)
 
     def merge(self, state):
         theirs, seen = state[0], dict(state[1])

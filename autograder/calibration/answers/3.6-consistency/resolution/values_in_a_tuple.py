@@ -25,7 +25,7 @@ class Register:
         self._values[self._replica, number] = value
 
     def state(self):
-        return {"values": self._values, "seen": self._seen}
+        return {"values": dict(self._values), "seen": dict(self._seen)}
 
     def merge(self, state):
         theirs, seen = state["values"], state["seen"]

@@ -11,8 +11,12 @@ from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency import cart_tests as cart_tests  # registers its checks
+from faultlab.checks.exercises.consistency._histories import Histories
+from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Code, Result, operation, register_spec
-from faultlab.checks.judging.replicas import PRELUDE, READ, Merge, Replicated, Update, when
+from faultlab.checks.judging._hard_cases import Isolation
+from faultlab.checks.judging._sharing import FORBID_SHARING
+from faultlab.checks.judging.replicas import PRELUDE, READ, Merge, Update, when
 from faultlab.checks.judging.spec import Rules, equal, show
 from faultlab.i18n import N_, _, number
 from faultlab.sim import ticks
@@ -37,7 +41,7 @@ def assigned(live: list[Update]) -> list[int]:
 
 
 @register_spec
-class Cart(Replicated):
+class Cart(Histories):
     topic = "cart"
     objects = ("Cart",)
     query = "items"
@@ -56,6 +60,7 @@ class Cart(Replicated):
         "settles": N_("Rule 6: Equal assignments don't conflict, and a resolved conflict disappears everywhere"),
         "size": N_("Rule 9: The state doesn't grow with the number of updates"),
     }
+    _isolation: ClassVar[Isolation | None] = Isolation("offline", REVISION, FORBID_SHARING, per_batch=4)
     opening = "phone.add('milk', 1); phone -> tablet"
     workloads = (
         "100 times phone.add('milk') & phone.set_quantity('milk', 1) & phone.remove('milk')",
@@ -105,6 +110,7 @@ class Cart(Replicated):
             "phone.set_quantity('tea', 5); phone -> s1; phone.remove('tea'); phone -> tablet; s1 -> tablet; "
             "phone.set_quantity('tea', 3); phone -> tablet; phone.remove('tea'); phone -> tablet",
             "phone.add('tea'); tablet.add('tea', 2); laptop.add('tea', 4); laptop -> tablet; tablet -> phone",
+            f"{FORBID_SHARING}; {SHARED}; tablet.add('milk'); tablet -> phone",
         ],
         "restart": [
             f"{SHARED}; restart phone; phone.add('milk'); phone -> tablet",
@@ -130,12 +136,17 @@ class Cart(Replicated):
         "size": [f"{SHARED}; {workload}; phone.state(); tablet.state()" for workload in workloads],
     }
 
+    def __init__(self) -> None:
+        super().__init__()
+        self._pairs: set[tuple[str, str]] = set()  # (item, device), as rule 9 counts them
+
     @operation("{replica}.add({item}, *{by})", then=READ, can_raise=True, item=GROCERIES, by=AMOUNTS)
     def add(self, result: Result, replica: str, item: str, by: list[int]) -> None:
         quantity = by[0] if by else 1
         if quantity < 1:
             return self.reject(result, replica)
-        is_observed = self.step >= 0  # `live` scans every update, which is too slow for the bulk steps
+        self._pairs.add((item, self._names[replica]))
+        is_observed = self.step >= 0
         rules = [*when(is_observed and assigned(self.live(replica, item)), "sets"), "local"]
         return self.update(result, Update(replica, "add", item, quantity), rules)
 
@@ -145,6 +156,7 @@ class Cart(Replicated):
     def set_quantity(self, result: Result, replica: str, item: str, quantity: int, rule: str = "sets") -> None:
         if quantity < 0:
             return self.reject(result, replica)
+        self._pairs.add((item, self._names[replica]))
         kind = "set" if quantity else "remove"
         return self._overwrite(result, Update(replica, kind, item, quantity), rule)
 
@@ -155,7 +167,7 @@ class Cart(Replicated):
 
     def _overwrite(self, result: Result, update: Update, rule: str) -> None:
         """Apply an update that cancels every addition and assignment of the item that its device has seen."""
-        seen = [earlier for earlier in self.live(update.replica, update.item) if earlier.kind != "remove"]
+        seen = self.live(update.replica, update.item)
         cancels_remote = any(earlier.replica != update.replica for earlier in seen)
         rules = [*when(cancels_remote, "removal"), rule, *when(assigned(seen), "sets"), *when(seen, "local")]
         self.update(result, update, rules, cancels=seen)
@@ -185,7 +197,7 @@ class Cart(Replicated):
         for item, amounts in self.assignments(replica).items():
             if len(amounts) > 1:
                 contested[item] = ["conflicts"] if len(set(amounts)) > 1 else ["settles"]
-                has_other_updates = sum(update.item == item for update in self.known[replica]) != len(amounts)
+                has_other_updates = len(self._history(replica, item)) != len(amounts)
                 if has_other_updates:
                     contested[item] += ["local", "sets", "sums", "removal", "offline"]
         uncontested = {item: suspects for item, suspects in rules.items() if item not in contested}
@@ -201,6 +213,15 @@ class Cart(Replicated):
             replica = line.partition(".")[0]
             if replica in replicas and self.assignments(replica):
                 yield f"{replica}.conflicts()"
+
+    def _put(self, replica: str, item: str, amount: int) -> list[str]:
+        return [f"{replica}.set_quantity({item!r}, {amount})", f"{replica}.add({item!r}, {amount})"]
+
+    def _cancel(self, replica: str, item: str) -> list[str]:
+        return [f"{replica}.remove({item!r})"]
+
+    def _queries(self, replica: str, item: str) -> list[str]:
+        return [f"{replica}.conflicts()"]
 
     def expected(self, live: list[Update]) -> dict[str, int]:
         added: dict[str, int] = {}
@@ -221,15 +242,14 @@ class Cart(Replicated):
     def suspects(self, replica: str, item: str | None, merge: Merge) -> list[str]:
         if item is None:
             return ["offline", "local"]
-        was_overwritten = any(update.item == item and update.kind != "add" for update in self.known[replica])
-        live = [update for update in self.live(replica, item) if update.kind != "remove"]
+        was_overwritten = any(update.kind != "add" for update in self._history(replica, item))
+        live = self.live(replica, item)
         sums_rule = when(len({update.replica for update in live}) > 1 or not was_overwritten, "sums")
         offline_rule = when(merge.is_stale or merge.is_relayed, "offline")
         return [*offline_rule, *when(was_overwritten, "removal"), *sums_rule, *when(assigned(live), "sets")]
 
     def size_max(self, replica: str) -> int:
-        entries = {(update.item, update.replica) for update in self.updates if update.kind != "remove"}
-        return 40 + 16 * len(entries)  # rule 9
+        return 40 + 16 * len(self._pairs)  # rule 9
 
 
 @register_spec
@@ -243,8 +263,12 @@ class LargeCart(Cart):
         *(f"within({LINES_EACH * LARGE_ITEMS}, d0, 'merge', copy({name}.state()))" for name in replicas[1:]),
         f"d0.state(); within({LINES_EACH * LARGE_ITEMS}, d1, 'merge', copy(d0.state()))",
         f"within({LINES_ONE}, d1, 'add', 'd0 item 0', 5); within({LINES_ONE}, d1, 'remove', 'd1 item 0')",
+        f"within({LINES_ONE}, d1, 'remove', 'new item'); within({LINES_ONE}, d1, 'remove', 'd7 item 300')",
+        f"within({LINES_ONE}, d1, 'add', 'new item', 1); within({LINES_ONE}, d1, 'add', 'd1 item 0', 1)",
         f"within({LINES_EACH * LARGE_ITEMS}, d1, 'items')",
     )
+    _hard_cases = ()
+    _isolation = None
     _decisive: ClassVar = ()
     _added_in: ClassVar = {}
     scenarios: ClassVar = {"large": ["; ".join(steps)]}

@@ -44,6 +44,10 @@ def _added(entries: dict[str, list[int]]) -> list[int]:
     return [entry[PUT] - entry[PUT_GONE] for entry in entries.values()]
 
 
+def _copy_of(lines: Lines) -> Lines:
+    return {item: {device: [*entry] for device, entry in entries.items()} for item, entries in lines.items()}
+
+
 class Cart:
     """A correct cart for exercise 3.6, task 5."""
 
@@ -79,7 +83,7 @@ class Cart:
 
     def state(self) -> Any:
         encode, _decode = FORMS[self.form]
-        return encode(self.packed(self.lines))
+        return encode(self.packed(_copy_of(self.lines)))
 
     def merge(self, state: Any) -> None:
         _encode, decode = FORMS[self.form]
@@ -211,7 +215,7 @@ class LastCartWins(Cart):
     rule = N_("`merge` overwrites the cart with the incoming state, which loses local additions (rule 4).")
 
     def take(self, lines: Lines) -> None:
-        self.lines = {item: {device: [*entry] for device, entry in lines[item].items()} for item in lines}
+        self.lines = _copy_of(lines)
 
 
 class OnlyNewItems(Cart):

@@ -3,8 +3,12 @@
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.consistency._histories import AMOUNTS, Histories
+from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Result, operation, register_spec
-from faultlab.checks.judging.replicas import READ, Merge, Replicated, Update, when
+from faultlab.checks.judging._hard_cases import Isolation
+from faultlab.checks.judging._sharing import FORBID_SHARING
+from faultlab.checks.judging.replicas import READ, Merge, Update, when
 from faultlab.i18n import N_
 
 __getattr__ = retired_names(__name__)
@@ -15,7 +19,7 @@ SHARED = "a.add('ox'); a -> b"
 
 
 @register_spec
-class ORSet(Replicated):
+class ORSet(Histories):
     topic = "or_set"
     objects = ("ORSet",)
     query = "items"
@@ -31,6 +35,8 @@ class ORSet(Replicated):
         "restart": N_("Rule 5: A restarted replica resumes from its last state"),
         "size": N_("Rule 6: The state doesn't grow with the number of updates"),
     }
+    _isolation = Isolation("converges", REVISION, FORBID_SHARING, per_batch=4)
+    _hard_cases = tuple(cases for cases in Histories._hard_cases if cases not in AMOUNTS)
     opening = "a.add('ox'); a.add('emu'); a -> b; a.remove('emu'); a -> b"
     workloads = (
         "150 times a.add('tag {i}') & a.remove('tag {i}')",
@@ -75,13 +81,12 @@ class ORSet(Replicated):
     }
     _decisive = (("size", len(workloads)),)
     _added_in: ClassVar = dict.fromkeys(_decisive, 2)
-    _contract = "cart"  # the copies with its revision 2 are the ones that split this task into steps
 
     def removals(self, replica: str, item: str) -> int:
-        return sum(update.kind == "remove" and update.item == item for update in self.known[replica])
+        return len(self._removals[item] & self.known[replica])
 
     def additions(self, replica: str, item: str) -> list[Update]:
-        return [update for update in self.live(replica, item) if update.kind == "add"]
+        return self.live(replica, item)
 
     @operation("{replica}.add({item})", then=READ, weight=1.5, item=TAGS)
     def add(self, result: Result, replica: str, item: str) -> None:
@@ -100,6 +105,15 @@ class ORSet(Replicated):
     def contains(self, result: Result, replica: str, item: str) -> None:
         expected = bool(self.additions(replica, item))
         self.expect(self.involving(["contains"], result.value is expected), result, expected, keep_going=True)
+
+    def _put(self, replica: str, item: str, amount: int) -> list[str]:
+        return [f"{replica}.add({item!r})"]
+
+    def _cancel(self, replica: str, item: str) -> list[str]:
+        return [f"{replica}.remove({item!r})"]
+
+    def _queries(self, replica: str, item: str) -> list[str]:
+        return [f"{replica}.contains({item!r})"]
 
     def expected(self, live: list[Update]) -> set[str]:
         return {update.item for update in live if update.kind == "add"}

@@ -3,8 +3,12 @@
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.consistency._histories import Histories
+from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Result, operation, register_spec
-from faultlab.checks.judging.replicas import READ, Merge, Replicated, Update, when
+from faultlab.checks.judging._hard_cases import Isolation
+from faultlab.checks.judging._sharing import FORBID_SHARING
+from faultlab.checks.judging.replicas import READ, Merge, Update, when
 from faultlab.checks.judging.spec import equal
 from faultlab.i18n import N_
 
@@ -14,7 +18,7 @@ AMOUNTS = [[], [1], [1], [2], [2], [2], [3], [8], [1000], [0], [-1], [-5]]  # ar
 
 
 @register_spec
-class PNCounter(Replicated):
+class PNCounter(Histories):
     topic = "pn_counter"
     objects = ("PNCounter",)
     query = "value"
@@ -26,6 +30,8 @@ class PNCounter(Replicated):
         "restart": N_("Rule 5: A restarted replica resumes from its last state"),
         "size": N_("Rule 6: The state doesn't grow with the number of updates"),
     }
+    _isolation = Isolation("repeated", REVISION, FORBID_SHARING, per_batch=4)
+    cases_per_seed = 5  # enough to test rule 2 on a single replica, even if merging is broken
     opening = "a.increment(1); a -> b"
     workloads = ("200 times a.increment(1) & b.decrement(1)", "50 times b.increment(1) & restart b & b -> a")
     scenarios: ClassVar = {
@@ -43,6 +49,7 @@ class PNCounter(Replicated):
             "a.increment(2); a -> b; a -> b; a.decrement(1); a -> b; a.increment(8); a -> b",
             "a.increment(2); a -> s1; a.increment(1); a -> b; s1 -> b; s1 -> a",
             "a.decrement(2); a -> b; a -> s1; a.decrement(1); a -> b; s1 -> b; s1 -> a",
+            f"{FORBID_SHARING}; a.increment(2); a.decrement(1); a -> b; b.increment(1); a -> b",
         ],
         "restart": [f"{opening}; a.decrement(1); restart a; a.increment(2); a.decrement(1); a -> b; restart c"],
         "size": [f"a.increment(1); a -> b; {workload}; a.state(); b.state()" for workload in workloads],
@@ -60,6 +67,14 @@ class PNCounter(Replicated):
     @operation("{replica}.decrement(*{by})", then=READ, can_raise=True, by=AMOUNTS)
     def decrement(self, result: Result, replica: str, by: list[int]) -> None:
         self.increment(result, replica, by, sign=-1)
+
+    def _put(self, replica: str, item: str, amount: int) -> list[str]:
+        if replica == "a":  # an increment and a decrement could hide each other's mistakes
+            return [f"a.increment({amount})"]
+        return [f"{replica}.increment(1)", f"{replica}.decrement({amount})"]
+
+    def _cancel(self, replica: str, item: str) -> list[str]:
+        return [f"{replica}.decrement(10)"]
 
     def expected(self, live: list[Update]) -> int:
         return sum(update.amount for update in live)

@@ -1,12 +1,17 @@
 """Checks for the three conflict resolution strategies (exercise 3.6, task 2)."""
 
+import math
 import random
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.consistency._histories import AMOUNTS, ITEMS, Histories, Lines, Pools, repeat, sync
+from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, REVISION
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
-from faultlab.checks.judging.replicas import PRELUDE, READ, Replicated, Update, when
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._sharing import FORBID_SHARING
+from faultlab.checks.judging.replicas import READ, Update, when
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
@@ -14,6 +19,7 @@ __getattr__ = retired_names(__name__)
 VALUES = ["red", "green", "blue", "black", "white", "pink", 0, "", None]
 TIMES_S = [-3.0, -2.0, 0.0, 3.0001, 3.0002, 9.75, 10.0]
 NAMES = ["A", "B", "a", "node9", "node10", "node2"]
+_ALIKE_VALUES = [0, 0.0, "0", 1, 1.0, "1", "", None, "None", " Red ", "long note " * 30]
 _OVERWRITTEN = "a.write('red', None); a -> b; a -> s1; ctx = copy(a.read()[1]); a.write('blue', copy(ctx))"
 
 
@@ -46,6 +52,19 @@ class LastWriter(Spec):
         ],
     }
     cases_per_seed = 2
+    _contract = "cart"
+    _isolation = Isolation("latest", REVISION, per_batch=3)
+    _hard_cases = (HardCases("_close_times", 2), HardCases("_many_versions", 1), HardCases("_close_ties", 2, REVISION))
+
+    prelude = """
+def numbered_versions(count, newest):
+    return [{"value": n, "time_s": count if n == newest else n, "writer": f"node{n}"} for n in range(count)]
+"""
+
+    @operation("last_writer(numbered_versions({count}, newest={newest}))")
+    def _resolve_many(self, result: Result, count: int, newest: int) -> None:
+        self.assume(0 <= newest < count)
+        self.expect("latest", result, newest)
 
     @operation("last_writer({versions})", shrink=["versions"])
     def resolve(self, result: Result, versions: list[dict[str, Any]]) -> None:
@@ -65,13 +84,31 @@ class LastWriter(Spec):
             values = rng.sample(VALUES, 5)
             yield last_writer(*((value, *stamp) for value, stamp in zip(values, stamps, strict=False)))
 
+    def _close_times(self, rng: random.Random) -> Lines:
+        for time_s in (-1e19, -0.1, 0, 0.3, 99, 1_700_000_000.123, 4_200_000_000, 1e19):
+            versions = [("old", time_s, "B"), (rng.choice(_ALIKE_VALUES), math.nextafter(time_s, math.inf), "A")]
+            yield last_writer(*rng.sample(versions, 2))
+            yield last_writer(*rng.sample([*versions, ("oldest", -2e19, "A"), ("old", -2e19, "C")], 4))
+
+    def _many_versions(self, rng: random.Random) -> Lines:
+        for count in (12, 1_100):
+            yield f"last_writer(numbered_versions({count}, newest={count - 1}))"
+            yield f"last_writer(numbered_versions({count}, newest={rng.randrange(2)}))"
+
+    def _close_ties(self, rng: random.Random) -> Lines:
+        for names in LOOK_ALIKES:
+            values = rng.sample(_ALIKE_VALUES, len(names))
+            versions = [(value, rng.choice([5, 5.0]), name) for value, name in zip(values, names, strict=True)]
+            yield last_writer(*rng.sample(versions * 2, 6))  # a version can arrive twice
+        yield last_writer(("red", 0, ""))
+
 
 def any_context(spec: "Register", rng: random.Random) -> Code:
     return Code(rng.choice(spec.contexts[-3:] or ["None"]))
 
 
 @register_spec
-class Register(Replicated):
+class Register(Histories):
     """A write cancels the writes that its client had seen, whatever the replica has learned since."""
 
     topic = "resolution"
@@ -85,6 +122,9 @@ class Register(Replicated):
         "stale": N_("Rule 4: A write with a stale context keeps newer values as siblings"),
         "merges": N_("Rules 5 and 6: Merges and restarts keep exactly the values that weren't overwritten"),
     }
+    _isolation = Isolation("merges", REVISION, FORBID_SHARING, per_batch=4)
+    _guests, _exchanges = 90, 40
+    _hard_cases = tuple(cases for cases in Histories._hard_cases if cases not in (*AMOUNTS, ITEMS))
     opening = "a.write('draft', None); ctx1 = copy(a.read()[1]); a -> b"
     scenarios: ClassVar = {
         "replaces": [
@@ -125,9 +165,8 @@ class Register(Replicated):
     }
     _decisive = (("stale", 3),)
     _added_in: ClassVar = {("stale", 2): 2, ("stale", 3): 2}
-    _contract = "cart"  # the copies with its revision 2 are the ones that split this task into steps
     # Only a merge gives a replica another's dots. Until step 3 is written, the starter code's fields stand in for it.
-    prelude = f"""{PRELUDE}
+    prelude = f"""{Histories.prelude}
 def replicate(source, replica):
     try:
         replica.merge(copy(source.state()))
@@ -166,6 +205,30 @@ def replicate(source, replica):
     def _replicate(self, result: Result, source: str, replica: str) -> None:
         self.sync(result, replica, source)
 
+    def _put(self, replica: str, item: str, amount: int) -> list[str]:
+        return [f"{replica}.write({item!r}, None)"]
+
+    def _cancel(self, replica: str, item: str) -> list[str]:
+        return [f"ctx = copy({replica}.read()[1])", f"{replica}.write('new', copy(ctx))"]
+
+    def _awkward_pools(self, rng: random.Random, names: Sequence[str]) -> Pools:
+        return {"value": _ALIKE_VALUES}
+
+    # No rule limits a register's size or speed. One that logs every context, or compares every pair of siblings, takes
+    # cubic time, so these long cases have few contexts and not too many siblings at once.
+
+    def _many_updates(self, rng: random.Random) -> Lines:
+        yield from self._start_outage()
+        yield "ctx1 = copy(c.read()[1])"
+        for times in (5, 70, 135):
+            yield from (self.expand("a -> s2"), "ctx2 = copy(a.read()[1])", repeat(times, "a.write('red', None)"))
+            yield from ("a.write('blue', copy(ctx2))", sync("a", "b"), *self._cancel("b", ""))
+            yield from (self.expand("s2 -> b"), sync("b", "a"))
+        for _stage in range(14):
+            yield from (repeat(1, *self._cancel("a", "")), repeat(59, "a.write('red', None)"))
+        yield from ("a.write('late', copy(ctx1))", sync("a", "b"), *self._cancel("a", ""))
+        yield from self._end_outage()
+
     def expected(self, live: list[Update]) -> list[Any]:
         return [update.amount for update in live]
 
@@ -186,6 +249,9 @@ class MergeCounter(Spec):
         "sums": ["merge_counter(10, [13, 15])", "merge_counter(2, [0, 0, -1, 5])", "merge_counter(3, [])"],
     }
     cases_per_seed = 2
+    _contract = "cart"
+    _isolation = Isolation("sums", REVISION)
+    _hard_cases = (HardCases("_large_inputs", 1),)
 
     @operation(
         "merge_counter({base}, {values})",
@@ -195,3 +261,11 @@ class MergeCounter(Spec):
     )
     def merge(self, result: Result, base: int, values: list[int]) -> None:
         self.expect("sums", result, base + sum(value - base for value in values))
+
+    def _large_inputs(self, rng: random.Random) -> Lines:
+        for size in (*LARGE, *HUGE):
+            base = rng.choice([size, -size])
+            yield self.line("merge", rng, base=base, values=[base + 1, base, base + 1])
+            yield self.line("merge", rng, base=1, values=[base, 0, base])
+        for count in (7, 49, 1_100):
+            yield self.line("merge", rng, base=10, values=rng.choices(range(30), k=count))

@@ -5,7 +5,10 @@ from collections.abc import Iterator
 from typing import ClassVar
 
 from faultlab._compat import retired_names
+from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, REVISION
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import PRELUDE, when
 from faultlab.i18n import N_, _
 
@@ -60,14 +63,26 @@ class Clock(Spec):
         "causality": [NEW + "a.receive({'B': 2})\na.tick()\na.send()"],
     }
     _added_in: ClassVar = {("tick", 1): 2, ("receive", 3): 2}
+    _isolation = Isolation("receive", REVISION, FORBID_SHARING, per_batch=4)
+    _hard_cases = (
+        HardCases("_kept_stamps", 6, revision=2),
+        HardCases("_large_counts", 1),
+        HardCases("_long_silence", 1),
+        HardCases("_look_alikes", 1, REVISION),
+    )
+    prelude = """
+def repeat(times, method, *messages):
+    return [method(*map(dict, messages)) for _call in range(times)][-1]
+"""
     length = 12
-    cases_per_seed = 3
+    cases_per_seed = 1
     dry_run = True
 
     def __init__(self) -> None:
         super().__init__()
         self.processes: dict[str, str] = {}
         self.vectors: dict[str, Vector] = {}
+        self._stamps: dict[str, Vector] = {}  # by variable
 
     def expect_vector(self, rules: list[str], result: Result, expected: Vector, keep_going: bool = False) -> None:
         vector = result.value
@@ -122,6 +137,61 @@ class Clock(Spec):
         blames_unknown = not message or (unseen and not added_all)
         self.event([*when(blames_unknown, "unknown"), "receive"], result, clock, message)
 
+    @operation("{stamp} = {clock}.tick()", then=VECTOR)
+    def _stamp_event(self, result: Result, stamp: str, clock: str) -> None:
+        self.tick(result, clock)
+        self._stamps[stamp] = self.vectors[clock]
+
+    @operation("{stamp} = {clock}.receive({sent})", then=VECTOR)
+    def _stamp_receipt(self, result: Result, stamp: str, clock: str, sent: str) -> None:
+        self.assume(isinstance(sent, Code) and sent in self._stamps)
+        self.receive(result, clock, self._stamps[sent])
+        self._stamps[stamp] = self.vectors[clock]
+
+    @operation("dict({stamp})")
+    def _reread(self, result: Result, stamp: str) -> None:
+        self.assume(isinstance(stamp, Code) and stamp in self._stamps)
+        self.expect_vector(["receive", "tick"], result, self._stamps[stamp])
+
+    @operation("repeat({times}, {clock}.tick)", then=VECTOR)
+    def _tick_often(self, result: Result, times: int, clock: str) -> None:
+        process = self.processes[clock]
+        self.event(["tick"], result, clock, {process: self.vectors[clock].get(process, 0) + times - 1})
+
+    @operation("repeat({times}, {clock}.receive, {message})", then=VECTOR)
+    def _receive_often(self, result: Result, times: int, clock: str, message: Vector) -> None:
+        process = self.processes[clock]
+        own = max(self.vectors[clock].get(process, 0), message.get(process, 0))
+        self.event(["receive"], result, clock, message | {process: own + times - 1})
+
+    def _kept_stamps(self, rng: random.Random) -> Iterator[str]:
+        yield from (f"{clock} = VectorClock({process!r})" for clock, process in CLOCKS.items())
+        for n in range(10):
+            call = f"receive(stamp{rng.randrange(n)})" if n and rng.random() < 0.6 else "tick()"
+            yield f"stamp{n} = {any_clock(self, rng)}.{call}"
+        yield from (f"dict(stamp{n})" for n in range(10))
+
+    def _large_counts(self, rng: random.Random) -> Iterator[str]:
+        yield NEW.strip()
+        for count in (*LARGE, *HUGE):
+            for message in ({"B": count - 1}, {"A": count - 3, "B": count}, {"B": count - 1, "C": count}, {"B": 1}):
+                yield f"a.receive({message})"
+            yield "a.send()"
+
+    def _long_silence(self, rng: random.Random) -> Iterator[str]:
+        yield from (NEW.strip(), "a.receive({'B': 2, 'C': 1})")
+        for times in (12, 300, 11_000):
+            yield from (f"repeat({times}, a.tick)", f"repeat({min(times, 1_100)}, a.receive, {{'B': 3}})")
+        for processes in (12, 70, 1_100):
+            message = {f"p{n}": rng.choice(COUNTS) for n in range(processes)}
+            yield from (f"a.receive({message})", "a.send()")
+
+    def _look_alikes(self, rng: random.Random) -> Iterator[str]:
+        for names in LOOK_ALIKES:
+            for process in names:
+                message = {name: rng.choice(COUNTS) for name in names}
+                yield from (f"a = VectorClock({process!r})", "a.tick()", f"a.receive({message})")
+
     def generate(self, rng: random.Random) -> Iterator[str]:
         for clock in rng.sample(list(CLOCKS), rng.randint(1, 3)):
             yield self.line("create", rng, clock=Code(clock), process=CLOCKS[clock])
@@ -158,8 +228,10 @@ class Comparison(Spec):
             "VectorClock.compare({}, copy({'A': 1}))\nVectorClock.compare({'A': 1}, copy({}))",
         ],
     }
+    _isolation = Isolation("missing", REVISION)
+    _hard_cases = (HardCases("_close_counts", 1), HardCases("_wide_vectors", 1), HardCases("_look_alikes", 1, REVISION))
     prelude = PRELUDE
-    cases_per_seed = 3
+    cases_per_seed = 2
 
     # Without `copy`, equal counts would be the same object, and comparing them with `is` would work.
     @operation("VectorClock.compare({first}, copy({second}))", shrink=["first", "second"])
@@ -179,3 +251,22 @@ class Comparison(Spec):
                 vector.pop(rng.choice("ABCD"), None)
                 vector.update({rng.choice("ABE"): rng.choice([0, 0, 1])})
             yield self.line("compare", rng, first=first, second=second)
+
+    def _close_counts(self, rng: random.Random) -> Iterator[str]:
+        for count in (*LARGE, *HUGE):
+            for second in ({"A": count, "B": 1}, {"A": count - 1, "B": 1}, {"A": 1, "B": 2}):
+                one, other = rng.sample([{"A": count, "B": 1}, second], 2)
+                yield self.line("compare", rng, first=one, second=other)
+
+    def _wide_vectors(self, rng: random.Random) -> Iterator[str]:
+        for processes in (6, 12, 12, 70, 1_100):
+            first = {f"p{n}": rng.choice(COUNTS) for n in range(processes)}
+            ahead = first | {"p5": first["p5"] + 1}
+            yield self.line("compare", rng, first=first | {"z": 1}, second=ahead)
+            if processes < 100:
+                yield self.line("compare", rng, first=first, second=dict(reversed(ahead.items())))
+
+    def _look_alikes(self, rng: random.Random) -> Iterator[str]:
+        for name, *others in LOOK_ALIKES:
+            for other in others:
+                yield self.line("compare", rng, first={name: 1}, second={other: 1})

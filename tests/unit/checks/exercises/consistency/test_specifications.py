@@ -42,9 +42,9 @@ def failures(spec, answer, **options):
 def test_generated_cases_exercise_every_rule_and_the_reference_passes(spec):
     subject = Subject(LocalChannel({"Answer": reference(spec.topic, spec.objects[0])}))
     name = f"{spec.topic}.{next(iter(spec.rules))}"
-    cases = [case for seed in range(4) for case in judging.find(name).hidden_cases(seed)]
-    for case in cases:
-        assert judging.judge(with_schedule(name, case), subject, [named("Answer")])
+    cases = [case for seed in range(10) for case in judging.find(name).hidden_cases(seed)]
+    for case in [*cases, *judging.find(name)._batch_cases(0)]:
+        assert judging.judge(with_schedule(name, list(case)), subject, [named("Answer")])
     reports = [report for findings in subject.memo.values() for report in findings.reports.values()]
     assert not any(report.violations or report.stopped for report in reports)
     assert set().union(*(report.satisfied for report in reports)) == set(spec.rules)
@@ -73,6 +73,22 @@ def test_a_counter_that_ignores_merges_earns_only_the_local_rules():
     ignores = type("Ignores", (reference("pn_counter", "PNCounter"),), {"merge": lambda self, state: None})
     failed = failures(pn_counter.PNCounter, ignores, hidden=True, shorten=False)
     assert set(failed) == {"merge", "repeated", "restart", "size"}
+
+
+@pytest.mark.parametrize("wrap", [lambda state: state, lambda state: Hidden(state)], ids=["dict", "helper class"])
+def test_only_new_copies_must_copy_their_state(wrap):
+    class Aliased(reference("pn_counter", "PNCounter")):
+        def state(self):
+            return wrap({"added": self._added, "subtracted": self._subtracted})
+
+        def merge(self, state):
+            super().merge(getattr(state, "history", state))
+
+    for revision, status in [(2, judging.RIGHT), (3, judging.WRONG)]:
+        subject = Subject(LocalChannel({"Answer": Aliased}))
+        subject._revisions = {"cart": revision}
+        check = judging.find("pn_counter.repeated")
+        assert judging.judge(check, subject, [named("Answer")], hidden=True, seeds=[0], shorten=False).status == status
 
 
 def test_a_cart_without_the_optional_assignments_loses_only_their_checks():
