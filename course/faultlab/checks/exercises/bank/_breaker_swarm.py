@@ -56,7 +56,7 @@ def register_schedules() -> None:
         check = CHECKS[f"resilience.{rule}"]
         run = partial(_run, rule, check)
         run.__module__ = check.run.__module__
-        CHECKS[check.name] = replace(check, run=run, hidden=1, parse=_parse, _batch_cases=lambda n: [Batch(n)])
+        CHECKS[check.name] = replace(check, run=run, parse=_parse, _batch_cases=lambda n: [Batch(n)])
 
 
 def _steps(schedule: list[str]) -> list[lines.Step]:

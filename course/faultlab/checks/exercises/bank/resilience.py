@@ -7,6 +7,7 @@ The last check runs all three together.
 import random
 from collections.abc import Iterable
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from faultlab._compat import retired_names
@@ -33,7 +34,7 @@ from faultlab.models.bank.play import ATTEMPTS, NAIVE, SOUND, Run, database_retr
 
 __all__ = ["bulkhead_report", "my_bank"]
 
-HIDDEN = 8  # unused, but part of an earlier release's API
+HIDDEN = 2  # short hidden test cases per check, besides the long schedules of `_breaker_swarm.py`
 TOLERANCE_S = 1e-6  # for comparing retry delays
 _BASE_DELAY_S = 0.1  # the longest delay before the first retry
 
@@ -41,9 +42,28 @@ _BASE_DELAY_S = 0.1  # the longest delay before the first retry
 # The circuit breaker
 
 
+def _outages(states: list[str], rng: random.Random) -> Schedule:
+    """Generate a test case with one to three phases, each of which puts the processor in one of `states`."""
+    events: Schedule = [[PAY, rng.randint(1, 3)]]
+    for _phase in range(rng.randint(1, 3)):
+        events += [[rng.choice(states)], [PAY, rng.randint(1, 8)], [WAIT, rng.randint(2, 40)]]
+        events += [[PAY, rng.randint(0, 4)], [WAIT, rng.randint(1, 70)]]
+        if rng.random() < 0.6:
+            events += [[WORKS], [PAY, rng.randint(1, 3)], [WAIT, rng.randint(1, 80)]]
+    return events
+
+
 def _errors(count: int) -> Schedule:
     """Return the events in which `count` new payments fail, and the processor then recovers."""
     return [[REFUSES], [PAY, count], [WORKS]]
+
+
+def _failures_in_a_window(rng: random.Random) -> Schedule:
+    """Half of these cases put the fifth failure just inside or just outside the window, between two ticks."""
+    if rng.random() < 0.5:
+        return _outages([REFUSES], rng)
+    start_s, gap_s = rng.choice([0.3, 0.5]), rng.choice([29.5, 29.7])
+    return [[WAIT, start_s], *_errors(1), [WAIT, gap_s], *_errors(4), [WAIT, 0.1], [PAY, 1]]
 
 
 @register(
@@ -64,9 +84,15 @@ def _errors(count: int) -> Schedule:
         [[SILENT], [PAY, 1], [REFUSES], [WAIT, 20]],
         [[REFUSES], [BURST, 5]],
     ],
+    generate=_failures_in_a_window,
+    hidden=2 * HIDDEN,
 )
 def opens(t: Trial, schedule: Schedule) -> None:
     Processor(t, strict=True).play(schedule, until_probe=True)
+
+
+def _outages_after_opening(rng: random.Random) -> Schedule:
+    return [[PAY, 1], [rng.choice([REFUSES, SILENT])], [PAY, rng.randint(5, 12)], *_outages([REFUSES, SILENT], rng)]
 
 
 OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]  # the events that open the breaker
@@ -89,6 +115,8 @@ OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]  # the events that open the breaker
         # It opens and closes a second time.
         [*OPENED, [WORKS], [WAIT, 70], *OPENED],
     ],
+    generate=_outages_after_opening,
+    hidden=HIDDEN,
 )
 def recovers(t: Trial, schedule: Schedule) -> None:
     processor = Processor(t, strict=True)
@@ -136,6 +164,8 @@ def _require_all_paid(t: Trial, schedule: Schedule) -> Processor:
         [[REFUSES], [PAY, 1], [WAIT, 400]],
         [*_errors(2), [WAIT, 5]],  # a tick can't skip one payment because another is in flight
     ],
+    generate=partial(_outages, [REFUSES]),
+    hidden=HIDDEN,
 )
 def loses_nothing(t: Trial, schedule: Schedule) -> None:
     """Pacing is judged last, and its upper limits only with a backlog, so that it doesn't hide a lost payment."""
@@ -162,9 +192,18 @@ def loses_nothing(t: Trial, schedule: Schedule) -> None:
         # Neither a rejected send nor a failed query about an unpaid payment is the end of it.
         [[SILENT], [PAY, 2], [WAIT, 9], [REFUSES], [PAY, 1], [WAIT, 1], [WORKS]],
     ],
+    generate=partial(_outages, [SILENT, SILENT, REFUSES]),
+    hidden=HIDDEN,
 )
 def doubles_nothing(t: Trial, schedule: Schedule) -> None:
     _require_all_paid(t, schedule)
+
+
+def _outages_with_restarts(rng: random.Random) -> Schedule:
+    schedule = _outages([REFUSES, SILENT, WORKS], rng)
+    for _restart in range(rng.randint(1, 3)):
+        schedule.insert(rng.randint(1, len(schedule)), [RESTART])
+    return schedule
 
 
 @register(
@@ -184,6 +223,8 @@ def doubles_nothing(t: Trial, schedule: Schedule) -> None:
         # It restarts between a timeout and the tick that would make the status query.
         [[SILENT], [PAY, 1], [WAIT, 9.6], [RESTART], [WORKS]],
     ],
+    generate=_outages_with_restarts,
+    hidden=HIDDEN,
 )
 def restarts(t: Trial, schedule: Schedule) -> None:
     _require_all_paid(t, schedule)
