@@ -78,7 +78,7 @@ class FailoverSimulation(Simulation):
     optional_checks = (LOSSES, AGAIN)
     workload = FailoverWorkload
     long_wait_handlers = 8_000
-    batch_runs = 70
+    batch_runs = 80
     batch_handlers = 24_000
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:

@@ -21,6 +21,16 @@ def outage_at(step: Step, seconds: float) -> list[str]:
     return [line("cut", CONTROLLER, step.node), line("crash", EAST), line("wait", seconds)]
 
 
+def late_pongs_at(step: Step) -> list[str]:
+    """Every missed ping is answered after all, while a command waits over a minute for its acknowledgment."""
+    return [line("delay", EAST, CONTROLLER, 5.5, 5), line("delay", step.node, CONTROLLER, 65.0, 70), line("wait", 70.0)]
+
+
+def duplicates_at(step: Step, *before: str) -> list[str]:
+    storm = [line("replay", ALL, CONTROLLER, 0, 1), line("wait", 0.7)] * 6
+    return [line("wait", 0.5), *outage_at(step, DETECTION_S), *before, *storm, line("recover"), *storm]
+
+
 # Every batch starts with these. They outlast the counters and timeouts that a controller shouldn't have.
 LONG_RUNS = (
     outage_at(CUT, OVER_AN_HOUR_S),
@@ -30,6 +40,9 @@ LONG_RUNS = (
     [line("flap", 60), line("crash", EAST)],
     [line("crash_loop", 110, 0.015), line("crash", EAST)],
     *([*outage_at(step, DETECTION_S), line("crash_loop", 12, 4.1), line("wait", 130.0)] for step in STEPS),
+    *map(late_pongs_at, STEPS),
+    *map(duplicates_at, STEPS),
+    *(duplicates_at(step, line("reboot", CONTROLLER)) for step in STEPS),
 )
 
 

@@ -14,16 +14,16 @@ from faultlab.checks.judging._hard_cases import HardCases
 PRELUDE = """
 from threading import get_ident
 def request(outcome, lasts_s=0): return stub('request', outcome, lasts_s=lasts_s)
-def nested(breaker, pattern):
+def nested(breaker, pattern, innermost=lambda: 0):
     sent = 0
     def request():
         nonlocal sent
-        sent += 1 + (nested(breaker, pattern[1:]) if pattern[1:] else 0)
+        sent += 1 + (nested(breaker, pattern[1:], innermost) if pattern[1:] else innermost())
         if pattern[0] == 'x': raise HTTPError(503)
     try: breaker.call(request)
     except (HTTPError, CircuitOpenError): pass
     return sent
-def traffic(breaker, pattern, times, every_s):
+def traffic(breaker, pattern, times=1, every_s=0):
     sent = 0
     for outcome in pattern * times:
         clock.advance(every_s)
@@ -104,6 +104,11 @@ def overlapping(rng: random.Random) -> Iterator[str]:
         yield _nested("".join(rng.choices("xx.", k=depth))) + wait(rng.choice([0, 2, 2]))
 
 
+def late_in_one_thread(rng: random.Random) -> Iterator[str]:
+    yield new("failure_threshold=1, recovery_time_s=0.0")
+    yield f"nested(breaker, 'x', lambda: traffic(breaker, {rng.choice(['x..', 'xx..'])!r}))"
+
+
 def crowded(rng: random.Random) -> Iterator[str]:
     depth = rng.randint(102, 105)
     yield new(f"probes_max={depth}") + _nested("x" * 5 + "." * depth) + wait(45) + _nested("." * (depth + 1))
@@ -120,6 +125,7 @@ def late_interrupt(rng: random.Random) -> Iterator[str]:
 HARD_CASES = (
     HardCases(odd_outcomes, 1, revision=3),
     HardCases(late_interrupt, 1, revision=3),
+    HardCases(late_in_one_thread, 1, revision=3),
     HardCases(odd_times, 6),
     HardCases(overlapping, 6, revision=3),
     *(HardCases(generator, 1) for generator in (busy_service, long_life, mass_expiry, large_threshold, very_late)),

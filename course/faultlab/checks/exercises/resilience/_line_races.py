@@ -13,6 +13,7 @@ from faultlab.sim import lanes
 class Race(NamedTuple):
     search: str  # a line that calls a function of `_preemption.py`
     message: str
+    revision: int = 2
 
 
 _STARTING = N_(
@@ -27,17 +28,27 @@ _REOPENING = N_(
     "A failed probe paused in {function}, before line {line}, and a call that arrived just then was admitted. Do "
     "_let_through and _record use the same lock?"
 )
+_COUNTING = N_(
+    "With failure_threshold=2, two failures didn't open the breaker. One paused in {function}, before line {line}, "
+    "while the other was recorded. Are failures counted under the lock?"
+)
+_TICKET = N_(
+    "A probe paused in {function}, before line {line}, while another probe reopened the breaker. Its late failure "
+    "then postponed recovery. Is the ticket taken under the same lock that admits the call?"
+)
 RACES = {
     "start at any line": Race("race_to_start(CircuitBreaker)", _STARTING),
     "finish at any line": Race("race_to_finish(CircuitBreaker)", _FINISHING),
     "reopen at any line": Race("race_to_reopen(CircuitBreaker)", _REOPENING),
     # With this threshold, a late failure reopens the breaker even if it's counted as an ordinary one.
     "late at any line": Race("race_to_finish(CircuitBreaker, failure_threshold=1)", _FINISHING),
+    "count at any line": Race("race_to_count(CircuitBreaker)", _COUNTING, revision=3),
+    "ticket at any line": Race("race_for_ticket(CircuitBreaker)", _TICKET, revision=3),
 }
 
 
 def check_race(t: Trial, name: str) -> None:
-    if lanes.are_stacks() or not applies(t, "breaker", 2):  # a browser has no threads to pause
+    if lanes.are_stacks() or not applies(t, "breaker", RACES[name].revision):  # a browser has no threads to pause
         return
     race = RACES[name]
     limit_s = 0.6 * t.subject.answer_timeout_s  # the search must time out before the request for it does

@@ -191,3 +191,44 @@ def race_to_finish(breaker_class: Callable[..., Breaker], **settings: int) -> Pl
     end_calls(succeeding, failing)
     needs_no_race = breaker.state != "CLOSED"
     return None if needs_no_race else search(try_pause)
+
+
+def race_to_count(breaker_class: Callable[..., Breaker]) -> Place | None:
+    """Find a pause that loses one of two failures."""
+
+    def try_pause(line: int) -> tuple[Call, bool]:
+        breaker = breaker_class(lambda: 100.0, failure_threshold=2)
+        first, second = start_calls(breaker, 2)
+        first.lines_until_pause = line
+        first.end(fails=True)
+        overtake(first, lambda: second.end(fails=True), second)
+        end_calls(first, second)
+        return first, breaker.state != "OPEN"
+
+    _first, needs_no_race = try_pause(0)
+    return None if needs_no_race else search(try_pause)
+
+
+def race_for_ticket(breaker_class: Callable[..., Breaker]) -> Place | None:
+    """Find a pause after which a probe's failure counts, although another probe has reopened the breaker since."""
+
+    def try_pause(line: int) -> tuple[Call, bool]:
+        now_s = 100.0
+        breaker = breaker_class(lambda: now_s, failure_threshold=1, probes_max=2)
+        with suppress(Exception):
+            breaker.call(outage)
+        now_s += 45
+        (first,) = start_calls(breaker, 1)
+        late = Call(breaker)
+        late.lines_until_pause, late.fails = line, True
+        late.start()
+        overtake(late, lambda: first.end(fails=True), first)
+        now_s += 20
+        end_calls(first, late)
+        now_s += 20
+        with suppress(Exception):
+            breaker.call(lambda: "ok")
+        return late, breaker.state != "CLOSED"
+
+    _late, needs_no_race = try_pause(0)
+    return None if needs_no_race else search(try_pause)

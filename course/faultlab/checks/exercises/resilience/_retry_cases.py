@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from faultlab.checks.exercises.resilience import _odd_outcomes
 from faultlab.checks.exercises.resilience.retry_examples import DOWN, FLAKY, OK, SPEND, TIMEOUT, call, deposit, new
 from faultlab.checks.judging._hard_cases import HardCases
+from faultlab.checks.judging.program import TWIN
 
 NEAR_S = 2e-5
 NESTED = "retry.call(operation([TimeoutError()], reenters=retry))\n"
@@ -86,6 +87,16 @@ def overlapping(rng: random.Random) -> Iterator[str]:
     yield from (f"finish({key}, {TIMEOUT})" for key in (1, 2))
 
 
+def two_policies(_rng: random.Random) -> Iterator[str]:
+    other = new(0.5, "TimeoutError", attempts_max=2, base_s=3.0, cap_s=2.0, deadline_s=1.0)
+    yield new(attempts_max=4) + TWIN + other + DOWN
+
+
+def two_budgets(_rng: random.Random) -> Iterator[str]:
+    """The objects differ only in their budgets, so that sharing any other setting doesn't cost this rule too."""
+    yield _bucket(0.25, 1.0, 4.0) + new(budget="budget") + TWIN + new() + DOWN
+
+
 def shared_budget(rng: random.Random) -> Iterator[str]:
     client = new(attempts_max=3, budget="budget")
     interrupted = call(rng.choice(_odd_outcomes.INTERRUPTS))
@@ -102,9 +113,14 @@ def overlapping_budget(rng: random.Random) -> Iterator[str]:
 
 BUCKET = (HardCases(odd_budgets, 1),)
 RETRY = (
+    HardCases(two_policies, 1),
     *(HardCases(generator, 1, revision=3) for generator in (odd_outcomes, nested, overlapping)),
     HardCases(odd_times, 8),
     HardCases(extremes, 1),
     HardCases(long_life, 1),
 )
-BUDGET = (HardCases(shared_budget, 1, revision=3), HardCases(overlapping_budget, 1, revision=3))
+BUDGET = (
+    HardCases(two_budgets, 1),
+    HardCases(shared_budget, 1, revision=3),
+    HardCases(overlapping_budget, 1, revision=3),
+)

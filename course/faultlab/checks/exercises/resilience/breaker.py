@@ -174,6 +174,15 @@ class Breaker(Spec):
         why = _("`nested` makes each call inside the previous one's request: x fails, and a dot succeeds.")
         self._judge_many_calls(result, self._simulate_nested(pattern), rule, why)
 
+    @operation("nested(breaker, 'x', lambda: traffic(breaker, {pattern}))", then=STATE, can_raise=True)
+    def _fail_after_traffic(self, result: Result, pattern: str) -> None:
+        self.assume(self.state == CLOSED)
+        self._require_returned(result)
+        period = self.period
+        sent = 1 + sum(map(self._simulate_nested, pattern))
+        self.assume(self.period != period)
+        self._judge_many_calls(result, sent, "late", _("The state has changed since this call began."))
+
     def _judge_many_calls(self, result: Result, sent: int, rule: str, why: str) -> None:
         self.has_calls = True
         self.expect(rule, result, sent, why, what=_("Requests sent"))
@@ -260,7 +269,7 @@ class Breaker(Spec):
         Pass the call's value as `returned` if it has already been checked."""
         self.require_unblocked(result)
         is_late = period != self.period
-        is_usual = outcome == "ok" or (isinstance(outcome, HTTPError) and vars(outcome) == vars(HTTPError(503)))
+        is_usual = outcome == "ok" or (type(outcome) is HTTPError and vars(outcome) == vars(HTTPError(503)))
         outcome_rules = [] if is_usual or returned else ["failures"]
         if is_late:
             self.involved.add("late")
@@ -418,7 +427,10 @@ def _generate_probe_race(rng: random.Random) -> Schedule:
 register(
     "breaker.races",
     title=N_("Rule 10: Requests that finish at the same moment in different threads are recorded one at a time"),
-    examples=[*([[race, 1, False]] for race in (2, "probes", "overtaken", "both fail")), ["late at any line"]],
+    examples=[
+        *([[race, 1, False]] for race in (2, "probes", "overtaken", "both fail")),
+        *([f"{race} at any line"] for race in ("late", "count", "ticket")),
+    ],
     generate=lambda rng: [[rng.randint(2, 3), rng.choice([1, 1, 2]), rng.random() < 0.5]],
     hidden=4,  # each wait for a blocked call takes real time
 )(breaker_live.finish_together)

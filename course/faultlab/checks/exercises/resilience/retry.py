@@ -131,7 +131,7 @@ class Retries(Bucket):
     examples = retry_examples.RETRY | retry_examples.LONG
     _added_in: ClassVar = dict.fromkeys([("attempts", 0), ("attempts", 3), ("retryable", 3), ("deadline", 6)], 2)
     _hard_cases = _retry_cases.RETRY
-    _isolation = Isolation("attempts", revision=1, directive="", per_batch=6)
+    _isolation = Isolation("attempts", revision=1, directive="", per_batch=2)
     dry_run = False
     cases_per_seed = 5
     calls_max = 1_200
@@ -440,7 +440,7 @@ class BudgetedRetries(Retries):
     examples = retry_examples.BUDGET | retry_examples.RETRY | retry_examples.BUCKET
     _added_in: ClassVar = {**Retries._added_in, ("budget", 5): 2}
     _hard_cases = _retry_cases.BUDGET
-    _isolation = Isolation("budget", revision=1, directive="", per_batch=3)
+    _isolation = Isolation("budget", revision=1, directive="", per_batch=0)  # it has its own case with a twin
     cases_per_seed = 2
 
     def generate(self, rng: random.Random, **extra: Any) -> Iterator[str]:
