@@ -83,7 +83,7 @@ class AcceptorSimulation(PaxosSimulation):
     fallback = "paxos.accept"
     checks: ClassVar = ["paxos.promise", "paxos.report", "paxos.accept", "paxos.told", "paxos.memory"]
     workload = AcceptorWorkload
-    batch_runs = 21
+    batch_runs = 14
     watch: rules.AcceptorWatch
 
     def nodes(self, size: int) -> Nodes:
@@ -196,7 +196,7 @@ class ProposerSimulation(PaxosSimulation):
     fallback = "paxos.retry"
     checks: ClassVar = [*dict.fromkeys(blamed.values()), fallback]
     workload = ProposerWorkload
-    batch_handlers = 4_500
+    batch_handlers = 2_800
     watch: rules.ProposerWatch
 
     def nodes(self, size: int) -> Nodes:

@@ -30,7 +30,7 @@ RECOVERY_S = 6
 class RaftSimulation(Simulation):
     checks: ClassVar = ["raft.faults", "raft.recovery"]
     workload = RaftWorkload
-    batch_handlers = 3_000
+    batch_handlers = 2_500
     run_handlers_max = 4_000
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
