@@ -379,6 +379,8 @@ class Engine:
             is_charged = main_suspect == rule
             if is_charged and other_suspects and not is_pasted:  # a rule known to be broken takes the blame instead
                 is_charged = self._broken_rules(t).isdisjoint(other_suspects)
+                if isinstance(case, Hard) and report.violations[0].rules[0] in other_suspects:
+                    is_charged = False  # the ordinary cases may not show that the first violation's rule is broken
             if is_rule_example and self._decisive.get(tuple(case)) == rule and violation.step == len(case) - 1:
                 is_charged = True
             if is_charged or main_suspect == EVERY_RULE:
