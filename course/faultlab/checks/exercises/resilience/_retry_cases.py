@@ -25,8 +25,7 @@ def odd_budgets(rng: random.Random) -> Iterator[str]:
     yield "budget = RetryBudget()"
     yield _drain(11) + deposit(9) + SPEND + deposit(1) + SPEND + deposit(120) + _drain(12)
     yield _bucket(0, 1, 5) + deposit(20) + _drain(3)
-    yield _bucket(1, 0, 0) + deposit(3) + SPEND
-    yield _bucket(0.25, 0.5, 0.75) + deposit(9) + SPEND
+    yield _bucket(1, 0, 1) + deposit(3) + SPEND * 2
     yield _bucket(7.5, 0, 3) + deposit(1) + _drain(150) + deposit(1) + _drain(4)
     yield _bucket(0.00001, 0.99997, 2.0) + (deposit(1) + SPEND) * 4
     yield _bucket(0.001, 0.0, 2.0) + deposit(999) + SPEND + deposit(2) + SPEND

@@ -19,7 +19,7 @@ from faultlab.checks.exercises.resilience import _breaker_cases, _odd_outcomes, 
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Schedule, Spec, operation, register, register_spec
 from faultlab.checks.judging._hard_cases import Isolation
 from faultlab.checks.judging.spec import TICK_S, equal
-from faultlab.errors import HTTPError
+from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
@@ -277,7 +277,9 @@ class Breaker(Spec):
         elif self.state == HALF_OPEN:
             expected, rules, why = self._finish_probe(is_failure(outcome))
             rules = [*outcome_rules, *rules]
-            if _odd_outcomes.is_interrupt(outcome) and result.then.value == HALF_OPEN:  # it may just free its slot
+            # As in the chapter, a probe that says nothing about the service may just free its slot.
+            was_never_sent = isinstance(outcome, CircuitOpenError | BulkheadFullError)
+            if (was_never_sent or _odd_outcomes.is_interrupt(outcome)) and result.then.value == HALF_OPEN:
                 expected = HALF_OPEN
         else:
             self.involved.update(outcome_rules)
