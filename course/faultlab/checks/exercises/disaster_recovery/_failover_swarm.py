@@ -14,7 +14,7 @@ from faultlab.checks.exercises.disaster_recovery._failover_workload import Failo
 from faultlab.checks.exercises.disaster_recovery.failover_trace import RESEND_S, STEPS, USE, Run, Step
 from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cached_node import Cache, CachedNode
-from faultlab.checks.judging._swarm.cluster import COUNT_MAX
+from faultlab.checks.judging._swarm.cluster import COUNT_MAX, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, step
 from faultlab.checks.judging._swarm.simulation import SHARED_STATE, Simulation, Violation
 from faultlab.checks.judging.evidence import seconds, shared
@@ -32,6 +32,8 @@ INSTANT_S = 1e-4
 REACTION_S = 0.5  # for anything that the rules say to do immediately
 RECOVERY_S = 9.0  # to detect the failure again, finish the failover, and fall silent
 REPEAT_CREDIT = 0.75
+# A controller that logs every event would take quadratic time, so a large state counts as extra steps, up to a limit.
+CHARS_PER_STEP, STATE_STEPS_MAX = 400, 800
 
 WATCHES, TAKES_OVER, SLOW = "failover.watches", "failover.takes_over", "failover.slow"
 FENCES, ORDER, LOSSES, AGAIN = "failover.fences", "failover.order", "failover.losses", "failover.again"
@@ -96,7 +98,15 @@ class FailoverSimulation(Simulation):
         self.bad_resend: Violation | None = None
 
     def nodes(self, size: int) -> Nodes:
-        return {**around(), CONTROLLER: partial(CachedNode, Remote(self.t.subject, self.t.objects[0]), self.cache)}
+        remote = Remote(self.t.subject, self.t.objects[0])
+        return {**around(), CONTROLLER: partial(CachedNode, remote, self.cache, self._charge_for_state)}
+
+    def _charge_for_state(self, chars: int) -> None:
+        self.copy_steps += chars // CHARS_PER_STEP
+
+    def after_handler(self, node: str, changed_fields: bool, wrote_disk: bool) -> None:
+        if self.copy_steps > STATE_STEPS_MAX:
+            raise self.bad_resend or Inconclusive
 
     def refresh_links(self) -> None:
         """No deadline here depends on how long a link has been reliable, so skip the cost of tracking that."""

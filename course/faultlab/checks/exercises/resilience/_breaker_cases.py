@@ -43,8 +43,8 @@ def _nested(pattern: str) -> str:
 
 
 def large_threshold(rng: random.Random) -> Iterator[str]:
-    threshold = rng.randint(1_030, 1_100)
-    yield new(f"failure_threshold={threshold}") + _traffic("x", threshold - 1) + FAIL + OK
+    per_line = rng.randint(129, 135)  # each line has its own time limit, which even a quadratic breaker must meet
+    yield new(f"failure_threshold={8 * per_line + 1}") + _traffic("x", per_line) * 8 + FAIL + OK
 
 
 def mass_expiry(rng: random.Random) -> Iterator[str]:
@@ -55,7 +55,7 @@ def mass_expiry(rng: random.Random) -> Iterator[str]:
 
 def busy_service(rng: random.Random) -> Iterator[str]:
     """Successes can't push failures out of the window, and rejections can't bring a probe forward."""
-    crowd = _traffic(".", rng.randint(1_030, 1_100))
+    crowd = _traffic(".", rng.randint(129, 135)) * 8
     yield new() + FAIL * 4 + crowd + FAIL + crowd + wait(29) + OK + wait(1) + OK
 
 

@@ -3,6 +3,7 @@
 As in the model checker, each handler is taken to be a function of the node's fields, its disk, and the event.
 """
 
+from collections.abc import Callable
 from typing import NamedTuple
 
 from faultlab.checks.judging.nodes import Remote
@@ -26,10 +27,11 @@ Cache = dict[tuple[str, str, str], Transition]  # by node, state, and event
 class CachedNode(Elsewhere):
     """Its own state is in slots, so `vars(node)` holds only the learner's fields."""
 
-    __slots__ = ("_cache", "_last", "_remote")
+    __slots__ = ("_cache", "_last", "_on_state", "_remote")
 
-    def __init__(self, remote: Remote, cache: Cache) -> None:
-        self._remote, self._cache = remote, cache
+    def __init__(self, remote: Remote, cache: Cache, on_state: Callable[[int], None]) -> None:
+        """`on_state` gets the state's size in characters after each handler, so that the caller can limit the work."""
+        self._remote, self._cache, self._on_state = remote, cache, on_state
 
     def on_start(self, ctx: Context) -> None:
         self._last = _transition({"fields": {}, "disk": ctx._disk})
@@ -47,6 +49,7 @@ class CachedNode(Elsewhere):
         self._last = self._cache.get(key) or self._fetch(ctx, event)
         if len(before.state) <= STATE_CHARS_MAX:
             self._cache[key] = self._last
+        self._on_state(len(self._last.state))
         outcome = self._last.outcome
         if self._last.state != before.state:
             vars(self).clear()
