@@ -18,6 +18,11 @@ pytestmark = pytest.mark.sandbox
 NAME = "3.2-resilience"
 WRONG, RIGHT = (code_of(f"{NAME}/breaker", answer) for answer in ("one_too_late", "event_log"))
 TWO_STEPS = code_of(f"{NAME}/breaker", "unlimited_probes").replace("ticket != self._period", "False")
+# Keeps what the sidebar shows for the current step while the rest of its task is still being checked.
+WATCH_EARLY_RESULTS = """() => new MutationObserver((changes) => {
+  const added = changes.flatMap(({ addedNodes }) => [...addedNodes]);
+  window.earlyResults ??= added.find((node) => node.matches?.(".fx-early"))?.textContent;
+}).observe(document.querySelector(".fx-tasks"), { subtree: true, childList: true })"""
 
 
 @pytest.fixture(scope="module")
@@ -85,8 +90,10 @@ def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, c
     expect(exercise.code.filter(visible=True)).to_have_text([re.compile("def redis_retryable")])
     expect(exercise.panel.get_by_text("Redis is starting up").filter(visible=True)).to_have_count(1)
     exercise.write(exercise.cell("class CircuitBreaker"), WRONG)
+    page.evaluate(WATCH_EARLY_RESULTS)
     exercise.button.dblclick()
     exercise.expect_score("37", "Graded")
+    assert "expected 'OPEN', got 'CLOSED'" in page.evaluate("window.earlyResults")
     assert len(submissions(course)) == 1 and "is done" not in exercise.results.inner_text()
     expect(exercise.results.locator(".fx-failure")).to_have_text([re.compile("expected 'OPEN', got 'CLOSED'")])
     assert not re.search("nbgrader|Validate|Create Assignment|Course total", page.inner_text("body"), re.IGNORECASE)
