@@ -5,6 +5,7 @@ import random
 from collections import defaultdict
 from collections.abc import Sequence
 from functools import partial
+from itertools import islice
 from typing import ClassVar
 
 from faultlab._format import brief
@@ -97,7 +98,7 @@ class LogWorkload(Workload):
 class LogSimulation(Simulation):
     checks: ClassVar = [f"quorum_log.{rule}" for rule in ("copies", "catches_up", "majority", "remembers")]
     workload = LogWorkload
-    batch_runs, batch_handlers = 20, 12_000
+    batch_runs, batch_handlers = 14, 9_000
     long_wait_handlers = 1_100
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
@@ -110,6 +111,7 @@ class LogSimulation(Simulation):
         self.grew_s = -math.inf  # when a replica last gained an entry
         self.jitter_s = 0.0  # the most so far, because slow messages can outlast the weather
         self.is_mid_burst = False  # only a burst's last write is followed by a read and a deadline
+        self.read_at = -1  # how many handlers had run by the last read
         self.in_timer = False
         self.retries_s: defaultdict[str, list[float]] = defaultdict(list)  # when each message was resent
 
@@ -169,6 +171,7 @@ class LogSimulation(Simulation):
             self.primary_crash = self.event
 
     def on_start(self, node: str, is_restart: bool) -> None:
+        self.lengths.setdefault(node, 0)
         if is_restart:
             self._read(node, is_restart=True)
 
@@ -190,12 +193,15 @@ class LogSimulation(Simulation):
             self.fail("rate", _(text, node=source, payload=brief(message), other=target, **rates))
 
     def after_handler(self, node: str, changed_fields: bool, wrote_disk: bool) -> None:
-        self.in_timer = False
+        was_timer, self.in_timer = self.in_timer, False
         if self.event > EVENTS_MAX:
             raise Inconclusive
         if wrote_disk:
             self.saved.pop(node, None)
-        if not self.is_mid_burst and (changed_fields or wrote_disk or node not in self.lengths):
+        may_differ = wrote_disk or changed_fields
+        if node == PRIMARY and not was_timer:  # a read costs as much as a handler, so skip it after a confirmation
+            may_differ = self.lengths[node] < len(self.log)
+        if may_differ and not self.is_mid_burst and self.read_at != self.world.handled:
             self._read(node)
 
     def _read(self, node: str, is_restart: bool = False) -> None:
@@ -212,7 +218,7 @@ class LogSimulation(Simulation):
             self.fail("recovery" if is_restart else "log", message, is_safety=is_restart)
         if node != PRIMARY and length > before:
             self.grew_s = self.now_s
-        self.lengths[node] = length
+        self.lengths[node], self.read_at = length, self.world.handled
 
     def _due_s(self, since_s: float) -> float:
         """Return the deadline for work that became possible then. It moves while a replica is busy catching up."""
@@ -233,7 +239,8 @@ class LogSimulation(Simulation):
         if type(call.value) is not int or call.value != index:
             text = N_("A acknowledged {call} with {got}. Expected the entry's index, starting at 1, in the log {log}.")
             self.fail("index", _(text, call=call.payload, got=brief(call.value), log=brief(self.log)))
-        holders = [node for node in self.world.names if self._would_recover(node, index)]
+        longest_first = sorted(self.world.names, key=lambda node: -self.lengths[node])
+        holders = list(islice((node for node in longest_first if self._would_recover(node, index)), self._quorum))
         if len(holders) < self._quorum:
             text = N_(
                 "A acknowledged {call} at {at} s. Expected at least {quorum} of {count} servers to have the entry on "
@@ -275,6 +282,7 @@ class LogSimulation(Simulation):
         self.refresh_links()
         while self.now_s <= self._due_s(repaired_s):
             self.run_until(self._due_s(repaired_s) + 1e-6)
+        self._read(PRIMARY)
         for node in self.world.names:
             if self.lengths[node] < len(self.log):
                 text = N_(

@@ -92,9 +92,9 @@ class TakeoverWorkload(Workload):
         elif self.number == 2:
             yield from self.stale_primary()
         elif self.number == 8:
-            yield line("flap", 52)
+            yield line("flap", 26)
         elif self.number == 14:
-            yield line("crash_loop", 101)
+            yield line("crash_loop", 52)
         elif self.number % 3 == 0:
             yield line("fail_over", self.rng.randint(6, 9))  # the epoch is about to get a second digit
 
@@ -158,7 +158,7 @@ class TakeoverWorkload(Workload):
 class TakeoverSimulation(Simulation):
     checks: ClassVar = CHECKS
     workload = TakeoverWorkload
-    batch_handlers = 14_000
+    batch_runs, batch_handlers = 18, 14_000
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)

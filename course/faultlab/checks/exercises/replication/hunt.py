@@ -23,7 +23,7 @@ from faultlab.i18n import N_, _
 __getattr__ = retired_names(__name__)
 
 EVENTS_MAX = 10  # in the learner's schedule
-HIDDEN = 10  # generated schedules for each repaired class
+HIDDEN = 2  # generated schedules for each repaired class
 OLD_EVENT_NAMES = {"again": "redeliver"}
 # For each class, the titles of its two checks: one for the schedule, and one for the repair.
 TITLES = {

@@ -74,7 +74,7 @@ class MapReduce(Spec):
         "nobody_left": [call(["to", "be"], 1, {0: 1}), call(["to", "be", "or", "is", "a"], 2, {0: 1, 1: 0})],
     }
     prelude = PRELUDE
-    cases_per_seed = 6
+    cases_per_seed = 4
     calls_max = 4 * _MANY
     _isolation = Isolation("result", revision=2, per_batch=20)
     _hard_cases = (

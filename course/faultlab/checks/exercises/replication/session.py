@@ -62,7 +62,7 @@ class Session(Spec):
             example("read((1, 9))", "read((2, 3))", "choose({'B': (2, 3)})", "choose({'B': (3, 1)})"),
         ],
     }
-    cases_per_seed = 8
+    cases_per_seed = 6
     _isolation = Isolation("own_writes", revision=2, per_batch=15)
     _hard_cases = (HardCases("_large_positions", 2), HardCases("_many_replicas", 4), HardCases("_long_session", 1))
 

@@ -69,6 +69,8 @@ def _invariants() -> list[Property]:
         return True
 
     def nothing_lost(snapshot: Snapshot) -> bool | str:
+        if not snapshot.replies:  # as in most of the model checker's states
+            return True
         missing, primary = lost(snapshot), newest_primary(snapshot.nodes)
         if not missing or primary is None:
             return True
