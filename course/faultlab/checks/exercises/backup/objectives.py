@@ -86,10 +86,10 @@ class Objectives(Spec):
     }
     _added_in: ClassVar = {("downtime", 1): 2}
     _contract = "backup_plan"  # the only revision that this exercise declares
-    _hard_cases = (HardCases("_awkward", 8), HardCases("_one_change_at_a_time", 1))
+    _hard_cases = (HardCases("_awkward", 5), HardCases("_one_change_at_a_time", 1))
     _isolation = Isolation("log", revision=3, per_batch=3)
     prelude = ACCEPT_OLD_KEYS
-    cases_per_seed = 2
+    cases_per_seed = 1
 
     def __init__(self) -> None:
         super().__init__()

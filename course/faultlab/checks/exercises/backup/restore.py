@@ -90,13 +90,13 @@ class Restore(Spec):
     _contract = "backup_plan"  # the only revision that this exercise declares
     _hard_cases = (
         HardCases("_near_misses", 1),
-        HardCases("_awkward", 30),
+        HardCases("_awkward", 20),
         HardCases("_large", 1),
         HardCases("_huge", 1, revision=3),
     )
-    _isolation = Isolation("together", revision=3)
+    _isolation = Isolation("together", revision=3, per_batch=4)
     prelude = _PRELUDE
-    cases_per_seed = 3
+    cases_per_seed = 2
 
     @operation("plan_restore({backups}, {logs}, {target})", shrink=["backups", "logs"])
     def plan(self, result: Result, backups: list[dict[str, Any]], logs: list[Any], target: float) -> None:

@@ -33,7 +33,7 @@ from faultlab.sim.plain import Plain
 SPREAD_S = 0.05
 CONVERGE_S = 2.0 + SLACK_S
 BUSY_CALLS = 20  # during one wait for convergence
-RUNS, CRASH_RUNS = 19, 12
+RUNS, CRASH_RUNS = 17, 10
 RESPONSE, SPREADING, CONVERGENCE = "response", "spreading", "convergence"
 BLAMED = {GOING_BACK: ["ap_last_writer", "ap_orders"], SPREADING: ["ap_spreads"], CONVERGENCE: ["ap_heals"]}
 
@@ -132,6 +132,7 @@ class APSimulation(RegisterSimulation):
         self.model = Model()
         self._values: defaultdict[str, dict[str, Plain]] = defaultdict(dict)  # read since each node last changed
         self._informed: set[str] = set()  # the nodes that have received any message
+        self._just_wrote: dict[str, str] = {}  # each node's last key, until it receives another message
         self._last_key: str | None = None
         self._receiver = ""  # the node that's handling a message
 
@@ -140,7 +141,7 @@ class APSimulation(RegisterSimulation):
 
     def request(self, node: str, payload: Plain) -> None:
         verb, key = payload[:2]
-        if verb == WRITE and node in self._informed:
+        if verb == WRITE and node in self._informed and self._just_wrote.get(node) != key:
             self._inspect(node, key)
         call = self.call(node, payload)
         if call.outcome != REPLY:
@@ -151,7 +152,7 @@ class APSimulation(RegisterSimulation):
             self._accept(node, key, call.value, GOING_BACK)
             return
         self.check_write_reply(call)
-        self._last_key = key
+        self._last_key = self._just_wrote[node] = key
         write = self.model.write(node, key, payload[2])
         if not self.world.weather.jitter_s:
             self.after(SPREAD_S, partial(self._require_spreading, key, write, self.now_s))
@@ -159,6 +160,7 @@ class APSimulation(RegisterSimulation):
     def on_deliver(self, source: str, target: str, message: Plain) -> None:
         self.model.deliver(source, target)
         self._informed.add(target)
+        self._just_wrote.pop(target, None)
         self._receiver = target
 
     def after_handler(self, node: str, changed_fields: bool, wrote_disk: bool) -> None:

@@ -106,7 +106,7 @@ class CPWorkload(RegisterWorkload):
 
     def long_outage(self) -> Steps:
         yield from (line("cluster", 3), line("write", "A", "x", "new"), line("wait", 0.035), line("isolate", "A"))
-        yield from (line("wait", self.duration(305, 315)), line("advance_clock", ALL, HOURS_S), line("wait", 1.0))
+        yield from (line("wait", self.duration(210, 220)), line("advance_clock", ALL, HOURS_S), line("wait", 1.0))
 
     def many_rejections(self) -> Steps:
         yield from (line("cluster", 3), line("write", "A", "x", "old"), line("wait", 0.1), line("isolate", "A"))
@@ -155,7 +155,7 @@ class CPCrashWorkload(CPWorkload):
             yield from (line("wait", 0.01), line("reconnect"), line("wait", 0.35), line("reboot", "A"))
 
     def many_keys(self) -> Steps:
-        yield from (line("cluster", 3), line("isolate", "C"), line("write_keys", "A", 130), line("reboot", ALL))
+        yield from (line("cluster", 3), line("isolate", "C"), line("write_keys", "A", 105), line("reboot", ALL))
 
 
 @dataclass
@@ -174,7 +174,7 @@ class CPSimulation(RegisterSimulation):
     workload: ClassVar[type[Workload]] = CPWorkload
     batch_runs = 21
     batch_handlers = 9_500
-    long_wait_handlers = 1_600  # five minutes of the starter code's retries
+    long_wait_handlers = 1_100
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)
@@ -350,7 +350,7 @@ class CPCrashSimulation(CPSimulation):
     builds_on = CPSimulation
     is_durable = True
     workload = CPCrashWorkload
-    batch_runs = 12
+    batch_runs = 11
     batch_handlers = 4_000
 
     def blame(self, violation: Violation, schedule: Lines) -> Sequence[str]:

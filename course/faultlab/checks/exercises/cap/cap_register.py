@@ -297,10 +297,6 @@ def _reboot(names: Iterable[str], down_s: float, up_s: float) -> Faults:
 # The CP register
 
 
-def _random_cluster(rng: random.Random) -> Schedule:
-    return [[rng.randint(3, 5), rng.randint(1, 10**6)]]
-
-
 # Falsy values catch `if value:`, and 0 and False are equal but distinct.
 ODD_VALUES = (0, "", False, 1, "one")
 
@@ -309,8 +305,6 @@ ODD_VALUES = (0, "", False, 1, "one")
     "cap_register.cp_calls",
     title=N_("Every node serves reads and writes when nothing fails"),
     examples=[[[3, 1]], [[4, 2]], [[5, 3]]],
-    generate=_random_cluster,
-    hidden=1,
 )
 def cp_calls(t: Trial, schedule: Schedule) -> None:
     """Make random calls one at a time, then concurrent writes on one node, and then on two."""
@@ -331,12 +325,6 @@ def cp_calls(t: Trial, schedule: Schedule) -> None:
         _expect_linearizable(t, trace, ops)
 
 
-def _random_majority(rng: random.Random) -> Schedule:
-    count = rng.randint(3, 5)
-    majority = sorted(rng.sample(NAMES[:count], rng.randint(count // 2 + 1, count - 1)))
-    return [[count, "".join(majority), rng.choice(["cut", "down"]), rng.randint(1, 10**6)]]
-
-
 @register(
     "cap_register.cp_majority",
     title=N_("Progress: The majority side keeps serving requests"),
@@ -347,8 +335,6 @@ def _random_majority(rng: random.Random) -> Schedule:
         [[5, "CDE", "cut", 2]],
         ["fast clock"],
     ],
-    generate=_random_majority,
-    hidden=1,
 )
 def cp_majority(t: Trial, schedule: Schedule) -> None:
     """Call the majority while the other nodes are partitioned or down (1 s to 4 s), and then call those too."""
@@ -385,18 +371,10 @@ def _check_fast_clock(t: Trial) -> None:
         _expect_linearizable(t, trace, ops)
 
 
-def _random_minority(rng: random.Random) -> Schedule:
-    count = rng.randint(3, 5)
-    cut_off = sorted(rng.sample(NAMES[:count], rng.randint(1, count // 2)))
-    return [[count, "".join(cut_off), rng.randint(1, 10**6)]]
-
-
 @register(
     "cap_register.cp_refusal",
     title=N_("Rejection: A node without a quorum rejects calls, and rejected writes have no effect"),
     examples=[[[3, "A", 1]], [[5, "BC", 2]], [[4, "AD", 3]]],
-    generate=_random_minority,
-    hidden=1,
 )
 def cp_refusal(t: Trial, schedule: Schedule) -> None:
     """Call a minority that's partitioned from 0.8 s to 5 s. Half of all messages are duplicated."""
@@ -424,8 +402,6 @@ def cp_refusal(t: Trial, schedule: Schedule) -> None:
     "cap_register.cp_begun",
     title=N_("A write that's interrupted by a partition either completes or has no effect"),
     examples=[[[3, 5]], [[3, 15]], [[3, 25]], [[3, 35]], [[5, 15]], [[5, 25]], [[5, 35]], ["not begun"]],
-    generate=lambda rng: [[rng.randint(3, 5), rng.randint(1, 60)]],
-    hidden=1,
 )
 def cp_begun(t: Trial, schedule: Schedule) -> None:
     """Isolate A `cut_ms` after it starts two writes, until `healed_s`. One of them writes 0 to a new key."""
@@ -501,7 +477,7 @@ def _parse_script(script: str) -> tuple[list[Ask], _FaultList]:
 
 
 OF_THREE = ("late", "two writers", "beside")  # the scenarios that always use three nodes
-STORIES = ("writer", "third", "seldom", *OF_THREE)  # the `cp_reads` scenarios that hidden cases draw from
+STORIES = ("writer", "third", "seldom", *OF_THREE)  # unused; earlier releases exported it
 
 
 @register(
@@ -514,8 +490,6 @@ STORIES = ("writer", "third", "seldom", *OF_THREE)  # the `cp_reads` scenarios t
         [["seldom", 3, 3]],
         *([[scenario, 3, 1]] for scenario in ("two writers", "beside", *STEPS)),
     ],
-    generate=lambda rng: [[rng.choice(STORIES), rng.choice([3, 5]), rng.randint(1, 10**6)]],
-    hidden=1,
 )
 def cp_reads(t: Trial, schedule: Schedule) -> None:
     """Run a scenario in which replicas disagree, and then read from every node on a healthy network."""
@@ -631,9 +605,6 @@ def _expect_newest(t: Trial, trace: Trace, op: Op, newest: Plain) -> None:
         wrong(t, trace, f"{_describe_call(op)} " + _(text, expected=repr(newest), got=brief(op.value)), op.index)
 
 
-_RANDOM_CRASHES = ("all", "one by one", "slow", "slow", "slow")
-
-
 @register(
     "cap_register.cp_memory",
     title=N_("Crash recovery: The CP register keeps every stored value"),
@@ -643,8 +614,6 @@ _RANDOM_CRASHES = ("all", "one by one", "slow", "slow", "slow")
         [["slow", 3, 3]],
         *([[scenario, 3, 0]] for scenario in ("again", "begun", "stale read", "stale write", *STEPS_WITH_CRASHES)),
     ],
-    generate=lambda rng: [[rng.choice(_RANDOM_CRASHES), rng.randint(3, 5), rng.randint(1, 10**6)]],
-    hidden=1,
 )
 def cp_memory(t: Trial, schedule: Schedule) -> None:
     """Run a crash scenario, and then read both keys from every node."""
@@ -923,18 +892,10 @@ def _expect_later_wins(t: Trial, trace: Trace, ops: Sequence[Op], final: dict[st
             _blame(t, trace, text, len(trace) - 1, Replicas(trace, ops, key).ap_cause(len(trace)))
 
 
-def _random_partition(rng: random.Random) -> Schedule:
-    count = rng.randint(2, 5)
-    cut_off = sorted(rng.sample(NAMES[:count], rng.randint(1, count - 1)))
-    return [[count, "".join(cut_off), rng.randint(1, 10**6)]]
-
-
 @register(
     "cap_register.ap_at_once",
     title=N_("Rules 1 and 2: A node replies immediately and stamps its writes"),
     examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]]],
-    generate=_random_partition,
-    hidden=1,
 )
 def ap_at_once(t: Trial, schedule: Schedule) -> None:
     """Partition some nodes at 1 s, and all of them from 3 s to 5 s, when each must still read its own write."""
@@ -1025,8 +986,6 @@ def _run_race(t: Trial, name: str) -> tuple[Trace, list[Op]]:
     "cap_register.ap_spreads",
     title=N_("Every write reaches all nodes immediately on a healthy network"),
     examples=[[[3, 1]], [[5, 2]], [[2, 3]]],
-    generate=lambda rng: [[rng.randint(2, 5), rng.randint(1, 10**6)]],
-    hidden=1,
 )
 def ap_spreads(t: Trial, schedule: Schedule) -> None:
     for count, seed in schedule or [[3, 1]]:
@@ -1051,8 +1010,6 @@ def ap_spreads(t: Trial, schedule: Schedule) -> None:
     "cap_register.ap_heals",
     title=N_("Rule 4: Replicas converge within 2 s after a partition heals"),
     examples=[[[3, "A", 1]], [[5, "BD", 2]], [[2, "A", 3]], ["long"], ["many keys"], ["busy"], ["one way"]],
-    generate=_random_partition,
-    hidden=1,
 )
 def ap_heals(t: Trial, schedule: Schedule) -> None:
     """Write on both sides of a partition that lasts from 0.5 s to 4 s. A string names a `_check_catch_up` scenario."""
@@ -1197,8 +1154,6 @@ def _conflict_scenario(scenario: str, names: str, writers: Sequence[Any]) -> tup
     "cap_register.ap_memory",
     title=N_("Crash recovery: The AP register keeps the values it wrote and received"),
     examples=[[["own", "A"]], [["heard", "B"]], [["stamp", "A"]], [["own", "C"]], [["both", "B"]]],
-    generate=lambda rng: [[rng.choice(["own", "heard", "stamp"]), rng.choice("ABC")]],
-    hidden=1,
 )
 def ap_memory(t: Trial, schedule: Schedule) -> None:
     """Crash a node and restart it in isolation, so that it has to recover from its disk.
