@@ -68,7 +68,7 @@ class Clock:
         self._now_s += seconds
 
 
-def subclass(error: BaseException, *, is_falsy: bool = False, **attributes: object) -> BaseException:
+def _subclass(error: BaseException, *, is_falsy: bool = False, **attributes: object) -> BaseException:
     if not isinstance(error, BaseException):
         raise TypeError("not an exception")
     if is_falsy:  # like an exception that wraps an empty list of errors
@@ -117,7 +117,7 @@ class Program:
         self._paused: dict[Any, tuple[Any, Any]] = {}  # a paused call's key -> its queues of outcomes and events
         self._thread_id = 0
         tools = {"clock": self._clock, "stub": self.stub, "spy": self.spy, "begin": self.begin, "finish": self.finish}
-        self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, "subclass": subclass, **tools, **objects}
+        self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, "subclass": _subclass, **tools, **objects}
         exec(_compile_prelude(prelude, False), self._namespace)
 
     def run(self, lines: Sequence[str]) -> list[Any]:

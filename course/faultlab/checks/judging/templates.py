@@ -18,7 +18,7 @@ from contextlib import suppress
 from typing import Any
 
 from faultlab import errors
-from faultlab.checks.judging.program import subclass
+from faultlab.checks.judging.program import _subclass
 
 PLACEHOLDER = re.compile(r"(, )?(\*{0,2})\{(\w+)\}")  # ", **{settings}"; an empty value drops the comma too
 PREFIX = "_placeholder_"
@@ -100,8 +100,8 @@ def _value(node: Any, as_code: bool) -> Any:
         case ast.UnaryOp(ast.USub(), operand):
             return -_value(operand, as_code)
         case ast.Call(ast.Name(name), args, keywords):
-            build = subclass if name == "subclass" else getattr(errors, name, None) or getattr(builtins, name, None)
-            if build is subclass or (isinstance(build, type) and issubclass(build, BaseException)):
+            build = _subclass if name == "subclass" else getattr(errors, name, None) or getattr(builtins, name, None)
+            if build is _subclass or (isinstance(build, type) and issubclass(build, BaseException)):
                 error = build(*_value(args, as_code=False), **_value(_dict_node(keywords), as_code=False))
                 return Code(ast.unparse(node)) if as_code else error
     return ast.literal_eval(node)
