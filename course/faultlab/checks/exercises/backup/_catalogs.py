@@ -40,7 +40,7 @@ def awkward(rng: random.Random) -> Iterator[Arguments]:
     states = sorted(rng.sample(times, rng.randint(1, len(times) // 2 + 1)))
     first = rng.randrange(len(NAMES))
     names = rng.sample((NAMES * 2)[first : first + len(states)], len(states))  # neighbors look alike
-    backups = [
+    backups: list[dict[str, Any]] = [
         {"name": name, "base": rng.choice([None, *names[:index]]), "state": state, "ok": True}
         for index, (name, state) in enumerate(zip(names, states, strict=True))
     ]
