@@ -19,5 +19,5 @@ def last_handler(simulation: Simulation) -> Handled:
         if kind == "send":
             handler.sends.append((event, other, bare(detail)))
         elif kind == "reply":
-            handler.answers.append((event, *bare(detail)))
+            handler.answers.append((event, detail[0], bare(detail[1])))
     return handler

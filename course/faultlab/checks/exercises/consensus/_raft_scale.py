@@ -17,7 +17,7 @@ Requests = tuple[str, int, int, Plain]  # a request ID with "{}" for a number, t
 
 PEERS = ("n2", "n22", "n10", "n3", "n4", "n5", "n6", "n7", "n8", "n9")
 CLIENTS = ("ann", "Ann", "anna", "ann1", "ann.1", "10.0.0.1", "10.0.0.11")
-VALUES = (None, 0, False, "", 1, True, "1", "a", (), (1, "a"), [], [1])
+VALUES: tuple[Plain, ...] = (None, 0, False, "", 1, True, "1", "a", (), (1, "a"), [], [1])
 # The longest run of entries in each case. Most are short, because their variety matters more.
 LENGTHS = (*[2] * 30, *[5] * 30, *[14] * 15, *[130] * 6, 300, 300)
 LONG = 1_100
@@ -199,7 +199,7 @@ def _comparisons(rng: Random) -> Iterator[Case]:
         "Log comparison: The last entry's (term, index) is {own} for n1, whose `commit_index` is {committed}, and "
         "{theirs} for the only candidate in term {term}. Did n1 vote for it?"
     )
-    pairs = [((2, 1), (1, 2_000_000)), ((1, 11_000), (2, 1))]
+    pairs: list[tuple[tuple[int, int], ...]] = [((2, 1), (1, 2_000_000)), ((1, 11_000), (2, 1))]
     for edge in (2, 5, *BOUNDARIES):
         pairs += product([(edge - 1, 3), (edge, 1), (edge, 3)], repeat=2)
         pairs += product([(2, edge - 1), (2, edge), (2, edge + 9), (3, 1)], repeat=2)

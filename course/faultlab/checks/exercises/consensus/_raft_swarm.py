@@ -27,6 +27,14 @@ ROUND_TRIP_S = 0.021
 RECOVERY_S = 6
 
 
+def _is_settled_vote(handler: Handled, state: Fields) -> bool:
+    """Whether a request that the node granted has come again after the election. Either response is then correct."""
+    _kind, term, last_index, last_term = handler.given
+    is_repeat = (term, handler.other) == (state["term"], state["voted_for"])
+    has_log_grown = (last_term, last_index) < (decisions._last_term(state["log"]), len(state["log"]))
+    return is_repeat and (state["leader"] is not None or has_log_grown)
+
+
 class RaftSimulation(Simulation):
     checks: ClassVar = ["raft.faults", "raft.recovery"]
     workload = RaftWorkload
@@ -169,7 +177,8 @@ class RaftSimulation(Simulation):
         if kind == "request_vote":
             if not all(isinstance(number, int) for number in handler.given[1:]):
                 raise Inconclusive
-            self._enforce("voting", decisions._vote(*change), is_safety=decisions._responded_yes(handler, "vote"))
+            if not _is_settled_vote(handler, before):
+                self._enforce("voting", decisions._vote(*change), is_safety=decisions._responded_yes(handler, "vote"))
         elif kind == "vote":
             self._enforce("quorum", decisions._count(*change, names, self.tallies), is_safety=after["role"] == LEADER)
         elif kind == "append_entries":

@@ -49,3 +49,9 @@ def test_only_a_copy_that_warns_of_the_overflow_loses_points_for_it():
 def test_a_proposer_that_learned_the_value_after_a_restart_needs_no_timer():
     case = ["cluster(1)", "propose('x')", "wait(0.035)", "reboot('p3')", "wait(0.02)"]
     assert play("paxos.retry", "log_of_messages", case).status == judging.RIGHT
+
+
+@pytest.mark.parametrize("answer", ["reference", "whole_log_each_time"])
+def test_a_vote_request_that_is_repeated_after_the_election_can_get_either_response(answer):
+    case = ["cluster(3)", "elect('A')", "write('ann', 'A', 1)", "wait(0.03)", "replay('A', 'B', 0, 8)", "wait(0.03)"]
+    assert play("raft.faults", answer, case).status == judging.RIGHT
