@@ -18,8 +18,14 @@ from faultlab.i18n import _
 
 RULE = "guarantee"
 MANY = 1_100  # past Python's recursion limit, but quick even in quadratic time
-KEYS = [[1, "1", "01"], [0, "", "0"], ["x", "X", " x"], [-1, -2, 1], ["last", "last_s", "a:b"]]  # look-alikes
-VALUES = [[0, False, 0.0, ""], [1, True, 1.0, "1"], [None, "a"], [[1], (1,), {"a": 1}, {"b": 2}, []]]
+# Groups of look-alikes.
+KEYS: list[list[str | int]] = [[1, "1", "01"], [0, "", "0"], ["x", "X", " x"], [-1, -2, 1], ["last", "last_s", "a:b"]]
+VALUES: list[list[object]] = [
+    [0, False, 0.0, ""],
+    [1, True, 1.0, "1"],
+    [None, "a"],
+    [[1], (1,), {"a": 1}, {"b": 2}, []],
+]
 WAITS_S = [1e-6, 0.004, 1 / 3, 61.007, 3_601, 90_000.5, 1.7e9]
 
 

@@ -273,7 +273,7 @@ def count_choices(in_flight):
     @operation("start_requests(balancer, {count}, {now_s})")
     def _start(self, result: Result, count: int, now_s: float) -> None:
         choices = self.value_of("two_choices", result)
-        for chosen in choices if isinstance(choices, list) else [None]:
+        for chosen in choices if isinstance(choices, list) else [choices]:
             second_highest = sorted(self._active.values())[-2]
             allowed = [worker for worker, load in self._active.items() if load <= second_highest]
             if chosen not in allowed:
