@@ -40,7 +40,8 @@ class Workload:
         self._estimate = Model(Processor())  # ignores faults, and serves only to aim amounts at the credit limits
 
     def generate(self) -> list[str]:
-        setup, lines = list(self._open_accounts()), []
+        setup = list(self._open_accounts())
+        lines: list[str] = []
         while len(lines) < LENGTHS[self._rule]:
             # Shuffling, unlike sampling, gets every kind of operation into even a short run.
             operations = self._operations()
