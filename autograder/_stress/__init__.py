@@ -2,7 +2,6 @@
 
     search      runs a few rounds for one task, in a child process
     campaign    keeps every core searching until the time is up
-    terminal    `faultlab check --stress`
 
 `faultlab/checks/judging/_stress.py` defines a round.
 """

@@ -21,8 +21,8 @@ from dataclasses import replace
 from functools import partial
 from multiprocessing import get_context
 
+from autograder.calibration.harness import Bench
 from autograder.calibration.loading import Candidate, GateError, Task, tasks
-from autograder.calibration.mutation import Bench
 from autograder.calibration.operators import mutations
 from faultlab.checks import judging
 from faultlab.live.postgres import untrusted

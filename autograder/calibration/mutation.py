@@ -33,7 +33,7 @@ from functools import partial
 from multiprocessing import get_context
 from pathlib import Path
 
-from autograder.calibration import penalties, snippets
+from autograder.calibration import _catch_rate, _rounds, penalties, snippets
 from autograder.calibration.harness import ANSWER_TIMEOUT_S as ANSWER_TIMEOUT_S
 from autograder.calibration.harness import AVAILABLE as AVAILABLE
 from autograder.calibration.harness import SETTLE_S as SETTLE_S
@@ -300,8 +300,6 @@ def main(arguments: list[str] | None = None) -> int:
             with_snippets=options.snippets,
         )
         if options.mechanical > 0:
-            from autograder.calibration import _catch_rate, _rounds  # they import this module
-
             fine &= _catch_rate.run(_rounds.code_tasks(options.only), options.mechanical, jobs=options.jobs)
     except GateError as error:
         print(error, file=sys.stderr)

@@ -94,7 +94,7 @@ def fetch(assignment: str, language: str | None, again: bool) -> None:
     help=N_("Test your finished tasks with fresh random seeds for about this long. It doesn't affect your grade."),
 )
 def check(notebook: str | None, show_all: bool = False, stress: int | None = None) -> None:
-    from autograder._stress.terminal import stress_test
+    from autograder.cli._stress import stress_test
     from autograder.workflow.check import cards, original_of, run_notebook, submit_argument, summary_of, warnings_for
 
     course = Course()

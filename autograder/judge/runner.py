@@ -216,7 +216,7 @@ class _CellRunner:
         self.revisions: _revisions.Revisions = {}  # by task, the contract revision that the notebook declares
         self.sources: dict[int, str] = {}  # by position, for messages about failed cells
         self.memo: dict[Any, Any] = {}  # see `Subject.memo`
-        self.tally: Counter[str] = Counter()  # see `Subject.tally`
+        self.tally: Counter[str] = Counter()  # see `Subject._tally`
         self.hung_tasks: set[str] = set()  # tasks in which a check lost its worker, or the worker stopped a hang
         self.unavailable: dict[str, str] = {}  # why a task can't run here, so that we try to install a server only once
         self._start_worker = start
@@ -512,7 +512,7 @@ def _judge_check(
 
     subject = connect(worker)
     subject.memo = runner.memo
-    subject.tally = runner.tally
+    subject._tally = runner.tally
     subject._revisions = runner.revisions
     subject.elsewhere = rerun_in_replicas
     try:

@@ -5,7 +5,8 @@ import re
 import psutil
 import pytest
 
-from autograder._stress import campaign, terminal
+from autograder._stress import campaign
+from autograder.cli._stress import ProgressLine
 from faultlab.checks import check
 from faultlab.checks.judging import _sidebar, custom
 from faultlab.checks.judging.cell import CheckFailed
@@ -70,7 +71,7 @@ def test_ctrl_c_stops_every_process_and_claims_nothing(answer, learners_course, 
             raise KeyboardInterrupt
 
     answer(learners_course.RIGHT)
-    monkeypatch.setattr(terminal.ProgressLine, "show", interrupt)
+    monkeypatch.setattr(ProgressLine, "show", interrupt)
     before = set(psutil.Process().children())
     assert "Stopped before the first round finished." in faultlab("check", "--stress", "3600", ok=False)
     assert set(psutil.Process().children()) <= before

@@ -92,7 +92,7 @@ def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> N
 LAYERS = [
     ["autograder.legacy", "autograder.nbgrader_config", "faultlab.settings"],
     ["autograder.cli", "autograder._lab"],
-    ["autograder.hub", "autograder.manual_grading", "autograder._oral"],
+    ["autograder.hub", "autograder.manual_grading", "autograder._oral", "autograder._stress"],
     ["autograder.batch", "autograder.lms"],
     ["autograder.reports"],
     ["autograder.workflow"],

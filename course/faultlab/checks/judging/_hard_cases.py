@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from faultlab.checks.judging import _sharing
-from faultlab.checks.judging.program import TWIN
+from faultlab.checks.judging._sharing import TWIN
 from faultlab.i18n import N_, _
 
 Generator = Callable[[random.Random], Iterator[str]]  # yields one or more lines at a time

@@ -16,6 +16,7 @@ from faultlab.checks.judging._leftovers import Snapshot, mutable_parts
 FORBID_CHANGES, FORBID_SHARING = DIRECTIVES = "forbid_changes()", "forbid_sharing()"
 CHANGED_ARGUMENT, CHANGED_EARLIER_ARGUMENT = "changed argument", "changed earlier argument"
 CHANGED_RESULT, KEPT_ARGUMENT, RETURNED_STATE = "changed result", "kept argument", "returned state"
+TWIN = "twin: "  # starts a line that runs on a second set of objects
 HOOK = "_guard_"
 TRACKED_MAX = 300  # the oldest values drop out, so that a long case doesn't take quadratic time
 

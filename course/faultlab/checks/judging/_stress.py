@@ -1,6 +1,6 @@
 """A stress test repeats a task's hidden cases with fresh seeds. Round 0 is the one that grading runs.
 
-The cases add what they did to `Subject.tally`: "cases", "calls", "events", "crashes", "network faults", and
+The cases add what they did to `Subject._tally`: "cases", "calls", "events", "crashes", "network faults", and
 "simulated seconds".
 """
 

@@ -118,7 +118,7 @@ def _judge(
         if memo is not None:
             subject.memo = memo
         if tally is not None:
-            subject.tally = tally
+            subject._tally = tally
         subject._revisions = _revisions.highest(scope.get(_revisions.VARIABLE))
         subject.elsewhere = lambda ref, steps: _run_in_other_processes(by_name[ref.target[1]], steps)
         try:

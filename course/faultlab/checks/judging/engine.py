@@ -20,9 +20,9 @@ from typing import Any, TypeVar
 from faultlab._format import seconds
 from faultlab.checks.judging import _hard_cases, _sharing
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._sharing import TWIN
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.evidence import shared
-from faultlab.checks.judging.program import TWIN
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, RemoteError, SubjectError, SubjectLost
@@ -49,7 +49,7 @@ class Original(list[str]):
     """An example or a generated test case. Unlike a shrunk one, it's known to be valid."""
 
 
-class Hard(Original):
+class _Hard(Original):
     """One of a batch's hard cases. It applies to the copies that state this revision of the contract."""
 
     def __init__(self, lines: Iterable[str], batch: int, revision: int = 1) -> None:
@@ -79,9 +79,9 @@ class Findings:
 
     reports: dict[tuple[str, ...], Report] = field(default_factory=dict)  # by the lines of the case
     broken: dict[bool, set[str]] = field(default_factory=dict)  # rules to blame, by whether hidden cases count
-    hard_failures: dict[int, Hard | None] = field(default_factory=dict)  # the first one of each batch
     hangs: int = 0
     hopeless: Schedule | None = None  # a case that hangs and fails every check, so nothing else needs to run
+    _hard_failures: dict[int, _Hard | None] = field(default_factory=dict)  # the first one of each batch
 
 
 def register_spec(spec: SpecType) -> SpecType:
@@ -108,7 +108,7 @@ def register_spec(spec: SpecType) -> SpecType:
             pool=engine.pool,
             simplify=engine.simplify,
             parse=engine.parse,
-            _batch_cases=engine.hard_cases if spec._hard_cases or spec._isolation else None,
+            _batch_cases=engine._batch if spec._hard_cases or spec._isolation else None,
         )
     return spec
 
@@ -131,7 +131,7 @@ class Engine:
         self._generated = lru_cache(maxsize=2_000)(self._generate)
         self._expanded = lru_cache(maxsize=20_000)(self._expand)
         self.hidden = cache(self._hidden)
-        self.hard_cases = lru_cache(maxsize=4)(self._generate_batch)
+        self._batch = lru_cache(maxsize=4)(self._generate_batch)
 
     def _match(self, line: str) -> tuple[str, Operation, dict[str, Any]] | None:
         with suppress(SyntaxError, ValueError, RecursionError, MemoryError):
@@ -185,16 +185,16 @@ class Engine:
                     getattr(model, name)(Result(then=Result()), **values)
         return case
 
-    def _generate_batch(self, batch: int) -> list[Hard]:
+    def _generate_batch(self, batch: int) -> list[_Hard]:
         rng = random.Random(f"{self.pool}/batch {batch}")
         cases = []
         # Cases that reveal shared state go first, because it can also cause any other failure.
         if isolation := self.spec._isolation:
             ordinary = partial(self.generate, rng)
-            cases += [Hard(lines, batch) for lines in isolation.cases(ordinary, rng)]
+            cases += [_Hard(lines, batch) for lines in isolation.cases(ordinary, rng)]
         for generator, count, revision in self.spec._hard_cases:
             rng = random.Random(f"{self.pool}/batch {batch}/{getattr(generator, '__name__', generator)}")
-            cases += [Hard(self._generate(rng.getrandbits(64), generator), batch, revision) for _case in range(count)]
+            cases += [_Hard(self._generate(rng.getrandbits(64), generator), batch, revision) for _case in range(count)]
         return cases
 
     def _hidden(self) -> list[Schedule]:
@@ -247,7 +247,7 @@ class Engine:
         """Return the first revision of the contract that covers this case."""
         if self.spec._isolation and case and case[0] in _sharing.DIRECTIVES:
             return self.spec._isolation.revision
-        return case.revision if isinstance(case, Hard) else self._added_in.get(key, 1)
+        return case.revision if isinstance(case, _Hard) else self._added_in.get(key, 1)
 
     def _blame_twin(self, t: Trial, case: Schedule, report: Report) -> None:
         """If a case passes without its twin's lines, whatever went wrong is due to state that the two share."""
@@ -266,7 +266,7 @@ class Engine:
         lines = [part for line in case for part in self._expanded(line)]
         t.subject.forget()  # one trial can run many cases
         if t.hidden:
-            t.subject.tally.update(cases=1, calls=len(lines))
+            t.subject._tally.update(cases=1, calls=len(lines))
         blocked_s = max(BLOCKED_S_MIN, 8 * t.subject.settle_s)  # `program.py` splits this into 8 waits
         timeout_s = t.subject.answer_timeout_s
         # A line must time out before the whole request does. After the first hang, it gets a tenth of the time.
@@ -364,10 +364,10 @@ class Engine:
         # Earlier releases added fixed steps to every case, so their cases often shrank to an empty list.
         is_legacy_empty = not case and not isinstance(case, Pasted | Original)
         has_run = isinstance(case, Original) and tuple(case) in self._findings(t).reports
-        is_program = has_run or isinstance(case, Hard) or all(map(self._is_line, case))
+        is_program = has_run or isinstance(case, _Hard) or all(map(self._is_line, case))
         if is_legacy_empty or not is_program:
             return self._judge_released_format(rule, t, case)
-        if isinstance(case, Hard) and case is not self._first_hard_failure(t, case.batch_number):
+        if isinstance(case, _Hard) and case is not self._first_hard_failure(t, case.batch_number):
             return None
         is_pasted = isinstance(case, Pasted)
         is_rule_example = case in self.examples[rule]
@@ -379,7 +379,7 @@ class Engine:
             is_charged = main_suspect == rule
             if is_charged and other_suspects and not is_pasted:  # a rule known to be broken takes the blame instead
                 is_charged = self._broken_rules(t).isdisjoint(other_suspects)
-                if isinstance(case, Hard) and report.violations[0].rules[0] in other_suspects:
+                if isinstance(case, _Hard) and report.violations[0].rules[0] in other_suspects:
                     is_charged = False  # the ordinary cases may not show that the first violation's rule is broken
             if is_rule_example and self._decisive.get(tuple(case)) == rule and violation.step == len(case) - 1:
                 is_charged = True
@@ -399,12 +399,12 @@ class Engine:
             t.fail(_("{what} Fix this first, so that the rest of the check can run.", what=cause.message))
         return None
 
-    def _first_hard_failure(self, t: Trial, batch: int) -> Hard | None:
-        failures = self._findings(t).hard_failures
+    def _first_hard_failure(self, t: Trial, batch: int) -> _Hard | None:
+        failures = self._findings(t)._hard_failures
         if batch not in failures:
             failures[batch] = None  # if the batch loses the learner's process, only this check pays
             if not any(self.report(t, example).violations for example in self.visible):
-                failing = (case for case in self.hard_cases(batch) if self.report(t, case).violations)
+                failing = (case for case in self._batch(batch) if self.report(t, case).violations)
                 failures[batch] = next(failing, None)
         return failures[batch]
 

@@ -15,7 +15,7 @@ from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, 
 from faultlab.checks.judging.registry import Check
 from faultlab.checks.judging.side_by_side import bounded
 from faultlab.checks.judging.subject import Ref, Subject, SubjectError, SubjectLost
-from faultlab.checks.judging.trial import MINIMIZED, TOO_SLOW, Failed, NotHere, Trial
+from faultlab.checks.judging.trial import _MINIMIZED, TOO_SLOW, Failed, NotHere, Trial
 from faultlab.i18n import N_, _
 from faultlab.sim._property_errors import checking
 from faultlab.sim.lanes import NoLanes
@@ -29,7 +29,7 @@ EVENTS_AFTER = 40
 TRACE_EVENTS_MAX = 6_000
 TRACE_CHARS_MAX = 2_000_000
 
-Play = tuple[Schedule, int, bool]  # a test case, its seed, and whether it's hidden
+_Play = tuple[Schedule, int, bool]  # a test case, its seed, and whether it's hidden
 
 
 def judge(
@@ -56,13 +56,13 @@ def judge(
     return verdict
 
 
-def _plays(check: Check, subject: Subject, seeds: Sequence[int]) -> Iterator[Play]:
+def _plays(check: Check, subject: Subject, seeds: Sequence[int]) -> Iterator[_Play]:
     for index, example in enumerate(check.examples):
         yield example, index, False
     for seed in seeds:
         for case in check.hidden_cases(seed):
             if not check.pool:  # a pool's cases are counted where they run, which is only once
-                subject.tally["cases"] += 1
+                subject._tally["cases"] += 1
             yield case, seed, True
     if seeds and check._batch_cases is not None:
         for case in check._batch_cases(seeds[0]):
@@ -70,7 +70,7 @@ def _plays(check: Check, subject: Subject, seeds: Sequence[int]) -> Iterator[Pla
 
 
 def _judge_plays(
-    check: Check, subject: Subject, objects: Sequence[Ref], plays: Iterable[Play], shorten: bool
+    check: Check, subject: Subject, objects: Sequence[Ref], plays: Iterable[_Play], shorten: bool
 ) -> Verdict:
     fraction, advice = 1.0, ""
     worst: Verdict | None = None
@@ -81,7 +81,7 @@ def _judge_plays(
         if verdict.status == WRONG:
             if check.name in _money.TASKS:
                 verdict = _costliest(verdict, verdicts)
-            can_shrink = shorten and not verdict.lost and verdict.cause not in (TOO_SLOW, MINIMIZED)
+            can_shrink = shorten and not verdict.lost and verdict.cause not in (TOO_SLOW, _MINIMIZED)
             return _shrink(check, subject, objects, verdict) if can_shrink else verdict
         if verdict.fraction < fraction:
             fraction, worst = verdict.fraction, verdict
@@ -150,7 +150,7 @@ def play_once(
     if verdict.status in (WRONG, PARTLY) and trial is not None:
         verdict.traceback = verdict.traceback or trial.traceback
         verdict.log, verdict.cause = trial.log, trial.cause
-        if trial.cause == MINIMIZED:
+        if trial.cause == _MINIMIZED:
             verdict.schedule = list(trial.minimal_case)
         verdict.loses_money = trial._loses_money
         verdict.side_by_side = trial.side_by_side and bounded(trial.side_by_side)

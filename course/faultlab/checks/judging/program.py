@@ -40,7 +40,6 @@ _COMPUTING_SHARE_MIN = 0.05  # a line that uses less of a CPU than this counts a
 WAITS = 8  # `blocked_s` is split into this many waits, so a pause of the whole process uses up only one of them
 NO_THREAD_S = 1.0  # how long to keep trying if a thread can't be started
 ERRORS = {name: value for name, value in vars(errors).items() if isinstance(value, type)}
-TWIN = "twin: "
 
 
 class Stuck(BaseException):
@@ -163,8 +162,8 @@ class Program:
                     return
 
     def _evaluate(self, line: str) -> Any:
-        if line.startswith(TWIN):
-            return self._evaluate_in_twin(line.removeprefix(TWIN))
+        if line.startswith(_sharing.TWIN):
+            return self._evaluate_in_twin(line.removeprefix(_sharing.TWIN))
         if line in _sharing.DIRECTIVES:
             return self._start_guard(is_strict=line == _sharing.FORBID_SHARING)
         variable, code = _compile_line(line, self._is_guarded)

@@ -236,7 +236,7 @@ class Subject:
         self.memo: dict[Any, Any] = {}
         # The contract revisions that the learner's notebook declares (`_revisions.py`), or None without a notebook.
         self._revisions: Mapping[str, int] | None = None
-        self.tally: Counter[str] = Counter()  # what the hidden cases have put the code through (`_stress.py`)
+        self._tally: Counter[str] = Counter()  # what the hidden cases have put the code through (`_stress.py`)
         self._used = True
         if isinstance(channel, LocalChannel):
             channel.take = self._take
@@ -249,7 +249,7 @@ class Subject:
             self._used = False
             self._channel.send({"op": "forget"})
 
-    def changed_shared_state(self) -> list[str]:
+    def _changed_shared_state(self) -> list[str]:
         """Name the globals, class attributes, and default arguments that the code has changed since `forget`."""
         names = self._value(self._wait(self._begin({"op": "leftovers"}, named(""), _("a test case"), of_steps=True)))
         if type(names) is not list:

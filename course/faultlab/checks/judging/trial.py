@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from faultlab.sim.world import World
 
 TOO_SLOW = "too slow"  # the `cause` of a failure that takes too long to reproduce, so its test case isn't shrunk
-MINIMIZED = "minimized"  # the `cause` of a failure whose check has already shrunk it to `Trial.minimal_case`
+_MINIMIZED = "minimized"  # the `cause` of a failure whose check has already shrunk it to `Trial.minimal_case`
 
 
 class Failed(Exception):

@@ -106,10 +106,10 @@ SAVES_ONLY_NEW = (
 def test_a_correct_answer_survives_hours_of_outages_in_few_events():
     subject = subject_of()
     assert failures(subject) == {}
-    assert subject.tally["cases"] == Counting.batch_runs
-    assert subject.tally["crashes"] > 10
-    assert subject.tally["simulated seconds"] > 3600
-    assert subject.tally["events"] < 2000
+    assert subject._tally["cases"] == Counting.batch_runs
+    assert subject._tally["crashes"] > 10
+    assert subject._tally["simulated seconds"] > 3600
+    assert subject._tally["events"] < 2000
 
 
 def test_a_bug_that_needs_two_restarts_is_minimized_and_can_be_replayed():

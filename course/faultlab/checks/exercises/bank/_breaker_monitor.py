@@ -50,7 +50,7 @@ def run(t: Trial, steps: Sequence[Step]) -> tuple[Violation | None, int]:
     with suppress(EndOfRun):
         monitor.run(steps)
         monitor.require_all_paid()
-    t.subject.tally.update(cases=1, calls=monitor.call_count, crashes=sum(step[0] == "restart" for step in steps))
+    t.subject._tally.update(cases=1, calls=monitor.call_count, crashes=sum(step[0] == "restart" for step in steps))
     return monitor.violation, monitor.call_count
 
 

@@ -18,7 +18,7 @@ from faultlab.checks.judging.evidence import shared
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.subject import SubjectLost
-from faultlab.checks.judging.trial import MINIMIZED
+from faultlab.checks.judging.trial import _MINIMIZED
 from faultlab.i18n import N_, _
 
 RULES = ("recovers", "opens", "restarts", "doubles_nothing", "loses_nothing")
@@ -165,7 +165,7 @@ def _blame(failure: Failure) -> tuple[str, ...]:
 
 def _report(t: Trial, failure: Failure) -> NoReturn:
     schedule, violation = failure
-    t.minimal_case, t.cause = schedule, MINIMIZED
+    t.minimal_case, t.cause = schedule, _MINIMIZED
     t.log[:] = violation.log or [[line, ""] for line in schedule]
     t.traceback = violation.traceback
     t.fail(violation.message)

@@ -115,7 +115,7 @@ def _run_suite(suite: Suite, t: Trial, rng: Random) -> None:
         return
     cases = sorted(suite.cases(rng), key=lambda case: case.size)
     for case, result in _results(t, cases, prelude):
-        t.subject.tally["cases"] += 1
+        t.subject._tally["cases"] += 1
         match result:
             case [value, None, _calls] if repr(value) == repr(case.expected):
                 continue

@@ -40,7 +40,7 @@ def batch_cases(rule: str, batch: int) -> Iterator[HardCase]:
 
 def find_failure(rule: str, trial: Trial, case: HardCase) -> tuple[list[str], Violation] | None:
     """Return the minimized case and its violation, if this check pays for one."""
-    trial.subject.tally["cases"] += 1
+    trial.subject._tally["cases"] += 1
     try:
         violation = _violation(trial, case)
         if violation is None or _is_charged_elsewhere(rule, trial, case.batch):

@@ -29,7 +29,7 @@ from faultlab.checks.judging import Failed, Schedule, Trial, _money, register
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.side_by_side import printable
 from faultlab.checks.judging.subject import Ref, SubjectError
-from faultlab.checks.judging.trial import MINIMIZED, TOO_SLOW
+from faultlab.checks.judging.trial import _MINIMIZED, TOO_SLOW
 from faultlab.i18n import N_, _
 
 TITLES = {
@@ -73,7 +73,7 @@ def run(rule: str, trial: Trial, lines: Schedule) -> None:
     if isinstance(lines, _hard_cases.HardCase):
         if failure := _hard_cases.find_failure(rule, trial, lines):
             trial.minimal_case, found = failure
-            trial.cause = TOO_SLOW if found.cause == TOO_SLOW else MINIMIZED
+            trial.cause = TOO_SLOW if found.cause == TOO_SLOW else _MINIMIZED
             trial._loses_money = found._loses_money
             _fail(trial, found)
         return

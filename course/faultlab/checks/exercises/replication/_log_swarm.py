@@ -164,7 +164,7 @@ class LogSimulation(Simulation):
             self.fail("rejection", _(text, node=call.node, call=call.payload), at=call.event)
 
     def on_crash(self, node: str) -> None:
-        if node == PRIMARY and self.shared_state_check() and self.t.subject.changed_shared_state():
+        if node == PRIMARY and self.shared_state_check() and self.t.subject._changed_shared_state():
             raise Inconclusive  # `run` reports it, and by the end of the schedule it could be gone
         self.retries_s.clear()
         if node == PRIMARY:

@@ -177,5 +177,5 @@ for _name, _case in CASES.items():
         generate=partial(_generate, _name),
         hidden=HIDDEN,
         parse=partial(_parse_case, _case, _engine),
-        _batch_cases=_engine.hard_cases,
+        _batch_cases=_engine._batch,
     )

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from faultlab.checks.exercises.resilience import _odd_outcomes
 from faultlab.checks.exercises.resilience.retry_examples import DOWN, FLAKY, OK, SPEND, TIMEOUT, call, deposit, new
 from faultlab.checks.judging._hard_cases import HardCases
-from faultlab.checks.judging.program import TWIN
+from faultlab.checks.judging._sharing import TWIN
 
 NEAR_S = 2e-5
 NESTED = "retry.call(operation([TimeoutError()], reenters=retry))\n"

@@ -20,7 +20,7 @@ from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.runs import wrong
 from faultlab.checks.judging.subject import SubjectLost
-from faultlab.checks.judging.trial import MINIMIZED, Trial
+from faultlab.checks.judging.trial import _MINIMIZED, Trial
 
 SimulationType = TypeVar("SimulationType", bound=type[Simulation])
 FAILURES_MAX = 4  # how long to keep looking for a safety violation, after one of another kind
@@ -113,7 +113,7 @@ def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Fi
         schedule = generate(simulation, batch, number)
         run = simulation(t)
         violation = run.run(schedule)
-        t.subject.tally.update(run.tally())
+        t.subject._tally.update(run.tally())
         handlers_left -= run.handlers
         if violation is not None and not _needs_skipped_work(run, Failure(schedule, violation)):
             if simulation.builds_on and _finding(simulation.builds_on, t, batch).failure:
@@ -162,7 +162,7 @@ def _examples_pass(names: Sequence[str], t: Trial) -> bool:
 
 def _report(simulation: type[Simulation], t: Trial, failure: Failure) -> float:
     schedule, violation = failure
-    t.minimal_case, t.cause = schedule, MINIMIZED
+    t.minimal_case, t.cause = schedule, _MINIMIZED
     t.log = [[line, ""] for line in schedule]  # the card shows this if the trace is too long
     if violation.is_hang:
         t.fail(violation.message)

@@ -209,7 +209,7 @@ class Simulation(Cluster):
         self.t.subject.forget()
         violation = self._run_lines(schedule)
         # Shared state would explain any other violation, and a trace doesn't show it.
-        if self.shared_state_check() and (names := self.t.subject.changed_shared_state()):
+        if self.shared_state_check() and (names := self.t.subject._changed_shared_state()):
             text = N_(
                 "Your code changed `{name}`, which all nodes share and no crash resets. Keep a node's state in `self` "
                 "or `ctx.disk`."
