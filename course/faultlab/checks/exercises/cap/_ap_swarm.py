@@ -33,7 +33,7 @@ from faultlab.sim.plain import Plain
 SPREAD_S = 0.05
 CONVERGE_S = 2.0 + SLACK_S
 BUSY_CALLS = 20  # during one wait for convergence
-RUNS, CRASH_RUNS = 17, 10
+RUNS, CRASH_RUNS = 16, 10
 RESPONSE, SPREADING, CONVERGENCE = "response", "spreading", "convergence"
 BLAMED = {GOING_BACK: ["ap_last_writer", "ap_orders"], SPREADING: ["ap_spreads"], CONVERGENCE: ["ap_heals"]}
 
@@ -113,6 +113,17 @@ class APCrashWorkload(APWorkload):
         for _step in range(self.rng.randint(2, 4)):
             yield self.rng.choice([self.write(node, key), line("reboot", node)])
         yield self.rng.choice([line("reconnect"), line("recover")])
+
+    def many_restarts(self) -> Steps:
+        yield from super().many_restarts()
+        yield from self.restart_in_partition()
+
+    def restart_in_partition(self) -> Steps:
+        """A must recover its highest number, which isn't in its latest entry, and relay B's write without B."""
+        yield from (line("cut", ALL, ALL), line("write_repeatedly", "A", "hot", 4), line("reconnect"))
+        yield from (line("isolate", "C"), line("cut", "A", "B"), line("write", "B", "cold", 1), line("wait", 0.06))
+        yield from (line("crash", "B"), line("reboot", "A"), line("write", "A", "hot", "new"), line("read", "A", "hot"))
+        yield from (line("wait", 0.06), line("reconnect"), line("converge"))
 
     def many_keys(self) -> Steps:
         yield from (line("cluster", 2), line("isolate", "A"), line("write_keys", "A", 105), line("reboot", "A"))

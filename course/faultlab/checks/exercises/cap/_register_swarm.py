@@ -33,6 +33,7 @@ OBJECT_WEIGHT = 12  # roughly how much slower a state is to simulate if it holds
 HOURS_S = 4 * 3600.0
 ODD_KEYS = [("x", "X", "x "), ("1", "01", ""), ("store", "clock", "A"), ("a:b", "a", "a:b|c,d/e.f=g h")]
 ODD_VALUES: Sequence[Plain] = (0, False, "", 0.0, 1, True, "1", "None", -1, 1 / 3, " a:B|c,d ")
+UNHASHABLE_VALUES: Sequence[Plain] = ([], {}, [2, 1], {"a": [1]})
 CRASHES = ("reboot", "downtime", "aimed_reboot", "crash_in_recovery", "power_failure")
 NETWORK_FAULTS = {name: weight for name, weight in Workload.faults.items() if name not in CRASHES}
 FORMAT, GOING_BACK, FORGETTING = "format", "going back", "forgetting"
@@ -98,7 +99,8 @@ class RegisterWorkload(Workload):
 
     def awkward_data(self) -> Steps:
         yield line("cluster", 3)
-        others = [(key, f"v{number}") for number, key in enumerate(sum(ODD_KEYS, ()))]
+        keys = sum(ODD_KEYS, ())
+        others = zip(keys, [*UNHASHABLE_VALUES, *(f"v{number}" for number in range(len(keys)))], strict=False)
         for key, value in [*others, *(("y", value) for value in ODD_VALUES)]:
             yield line("write", self.rng.choice("ABC"), key, value)
             yield line("wait", 0.06)
@@ -148,6 +150,8 @@ class RegisterSimulation(Simulation):
 
     @step
     def write(self, nodes: str, key: str, value: Plain) -> None:
+        if isinstance(value, list | dict) and not self.is_revised:
+            value = repr(value)  # the oldest copies promise scalar values
         for node in self.running(nodes):
             self.request(node, (WRITE, key, value))
 

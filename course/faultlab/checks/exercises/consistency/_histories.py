@@ -216,7 +216,9 @@ class Histories(Replicated):
 
     def _awkward_names(self, rng: random.Random) -> Lines:
         yield from map(self._new, "ab", "AB")
-        for amount, name in enumerate(NAMES, start=1):
+        # Each item has the name of the replica that didn't add it.
+        yield repeat(1, *self._put("a", "B", 2), *self._put("b", "A", 3), sync("a", "b"), *self._cancel("b", "A"))
+        for amount, name in enumerate(NAMES, start=2):  # at 1, a counter's increment and decrement would cancel out
             yield repeat(1, self._new("guest", name), *self._put("guest", name, amount), sync("guest", "a"))
         yield sync("a", "b")
         for group in LOOK_ALIKES:

@@ -195,7 +195,12 @@ class Tasks(Repair):
 
     objects = ("TaskController",)
     _isolation = Isolation(RULE, revision=2, per_batch=4)
-    _hard_cases: ClassVar = (*Repair._hard_cases, HardCases("lost_task", 12), HardCases("repeats", 6, revision=2))
+    _hard_cases: ClassVar = (
+        *Repair._hard_cases,
+        HardCases("lost_task", 10),
+        HardCases("repeats", 6, revision=2),
+        HardCases("lost_repeat", 1, revision=2),
+    )
     prelude = f"""
 busy, submitted = set(), 0
 def event(controller, name, argument):
@@ -258,6 +263,13 @@ def finish_all(controller):
         """A worker dies while it's running a task whose name is falsy."""
         yield self.line("new", rng)
         for kind, argument in [("submit", ""), ("died", rng.choice(WORKERS))]:
+            yield self.line("event", rng, kind=kind, argument=argument)
+        yield self.line("finish_all", rng)
+
+    def lost_repeat(self, rng: random.Random) -> Iterator[str]:
+        """A worker dies, and its task equals one that's finished, one that's running, and one that's waiting."""
+        yield self.line("new", rng)
+        for kind, argument in [*[("submit", "a")] * 4, ("finished", WORKERS[0]), ("died", rng.choice(WORKERS))]:
             yield self.line("event", rng, kind=kind, argument=argument)
         yield self.line("finish_all", rng)
 

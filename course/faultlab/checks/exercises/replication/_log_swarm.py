@@ -83,10 +83,19 @@ class LogWorkload(Workload):
         yield from self.operation()
 
     def crash_loop(self) -> Steps:
-        for _crash in range(22):
+        for _crash in range(21):
             yield from self.operation()
             yield line("wait", self.rng.choice([0.015, 0.05]))
             yield line("reboot", ALL)
+        yield from self.restart_in_partition()
+
+    def restart_in_partition(self) -> Steps:
+        """A replica misses a committed entry and the primary's restart, and no later write reveals the gap."""
+        yield line("isolate", self.rng.choice("BC"))
+        yield from self.operation()
+        yield line("wait", 1.1)
+        yield line("reboot", PRIMARY)
+        yield line("wait", 0.05)
 
     def burst(self) -> Steps:
         yield line("write_many", self.rng.choice([3, 11]))

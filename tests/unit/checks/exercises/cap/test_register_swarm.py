@@ -64,6 +64,12 @@ def test_an_old_copy_is_judged_only_by_its_responses(simulation):
     assert broken_rule(simulation, forgetful, f"{WRITE}; wait(0.1); reboot('all')", revisions={})
 
 
+def test_an_old_copy_may_hash_its_values():
+    hashing = REFERENCE.replace("{stamp for stamp, _value in answers.values()}", "set(answers.values())")
+    assert not broken_rule(CPSimulation, hashing, "write('A', 'x', [])", revisions={})
+    assert broken_rule(CPSimulation, hashing, "write('A', 'x', [])") == "error"
+
+
 def test_the_model_allows_counting_per_key_and_across_keys():
     model = Model()
     model.write("A", "y", 1)
