@@ -55,5 +55,7 @@ class Channel:
         with os.fdopen(os.dup(0), "rb") as pipe:
             for line in pipe:
                 self._requests.put(json.loads(line))
+        # A signal that arrives just before the main thread blocks on the queue wouldn't wake it.
+        self._requests.put(None)
         # Only a signal can interrupt the main thread in the middle of a job.
         signal.pthread_kill(threading.main_thread().ident or 0, signal.SIGTERM)

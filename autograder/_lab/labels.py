@@ -173,6 +173,8 @@ LABELS = {
     "stress": N_("Stress-test my code"),
     "stressProgress": N_("Stress test progress"),
     "stressHint": N_("Looking for a failure with fresh random seeds. This doesn't affect your grade."),
+    "stressStopping": N_("Stopping the stress test…"),
+    "stressStopped": N_("The stress test was stopped early."),
     "stressFailed": N_("The stress test found a failure. Your grade hasn't changed."),
     "stressFailedEarlier": N_("The stress test found this failure before your last edit."),
     # Written answers

@@ -3,6 +3,7 @@
 import time
 from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
@@ -79,3 +80,4 @@ class Campaign:
         self._spent_s[finished.task] += time.monotonic() - finished.started_s
         self.by_task[finished.task].add(findings)
         self.total.add(findings)
+        self._searches[finished.task] = replace(self._searches[finished.task], with_examples=False)

@@ -51,6 +51,7 @@ class Search:
     files: dict[str, bytes]  # the notebook's supporting files
     custom_checks: dict[str, bytes]
     language: str
+    with_examples: bool = True
 
     def run(self) -> Findings:
         custom.load(self.custom_checks)
@@ -78,15 +79,16 @@ class Search:
                 continue
             tests = [cell for _position, cell in group]
             end_s = time.monotonic() + SEARCH_S * len(tests) / test_count
-            yield _run_round(tests, cell_runner)
+            yield _run_round(tests, cell_runner, self.with_examples)
             while time.monotonic() < end_s:
-                yield _run_round(tests, cell_runner)
+                yield _run_round(tests, cell_runner, with_examples=False)
 
 
-def _run_round(tests: Sequence[Cell], cell_runner: runner._CellRunner) -> Findings:
+def _run_round(tests: Sequence[Cell], cell_runner: runner._CellRunner, with_examples: bool) -> Findings:
     def judge(check: judging.Check, objects: list[str], round_number: int, tally: Counter[str]) -> Verdict:
         cell_runner.tally = tally
         seeds = RoundSeeds(round_number=round_number)
-        return runner.bounded(runner._judge_check(check, objects, cell_runner, private=seeds, hidden=True))
+        verdict = runner._judge_check(check, objects, cell_runner, private=seeds, hidden=True)
+        return runner.bounded(runner._explain_missing_name(verdict, cell_runner, objects))
 
-    return _stress.run_round([test.source for test in tests], judge)
+    return _stress.run_round([test.source for test in tests], judge, with_examples)

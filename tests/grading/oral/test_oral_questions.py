@@ -12,7 +12,7 @@ from autograder.calibration import loading
 from autograder.judge.job import Job, Settings
 from autograder.judge.runner import Cell, Limits
 from autograder.workflow.course import Course
-from faultlab.checks.judging import RIGHT, Trial
+from faultlab.checks.judging import RIGHT, Trial, replicas
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import speaking
 from tests.sampling import sampled
@@ -65,7 +65,9 @@ def test_code_that_stops_working_after_grading_is_skipped_with_a_note_in_the_exa
 @pytest.mark.slow
 @pytest.mark.essential
 def test_an_objects_case_is_never_one_that_a_fresh_object_would_answer_the_same_way():
-    task, names = TASKS["or_set"], {"copy": deepcopy}
+    task, names = TASKS["or_set"], {}
+    exec(replicas.PRELUDE, names)
+    names["copy"] = deepcopy
     exec(task.reference, names)
 
     def ending(lines):

@@ -95,3 +95,12 @@ def test_a_round_in_the_kernel_counts_only_what_ran_and_says_what_it_skipped(ans
     exec(learners_course.RIGHT, scope)
     _sidebar.KernelStress(['check("tally.limit", Counter)', 'check("tally.start", Counter)'], scope).run_round()
     assert "survived 20 test cases" in shown[0] and "Skipped `tally.start`. There's no server." in shown[0]
+
+
+def test_a_stress_test_starts_with_the_examples_in_case_the_code_was_edited(answer, learners_course, monkeypatch):
+    shown, scope = [], {}
+    monkeypatch.setattr("IPython.display.display", lambda bundle, raw: shown.extend(bundle.values()))
+    custom.load({"tally.py": CHECKS.encode()})
+    exec(learners_course.RIGHT.replace("limit, 0", "limit, limit // 100"), scope)
+    _sidebar.KernelStress(['check("tally.limit", Counter)'], scope).run_round()
+    assert "expected 1, got 2" in shown[0]

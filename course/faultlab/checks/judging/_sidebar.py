@@ -104,7 +104,7 @@ class KernelStress:
         from IPython.display import display
 
         _memo.clear()
-        self._findings.add(_stress.run_round(self._test_cells, self._judge))
+        self._findings.add(_stress.run_round(self._test_cells, self._judge, with_examples=not self._findings.tally))
         report = describe_stress(self._findings, time.monotonic() - self._start_s)
         display({MIME_TYPE: json.dumps(report)}, raw=True)
 

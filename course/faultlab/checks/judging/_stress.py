@@ -45,15 +45,18 @@ def seeds_of_round(check: Check, round_number: int) -> range:
     return range(first, first + check.hidden)
 
 
-def run_round(test_cells: Iterable[str], judge: Judge) -> Findings:
-    """Run a random round. Checks share their cases, so those count as survived only if every check passes."""
+def run_round(test_cells: Iterable[str], judge: Judge, with_examples: bool) -> Findings:
+    """Run a random round. Checks share their cases, so those count as survived only if every check passes.
+
+    A stress test's first round needs the examples, because a batch reports nothing while one of them fails."""
     round_number = random.SystemRandom().randrange(1, ROUNDS)  # the learner's code may have seeded `random`
     findings = Findings()
     for name, objects in map(parse_test, test_cells):
         if not is_stressable(find(name)):
             continue
         tally: Counter[str] = Counter()
-        verdict = judge(replace(find(name), examples=[]), objects, round_number, tally)
+        check = find(name) if with_examples else replace(find(name), examples=[])
+        verdict = judge(check, objects, round_number, tally)
         if verdict.status in (NOT_HERE, GRADER_ERROR):
             findings.skipped[name] = verdict.message
         elif verdict:

@@ -37,6 +37,7 @@ from faultlab.sim import _unwinding, lanes, ticks
 from faultlab.sim.limit import Watchdog
 
 _COMPUTING_SHARE_MIN = 0.05  # a line that uses less of a CPU than this counts as blocked
+_SLOWDOWN_MAX = 8
 WAITS = 8  # `blocked_s` is split into this many waits, so a pause of the whole process uses up only one of them
 NO_THREAD_S = 1.0  # how long to keep trying if a thread can't be started
 ERRORS = {name: value for name, value in vars(errors).items() if isinstance(value, type)}
@@ -298,6 +299,8 @@ class Program:
 
     def _is_starved(self, waited_s: float, used_s: float) -> bool:
         """Whether a line is late only because the machine is busy: it's computing, and has CPU time left."""
+        if waited_s >= _SLOWDOWN_MAX * self._limit_s:  # other threads may be what's computing
+            return False
         return not self._paused and not lanes.are_stacks() and waited_s * _COMPUTING_SHARE_MIN < used_s < self._cpu_s
 
     def _timeout_s(self, limit_s: float | None) -> float:

@@ -293,6 +293,9 @@ class FailoverSimulation(Simulation):
             return
         times = {"at": seconds(deadline.since_s), "due": seconds(self.now_s)}
         message = _(OVERDUE[rule], command=deadline.expected.command, **times)
+        if rule == PINGS and self.process.is_recovering and self.process.last_round_s == -math.inf:
+            text = N_("Your controller restarted at {at} s, but neither resumed the failover nor pinged by {due} s.")
+            message = _(text, **times)
         if rule != RESEND:
             self.fail(rule, message)
         if self.bad_resend is None or self.bad_resend.credit:

@@ -35,7 +35,7 @@ export class StressTests {
   #nodes = new Map();
   /** @type {Map<string, Run>} */
   #runs = new Map();
-  /** @type {{ tester: Tester, finished: Promise<void> }} */
+  /** @type {{ tester: Tester, finished: Promise<void>, isStopping?: boolean }} */
   #current = null;
   /** @type {Descriptions} */
   #descriptions = null;
@@ -63,8 +63,11 @@ export class StressTests {
   }
 
   async stop() {
-    this.#current?.tester.cancel();
-    await this.#current?.finished;
+    if (!this.#current) return;
+    this.#current.isStopping = true;
+    this.#progressText.textContent = this.exercise.say("stressStopping");
+    this.#current.tester.cancel();
+    await this.#current.finished;
   }
 
   draw() {
@@ -103,7 +106,7 @@ export class StressTests {
     this.#progressText.textContent = this.exercise.say("starting");
     this.#current = { tester, finished: this.#follow(tester, run) };
     this.draw();
-    this.#nodes.get(task.title).scrollIntoView({ block: "nearest" });
+    this.#nodes.get(task.title).scrollIntoView({ block: "center" });
   }
 
   /**
@@ -116,7 +119,7 @@ export class StressTests {
         if (!report) return;
         run.report = report;
         this.#progress.value = report.fraction;
-        this.#progressText.textContent = report.progress;
+        if (!this.#current.isStopping) this.#progressText.textContent = report.progress;
       });
     } catch (error) {
       run.outcome = { end: "failed", message: this.exercise.say.error(error) };
@@ -143,9 +146,10 @@ export class StressTests {
       const { failure } = report;
       // The failure stays while the learner fixes it, but a pass says nothing about code that has changed.
       const heading = note("warning", say(isStale ? "stressFailedEarlier" : "stressFailed"));
-      return [heading, h("b", {}, failure.title), narrowCard(failure, [])];
+      return [heading, !failure.crash && h("p", {}, h("b", {}, failure.title)), narrowCard(failure, [])];
     }
     if (!report || isStale) return [];
-    return [report.summary, ...report.skipped].map((text) => note("info", text));
+    const summary = outcome.end === "canceled" ? `${say("stressStopped")} ${report.summary}` : report.summary;
+    return [summary, ...report.skipped].map((text) => note("info", text));
   }
 }

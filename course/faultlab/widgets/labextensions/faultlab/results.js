@@ -90,7 +90,8 @@ export function evaluate(tasks, { grade, starters }, ranSince, assessed, goals) 
     let state = taskState({ ...task, checks, written, steps }, starters);
     // An optional task that extends required code would fail from the start, so it's untouched until it's read.
     const isExtension = hasSteps && task.isOptional && !task.ownAnswers.length;
-    if (state === "failing" && isExtension && !wasRead(task)) state = "untouched";
+    const passesExamples = checks.every(({ hasFailed, hidden }) => !hasFailed || hidden);
+    if (state === "failing" && isExtension && !passesExamples && !wasRead(task)) state = "untouched";
     const learnerCells = [...task.ownAnswers, ...written.map(({ cell }) => cell)];
     return { ...task, checks, written, learnerCells, steps, isStale, hasNewerError, state, ...totals };
   });
