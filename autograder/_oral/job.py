@@ -108,7 +108,7 @@ class OralJob:
 
     def _add_predictions(self, sheet: Sheet, parts: list[Part]) -> None:
         rng = Random(f"{self.seed}/predictions")
-        with_cases = [part for part in parts if any(check.generate for check in part.checks)]
+        with_cases = [part for part in parts if any(check._has_hidden_cases for check in part.checks)]
         order = _shuffled(with_cases, rng)[:PARTS_MAX] * ROUNDS
         if parts and self._add_questions(sheet, order, predictions.prediction, rng, wanted=PREDICTIONS) < PREDICTIONS:
             sheet.notes.append(_("Found too few short cases to predict."))

@@ -28,6 +28,8 @@ ATTEMPTS = 4  # checks to try for one question
 def prediction(session: Session, rng: Random) -> Question | None:
     """Ask the student to predict a case, or return None if none of the part's checks produces a short one."""
     checks = [check for check in session.part.checks if check.generate]
+    # A long random schedule makes a poor question, so a task that has only those gets its examples with a new seed.
+    checks = checks or [check for check in session.part.checks if check._has_hidden_cases]
     for check in rng.sample(checks, min(len(checks), ATTEMPTS)):
         if check.name in _ENGINES:
             case = program_case(session, check, rng)
@@ -57,7 +59,7 @@ def _observed_case(session: Session, check: Check, rng: Random) -> Case | None:
     observer = session.trial(_Observer, seed)
     observer.worlds = []
     with suppress(Failed):  # What the code did is worth asking about, whether or not the check accepts it.
-        check.run(observer, next(check.hidden_cases(seed)))
+        check.run(observer, next(check.hidden_cases(seed)) if check.generate else rng.choice(check.examples))
     if observer.worlds:
         world, nodes = rng.choice(observer.worlds)
         return _handler_case(world.trace(), nodes, rng)

@@ -65,7 +65,7 @@ def test_code_that_stops_working_after_grading_is_skipped_with_a_note_in_the_exa
 @pytest.mark.slow
 @pytest.mark.essential
 def test_an_objects_case_is_never_one_that_a_fresh_object_would_answer_the_same_way():
-    task, names = TASKS["or_set"], {}
+    task, names = TASKS["or_set"], {"spy": lambda _name, function: function}
     exec(replicas.PRELUDE, names)
     names["copy"] = deepcopy
     exec(task.reference, names)
