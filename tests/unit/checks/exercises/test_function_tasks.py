@@ -102,7 +102,7 @@ def test_generated_cases_exercise_every_rule(topic):
         engine, rule = check.run.func.__self__, check.name.partition(".")[2]
         subject = Subject(LocalChannel(submission(loading.Candidate("reference", TASKS[topic].reference))))
         t = judging.Trial(subject, [named(name) for name in TASKS[topic].objects[check.name]], 0, True)
-        assert any(rule in engine.report(t, case).satisfied for seed in range(3) for case in check.hidden_cases(seed))
+        assert any(rule in engine.report(t, case).satisfied for case in engine.hidden())
 
 
 @pytest.mark.parametrize(
