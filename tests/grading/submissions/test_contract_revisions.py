@@ -40,7 +40,7 @@ def test_the_released_notebook_declares_its_revision_even_without_metadata(langu
     assert sanitized({**released(language), "metadata": {}}) == (REVISIONS, [])
 
 
-@pytest.mark.parametrize("line", ["", f"# {LINE}", LINE.replace("3", "1"), LINE.replace("3", "3 +")])
+@pytest.mark.parametrize("line", ["", f"# {LINE}", LINE.replace("4", "1"), LINE.replace("4", "4 +")])
 def test_an_edited_declaration_is_restored(line):
     declared, (finding,) = sanitized(edited(released(), LINE, line))
     assert declared == REVISIONS and "_CONTRACT_REVISIONS" in finding

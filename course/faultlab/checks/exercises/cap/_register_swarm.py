@@ -150,8 +150,8 @@ class RegisterSimulation(Simulation):
 
     @step
     def write(self, nodes: str, key: str, value: Plain) -> None:
-        if isinstance(value, list | dict) and not self.is_revised:
-            value = repr(value)  # the oldest copies promise scalar values
+        if isinstance(value, list | dict) and not applies(self.t, "cap_register", 3):
+            value = repr(value)  # older copies don't say that a value can be unhashable
         for node in self.running(nodes):
             self.request(node, (WRITE, key, value))
 

@@ -79,6 +79,7 @@ class Histories(Replicated):
         HardCases("_watched_copies", 3, REVISION),
         *AMOUNTS,
         HardCases("_many_updates", 1),
+        HardCases("_numbered_names", 1, REVISION),
         ITEMS,
         HardCases("_many_merges", 1),
         HardCases("_many_replicas", 1),
@@ -136,9 +137,9 @@ class Histories(Replicated):
             yield sync(source, replica)
             yield from self._queries(replica, item)
 
-    def _start_outage(self) -> Lines:
+    def _start_outage(self, names: Sequence[str] = "ABC") -> Lines:
         """Cut off `c` and delay `s1`. Both hold an item that the others cancel, and `c` has updates of its own."""
-        yield from map(self._new, "abc", NUMBERED)
+        yield from map(self._new, "abc", names)
         for replica in "abc":
             yield repeat(1, *self._put(replica, "old", 2), *self._put(replica, "kept", 3))
         yield repeat(1, self._new("guest", "retired"), *self._put("guest", "old", 1), sync("guest", "a"))
@@ -159,6 +160,12 @@ class Histories(Replicated):
             yield repeat(times, *self._cancel("a", "hot"), *self._put("a", "hot", rng.randint(1, 9)))
             yield from (sync("a", "b"), self.expand("s2 -> b"), self.expand("s2 -> a"))
         yield from self._cancel("b", "hot")
+        yield from self._end_outage()
+
+    def _numbered_names(self, rng: random.Random) -> Lines:
+        yield from self._start_outage(NUMBERED)
+        for replica in "ac":
+            yield repeat(20, *self._cancel(replica, "hot"), *self._put(replica, "hot", rng.randint(1, 9)))
         yield from self._end_outage()
 
     def _many_items(self, rng: random.Random) -> Lines:
@@ -195,11 +202,11 @@ class Histories(Replicated):
         yield from self._start_outage()
         # Each of these replicas knows all the earlier ones, so a vector per entry would take quadratic space.
         updates = [*self._cancel("guest", "hot"), *self._put("guest", "hot", 2)]
-        yield repeat(24, self._new("guest", "early{i}"), sync("a", "guest"), *updates, sync("guest", "a"))
+        yield repeat(24, self._new("guest", "early{i}x"), sync("a", "guest"), *updates, sync("guest", "a"))
         yield from self._measure("a")
         for wave in range(self._guests // 45):
             updates = self._put("guest", "hot", 3 + wave)
-            yield repeat(45, self._new("guest", f"w{wave}n{{i}}"), *updates, sync("guest", "a"))
+            yield repeat(45, self._new("guest", f"w{wave}n{{i}}x"), *updates, sync("guest", "a"))
         yield from (sync("a", "b"), *self._queries("b", "hot"), *self._cancel("b", "hot"), sync("a", "b"))
         yield from self._end_outage()
 

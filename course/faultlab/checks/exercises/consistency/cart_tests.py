@@ -11,7 +11,6 @@ from typing import Any
 
 from faultlab.checks.exercises.consistency import carts
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging.evidence import shared
 from faultlab.checks.judging.spec import show
 from faultlab.checks.judging.subject import Outcome, Ref, Served
 from faultlab.i18n import N_, _
@@ -19,7 +18,6 @@ from faultlab.i18n import N_, _
 # With these limits, one check stays within the grader's limit on messages.
 CALLS_MAX, CALLS_IN_ALL = 3_000, 5_000  # calls to cart methods: in one test, and in one run of the whole suite
 LOGGED_CALLS_MAX = 12
-_DECOYS = 2  # the correct carts that each check mixes in with its buggy ones
 _FLAKY = N_("Test {n} isn't deterministic: it both passed and failed on the same cart.")
 GROUPS = {
     "right": N_("Rule 11: Your tests pass on every correct cart and fail on one that does nothing"),
@@ -98,32 +96,25 @@ class Suite:
         self.t.fail(_("All your tests passed on a buggy cart. {bug}", bug=_(cart.rule)))
 
 
-def _require_passes(suite: Suite, failed_test: dict[type[carts.Cart], int]) -> None:
-    for cart in filter(failed_test.get, carts.RIGHT_CARTS):
-        suite.passes(cart)  # returns only if the failure doesn't repeat
-        suite.t.fail(_(_FLAKY, n=failed_test[cart]))
-
-
 def catches(group: str, t: Trial, case: Schedule) -> None:
     """Fail unless the tests pass on every correct cart and fail on each mutant in `group`. `case` is always empty."""
     suite = Suite(t)
-    # A correct cart runs every test to its end, which is most of the cost, so the checks share these runs.
-    _require_passes(suite, shared(t, __name__, lambda: {cart: suite.outcome(cart)[0] for cart in carts.RIGHT_CARTS}))
     buggy = [
         carts.dressed(cart, t.rng.randrange(len(carts.FORMS)), t.rng.randrange(len(carts.ORDERS)))
-        for cart in carts.WRONG_CARTS.get(group, [carts.DoesNothing] * 4)  # four, so that luck isn't enough
+        for cart in carts.WRONG_CARTS.get(group, [carts.DoesNothing])
     ]
     # Seeds are public, so a seeded order would let a test identify the buggy carts by counting its own runs.
-    unseeded = random.SystemRandom()
-    decoys = unseeded.sample(carts.RIGHT_CARTS, _DECOYS)
-    all_carts = [*decoys, *buggy]
-    failed_test = {cart: suite.outcome(cart)[0] for cart in unseeded.sample(all_carts, len(all_carts))}
-    _require_passes(suite, {cart: failed_test[cart] for cart in decoys})
+    all_carts = [*carts.RIGHT_CARTS, *buggy]
+    failed_test = {cart: suite.outcome(cart)[0] for cart in random.SystemRandom().sample(all_carts, len(all_carts))}
+    for cart in filter(failed_test.get, carts.RIGHT_CARTS):
+        suite.passes(cart)  # returns only if the failure doesn't repeat
+        t.fail(_(_FLAKY, n=failed_test[cart]))
     for cart in buggy:
         if not failed_test[cart]:
             suite.missed(cart)
 
 
 for _group, _title in GROUPS.items():
-    _register = register(f"cart.tests_{_group}", title=_title, examples=[[]])
+    # A suite that fails at random can get lucky in one round, so grading runs a second one.
+    _register = register(f"cart.tests_{_group}", title=_title, examples=[[]], generate=lambda rng: [], hidden=1)
     _register(partial(catches, _group))

@@ -148,6 +148,8 @@ class LogSimulation(Simulation):
     def write(self, value: Plain) -> None:
         if not self.world.is_up(PRIMARY):
             return
+        if isinstance(value, list | dict | None) and not applies(self.t, "quorum_log", 3):
+            value = repr(value)  # older copies don't mention these values
         self.log.append(value)
         self.retries_s.clear()  # a write may reset a timer
         call = self.call(PRIMARY, (WRITE, value))

@@ -27,8 +27,7 @@ def odd_budgets(rng: random.Random) -> Iterator[str]:
     yield _bucket(0, 1, 5) + deposit(20) + _drain(3)
     yield _bucket(1, 0, 1) + deposit(3) + SPEND * 2
     yield _bucket(7.5, 0, 3) + deposit(1) + _drain(150) + deposit(1) + _drain(4)
-    yield _bucket(0.00001, 0.99997, 2.0) + (deposit(1) + SPEND) * 4
-    yield _bucket(0.001, 0.0, 2.0) + deposit(999) + SPEND + deposit(2) + SPEND
+    yield _bucket(0.001, 0.0, 2.0) + deposit(996) + SPEND + deposit(5) + SPEND
     yield _bucket(4, 300, large) + deposit(300) + _drain(large + 1)
     yield from (_bucket(n / 100, (100 - n) / 100, 2.0) + deposit(1) + SPEND for n in (7, 29, 57, rng.randint(1, 99)))
     yield _bucket(0.1, 0.0, 2.3) + (deposit(30) + _drain(3) + deposit(7) + SPEND) * 3

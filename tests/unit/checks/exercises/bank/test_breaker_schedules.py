@@ -28,7 +28,7 @@ class FailsOnLargeBacklog(PaymentBreaker):
 
 
 def judge(name, breaker, cases, hidden=False):
-    check = replace(judging.find(name), examples=cases)
+    check = replace(judging.find(name), examples=cases, generate=None)
     return judging.judge(check, Subject(LocalChannel({"Breaker": breaker})), [named("Breaker")], hidden=hidden)
 
 

@@ -66,7 +66,7 @@ def test_an_old_copy_is_judged_only_by_its_responses(simulation):
 
 def test_an_old_copy_may_hash_its_values():
     hashing = REFERENCE.replace("{stamp for stamp, _value in answers.values()}", "set(answers.values())")
-    assert not broken_rule(CPSimulation, hashing, "write('A', 'x', [])", revisions={})
+    assert not broken_rule(CPSimulation, hashing, "write('A', 'x', [])", revisions={"cap_register": 2})
     assert broken_rule(CPSimulation, hashing, "write('A', 'x', [])") == "error"
 
 

@@ -204,7 +204,7 @@ def test_who_passes_every_cart_once_and_fails_it_when_asked_again_has_found_noth
 
     def counts(Cart):
         calls.append(Cart)
-        assert len(calls) <= 10
+        assert len(calls) <= 8
 
     verdict = verdict_on([counts], "cart.tests_sync")
     assert verdict.status == judging.WRONG and "isn't deterministic" in verdict.message
