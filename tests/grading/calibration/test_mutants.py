@@ -25,6 +25,8 @@ SLOW_TASKS = ("breaker", "cap_register", "cart", "drill", "raft", "takeover")
 
 CASES = [(task, one) for task in tasks().values() if task.name != "ledger" for one in answers(task.name) if one.meant]
 FIRST_MUTANT = {mutant.meant: mutant for _task, mutant in reversed(CASES) if mutant.name not in SLOW}
+# Each of these takes a whole batch of hidden cases, so an unchanged task runs only one.
+FIRST_HIDDEN = {task.name: mutant for task, mutant in reversed(CASES) if mutant._passes_examples}
 
 
 def run(bench, check):
@@ -42,7 +44,8 @@ def needs_hidden_cases(mutant):
 
 
 def in_sample(task, mutant):
-    return mutant.name not in SLOW or has_task_changed(task.name)
+    is_slow = mutant.name in SLOW or (mutant._passes_examples and mutant is not FIRST_HIDDEN[task.name])
+    return not is_slow or has_task_changed(task.name)
 
 
 def name_of(task, mutant):
