@@ -11,6 +11,8 @@ const GRADE = `${MODULE}.grade`;
 // Otherwise, a cell that no longer runs would be graded on what it defined earlier.
 const FORGET_VARIABLES = "get_ipython().reset(new_session=False)";
 const STOP_WAIT_MS = 2000;
+// A canceled stress test gets time to finish its round, because a restart would close the open panels.
+const ROUND_WAIT_MS = 30_000;
 
 const isRunnable = (cell) => cell.model?.type === "code" && !cell.hasClass("fx-summary");
 // After an error, the kernel drops requests from the same millisecond.
@@ -55,7 +57,7 @@ export class KernelGrader {
 
   stressTester(names) {
     const run = (onEvent) => this.#withKernel(onEvent, () => this.#stress(names, onEvent));
-    return { run, cancel: () => this.cancel() };
+    return { run, cancel: () => this.cancel(ROUND_WAIT_MS) };
   }
 
   async #withKernel(onEvent, work) {
@@ -106,11 +108,13 @@ export class KernelGrader {
   async #stress(names, onEvent) {
     const cells = [...this.panel.content.widgets];
     const checks = tasksOf(cells, "").flatMap((task) => task.checks);
-    const tests = checks.filter(({ name }) => names.includes(name)).map(({ cell }) => cell);
-    await this.#execute(FORGET_VARIABLES);
+    const chosen = checks.filter(({ name }) => names.includes(name));
+    const tests = chosen.map(({ cell }) => cell);
+    // Unlike grading, this keeps the kernel's variables, because it doesn't rerun the later tasks' cells.
     for (const cell of cells.slice(0, cells.indexOf(tests.at(-1))).filter(isRunnable)) {
       if (this.#isCanceled) return { end: "canceled" };
-      if (!checks.some((check) => check.cell === cell)) await this.#runCell(cell);
+      const failure = !checks.some((check) => check.cell === cell) && await this.#runCell(cell);
+      if (failure && chosen.some(({ code }) => code === cell)) return { end: "failed", message: failure.message };
     }
     await this.#execute(`_stress_test = ${MODULE}.KernelStress(${JSON.stringify(tests.map(sourceOf))}, globals())`);
     while (!this.#isCanceled && !this.panel.isDisposed) {
@@ -167,9 +171,9 @@ export class KernelGrader {
   }
 
   // In a browser, only a restart stops running code.
-  cancel() {
+  cancel(waitMs = STOP_WAIT_MS) {
     if (this.#isCanceled) return;
     this.#isCanceled = true;
-    this.#restartTimer = setTimeout(() => this.panel.sessionContext.restartKernel(), STOP_WAIT_MS);
+    this.#restartTimer = setTimeout(() => this.panel.sessionContext.restartKernel(), waitMs);
   }
 }
