@@ -29,6 +29,19 @@ CHANGE_SETTING = """async ([key, value]) => {
   const settings = await jupyterapp.resolveRequiredService(token);
   await settings.set("@jupyterlab/notebook-extension:tracker", key, value);
 }"""
+ALWAYS_IDLE = """() => {
+  window.whenIdle = requestIdleCallback;
+  window.requestIdleCallback = (callback) => whenIdle(callback, { timeout: 1 });
+}"""
+
+
+def wait_for_every_cell(page):
+    """JupyterLab renders cells when the browser is idle. If it never is, each cell can take three seconds."""
+    page.evaluate(ALWAYS_IDLE)
+    try:
+        until(page, f"() => {NOTEBOOK}.widgets.every((cell) => cell.inViewport)")
+    finally:
+        page.evaluate("window.requestIdleCallback = whenIdle; null")
 
 
 @pytest.fixture(scope="module")
@@ -123,7 +136,7 @@ def test_every_step_shows_its_answer_cell_in_any_windowing_mode(page, course, mo
         # When any setting changes, JupyterLab applies them all to every open notebook again.
         page.evaluate(CHANGE_SETTING, ["maxNumberOutputs", 50 + len(mode)])
         scroll_through_task(exercise, "CircuitBreaker", steps=4)
-        until(page, f"() => {NOTEBOOK}.widgets.every((cell) => cell.inViewport)")
+        wait_for_every_cell(page)
 
         start_opening(page, course.write("mine.ipynb", ["pass"]))
         until(page, f"(mode) => {NOTEBOOK}.notebookConfig.windowingMode === mode", arg=mode)
@@ -300,7 +313,7 @@ def test_reloading_from_disk_keeps_the_cells_in_order(page, course):
     messages = []
     page.on("console", lambda message: messages.append(message.text))
     page.evaluate("() => jupyterapp.shell.currentWidget.context.revert()")
-    until(page, f"() => {NOTEBOOK}.widgets.every((cell) => cell.inViewport)")
+    wait_for_every_cell(page)
     expect(exercise.panel.locator(".fx-bar-steps")).to_be_visible()
     expect(headings).to_have_text(before)
     assert [message for message in messages if "TypeError" in message] == []
