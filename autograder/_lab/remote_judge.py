@@ -26,6 +26,8 @@ def load_checks(test_sources: Sequence[str]) -> None:
             # Checks with a `pool` share cached test cases, so generating them here saves time later.
             for seed in range(check.hidden if check.pool else 0):
                 list(check.hidden_cases(seed))
+            if check.pool and check._batch_cases:
+                check._batch_cases(0)
 
 
 class RemoteJudge:

@@ -40,7 +40,8 @@ def items_of(cells: Sequence[Cell], settings: Settings) -> list[Item]:
         block, task = position - len(items), name.partition(".")[0]
         if task not in TOPICS or not custom.is_built_in(name):
             return []
-        pool = (block, find(name).pool or name)
+        check = find(name)
+        pool = (block, check.pool or (task if check._batch_cases else name))
         items.append(Item(position, block, cell.grade_id, task, pool, name in _warm_up.SETUPS))
     return items
 
