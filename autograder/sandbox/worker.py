@@ -26,6 +26,7 @@ import ast
 import base64
 import builtins
 import contextlib
+import gc
 import importlib
 import importlib.util
 import io
@@ -362,6 +363,7 @@ def _serve_steps(link: Link, cells: Cells, servant: Any, message: dict[str, Any]
 
 def main() -> None:
     link, cells, servant = begin()
+    gc.freeze()  # keeps the garbage collector from rescanning the worker's own modules
     link.send({"ev": "ready"})
     while True:
         try:

@@ -299,11 +299,11 @@ class Engine:
         """Run the model alongside the results. The report keeps them after a violation, or with `keep_results`."""
         model = self.spec()
         report = Report()
-        remaining = iter(results)
+        remaining, is_original = iter(results), isinstance(case, Original)
         try:
             for step, line in enumerate(case):
                 model.step = step
-                self._judge_line(model, line, remaining, report, is_original=isinstance(case, Original))
+                self._judge_line(model, line, remaining, report, is_original)
         except StopCase:
             report.stopped = True
         report.violations = model.violations
@@ -332,6 +332,8 @@ class Engine:
             getattr(model, name)(result, **values)
         finally:
             report.results.append((result, model.now))
+        if not errors:
+            return
         ends_program = not errors.isdisjoint(FATAL)
         if len(model.violations) == violations_before:
             # An exception that the model didn't address violates the first rule, unless the line may raise.
@@ -363,15 +365,18 @@ class Engine:
         """Judge one rule on one case. Fails the trial, or returns partial credit, or returns None for a pass."""
         # Earlier releases added fixed steps to every case, so their cases often shrank to an empty list.
         is_legacy_empty = not case and not isinstance(case, Pasted | Original)
-        has_run = isinstance(case, Original) and tuple(case) in self._findings(t).reports
-        is_program = has_run or isinstance(case, _Hard) or all(map(self._is_line, case))
+        findings = self._findings(t)
+        known = findings.reports.get(tuple(case)) if isinstance(case, Original) else None
+        if known and not (known.violations or known.lost or findings.hopeless or isinstance(case, _Hard)):
+            return None  # it ran for an earlier check, and broke no rule
+        is_program = known is not None or isinstance(case, _Hard) or all(map(self._is_line, case))
         if is_legacy_empty or not is_program:
             return self._judge_released_format(rule, t, case)
         if isinstance(case, _Hard) and case is not self._first_hard_failure(t, case.batch_number):
             return None
         is_pasted = isinstance(case, Pasted)
         is_rule_example = case in self.examples[rule]
-        if hopeless := self._findings(t).hopeless:
+        if hopeless := findings.hopeless:
             case = hopeless
         report = self.report(t, case, required=is_rule_example or is_pasted)
         for violation in sorted(report.violations, key=lambda violation: violation.credit):
@@ -472,6 +477,8 @@ def _parse_result(line: str, value: Any, error: Any, calls: Any) -> Result:
         types, message, attributes, raised_by, traceback = error
         raised_by = None if raised_by is None else int(raised_by)
         error = RemoteError(tuple(map(str, types)), str(message), dict(attributes), raised_by, str(traceback))
+    if calls == []:  # most lines call no stub
+        return Result(line, value, error, calls)
     return Result(line, value, error, [Call(str(name), list(args), float(at_s)) for name, args, at_s in calls])
 
 

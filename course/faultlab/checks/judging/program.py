@@ -32,7 +32,7 @@ from typing import Any
 
 from faultlab import errors
 from faultlab.checks.judging import _sharing
-from faultlab.checks.judging.wire import CASE_FILE, describe_exception, encode, learner_frames
+from faultlab.checks.judging.wire import CASE_FILE, _exception_parts, encode, learner_frames
 from faultlab.sim import _unwinding, lanes, ticks
 from faultlab.sim.limit import Watchdog
 
@@ -159,7 +159,7 @@ class Program:
                 raise
             except BaseException as error:
                 self._results.append(self._error_result(error))
-                if isinstance(error, InvalidCase | lanes.NoLanes | _sharing.SharedData):
+                if isinstance(error, (InvalidCase, lanes.NoLanes, _sharing.SharedData)):
                     return
 
     def _evaluate(self, line: str) -> Any:
@@ -200,18 +200,19 @@ class Program:
         exec(_compile_prelude(self._prelude, True), self._namespace)
 
     def _error_result(self, error: BaseException) -> list[Any]:
-        details = describe_exception(error, _no_reference)
+        types, message, attributes = _exception_parts(error, _no_reference)
         raised_by = self._raised.get(id(error))
-        attributes = {"$d": [[name, value] for name, value in details["attributes"].items()]}
-        traceback = details["traceback"] if raised_by is None else ""
-        return [None, [details["types"], details["message"], attributes, raised_by, traceback], list(self._calls)]
+        encoded = {"$d": list(map(list, attributes.items()))}
+        traceback = learner_frames(error) if raised_by is None else ""
+        return [None, [types, message, encoded, raised_by, traceback], list(self._calls)]
 
     def spy(self, name: str, function: Callable[..., Any]) -> Callable[..., Any]:
         def recorded(*args: Any, **kwargs: Any) -> Any:
             index = len(self._calls)
             if index >= self._calls_max:
                 raise TooManyCalls(f"more than {self._calls_max} calls")
-            self._calls.append([name, [encode(a, _no_reference) for a in (*args, *kwargs.values())], self._clock()])
+            arguments = [encode(a, _no_reference) for a in (*args, *kwargs.values())] if args or kwargs else []
+            self._calls.append([name, arguments, self._clock()])
             try:
                 return function(*args, **kwargs)
             except BaseException as error:

@@ -166,11 +166,11 @@ class Spec:
 
     def require(self, rules: Rules, condition: bool, message: str, *, keep_going: bool = False) -> bool:
         """Record and return whether `condition` holds. A violation ends the case, unless you `keep_going`."""
-        suspects = (rules,) if isinstance(rules, str) else tuple(dict.fromkeys(rules))
+        suspects = (rules,) if isinstance(rules, str) else rules
         if condition or self.step < 0:
             self.satisfied.update(suspects)
             return True
-        self.violations.append(Violation(suspects, message, self.step, self.credit))
+        self.violations.append(Violation(tuple(dict.fromkeys(suspects)), message, self.step, self.credit))
         if not keep_going:
             raise StopCase
         return False
@@ -187,13 +187,14 @@ class Spec:
         keep_going: bool = False,
     ) -> bool:
         """Like `require`, but compare a `Result`, or a value named `what`, with the expected value or `Raises`."""
-        result = actual if isinstance(actual, Result) else Result(value=actual)
+        value, error = (actual.value, actual.error) if isinstance(actual, Result) else (actual, None)
         if isinstance(expected, Raises):
-            holds = result.error is not None and result.error.is_a(expected.name)
+            holds = error is not None and error.is_a(expected.name)
         else:
-            holds = result.error is None and equal(result.value, expected, tolerance)
+            holds = error is None and equal(value, expected, tolerance)
         if holds or self.step < 0:
             return self.require(rules, True, "")
+        result = actual if isinstance(actual, Result) else Result(value=actual)
         wanted = f"{show(expected)} ± {tolerance:g}" if tolerance else show(expected)
         if not what:
             what = result.line if len(result.line) <= 80 else _("The last call")

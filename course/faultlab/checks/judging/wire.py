@@ -41,6 +41,12 @@ def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
         return value
     if type(value) is str and len(value) <= TEXT_MAX:
         return value
+    if type(value) is int and value.bit_length() <= INT_BITS_MAX:
+        return value
+    return _encode_any(value, keep, made)
+
+
+def _encode_any(value: Any, keep: Callable[[Any], int], made: bool) -> Any:
     items_left = ITEMS_MAX
 
     def refer(item: Any) -> Message:
@@ -89,7 +95,7 @@ def encode(value: Any, keep: Callable[[Any], int], made: bool = False) -> Any:
 def decode(data: Any, reference: Callable[[Message], Any]) -> Any:
     """The inverse of `encode`. `reference` resolves object references and callback handles."""
     if isinstance(data, list):
-        return [item if type(item) in _ATOMS else decode(item, reference) for item in data]
+        return [item if type(item) in _ATOMS else decode(item, reference) for item in data] if data else []
     if not isinstance(data, dict):
         return data
     if "$f" in data:
@@ -113,21 +119,29 @@ def exception_class(name: str) -> type[Exception]:
 
 def describe_exception(error: BaseException, keep: Callable[[Any], int]) -> Message:
     """Encode an exception: its class names (most specific first), message, public attributes, and traceback."""
-    attributes = {}
-    for name, value in list(vars(error).items())[:_ATTRIBUTES_MAX]:
-        if not name.startswith("_"):
-            with suppress(NotPlain):
-                attributes[name] = encode(value, keep)
-    message = ""
-    with suppress(Exception):  # the learner's `__str__` may raise
-        message = str(error)[:_MESSAGE_CHARS_MAX]
+    types, message, attributes = _exception_parts(error, keep)
     return {
-        "types": [cls.__name__ for cls in type(error).__mro__ if cls not in (object, BaseException)],
+        "types": types,
         "message": message,
         "attributes": attributes,
         "raised_by": getattr(error, "_faultlab_ask", None),
         "traceback": learner_frames(error),
     }
+
+
+def _exception_parts(error: BaseException, keep: Callable[[Any], int]) -> tuple[list[str], str, Message]:
+    attributes = {}
+    for name, value in list(vars(error).items())[:_ATTRIBUTES_MAX]:
+        if not name.startswith("_"):
+            try:
+                attributes[name] = encode(value, keep)
+            except NotPlain:
+                continue
+    try:
+        message = str(error)[:_MESSAGE_CHARS_MAX]
+    except Exception:  # the learner's `__str__` may raise
+        message = ""
+    return [cls.__name__ for cls in type(error).__mro__ if cls not in (object, BaseException)], message, attributes
 
 
 def learner_frames(error: BaseException) -> str:

@@ -18,7 +18,7 @@ from faultlab._format import seconds
 from faultlab.checks.exercises.resilience import _breaker_cases, _odd_outcomes, breaker_examples, breaker_live
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Schedule, Spec, operation, register, register_spec
 from faultlab.checks.judging._hard_cases import Isolation
-from faultlab.checks.judging.spec import TICK_S, equal
+from faultlab.checks.judging.spec import TICK_S
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.i18n import N_, _
 
@@ -34,6 +34,7 @@ SETTINGS: dict[str, list[float]] = {
     "probes_max": [2, 3],
 }
 OUTAGE = Code("HTTPError(503)")
+_OUTAGE_ATTRIBUTES = vars(HTTPError(503))
 ERROR_NAMES = ("Connection", "ConnectionReset", "BrokenPipe", "Timeout", "Value", "Key", "OS", "Permission", "Runtime")
 UNUSUAL = [
     *(Code(f"HTTPError({status})") for status in (304, 400, 404, 408, 429, 499, 500, 501, 502, 504, 599, 600)),
@@ -91,6 +92,7 @@ class Breaker(Spec):
     @operation("breaker = CircuitBreaker(clock, **{settings})", then=STATE, shrink=["settings"])
     def new(self, result: Result, settings: dict[str, float]) -> None:
         self.settings = DEFAULTS | settings
+        self._is_custom = any(self.settings[key] != DEFAULTS[key] for key in DEFAULTS if key != "probes_max")
         self.breakers += 1
         self.state = CLOSED
         self.period = 0  # the number of transitions so far
@@ -220,7 +222,9 @@ class Breaker(Spec):
             if allowed:
                 self.value_of(["probes", "recovery", "recovery_edge"], result)
             self.expect("open", result, Raises("CircuitOpenError"), why)
-        if allowed:
+        if sent == allowed:
+            message = ""
+        elif allowed:
             message = _("Expected the request to be sent, but the call {did}. {why}", did=result, why=why)
         else:
             message = _("Expected the call to be rejected, but the request was sent. {why}", why=why)
@@ -269,7 +273,7 @@ class Breaker(Spec):
         Pass the call's value as `returned` if it has already been checked."""
         self.require_unblocked(result)
         is_late = period != self.period
-        is_usual = outcome == "ok" or (type(outcome) is HTTPError and vars(outcome) == vars(HTTPError(503)))
+        is_usual = outcome == "ok" or (type(outcome) is HTTPError and vars(outcome) == _OUTAGE_ATTRIBUTES)
         outcome_rules = [] if is_usual or returned else ["failures"]
         if is_late:
             self.involved.add("late")
@@ -290,8 +294,8 @@ class Breaker(Spec):
             answer_rules += rules
         if isinstance(outcome, BaseException):
             text = N_("Expected the request's own {error} to reach the caller, but the call {did}.")
-            message = _(text, error=type(outcome).__name__, did=result)
             is_reraised = result.error is not None and result.error.raised_by is not None
+            message = "" if is_reraised else _(text, error=type(outcome).__name__, did=result)
             self.require(answer_rules, is_reraised, message, keep_going=True)
         elif not returned:
             self.expect(answer_rules, result, outcome, keep_going=True)
@@ -334,7 +338,7 @@ class Breaker(Spec):
     def suspects(self) -> list[str]:
         """Return the rules that could explain a wrong state, most specific first."""
         involved = set(self.involved)
-        if self.breakers > 1 or any(self.settings[key] != DEFAULTS[key] for key in DEFAULTS if key != "probes_max"):
+        if self.breakers > 1 or self._is_custom:
             involved.add("settings")
         order = ("late", "reopens", "closes", "failures", "ends", "window_edge", "settings", "window")
         return [rule for rule in order if rule in involved]
@@ -344,14 +348,17 @@ class Breaker(Spec):
             self._require_returned(result)
 
     def _require_returned(self, result: Result) -> None:
+        if not result.is_stuck and not result.then.is_stuck:
+            self.satisfied.add("unlocked")
+            return
         message = _("This line blocked while another request was running. Is the lock held during the request?")
-        self.require("unlocked", not result.is_stuck and not result.then.is_stuck, message)
+        self.require("unlocked", False, message)
 
     def settle(self, result: Result, expected: str, rules: list[str], why: str) -> None:
         """Judge the reported state. Adopt it if it's CLOSED, OPEN, or unchanged; otherwise, move to `expected`."""
         self.require_unblocked(result)
         reported = result.then.value
-        is_closed_or_open = equal(reported, CLOSED) or equal(reported, OPEN)
+        is_closed_or_open = type(reported) is str and reported in (CLOSED, OPEN)
         if reported == HALF_OPEN:
             if self.state == OPEN and not result.is_stuck:  # no probe has started
                 rules = ["state", *rules]

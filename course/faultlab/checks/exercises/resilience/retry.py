@@ -251,13 +251,13 @@ class Retries(Bucket):
 
     def reason_to_give_up(self, error: str, wait_s: float) -> str:
         """Return the first rule that forbids a retry after `wait_s`, or "" if none does."""
-        reasons = {
-            "attempts": self.attempt >= self.settings["attempts_max"],
-            "retryable": self._is_permanent,
-            "deadline": self.end_s + wait_s > self.deadline_s + TOLERANCE_S,
-            "budget": self.has_budget and self.tokens < 1,
-        }
-        return next((rule for rule, applies in reasons.items() if applies), "")
+        if self.attempt >= self.settings["attempts_max"]:
+            return "attempts"
+        if self._is_permanent:
+            return "retryable"
+        if self.end_s + wait_s > self.deadline_s + TOLERANCE_S:
+            return "deadline"
+        return "budget" if self.has_budget and self.tokens < 1 else ""
 
     def retried(self, error: str, wait_s: float) -> None:
         """Judge a retry that came `wait_s` after an attempt raised `error`."""
@@ -311,8 +311,9 @@ class Retries(Bucket):
         if reason in ("deadline", "budget"):
             error_rules += crash_rules
             wait_rules.insert(0, reason)
-        message = _("Expected the last {error} to be re-raised as is, but the call {did}.", error=error, did=result)
-        self.require(error_rules, raised_by == self.attempt - 1, message, keep_going=True)
+        is_reraised = raised_by == self.attempt - 1
+        text = N_("Expected the last {error} to be re-raised as is, but the call {did}.")
+        self.require(error_rules, is_reraised, "" if is_reraised else _(text, error=error, did=result), keep_going=True)
         self.expect_no_wait(wait_rules)
 
     def _missed_retry_rules(self, error: str, wait_s: float, crash_rules: list[str]) -> list[str]:
