@@ -38,6 +38,7 @@ from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money,
 from faultlab.checks.judging.card import NOT_HERE
 from faultlab.checks.judging.cell import NotATest as NotATest
 from faultlab.checks.judging.cell import parse_test as parse_test
+from faultlab.checks.judging.evidence import _PURE_RESULTS
 from faultlab.checks.judging.story import Event, Story
 from faultlab.checks.judging.subject import Ref, Subject, SubjectLost, named
 from faultlab.i18n import N_, _, ngettext
@@ -250,7 +251,7 @@ class _CellRunner:
     def run(self, position: int, source: str) -> list[dict[str, Any]]:
         """Run a learner's cell and return its outputs. Raises SubjectLost after `restarts_max` restarts."""
         self.sources[position] = source
-        self.memo.clear()
+        self._expire_memo()
         if self.left_s <= 0:
             self.judgement.skipped[position] = _("the submission ran out of time")
             return []
@@ -259,6 +260,11 @@ class _CellRunner:
         if run.error:
             self.judgement.errors[position] = run.error
         return run.outputs + salvaged
+
+    def _expire_memo(self) -> None:
+        """Forget the results that depend on the learner's code, which the next cell may change."""
+        for key in self.memo.keys() - {_PURE_RESULTS}:
+            del self.memo[key]
 
     def _salvage(self, position: int, source: str) -> list[dict[str, Any]]:
         """Run a lost cell's statements one at a time, to keep the definitions around the one that hangs."""
@@ -279,7 +285,7 @@ class _CellRunner:
         """Run a statement of a plain test. Returns its exception and why it didn't finish, each "" if none."""
         # Messages about failed cells quote `sources`, and this statement may be hidden.
         self.sources[position] = ""
-        self.memo.clear()
+        self._expire_memo()
         if self.left_s <= 0:
             return "", _("the submission ran out of time")
         try:

@@ -27,6 +27,7 @@ from faultlab.checks.exercises.resilience.bulkhead_schema import REPORTS as REPO
 from faultlab.checks.exercises.resilience.bulkhead_schema import THREADS_MAX as THREADS_MAX
 from faultlab.checks.judging import Schedule, Trial, register, registry
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging.evidence import _PURE_RESULTS
 from faultlab.checks.judging.schema import parse_plan, shown
 from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, credit_for, score, target
 from faultlab.i18n import N_, _, ngettext, number, percent
@@ -111,18 +112,19 @@ def _simulate(t: Trial, design: Design, scenario_name: str, seed: int) -> Result
     is_isolated = all(getattr(pool, resource) for pool in design.pools for resource in CAPACITY)
     compartments = [(pool,) for pool in design.pools] if is_isolated else [design.pools]
     result = Result(DURATION_S, {}, {})
+    runs = t.subject.memo.setdefault(_PURE_RESULTS, {})
     for pools in compartments:
         routes = {workload: name for workload, name in design.routes.items() if design.pool_of(workload) in pools}
         if routes.keys().isdisjoint(TARGETS[scenario_name]):
             continue
         routed = tuple(workload for workload in SCENARIOS[scenario_name].classes if workload.name in routes)
         key = (__name__, pools, tuple(routes.items()), routed, seed)
-        if key not in t.subject.memo:
+        if key not in runs:
             arrivals = sorted(chain.from_iterable(_arrivals(workload, seed) for workload in routed), key=itemgetter(0))
             simulation = Simulation(Design(pools, routes), replace(SCENARIOS[scenario_name], classes=routed))
-            t.subject.memo[key] = simulation.run(arrivals, details=False)
-        result.classes |= t.subject.memo[key].classes
-        result.pools |= t.subject.memo[key].pools
+            runs[key] = simulation.run(arrivals, details=False)
+        result.classes |= runs[key].classes
+        result.pools |= runs[key].pools
     return result
 
 
