@@ -57,6 +57,7 @@ from autograder.judge.job import versions as versions
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, grader_error
 from autograder.nbgrader_ext import _own_work, penalties
+from autograder.nbgrader_ext._points import points_by_cell
 from autograder.nbgrader_ext.exchange import (
     Collect as Collect,  # where a course's own configuration may still look for it
 )
@@ -93,7 +94,7 @@ def trusted_cells(gradebook: Gradebook, notebook: str, assignment: str, course: 
     cells = json.loads(released.read_text(encoding="utf-8"))["cells"] if released and released.is_file() else []
     places = {cell["metadata"].get("nbgrader", {}).get("grade_id"): place for place, cell in enumerate(cells)}
     entry = gradebook.find_notebook(notebook, assignment)
-    points = {c.name: c.max_score for c in [*entry.grade_cells, *entry.task_cells]}
+    points = points_by_cell(gradebook, entry)
     grades = {c.name for c in entry.grade_cells}
     solutions = {c.name for c in entry.solution_cells}
     tasks = {c.name for c in entry.task_cells}

@@ -15,6 +15,7 @@ from traitlets.utils.importstring import import_item
 
 from autograder.grades.status import as_text
 from autograder.nbgrader_ext import _score_audit
+from autograder.nbgrader_ext._points import points_by_cell
 from autograder.submissions.files import read_notebook
 from faultlab.authoring.plain_tests import visible
 
@@ -30,7 +31,7 @@ def has_cells(gradebook: Gradebook, assignment: str, name: str, notebook: Any, i
         stored_notebook = gradebook.find_notebook(name, assignment)
     except MissingEntry:
         return False
-    points = {cell.name: cell.max_score for cell in [*stored_notebook.grade_cells, *stored_notebook.task_cells]}
+    points = points_by_cell(gradebook, stored_notebook)
     cells = _recorded_cells(notebook)
     if cells.keys() != {stored_cell.name for stored_cell in stored_notebook.source_cells}:
         return False
