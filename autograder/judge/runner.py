@@ -25,6 +25,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Protocol
 
+from autograder._context import override
 from autograder.judge import _progress, asserts, missing_names, postgres
 from autograder.judge.hangs import HangMonitor
 from autograder.judge.private import Private as Private
@@ -42,6 +43,7 @@ from faultlab.checks.judging.evidence import _PURE_RESULTS
 from faultlab.checks.judging.story import Event, Story
 from faultlab.checks.judging.subject import Ref, Subject, SubjectLost, named
 from faultlab.i18n import N_, _, ngettext
+from faultlab.sim._countdown import TIMER
 from faultlab.sim.host import Outcome, Step
 
 EVENTS_KEPT_MAX = 300
@@ -523,7 +525,7 @@ def _judge_check(
     subject.elsewhere = rerun_in_replicas
     try:
         seeds = private.seeds_for(check) if hidden else None
-        with postgres._time_limit(left_s):
+        with postgres._time_limit(left_s), override(TIMER, lambda seconds: Deadline(seconds).left_s):
             verdict = judging.judge(check, subject, [named(name) for name in objects], hidden=hidden, seeds=seeds)
     except SubjectLost as lost:
         verdict = replace(_unfinished_verdict(check, lost), lost=True)

@@ -32,6 +32,7 @@ from random import Random
 from typing import Any, Protocol
 
 from faultlab.sim._container_memory import nearly_full_limit_mib
+from faultlab.sim._countdown import countdown
 from faultlab.sim._error_text import error_text
 from faultlab.sim._livelock import Component, components, livelock, needs_fairness, needs_timers, out_of_timers
 from faultlab.sim._property_errors import ERROR, Evaluator, Vocabulary, in_check
@@ -175,6 +176,7 @@ class _Book:
         self.decided: dict[str, tuple[str, str, Any]] = {}
         self.enough = False
         self.begun = self._next_memory_check = time.monotonic()
+        self._left_s = countdown(self.bounds.seconds_max)
         self._initial_memory_mib = memory_mib()
         self._held: dict[tuple[State, int], int] = {}
         # By name: why a predicate was first inconclusive, and the properties that can't be proved because of it.
@@ -264,7 +266,7 @@ class _Book:
                 "the model checker reached its limit of {n} states",
                 self.bounds.states_max,
             )
-        if time.monotonic() - self.begun > self.bounds.seconds_max:
+        if self._left_s() < 0:
             return msg("the model checker reached its time limit of {seconds} s", seconds=self.bounds.seconds_max)
         return self.out_of_memory()
 
@@ -721,12 +723,12 @@ def possible(model: Model, actions: Iterable[Action]) -> list[Action]:
 
 def shorten(model: Model, actions: Sequence[Action], p: Property, seconds_max: float = 10.0) -> list[Action]:
     """A shorter schedule that decides `p` in the same way: no single action of it can be left out (rule 4)."""
-    until = time.monotonic() + seconds_max
+    left_s = countdown(seconds_max)
     best = list(actions)
     size = max(1, len(best) // 2)
-    while time.monotonic() < until:
+    while left_s() > 0:
         position, shorter = 0, False
-        while position < len(best) and time.monotonic() < until:
+        while position < len(best) and left_s() > 0:
             tried = possible(model, best[:position] + best[position + size :])
             if len(tried) < len(best) and _decides(model, tried, p):
                 best, shorter = _up_to_the_decision(model, tried, p), True

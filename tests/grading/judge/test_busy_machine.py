@@ -4,6 +4,7 @@ import contextlib
 import os
 import subprocess
 import sys
+import time
 from types import SimpleNamespace
 
 import pytest
@@ -13,6 +14,7 @@ from autograder.judge.runner import Cell, Limits, judge_cells
 from autograder.sandbox import _fair_time, watch
 from faultlab.checks import judging
 from faultlab.checks.judging import registry
+from faultlab.sim import search
 
 WORK = """import time
 
@@ -54,6 +56,20 @@ def test_sudden_load_fails_no_cell_call_line_check_or_submission(monkeypatch):
     with competing_with(watch.tree(worker._process._popen.pid)):
         judgement = judge_cells(cells, lambda: worker, limits=Limits(submission_s=3, check_s=2, cell_s=1))
     assert judgement.verdicts["work"] and not judgement.skipped, judgement
+
+
+def test_a_stall_does_not_cut_a_search_short(monkeypatch):
+    def run(t, _case):
+        book = search._Book(None, [], search.Bounds(seconds_max=0.5), False)
+        time.sleep(0.55)
+        _fair_time.METER.stalled_s += 10
+        t.expect(not book.out_of_bounds(1), "the search stopped")
+
+    monkeypatch.setattr(_fair_time.METER, "stalled_s", _fair_time.METER.stalled_s)  # restores it afterward
+    monkeypatch.setitem(registry.CHECKS, "busy.search", judging.Check("busy.search", "", run, [[]]))
+    cells = [Cell("x = 1"), Cell('check("busy.search", x)', "search")]
+    verdict = judge_cells(cells, confined.starter(unsafe=True)).verdicts["search"]
+    assert verdict.status == judging.RIGHT, verdict.message
 
 
 @pytest.mark.parametrize(

@@ -8,6 +8,7 @@ import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
 from pathlib import Path
 
 import psutil
@@ -16,7 +17,7 @@ import pytest
 
 from faultlab.live import scratch_database
 from faultlab.live.postgres import binaries, untrusted
-from faultlab.live.postgres.untrusted import LimitExceeded, SchemaError, Status, limits, protocol, throwaway
+from faultlab.live.postgres.untrusted import LimitExceeded, SchemaError, Status, connection, limits, protocol, throwaway
 from faultlab.live.postgres.untrusted.limits import Limits
 from faultlab.live.postgres.untrusted.throwaway import Database
 from tests.servers import require
@@ -351,6 +352,15 @@ def test_the_time_limit_holds_without_a_timeout_and_with_cancels_caught(db, body
     db._server._guard.patience = 0.05
     with pytest.raises(LimitExceeded, match="ran for more than 2 s"):
         ask(session, STUBBORN.format(body))
+
+
+@pytest.mark.parametrize("sleep_s", [0.3, 999])
+def test_a_backend_that_waits_for_a_cpu_gets_more_time_but_not_forever(db, monkeypatch, sleep_s):
+    monkeypatch.setattr(connection, "_is_runnable", lambda _pid: True)
+    session = db.session()
+    db._server._guard.patience = 0.1
+    with pytest.raises(LimitExceeded, match="ran for more than 2 s") if sleep_s > 1 else nullcontext():
+        assert session.run(f"SELECT pg_sleep({sleep_s})").error is None
 
 
 def test_a_statement_that_nobody_waits_for_is_stopped_too(db):

@@ -6,6 +6,8 @@ import struct
 import time
 from collections.abc import Callable, Sequence
 
+import psutil
+
 from faultlab.i18n import _
 from faultlab.live.postgres.steps import ServerFailed
 from faultlab.live.postgres.untrusted import instance, limits, protocol, results
@@ -13,6 +15,7 @@ from faultlab.live.postgres.untrusted.guard import Guard
 
 FIRST_POLL_S, LAST_POLL_S = 0.001, 0.05  # The polling interval doubles from the first value up to the second.
 TRUSTED_LIMIT_S = 30.0  # for logging in and for our own statements
+_EXTENSIONS_MAX = 7  # how many times a busy machine can restart one request's time limit
 CHUNK_BYTES = 1 << 16
 MESSAGE_CHARS_MAX = 200
 DISK_FULL, OUT_OF_MEMORY, IO_ERROR = "53100", "53200", "58030"  # SQLSTATE codes
@@ -29,6 +32,7 @@ class Connection:
         self.busy = False
         self._trusted = trusted
         self._remaining_s = 0.0  # of the current request's time limit
+        self._extensions = 0
         self._response = protocol.Response()
         self._socket = socket.socket(socket.AF_UNIX)
         self._poll = select.poll()
@@ -50,11 +54,15 @@ class Connection:
     def disconnect(self) -> None:
         """Close the connection and wait for its backend to exit, which releases the locks."""
         deadline_s = time.monotonic() + self.guard.limits.statement_s * self.guard.patience
+        self._extensions = 0
+        self.guard.running.setdefault(self.pid, object())  # An extension relies on the guard to limit CPU time.
         try:
             self._socket.shutdown(socket.SHUT_WR)
-            while self._socket.recv(CHUNK_BYTES):
+            while not self._poll.poll(LAST_POLL_S * 1000) or self._socket.recv(CHUNK_BYTES):
                 if time.monotonic() > deadline_s:
-                    raise TimeoutError
+                    if not self._is_starved():
+                        raise TimeoutError
+                    deadline_s = self._extend()
         except TimeoutError:
             self.guard.stop("time")
         except OSError:
@@ -98,7 +106,9 @@ class Connection:
                         return None
                     poll_s = min(2 * poll_s, LAST_POLL_S)
                 if self.busy and time.monotonic() > deadline_s:
-                    self.guard.fail("time")
+                    if not self._is_starved():
+                        self.guard.fail("time")
+                    deadline_s = self._extend()
         except BaseException:
             self.guard.stop()  # After an interrupt, we may have lost part of the response.
             raise
@@ -137,6 +147,16 @@ class Connection:
         """Whether the server has ended this idle connection."""
         return bool(self._poll.poll(0))
 
+    def _is_starved(self) -> bool:
+        """Whether a response may be late only because the backend, or this process, had to wait for a CPU.
+
+        A backend that's late because it's computing looks the same, but the guard limits its CPU time."""
+        return self._extensions < _EXTENSIONS_MAX and (_is_runnable(self.pid) or bool(self._poll.poll(0)))
+
+    def _extend(self) -> float:
+        self._extensions += 1
+        return time.monotonic() + self.guard.limits.statement_s * self.guard.patience
+
     def _request(self, request: bytes) -> None:
         self.guard.check()
         if self.busy:
@@ -150,6 +170,7 @@ class Connection:
     def _send(self, request: bytes, limit_s: float) -> None:
         self._response = protocol.Response()
         self._remaining_s = limit_s * self.guard.patience
+        self._extensions = 0
         self.busy = self.guard.active = True
         try:
             if self._socket.gettimeout() != self._remaining_s:
@@ -189,6 +210,14 @@ class Connection:
         if error.sqlstate in (DISK_FULL, IO_ERROR):
             self.guard.stop()
             raise ServerFailed(error.message)
+
+
+def _is_runnable(pid: int) -> bool:
+    """Waiting for the disk counts too. Only Linux can tell: macOS reports even a sleeping process as running."""
+    try:
+        return psutil.LINUX and psutil.Process(pid).status() in (psutil.STATUS_RUNNING, psutil.STATUS_DISK_SLEEP)
+    except psutil.Error:
+        return False
 
 
 def _without_nul(sql: bytes) -> bytes:
