@@ -11,8 +11,10 @@ from itertools import zip_longest
 from typing import Any, ClassVar
 
 from faultlab.checks.exercises.replication.cases import _LAG_TOLERANCE_S, WORKERS, _mismatch, play_tasks
-from faultlab.checks.judging import Code, Result, Spec, operation
+from faultlab.checks.judging import Code, Result, Schedule, Spec, operation
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._sharing import TWIN
+from faultlab.checks.judging.engine import Engine
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import _
 
@@ -27,6 +29,15 @@ VALUES: list[list[object]] = [
     [[1], (1,), {"a": 1}, {"b": 2}, []],
 ]
 WAITS_S = [1e-6, 0.004, 1 / 3, 61.007, 3_601, 90_000.5, 1.7e9]
+
+
+class RepairEngine(Engine):
+    def _revision_of(self, case: Schedule, key: tuple[str, ...]) -> int:
+        """Copies before revision 2 don't say that a value can be unhashable, or that instances can't share state."""
+        values = (arguments.get("value") for _name, _operation, arguments in filter(None, map(self.match, key)))
+        has_unhashable = any(isinstance(value, list | dict) for value in values)
+        has_twin = any(line.startswith(TWIN) for line in key)
+        return max(super()._revision_of(case, key), 2 if has_unhashable or has_twin else 1)
 
 
 class Repair(Spec):

@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any
 
 from faultlab._compat import retired_names
-from faultlab.checks.exercises.replication._hunt_specs import RULE, SPECS
+from faultlab.checks.exercises.replication._hunt_specs import RULE, SPECS, RepairEngine
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
 from faultlab.checks.judging.engine import Engine
@@ -166,7 +166,7 @@ def _generate(name: str, rng: random.Random) -> Schedule:
 
 
 for _name, _case in CASES.items():
-    _engine = Engine(SPECS[_name])
+    _engine = RepairEngine(SPECS[_name])
     register(f"hunt.{_name}", title=TITLES[_name][0], examples=[[]])(partial(_check_schedule, _case))
     # `register` doesn't take `parse`, which reads a test case that's written as text.
     CHECKS[f"hunt.{_name}_repaired"] = Check(
