@@ -21,6 +21,7 @@ VALUES: tuple[Plain, ...] = (None, 0, False, "", 1, True, "1", "a", (), (1, "a")
 # The longest run of entries in each case. Most are short, because their variety matters more.
 LENGTHS = (*[2] * 30, *[5] * 30, *[14] * 15, *[130] * 6, 300, 300)
 LONG = 1_100
+SESSIONS_REVISION = 4  # says that a value can be a list, and that an older request may never have run
 PRELUDE = (
     f"PEERS = {PEERS}"
     + """
@@ -314,6 +315,10 @@ def _sessions(rng: Random) -> Iterator[Case]:
         yield _session([first, first], failovers)
     for count in (5, 12, 130, 4_200):
         yield _session([first, ("client{}.1", 1, count, read), first])
+    # Another node rejected the delayed request, so the client moved on before it first reached the log.
+    for earlier, delayed, latest in (([], 1, 2), ([first], 2, 3), ([first], 9, 10)):
+        newer, older = ("ann.{}", latest, latest, ("write", "x", "new")), ("ann.{}", delayed, delayed, unlock)
+        yield _session([*earlier, newer, older, ("bob.{}", 1, 1, read)])._replace(revision=SESSIONS_REVISION)
 
 
 def _session(parts: list[Requests], failovers: int = 0) -> Case:
@@ -329,7 +334,9 @@ def _session(parts: list[Requests], failovers: int = 0) -> Case:
     expected = machine.results[commands[-1][0]], machine.registers.get("x")
     history = _("Before the last request, the node stepped down and was reelected (times: {n}).", n=failovers)
     call, details = line("applied", parts, failovers), {"log": "; ".join(shown)}
-    return Case(len(commands) + failovers, call, expected, text, details, history if failovers else "")
+    has_list = any(isinstance(value, list) for *_request, arguments in parts for value in arguments)
+    revision = SESSIONS_REVISION if has_list else 1
+    return Case(len(commands) + failovers, call, expected, text, details, history if failovers else "", revision)
 
 
 # Copies before revision 3 don't all provide the message handlers, or allow every cluster size.

@@ -20,6 +20,7 @@ from faultlab.sim.plain import Plain
 
 AT_SCALE = "at scale"
 SMALL = 30
+Generate = Callable[[Random], Schedule]
 # Where text order, packed numbers, small-integer identity, and recursion stop working.
 BOUNDARIES = (10, 100, 257, 1000)
 DRIVER = """
@@ -68,6 +69,7 @@ class Case(NamedTuple):
     text: str  # the rule, what happened, and what the result is, marked with N_
     details: dict[str, Plain]
     history: str = ""  # anything else that the node went through, already translated
+    revision: int = 1  # of the suite's task, if this case needs a later one than the suite does
 
 
 @dataclass(frozen=True)
@@ -78,24 +80,27 @@ class Suite:
     contract: tuple[str, int]  # the task and revision of the first copies that these cases apply to
 
 
-def extend(name: str, suite: Suite) -> None:
-    """Add the suite to the hidden cases of a check that's registered already."""
+def extend(name: str, suite: Suite, fallback: Generate | None = None) -> None:
+    """Add the suite to a registered check's hidden cases. A copy that's too old for it gets a case from `fallback`."""
     check = CHECKS[name]
 
     def batch_cases(seed: int) -> list[Schedule]:
         others = check._batch_cases(seed) if check._batch_cases else ()
         return [*others, [[AT_SCALE, seed]]]
 
-    run = partial(_run, check, suite)
+    run = partial(_run, check, suite, fallback)
     run.__module__ = check.run.__module__
     CHECKS[name] = replace(check, run=run, hidden=max(1, check.hidden), _batch_cases=batch_cases)
 
 
-def _run(check: Check, suite: Suite, t: Trial, schedule: Schedule) -> float | None:
+def _run(check: Check, suite: Suite, fallback: Generate | None, t: Trial, schedule: Schedule) -> float | None:
     match schedule:
         case [[name, seed]] if name == AT_SCALE:
+            rng = Random(f"{check.name}/{seed}")
             if applies(t, *suite.contract):
-                _run_suite(suite, t, Random(f"{check.name}/{seed}"))
+                _run_suite(suite, t, rng)
+            elif fallback:
+                return check.run(t, fallback(rng))
             return None
     return check.run(t, schedule)
 
@@ -113,7 +118,9 @@ def _run_suite(suite: Suite, t: Trial, rng: Random) -> None:
     prelude = DRIVER + suite.prelude
     if _probes.evaluate(t, "is_supported()", prelude) is not True:
         return
-    cases = sorted(suite.cases(rng), key=lambda case: case.size)
+    task, _revision = suite.contract
+    cases = [case for case in suite.cases(rng) if applies(t, task, case.revision)]
+    cases.sort(key=lambda case: case.size)
     for case, result in _results(t, cases, prelude):
         t.subject._tally["cases"] += 1
         match result:

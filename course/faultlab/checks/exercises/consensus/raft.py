@@ -1531,9 +1531,20 @@ def recovery(t: Trial, _name: str, seed: int) -> None:
         runs.wrong(t, trace, said, trace.index_at(calm_s + LEADER_WITHIN_S))
 
 
+# The hidden cases for copies that are too old for `_raft_scale.py`.
+_FALLBACKS: dict[str, _scale.Generate] = {
+    "raft.election_safety": lambda rng: orders(rng, *SAFE_ELECTIONS),
+    "raft.split_vote": lambda rng: [*orders(rng, "rivals", "tie"), ["asked twice", rng.randrange(10**6)]],
+    "raft.vote_kept": lambda rng: orders(rng, "a leader restarts", "rivals and a crash"),
+    "raft.log_matching": lambda rng: orders(rng, *rng.sample([*MATCHING], 3)),
+    "raft.up_to_date": lambda rng: orders(rng, rng.choice(["stale leader", "rejoin"]), rng.choice([*ELECTABLE])),
+    "raft.durability": lambda rng: orders(rng, *rng.sample([*DURABLE], 3)),
+    "raft.sessions": lambda rng: [[name, rng.randrange(10**6)] for name in AGAIN],
+}
+
 register_simulation(_raft_swarm.RaftSimulation)
 for _name, _suite in _raft_scale.SUITES.items():
-    _scale.extend(_name, _suite)
+    _scale.extend(_name, _suite, _FALLBACKS[_name])
 
 # Unused here, but part of an earlier release's API.
 ENTRY = (1, ("ann.1", ("write", "x", 1)))

@@ -1,12 +1,14 @@
 """The hidden cases of Raft and Paxos: long random runs, and decisions at large sizes."""
 
+from dataclasses import replace
 from functools import cache
 
 import pytest
 
 from autograder.calibration import loading
-from autograder.calibration.harness import submission
+from autograder.calibration.harness import Bench, submission
 from faultlab.checks import judging
+from faultlab.checks.exercises.consensus import _prerequisites
 from faultlab.checks.judging.play import play_once
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 
@@ -44,6 +46,31 @@ def test_only_a_copy_that_warns_of_the_overflow_loses_points_for_it():
     case = [["at scale", 0]]
     assert "OverflowError" in play("paxos.retry", "backoff_overflows", case).message
     assert play("paxos.retry", "backoff_overflows", case, {"raft": 3}).status == judging.RIGHT
+
+
+def hidden_status(check, edits, revisions):
+    task, _candidates = answers("raft")
+    bench = Bench(task, loading.Candidate("answer", loading.substitute(task.reference, edits, "")))
+    bench._subject._revisions = revisions
+    return bench.judge(replace(judging.find(check), examples=[]), [0]).status
+
+
+@pytest.mark.parametrize(
+    "edits",
+    [
+        [("if number > last:", "if {call} and number > last:")],
+        [("sessions.get(client,", "sessions.get(request,"), ("sessions[client]", "sessions[request]")],
+    ],
+    ids=["hashes its calls", "runs an overtaken request"],
+)
+def test_the_newer_rules_for_retries_apply_only_to_copies_that_state_them(edits, monkeypatch):
+    monkeypatch.setattr(_prerequisites, "all_pass", lambda *_args: True)  # they take seconds
+    assert hidden_status("raft.sessions", edits, {"raft": 3}) == judging.RIGHT
+    assert hidden_status("raft.sessions", edits, {"raft": 4}) == judging.WRONG
+
+
+def test_a_copy_that_is_too_old_for_the_large_cases_still_gets_hidden_ones():
+    assert hidden_status("raft.sessions", [("if number > last:", "if True:")], {}) == judging.WRONG
 
 
 def test_a_proposer_that_learned_the_value_after_a_restart_needs_no_timer():
