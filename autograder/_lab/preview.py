@@ -1,6 +1,6 @@
 """A shortcut to the learner's step, for when the demos above it take longer than its checks.
 
-The preview leaves out the demos' calls, but keeps everything that they define. Its verdicts are only for display:
+The preview leaves out the demos' calls, but keeps their definitions. Its verdicts are only for display:
 the step is judged again after the real cells, and that's what goes into the grade.
 """
 
@@ -38,7 +38,7 @@ def preview_of(job: Job, step: Sequence[Item], items: Sequence[Item], previous: 
 
 
 def _without_calls(source: str) -> str:
-    """Cut off the function calls at the end of a cell. The other lines keep their numbers."""
+    """Cut off the calls, and the loops of calls, at the end of a cell. The other lines keep their numbers."""
     try:
         statements = ast.parse(source).body
     except (SyntaxError, ValueError, RecursionError, MemoryError):
@@ -51,7 +51,7 @@ def _without_calls(source: str) -> str:
 
 def _is_call(statement: ast.stmt) -> bool:
     match statement:
-        case ast.Try(body, orelse=[], finalbody=[]):
+        case ast.Try(body, orelse=[], finalbody=[]) | ast.For(body=body, orelse=[]):
             return all(map(_is_call, body))
         case ast.Expr(ast.Call(ast.Name(name))):
             return name not in ("setattr", "exec")

@@ -75,7 +75,9 @@ class Scheduler:
         """After the learner's step, avoid what repeats work: going back, and joining another judge's block."""
         own_block = self._blocks.get(judge, 0)
         is_joining = item.block != own_block and item.block in self._blocks.values() and item.pool not in self._owners
-        return item.grade_id not in self._first, item.block < own_block, is_joining, item.position
+        is_in_step = item.grade_id in self._first
+        is_urgent = is_in_step and item.needs_server  # the other judges can take the rest of the step meanwhile
+        return not is_in_step, item.block < own_block, not is_urgent, is_joining, item.position
 
     def _must_be_in_order(self, item: Item) -> bool:
         return any(hang.task == item.task and hang.block <= item.block for hang in self._hangs)

@@ -76,7 +76,7 @@ def test_a_judge_that_dies_costs_no_points(judges, monkeypatch):
 @pytest.mark.sandbox
 def test_a_preview_skips_a_slow_demo_but_never_decides_the_grade(monkeypatch):
     monkeypatch.setattr(pool, "usable_cores", lambda: 1)
-    demo = "def demo():\n    global s3_retryable\n    s3_retryable = bool\n\ndemo()"
+    demo = "def demo():\n    global s3_retryable\n    s3_retryable = bool\n\ndemo()\nfor _ in range(2):\n    demo()"
     judges, streamed = pool.JudgePool(), []
     judges._durations = {demo: 5.0}
     with _progress.reporting(lambda grade_id, verdict: streamed.append((grade_id, bool(verdict)))):
@@ -109,6 +109,13 @@ def test_a_pool_stays_with_one_judge_and_servers_stay_in_this_process():
     queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=["open", "http"])
     taken = [queue.take(judge) for judge in (1, 2, scheduler.LOCAL, 1)]
     assert [item and item.grade_id for item in taken] == ["open", None, "http", "answers"]
+
+
+def test_the_judge_with_the_servers_leaves_the_rest_of_the_step_to_the_others():
+    names = ["open", "http"]
+    cells = [Cell(f'check("breaker.{name}", CircuitBreaker)', name) for name in names]
+    queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=names)
+    assert [queue.take(judge).grade_id for judge in (scheduler.LOCAL, 1)] == ["http", "open"]
 
 
 @pytest.mark.parametrize(
