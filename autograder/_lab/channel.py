@@ -29,6 +29,10 @@ class Channel:
         while not self._is_closed and (request := self._requests.get()):
             yield request
 
+    @property
+    def is_idle(self) -> bool:
+        return not self._is_closed and self._requests.empty()
+
     def send(self, **event: Any) -> None:
         with contextlib.suppress(BrokenPipeError), self._output_lock:
             print(json.dumps(event), file=self._output, flush=True)

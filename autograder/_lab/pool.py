@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Sequence
 from contextlib import closing, suppress
 
 from autograder._lab import preview
-from autograder._lab.remote_judge import RemoteJudge
+from autograder._lab.remote_judge import RemoteJudge, start_spares
 from autograder._lab.scheduler import LOCAL, Item, Scheduler, items_of
 from autograder.batch.process import END_S
 from autograder.judge import _ahead, _progress
@@ -26,9 +26,11 @@ class JudgePool:
     def __init__(self) -> None:
         self._remotes: list[RemoteJudge] = []
         self._durations: preview.Durations = {}  # from the previous job
+        self._expected: tuple[Settings, dict[str, bytes]] | None = None  # the next job's likely settings and files
 
     def warm_up(self, settings: Settings, test_sources: Sequence[str]) -> None:
         """Start any missing judges, and have them all load these checks. This doesn't wait for them."""
+        self._expected = (settings, {})
         items = items_of([Cell(source, "") for source in test_sources], settings)
         self._start_judges(len(items))
         for remote in self._remotes:
@@ -37,6 +39,7 @@ class JudgePool:
     def run(self, job: Job, first: Collection[str] = ()) -> Judged:
         """Do what `job.run()` does, but begin with the test cells whose grade IDs are in `first`."""
         started_s = time.monotonic()
+        self._expected = (job.settings, job.files)
         custom.load(job.settings.checks)  # this also unloads any that have been deleted
         items = items_of(job.cells, job.settings)
         if not items:
@@ -56,6 +59,11 @@ class JudgePool:
         judged = _ahead.assemble(job, runs, verdicts)
         judged.judgement.seconds = time.monotonic() - started_s
         return judged
+
+    def start_spares(self) -> None:
+        """Start this judge's sandboxes for the next job. The other judges do that on their own."""
+        if self._expected:
+            start_spares(*self._expected)
 
     def close(self) -> None:
         """Stop the other judges and their sandboxes, even in the middle of a job."""

@@ -4,7 +4,7 @@ import gc
 import signal
 import sys
 import threading
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import closing, suppress
 from typing import Self, cast
 
@@ -17,6 +17,7 @@ from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.live._child import Parent, PythonChild
 
 MAIN = "import sys; sys.path[:] = sys.argv[1:]; from autograder._lab.remote_judge import serve; serve()"
+SPARES = 2  # one sandbox for the learner's step, and one for going back to the tasks above it
 
 
 def load_checks(test_sources: Sequence[str]) -> None:
@@ -28,6 +29,12 @@ def load_checks(test_sources: Sequence[str]) -> None:
                 list(check.hidden_cases(seed))
             if check.pool and check._batch_cases:
                 check._batch_cases(0)
+
+
+def start_spares(settings: Settings, files: Mapping[str, bytes]) -> None:
+    """Start this process's sandboxes for the next click, assuming that it has these settings and file sizes."""
+    with suppress(NoSandbox):
+        settings.starter(files)._start_spares(SPARES)
 
 
 class RemoteJudge:
@@ -62,12 +69,15 @@ def serve() -> None:
         match parent.receive():
             case Job() as job:
                 _serve_job(parent, job)
+                settings, files = job.settings, job.files
             case (Settings() as settings, test_sources):
                 with fewer_collections(), suppress(NoSandbox):
                     settings.starter()
                     load_checks(test_sources)
                 gc.freeze()
+                files = {}
         parent.respond(None)
+        start_spares(settings, files)
 
 
 def _serve_job(parent: Parent, job: Job) -> None:

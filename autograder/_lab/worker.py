@@ -101,6 +101,8 @@ def main() -> None:
         except Exception as error:
             errors.keep(error, course.log)
             channel.send(end="failed", message=errors.of(error, course.database))
+        if channel.is_idle:
+            POOL.start_spares()
 
 
 if __name__ == "__main__":

@@ -157,4 +157,5 @@ def starter(
         return ConfinedWorker(box, with_files, hash_seed, files)
 
     start.box_name = box.name
+    vars(start)["_start_spares"] = functools.partial(box._start_spares, limits=with_files)
     return start

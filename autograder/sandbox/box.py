@@ -18,6 +18,7 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from autograder.sandbox import cgroup, folders, launch, seccomp, watch
+from autograder.sandbox._spares import Spares
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Limits, ProcessEnded, SandboxedProcess
 from autograder.sandbox.view import View, below, build_course_kit, build_kit, compile_kit, landlock_rules
 
@@ -53,6 +54,8 @@ class Sandbox:
         self._kit = build_course_kit() if course else build_kit()
         self._workers = 0
         self._close = weakref.finalize(self, shutil.rmtree, self._kit, ignore_errors=True)
+        self._spares = Spares()
+        weakref.finalize(self, self._spares.close)
 
     def __enter__(self) -> Sandbox:
         return self
@@ -61,6 +64,7 @@ class Sandbox:
         self.close()
 
     def close(self) -> None:
+        self._spares.close()
         self._close()
 
     @property
@@ -72,6 +76,16 @@ class Sandbox:
     def _bound(self) -> bool:
         return self.name == BUBBLEWRAP
 
+    @property
+    def _has_own_uid(self) -> bool:
+        return os.geteuid() == 0 and self.name != NONE
+
+    @property
+    def _has_own_task_count(self) -> bool:
+        kernel = tuple(int(n) for n in platform.release().split(".")[:2] if n.isdigit())
+        # Before 5.14 the kernel counted all tasks of a user, in whatever namespace.
+        return self._bound and kernel >= (5, 14)
+
     def _kit_inside(self) -> str:
         return f"{self.INSIDE}/kit" if self._bound else str(self._kit)
 
@@ -82,6 +96,17 @@ class Sandbox:
     def start_worker(self, limits: Limits | None = None, hash_seed: str = HASH_SEED) -> SandboxedProcess:
         """Start `worker.py` and wait until it is ready for messages."""
         limits = limits or Limits()
+        spare = self._spares.take(limits) if hash_seed == HASH_SEED else None
+        return spare or self._new_worker(limits, hash_seed)
+
+    def _start_spares(self, count: int, limits: Limits) -> None:
+        """Have this many workers ready for `start_worker`, which is also what reports any failure to start one."""
+        # A limit that includes the user's other tasks would be out of date by the time a spare is used.
+        if self._has_own_uid or self._has_own_task_count:
+            with contextlib.suppress(ProcessEnded, OSError, RuntimeError):
+                self._spares.fill(count, limits, self._new_worker)
+
+    def _new_worker(self, limits: Limits, hash_seed: str = HASH_SEED) -> SandboxedProcess:
         self._workers += 1
         if self._workers == 2:
             compile_kit(self._kit)
@@ -110,7 +135,7 @@ class Sandbox:
         """Start a program whose standard input and output carry the messages. ProcessEnded if it cannot be started."""
         limits = limits or Limits()
         private = None if self._bound else folders.make("box")
-        uid = _free_uid() if os.geteuid() == 0 and self.name != NONE else None
+        uid = _free_uid() if self._has_own_uid else None
         group = (
             cgroup.create(limits.memory_bytes + limits.disk_bytes, limits.processes + 8)
             if sys.platform == "linux"
@@ -159,9 +184,7 @@ class Sandbox:
 
     def _rlimits(self, limits: Limits, uid: int | None) -> dict[str, int]:
         tasks = limits.processes + 2
-        kernel = tuple(int(n) for n in platform.release().split(".")[:2] if n.isdigit())
-        # Before 5.14 the kernel counted all tasks of a user, in whatever namespace.
-        if uid is None and (not self._bound or kernel < (5, 14)):
+        if uid is None and not self._has_own_task_count:
             tasks += watch.tasks_of_user(os.geteuid()) + OTHER_TASKS
         bounds = {
             "RLIMIT_CPU": limits.cpu_s + 1,

@@ -132,6 +132,8 @@ class SandboxedProcess:
         self._namespace_fd: int | None = None
         self._lock = threading.Lock()
         self._ended = threading.Event()
+        self._in_use = threading.Event()  # see `_park`
+        self._in_use.set()
         self._usage = watch.Usage()
         # Limits that this system did not take, by their name in the module `resource`. macOS refuses RLIMIT_DATA.
         self.limits_refused: tuple[str, ...] = ()
@@ -204,6 +206,16 @@ class SandboxedProcess:
 
     def __exit__(self, *_: object) -> None:
         self.kill()
+
+    def _park(self) -> None:
+        """Stop watching a worker that hasn't been sent any code, so that it costs no CPU time until `_resume`."""
+        self._in_use.clear()
+
+    def _resume(self) -> bool:
+        """Watch the process again, with its whole time limit ahead of it. Returns whether it's still alive."""
+        self._started_s = time.monotonic()
+        self._in_use.set()
+        return self._reason is None and self._popen.poll() is None
 
     # Messages
 
@@ -325,6 +337,7 @@ class SandboxedProcess:
                 return
             self._kill_tree()
             self._ended.set()
+            self._in_use.set()  # lets a parked watcher exit
         if self._group is not None:
             self._group.remove()
         if self._private is not None:
@@ -389,6 +402,10 @@ class SandboxedProcess:
                 verdict = self._exceeded(turn)
             if verdict is not None:
                 self._end(*verdict)
+            elif not self._in_use.is_set():
+                _fair_time.METER.remove(self._popen.pid)  # or the whole wait would count as a stall
+                self._in_use.wait()
+                _fair_time.METER.add(self._popen.pid)
         _fair_time.METER.remove(self._popen.pid)
 
     def _drain(self, wait_s: float) -> None:
