@@ -2,7 +2,7 @@
 
 import random
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import pairwise
+from itertools import pairwise, product
 from typing import Any, ClassVar
 
 from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, NAMES, REVISION
@@ -83,6 +83,7 @@ class Histories(Replicated):
         ITEMS,
         HardCases("_many_merges", 1),
         HardCases("_many_replicas", 1),
+        HardCases("_every_race", 1),
         HardCases("_bad_network", 5),
         HardCases("_awkward_names", 1, REVISION),
         HardCases("_many_restarts", 1),
@@ -209,6 +210,16 @@ class Histories(Replicated):
             yield repeat(45, self._new("guest", f"w{wave}n{{i}}x"), *updates, sync("guest", "a"))
         yield from (sync("a", "b"), *self._queries("b", "hot"), *self._cancel("b", "hot"), sync("a", "b"))
         yield from self._end_outage()
+
+    def _every_race(self, rng: random.Random) -> Lines:
+        """Try every pair of concurrent updates, followed by every update that races with canceling them both.
+
+        An update that leaves the value as it was still has to survive, and chance rarely repeats one in a conflict."""
+        yield from map(self._new, "abc", "ABC")
+        own, other = (dict.fromkeys([*self._put(one, "hot", 2), *self._put(one, "hot", 3)]) for one in "ab")
+        for first, concurrent, again in product(own, [*other, *self._cancel("b", "hot")], own):
+            conflict = [*self._cancel("a", "hot"), sync("a", "b"), first, concurrent, sync("b", "a"), sync("a", "c")]
+            yield from (repeat(1, *conflict, *self._cancel("c", "hot"), again), sync("c", "a"))
 
     def _large_amounts(self, rng: random.Random, amounts: Sequence[int] = LARGE[:-1]) -> Lines:
         yield from map(self._new, "ab", "AB")

@@ -1,5 +1,8 @@
 """Hidden test cases that combine a rule with earlier ones, in ways that a random run would rarely hit."""
 
+from random import Random
+from string import ascii_letters
+
 from faultlab.checks.exercises.ledger._edge_cases import ALICE, EMPTY_BOB, HUGE, RECONCILE, RELAY, SWITCH
 from faultlab.checks.exercises.ledger.cases import _line
 from faultlab.checks.exercises.ledger.examples import (
@@ -20,6 +23,8 @@ from faultlab.checks.exercises.ledger.examples import (
 )
 
 LONGEST = "z" * 1199  # one more byte reaches the contract's limit
+# PostgreSQL compresses a repeated character, so only random text can overflow an index entry.
+RANDOM_KEY, RANDOM_ACCOUNT, RANDOM_PAYEE = ("".join(Random(seed).choices(ascii_letters, k=1200)) for seed in range(3))
 STATEMENT, STATUS = 'statement("alice")', 'payment_status("b1")'
 OTHER_BILL = 'pay_bill("b2", "alice", "water", 2000)'
 LARGE_BILL = 'pay_bill("b3", "alice", "gas", 8000)'
@@ -76,6 +81,12 @@ COMBINATIONS: dict[str, list[list[str]]] = {
     ],
     "deadlock": [[*VALIDATION, *HISTORY]],
     "outbox": [
+        [
+            *(f'account("{name}", credit_limit=None)' for name in (RANDOM_ACCOUNT, RANDOM_PAYEE)),
+            f'transfer("{RANDOM_KEY[::-1]}", "{RANDOM_ACCOUNT}", "{RANDOM_PAYEE}", 1)',
+            f'pay_bill("{RANDOM_KEY}", "{RANDOM_ACCOUNT}", "{RANDOM_PAYEE}", 1)',
+            RELAY,
+        ],
         [ALICE, f"race({BILL}, {LARGE_BILL})"],
         [ALICE, BOB, f'race({BILL}, transfer("b1", "bob", "cash", 3000))', RELAY],
         [

@@ -64,7 +64,12 @@ class Session(Spec):
     }
     cases_per_seed = 6
     _isolation = Isolation("own_writes", revision=2, per_batch=15)
-    _hard_cases = (HardCases("_large_positions", 2), HardCases("_many_replicas", 4), HardCases("_long_session", 1))
+    _hard_cases = (
+        HardCases("_large_positions", 2),
+        HardCases("_many_replicas", 4),
+        HardCases("_long_session", 1),
+        HardCases("_moving_replicas", 12),
+    )
 
     @operation("session = Session()")
     def new(self, result: Result) -> None:
@@ -143,6 +148,16 @@ class Session(Spec):
             for epoch, index in ((1, 4), (2, _MANY - 2)):
                 yield self.line(f"_{method}_many", rng, epoch=epoch, stop=_MANY)
                 yield self.line("choose", rng, replicas={"B": (2, index)})
+
+    def _moving_replicas(self, rng: random.Random) -> Iterator[str]:
+        """The user moves up the log, and replicas come and go just behind them, level with them, or ahead."""
+        yield self.line("new", rng)
+        for place in sorted(rng.sample(range(1, len(POSITIONS) - 1), 4)):
+            yield self.line(rng.choice(["wrote", "read"]), rng, position=POSITIONS[place])
+            for _read in range(5):
+                nearby = rng.sample(POSITIONS[place - 1 : place + 2], rng.randint(1, 2))
+                replicas = {name: rng.choice(nearby) for name in rng.sample("BCDE", rng.randint(0, 4))}
+                yield self.line("choose", rng, replicas=replicas)
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         positions = rng.sample(POSITIONS, 4)
