@@ -47,9 +47,7 @@ class OneCall:
 
     def time_is_left(self):
         low_s = getattr(self.error, "retry_after_s", None) or 0.0
-        high_s = self.rules["cap_s"]
-        if self.made < 40:
-            high_s = min(high_s, self.rules["base_s"] * (1 << self.made - 1))
+        high_s = min(self.rules["cap_s"], self.rules["base_s"] * (1 << min(self.made, 200) - 1))
         self.wait_s = max(low_s, self.rules["uniform"](0.0, high_s))
         return self.rules["clock"]() + self.wait_s <= self.deadline_s
 
