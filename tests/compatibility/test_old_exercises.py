@@ -1,8 +1,8 @@
 """An exercise that was fetched from an earlier release, and solved correctly, still earns full marks.
 
 Most answers are the same from one release to the next. The default runs a check on each distinct answer once, with its
-examples and one hidden seed, and leaves today's answers to `tests/grading`. `make thorough` runs every check of every
-copy with all its seeds.
+examples and one hidden seed, and leaves today's answers to `tests/grading`. Only an exercise's oldest copy, which
+states the fewest rules, also gets the batches of long cases. `make thorough` runs every check of every copy in full.
 """
 
 import ast
@@ -22,6 +22,7 @@ from autograder.workflow.course import trusted_in
 from faultlab.authoring import build
 from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.cell import parse_test
+from faultlab.checks.judging.registry import CHECKS, find
 from tests.compatibility.releases import RELEASES, REPOSITORY, read_json
 from tests.sampling import THOROUGH
 
@@ -132,6 +133,9 @@ def test_every_exercise_of_that_time_still_has_full_marks(commit, name, tmp_path
         monkeypatch.setattr(Private, "seeds_for", lambda self, check: [0])
         known = graded_elsewhere(commit, name)
         wanted = {grade_id: answer for grade_id, answer in wanted.items() if answer not in known}
+        if commit != next(release for release in SOLVED if name in SOLVED[release]):
+            for check, *_details in wanted.values():
+                monkeypatch.setitem(CHECKS, check, replace(find(check), _batch_cases=None))
     cells = [cell for cell in job.cells if cell.grade_id is None or cell.grade_id in wanted]
     judgement = replace(job, cells=cells).run().judgement
     # An ungraded experiment may fail, because the sandbox has neither the models nor the panels.
