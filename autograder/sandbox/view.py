@@ -23,6 +23,7 @@ HERE = Path(__file__).resolve().parent
 # The only parts of the checks that run next to the learner's code.
 JUDGING_MODULES = (
     "_leftover_threads",
+    "_constants",
     "_leftovers",
     "_payment_world",
     "_sharing",

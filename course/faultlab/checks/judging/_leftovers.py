@@ -123,6 +123,10 @@ class Leftovers:
         if isinstance(code, type | FunctionType):
             self._visit(code, "", code.__module__)
 
+    def reached(self) -> list[Any]:
+        """Return the watched classes and functions, and every value that they refer to by name."""
+        return list(self._visited.values())
+
     def changed(self) -> list[str]:
         return list(dict.fromkeys(name for name, state in self._watched if state.has_changed()))
 

@@ -41,6 +41,7 @@ Messages to the servant
     {"op": "reply", "ask", "value"} or {..., "error"}            answers a callback
     {"op": "probe", "lane"}                                      whether that call waits for a lock; done as id -lane
     {"op": "leftovers", "id"}                                    names the shared state that has changed, in "outcomes"
+    {"op": "constants", "id", "target"}                          lists the numbers in its code, in "outcomes"
     {"op": "forget"}                                             drops the last trial's references and resets that state
 Messages from the servant
     {"ev": "ask", "ask", "id", "handle", "args", "kwargs"}       lane `id` (None: a foreign thread) called a callback
@@ -63,6 +64,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
+from faultlab.checks.judging._constants import constants_in
 from faultlab.checks.judging._leftovers import Leftovers
 from faultlab.checks.judging.scripts import Script, Scripts
 from faultlab.checks.judging.shapes import _unpack_step
@@ -264,6 +266,8 @@ class Servant:
                 answer["outcomes"] = self._world_steps(message["target"], message["steps"])
             elif message["op"] == "leftovers":
                 answer["outcomes"] = self._leftovers.changed()
+            elif message["op"] == "constants":
+                answer["outcomes"] = constants_in(self._reference(message["target"]))
             else:
                 answer["value"] = self._carry_out(message, answer)
         except _TooLate:

@@ -22,6 +22,7 @@ from functools import cached_property
 from typing import Any, Protocol
 
 from faultlab.checks.judging import outcomes
+from faultlab.checks.judging._constants import LARGEST as _LARGEST
 from faultlab.checks.judging.servant import PACK_ROOM, TEXT_MAX, Message, Servant, decode, encode
 from faultlab.checks.judging.shapes import _pack_step
 from faultlab.errors import FaultlabError
@@ -37,6 +38,7 @@ NOT_AN_ANSWER = (LookupError, TypeError, ValueError, AttributeError, ArithmeticE
 STEPS_MAX, STEPS_ROOM = 256, 1_000_000
 # A call may wait for a lock just briefly, so it has to be seen there several times.
 _PROBES, _PROBE_S = 3, 0.001
+_CONSTANTS_MAX = 100
 
 
 class SubjectLost(host.Abort):
@@ -255,6 +257,14 @@ class Subject:
         if type(names) is not list:
             raise _no_answer()
         return [str(name)[: host.NAME_CHARS_MAX] for name in names]
+
+    def _constants(self, target: Ref) -> list[int]:
+        """Return the numbers in a class's code. See `_constants.py`."""
+        self.forget()  # a global that an earlier case changed isn't a constant
+        numbers = self._value(self._wait(self._begin({"op": "constants"}, target, _("a test case"), of_steps=True)))
+        if type(numbers) is not list or not all(type(number) is int and 0 < number <= _LARGEST for number in numbers):
+            raise _no_answer()
+        return numbers[-_CONSTANTS_MAX:]
 
     # Calls
 

@@ -2,15 +2,16 @@
 
 import random
 from dataclasses import replace
+from typing import ClassVar
 
 import pytest
 
 from autograder.judge.runner import replay
 from faultlab.checks import judging
 from faultlab.checks.judging import register, registry
-from faultlab.checks.judging._swarm import checks, lines
+from faultlab.checks.judging._swarm import checks, lines, shrinking
 from faultlab.checks.judging._swarm.simulation import Simulation
-from faultlab.checks.judging._swarm.workload import Workload
+from faultlab.checks.judging._swarm.workload import OUTLAST, Workload
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.sim.trace import Trace
 
@@ -37,6 +38,13 @@ class Counter(Node):
 
 class Increments(Workload):
     sizes, lengths = (2,), (12,)
+    scalable: ClassVar = {"burst": range(20, 200)}
+
+    def burst(self, count):
+        yield from ["cluster(2)", *["increment()"] * count]
+
+    def standstills(self):
+        yield ["cluster(2)", "isolate('A')", "increment()", OUTLAST]
 
     def operation(self):
         yield "increment()"
@@ -142,6 +150,57 @@ def test_a_bug_that_needs_two_restarts_is_minimized_and_can_be_replayed():
 def test_giving_up_in_a_long_outage_is_found(replacements):
     ((rule, verdict),) = failures(subject_of(*replacements)).items()
     assert (rule, verdict.message) == ("spreads", "B is behind.")
+
+
+def counting(start, step, condition):
+    """The replacements for a node that counts its ticks, and tells B only while the condition holds."""
+    return (
+        *('if ctx.name == "A":', f'self.tries += {step}\n        if ctx.name == "A" and {condition}:'),
+        *("        self.on_timer(", f"        self.tries = {start}\n        self.on_timer("),
+    )
+
+
+@pytest.mark.parametrize(
+    "replacements",
+    [
+        counting(0, 1, "self.tries < 700"),
+        counting(700, -1, "self.tries > 0"),
+        counting(0, 0.5, "self.tries < 6 * 60"),
+        counting(0, 1, "ctx.now_s < 400"),
+        counting(0, 0, "ctx.now_s < 7 * 86400"),
+        ("self.total += 1", "self.total = (self.total + 1) % 64"),
+    ],
+    ids=["retries", "countdown", "added seconds", "clock and counter", "a week", "size"],
+)
+def test_a_limit_in_the_code_is_exceeded_however_short_the_usual_schedules_are(replacements, monkeypatch):
+    monkeypatch.setattr(Counting, "batch_runs", 1)
+    monkeypatch.setattr(shrinking, "HANDLERS_MAX", 0)
+    subject = subject_of(*replacements)
+    (verdict,) = failures(subject).values()
+    assert verdict.message in ("B is behind.", "A lost an increment.")
+    assert replay(verdict, subject, ["Counter"]).message == verdict.message
+
+
+@pytest.mark.parametrize("condition", ["self.tries % 150 >= 0", "self.tries != -5_000_000"])
+def test_a_harmless_number_fails_nothing_and_one_out_of_reach_is_not_pursued(condition, monkeypatch):
+    monkeypatch.setattr(Counting, "batch_runs", 1)
+    subject = subject_of(*counting(0, 1, condition))
+    assert failures(subject) == {}
+    assert subject._tally["cases"] > 1
+    assert subject._tally["events"] < 2000
+
+
+def test_constants_come_from_the_class_and_what_it_uses_but_not_from_the_rest_of_the_notebook():
+    members = """
+UNUSED, RETRIES = 77, {"most": 300}
+def recent(items, count=40):
+    return [item[-500:] for item in items]
+class Counter(Node):
+    patience_s = 59.5
+    def extra(self):
+        return recent, RETRIES, float("inf"), 1e300, 3
+"""
+    assert subject_of("class Counter(Node):", members)._constants(named("Counter")) == [40, 60, 300, 500]
 
 
 def test_state_that_nodes_share_is_named():

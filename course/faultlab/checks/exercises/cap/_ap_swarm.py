@@ -1,7 +1,7 @@
 """Long random runs of the AP register, with its rules monitored at every event."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import permutations, product
 from typing import ClassVar
@@ -22,7 +22,7 @@ from faultlab.checks.exercises.cap._register_swarm import (
 from faultlab.checks.judging._swarm.cluster import ALL
 from faultlab.checks.judging._swarm.lines import Lines, line, step
 from faultlab.checks.judging._swarm.simulation import Violation
-from faultlab.checks.judging._swarm.workload import Steps, Workload
+from faultlab.checks.judging._swarm.workload import OUTLAST, Steps, Workload
 from faultlab.checks.judging.calls import READ, WRITE, same
 from faultlab.checks.judging.evidence import seconds
 from faultlab.checks.judging.trial import Trial
@@ -55,6 +55,18 @@ class APWorkload(RegisterWorkload):
         10: "many_conflicts",
         RUNS - 1: "long_outage",
     }
+    scalable: ClassVar = {
+        "many_partitions": range(11, 130),
+        "many_pages": range(50, 129),
+        "many_keys": range(257, 513),
+        "high_numbers": range(1_025, 5_001),
+    }
+
+    def standstills(self) -> Iterator[Lines]:
+        start = [line("cluster", 2), line("write", "A", "x", "old"), line("wait", 0.6)]
+        lost_write = [line("isolate", "A"), line("write", "A", "x", "new")]
+        yield [*start, *lost_write, OUTLAST, line("wait_for", "send")]
+        yield [*start, OUTLAST, line("wait_for", "send"), *lost_write]
 
     def relay(self) -> Steps:
         """Let one peer hear of a write, and then leave it to pass that on."""
@@ -77,15 +89,19 @@ class APWorkload(RegisterWorkload):
             yield from (line("isolate", "A"), line("write", "A", "x", number), line("reconnect"))
             yield line("converge", node, verb)
 
-    def high_numbers(self) -> Steps:
+    def high_numbers(self, count: int = 930) -> Steps:
         """B's stamp would win as text, or if A's number wrapped around or stopped growing."""
         yield from (line("cluster", 2), line("isolate", "A"))
         yield from (line("write_repeatedly", "B", "x", 99), line("write_repeatedly", "A", "x", 101), line("recover"))
         yield from (line("isolate", "A"), line("write_repeatedly", "B", "x", 2))
-        yield from (line("write_repeatedly", "A", "x", 930), line("recover"), line("write", "A", "x", "last"))
+        yield from (line("write_repeatedly", "A", "x", count), line("recover"), line("write", "A", "x", "last"))
 
-    def many_keys(self) -> Steps:
-        yield from (line("cluster", 2), line("isolate", "A"), line("write_keys", "A", 260))
+    def many_keys(self, count: int = 260) -> Steps:
+        yield from (line("cluster", 2), line("isolate", "A"), line("write_keys", "A", count))
+
+    def many_pages(self, page: int) -> Steps:
+        """A node that sends one page per tick of the starter code's timer misses the deadline."""
+        yield from self.many_keys(5 * page)
 
     def many_conflicts(self) -> Steps:
         """Each side wins every other key, and then the two tie."""
@@ -95,9 +111,9 @@ class APWorkload(RegisterWorkload):
                 yield line("write", node, f"k{number:02}", turn)
         yield from (line("recover"), line("write", "A", "x", "of A"), line("write", "B", "x", "of B"))
 
-    def many_partitions(self) -> Steps:
+    def many_partitions(self, count: int = 12) -> Steps:
         yield line("cluster", 2)
-        for number in range(12):
+        for number in range(count):
             yield from (line("isolate", "A"), line("write", self.rng.choice("AB"), "x", number))
             yield from (line("wait", self.duration(0.5, 12)), line("recover"))
 
@@ -105,6 +121,10 @@ class APWorkload(RegisterWorkload):
 class APCrashWorkload(APWorkload):
     faults: ClassVar = {**Workload.faults, "reboot": 4, "race": 1, "relay": 0.7, "lone_restart": 2}
     extremes: ClassVar = {1: "awkward_data", 2: "many_restarts", 4: "many_conflicts", 7: "many_keys"}
+    scalable: ClassVar = {"many_restarts": range(11, 257), "many_keys": range(101, 513)}
+
+    def standstills(self) -> Iterator[Lines]:
+        return iter(())
 
     def lone_restart(self) -> Steps:
         """No peer can remind the node of its stamps, or knows that it has news."""
@@ -114,8 +134,8 @@ class APCrashWorkload(APWorkload):
             yield self.rng.choice([self.write(node, key), line("reboot", node)])
         yield self.rng.choice([line("reconnect"), line("recover")])
 
-    def many_restarts(self) -> Steps:
-        yield from super().many_restarts()
+    def many_restarts(self, count: int = 12) -> Steps:
+        yield from super().many_restarts(count)
         yield from self.restart_in_partition()
 
     def restart_in_partition(self) -> Steps:
@@ -125,8 +145,8 @@ class APCrashWorkload(APWorkload):
         yield from (line("crash", "B"), line("reboot", "A"), line("write", "A", "hot", "new"), line("read", "A", "hot"))
         yield from (line("wait", 0.06), line("reconnect"), line("converge"))
 
-    def many_keys(self) -> Steps:
-        yield from (line("cluster", 2), line("isolate", "A"), line("write_keys", "A", 105), line("reboot", "A"))
+    def many_keys(self, count: int = 105) -> Steps:
+        yield from (line("cluster", 2), line("isolate", "A"), line("write_keys", "A", count), line("reboot", "A"))
         yield from (line("recover"), line("reboot", ALL))
 
 

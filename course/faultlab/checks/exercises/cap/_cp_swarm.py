@@ -1,7 +1,7 @@
 """Long random runs of the CP register, with its rules monitored at every event."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import ClassVar
 
@@ -22,7 +22,7 @@ from faultlab.checks.exercises.cap.register_trace import NOTHING, Entry
 from faultlab.checks.judging._swarm.cluster import ALL, THAT_NODE
 from faultlab.checks.judging._swarm.lines import Lines, line
 from faultlab.checks.judging._swarm.simulation import Call, Violation
-from faultlab.checks.judging._swarm.workload import Steps, Workload
+from faultlab.checks.judging._swarm.workload import OUTLAST, Steps, Workload
 from faultlab.checks.judging.calls import WRITE, Op
 from faultlab.checks.judging.evidence import seconds
 from faultlab.checks.judging.trial import Trial
@@ -62,6 +62,14 @@ class CPWorkload(RegisterWorkload):
         8: "stuck_writes",
         **dict.fromkeys(range(10, 22, 2), "contention"),
     }
+    scalable: ClassVar = {
+        "many_rejections": range(11, 257),
+        "many_calls": range(33, 130),
+        "high_numbers": range(257, 1_025),
+    }
+
+    def standstills(self) -> Iterator[Lines]:
+        yield [line("cluster", 3), line("write", "A", "x", "new"), line("wait", 0.035), line("isolate", "A"), OUTLAST]
 
     def partial_write(self) -> Steps:
         """Cut off a write's second round, and then read through different quorums."""
@@ -108,24 +116,24 @@ class CPWorkload(RegisterWorkload):
         yield from (line("cluster", 3), line("write", "A", "x", "new"), line("wait", 0.035), line("isolate", "A"))
         yield from (line("wait", self.duration(210, 220)), line("advance_clock", ALL, HOURS_S), line("wait", 1.0))
 
-    def many_rejections(self) -> Steps:
+    def many_rejections(self, count: int = 12) -> Steps:
         yield from (line("cluster", 3), line("write", "A", "x", "old"), line("wait", 0.1), line("isolate", "A"))
-        for number in range(12):
+        for number in range(count):
             yield self.rng.choice([line("write", "A", "x", number), line("read", "A", "x")])
             yield line("wait", self.duration(0.1, 2))
         yield from (line("wait", 2.2), line("recover"), line("write", "A", "x", "new"))
 
-    def high_numbers(self) -> Steps:
+    def high_numbers(self, count: int = 261) -> Steps:
         """A node that's far behind reads and writes, with a stamp that would win as text or modulo 256."""
         yield from (line("cluster", 3), line("isolate", "C"), line("write_repeatedly", "B", "x", 99))
-        yield from (line("reconnect"), line("isolate", "B"), line("write_repeatedly", "A", "x", 162))
+        yield from (line("reconnect"), line("isolate", "B"), line("write_repeatedly", "A", "x", count - 99))
         yield from (line("reconnect"), line("read", "B", "x"), line("wait", 0.1), line("write", "B", "x", "last"))
 
-    def many_calls(self) -> Steps:
+    def many_calls(self, count: int = 35) -> Steps:
         yield from (
             line("cluster", 3),
             line("isolate", "C"),
-            line("write_keys", "A", 35, overlap=True),
+            line("write_keys", "A", count, overlap=True),
             line("wait", 0.1),
         )
 
@@ -140,6 +148,10 @@ class CPCrashWorkload(CPWorkload):
         7: "many_keys",
         8: "contention",
     }
+    scalable: ClassVar = {"many_restarts": range(11, 257), "reused_ids": range(11, 65), "many_keys": range(101, 257)}
+
+    def standstills(self) -> Iterator[Lines]:
+        return iter(())
 
     def late_responses(self) -> Steps:
         """A node that has just restarted and is cut off hears only the responses to its earlier calls."""
@@ -148,14 +160,14 @@ class CPCrashWorkload(CPWorkload):
         yield from (line("read", THAT_NODE, self.rng.choice(self.keys)), line("replay", ALL, THAT_NODE, 0, 8))
         self.repair_later(line("reconnect"))
 
-    def reused_ids(self) -> Steps:
+    def reused_ids(self, count: int = 12) -> Steps:
         yield line("cluster", 3)
-        for _restart in range(12):
-            yield from (line("cut", "A", ALL), line("read", "A", "x"), line("replay", "B", "A", 0, 12))
+        for _restart in range(count):
+            yield from (line("cut", "A", ALL), line("read", "A", "x"), line("replay", "B", "A", 0, count))
             yield from (line("wait", 0.01), line("reconnect"), line("wait", 0.35), line("reboot", "A"))
 
-    def many_keys(self) -> Steps:
-        yield from (line("cluster", 3), line("isolate", "C"), line("write_keys", "A", 105), line("reboot", ALL))
+    def many_keys(self, count: int = 105) -> Steps:
+        yield from (line("cluster", 3), line("isolate", "C"), line("write_keys", "A", count), line("reboot", ALL))
 
 
 @dataclass
@@ -175,6 +187,7 @@ class CPSimulation(RegisterSimulation):
     batch_runs = 21
     batch_handlers = 9_500
     long_wait_handlers = 1_100
+    outlast_handlers = 18_000
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)

@@ -4,7 +4,6 @@ Crash recovery is optional, so each register has two simulations: one without cr
 with them for the optional checks.
 """
 
-import marshal
 import random
 from collections.abc import Mapping, Sequence
 from typing import ClassVar
@@ -14,7 +13,7 @@ from faultlab.checks.exercises.cap.register_trace import NOTHING, Entry
 from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import ALL
 from faultlab.checks.judging._swarm.lines import line, step
-from faultlab.checks.judging._swarm.simulation import Call, Simulation
+from faultlab.checks.judging._swarm.simulation import Call, Simulation, has_objects
 from faultlab.checks.judging._swarm.workload import Steps, Workload
 from faultlab.checks.judging.calls import READ, WRITE
 from faultlab.checks.judging.evidence import seconds
@@ -26,7 +25,8 @@ from faultlab.sim.plain import Plain
 
 SLACK_S = 0.05  # the tolerance for timers
 BOOT_S = 0.001  # so that a node's clock never shows the same time at two of its starts
-KEYS_MAX, WRITES_MAX = 300, 2_000  # in one step
+KEYS_MAX, WRITES_MAX = 520, 5_050  # in one step
+FEW_KEYS, ENTRY_CHARS = 300, 35
 # A bulk step ends early at this size, because a node that keeps its whole history would take quadratic time.
 STATE_CHARS_MAX = 10_000
 OBJECT_WEIGHT = 12  # roughly how much slower a state is to simulate if it holds instances of the learner's classes
@@ -48,11 +48,7 @@ def describe(call: Call) -> str:
 
 
 def _size(state: Plain) -> int:
-    try:
-        marshal.dumps(state)
-    except ValueError:  # it accepts only built-in types
-        return OBJECT_WEIGHT * len(repr(state))
-    return len(repr(state))
+    return len(repr(state)) * (OBJECT_WEIGHT if has_objects(state) else 1)
 
 
 class RegisterWorkload(Workload):
@@ -90,9 +86,9 @@ class RegisterWorkload(Workload):
         for _writer in range(self.rng.randint(2, 3)):
             yield self.write(self.node(), key)
 
-    def many_restarts(self) -> Steps:
+    def many_restarts(self, count: int = 12) -> Steps:
         yield line("cluster", 3)
-        for _restart in range(12):
+        for _restart in range(count):
             yield self.write(self.rng.choice("AAB"), self.rng.choice("xxyz"))
             yield line("wait", 0.05)
             yield line("reboot", ALL)
@@ -170,16 +166,17 @@ class RegisterSimulation(Simulation):
 
     @step
     def write_keys(self, node: str, count: int, overlap: bool = False) -> None:
-        for number in range(1, min(count, KEYS_MAX) + 1):
+        count = min(count, KEYS_MAX if applies(self.t, "cap_register", 3) else FEW_KEYS)
+        for number in range(1, count + 1):
             self.write(node, f"k{number}", number)
             if not overlap:
                 self.finish_calls()
-            if number % 16 == 0 and self._is_large():
+            if number % 16 == 0 and self._is_large(max(STATE_CHARS_MAX, ENTRY_CHARS * count)):
                 return
 
-    def _is_large(self) -> bool:
+    def _is_large(self, chars_max: int = STATE_CHARS_MAX) -> bool:
         states = (state for name in self.running(ALL) for state in (self.world.fields(name), self.world.disk(name)))
-        return any(_size(dict(state)) > STATE_CHARS_MAX for state in states)
+        return any(_size(dict(state)) > chars_max for state in states)
 
     @step
     def advance_clock(self, node: str, seconds: float) -> None:

@@ -1,13 +1,13 @@
 """Schedules for the failover controller. A failover takes only 60 ms, so they hold it at each step to add faults."""
 
 import random
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import ClassVar
 
 from faultlab.checks.exercises.disaster_recovery.failover_trace import CUT, PROMOTE, STEPS, USE, Step
 from faultlab.checks.judging._swarm.cluster import ALL, COUNT_MAX
-from faultlab.checks.judging._swarm.lines import line
-from faultlab.checks.judging._swarm.workload import Steps, Workload
+from faultlab.checks.judging._swarm.lines import Lines, line
+from faultlab.checks.judging._swarm.workload import OUTLAST, Steps, Workload
 from faultlab.models.fencing import CONTROLLER, EAST, POWER, ROUTER, WEST
 
 OVER_AN_HOUR_S = 3_700.0
@@ -62,6 +62,7 @@ class FailoverWorkload(Workload):
         "late_pongs": 2,
         "long_pause": 1,
     }
+    scalable: ClassVar = {"crashes": range(101, 1_025), "blips": range(60, 1_025)}
 
     def __init__(self, rng: random.Random, number: int) -> None:
         super().__init__(rng, number)
@@ -95,6 +96,17 @@ class FailoverWorkload(Workload):
         lines.append(line("wait_for", "done", ALL, DETECTION_S))
         lines += self.disturb(self.rng.choice([0, 2, 4]))
         return [*lines, line("crash", EAST)]
+
+    def standstills(self) -> Iterator[Lines]:
+        start = line("cluster", self.size)
+        yield from ([start, *outage_at(step, DETECTION_S), OUTLAST] for step in STEPS)
+        yield [start, OUTLAST, line("flap", 1), line("crash", EAST)]
+
+    def crashes(self, count: int) -> Steps:
+        yield from (line("cluster", self.size), line("crash_loop", count, 0.015), line("crash", EAST))
+
+    def blips(self, count: int) -> Steps:
+        yield from (line("cluster", self.size), line("flap", count), line("crash", EAST))
 
     def disturb(self, count: int) -> Steps:
         for fault in self.rng.choices(list(self.weights), list(self.weights.values()), k=count):

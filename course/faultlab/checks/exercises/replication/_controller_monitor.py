@@ -34,6 +34,7 @@ class Phase:
     checks: int = 0
     unanswered: int = 0
     checks_left: int = MISSES + 1  # the first `lead` may or may not count as a health check
+    late_seal_s: float | None = None  # when a `sealed` last arrived after the promotion
     is_recovering: bool = False  # until it has resumed, a restarted controller may start a new epoch at any time
 
 
@@ -80,6 +81,8 @@ class ControllerMonitor:
         phase = self._phase
         if epoch < self.epoch or phase.sent_s.get(server) == self._sim.now_s:
             return
+        if phase.late_seal_s == self._sim.now_s:  # announcing the choice again needn't count as a health check
+            phase.checks_left += 1
         if not phase.checks_left:
             text = N_(
                 "At {at} s, {count} health checks in a row were unanswered, but your controller sent another one "
@@ -104,8 +107,9 @@ class ControllerMonitor:
         if epoch != self.epoch or not phase.sent_s:
             return
         if epoch in self.primaries:
-            # The controller may take this for "any response", or announce its choice again.
-            phase.checks, phase.checks_left = 0, MISSES + 1
+            phase.checks, phase.late_seal_s = 0, self._sim.now_s
+            if not applies(self._sim.t, "takeover", 3):  # older copies say that "any response" resets the count
+                phase.checks_left = MISSES + 1
             if phase.is_recovering:
                 self._phase = Phase(is_recovering=True)
                 self.on_restart()

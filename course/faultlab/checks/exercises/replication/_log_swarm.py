@@ -3,7 +3,7 @@
 import math
 import random
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import islice
 from typing import ClassVar
@@ -13,7 +13,7 @@ from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import ALL, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, line, step
 from faultlab.checks.judging._swarm.simulation import Call, Simulation, Violation
-from faultlab.checks.judging._swarm.workload import Steps, Workload
+from faultlab.checks.judging._swarm.workload import OUTLAST, Steps, Workload
 from faultlab.checks.judging.calls import READ, WRITE
 from faultlab.checks.judging.evidence import seconds
 from faultlab.checks.judging.runs import Nodes
@@ -31,7 +31,9 @@ BACKLOG = 260  # more than a byte can count, or CPython's cache of small integer
 SHORT_LOG = 10
 REPEATS_A_SECOND_MAX = 10  # how often a node may resend the same message to the same peer
 EVENTS_MAX = 25_000  # a solution that resends each entry separately takes quadratic time
+EVENTS_PER_HANDLER = 5  # a timer, and a message sent to each replica and lost
 SHOWN_ENTRIES = 6
+HOURS = line("wait", 30_000)
 
 
 class LogWorkload(Workload):
@@ -39,6 +41,7 @@ class LogWorkload(Workload):
     lengths = (10, 20, 35)
     outage_every = 8
     faults: ClassVar = {**Workload.faults, "burst": 0.4, "replica_write": 0.3}
+    scalable: ClassVar = {"crash_loop": range(21, 130), "backlog": range(BACKLOG, 401)}
 
     def __init__(self, rng: random.Random, number: int) -> None:
         super().__init__(rng, number)
@@ -52,29 +55,44 @@ class LogWorkload(Workload):
 
     def schedule(self) -> list[str]:
         # Random schedules come first, because their failures are cheaper to shrink.
-        special = {3: self.blackout, 4: self.idle_hours, 6: self.backlog, 8: self.crash_loop}.get(self.number)
-        return [line("cluster", 3), *special()] if special else super().schedule()
+        special = {3: "blackout", 4: "idle_hours", 5: "steady_load", 6: "backlog", 8: "crash_loop"}.get(self.number)
+        return list(getattr(self, special)()) if special else super().schedule()
 
-    def blackout(self) -> Steps:
+    def standstills(self) -> Iterator[Lines]:
+        yield list(self.blackout(OUTLAST))
+        yield list(self.idle_hours(OUTLAST))
+
+    def steady_load(self) -> Steps:
+        """A timer that every write postpones never fires, whether it's for sending or for resending."""
+        yield line("cluster", 3)
+        yield line("isolate", self.rng.choice("BC"))
+        yield from self.operation()
+        yield line("wait", 0.3)
+        yield line("recover_under_load", 0.015)
+
+    def blackout(self, wait: str = HOURS) -> Steps:
         """Give a retry limit or a backoff hours to take effect, and end the outage just after a retry is lost."""
+        yield line("cluster", 3)
         yield line("isolate", PRIMARY)
         yield line("write_many", 4)
-        yield line("wait", 30_000)
+        yield wait
         yield line("wait_for", "send", ALL, 5.0)
 
-    def idle_hours(self) -> Steps:
+    def idle_hours(self, wait: str = HOURS) -> Steps:
+        yield line("cluster", 3)
         yield from self.operation()
-        yield line("wait", 30_000)
+        yield wait
         yield line("wait_for", "timer", ALL, 5.0)
         yield line("lose", PRIMARY, ALL, 1)
         yield from self.operation()
 
-    def backlog(self) -> Steps:
+    def backlog(self, count: int = BACKLOG) -> Steps:
         """Pile up pending writes, and commit them while one replica still has only the first few."""
+        yield line("cluster", 3)
         yield line("write_many", 9)
         yield line("wait", 0.5)
         yield line("isolate", PRIMARY)
-        yield line("write_many", BACKLOG)
+        yield line("write_many", count)
         yield line("reconnect")
         yield line("isolate", self.rng.choice("BC"))
         yield line("wait", 1.1)
@@ -82,8 +100,9 @@ class LogWorkload(Workload):
         yield line("reboot", ALL)
         yield from self.operation()
 
-    def crash_loop(self) -> Steps:
-        for _crash in range(21):
+    def crash_loop(self, count: int = 21) -> Steps:
+        yield line("cluster", 3)
+        for _crash in range(count):
             yield from self.operation()
             yield line("wait", self.rng.choice([0.015, 0.05]))
             yield line("reboot", ALL)
@@ -107,7 +126,7 @@ class LogWorkload(Workload):
 class LogSimulation(Simulation):
     checks: ClassVar = [f"quorum_log.{rule}" for rule in ("copies", "catches_up", "majority", "remembers")]
     workload = LogWorkload
-    batch_runs, batch_handlers = 14, 9_000
+    batch_runs, batch_handlers = 15, 9_700
     long_wait_handlers = 1_100
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
@@ -160,9 +179,24 @@ class LogSimulation(Simulation):
     @step
     def write_many(self, count: int) -> None:
         """Write this many numbers at the same instant."""
-        for left in reversed(range(min(count, 2 * BACKLOG))):
+        count_max = 2 * BACKLOG if applies(self.t, "quorum_log", 3) else 2 * SHORT_LOG  # old copies promise short logs
+        for left in reversed(range(min(count, count_max))):
             self.is_mid_burst = left > 0
             self.write(len(self.log) + 1)
+
+    @step
+    def recover_under_load(self, interval: float) -> None:
+        """Repair everything, and keep writing while the replicas catch up with the earlier writes."""
+        self.heal()
+        if not applies(self.t, "quorum_log", 3):  # older copies promise short logs
+            return
+        repaired_s, length = self.now_s, len(self.log)
+        while self.now_s <= repaired_s + DEADLINE_S and len(self.log) < BACKLOG:
+            self.write(len(self.log) + 1)
+            self.wait(interval)
+        # `_due_s` doesn't apply, because a replica that keeps up with the load would move it forever.
+        if self.now_s > repaired_s + DEADLINE_S and length <= SHORT_LOG and not self.jitter_s:
+            self._require_length(length)
 
     @step
     def write_to_replica(self, node: str) -> None:
@@ -205,7 +239,7 @@ class LogSimulation(Simulation):
 
     def after_handler(self, node: str, changed_fields: bool, wrote_disk: bool) -> None:
         was_timer, self.in_timer = self.in_timer, False
-        if self.event > EVENTS_MAX:
+        if self.event > EVENTS_MAX + EVENTS_PER_HANDLER * self.extra_handlers:
             raise Inconclusive
         if wrote_disk:
             self.saved.pop(node, None)
@@ -293,16 +327,19 @@ class LogSimulation(Simulation):
         self.refresh_links()
         while self.now_s <= self._due_s(repaired_s):
             self.run_until(self._due_s(repaired_s) + 1e-6)
+        self._require_length(len(self.log))
+        for request in self.indexes:
+            self._require_acknowledgment(self.calls[request])
+
+    def _require_length(self, length: int) -> None:
         self._read(PRIMARY)
         for node in self.world.names:
-            if self.lengths[node] < len(self.log):
+            if self.lengths[node] < length:
                 text = N_(
                     "Expected {node} to catch up within 1 s after everything was repaired, but its log's length is "
                     "{got} instead of {expected}."
                 )
-                self.fail("catching up", _(text, node=node, got=self.lengths[node], expected=len(self.log)))
-        for request in self.indexes:
-            self._require_acknowledgment(self.calls[request])
+                self.fail("catching up", _(text, node=node, got=self.lengths[node], expected=length))
 
 
 def _excerpts(expected: list[Plain], got: Plain) -> tuple[str, str]:

@@ -1,6 +1,6 @@
 """Long random runs of the failover controller, with many failovers and crashes of the controller itself."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import ClassVar
 
 from faultlab.checks.exercises.replication._controller_monitor import (
@@ -14,7 +14,7 @@ from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import ALL, COUNT_MAX, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, line, step
 from faultlab.checks.judging._swarm.simulation import Simulation, Violation
-from faultlab.checks.judging._swarm.workload import Steps, Workload
+from faultlab.checks.judging._swarm.workload import OUTLAST, Steps, Workload
 from faultlab.checks.judging.evidence import seconds
 from faultlab.checks.judging.runs import Nodes
 from faultlab.checks.judging.shapes import bare
@@ -74,6 +74,7 @@ class TakeoverWorkload(Workload):
     jitter_max_s = 1.2  # so that a response can miss the next health check
     outage_every = 3
     faults: ClassVar = {**Workload.faults, "flaky_primary": 2, "silent_primary": 2}
+    scalable: ClassVar = {"crashes": range(51, 1_025), "blips": range(26, 513), "failovers": range(257, 1_025)}
 
     @property
     def names(self) -> Sequence[str]:
@@ -91,12 +92,28 @@ class TakeoverWorkload(Workload):
             yield line("fail_over", 257)  # more than a byte can count, or CPython's cache of small integers holds
         elif self.number == 2:
             yield from self.stale_primary()
+        elif self.number == 0:
+            yield from self.noisy_silence()
         elif self.number == 8:
             yield line("flap", 26)
         elif self.number == 14:
             yield line("crash_loop", 52)
         elif self.number % 3 == 0:
             yield line("fail_over", self.rng.randint(6, 9))  # the epoch is about to get a second digit
+
+    def standstills(self) -> Iterator[Lines]:
+        start = line("cluster", self.size)
+        yield [start, line("crash", "A B"), OUTLAST]
+        yield [start, OUTLAST, line("flap", 1), line("fail_over", 1)]
+
+    def crashes(self, count: int) -> Steps:
+        yield from (line("cluster", self.size), line("crash_loop", count), line("fail_over", 2))
+
+    def blips(self, count: int) -> Steps:
+        yield from (line("cluster", self.size), line("flap", count), line("fail_over", 1))
+
+    def failovers(self, count: int) -> Steps:
+        yield from (line("cluster", self.size), line("fail_over", count))
 
     def stale_primary(self) -> Steps:
         """A's log is longer than any field that a position might be packed into, but it's from an older epoch."""
@@ -107,6 +124,12 @@ class TakeoverWorkload(Workload):
         yield line("write", 1, ALL)
         yield line("reconnect")
         yield line("fail_over", 1)
+
+    def noisy_silence(self) -> Steps:
+        """A new primary is cut off, while old responses from the other servers keep arriving."""
+        yield from (line("fail_over", 1), line("wait", 1.5), line("isolate", PRIMARY))
+        yield from [line("wait", 0.9), line("replay", ALL, CONTROLLER, 0, 3)] * 6
+        yield line("reconnect")
 
     def operation(self) -> Steps:
         """Make the logs differ, start a failover, and disturb each of its stages."""

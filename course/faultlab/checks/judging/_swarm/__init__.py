@@ -4,6 +4,7 @@
     workload    generates schedules
     cluster     runs a schedule's faults and waits
     simulation  the base class of a task's monitors, which see every event
+    limits      finds how long a run must be to exceed a limit in the learner's code
     shrinking   minimizes a failing schedule
     checks      adds a simulation to a task's checks, and decides which of them a failure costs
 

@@ -6,12 +6,12 @@
 """
 
 import random
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TypeVar
 
-from faultlab.checks.judging._swarm import lines
+from faultlab.checks.judging._swarm import limits, lines
 from faultlab.checks.judging._swarm.shrinking import Failure, shrink
 from faultlab.checks.judging._swarm.simulation import SHARED_STATE, Simulation
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, Schedule
@@ -24,6 +24,8 @@ from faultlab.checks.judging.trial import _MINIMIZED, Trial
 
 SimulationType = TypeVar("SimulationType", bound=type[Simulation])
 FAILURES_MAX = 4  # how long to keep looking for a safety violation, after one of another kind
+# For the schedules that aim at the numbers in the learner's code. They must end well within a check's time limit.
+LIMITS_HANDLERS = 25_000
 
 
 class Batch(list[str]):
@@ -102,30 +104,42 @@ def _finding(simulation: type[Simulation], t: Trial, batch: int) -> Finding:
     return finding
 
 
+def _failures(simulation: type[Simulation], t: Trial, batch: int) -> Iterator[tuple[Simulation, Failure]]:
+    """Run the batch's own schedules. If they all pass, run those that aim at this solution's limits."""
+    usual = (generate(simulation, batch, number) for number in range(simulation.batch_runs))
+    workload = simulation.workload(random.Random(f"{simulation.__name__}/{batch}/limits"), 0)
+    stages = [(usual, simulation.batch_handlers), (workload.beyond(limits.candidates(t)), LIMITS_HANDLERS)]
+    has_failed = False
+    for schedules, handlers_left in stages:
+        for schedule in schedules:
+            run = simulation(t)
+            violation = run.run(schedule)
+            t.subject._tally.update(run.tally())
+            handlers_left -= run.handlers if schedules is usual else run.handlers * run.slowdown
+            if violation is not None and not _needs_skipped_work(run, Failure(schedule, violation)):
+                has_failed = True
+                yield run, Failure(schedule, violation)
+            if handlers_left <= 0:
+                break
+        if has_failed:
+            return
+
+
 def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Finding) -> None:
     failures: list[Failure] = []
-    handlers_left = simulation.batch_handlers
     required = [
         name for name in (*simulation.prerequisites, *simulation.checks) if name not in simulation.optional_checks
     ]
     only_check = ""  # set if the examples fail, but a safety violation would still cost this check
-    for number in range(simulation.batch_runs):
-        schedule = generate(simulation, batch, number)
-        run = simulation(t)
-        violation = run.run(schedule)
-        t.subject._tally.update(run.tally())
-        handlers_left -= run.handlers
-        if violation is not None and not _needs_skipped_work(run, Failure(schedule, violation)):
-            if simulation.builds_on and _finding(simulation.builds_on, t, batch).failure:
+    for run, failure in _failures(simulation, t, batch):
+        if simulation.builds_on and _finding(simulation.builds_on, t, batch).failure:
+            return
+        if not failures and (simulation.is_charged_elsewhere(t) or not _examples_pass(required, t)):
+            only_check = run.safety_check()
+            if not only_check:
                 return
-            if not failures and (simulation.is_charged_elsewhere(t) or not _examples_pass(required, t)):
-                only_check = run.safety_check()
-                if not only_check:
-                    return
-            failures.append(Failure(schedule, violation))
-            if violation.is_safety or violation.is_hang or len(failures) == FAILURES_MAX:
-                break
-        if handlers_left <= 0:
+        failures.append(failure)
+        if failure.violation.is_safety or failure.violation.is_hang or len(failures) == FAILURES_MAX:
             break
     if failures:
         worst = max(failures, key=lambda failure: (failure.violation.is_safety, -failure.violation.credit))

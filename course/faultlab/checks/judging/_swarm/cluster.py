@@ -22,7 +22,7 @@ from faultlab.sim.text import fingerprint
 
 ALL, THAT_NODE, THE_OTHERS = "all", "that node", "the others"
 IDLE_S = 5.0  # a cluster that reaches no new state for this long is only repeating itself
-COUNT_MAX = 1_000  # of the messages that one step affects on a link
+COUNT_MAX = 1_100  # of the messages that one step affects on a link
 
 
 class Inconclusive(Exception):
@@ -38,6 +38,7 @@ class Cluster:
 
     def __init__(self) -> None:
         self.that_node = ""
+        self.extra_handlers = 0  # what this run may use beyond `run_handlers_max`
         self._awaited: tuple[str, list[str]] | None = None  # a moment, and the nodes at which it counts
         self._reliable_since: dict[Link, float] = {}
 
@@ -83,7 +84,7 @@ class Cluster:
     def run_until(self, until_s: float, is_done: Callable[[], bool] | None = None) -> None:
         """Run events until that time, or until `is_done()`."""
         while not (is_done and is_done()) and self.world.run_next(until_s):
-            if self.world.handled > self.run_handlers_max:
+            if self.world.handled > self.run_handlers_max + self.extra_handlers:
                 raise Inconclusive
 
     @step
@@ -111,8 +112,11 @@ class Cluster:
         window_end_s = min(end_s, self.now_s + IDLE_S)
         while self.now_s < window_end_s:
             self.run_until(min(window_end_s, self.now_s + IDLE_S / 5))
-            seen.update(fingerprint((name, dict(world.fields(name)), world.disk(name))) for name in world.names)
+            seen.update(map(self.state_text, world.names))
         return len(seen) == seen_before and not world.has_timer_from_before(timer_mark)
+
+    def state_text(self, node: str) -> str:
+        return fingerprint((node, dict(self.world.fields(node)), self.world.disk(node)))
 
     @step
     def wait_for(self, moment: str, nodes: str = ALL, seconds: float = 2.0) -> None:

@@ -1,11 +1,13 @@
 """The base class of a protocol's monitors. Each run of a schedule gets a new instance."""
 
+import marshal
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import ClassVar, NoReturn
 
+from faultlab.checks.judging._swarm import limits
 from faultlab.checks.judging._swarm.cluster import Cluster, Inconclusive
 from faultlab.checks.judging._swarm.lines import InvalidStep, Lines, parse, step
 from faultlab.checks.judging._swarm.workload import Workload
@@ -23,7 +25,18 @@ from faultlab.wording import said
 
 ERROR = "error"  # the rule that a handler breaks by raising an exception
 SHARED_STATE = "shared state"
+# How long `outlast_limits` watches the counters first, and the largest state that it runs.
+SAMPLE_S, STATE_CHARS_MAX = 30.0, 1_000
+OBJECT_SLOWDOWN = 3  # of a handler whose small state holds instances of the learner's classes
 TALLIED = {"crash": "crashes", "lose": "network faults", "duplicate": "network faults", "cut": "network faults"}
+
+
+def has_objects(state: Plain) -> bool:
+    try:
+        marshal.dumps(state)
+    except ValueError:  # it accepts only built-in types
+        return True
+    return False
 
 
 @dataclass
@@ -99,6 +112,7 @@ class Simulation(Cluster):
     # A batch ends at whichever limit it reaches first, so a chatty solution costs no more to grade.
     batch_runs: ClassVar[int] = 30
     batch_handlers: ClassVar[int] = 8_000
+    outlast_handlers: ClassVar[int] = 30_000
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__()
@@ -110,6 +124,7 @@ class Simulation(Cluster):
         self._nodes: Nodes = {}
         self._disks: dict[str, State] = {}
         self._busy_clients: set[str] = set()
+        self._limits = limits.candidates(t)
 
     def nodes(self, size: int) -> Nodes:
         """Return the cluster, in which `self.t.objects[0]` stands for the learner's class."""
@@ -199,10 +214,38 @@ class Simulation(Cluster):
         self.heal()
         self.require_progress()
 
+    @step
+    def outlast_limits(self) -> None:
+        """Wait until the nodes' counters and clocks have passed the numbers in their code, as far as is affordable."""
+        names = self.world.names
+        self.run_until(self.now_s + SAMPLE_S / 3)  # let the last fault play out
+        before, handled = list(map(self.state_text, names)), self.handlers
+        self.run_until(self.now_s + SAMPLE_S)
+        after = list(map(self.state_text, names))
+        if before == after:
+            self.wait(limits.MARGIN * max(self._limits, default=0))
+            return
+        affordable_s = SAMPLE_S * self.outlast_handlers / self.slowdown / max(1, self.handlers - handled)
+        # A number may also be a timeout, but no counter suggests so, and so that guess gets less of the budget.
+        waits_s: list[float] = [0, *(limit for limit in self._limits if limit <= affordable_s / 2)]
+        for old, new in zip(before, after, strict=True):
+            waits_s += limits.seconds_to_reach(self._limits, old[:STATE_CHARS_MAX], new, SAMPLE_S)
+        end_s = self.now_s + max(wait_s for wait_s in waits_s if wait_s <= affordable_s)
+        self.extra_handlers = self.outlast_handlers
+        # A state that keeps growing would take quadratic time.
+        while self.now_s < end_s and all(len(self.state_text(name)) <= STATE_CHARS_MAX for name in names):
+            self.run_until(self.now_s + SAMPLE_S)
+
     @property
     def handlers(self) -> int:
         """The cost of the run so far."""
         return self.world.handled + self.copy_steps if self._nodes else 0
+
+    @property
+    def slowdown(self) -> int:
+        world = self.world
+        states = [(dict(world.fields(name)), dict(world.disk(name))) for name in world.names if world.is_up(name)]
+        return OBJECT_SLOWDOWN if has_objects(states) else 1
 
     def run(self, schedule: Lines) -> Violation | None:
         """Return the first violation. Raises InvalidStep if the schedule is malformed."""

@@ -10,11 +10,14 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import ClassVar
 
 from faultlab.checks.judging._swarm.cluster import ALL, THAT_NODE, THE_OTHERS
-from faultlab.checks.judging._swarm.lines import line
+from faultlab.checks.judging._swarm.lines import Lines, line
 
 Steps = Iterator[str]
 MOMENTS = ("disk write", "disk write", "message", "message", "send", "reply", "timer")
 OUTAGE_S = (20.0, 6 * 3600.0)
+OUTLAST = line("outlast_limits")
+LONG_LIMIT = 100  # the ordinary outages exceed any smaller one
+OVERSHOOT = 5
 
 
 class Workload:
@@ -41,6 +44,8 @@ class Workload:
         "bad_weather": 0.5,
         "recovery": 0.3,
     }
+    # Generator methods that take a count and yield a whole schedule, with the limits that each should exceed.
+    scalable: ClassVar[Mapping[str, range]] = {}
 
     def __init__(self, rng: random.Random, number: int) -> None:
         """`number` is the schedule's position in its batch, so that a subclass can give every batch a special case."""
@@ -106,6 +111,18 @@ class Workload:
             if rng.random() < 0.7:
                 lines.append(self.wait())
         return lines
+
+    def standstills(self) -> Iterator[Lines]:
+        """Yield a schedule for each state that can last indefinitely, with `OUTLAST` where it does."""
+        return iter(())
+
+    def beyond(self, limits: Sequence[int]) -> Iterator[Lines]:
+        """Yield schedules that exceed these numbers from the learner's code, in case one of them is a limit."""
+        for name, reach in self.scalable.items():
+            if reachable := [limit for limit in limits if limit in reach]:
+                yield list(getattr(self, name)(max(reachable) + OVERSHOOT))
+        if max(limits, default=0) >= LONG_LIMIT:
+            yield from self.standstills()
 
     def aim(self) -> Steps:
         """Wait for an interesting moment, often one that an operation has just set in motion."""
