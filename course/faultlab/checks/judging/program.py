@@ -302,7 +302,8 @@ class Program:
         """Whether a line is late only because the machine is busy: it's computing, and has CPU time left."""
         if waited_s >= _SLOWDOWN_MAX * self._limit_s:  # other threads may be what's computing
             return False
-        return not self._paused and not lanes.are_stacks() and waited_s * _COMPUTING_SHARE_MIN < used_s < self._cpu_s
+        cpu_s = self._blocked_s if self._paused else self._cpu_s
+        return not lanes.are_stacks() and waited_s * _COMPUTING_SHARE_MIN < used_s < cpu_s
 
     def _timeout_s(self, limit_s: float | None) -> float:
         return limit_s if limit_s and not self._paused else self._blocked_s

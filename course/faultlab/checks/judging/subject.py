@@ -17,6 +17,7 @@ import queue
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, Protocol
@@ -39,6 +40,9 @@ STEPS_MAX, STEPS_ROOM = 256, 1_000_000
 # A call may wait for a lock just briefly, so it has to be seen there several times.
 _PROBES, _PROBE_S = 3, 0.001
 _CONSTANTS_MAX = 100
+# For `LocalChannel`: a shorter timeout is only a poll, and between these shares of a CPU, code counts as starved.
+_POLL_MAX_S, _WAITS_MAX = 0.5, 8
+_BLOCKED_SHARE, _FULL_SHARE = 0.05, 0.9
 
 
 class SubjectLost(host.Abort):
@@ -164,10 +168,15 @@ class LocalChannel:
         self._servant.handle(message)
 
     def receive(self, timeout_s: float) -> Message | None:
-        try:
-            return self._inbox.get(timeout=timeout_s)
-        except queue.Empty:
-            return None
+        """Wait longer for code that's computing on a busy machine, until it has had `timeout_s` of CPU time."""
+        started_cpu_s = time.process_time()
+        for waits in range(1, _WAITS_MAX + 1):
+            with suppress(queue.Empty):
+                return self._inbox.get(timeout=timeout_s)
+            used = (time.process_time() - started_cpu_s) / max(timeout_s, _PROBE_S)
+            if timeout_s < _POLL_MAX_S or lanes.are_stacks() or not waits * _BLOCKED_SHARE < used < _FULL_SHARE:
+                break
+        return None
 
 
 class Pending:

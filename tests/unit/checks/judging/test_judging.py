@@ -1,8 +1,10 @@
 """The machinery of the checks, shown on a small topic: a counter that must stop at its limit."""
 
 import collections
+import queue
 import sys
 import threading
+from types import SimpleNamespace
 from typing import NamedTuple
 
 import pytest
@@ -457,3 +459,19 @@ def test_a_notebook_that_checks_again_and_again_collects_no_threads(monkeypatch)
     for lane in mine:
         lane.join(10)
     assert not mine & lanes()
+
+
+@pytest.mark.parametrize(("share", "waits"), [(0.0, 1), (0.25, 4), (0.06, 8), (1.0, 1)])
+def test_a_local_timeout_stretches_only_for_code_that_is_short_of_a_cpu(share, waits, monkeypatch):
+    timeouts = []
+
+    def get(timeout):
+        timeouts.append(timeout)
+        raise queue.Empty
+
+    channel = LocalChannel({})
+    channel._inbox = SimpleNamespace(get=get)
+    clock = SimpleNamespace(process_time=lambda: share * sum(timeouts))
+    monkeypatch.setattr("faultlab.checks.judging.subject.time", clock)
+    assert channel.receive(2.0) is None
+    assert timeouts == [2.0] * waits
