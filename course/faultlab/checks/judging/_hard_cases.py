@@ -13,6 +13,7 @@ from faultlab.i18n import N_, _
 
 Generator = Callable[[random.Random], Iterator[str]]  # yields one or more lines at a time
 NAME_CHARS_MAX = 100
+LIMIT_MARGIN = 10
 EXPLANATIONS = {
     _sharing.CHANGED_ARGUMENT: N_("`{call}` changed an argument that belongs to its caller. Work on a copy."),
     _sharing.CHANGED_EARLIER_ARGUMENT: N_("`{call}` changed an argument that was passed to `{origin}`. Store a copy."),
@@ -33,6 +34,21 @@ class HardCases(NamedTuple):
     generator: str | Generator
     per_batch: int
     revision: int = 1  # the first revision of the contract that covers these cases
+
+
+class Beyond(NamedTuple):
+    """A case that exceeds a number in the learner's code, in case it's a limit, such as `maxlen=10_000`.
+
+    The method `generator` gets a random source and a size. Most solutions have no such number and skip the case. It has
+    to be short, because it isn't shrunk. No contract requires speed at this size, so a timeout isn't a failure."""
+
+    generator: str
+    covered: int = 1_024  # the other cases already exceed this
+    largest: int = 20_000
+
+    def size_for(self, constants: Sequence[int]) -> int | None:
+        limits = [number for number in constants if self.covered < number <= self.largest]
+        return max(limits) + LIMIT_MARGIN if limits else None
 
 
 class Isolation(NamedTuple):

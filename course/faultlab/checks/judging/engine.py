@@ -15,6 +15,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache, partial
+from itertools import chain
 from typing import Any, TypeVar
 
 from faultlab._format import seconds
@@ -26,7 +27,7 @@ from faultlab.checks.judging.evidence import shared
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, RemoteError, SubjectError, SubjectLost
-from faultlab.checks.judging.trial import Trial
+from faultlab.checks.judging.trial import _MINIMIZED, Trial
 from faultlab.i18n import N_, _
 from faultlab.sim import lanes
 from faultlab.sim.lanes import NoLanes
@@ -55,6 +56,10 @@ class _Hard(Original):
     def __init__(self, lines: Iterable[str], batch: int, revision: int = 1) -> None:
         super().__init__(lines)
         self.batch_number, self.revision = batch, revision
+
+
+class _Oversized(_Hard):
+    """A case from `Spec._beyond`. Its size depends on the submission, so the batch doesn't list it."""
 
 
 @dataclass
@@ -227,7 +232,9 @@ class Engine:
             if not required and findings.hangs >= hangs_max:
                 return Report()
             try:
-                report = findings.reports[key] = self._compare(case, self._run(t, case, findings))
+                results = self._run(t, case, findings)
+                is_too_large = isinstance(case, _Oversized) and results[-1].is_stuck
+                report = findings.reports[key] = Report() if is_too_large else self._compare(case, results)
                 self._blame_twin(t, case, report)
                 if findings.hangs and any(EVERY_RULE in violation.rules[:1] for violation in report.violations):
                     findings.hopeless = case
@@ -270,12 +277,13 @@ class Engine:
         blocked_s = max(BLOCKED_S_MIN, 8 * t.subject.settle_s)  # `program.py` splits this into 8 waits
         timeout_s = t.subject.answer_timeout_s
         # A line must time out before the whole request does. After the first hang, it gets a tenth of the time.
-        timeout_fraction = 0.06 if findings.hangs else 0.6
+        is_oversized = isinstance(case, _Oversized)
+        timeout_fraction = 0.06 if findings.hangs else 0.15 if is_oversized else 0.6
         limit_s = timeout_s * self.spec.time_factor * timeout_fraction
         cpu_s = limit_s / t.subject.patience  # A busy machine extends real-time limits, but not CPU time.
         objects = dict(zip(self.spec.objects, t.objects, strict=False))
         t.subject.watch = lambda kind, **what: None  # the call log is built from the results instead
-        t.subject.answer_timeout_s *= self.spec.time_factor
+        t.subject.answer_timeout_s *= self.spec.time_factor * (len(lines) if is_oversized else 1)
         try:
             options = (self.spec.prelude, self.spec.calls_max, limit_s, blocked_s, cpu_s)
             response = t.subject.run_program(lines, objects, *options)
@@ -291,7 +299,7 @@ class Engine:
         # Only this process knows whether it's in a browser. Otherwise the learner's code could opt out of a case.
         if last_error == "NoLanes" and lanes.are_stacks():
             raise NoLanes
-        if last_error == "Stuck":
+        if last_error == "Stuck" and not is_oversized:
             findings.hangs += 1
         return results
 
@@ -372,8 +380,13 @@ class Engine:
         is_program = known is not None or isinstance(case, _Hard) or all(map(self._is_line, case))
         if is_legacy_empty or not is_program:
             return self._judge_released_format(rule, t, case)
-        if isinstance(case, _Hard) and case is not self._first_hard_failure(t, case.batch_number):
-            return None
+        if isinstance(case, _Hard):
+            failure = self._first_hard_failure(t, case.batch_number)
+            if isinstance(failure, _Oversized):
+                case, t.cause = failure, _MINIMIZED
+                t.minimal_case = list(case)
+            elif case is not failure:
+                return None
         is_pasted = isinstance(case, Pasted)
         is_rule_example = case in self.examples[rule]
         if hopeless := findings.hopeless:
@@ -409,9 +422,17 @@ class Engine:
         if batch not in failures:
             failures[batch] = None  # if the batch loses the learner's process, only this check pays
             if not any(self.report(t, example).violations for example in self.visible):
-                failing = (case for case in self._batch(batch) if self.report(t, case).violations)
+                cases = chain(self._batch(batch), self._oversized(t, batch))
+                failing = (case for case in cases if self.report(t, case).violations)
                 failures[batch] = next(failing, None)
         return failures[batch]
+
+    def _oversized(self, t: Trial, batch: int) -> Iterator[_Oversized]:
+        constants = t.subject._constants(t.objects[0]) if self.spec._beyond else []
+        for beyond in self.spec._beyond:
+            if size := beyond.size_for(constants):
+                texts = getattr(self.spec(), beyond.generator)(random.Random(batch), size)
+                yield _Oversized(_case_lines("\n".join(texts)), batch)
 
     def _broken_rules(self, t: Trial) -> set[str]:
         """Return a small set of rules that explains every violation, starting with the visible cases."""

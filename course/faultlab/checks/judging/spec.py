@@ -12,7 +12,7 @@ from typing import Any, ClassVar, NamedTuple, TypeVar
 
 from faultlab._format import seconds as seconds
 from faultlab._format import shorten
-from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging.subject import RemoteError
 from faultlab.checks.judging.templates import Template
 from faultlab.i18n import _
@@ -141,6 +141,7 @@ class Spec:
     # step catch its own mistake when the blame would otherwise go to an earlier step.
     _decisive: ClassVar[Sequence[tuple[str, int]]] = ()
     _hard_cases: ClassVar[Sequence[HardCases]] = ()
+    _beyond: ClassVar[Sequence[Beyond]] = ()  # these run after `_hard_cases`
     _isolation: ClassVar[Isolation | None] = None
     prelude: ClassVar[str] = ""  # Python that defines helpers for the test cases
     waits: ClassVar[Sequence[float]] = ()  # how far a generated case may advance the clock, besides to a boundary

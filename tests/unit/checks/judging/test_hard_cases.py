@@ -6,7 +6,7 @@ import pytest
 
 from faultlab.checks import judging
 from faultlab.checks.judging import Spec, operation, register_spec, registry
-from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 
@@ -36,6 +36,7 @@ class BagSpec(Spec):
     length, cases_per_seed = 8, 1
     _isolation = Isolation("isolated", revision=2, directive=FORBID_SHARING)
     _hard_cases = (HardCases("backlog", per_batch=1),)
+    _beyond = (Beyond("backlog", covered=299, largest=500),)
 
     @operation("bag = Bag({items})", items=[[], [[0]]])
     def new(self, result, items):
@@ -53,9 +54,9 @@ class BagSpec(Spec):
     def count(self, result):
         self.expect("counts", result, len(self.items))
 
-    def backlog(self, rng):
+    def backlog(self, rng, size=300):
         yield "bag = Bag([])"
-        yield from ["bag.add([1])"] * 300
+        yield from ["bag.add([1])"] * size
         yield "bag.count()"
 
 
@@ -133,3 +134,11 @@ def test_hard_cases_add_no_charge_while_an_example_fails():
     found = failures("len(self.items)", "len(self.items) * 2", *SHARING["kept a reference"])
     assert "counts" in found
     assert not any("kept a reference" in verdict.message for verdict in found.values())
+
+
+def test_a_case_exceeds_a_limit_that_appears_in_the_code():
+    assert list(failures("len(self.items)", "min(len(self.items), 400)")) == ["counts"]
+
+
+def test_a_timeout_at_that_size_is_not_a_failure():
+    assert not failures("return len(self.items)", "while len(self.items) > 400: pass\n        return len(self.items)")

@@ -74,6 +74,7 @@ class AuditLine(Spec):
         HardCases("_odd_cards", 1),
         HardCases("_wide_separators", 1, revision=2),
         HardCases("_field_edges", 1, revision=3),
+        HardCases("_mixed_texts", 1),
     )
 
     @operation("audit_line({event})")
@@ -171,3 +172,9 @@ class AuditLine(Spec):
         yield call(**{field: str(rng.randrange(10**7, 10**8)) for field in USUAL})  # no field has a card of its own
         for fields in itertools.pairwise(USUAL):
             yield call(**{field: _random_card(rng) for field in fields})
+
+    def _mixed_texts(self, rng: random.Random) -> Iterator[str]:
+        """Masking a card or removing a line break must leave the rest of its field alone."""
+        for text in (*TEXTS, *_ODD_TEXTS, "password=x token: y CVV 737 exp 12/29"):
+            for other in ("4929-3175 6042-8853", "first\nsecond"):
+                yield call(**{rng.choice(list(USUAL)): f"see {text}; {other}; Re-sent {text}."})

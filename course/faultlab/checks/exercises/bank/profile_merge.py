@@ -186,6 +186,11 @@ def merge_both_ways(one, other):
             if rng.random() < 0.2:
                 one |= _profile(limit=(500, by, rng.choice(TIMES_S)))
             yield self.line("_merge_both_ways", rng, one=one, other=other)
+        # Several ties in one call, with the fields in different orders.
+        for _call in range(4):
+            orders = (rng.sample(list(VALUES), len(VALUES)) for _version in range(2))
+            one, other = (_profile(**{field: (rng.choice(values), "user", 5.0) for field in order}) for order in orders)
+            yield self.line("_merge_both_ways", rng, one=one, other=other)
 
     def _lookalike_ties(self, rng: random.Random) -> Iterator[str]:
         return self._ties(rng, _SAME_AS_TEXT)

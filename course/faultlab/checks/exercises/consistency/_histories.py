@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 
 from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, NAMES, REVISION
 from faultlab.checks.judging import Code, Result, operation
-from faultlab.checks.judging._hard_cases import HardCases
+from faultlab.checks.judging._hard_cases import Beyond, HardCases
 from faultlab.checks.judging.replicas import PRELUDE, Replicated
 from faultlab.i18n import _
 
@@ -90,6 +90,10 @@ class Histories(Replicated):
         HardCases("_mixed_faults", 9),
         HardCases("_look_alikes", 4, REVISION),
         HardCases("_new_processes", 1, REVISION),
+    )
+    _beyond: ClassVar[Sequence[Beyond]] = (
+        Beyond("_more_items", largest=10_000),
+        Beyond("_more_replicas", covered=256, largest=1_024),
     )
 
     def _put(self, replica: str, item: str, amount: int) -> list[str]:
@@ -210,6 +214,16 @@ class Histories(Replicated):
             yield repeat(45, self._new("guest", f"w{wave}n{{i}}x"), *updates, sync("guest", "a"))
         yield from (sync("a", "b"), *self._queries("b", "hot"), *self._cancel("b", "hot"), sync("a", "b"))
         yield from self._end_outage()
+
+    def _more_items(self, rng: random.Random, count: int) -> Lines:
+        yield from map(self._new, "ab", "AB")
+        yield from (repeat(count, self._put("a", "item {i}", 2)[-1]), sync("a", "b"))
+        yield from (repeat(count, *self._cancel("a", "item {i}")), sync("b", "a"), sync("a", "b"))
+
+    def _more_replicas(self, rng: random.Random, count: int) -> Lines:
+        yield from map(self._new, "ab", "AB")
+        yield repeat(count, self._new("guest", "guest{i}x"), *self._put("guest", "hot", 3), sync("guest", "a"))
+        yield from (sync("a", "b"), *self._cancel("b", "hot"), sync("a", "b"), sync("b", "a"))
 
     def _every_race(self, rng: random.Random) -> Lines:
         """Try every pair of concurrent updates, followed by every update that races with canceling them both.

@@ -11,10 +11,10 @@ from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency import cart_tests as cart_tests  # registers its checks
-from faultlab.checks.exercises.consistency._histories import Histories
+from faultlab.checks.exercises.consistency._histories import Histories, Lines, repeat
 from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Code, Result, operation, register_spec
-from faultlab.checks.judging._hard_cases import Isolation
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import PRELUDE, READ, Merge, Update, when
 from faultlab.checks.judging.spec import Rules, equal, show
@@ -61,6 +61,7 @@ class Cart(Histories):
         "size": N_("Rule 9: The state doesn't grow with the number of updates"),
     }
     _isolation: ClassVar[Isolation | None] = Isolation("offline", REVISION, FORBID_SHARING, per_batch=4)
+    _hard_cases: ClassVar[Sequence[HardCases]] = (*Histories._hard_cases, HardCases("_rejected_items", 1))
     opening = "phone.add('milk', 1); phone -> tablet"
     workloads = (
         "100 times phone.add('milk') & phone.set_quantity('milk', 1) & phone.remove('milk')",
@@ -222,6 +223,11 @@ class Cart(Histories):
 
     def _queries(self, replica: str, item: str) -> list[str]:
         return [f"{replica}.conflicts()"]
+
+    def _rejected_items(self, rng: random.Random) -> Lines:
+        yield self._new("a", "A")
+        yield repeat(50, "a.set_quantity('item {i}', -1)", "a.add('item {i}', -1)")
+        yield from self._measure("a")
 
     def expected(self, live: list[Update]) -> dict[str, int]:
         added: dict[str, int] = {}

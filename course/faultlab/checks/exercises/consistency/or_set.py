@@ -1,12 +1,13 @@
 """Checks for the OR-Set (exercise 3.6, task 4). An item is in the set while any of its additions is in effect."""
 
+import random
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
-from faultlab.checks.exercises.consistency._histories import AMOUNTS, Histories
+from faultlab.checks.exercises.consistency._histories import AMOUNTS, Histories, Lines, repeat, sync
 from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Result, operation, register_spec
-from faultlab.checks.judging._hard_cases import Isolation
+from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import READ, Merge, Update, when
 from faultlab.i18n import N_
@@ -36,7 +37,7 @@ class ORSet(Histories):
         "size": N_("Rule 6: The state doesn't grow with the number of updates"),
     }
     _isolation = Isolation("converges", REVISION, FORBID_SHARING, per_batch=4)
-    _hard_cases = tuple(cases for cases in Histories._hard_cases if cases not in AMOUNTS)
+    _hard_cases = (*(cases for cases in Histories._hard_cases if cases not in AMOUNTS), HardCases("_absent_items", 1))
     opening = "a.add('ox'); a.add('emu'); a -> b; a.remove('emu'); a -> b"
     workloads = (
         "150 times a.add('tag {i}') & a.remove('tag {i}')",
@@ -114,6 +115,14 @@ class ORSet(Histories):
 
     def _queries(self, replica: str, item: str) -> list[str]:
         return [f"{replica}.contains({item!r})"]
+
+    def _absent_items(self, rng: random.Random) -> Lines:
+        """An item that isn't in the set takes no space, whichever call mentioned it."""
+        yield from map(self._new, "ab", "AB")
+        yield from (repeat(50, "a.remove('tag {i}')", "a.contains('other {i}')"), *self._measure("a"))
+        yield from (repeat(50, "a.add('tag {i}')"), sync("a", "b"), self.expand("a -> s1"))
+        yield from (repeat(50, "a.remove('tag {i}')"), sync("a", "b"), self.expand("s1 -> a"))
+        yield from self._measure("a", "b")
 
     def expected(self, live: list[Update]) -> set[str]:
         return {update.item for update in live if update.kind == "add"}

@@ -9,7 +9,7 @@ from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency._histories import AMOUNTS, ITEMS, Histories, Lines, Pools, repeat, sync
 from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, REVISION
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
-from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import READ, Update, when
 from faultlab.i18n import N_, _
@@ -123,6 +123,7 @@ class Register(Histories):
         "merges": N_("Rules 5 and 6: Merges and restarts keep exactly the values that weren't overwritten"),
     }
     _isolation = Isolation("merges", REVISION, FORBID_SHARING, per_batch=4)
+    _beyond = (Beyond("_more_replicas", covered=90, largest=1_024),)  # each one adds a sibling
     _guests, _exchanges = 90, 40
     _hard_cases = tuple(cases for cases in Histories._hard_cases if cases not in (*AMOUNTS, ITEMS))
     opening = "a.write('draft', None); ctx1 = copy(a.read()[1]); a -> b"

@@ -7,12 +7,13 @@ specifications aren't registered; `hunt.py` adds each one's batches to the check
 import random
 from collections import deque
 from collections.abc import Iterator, Sequence
-from itertools import zip_longest
+from functools import partial
+from itertools import product, zip_longest
 from typing import Any, ClassVar
 
 from faultlab.checks.exercises.replication.cases import _LAG_TOLERANCE_S, WORKERS, _mismatch, play_tasks
 from faultlab.checks.judging import Code, Result, Schedule, Spec, operation
-from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging._sharing import TWIN
 from faultlab.checks.judging.engine import Engine
 from faultlab.checks.judging.spec import show
@@ -46,6 +47,7 @@ class Repair(Spec):
     examples: ClassVar = {RULE: []}
     _isolation = Isolation(RULE, revision=2, directive="", per_batch=4)
     _hard_cases: ClassVar[Sequence[HardCases]] = (HardCases("generate", 10), HardCases("backlog", 1))
+    _beyond = (Beyond("backlog", largest=10_000),)
     time_factor = 2
 
     def require_same(self, what: str, actual: Any, expected: Any) -> None:
@@ -102,15 +104,15 @@ def redeliver(replica, number):
                 yield self.line(name, rng, number=rng.randint(1, max(1, writes)), **choices)
                 yield from (self.line("read", rng, key=key) for key in keys)
 
-    def backlog(self, rng: random.Random) -> Iterator[str]:
+    def backlog(self, rng: random.Random, many: int = MANY) -> Iterator[str]:
         yield self.line("new", rng)
-        for count in (12, MANY, MANY):
+        for count in (12, many, many):
             yield self.line("write_keys", rng, count=count)
             yield from (self.line("read", rng, key=key) for key in (0, count - 1))
         yield self.line("advance", rng, seconds=1e8)
-        for key in (0, 8, 300, MANY - 1):
+        for key in (0, 8, 300, many - 1):
             yield self.line("write", rng, key=key, value="new")
-            for number in (key + 1, 12 + key + 1, 12 + MANY + key + 1):
+            for number in (key + 1, 12 + key + 1, 12 + many + key + 1):
                 yield self.line("redeliver", rng, number=number)
                 yield self.line("read", rng, key=key)
 
@@ -191,14 +193,27 @@ def flap(client, count):
             for name in [*rng.choices(["write", "down_after"], [3, 1], k=rng.randint(3, 9)), "up", "write", "received"]:
                 yield self.line(name, rng, key=rng.choice(keys), value=rng.choice(values))
 
-    def backlog(self, rng: random.Random) -> Iterator[str]:
+    def backlog(self, rng: random.Random, many: int = MANY) -> Iterator[str]:
         yield self.line("new", rng)
         yield self.line("flap", rng, count=300)
-        for accepted, count in ((0, MANY), (0, MANY), (rng.randint(101, 999), 2)):
+        for accepted, count in ((0, many), (0, many), (rng.randint(101, 999), 2)):
             yield self.line("down_after", rng, count=accepted)
             yield self.line("write_keys", rng, count=count)
         for name in ("up", "write", "received"):
             yield self.line(name, rng, key="end", value=0)
+
+
+def short_run(before: int, finishers: str, between: int, dead: str, after: int, _rng: random.Random) -> Iterator[str]:
+    """The numbers count submissions. In a long run, a later event usually rescues a task that was left waiting."""
+    submits = [("submit", f"t{number}") for number in range(before + between + after)]
+    events = [*submits[:before], *(("finished", worker) for worker in finishers), *submits[before:]]
+    events.insert(len(events) - after, ("died", dead))
+    yield f"controller = TaskController({list(WORKERS)})"
+    yield from (f"event(controller, {kind!r}, {argument!r})" for kind, argument in events)
+    yield "finish_all(controller)"
+
+
+SHORT_RUNS = list(product((2, 3), ("A", "B", "AB"), (0, 1), WORKERS, (0, 1)))
 
 
 class Tasks(Repair):
@@ -211,6 +226,7 @@ class Tasks(Repair):
         HardCases("lost_task", 10),
         HardCases("repeats", 6, revision=2),
         HardCases("lost_repeat", 1, revision=2),
+        *(HardCases(partial(short_run, *run), 1) for run in SHORT_RUNS),
     )
     prelude = f"""
 busy, submitted = set(), 0
@@ -284,9 +300,9 @@ def finish_all(controller):
             yield self.line("event", rng, kind=kind, argument=argument)
         yield self.line("finish_all", rng)
 
-    def backlog(self, rng: random.Random) -> Iterator[str]:
+    def backlog(self, rng: random.Random, many: int = MANY) -> Iterator[str]:
         yield self.line("new", rng)
-        yield self.line("submit_many", rng, count=MANY)
+        yield self.line("submit_many", rng, count=many)
         yield self.line("event", rng, kind="died", argument=rng.choice(WORKERS))
         yield self.line("finish_all", rng)
 
@@ -325,12 +341,12 @@ class Text(Repair):
             yield self.line("finished", rng, part=part, text=texts[part - 1])
         yield from [self.line("result", rng)] * 3
 
-    def backlog(self, rng: random.Random) -> Iterator[str]:
+    def backlog(self, rng: random.Random, many: int = MANY) -> Iterator[str]:
         first, second, third = rng.sample([1, 2, 3], 3)
         yield self.line("new", rng)
         yield self.line("finished", rng, part=first, text="a")
-        yield self.line("finished_often", rng, part=second, text="b", count=MANY)
-        yield self.line("finished", rng, part=third, text="word " * MANY)
+        yield self.line("finished_often", rng, part=second, text="b", count=many)
+        yield self.line("finished", rng, part=third, text="word " * many)
         yield self.line("result", rng)
         yield self.line("finished", rng, part=first, text="a")
         yield self.line("result", rng)
@@ -388,9 +404,9 @@ def replay_many(monitor, count):
                 pending += (name == "wrote") - (name == "replay")
                 yield self.line(name, rng)
 
-    def backlog(self, rng: random.Random) -> Iterator[str]:
+    def backlog(self, rng: random.Random, many: int = MANY) -> Iterator[str]:
         yield self.line("new", rng)
-        for writes, replays in ((MANY, 1), (MANY, 300), (3, MANY), (3, MANY - 295), (3, 1)):
+        for writes, replays in ((many, 1), (many, 300), (3, many), (3, many - 295), (3, 1)):
             for name, count in (("write_each_second", writes), ("replay_many", replays)):
                 yield self.line(name, rng, count=count)
                 yield self.line("lag", rng)

@@ -9,7 +9,7 @@ from typing import Any, ClassVar
 from faultlab._compat import retired_names
 from faultlab._format import first_few, seconds
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
-from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
@@ -67,6 +67,7 @@ class Balancer(Spec):
     time_factor = 2
     _isolation = Isolation("turns", revision=3, per_batch=4)
     _hard_cases = (HardCases("_odd_times", 8), HardCases("_many_workers", 2), HardCases("_backlog", 1))
+    _beyond = (Beyond("_large_pool", covered=len(_NAMES) - 1, largest=256), Beyond("_backlog", largest=10_000))
     prelude = """
 def start_requests(balancer, count, now_s):
     return [balancer.choose(now_s) for _ in range(count)]
@@ -167,19 +168,26 @@ def finish_requests(balancer, count, worker, now_s, ok):
         for now_s in (2, 12):
             yield self.line("_start", rng, count=2 * len(workers), now_s=now_s)
 
-    def _backlog(self, rng: random.Random) -> Iterator[str]:
+    def _large_pool(self, rng: random.Random, size: int) -> Iterator[str]:
+        workers = [f"w{number}" for number in range(size)]
+        yield self.line("new", rng, workers=workers)
+        yield self.line("_start", rng, count=2 * size, now_s=0)
+        yield self.line("_finish", rng, count=1, worker=workers[-1], now_s=1, ok=True)
+        yield self.line("_start", rng, count=2, now_s=1)
+
+    def _backlog(self, rng: random.Random, many: int = _MANY) -> Iterator[str]:
         """Build up long queues, and then probe each rule where a miscount can't pass for a tie."""
         one, other = rng.sample("AB", 2)
         yield self.line("new", rng, workers=[one, other])
-        yield from [self.line("_start", rng, count=_MANY // 2, now_s=0)] * 4
+        yield from [self.line("_start", rng, count=math.ceil(many / 2), now_s=0)] * 4
         day_s = 90_000
         # How many requests finish, where, and how; and how many start afterward, and when.
         for finished, worker, ok, started, now_s in (
             (2, other, True, 4, day_s),
             (300, one, True, 302, day_s),
-            (_MANY, one, False, 0, day_s),
+            (many, one, False, 0, day_s),
             (2, other, True, 4, day_s + 9),
-            (_MANY - 2, other, True, 4, day_s + 11),
+            (many - 2, other, True, 4, day_s + 11),
         ):
             yield self.line("_finish", rng, count=finished, worker=worker, now_s=now_s, ok=ok)
             yield self.line("_start", rng, count=started, now_s=now_s)

@@ -3,13 +3,13 @@
 import ast
 import random
 from collections.abc import Iterator, Sequence
-from itertools import zip_longest
+from itertools import product, zip_longest
 from typing import Any, ClassVar
 
 from faultlab._compat import retired_names
 from faultlab._format import first_few
 from faultlab.checks.judging import Code, Raises, Result, Spec, operation, register_spec
-from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
 
@@ -84,7 +84,10 @@ class MapReduce(Spec):
         HardCases("_edges", 1, revision=2),
         HardCases("_large_job", 1),
         HardCases("_many_deaths", 1),
+        HardCases("_one_off_errors", 1, revision=2),
+        HardCases("_long_parts", 1),
     )
+    _beyond = (Beyond("_long_parts", largest=10_000),)
 
     @operation(_CALL, shrink=["parts", "dies_after"], can_raise=True)
     def run(self, result: Result, parts: list[str], workers: int, dies_after: dict[int, int]) -> None:
@@ -123,6 +126,15 @@ class MapReduce(Spec):
         self.assume(not isinstance(error, ConnectionError))
         why = _("Only ConnectionError means that a worker has died.")
         self.expect("death", result, Raises(type(error).__name__), why, what="map_reduce")
+
+    @operation("map_reduce(['a', 'b'], 3, stub('ask', {first}, {error}, []), reduce)", can_raise=True)
+    def _run_with_later_bug(self, result: Result, first: object, error: BaseException) -> None:
+        self.assume(first == [] or isinstance(first, ConnectionError))
+        self._run_with_bug(result, error)
+
+    @operation(_CALL.replace("{parts}", "['to ' * {count} + 'be', 'or not']"), can_raise=True)
+    def _run_long_part(self, result: Result, count: int, workers: int, dies_after: dict[int, int]) -> None:
+        self.run(result, ["to " * count + "be", "or not"], workers, dies_after)
 
     def _judge(
         self, result: Result, pairs: list[tuple[Any, Any]], workers: int, dies_after: dict[int, int], why: str
@@ -190,8 +202,17 @@ class MapReduce(Spec):
     def _edges(self, rng: random.Random) -> Iterator[str]:
         yield call([], 0, {})
         yield call(["a"], 0, {})
+        yield call([""], 0, {})
         for error in ("ValueError()", "TimeoutError()", "KeyboardInterrupt()"):
             yield self.line("_run_with_bug", rng, error=Code(error))
+
+    def _one_off_errors(self, rng: random.Random) -> Iterator[str]:
+        """A retry would hide these errors, and so would a handler that's meant for the controller's own."""
+        for first, name in product(("[]", "ConnectionError()"), ("Value", "Timeout", "OS", "Runtime", "Index", "Key")):
+            yield self.line("_run_with_later_bug", rng, first=Code(first), error=Code(f"{name}Error()"))
+
+    def _long_parts(self, rng: random.Random, words: int = _MANY) -> Iterator[str]:
+        yield self.line("_run_long_part", rng, count=words, workers=2, dies_after={})
 
     def _large_job(self, rng: random.Random) -> Iterator[str]:
         yield self.line("_run_numbers", rng, count=_MANY, workers=2, dies_after={})

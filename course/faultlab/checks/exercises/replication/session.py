@@ -11,7 +11,7 @@ from typing import ClassVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, Spec, operation, register_spec
-from faultlab.checks.judging._hard_cases import HardCases, Isolation
+from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.i18n import N_, _
 
 __getattr__ = retired_names(__name__)
@@ -70,6 +70,7 @@ class Session(Spec):
         HardCases("_long_session", 1),
         HardCases("_moving_replicas", 12),
     )
+    _beyond = (Beyond("_long_session", largest=100_000),)
 
     @operation("session = Session()")
     def new(self, result: Result) -> None:
@@ -138,15 +139,15 @@ class Session(Spec):
         for eligible in (count - 1, rng.randrange(count)):
             yield self.line("choose", rng, replicas={f"r{n}": (1, 6 + (n == eligible)) for n in range(count)})
 
-    def _long_session(self, rng: random.Random) -> Iterator[str]:
+    def _long_session(self, rng: random.Random, many: int = _MANY) -> Iterator[str]:
         """Neither many reloads nor many late calls may make the session forget its position."""
         for method in ("wrote", "read"):
             yield self.line("new", rng)
             yield self.line(method, rng, position=(2, 5))
             for index in (4, 5, 4):
-                yield self.line("_choose_many", rng, replicas={"B": (2, index)}, count=_MANY)
-            for epoch, index in ((1, 4), (2, _MANY - 2)):
-                yield self.line(f"_{method}_many", rng, epoch=epoch, stop=_MANY)
+                yield self.line("_choose_many", rng, replicas={"B": (2, index)}, count=many)
+            for epoch, index in ((1, 4), (2, many - 2)):
+                yield self.line(f"_{method}_many", rng, epoch=epoch, stop=many)
                 yield self.line("choose", rng, replicas={"B": (2, index)})
 
     def _moving_replicas(self, rng: random.Random) -> Iterator[str]:

@@ -59,6 +59,11 @@ def busy_service(rng: random.Random) -> Iterator[str]:
     yield new() + FAIL * 4 + crowd + FAIL + crowd + wait(29) + OK + wait(1) + OK
 
 
+def long_history(calls: int) -> Iterator[str]:
+    yield new("failure_threshold=2") + FAIL + _traffic(".", calls) + FAIL + _traffic(".", calls)
+    yield new(f"failure_threshold={calls}") + _traffic("x", calls - 1) + FAIL
+
+
 def long_life(rng: random.Random) -> Iterator[str]:
     trickle = _traffic("x", rng.randint(260, 300), every_s=2.5) + FAIL
     outage = _traffic("x", rng.randint(260, 300), every_s=30) + wait(29) + OK + wait(1) + OK
@@ -91,8 +96,10 @@ def odd_outcomes(rng: random.Random) -> Iterator[str]:
     calls = [call(outcome) for outcome in (*_odd_outcomes.ERRORS, *_odd_outcomes.INTERRUPTS, *statuses)]
     calls += [f"breaker.call(spy('request', lambda: {name})) is {name}\n" for name in _odd_outcomes.RESULTS]
     calls.append("breaker.call(spy('request', get_ident)) == get_ident()\n")
+    calls += [call(f"HTTPError({status}, 3600)") for status in (429, 503)]  # Retry-After doesn't concern a breaker
     for one in calls:
         yield new("failure_threshold=2") + FAIL + one + FAIL + wait(45) + one + OK
+    yield new("failure_threshold=1") + "message_after(breaker.call, TimeoutError('no reply'))"
 
 
 def overlapping(rng: random.Random) -> Iterator[str]:

@@ -32,6 +32,10 @@ PRELUDE = """
 from types import SimpleNamespace
 an_exception, a_503_response = TimeoutError(), SimpleNamespace(status=503, status_code=503, retry_after_s=5)
 a_function, an_iterator, a_list = lambda: None, (n for n in [1]), [[]]
+def message_after(call, error):
+    def fail(): raise error
+    try: call(fail)
+    except Exception as raised: return str(raised)
 """
 
 

@@ -72,6 +72,8 @@ def odd_outcomes(rng: random.Random) -> Iterator[str]:
     yield new(attempts_max=3)
     for interrupt in _odd_outcomes.INTERRUPTS:
         yield call(interrupt, OK) + call(TIMEOUT, interrupt, OK) + DOWN
+    for retry in (new(attempts_max=2), new(deadline_s=0.5), new(permanent="TimeoutError")):  # each reason to give up
+        yield retry + "message_after(retry.call, TimeoutError('no reply'))"
 
 
 def nested(rng: random.Random) -> Iterator[str]:

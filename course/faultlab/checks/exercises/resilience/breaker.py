@@ -17,7 +17,7 @@ from faultlab._compat import retired_names
 from faultlab._format import seconds
 from faultlab.checks.exercises.resilience import _breaker_cases, _odd_outcomes, breaker_examples, breaker_live
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Schedule, Spec, operation, register, register_spec
-from faultlab.checks.judging._hard_cases import Isolation
+from faultlab.checks.judging._hard_cases import Beyond, Isolation
 from faultlab.checks.judging.spec import TICK_S
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.i18n import N_, _
@@ -83,6 +83,7 @@ class Breaker(Spec):
     _decisive = (*product(["threshold"], (2, 3, 4)), ("window", 3), ("recovery", 1), *product(["probes"], (3, 4, 5, 6)))
     _added_in: ClassVar = dict.fromkeys([*_decisive, ("failures", 17), ("late", 5)], 2)
     _hard_cases = _breaker_cases.HARD_CASES
+    _beyond = (Beyond("_long_history", largest=10_000),)
     _isolation = Isolation("settings", revision=1, directive="", per_batch=3)
     prelude = _breaker_cases.PRELUDE + _odd_outcomes.PRELUDE
     waits = (TICK_S, 0.25, 1, 3, 7, 45, 4000)
@@ -155,6 +156,12 @@ class Breaker(Spec):
     @operation("breaker.call(spy('request', get_ident)) == get_ident()", then=STATE, can_raise=True)
     def _compare_threads(self, result: Result) -> None:
         self.call(result, outcome=True, timing={})
+
+    @operation("message_after(breaker.call, {error})")
+    def _read_message(self, result: Result, error: Exception) -> None:
+        self.assume(self.state == CLOSED)
+        self._simulate_nested("x" if is_failure(error) else ".")
+        self.expect("answers", result, str(error))
 
     @operation("traffic(breaker, {pattern}, times={times}, every_s={every_s})", then=STATE, can_raise=True)
     def _traffic(self, result: Result, pattern: str, times: int, every_s: float) -> None:
@@ -391,7 +398,7 @@ class Breaker(Spec):
         outcome = str(result) if result.error or is_call else ""
         if result.line.startswith("begin") and result.calls:
             outcome = _("request running")
-        if result.then is None:  # a twin's line
+        if result.then is None:  # a twin's line, or `message_after`
             return outcome
         state = result.then.value if result.then.value in (CLOSED, OPEN, HALF_OPEN) else f"state {result.then}"
         return "; ".join(filter(None, [outcome, state]))
@@ -400,6 +407,9 @@ class Breaker(Spec):
         if self.state == OPEN:
             return [self.opened_s + self.settings["recovery_time_s"]]
         return [request.at_s + self.settings["window_s"] for request in self.history if request.failed]
+
+    def _long_history(self, rng: random.Random, calls: int) -> Iterator[str]:
+        return _breaker_cases.long_history(calls)
 
     def generate(self, rng: random.Random) -> Iterator[str]:
         # Each feature has a probability per step, or is off for the whole case, which keeps a failure's cause clear.

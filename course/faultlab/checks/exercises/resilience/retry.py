@@ -188,6 +188,12 @@ class Retries(Bucket):
     def _return_object(self, result: Result, name: str) -> None:
         self.call(result, script=[True], timing={})
 
+    @operation("message_after(retry.call, {error})", then="clock()")
+    def _read_message(self, result: Result, error: Exception) -> None:
+        self.assume(not self.has_budget and isinstance(result.then.value, float))
+        self.now = result.then.value
+        self.expect("last_error", result, str(error))
+
     def _require_unblocked(self, result: Result) -> None:
         if result.is_stuck:
             rule = "budget" if self.has_budget else "attempts"
