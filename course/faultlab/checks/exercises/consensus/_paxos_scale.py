@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from itertools import permutations, product
 from random import Random
 
-from faultlab.checks.exercises.consensus._scale import BOUNDARIES, Case, Suite
+from faultlab.checks.exercises.consensus._scale import BOUNDARIES, SMALL, Case, Suite
 from faultlab.checks.judging._swarm.lines import line
 from faultlab.i18n import N_
 from faultlab.models.paxos import NO_BALLOT, Ballot
@@ -49,6 +49,21 @@ def responses(acceptors, ballots, clients):
         one.receive(acceptor, "accepted", ballot, "mine")
         counts.append(list(one.effects(REPLY).values()).count("mine"))
     return counts
+
+def messages_until_response(acceptances):
+    one, ballots = ProposerDriver(3, 1), {}
+    for age, voters in (("old", ("a2", "a3")), ("current", ("a1", "a2"))):
+        if ballots:
+            one.fire("retry")
+        ballots[age] = one.ballot()
+        if not ballots[age][0]:
+            raise Untestable
+        for acceptor in voters:
+            one.receive(acceptor, "promise", ballots[age], (0, ""), None)
+    for count, (acceptor, age) in enumerate(acceptances, 1):
+        one.receive(acceptor, "accepted", ballots[age], "mine")
+        if one.effects(REPLY):
+            return count
 
 def is_round_new(ballots, restarts):
     one = ProposerDriver(3, ballots)
@@ -110,6 +125,19 @@ def _responses(_rng: Random) -> Iterator[Case]:
         yield Case(
             sum(details.values()), line("responses", **details), [0] * (acceptors // 2) + [clients], text, details
         )
+    yield from _late_acceptances()
+
+
+def _late_acceptances() -> Iterator[Case]:
+    text = N_(
+        "Rule 7: p3 proposed the same value to 3 acceptors in an old ballot and in its current one. Then it got "
+        "these `accepted` messages: {acceptances}. After how many of them did it respond?"
+    )
+    for earlier in product([("a1", "current"), ("a3", "old")], repeat=3):
+        acceptances = [*earlier, ("a2", "current")]
+        if ("a1", "current") in earlier:
+            call = line("messages_until_response", acceptances)
+            yield Case(SMALL, call, len(acceptances), text, {"acceptances": acceptances})
 
 
 def _restarts(_rng: Random) -> Iterator[Case]:
@@ -123,11 +151,14 @@ def _restarts(_rng: Random) -> Iterator[Case]:
 
 
 def _outages(_rng: Random) -> Iterator[Case]:
+    return map(_outage, (101, 130, 257, 1_100, 5_100))
+
+
+def _outage(ballots: int) -> Case:
     text = N_(
         "Rule 8: No acceptor responds to p3. Does it start ballot number {n}, with a retry delay of 1.6 to 3.2 s?"
     )
-    for ballots in (101, 130, 257, 1_100, 5_100):
-        yield Case(ballots, line("outage", ballots), (True, True), text, {"n": ballots})
+    return Case(ballots, line("outage", ballots), (True, True), text, {"n": ballots})
 
 
 STEP_1 = ("paxos.adopt", "paxos.answer")
@@ -137,5 +168,5 @@ SUITES = {
     "paxos.adopt": Suite(PRELUDE, _proposals, STEP_1, ("raft", 3)),
     "paxos.answer": Suite(PRELUDE, _responses, STEP_1, ("raft", 3)),
     "paxos.ballots": Suite(PRELUDE, _restarts, STEP_2, ("raft", 3)),
-    "paxos.retry": Suite(PRELUDE, _outages, STEP_2, ("paxos", 2)),
+    "paxos.retry": Suite(PRELUDE, _outages, STEP_2, ("paxos", 2), _outage),
 }

@@ -5,7 +5,7 @@ from itertools import groupby, pairwise, product
 from random import Random
 
 from faultlab.checks.exercises.consensus._prerequisites import through_raft_step
-from faultlab.checks.exercises.consensus._scale import BOUNDARIES, Case, Suite
+from faultlab.checks.exercises.consensus._scale import BOUNDARIES, SMALL, Case, Suite
 from faultlab.checks.exercises.consensus.raft_diagnosis import _StateMachine
 from faultlab.checks.judging._swarm.lines import line
 from faultlab.i18n import N_, _
@@ -80,6 +80,14 @@ def quorum(size, term, wins):
     one.campaign(one.peers[::-1][: size // 2 - 1])
     return one.campaign(one.peers)
 
+def is_elected(responses):
+    one = RaftDriver(5)
+    for _term in range(3):
+        one.fire("election")
+    for voter, term, granted in responses:
+        one.receive(voter, "vote", term, granted)
+    return one.node.role == "leader"
+
 def outage(timeouts):
     one = RaftDriver()
     for _timeout in range(timeouts):
@@ -114,8 +122,14 @@ def merged(lost, old, old_term, committed, new, term, prev):
     one.start()
     return in_memory, one.runs()
 
-def commits(size, lost, old, committed, term, own, responses):
+def commits(size, lost, old, committed, term, own, responses, inherited):
     one = RaftDriver(size)
+    if inherited:
+        one.follow(1, entries([(1, inherited)]))
+        one.follow(2)
+        one.campaign(one.peers[::-1])
+        for peer in one.peers[::-1][: size // 2]:
+            one.acknowledge(peer, inherited)
     if lost:
         one.campaign(one.peers)
         one.write(lost)
@@ -172,6 +186,17 @@ def _quorums(_rng: Random) -> Iterator[Case]:
     for size, (term, wins) in [*product(range(2, 12), histories), (5, (1, 130))]:
         details = {"size": size, "term": term, "wins": wins}
         yield Case(size + term + wins, line("quorum", **details), size // 2 + 1, text, details)
+    yield from _mixed_votes()
+
+
+def _mixed_votes() -> Iterator[Case]:
+    text = N_(
+        "Counting: n1 is a candidate in term 3, in a cluster of 5. As (voter, term, granted), it got {responses}. "
+        "A voter rejects a late request from an earlier term even if it grants the current one. Is n1 the leader?"
+    )
+    for votes in product(product((2, 3), (True, False)), repeat=2):
+        responses = [*(("n2", *vote) for vote in votes), ("n3", 3, True)]
+        yield Case(SMALL, line("is_elected", responses), (3, True) in votes, text, {"responses": responses})
 
 
 def _outages(_rng: Random) -> Iterator[Case]:
@@ -208,7 +233,9 @@ def _comparisons(rng: Random) -> Iterator[Case]:
         term = max(own[0], theirs[0]) + rng.choice([1, 2, 50])
         committed = rng.choice([0, min(own[1], theirs[1])]) if own[0] >= theirs[0] else 0
         details = {"own": own, "theirs": theirs, "term": term, "committed": committed}
-        for lost in [[], [(term - 3, 12)]] if term - 3 > max(own[0], theirs[0]) else [[]]:
+        for lost in (
+            [[], [(term - 3, 12)], [(term - 3, min(own[1], 10))]] if term - 3 > max(own[0], theirs[0]) else [[]]
+        ):
             call = line("votes", lost, [own], committed, term, theirs[1], theirs[0])
             yield Case(sum(own) + sum(theirs), call, theirs >= own, text, details, _overwritten(lost))
 
@@ -260,15 +287,22 @@ def _commits(rng: Random) -> Iterator[Case]:
         yield _commit(5, 0, [2] * (edge - 2), 0, 2, [("n2", edge - 1), ("n3", edge), ("n2", edge)])
     yield _commit(3, 0, [], 0, LONG, [("n2", 1), ("n2", LONG)])
     yield _commit(3, 0, [2] * LONG, 0, 1, [("n2", LONG), ("n2", LONG + 1)])
+    # In Figure 8, a quorum stores entries that are later overwritten, so even the quorum's index can go back.
+    for size, inherited, kept, own, is_gradual in product((3, 5), (2, 3), (1, 2), (1, 2), (False, True)):
+        indexes = [kept] * is_gradual + [kept + own]
+        responses = [(peer, index) for index in indexes for peer in PEERS[: size // 2]]
+        yield _commit(size, 0, [2] * kept, 0, own, responses, inherited)
 
 
-def _commit(size: int, lost: int, old: Terms, committed: int, own: int, responses: list[tuple[str, int]]) -> Case:
+def _commit(
+    size: int, lost: int, old: Terms, committed: int, own: int, responses: list[tuple[str, int]], inherited: int = 0
+) -> Case:
     text = N_(
         "Commit: n1 leads a cluster of {size} in term {term}. In runs of (term, number of entries), its log is {log}, "
         "and its `commit_index` is {committed}. "
         "Its peers report these match indexes: {responses}. What's its `commit_index` after each one?"
     )
-    term = max([1, *old]) + 1
+    term = 5 if inherited else max([1, *old]) + 1
     stored = dict.fromkeys(PEERS[: size - 1], 0) | {"n1": len(old) + own}
     expected = []
     for peer, index in responses:
@@ -276,10 +310,18 @@ def _commit(size: int, lost: int, old: Terms, committed: int, own: int, response
         quorum_index = sorted(stored.values(), reverse=True)[size // 2]
         expected.append(quorum_index if quorum_index > len(old) else committed)
     details = {"size": size, "lost": lost, "committed": committed, "term": term, "responses": responses}
-    call = line("commits", old=_runs(old), own=own, **details)
+    call = line("commits", old=_runs(old), own=own, inherited=inherited, **details)
     details["log"] = _runs(old + [term] * own)
     history = _("Earlier, n1 led term 1 and reached index {index}, but only a minority stored that log.", index=lost)
-    return Case(size + lost + len(old) + own + term, call, expected, text, details, history if lost else "")
+    if inherited:
+        history = _(
+            "Earlier, n1 led term 3, and a quorum stored its entries from term 1 through index {index}. They were "
+            "never committed, and the next leader overwrote them.",
+            index=inherited,
+        )
+    return Case(
+        size + lost + len(old) + own + term, call, expected, text, details, history if lost or inherited else ""
+    )
 
 
 def _sessions(rng: Random) -> Iterator[Case]:
@@ -313,12 +355,16 @@ def _sessions(rng: Random) -> Iterator[Case]:
         yield _session([("ann.1", 1, count, lock)])
     for failovers in (1, 12, 130):
         yield _session([first, first], failovers)
-    for count in (5, 12, 130, 4_200):
-        yield _session([first, ("client{}.1", 1, count, read), first])
+    yield from map(_many_clients, (5, 12, 130, 4_200))
     # Another node rejected the delayed request, so the client moved on before it first reached the log.
-    for earlier, delayed, latest in (([], 1, 2), ([first], 2, 3), ([first], 9, 10)):
-        newer, older = ("ann.{}", latest, latest, ("write", "x", "new")), ("ann.{}", delayed, delayed, unlock)
+    for earlier, delayed, latest, key in (([], 1, 2, "x"), ([first], 2, 3, "y"), ([first], 9, 10, "x")):
+        newer, older = ("ann.{}", latest, latest, ("write", key, "new")), ("ann.{}", delayed, delayed, unlock)
         yield _session([*earlier, newer, older, ("bob.{}", 1, 1, read)])._replace(revision=SESSIONS_REVISION)
+
+
+def _many_clients(count: int) -> Case:
+    lock = ("ann.{}", 1, 1, ("cas", "x", None, "ann"))
+    return _session([lock, ("client{}.1", 1, count, ("read", "x")), lock])
 
 
 def _session(parts: list[Requests], failovers: int = 0) -> Case:
@@ -341,7 +387,7 @@ def _session(parts: list[Requests], failovers: int = 0) -> Case:
 
 # Copies before revision 3 don't all provide the message handlers, or allow every cluster size.
 SUITES = {
-    check: Suite(PRELUDE, cases, through_raft_step(step), ("raft", 3))
+    check: Suite(PRELUDE, cases, through_raft_step(step), ("raft", 3), _many_clients if cases is _sessions else None)
     for check, cases, step in (
         ("raft.election_safety", _quorums, 2),
         ("raft.split_vote", _outages, 2),

@@ -9,7 +9,7 @@ from faultlab.checks.exercises.consensus import _prerequisites, _raft_timers, ra
 from faultlab.checks.exercises.consensus import raft_decisions as decisions
 from faultlab.checks.exercises.consensus._monitored import last_handler
 from faultlab.checks.exercises.consensus._raft_workload import NEWEST_LEADER, RaftWorkload
-from faultlab.checks.exercises.consensus.paxos_rules import Handled
+from faultlab.checks.exercises.consensus.paxos_rules import ROUNDING_S, Handled
 from faultlab.checks.exercises.consensus.raft_decisions import Breaches, Fields
 from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import COUNT_MAX, Inconclusive
@@ -18,13 +18,16 @@ from faultlab.checks.judging._swarm.simulation import ERROR, Call, Simulation, V
 from faultlab.checks.judging.runs import Nodes
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import N_, _
+from faultlab.i18n import number as format_number
 from faultlab.models.raft import FOLLOWER, LEADER
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import NodeView
 
 ROUND_TRIP_S = 0.021
-# The contract allows 2 s, but a streak of split votes can make correct nodes miss that once in many runs.
+# The contract allows 2 s, but a streak of split votes can make correct nodes miss that once in many runs. So the
+# deadline is generous, and `_check_timeout` catches a node that waits too long before an election.
 RECOVERY_S = 6
+TIMEOUT_S = (0.15, 0.3)
 
 
 def _is_settled_vote(handler: Handled, state: Fields) -> bool:
@@ -159,6 +162,15 @@ class RaftSimulation(Simulation):
         self._check_committed(node, after)
         for _at, request, result in handler.answers:
             self._check_response(node, request, result)
+        if after["role"] != LEADER:
+            self._check_timeout(handler)
+
+    def _check_timeout(self, handler: Handled) -> None:
+        wait_s = handler.waits_s.get("election", 0)
+        if wait_s > max(TIMEOUT_S) + ROUNDING_S:
+            text = N_("{node} set its election timer to {wait} s. Expected {least} to {most} s.")
+            least, most = (format_number(limit_s, 2) for limit_s in TIMEOUT_S)
+            self.fail("timeout", _(text, node=handler.node, wait=format_number(wait_s, 3), least=least, most=most))
 
     def _read_state(self, node: str) -> Fields:
         view = self.reader._read(NodeView(node, self.world.fields(node), self.world.disk(node), True))

@@ -14,6 +14,8 @@ from faultlab._format import shorten
 from faultlab.checks.exercises.consensus import _prerequisites, _probes
 from faultlab.checks.judging import Schedule, Trial
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._swarm import limits
+from faultlab.checks.judging._swarm.workload import OVERSHOOT
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.i18n import _
 from faultlab.sim.plain import Plain
@@ -23,6 +25,7 @@ SMALL = 30
 Generate = Callable[[Random], Schedule]
 # Where text order, packed numbers, small-integer identity, and recursion stop working.
 BOUNDARIES = (10, 100, 257, 1000)
+LIMITS = range(1_000, 20_001)  # the usual cases exceed a smaller limit, and a larger one takes too long to reach
 DRIVER = """
 from faultlab.sim.node import REPLY, SEND, TIMER, Context, fired
 
@@ -78,6 +81,7 @@ class Suite:
     cases: Callable[[Random], Iterable[Case]]
     prerequisites: Sequence[str]
     contract: tuple[str, int]  # the task and revision of the first copies that these cases apply to
+    beyond: Callable[[int], Case] | None = None  # makes a case of this size, to exceed a number in the learner's code
 
 
 def extend(name: str, suite: Suite, fallback: Generate | None = None) -> None:
@@ -120,6 +124,8 @@ def _run_suite(suite: Suite, t: Trial, rng: Random) -> None:
         return
     task, _revision = suite.contract
     cases = [case for case in suite.cases(rng) if applies(t, task, case.revision)]
+    if suite.beyond and (reachable := [limit for limit in limits.candidates(t) if limit in LIMITS]):
+        cases.append(suite.beyond(max(reachable) + OVERSHOOT))
     cases.sort(key=lambda case: case.size)
     for case, result in _results(t, cases, prelude):
         t.subject._tally["cases"] += 1

@@ -28,6 +28,9 @@ RANDOM_KEY, RANDOM_ACCOUNT, RANDOM_PAYEE = ("".join(Random(seed).choices(ascii_l
 STATEMENT, STATUS = 'statement("alice")', 'payment_status("b1")'
 OTHER_BILL = 'pay_bill("b2", "alice", "water", 2000)'
 LARGE_BILL = 'pay_bill("b3", "alice", "gas", 8000)'
+# Unlike the other customers, she sorts after the bank's accounts, so locking in name order takes her lock last.
+ZOE = 'account("zoe", balance=10000)'
+ZOES_BILL = 'pay_bill("b3", "zoe", "gas", 1000)'
 INVALID_AMOUNTS = (0, -1, 12.5, 100.0, "100", None, 20000.0)
 REJECTED_RETRY = [ALICE, LOST, SPEND, BILL]
 CONDITIONS = ("amount > 0", "amount < 0", "key = 't1'", "key <> 't1'")
@@ -79,6 +82,7 @@ COMBINATIONS: dict[str, list[list[str]]] = {
             'race(transfer("w1", "zoe", "cash", 1), transfer("w2", "zoe", "processor", 3))',
         ]
     ],
+    "lost_update": [[ALICE, ZOE, f'race({SPEND}, transfer("w2", "zoe", "cash", 1))', 'statement("cash")']],
     "deadlock": [[*VALIDATION, *HISTORY]],
     "outbox": [
         [
@@ -118,6 +122,14 @@ COMBINATIONS: dict[str, list[list[str]]] = {
     "outbox_crash": [
         [ALICE, PENDING, DECLINES, *[f"crash({RELAY}, after={n})" for n in (1, 2, 3, 4) for _time in range(4)], RELAY]
     ],
+    # A call that handles several payments may still hold the first one's locks when it starts on the second.
+    "relay_race": [
+        [
+            *(ALICE, ZOE, 'pending("b1", "zoe", "gas", 3000)', OTHER_PENDING, DECLINES, 'processor_declines("b2")'),
+            f'race({RELAY}, pay_bill("b3", "alice", "gas", 1000))',
+        ],
+        [ZOE, 'pending("b1", "zoe", "gas", 3000)', DECLINES, f"race({RELAY}, {ZOES_BILL})"],
+    ],
     "reconcile": [
         [
             *(ALICE, RECONCILE, OTHER_LOST, RECONCILE, DEPOSIT, LOST, STATUS, DOWN, RECONCILE),
@@ -138,5 +150,10 @@ COMBINATIONS: dict[str, list[list[str]]] = {
     "reconcile_race": [
         [*REJECTED_RETRY, f"race({RECONCILE}, {RECONCILE})", BILL],
         [ALICE, LOST, SPEND, f"race({RECONCILE}, {BILL})", BILL],
+        [
+            ZOE,
+            *(_line("processor_has", key, "zoe", "gas", 1000, "paid") for key in ("b2", "b3")),
+            f"race({RECONCILE}, {ZOES_BILL})",
+        ],
     ],
 }
