@@ -23,7 +23,8 @@ class StaysOpenAfterRestart(PaymentBreaker):
 
 class FailsOnLargeBacklog(PaymentBreaker):
     def tick(self, now_s):
-        assert len(self.waiting) < 20
+        if len(self.waiting) >= 20:
+            raise OverflowError
         return super().tick(now_s)
 
 
