@@ -33,8 +33,9 @@ class Controller(Node):
     def on_message(self, ctx, sender, message):
         word, epoch, *position = message
         if epoch == self.epoch:
-            self.silence = []
-            if word == "sealed":
+            if word == "leading":
+                self.silence = []
+            else:
                 self.sealed[sender] = position[0]
                 if not self.leader and len(self.sealed) >= 2:
                     self.leader = sorted(self.sealed, key=self.sealed.get)[-1]

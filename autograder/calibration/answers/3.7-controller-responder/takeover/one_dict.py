@@ -27,7 +27,8 @@ class Controller(Node):
 
     def on_message(self, ctx, sender, message):
         if message[1] == self.s["epoch"]:
-            self.missed = 0
+            if message[0] == "leading" or not self.s["leader"]:
+                self.missed = 0
             if message[0] == "sealed" and not self.s["leader"]:
                 self.s["sealed"][sender] = message[2]
                 if len(self.s["sealed"]) > 1:
