@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from functools import partial
-from itertools import permutations, product
+from itertools import islice, permutations, product
 from typing import ClassVar
 
 from faultlab._format import brief
@@ -12,7 +12,9 @@ from faultlab.checks.exercises.cap._register_swarm import (
     FORGETTING,
     GOING_BACK,
     HOURS_S,
+    MIXED_VALUES,
     NETWORK_FAULTS,
+    ODD_KEYS,
     SLACK_S,
     RegisterSimulation,
     RegisterWorkload,
@@ -67,6 +69,18 @@ class APWorkload(RegisterWorkload):
         lost_write = [line("isolate", "A"), line("write", "A", "x", "new")]
         yield [*start, *lost_write, OUTLAST, line("wait_for", "send")]
         yield [*start, OUTLAST, line("wait_for", "send"), *lost_write]
+        yield list(self.late_relay(["x"], OUTLAST))
+
+    def sweeps(self) -> Iterator[Lines]:
+        yield list(self.late_relay(sum(ODD_KEYS, ()), line("wait", 35.0)))
+
+    def late_relay(self, keys: Sequence[str], meanwhile: str) -> Steps:
+        """C can get these values only from B, which didn't write them and has had no news since."""
+        yield from (line("cluster", 3), line("isolate", "C"))
+        for values in (MIXED_VALUES[1:], MIXED_VALUES):
+            yield from (line("write", "A", key, value) for key, value in zip(keys, values, strict=False))
+        yield from (line("wait", 0.06), line("isolate", "A"), meanwhile)
+        yield from (line("reconnect"), line("isolate", "A"), line("converge"))
 
     def relay(self) -> Steps:
         """Let one peer hear of a write, and then leave it to pass that on."""
@@ -125,6 +139,9 @@ class APCrashWorkload(APWorkload):
 
     def standstills(self) -> Iterator[Lines]:
         return iter(())
+
+    def sweeps(self) -> Iterator[Lines]:
+        yield list(self.late_relay(sum(ODD_KEYS, ()), line("reboot", ALL)))
 
     def lone_restart(self) -> Steps:
         """No peer can remind the node of its stamps, or knows that it has news."""
@@ -268,11 +285,18 @@ class APSimulation(RegisterSimulation):
         for (source, target), key in product(links, keys):
             self._require_at_least(target, key, floors[source, key], CONVERGENCE, _(text, node=source))
 
+    def _disputed_keys(self) -> Iterator[str]:
+        """Yield the keys on which the stores differ. A sample would miss one that's lost at the edge of a page."""
+        first, *others = self.stored.values()
+        for key in dict.fromkeys(call.payload[1] for call in self.calls.values()):
+            if any(entries.get(key) != first.get(key) for entries in others):
+                yield key
+
     def require_progress(self) -> None:
         self.converge()
         first, *others = self.world.names
-        for node, key in product(others, self.sample_keys()):
-            value, other_value = (self.model.held[name, key][0].value for name in (first, node))
+        for node, key in product(others, [*self.sample_keys(), *islice(self._disputed_keys(), 1)]):
+            value, other_value = (self._inspect(name, key)[0].value for name in (first, node))
             if not same(value, other_value):
                 text = N_(
                     "The replicas still disagreed {waited} s after the network recovered: for {call}, {node} returned "

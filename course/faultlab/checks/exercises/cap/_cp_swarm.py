@@ -11,6 +11,7 @@ from faultlab.checks.exercises.cap._register_swarm import (
     FORMAT,
     GOING_BACK,
     HOURS_S,
+    MIXED_VALUES,
     NETWORK_FAULTS,
     SLACK_S,
     RegisterSimulation,
@@ -71,6 +72,22 @@ class CPWorkload(RegisterWorkload):
     def standstills(self) -> Iterator[Lines]:
         yield [line("cluster", 3), line("write", "A", "x", "new"), line("wait", 0.035), line("isolate", "A"), OUTLAST]
 
+    def sweeps(self) -> Iterator[Lines]:
+        yield list(self.minority_reads(["A B C", "A C D", "B A C", "B C D", "C A B", "C A D", "C B D"]))
+        yield list(self.minority_reads(["A C D", "B C D"], after_stuck_read=True))
+
+    def minority_reads(self, quorums: Sequence[str], after_stuck_read: bool = False) -> Steps:
+        """A's write reaches only B. The first node of a quorum reads it, and then the three that missed it do."""
+        yield line("cluster", 5)
+        for number, (quorum, value) in enumerate(zip(quorums, MIXED_VALUES, strict=False)):
+            key = f"k{number}"
+            read = [line("reconnect"), line("isolate", quorum), line("read", quorum[0], key)]
+            yield from (line("write", "A", key, value), line("wait", 0.025), line("isolate", "A B"), line("wait", 0.01))
+            if after_stuck_read:
+                yield from (*read, line("wait", 0.025), line("cut", ALL, ALL), line("wait", 0.01))
+            yield from (*read, line("wait", 0.045), line("reconnect"), line("isolate", "A B"))
+            yield from (line("read", "E", key), line("wait", 0.045), line("reconnect"))
+
     def partial_write(self) -> Steps:
         """Cut off a write's second round, and then read through different quorums."""
         node, key = self.node(), self.rng.choice(self.keys)
@@ -114,7 +131,7 @@ class CPWorkload(RegisterWorkload):
 
     def long_outage(self) -> Steps:
         yield from (line("cluster", 3), line("write", "A", "x", "new"), line("wait", 0.035), line("isolate", "A"))
-        yield from (line("wait", self.duration(210, 220)), line("advance_clock", ALL, HOURS_S), line("wait", 1.0))
+        yield from (line("wait", self.duration(320, 330)), line("advance_clock", ALL, HOURS_S), line("wait", 1.0))
 
     def many_rejections(self, count: int = 12) -> Steps:
         yield from (line("cluster", 3), line("write", "A", "x", "old"), line("wait", 0.1), line("isolate", "A"))
@@ -151,6 +168,9 @@ class CPCrashWorkload(CPWorkload):
     scalable: ClassVar = {"many_restarts": range(11, 257), "reused_ids": range(11, 65), "many_keys": range(101, 257)}
 
     def standstills(self) -> Iterator[Lines]:
+        return iter(())
+
+    def sweeps(self) -> Iterator[Lines]:
         return iter(())
 
     def late_responses(self) -> Steps:

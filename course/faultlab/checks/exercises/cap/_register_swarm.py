@@ -34,6 +34,8 @@ HOURS_S = 4 * 3600.0
 ODD_KEYS = [("x", "X", "x "), ("1", "01", ""), ("store", "clock", "A"), ("a:b", "a", "a:b|c,d/e.f=g h")]
 ODD_VALUES: Sequence[Plain] = (0, False, "", 0.0, 1, True, "1", "None", -1, 1 / 3, " a:B|c,d ")
 UNHASHABLE_VALUES: Sequence[Plain] = ([], {}, [2, 1], {"a": [1]})
+# Each of the lists and dicts is next to one that it could be merged with. JSON would change the first one's key.
+MIXED_VALUES: Sequence[Plain] = ({1: [None]}, {"a": [1]}, {}, [2, 1], [], *ODD_VALUES)
 CRASHES = ("reboot", "downtime", "aimed_reboot", "crash_in_recovery", "power_failure")
 NETWORK_FAULTS = {name: weight for name, weight in Workload.faults.items() if name not in CRASHES}
 FORMAT, GOING_BACK, FORGETTING = "format", "going back", "forgetting"

@@ -2,6 +2,7 @@
 
 import random
 from collections.abc import Iterator, Sequence
+from itertools import product
 from typing import ClassVar
 
 from faultlab.checks.exercises.disaster_recovery.failover_trace import CUT, PROMOTE, STEPS, USE, Step
@@ -96,6 +97,13 @@ class FailoverWorkload(Workload):
         lines.append(line("wait_for", "done", ALL, DETECTION_S))
         lines += self.disturb(self.rng.choice([0, 2, 4]))
         return [*lines, line("crash", EAST)]
+
+    def sweeps(self) -> Iterator[Lines]:
+        """A pong ends a run of lost pings, and a restart mustn't bring their count back."""
+        for lost, quiet_s in product((1, 2), (0, 1)):
+            blip = [line("wait", 0.5), line("lose", CONTROLLER, EAST, lost), line("wait", lost + 1 + quiet_s)]
+            restart = [line("lose", CONTROLLER, EAST, 2), line("reboot", CONTROLLER), line("wait", 3.5)]
+            yield [line("cluster", self.size), *blip, *restart]
 
     def standstills(self) -> Iterator[Lines]:
         start = line("cluster", self.size)

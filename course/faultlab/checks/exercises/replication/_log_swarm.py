@@ -61,6 +61,19 @@ class LogWorkload(Workload):
     def standstills(self) -> Iterator[Lines]:
         yield list(self.blackout(OUTLAST))
         yield list(self.idle_hours(OUTLAST))
+        yield list(self.blackout(OUTLAST, "C"))
+
+    def sweeps(self) -> Iterator[Lines]:
+        for size, absent in ((3, "B"), (3, "C"), (5, "B C"), (5, "D E")):
+            yield list(self.bare_quorum(size, absent))
+        yield list(self.blackout(HOURS, "C"))
+
+    def bare_quorum(self, size: int, absent: str) -> Steps:
+        """Retries have to reach every other replica, although those that are furthest behind never respond."""
+        yield line("cluster", size)
+        for lost in ((PRIMARY, ALL), (ALL, PRIMARY)):
+            yield from (line("cut", *lost), line("write", "a"), line("isolate", absent), line("wait", 0.3))
+            yield from (line("reconnect"), line("isolate", absent), line("wait", 1.1))
 
     def steady_load(self) -> Steps:
         """A timer that every write postpones never fires, whether it's for sending or for resending."""
@@ -70,10 +83,10 @@ class LogWorkload(Workload):
         yield line("wait", 0.3)
         yield line("recover_under_load", 0.015)
 
-    def blackout(self, wait: str = HOURS) -> Steps:
+    def blackout(self, wait: str = HOURS, node: str = PRIMARY) -> Steps:
         """Give a retry limit or a backoff hours to take effect, and end the outage just after a retry is lost."""
         yield line("cluster", 3)
-        yield line("isolate", PRIMARY)
+        yield line("isolate", node)
         yield line("write_many", 4)
         yield wait
         yield line("wait_for", "send", ALL, 5.0)
@@ -197,6 +210,9 @@ class LogSimulation(Simulation):
         # `_due_s` doesn't apply, because a replica that keeps up with the load would move it forever.
         if self.now_s > repaired_s + DEADLINE_S and length <= SHORT_LOG and not self.jitter_s:
             self._require_length(length)
+            first = self.calls[list(self.indexes)[length]]
+            if not first.outcome:
+                self._fail_unacknowledged(first, repaired_s)
 
     @step
     def write_to_replica(self, node: str) -> None:
@@ -315,6 +331,9 @@ class LogSimulation(Simulation):
         if self.now_s < (due_s := self._due_s(since_s)):
             self.after(due_s - self.now_s + 1e-6, partial(self._require_acknowledgment, call))
             return
+        self._fail_unacknowledged(call, since_s)
+
+    def _fail_unacknowledged(self, call: Call, since_s: float) -> None:
         text = N_(
             "A received {call} at {at} s and could reach a quorum from {since} s on. Expected an acknowledgment "
             "by {due} s, but there was none by then."

@@ -105,10 +105,14 @@ def _finding(simulation: type[Simulation], t: Trial, batch: int) -> Finding:
 
 
 def _failures(simulation: type[Simulation], t: Trial, batch: int) -> Iterator[tuple[Simulation, Failure]]:
-    """Run the batch's own schedules. If they all pass, run those that aim at this solution's limits."""
+    """Run the batch's own schedules. While they pass, go on to the sweeps, and then to this solution's limits."""
     usual = (generate(simulation, batch, number) for number in range(simulation.batch_runs))
     workload = simulation.workload(random.Random(f"{simulation.__name__}/{batch}/limits"), 0)
-    stages = [(usual, simulation.batch_handlers), (workload.beyond(limits.candidates(t)), LIMITS_HANDLERS)]
+    stages = [
+        (usual, simulation.batch_handlers),
+        (workload.sweeps(), simulation.batch_handlers),
+        (workload.beyond(limits.candidates(t)), LIMITS_HANDLERS),
+    ]
     has_failed = False
     for schedules, handlers_left in stages:
         for schedule in schedules:
