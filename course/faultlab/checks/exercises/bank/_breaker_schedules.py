@@ -1,8 +1,9 @@
 """Generates the hidden schedules for `PaymentBreaker`. Each line calls a method of `_payment_world.World`."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from random import Random
 
+from faultlab.checks.judging._hard_cases import LIMIT_MARGIN
 from faultlab.checks.judging._payment_world import ERROR, LOST_REQUEST, LOST_RESPONSE, OK, OUTCOMES
 from faultlab.checks.judging._swarm.lines import line
 
@@ -34,6 +35,22 @@ def batch(number: int, has_odd_ids: bool) -> Iterator[list[str]]:
             payments = [line("pay_id", payment) for payment in rng.sample(ODD_IDS, len(ODD_IDS))]
             yield ["pay(1)", "wait(1)", _outage(failure), *payments, "wait(140)", RESTART]
     yield from _large_runs()
+
+
+def beyond(limits: Sequence[int]) -> Iterator[list[str]]:
+    """Yield the runs of `_large_runs` that a number in the learner's code could outlast, scaled to exceed it."""
+
+    def count_over(covered: int, largest: int) -> int:
+        return max((limit + LIMIT_MARGIN for limit in limits if covered < limit <= largest), default=0)
+
+    if attempts := count_over(1_024, 5_000):
+        yield [_outage(ERROR, 8.3), "pay(1)", line("wait", 9 * attempts)]
+    if resends := count_over(256, 1_024):
+        yield [line("processor", sends=LOST_REQUEST, latency_s=4.6), "pay(1)", line("wait", 10 * resends)]
+    if in_flight := count_over(256, 512):
+        yield [line("processor", sends=" ".join(OUTCOMES)), line("pay", in_flight), RESTART]
+    if backlog := count_over(1_024, 2_048):
+        yield [_outage(ERROR), "pay(5)", "wait(1)", line("pay", backlog), RESTART]
 
 
 def _outage(failure: str, latency_s: float = 0.25) -> str:

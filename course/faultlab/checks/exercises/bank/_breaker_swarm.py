@@ -13,7 +13,7 @@ from faultlab.checks.exercises.bank._breaker_monitor import DUPLICATED, HANG, LO
 from faultlab.checks.judging import Schedule, Trial, _revisions
 from faultlab.checks.judging._minimize import minimize
 from faultlab.checks.judging._payment_world import OUTCOMES, World
-from faultlab.checks.judging._swarm import lines
+from faultlab.checks.judging._swarm import limits, lines
 from faultlab.checks.judging.evidence import shared
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import CHECKS, Check
@@ -109,7 +109,16 @@ def _investigate(t: Trial, batch: int) -> Failure | None:
         if violation.kind in (LOST, DUPLICATED):
             return _shrink(t, failure)
         first = first or failure
-    return _shrink(t, first) if first else None
+    return _shrink(t, first) if first else _exceed_limits(t)
+
+
+def _exceed_limits(t: Trial) -> Failure | None:
+    """These schedules are short already, and too slow to shrink."""
+    for schedule in _breaker_schedules.beyond(limits.candidates(t)):
+        violation, _calls = _breaker_monitor.run(t, _steps(schedule))
+        if violation is not None:
+            return Failure(schedule, violation) if violation.kind != HANG and _examples_pass(t) else None
+    return None
 
 
 def _is_large(schedule: list[str]) -> bool:
