@@ -1,7 +1,7 @@
 """Long random runs of the failover controller, with many failovers and crashes of the controller itself."""
 
 from collections.abc import Iterator, Sequence
-from itertools import product
+from itertools import permutations, product
 from typing import ClassVar
 
 from faultlab.checks.exercises.replication._controller_monitor import (
@@ -103,12 +103,11 @@ class TakeoverWorkload(Workload):
             yield line("fail_over", self.rng.randint(6, 9))  # the epoch is about to get a second digit
 
     def sweeps(self) -> Iterator[Lines]:
-        for order, has_led in product(("AB", "BA"), (False, True)):
-            yield list(self.reelection(order, has_led))
+        for (first, second), has_led in product(permutations("AB", 2), (False, True)):
+            yield list(self.reelection(first, second, has_led))
 
-    def reelection(self, order: str, has_led: bool) -> Steps:
+    def reelection(self, first: str, second: str, has_led: bool) -> Steps:
         """A wins twice. Old responses arrive between the two seals, and then from A itself once it has gone silent."""
-        first, second = order
         yield from (line("cluster", self.size), line("crash", "C"), line("write", 1, ""), line("fail_over", 1))
         yield from (line("wait", 0.2), line("write", 1, "B"), line("write", 1, ""), line("start_failover"))
         yield from (line("delay", second, CONTROLLER, 0.4), line("wait", 0.2), line("replay", first, CONTROLLER, 0, 4))
