@@ -73,6 +73,14 @@ class APWorkload(RegisterWorkload):
 
     def sweeps(self) -> Iterator[Lines]:
         yield list(self.late_relay(sum(ODD_KEYS, ()), line("wait", 35.0)))
+        yield list(self.tied_relay())
+
+    def tied_relay(self) -> Steps:
+        """C's write wins only by its name, and A has to relay it to B, which has confirmed the loser."""
+        yield from (line("cluster", 3), line("isolate", "C"), line("write", "A", "x", "of A"))
+        yield from (line("write", "C", "x", "of C"), line("converge"))
+        for absent in "BC":
+            yield from (line("reconnect"), line("isolate", absent), line("converge"))
 
     def late_relay(self, keys: Sequence[str], meanwhile: str) -> Steps:
         """C can get these values only from B, which didn't write them and has had no news since."""

@@ -67,6 +67,13 @@ class LogWorkload(Workload):
         for size, absent in ((3, "B"), (3, "C"), (5, "B C"), (5, "D E")):
             yield list(self.bare_quorum(size, absent))
         yield list(self.blackout(HOURS, "C"))
+        yield list(self.stale_confirmation())
+
+    def stale_confirmation(self) -> Steps:
+        """One of B's old messages arrives after its latest, while the quorum still needs C."""
+        yield from (line("cluster", 5), line("isolate", "D E"), line("write", "a"), line("wait", 0.6))
+        yield from (line("isolate", "C"), line("write", "b"), line("wait", 0.6), line("replay", "B", PRIMARY, 1, 2))
+        yield from (line("reconnect"), line("isolate", "D E"), line("wait", 1.1))
 
     def bare_quorum(self, size: int, absent: str) -> Steps:
         """Retries have to reach every other replica, although those that are furthest behind never respond."""

@@ -66,14 +66,29 @@ class Balancer(Spec):
     cases_per_seed = 3
     time_factor = 2
     _isolation = Isolation("turns", revision=3, per_batch=4)
-    _hard_cases = (HardCases("_odd_times", 8), HardCases("_many_workers", 2), HardCases("_backlog", 1))
-    _beyond = (Beyond("_large_pool", covered=len(_NAMES) - 1, largest=256), Beyond("_backlog", largest=10_000))
+    _hard_cases = (
+        HardCases("_odd_times", 8),
+        HardCases("_many_workers", 2),
+        HardCases("_backlog", 1),
+        HardCases("_hung", 1),
+    )
+    _beyond = (
+        Beyond("_large_pool", covered=len(_NAMES) - 1, largest=256),
+        Beyond("_backlog", largest=10_000),
+        Beyond("_hung"),
+    )
     prelude = """
 def start_requests(balancer, count, now_s):
     return [balancer.choose(now_s) for _ in range(count)]
 def finish_requests(balancer, count, worker, now_s, ok):
     for _ in range(count):
         balancer.done(worker, now_s, ok)
+def serve_requests(balancer, count, now_s):
+    chosen = []
+    for _ in range(count):
+        chosen.append(balancer.choose(now_s))
+        balancer.done(chosen[-1], now_s, True)
+    return chosen
 """
 
     @operation("balancer = Balancer({workers})", shrink=["workers"])
@@ -122,6 +137,13 @@ def finish_requests(balancer, count, worker, now_s, ok):
             self._judge_choice(Result(value=chosen, error=result.error), now_s)
             self.assume(not self.violations)
 
+    @operation("serve_requests(balancer, {count}, {now_s})")
+    def _serve(self, result: Result, count: int, now_s: float) -> None:
+        for chosen in result.value if isinstance(result.value, list) else [None]:
+            self._judge_choice(Result(value=chosen, error=result.error), now_s)
+            self.assume(not self.violations)
+            self._active[chosen] -= 1
+
     def _judge_choice(self, result: Result, now_s: float) -> None:
         active, load = self._active, dict(self._active)
         for (worker, at_s), count in self.failed.items():
@@ -167,6 +189,12 @@ def finish_requests(balancer, count, worker, now_s, ok):
             yield self.line("_finish", rng, count=rng.randint(1, 3), worker=worker, now_s=1, ok=rng.random() < 0.7)
         for now_s in (2, 12):
             yield self.line("_start", rng, count=2 * len(workers), now_s=now_s)
+
+    def _hung(self, rng: random.Random, many: int = _MANY) -> Iterator[str]:
+        """One request never finishes, so its worker stays the busiest, however long ago it was chosen."""
+        yield self.line("new", rng, workers=["A", "B"])
+        yield self.line("_start", rng, count=1, now_s=0)
+        yield self.line("_serve", rng, count=many, now_s=1)
 
     def _large_pool(self, rng: random.Random, size: int) -> Iterator[str]:
         workers = [f"w{number}" for number in range(size)]
