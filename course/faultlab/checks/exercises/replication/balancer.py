@@ -142,7 +142,7 @@ def serve_requests(balancer, count, now_s):
         for chosen in result.value if isinstance(result.value, list) else [None]:
             self._judge_choice(Result(value=chosen, error=result.error), now_s)
             self.assume(not self.violations)
-            self._active[chosen] -= 1
+            self._active[str(chosen)] -= 1
 
     def _judge_choice(self, result: Result, now_s: float) -> None:
         active, load = self._active, dict(self._active)
