@@ -12,6 +12,7 @@ the earlier release, which is much quicker: `make bench BENCH="checks growth 3.2
 
 from __future__ import annotations
 
+import statistics
 import sys
 from pathlib import Path
 
@@ -36,6 +37,7 @@ SANDBOX_COST_MAX = 2.5
 EXERCISES = sorted(path.stem for path in (ROOT / ASSIGNMENTS).glob("*.md") if path.stem.startswith(("3.", "capstone")))
 BASELINE_COMMIT = "61bdc561"
 GROWTH_MAX = 1.5
+RUNS = 3  # they alternate, because a virtual machine's speed can change by more than GROWTH_MAX between two
 ONLY_GROWTH = "growth"
 
 
@@ -51,7 +53,8 @@ def compare_with_baseline(exercises: list[str]) -> None:
         return
     with earlier_commit.exported(BASELINE_COMMIT) as baseline:
         for name in exercises:
-            before_s, ours_s = cpu_s("sandboxed", name, root=baseline), cpu_s("sandboxed", name)
+            pairs = [(cpu_s("sandboxed", name, root=baseline), cpu_s("sandboxed", name)) for _run in range(RUNS)]
+            before_s, ours_s = map(statistics.median, zip(*pairs, strict=True))
             print(f"{name}: {ours_s:.1f} s of CPU, and {before_s:.1f} s at commit {BASELINE_COMMIT}")
             goals.at_most(f"{name}, CPU time vs. commit {BASELINE_COMMIT}", ours_s / before_s, GROWTH_MAX)
 
