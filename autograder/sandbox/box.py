@@ -101,7 +101,7 @@ class Sandbox:
 
     def _start_spares(self, count: int, limits: Limits) -> None:
         """Have this many workers ready for `start_worker`, which is also what reports any failure to start one."""
-        # A limit that includes the user's other tasks would be out of date by the time a spare is used.
+        # A limit that includes the user's other tasks would be stale by the time a spare is used.
         if self._has_own_uid or self._has_own_task_count:
             with contextlib.suppress(ProcessEnded, OSError, RuntimeError):
                 self._spares.fill(count, limits, self._new_worker)

@@ -124,7 +124,7 @@ class Leftovers:
             self._visit(code, "", code.__module__)
 
     def reached(self) -> list[Any]:
-        """Return the watched classes and functions, and every value that they refer to by name."""
+        """Return the watched classes and functions, and the values they reference by name."""
         return list(self._visited.values())
 
     def changed(self) -> list[str]:

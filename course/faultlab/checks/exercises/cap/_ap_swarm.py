@@ -76,7 +76,7 @@ class APWorkload(RegisterWorkload):
         yield list(self.tied_relay())
 
     def tied_relay(self) -> Steps:
-        """C's write wins only by its name, and A has to relay it to B, which has confirmed the loser."""
+        """C's write wins on the tiebreak, and A has to relay it to B, which has acknowledged A's own."""
         yield from (line("cluster", 3), line("isolate", "C"), line("write", "A", "x", "of A"))
         yield from (line("write", "C", "x", "of C"), line("converge"))
         for absent in "BC":

@@ -105,7 +105,7 @@ def _finding(simulation: type[Simulation], t: Trial, batch: int) -> Finding:
 
 
 def _failures(simulation: type[Simulation], t: Trial, batch: int) -> Iterator[tuple[Simulation, Failure]]:
-    """Run the batch's own schedules. While they pass, go on to the sweeps, and then to this solution's limits."""
+    """Run the usual schedules, the sweeps, and those aimed at the solution's limits, until a stage fails."""
     usual = (generate(simulation, batch, number) for number in range(simulation.batch_runs))
     workload = simulation.workload(random.Random(f"{simulation.__name__}/{batch}/limits"), 0)
     stages = [
