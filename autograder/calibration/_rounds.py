@@ -29,6 +29,16 @@ def verdicts(task: Task, candidate: Candidate, rounds: Iterable[int]) -> Generat
                     yield bench.judge(replace(check, examples=[]), _stress.seeds_of_round(check, number))
 
 
+def failed_example(task: Task, candidate: Candidate) -> judging.Verdict | None:
+    with redirect_stdout(None):
+        bench = Bench(task, candidate)
+        for check in map(judging.find, task.objects):
+            verdict = bench.judge(check, seeds=[])
+            if not verdict:
+                return verdict
+    return None
+
+
 def positive(text: str) -> int:
     if int(text) < 1:
         raise argparse.ArgumentTypeError("must be at least 1")

@@ -18,7 +18,9 @@ def first_alarm(task: Task, candidate: Candidate, rounds: range) -> str:
         for verdict in verdicts:
             if not verdict:
                 return f"{verdict.check}, seed {verdict.seed}: {verdict.message}\n{verdict.snippet}"
-    return ""
+    # A batch reports nothing while an example fails, so such an answer would seem to have passed every round.
+    failure = _rounds.failed_example(task, candidate)
+    return "" if failure is None else f"{failure.check}, an example: {failure.message}"
 
 
 def main(arguments: list[str] | None = None) -> int:

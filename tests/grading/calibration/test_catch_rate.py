@@ -51,6 +51,12 @@ def test_the_soak_reports_a_failure_with_its_fresh_seed():
     assert _soak.first_alarm(task, Candidate("reference", task.reference), range(7, 8)) == ""
 
 
+def test_the_soak_reports_an_answer_whose_failing_examples_silence_its_batches():
+    task = tasks()["quorum_log"]
+    idle = Candidate("idle", task.reference.replace("def on_request(", "def unused("))
+    assert "an example" in _soak.first_alarm(task, idle, range(1, 2))
+
+
 @pytest.mark.parametrize("command", [_catch_rate, _soak])
 def test_an_unknown_task_is_reported_in_one_line(command, capsys):
     with pytest.raises(SystemExit):
