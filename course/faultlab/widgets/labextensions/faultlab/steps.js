@@ -62,7 +62,8 @@ function failIfStubReached(check) {
 // The placeholders in the code that the results describe. The graded cells are found by the names they define.
 function stubsWhenChecked(task, checks, gradedSources) {
   if (!checks[0]?.isGraded) return stubsIn(task.ownAnswers);
-  const isChecked = (source) => checks.some(({ objects }) => defines(source, objects[0]));
+  const names = [...new Set(checks.map(({ objects }) => objects[0]))];
+  const isChecked = (source) => names.some((name) => defines(source, name));
   return gradedSources.filter(isChecked).flatMap(stubsInSource);
 }
 
