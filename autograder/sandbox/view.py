@@ -22,6 +22,7 @@ from autograder.sandbox import folders
 HERE = Path(__file__).resolve().parent
 # The only parts of the checks that run next to the learner's code.
 JUDGING_MODULES = (
+    "_lane_pool",
     "_leftover_threads",
     "_constants",
     "_leftovers",

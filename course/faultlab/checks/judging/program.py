@@ -32,6 +32,8 @@ from typing import Any
 
 from faultlab import errors
 from faultlab.checks.judging import _sharing
+from faultlab.checks.judging._lane_pool import NO_THREAD_S as NO_THREAD_S
+from faultlab.checks.judging._lane_pool import LanePool
 from faultlab.checks.judging.wire import CASE_FILE, _exception_parts, encode, learner_frames
 from faultlab.sim import _unwinding, lanes, ticks
 from faultlab.sim.limit import Watchdog
@@ -39,7 +41,6 @@ from faultlab.sim.limit import Watchdog
 _COMPUTING_SHARE_MIN = 0.05  # a line that uses less of a CPU than this counts as blocked
 _SLOWDOWN_MAX = 8
 WAITS = 8  # `blocked_s` is split into this many waits, so a pause of the whole process uses up only one of them
-NO_THREAD_S = 1.0  # how long to keep trying if a thread can't be started
 ERRORS = {name: value for name, value in vars(errors).items() if isinstance(value, type)}
 
 
@@ -115,6 +116,7 @@ class Program:
         self._calls: list[Any] = []  # [name, arguments, time] for each stub call of the current line
         self._raised: dict[int, int] = {}  # the id of a stub's exception -> the index of the call that raised it
         self._paused: dict[Any, tuple[Any, Any]] = {}  # a paused call's key -> its queues of outcomes and events
+        self._lanes = LanePool()
         self._thread_id = 0
         tools = {"clock": self._clock, "stub": self.stub, "spy": self.spy, "begin": self.begin, "finish": self.finish}
         self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, "subclass": _subclass, **tools, **objects}
@@ -134,6 +136,7 @@ class Program:
             return [*self._results, self._error_result(error)]
         finally:
             self._is_over = True
+            self._lanes.close()
             for outcomes, _events in list(self._paused.values()):
                 outcomes.put(None)
         return self._results
@@ -188,6 +191,7 @@ class Program:
         if self._twin is None:
             limits = (self._calls_max, self._limit_s, self._blocked_s, self._cpu_s)
             self._twin = Program(self._objects, self._prelude, *limits)
+            self._twin._lanes = self._lanes
         self._twin._calls = []
         # The twin is there only to disturb this program, so nothing judges its results.
         with suppress(Exception, KeyboardInterrupt, SystemExit, TooManyCalls):
@@ -262,22 +266,8 @@ class Program:
     def _start(self, function: Callable[[], Any], work_s: float, events: Any = None) -> Any:
         """Run `function` in a thread. The returned queue gets its (value, error)."""
         events = events or lanes.Queue()
-
-        def run() -> None:
-            try:
-                events.put((self._run_with_watchdog(function, work_s), None))
-            except BaseException as error:
-                events.put((None, error))
-
-        deadline_s = time.monotonic() + NO_THREAD_S
-        while True:
-            try:
-                lanes.start(run, name="test case")
-                return events
-            except RuntimeError:  # another sandbox may have used up a shared limit on threads
-                if lanes.are_stacks() or time.monotonic() > deadline_s:
-                    raise
-                time.sleep(0.01)
+        self._lanes.submit(lambda: self._run_with_watchdog(function, work_s), events.put)
+        return events
 
     def _wait(self, events: Any, limit_s: float | None = None) -> Any:
         """Return the value that arrives on `events`, or raise its error. Each finished line restarts the timeout."""

@@ -65,6 +65,8 @@ from contextlib import suppress
 from typing import Any
 
 from faultlab.checks.judging._constants import constants_in
+from faultlab.checks.judging._lane_pool import NO_THREAD_S as NO_THREAD_S
+from faultlab.checks.judging._lane_pool import start_lane
 from faultlab.checks.judging._leftovers import Leftovers
 from faultlab.checks.judging.scripts import Script, Scripts
 from faultlab.checks.judging.shapes import _unpack_step
@@ -101,8 +103,6 @@ ANSWER_ROOM, ANSWER_SECONDS = 1_000_000, 0.5
 IDLE_S = 1.0  # after which a lane without work ends
 # After so many answers by scripts the judge is asked all the same: an endless loop must come to a halt without it.
 SCRIPTED_MAX = 256
-# Sandboxes of one user may share a limit on threads, which a neighbour can use up until it is stopped.
-NO_THREAD_S = 1.0
 REPEAT_S = 0.01  # well below the silence that the judge takes for a blocked lane
 LIMIT_S = 10.0 / ticks.SLOWER
 
@@ -214,15 +214,8 @@ class Servant:
             if self._idle:
                 return self._idle.pop()
         jobs = lanes.Queue()
-        until_s = _monotonic() + NO_THREAD_S
-        while True:
-            try:
-                lanes.start(self._serve, jobs, name="servant lane")
-                return jobs
-            except RuntimeError:
-                if lanes.are_stacks() or _monotonic() > until_s:
-                    raise
-                time.sleep(0.01)
+        start_lane(lambda: self._serve(jobs), name="servant lane")
+        return jobs
 
     def _serve(self, jobs: Any) -> None:
         while True:
