@@ -86,6 +86,9 @@ def test_a_mutant_fails_its_check_and_a_visible_case(task, mutant):
     verdicts = {name: run(bench, judging.find(name)) for name in targets}
     for name, verdict in verdicts.items():
         assert verdict.status in FAILED, (name, verdict.status, verdict.message)
+        if verdict.hidden:  # these have the largest evidence, and grading has to render it
+            assert verdict.snippet in verdict.to_text()
+            assert "fl-card" in verdict.to_html()
 
     if all(verdict.hidden for verdict in verdicts.values()) and not needs_hidden_cases(mutant):
         others = (bench.judge(judging.find(name), []) for name in task.objects if name not in targets)

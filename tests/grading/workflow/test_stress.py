@@ -73,7 +73,7 @@ def test_ctrl_c_stops_every_process_and_claims_nothing(answer, learners_course, 
     answer(learners_course.RIGHT)
     monkeypatch.setattr(ProgressLine, "show", interrupt)
     before = set(psutil.Process().children())
-    assert "Stopped before the first round finished." in faultlab("check", "--stress", "3600", ok=False)
+    assert "No round finished" in faultlab("check", "--stress", "3600", ok=False)
     assert set(psutil.Process().children()) <= before
 
 

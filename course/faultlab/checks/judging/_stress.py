@@ -89,7 +89,7 @@ def describe_progress(tally: Mapping[str, int], elapsed_s: float, seconds: int) 
 
 def describe_survival(tally: Mapping[str, int]) -> str:
     if not tally.get("cases"):
-        return _("Stopped before the first round finished.")
+        return _("No round finished, so there's no result.")
     return _("No failures found. Your code survived {counts}.", counts=describe_tally(tally))
 
 

@@ -11,6 +11,7 @@ from faultlab import _html
 from faultlab._html import tag
 from faultlab.checks.judging.side_by_side import SideBySide, side_by_side_html, side_by_side_text
 from faultlab.checks.judging.story import Story, trace_text
+from faultlab.checks.judging.trial import _MINIMIZED
 from faultlab.i18n import N_, _, percent
 from faultlab.sim.trace import Trace
 
@@ -58,7 +59,8 @@ class Verdict:
 
     The card shows the first kind of evidence that the verdict has:
 
-    1. `trace`: a simulated run in the form of `Trace.to_json`, which fails at event number `at`.
+    1. `trace`: a simulated run in the form of `Trace.to_json`, which fails at event number `at`. If a minimized
+       fault schedule led to it, that's in `log` and is shown too.
     2. `side_by_side`: the steps of concurrent requests.
     3. `log`: each line of a test program, with its outcome.
     4. `story`: the calls between the check, the learner's code, and its dependencies."""
@@ -103,7 +105,8 @@ class Verdict:
     def _evidence_text(self) -> str:
         if self.trace is not None:
             lines = trace_text(Trace.from_json(self.trace), self.at).splitlines()
-            return "\n".join(line for line in lines if not self._repeats_message(line))
+            events = "\n".join(line for line in lines if not self._repeats_message(line))
+            return f"{textwrap.indent(_log_text(self.log), '  ')}\n\n{events}" if self._has_schedule() else events
         if self.side_by_side:
             return textwrap.indent(side_by_side_text(self.side_by_side), "  ")
         if self.log and self.status != NOT_ATTEMPTED:
@@ -133,7 +136,11 @@ class Verdict:
         if self.hidden:
             heading = _("What happened (hidden test case, seed {seed})", seed=self.seed)
         if self.trace is not None:
-            return _player_html(Trace.from_json(self.trace), self.at, heading=heading, title=_(self.title))
+            player = _player_html(Trace.from_json(self.trace), self.at, heading=heading, title=_(self.title))
+            if not self._has_schedule():
+                return player
+            schedule = _html.preformatted(_log_text(self.log), from_end=True)
+            return _html.disclosure(_("Test case, minimized"), schedule, is_open=True) + player
         if self.side_by_side:
             evidence = Markup(side_by_side_html(self.side_by_side))
         elif self.log and self.status != NOT_ATTEMPTED:
@@ -143,6 +150,9 @@ class Verdict:
         else:
             evidence = Markup(self.story.to_html())
         return _html.disclosure(heading, evidence, is_open=True)
+
+    def _has_schedule(self) -> bool:
+        return bool(self.log) and self.cause == _MINIMIZED
 
     def _headline(self) -> str:
         credit = f" ({percent(self.fraction, 0)})" if self.status == PARTLY else ""
@@ -189,13 +199,17 @@ def _player_html(trace: Trace, at: int | None, heading: str, title: str) -> Mark
     """Embed the player in an iframe, which isolates the learner's data. A text version works without JavaScript."""
     from faultlab.widgets.kit.player import page
 
+    text = tag("pre", trace_text(trace, at))
+    try:
+        document = page(trace, start=at)
+    except Exception:  # the run may have too many clients to draw, for example, and that must not stop grading
+        return _html.disclosure(heading, text)
     # Browsers never display an iframe's own text, but it's what remains when an untrusted notebook strips the tag.
     fallback = _("Run the cells above, then run this cell to see the trace.")
     # The player is taller in its narrow layout, which it uses in a frame below 670 px. An inline style can't hold a
     # container query, so `clamp` makes the step.
     height = f"clamp({PLAYER_PX}px,(670px - 100cqw)*999,{NARROW_PLAYER_PX}px)"
     style = f"width:100%;height:{height};border:1px solid #999;resize:vertical"
-    document = page(trace, start=at)
     frame = tag("iframe", fallback, srcdoc=document, sandbox="allow-scripts", loading="lazy", title=title, style=style)
     player = _html.disclosure(heading, frame, is_open=True, style="container-type:inline-size")
-    return player + _html.disclosure(_("View as text"), tag("pre", trace_text(trace, at))) + _FRAME_THEME
+    return player + _html.disclosure(_("View as text"), text) + _FRAME_THEME

@@ -182,6 +182,9 @@ class APSimulation(RegisterSimulation):
     batch_runs = RUNS
     batch_handlers = 10_000
     long_wait_handlers = 15_000  # an hour of the starter code's timers on two nodes
+    captions: ClassVar = {
+        "converge": N_("Give connected nodes 2 s to converge"),
+    }
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)

@@ -85,6 +85,9 @@ class AcceptorSimulation(PaxosSimulation):
     workload = AcceptorWorkload
     batch_runs = 14
     watch: rules.AcceptorWatch
+    captions: ClassVar = {
+        "duel": N_("Proposers outbid each other this many times"),
+    }
 
     def nodes(self, size: int) -> Nodes:
         self.watch = rules.AcceptorWatch(ACCEPTOR, names("l", size))
@@ -198,6 +201,10 @@ class ProposerSimulation(PaxosSimulation):
     workload = ProposerWorkload
     batch_handlers = 2_800
     watch: rules.ProposerWatch
+    captions: ClassVar = {
+        "timeout": N_("Fire the retry timer"),
+        "rival": N_("{proposer} also proposes a value, but its accept reaches only these nodes"),
+    }
 
     def nodes(self, size: int) -> Nodes:
         self.watch = rules.ProposerWatch(PROPOSER, names("a", size))

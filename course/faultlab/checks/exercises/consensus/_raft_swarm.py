@@ -43,6 +43,12 @@ class RaftSimulation(Simulation):
     workload = RaftWorkload
     batch_handlers = 2_500
     run_handlers_max = 4_000
+    captions: ClassVar = {
+        "timeout": N_("Fire the election timer"),
+        "elect": N_("Let one of these nodes run for leader"),
+        "strand": N_("Isolate the newest leader together with these nodes"),
+        "retry": N_("Resend one of this client's requests"),
+    }
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)

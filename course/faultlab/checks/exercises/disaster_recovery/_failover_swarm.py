@@ -82,6 +82,10 @@ class FailoverSimulation(Simulation):
     long_wait_handlers = 8_000
     batch_runs = 80
     batch_handlers = 24_000
+    captions: ClassVar = {
+        "flap": N_("Lose two of every three health checks"),
+        "crash_loop": N_("Restart the controller repeatedly"),
+    }
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)

@@ -148,6 +148,10 @@ class LogSimulation(Simulation):
     workload = LogWorkload
     batch_runs, batch_handlers = 15, 9_700
     long_wait_handlers = 1_100
+    captions: ClassVar = {
+        "write_many": N_("Send this many writes at once"),
+        "recover_under_load": N_("Repair all faults, and send a write every {interval} s"),
+    }
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)
@@ -315,7 +319,10 @@ class LogSimulation(Simulation):
                 "disk, but only {n} did."
             )
             counts = {"quorum": self._quorum, "count": len(self.world.names), "n": len(holders)}
-            self.fail("quorum", _(text, call=call.payload, at=seconds(self.now_s), **counts), is_safety=True)
+            message = _(text, call=call.payload, at=seconds(self.now_s), **counts)
+            detail = N_("This is entry {index}, and these servers wouldn't have it after a restart: {names}.")
+            lacking = ", ".join(node for node in self.world.names if node not in holders)
+            self.fail("quorum", f"{message} {_(detail, index=index, names=lacking)}", is_safety=True)
 
     @property
     def _quorum(self) -> int:

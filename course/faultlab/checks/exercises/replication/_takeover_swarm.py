@@ -197,12 +197,19 @@ class TakeoverSimulation(Simulation):
     checks: ClassVar = CHECKS
     workload = TakeoverWorkload
     batch_runs, batch_handlers = 18, 14_000
+    captions: ClassVar = {
+        "write": N_("The primary appends entries, and sends them only to these replicas"),
+        "start_failover": N_("Lose health checks until the controller starts a new epoch"),
+        "fail_over": N_("Force this many failovers in a row"),
+        "flap": N_("Lose two of every three health checks"),
+        "crash_loop": N_("Restart the controller repeatedly"),
+    }
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)
         self.monitor = ControllerMonitor(self)
         self.has_restarted = False
-        self.is_response_stale = False  # whether the latest one was from an earlier epoch
+        self.has_stale_response = False  # one from an earlier epoch, since this epoch began or the last restart
 
     def nodes(self, size: int) -> Nodes:
         return {**dict.fromkeys(SERVERS, PositionServer), CONTROLLER: self.t.objects[0]}
@@ -221,7 +228,7 @@ class TakeoverSimulation(Simulation):
         if not violation.is_hang:
             self.run(schedule)  # only a run shows which node an alias stands for
         causes = []
-        if violation.rule == PROMOTION and self.is_response_stale:
+        if violation.rule == PROMOTION and self.has_stale_response:
             causes = [LATE]
         elif self.has_restarted:
             causes = [RESTARTS]
@@ -272,7 +279,7 @@ class TakeoverSimulation(Simulation):
 
     def on_start(self, node: str, is_restart: bool) -> None:
         if node == CONTROLLER and is_restart:
-            self.has_restarted, self.is_response_stale = True, False
+            self.has_restarted, self.has_stale_response = True, False
             self.monitor.on_restart()
 
     def on_send(self, source: str, target: str, message: Plain) -> None:
@@ -284,6 +291,7 @@ class TakeoverSimulation(Simulation):
             case "seal", (int() | float()) as epoch:
                 if epoch > self.monitor.epoch:
                     self.mark(NEW_EPOCH, CONTROLLER)
+                    self.has_stale_response = False
                 self.monitor.on_seal(target, epoch)
             case "lead", (int() | float()) as epoch:
                 if epoch not in self.monitor.primaries:
@@ -293,7 +301,7 @@ class TakeoverSimulation(Simulation):
     def on_deliver(self, source: str, target: str, message: Plain) -> None:
         if target == CONTROLLER and source != CONTROLLER:
             kind, *arguments = message
-            self.is_response_stale = arguments[0] < self.monitor.epoch
+            self.has_stale_response |= arguments[0] < self.monitor.epoch
             if kind == "sealed":
                 self.monitor.on_sealed(source, *arguments)
             else:

@@ -12,6 +12,7 @@ from functools import partial
 from typing import TypeVar
 
 from faultlab.checks.judging._swarm import limits, lines
+from faultlab.checks.judging._swarm.captions import caption
 from faultlab.checks.judging._swarm.shrinking import Failure, shrink
 from faultlab.checks.judging._swarm.simulation import SHARED_STATE, Simulation
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, Schedule
@@ -181,7 +182,8 @@ def _examples_pass(names: Sequence[str], t: Trial) -> bool:
 def _report(simulation: type[Simulation], t: Trial, failure: Failure) -> float:
     schedule, violation = failure
     t.minimal_case, t.cause = schedule, _MINIMIZED
-    t.log = [[line, ""] for line in schedule]  # the card shows this if the trace is too long
+    steps_run = [*schedule, "recover()"][: violation.line + 1]
+    t.log = [[line, caption(simulation, line)] for line in steps_run]
     if violation.is_hang:
         t.fail(violation.message)
     # Only now are the nodes' states worth recording.

@@ -2,7 +2,7 @@
 
 import marshal
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import ClassVar, NoReturn
@@ -109,6 +109,7 @@ class Simulation(Cluster):
     optional_checks: ClassVar[Sequence[str]] = ()
     builds_on: ClassVar["type[Simulation] | None"] = None  # one with fewer kinds of faults, which must pass first
     workload: ClassVar[type[Workload]]
+    captions: ClassVar[Mapping[str, str]] = {}  # for its own steps, by name (see `captions.py`)
     # A batch ends at whichever limit it reaches first, so a chatty solution costs no more to grade.
     batch_runs: ClassVar[int] = 30
     batch_handlers: ClassVar[int] = 8_000

@@ -68,3 +68,24 @@ def test_a_hard_case_of_the_bug_hunt_replays():
     found = hidden_verdict(bench, check.name)
     replayed = bench.judge(replace(check, examples=[check.parse(found.snippet.split('"""')[1])]), [])
     assert (replayed.status, replayed.message) == (judging.WRONG, found.message)
+
+
+def bench_with(topic, old, new):
+    task = tasks()[topic]
+    assert old in task.reference
+    return Bench(task, loading.Candidate("answer", task.reference.replace(old, new)))
+
+
+def test_a_failure_with_too_many_clients_to_draw_still_gets_a_card():
+    bench = bench_with("quorum_log", 'ctx.disk["log"] = self.log', 'ctx.disk["log"] = self.log[:1]')
+    check = replace(judging.find("quorum_log.majority"), examples=[["cluster(3)", "write_many(130)"]])
+    verdict = bench.judge(check, [])
+    assert "entry 2, and these servers wouldn't have it after a restart: A, B, C." in verdict.message
+    assert verdict.trace is not None
+    assert "write_many(130)  # Send this many writes at once" in verdict.to_html()
+
+
+def test_a_stale_seal_is_not_blamed_on_an_earlier_restart():
+    bench = bench_with("takeover", "if message[1] != self.epoch:", "if message[1] == self.epoch - 1:")
+    statuses = [hidden_verdict(bench, f"takeover.{rule}").status for rule in ("late", "restarts")]
+    assert statuses == [judging.WRONG, judging.RIGHT]

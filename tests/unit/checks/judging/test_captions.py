@@ -1,0 +1,25 @@
+"""A failure card explains the lines of its schedule."""
+
+import re
+
+import pytest
+
+from faultlab.checks.exercises.cap._ap_swarm import APSimulation
+from faultlab.checks.exercises.consensus._paxos_swarm import AcceptorSimulation, ProposerSimulation
+from faultlab.checks.exercises.consensus._raft_swarm import RaftSimulation
+from faultlab.checks.exercises.disaster_recovery._failover_swarm import FailoverSimulation
+from faultlab.checks.exercises.replication._log_swarm import LogSimulation
+from faultlab.checks.exercises.replication._takeover_swarm import TakeoverSimulation
+from faultlab.checks.judging._swarm import captions, lines
+
+CONSENSUS = [AcceptorSimulation, ProposerSimulation, RaftSimulation]
+
+
+@pytest.mark.parametrize("owner", [APSimulation, FailoverSimulation, LogSimulation, TakeoverSimulation, *CONSENSUS])
+def test_a_caption_uses_only_the_parameters_of_its_step(owner):
+    for name, template in (captions.COMMON | owner.captions).items():
+        assert set(re.findall(r"{(\w+)}", template)) <= set(lines.signatures(owner)[name].parameters), name
+
+
+def test_a_caption_includes_default_arguments():
+    assert captions.caption(LogSimulation, "delay('A', 'B', 2.5)") == "Delay the next 1 of the messages A → B by 2.5 s"
