@@ -20,6 +20,7 @@ from autograder.judge.runner import Cell
 from faultlab.checks.judging import custom
 
 JUDGES_MAX = 8  # an exercise has only about this many slow parts, so more judges would just take memory
+HEAD_START_S = 1.0
 
 
 class JudgePool:
@@ -46,9 +47,9 @@ class JudgePool:
             return job.run()
         step = [item for item in items if item.grade_id in first]
         shortcut = preview.preview_of(job, step, items, self._durations)
-        scheduler = Scheduler(items, () if shortcut else first)
         with closing(_ahead.EarlyJudge(job)) as local:
             self._start_judges(len(items))
+            scheduler = self._schedule(job, items, () if shortcut else first)
             for number, remote in enumerate(self._remotes, LOCAL + 1):
                 _in_background(_work_remotely, scheduler, number, remote, job)
             if shortcut:
@@ -69,6 +70,14 @@ class JudgePool:
         """Stop the other judges and their sandboxes, even in the middle of a job."""
         while self._remotes:
             self._remotes.pop().process.stop(grace_s=END_S)
+
+    def _schedule(self, job: Job, items: Sequence[Item], first: Collection[str]) -> Scheduler:
+        if len(self._remotes) != 1:
+            return Scheduler(items, first)
+        # With two cores, the second judge competes with the step and the browser, and repeating a demo delays a test.
+        scheduler = Scheduler(items, first, HEAD_START_S)
+        scheduler.reserve_tail([self._durations.get(cell.source, 0.0) for cell in job.cells])
+        return scheduler
 
     def _start_judges(self, tests: int) -> None:
         for crashed in [remote for remote in self._remotes if remote.process.poll() is not None]:

@@ -12,7 +12,7 @@ from autograder.batch import process
 from autograder.judge._ahead import CellRuns, EarlyJudge, EarlyVerdict
 from autograder.judge.job import Job, Settings, fewer_collections
 from autograder.sandbox import NoSandbox
-from faultlab.checks.judging import find
+from faultlab.checks.judging import Check, find
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.live._child import Parent, PythonChild
 
@@ -21,14 +21,25 @@ SPARES = 2  # one sandbox for the learner's step, and one for going back to the 
 
 
 def load_checks(test_sources: Sequence[str]) -> None:
+    pools = {}
     for source in test_sources:
         with suppress(NotATest, KeyError):
             check = find(parse_test(source)[0])
-            # Checks with a `pool` share cached test cases, so generating them here saves time later.
-            for seed in range(check.hidden if check.pool else 0):
-                list(check.hidden_cases(seed))
-            if check.pool and check._batch_cases:
-                check._batch_cases(0)
+            if check.pool:
+                pools[check.pool] = check
+    for check in pools.values():
+        _load_cases(check)
+
+
+def _load_cases(check: Check) -> None:
+    """Checks with a `pool` cache their test cases, so generating and parsing them now saves time after the click."""
+    cases = [*check.examples, *(check._batch_cases(0) if check._batch_cases else ())]
+    for seed in range(check.hidden):
+        cases += check.hidden_cases(seed)
+    if check.parse:
+        for case in cases:
+            with suppress(ValueError):  # the check itself reports an invalid case
+                check.parse("\n".join(map(str, case)))
 
 
 def start_spares(settings: Settings, files: Mapping[str, bytes]) -> None:

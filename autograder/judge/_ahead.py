@@ -97,6 +97,7 @@ class EarlyJudge:
 
     def _move_to(self, position: int) -> None:
         if max(self._runner.sources, default=-1) > position:
+            self.cell_runs()  # no other judge may get this far
             self._runner.drop()
             self._runner = _ReusingRunner(self._job, self._runs, {})
         for earlier in self._unrun_cells(position):

@@ -73,6 +73,8 @@ def test_the_button(learner, running_lab, token, tmp_path_factory) -> None:
     for cell in solved.cells:
         cell.source = answers.get(cell.id, cell.source)
     stock_nbgrader.write(root / "work", NAME, solved)
+    # A virtual machine's speed drifts, so the peer runs both before and after the clicks.
+    peer_s.extend(stock_nbgrader.seconds_to_feedback(tmp_path_factory.mktemp("stock"), NAME, source, answers))
     with running_lab([sys.executable, "-m", "autograder.cli", "lab"], root, tmp_path_factory.mktemp("home")) as lab:
         with learner.new_page() as page:
             page.goto(f"{lab.url}/?token={token}")
@@ -85,7 +87,7 @@ def test_the_button(learner, running_lab, token, tmp_path_factory) -> None:
 def main() -> int:
     browser_fixtures.run_tests_of_main()
     peer = statistics.median(peer_s)
-    print(f"Stock nbgrader takes {peer:.1f} s.")
+    print(f"Stock nbgrader takes {peer:.1f} s ({min(peer_s):.1f} to {max(peer_s):.1f} s).")
     for step, times in clicks.items():
         seconds = times["current step"]
         goals.at_least(f"{step} ({seconds:.1f} s), speedup over stock nbgrader", peer / seconds, 10)

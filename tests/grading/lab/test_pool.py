@@ -1,6 +1,7 @@
 """Judging out of order, on several cores, gives the verdicts that `faultlab grade` gives."""
 
 import contextlib
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import psutil
@@ -116,6 +117,36 @@ def test_the_judge_with_the_servers_leaves_the_rest_of_the_step_to_the_others():
     cells = [Cell(f'check("breaker.{name}", CircuitBreaker)', name) for name in names]
     queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=names)
     assert [queue.take(judge).grade_id for judge in (scheduler.LOCAL, 1)] == ["http", "open"]
+
+
+def test_other_tests_wait_until_the_step_is_judged():
+    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), ["s3-after"], head_start_s=60)
+    step = queue.take(scheduler.LOCAL)
+    with ThreadPoolExecutor() as threads:
+        other = threads.submit(queue.take, 1)
+        with pytest.raises(TimeoutError):
+            other.result(0.05)
+        queue.record(step, _ahead.EarlyVerdict(None, 0.0, is_final=True))
+        assert other.result(30).grade_id == "redis-before"
+
+
+def test_a_step_that_never_finishes_holds_up_the_others_only_briefly():
+    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), ["s3-after"], head_start_s=0.01)
+    assert [queue.take(judge).grade_id for judge in (scheduler.LOCAL, 1)] == ["s3-after", "redis-before"]
+
+
+@pytest.mark.parametrize(("demo_s", "taken_by_other"), [(2.0, 3), (1.0, 6)])
+def test_only_the_local_judge_runs_a_demo_that_isnt_worth_repeating(demo_s, taken_by_other):
+    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), first=[])
+    queue.reserve_tail([0, 1, 1, 1, demo_s, 1, 1, 1, 0])
+    assert len(list(iter(lambda: queue.take(1), None))) == taken_by_other
+
+
+@pytest.mark.parametrize(("above_s", "expected"), [(1, "redis-after"), (9, "redis-before")])
+def test_the_local_judge_skips_ahead_only_if_the_other_can_finish_the_rest(above_s, expected):
+    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), first=[])
+    queue.reserve_tail([0, above_s, 1, 1, 2, 1, 1, 1, 0])
+    assert queue.take(scheduler.LOCAL).grade_id == expected
 
 
 @pytest.mark.parametrize(
