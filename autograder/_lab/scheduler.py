@@ -54,7 +54,8 @@ def tail_start(items: Sequence[Item], seconds: Sequence[float]) -> int:
     for index, item in enumerate(items):
         demos_s = sum(seconds[start : item.position])
         tests_s = sum(seconds[later.position] for later in items[index:])
-        if demos_s > max(SLOW_DEMOS_S, tests_s / 2):
+        # An unwritten task's tests take no time, so limit how much a stale estimate can leave to one judge.
+        if index >= len(items) / 2 and demos_s > max(SLOW_DEMOS_S, tests_s / 2):
             return start
         start = item.position + 1
     return len(seconds)
@@ -82,7 +83,9 @@ class Scheduler:
     def reserve_tail(self, seconds: Sequence[float]) -> None:
         """Leave the tests below slow demos to the local judge. `seconds` has each cell's expected duration."""
         start = tail_start(self._waiting, seconds)
-        self._owners.update({item.pool: LOCAL for item in self._waiting if item.position >= start})
+        for item in self._waiting:
+            if item.position >= start and item not in self._step:
+                self._owners[item.pool] = LOCAL
         self._seconds, self._tail_start, self._tail_s = seconds, start, sum(seconds[start:])
 
     def take(self, judge: int) -> Item | None:

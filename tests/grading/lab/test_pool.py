@@ -142,6 +142,10 @@ def test_only_the_local_judge_runs_a_demo_that_isnt_worth_repeating(demo_s, take
     assert len(list(iter(lambda: queue.take(1), None))) == taken_by_other
 
 
+def test_a_slow_setup_cell_doesnt_leave_a_blank_notebook_to_one_judge():
+    assert scheduler.tail_start(scheduler.items_of(job_with().cells, SETTINGS), [5, *[0] * 8]) == 9
+
+
 @pytest.mark.parametrize(("above_s", "expected"), [(1, "redis-after"), (9, "redis-before")])
 def test_the_local_judge_skips_ahead_only_if_the_other_can_finish_the_rest(above_s, expected):
     queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), first=[])

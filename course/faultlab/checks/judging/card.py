@@ -103,8 +103,8 @@ class Verdict:
         return "\n\n".join(part for part in parts if part)
 
     def _evidence_text(self) -> str:
-        if self.trace is not None:
-            lines = trace_text(Trace.from_json(self.trace), self.at).splitlines()
+        if (trace := self._readable_trace()) is not None:
+            lines = trace_text(trace, self.at).splitlines()
             events = "\n".join(line for line in lines if not self._repeats_message(line))
             return f"{textwrap.indent(_log_text(self.log), '  ')}\n\n{events}" if self._has_schedule() else events
         if self.side_by_side:
@@ -135,12 +135,12 @@ class Verdict:
         heading = _("What happened")
         if self.hidden:
             heading = _("What happened (hidden test case, seed {seed})", seed=self.seed)
-        if self.trace is not None:
-            player = _player_html(Trace.from_json(self.trace), self.at, heading=heading, title=_(self.title))
+        if (trace := self._readable_trace()) is not None:
+            player = _player_html(trace, self.at, heading=heading, title=_(self.title))
             if not self._has_schedule():
                 return player
             schedule = _html.preformatted(_log_text(self.log), from_end=True)
-            return _html.disclosure(_("Test case, minimized"), schedule, is_open=True) + player
+            return _html.disclosure(_("The steps of the test case"), schedule, is_open=True) + player
         if self.side_by_side:
             evidence = Markup(side_by_side_html(self.side_by_side))
         elif self.log and self.status != NOT_ATTEMPTED:
@@ -150,6 +150,12 @@ class Verdict:
         else:
             evidence = Markup(self.story.to_html())
         return _html.disclosure(heading, evidence, is_open=True)
+
+    def _readable_trace(self) -> Trace | None:
+        try:
+            return None if self.trace is None else Trace.from_json(self.trace)
+        except ValueError:  # a value that's just within a node's limits can exceed them inside an event
+            return None
 
     def _has_schedule(self) -> bool:
         return bool(self.log) and self.cause == _MINIMIZED
@@ -203,7 +209,7 @@ def _player_html(trace: Trace, at: int | None, heading: str, title: str) -> Mark
     try:
         document = page(trace, start=at)
     except Exception:  # the run may have too many clients to draw, for example, and that must not stop grading
-        return _html.disclosure(heading, text)
+        return _html.disclosure(heading, _html.paragraph(_("This run can be shown only as text.")), text)
     # Browsers never display an iframe's own text, but it's what remains when an untrusted notebook strips the tag.
     fallback = _("Run the cells above, then run this cell to see the trace.")
     # The player is taller in its narrow layout, which it uses in a frame below 670 px. An inline style can't hold a

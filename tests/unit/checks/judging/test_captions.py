@@ -22,4 +22,4 @@ def test_a_caption_uses_only_the_parameters_of_its_step(owner):
 
 
 def test_a_caption_includes_default_arguments():
-    assert captions.caption(LogSimulation, "delay('A', 'B', 2.5)") == "Delay the next 1 of the messages A → B by 2.5 s"
+    assert captions.caption(LogSimulation, "delay('A', 'B', 2.5)").endswith("A → B by 2.5 s (1 per link)")

@@ -183,7 +183,7 @@ class APSimulation(RegisterSimulation):
     batch_handlers = 10_000
     long_wait_handlers = 15_000  # an hour of the starter code's timers on two nodes
     captions: ClassVar = {
-        "converge": N_("Give connected nodes 2 s to converge"),
+        "converge": N_("Give connected nodes 2 s to converge, while any node named here keeps getting calls"),
     }
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:

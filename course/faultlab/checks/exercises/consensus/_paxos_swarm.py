@@ -203,7 +203,7 @@ class ProposerSimulation(PaxosSimulation):
     watch: rules.ProposerWatch
     captions: ClassVar = {
         "timeout": N_("Fire the retry timer"),
-        "rival": N_("{proposer} also proposes a value, but its accept reaches only these nodes"),
+        "rival": N_("{proposer} tries a ballot of its own, and its accept can reach only these nodes"),
     }
 
     def nodes(self, size: int) -> Nodes:

@@ -83,7 +83,7 @@ class FailoverSimulation(Simulation):
     batch_runs = 80
     batch_handlers = 24_000
     captions: ClassVar = {
-        "flap": N_("Lose two of every three health checks"),
+        "flap": N_("Leave two of every three health checks unanswered"),
         "crash_loop": N_("Restart the controller repeatedly"),
     }
 

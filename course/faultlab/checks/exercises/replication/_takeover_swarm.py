@@ -199,9 +199,9 @@ class TakeoverSimulation(Simulation):
     batch_runs, batch_handlers = 18, 14_000
     captions: ClassVar = {
         "write": N_("The primary appends entries, and sends them only to these replicas"),
-        "start_failover": N_("Lose health checks until the controller starts a new epoch"),
+        "start_failover": N_("Drop the primary's responses until the controller starts a new epoch"),
         "fail_over": N_("Force this many failovers in a row"),
-        "flap": N_("Lose two of every three health checks"),
+        "flap": N_("Leave two of every three health checks unanswered"),
         "crash_loop": N_("Restart the controller repeatedly"),
     }
 
@@ -209,7 +209,8 @@ class TakeoverSimulation(Simulation):
         super().__init__(t, keeps_states)
         self.monitor = ControllerMonitor(self)
         self.has_restarted = False
-        self.has_stale_response = False  # one from an earlier epoch, since this epoch began or the last restart
+        self.is_response_stale = False  # whether the one being handled is from an earlier epoch
+        self.used_stale_response = False  # whether one has changed the controller's state in this epoch
 
     def nodes(self, size: int) -> Nodes:
         return {**dict.fromkeys(SERVERS, PositionServer), CONTROLLER: self.t.objects[0]}
@@ -228,7 +229,7 @@ class TakeoverSimulation(Simulation):
         if not violation.is_hang:
             self.run(schedule)  # only a run shows which node an alias stands for
         causes = []
-        if violation.rule == PROMOTION and self.has_stale_response:
+        if violation.rule == PROMOTION and (self.is_response_stale or self.used_stale_response):
             causes = [LATE]
         elif self.has_restarted:
             causes = [RESTARTS]
@@ -279,7 +280,7 @@ class TakeoverSimulation(Simulation):
 
     def on_start(self, node: str, is_restart: bool) -> None:
         if node == CONTROLLER and is_restart:
-            self.has_restarted, self.has_stale_response = True, False
+            self.has_restarted, self.used_stale_response = True, False
             self.monitor.on_restart()
 
     def on_send(self, source: str, target: str, message: Plain) -> None:
@@ -291,7 +292,7 @@ class TakeoverSimulation(Simulation):
             case "seal", (int() | float()) as epoch:
                 if epoch > self.monitor.epoch:
                     self.mark(NEW_EPOCH, CONTROLLER)
-                    self.has_stale_response = False
+                    self.used_stale_response = False
                 self.monitor.on_seal(target, epoch)
             case "lead", (int() | float()) as epoch:
                 if epoch not in self.monitor.primaries:
@@ -301,11 +302,16 @@ class TakeoverSimulation(Simulation):
     def on_deliver(self, source: str, target: str, message: Plain) -> None:
         if target == CONTROLLER and source != CONTROLLER:
             kind, *arguments = message
-            self.has_stale_response |= arguments[0] < self.monitor.epoch
+            self.is_response_stale = arguments[0] < self.monitor.epoch
             if kind == "sealed":
                 self.monitor.on_sealed(source, *arguments)
             else:
                 self.monitor.on_leading(source, *arguments)
+
+    def after_handler(self, node: str, changed_fields: bool, wrote_disk: bool) -> None:
+        if self.is_response_stale and (changed_fields or wrote_disk):
+            self.used_stale_response = True
+        self.is_response_stale = False
 
     def require_progress(self) -> None:
         """The monitor has the exact deadlines, so this one is only a backstop."""

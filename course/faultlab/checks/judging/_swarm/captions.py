@@ -2,18 +2,18 @@
 
 from faultlab.checks.judging._swarm import lines
 from faultlab.checks.judging._swarm.simulation import Simulation
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, number
 
 COMMON = {
     "wait": N_("Wait {seconds} s"),
     "wait_for": N_("Wait up to {seconds} s for this event; its node becomes 'that node'"),
     "reboot": N_("Crash, and restart immediately"),
-    "isolate": N_("Disconnect from all other nodes"),
+    "isolate": N_("Cut these nodes off from the rest"),
     "cut": N_("Drop all messages {sources} → {targets}"),
     "reconnect": N_("End all partitions"),
-    "lose": N_("Drop the next {count} of the messages {sources} → {targets}"),
-    "delay": N_("Delay the next {count} of the messages {sources} → {targets} by {seconds} s"),
-    "replay": N_("Redeliver {count} of the old messages {sources} → {targets}, skipping the latest {skip}"),
+    "lose": N_("Drop the next messages {sources} → {targets} ({count} per link)"),
+    "delay": N_("Delay the next messages {sources} → {targets} by {seconds} s ({count} per link)"),
+    "replay": N_("Redeliver old messages {sources} → {targets} ({count} per link), skipping the latest {skip}"),
     "weather": N_("Set the network's loss rate, duplication rate, and jitter (0 if omitted)"),
     "heal": N_("Repair all faults"),
     "recover": N_("Repair all faults, and expect the system to work again"),
@@ -30,4 +30,5 @@ def caption(simulation: type[Simulation], line: str) -> str:
         return ""
     call = lines.signatures(owner)[name].bind(*args, **keywords)
     call.apply_defaults()
-    return _(template, **call.arguments)
+    values = {key: number(value, 3) if type(value) is float else value for key, value in call.arguments.items()}
+    return _(template, **values)

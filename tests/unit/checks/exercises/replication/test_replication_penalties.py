@@ -7,6 +7,8 @@ import pytest
 from autograder.calibration import loading
 from autograder.calibration.harness import Bench
 from faultlab.checks import judging
+from faultlab.checks.exercises.replication._takeover_swarm import TakeoverSimulation
+from faultlab.checks.judging.subject import named
 from tests.answers import answers, tasks
 
 
@@ -85,7 +87,33 @@ def test_a_failure_with_too_many_clients_to_draw_still_gets_a_card():
     assert "write_many(130)  # Send this many writes at once" in verdict.to_html()
 
 
-def test_a_stale_seal_is_not_blamed_on_an_earlier_restart():
-    bench = bench_with("takeover", "if message[1] != self.epoch:", "if message[1] == self.epoch - 1:")
-    statuses = [hidden_verdict(bench, f"takeover.{rule}").status for rule in ("late", "restarts")]
-    assert statuses == [judging.WRONG, judging.RIGHT]
+@pytest.mark.parametrize("depth", range(59, 63))
+def test_a_reply_that_is_too_deep_for_a_trace_still_gets_a_card(depth):
+    handler = "def on_request(self, ctx, request, call):"
+    reply = f"\n        if call[0] == 'write': ctx.reply(request, {'[' * depth}0{']' * depth})"
+    check = replace(judging.find("quorum_log.majority"), examples=[["cluster(3)", "write('a')"]])
+    verdict = bench_with("quorum_log", handler, handler + reply).judge(check, [])
+    assert "cluster(3)" in verdict.to_html() and "cluster(3)" in verdict.to_text()
+
+
+RESTART_WHILE_SEALING = ["cluster(3)", "start_failover()", "wait_for('message', 'controller')", "reboot('controller')"]
+COUNTS_OLD_SEALS = [("if message[1] != self.epoch:", "if message[1] == self.epoch - 1:")]
+SAVES_OLD_SEALS = [
+    ("self.positions[sender] = message[2]", "self.positions[sender] = message[2]; ctx.disk['seals'] = self.positions"),
+    ("self.epoch + 1, None, {}", "self.epoch + 1, None, dict(ctx.disk.get('seals', {}))"),
+]
+
+
+@pytest.mark.parametrize(
+    ("mistake", "then", "cause"),
+    [
+        (SAVES_OLD_SEALS, [], "takeover.restarts"),
+        (COUNTS_OLD_SEALS, ["recover()", "start_failover()", "replay('B', 'controller', 1, 1)"], "takeover.late"),
+    ],
+)
+def test_a_stale_response_gets_the_blame_only_if_the_controller_used_it(mistake, then, cause):
+    task, schedule = tasks()["takeover"], [*RESTART_WHILE_SEALING, *then]
+    bench = Bench(task, loading.Candidate("answer", loading.substitute(task.reference, mistake, "")))
+    trial = judging.Trial(bench._subject, [named("Controller")], 0, True)
+    violation = TakeoverSimulation(trial).run(schedule)
+    assert TakeoverSimulation(trial).blame(violation, schedule) == ["takeover.most_advanced", cause]
