@@ -149,7 +149,7 @@ class LogSimulation(Simulation):
     batch_runs, batch_handlers = 15, 9_700
     long_wait_handlers = 1_100
     captions: ClassVar = {
-        "write_many": N_("Send this many writes at once"),
+        "write_many": N_("Send this many concurrent writes"),
         "recover_under_load": N_("Repair all faults, and send a write every {interval} s"),
     }
 

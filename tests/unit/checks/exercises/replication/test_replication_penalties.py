@@ -84,7 +84,7 @@ def test_a_failure_with_too_many_clients_to_draw_still_gets_a_card():
     verdict = bench.judge(check, [])
     assert "entry 2, and these servers wouldn't have it after a restart: A, B, C." in verdict.message
     assert verdict.trace is not None
-    assert "write_many(130)  # Send this many writes at once" in verdict.to_html()
+    assert "write_many(130)  # Send this many concurrent writes" in verdict.to_html()
 
 
 @pytest.mark.parametrize("depth", range(59, 63))
