@@ -49,6 +49,7 @@ from autograder.calibration.loading import substitute as substitute
 from autograder.calibration.loading import tasks as tasks
 from faultlab.checks import judging
 from faultlab.console import show_everything
+from faultlab.live.progress import ProgressLine
 from faultlab.workspace.material import ROOT
 
 COLLATERAL_SEEDS = 2
@@ -213,9 +214,18 @@ def examine_all(
     """`examine` for each, in this process or in several."""
     one = partial(_examine_and_measure, task, seeds, thorough, with_penalties, with_snippets)
     if jobs == 1:
-        return list(map(one, chosen))
+        return _collect_with_progress(task, map(one, chosen), len(chosen))
     with ProcessPoolExecutor(jobs, mp_context=get_context("spawn")) as several:
-        return list(several.map(one, chosen))
+        return _collect_with_progress(task, several.map(one, chosen), len(chosen))
+
+
+def _collect_with_progress(task: Task, pending: Iterable[Result], total: int) -> list[Result]:
+    results = []
+    with ProgressLine(task.title) as progress:
+        for result in pending:
+            results.append(result)
+            progress.show(f"{task.title}: graded {len(results)} of {total} answers")
+    return results
 
 
 def _examine_and_measure(

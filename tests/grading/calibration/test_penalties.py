@@ -69,6 +69,15 @@ def test_the_limit_applies_only_to_a_whole_exercise(toy, monkeypatch, capsys):
     assert mutation.main(["--jobs", "1", "--no-penalties"]) == 0
 
 
+@pytest.mark.parametrize("is_terminal", [True, False])
+def test_only_a_terminal_shows_how_many_answers_are_graded(toy, monkeypatch, capsys, is_terminal):
+    monkeypatch.setattr("sys.stderr.isatty", lambda: is_terminal)
+    mutants = [wrong_for(1), wrong_for(2)]
+    results = mutation.examine_all(TOY, mutants, seeds=1, jobs=1, thorough=False)
+    assert [result.candidate for result in results] == mutants
+    assert ("graded 1 of 2 answers" in capsys.readouterr().err) == is_terminal
+
+
 @pytest.mark.parametrize("assignment", sampled(zip(ASSIGNMENTS), lambda assignment: assignment in QUICK))
 def test_penalties_are_in_proportion(assignment, request):
     if assignment == "capstone-ledger":
