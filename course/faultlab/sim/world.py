@@ -50,6 +50,8 @@ UP, DOWN, PAUSED = 0, 1, 2
 # Serial numbers of scheduled faults, a range of their own: one fault more does not renumber what follows it.
 FAULT_SERIALS = range(1_000, 1_000_000)
 _runs = count()
+# A forecast skips lost messages, so without a limit, a burst of them would take quadratic time.
+_FORECAST_ENTRIES_MAX = 32
 
 
 class WorldContext(Context):
@@ -259,7 +261,7 @@ class World:
         if [slot.watch for slot in self._slots.values()].count(False) < 2:
             return
         heap = self._heap[:]
-        while heap:
+        for _entry in range(min(len(heap), _FORECAST_ENTRIES_MAX)):
             at_s, _serial, act, *args = heappop(heap)
             if act == self._deliver:
                 wire, _number, message = args[:3]
