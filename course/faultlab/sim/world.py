@@ -23,7 +23,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from heapq import heapify, heappop, heappush
-from itertools import count
+from itertools import count, islice
 from random import Random
 from types import MethodType
 from typing import Any
@@ -260,9 +260,7 @@ class World:
         """
         if [slot.watch for slot in self._slots.values()].count(False) < 2:
             return
-        heap = self._heap[:]
-        for _entry in range(min(len(heap), _FORECAST_ENTRIES_MAX)):
-            at_s, _serial, act, *args = heappop(heap)
+        for at_s, _serial, act, *args in islice(self._upcoming(), _FORECAST_ENTRIES_MAX):
             if act == self._deliver:
                 wire, _number, message = args[:3]
                 slot = wire.target
@@ -287,6 +285,17 @@ class World:
                         yield slot.node, slot.ctx, {"event": call, "now_s": slot.ctx.now_s}
             elif act not in (self._lose, self._expire):
                 return
+
+    def _upcoming(self) -> Iterator[tuple[Any, ...]]:
+        """The heap's entries in order. It walks the heap as a tree, because callers need only the first few."""
+        heap = self._heap
+        candidates = [(heap[0], 0)] if heap else []
+        while candidates:
+            entry, index = heappop(candidates)
+            yield entry
+            for child in (2 * index + 1, 2 * index + 2):
+                if child < len(heap):
+                    heappush(candidates, (heap[child], child))
 
     def _stop(self, why: str) -> None:
         self._ended = why
