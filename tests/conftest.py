@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from hypothesis import settings
 
+from autograder.judge.job import ALLOCATIONS_PER_COLLECTION
 from autograder.sandbox import backends
 from faultlab import i18n
 from faultlab.live.conda import cache_folder
@@ -21,6 +22,9 @@ pytest_plugins = ["tests.runner.plugin"]
 
 settings.register_profile("course", max_examples=examples(100))
 settings.load_profile("course")
+
+# Many tests run simulations, so collect garbage as seldom as the grader does.
+gc.set_threshold(ALLOCATIONS_PER_COLLECTION)
 
 # Tests that change HOME still share one copy of each downloaded server.
 os.environ["FAULTLAB_PROGRAMS"] = str(cache_folder())
