@@ -1,5 +1,6 @@
 // The learner's JupyterLab plugin. It's the same for a local install, a hub, Binder, and the site.
 
+import { skipUnchangedEditorStyles } from "./_editor-styles.js";
 import { openExplanations } from "./_explanations.js";
 import { avoidFullWindowing } from "./_rendering.js";
 import { h } from "./dom.js";
@@ -30,6 +31,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   const whenReady = (panel, adapt) => panel.context.ready.then(() => adapt(panel)).catch(console.warn);
   const forEachNotebook = (adapt) => forEachPanel((panel) => whenReady(panel, adapt));
   ["base.css", "exercise.css"].forEach(addStyle);
+  skipUnchangedEditorStyles();
 
   forEachNotebook(guard);
   forEachNotebook(openExplanations);
