@@ -21,6 +21,7 @@ document.querySelector(".bar .last").before(status);
 
 function showState(state, reason) {
   status.dataset.state = state;
+  document.body.classList.toggle("without-python", state === "absent");
   status.textContent = words.states[state] ?? "";
   status.title = reason;
   if (state === "working") status.append(" ", button(words.stop, () => python.stop()));
