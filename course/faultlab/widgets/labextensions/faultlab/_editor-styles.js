@@ -17,6 +17,7 @@ export function skipUnchangedEditorStyles() {
   }
 }
 
+/** @param {Element} element */
 function skipUnchangedText(element) {
   Object.defineProperty(element, "textContent", {
     configurable: true,
