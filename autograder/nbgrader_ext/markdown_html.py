@@ -3,19 +3,17 @@
 import html
 import re
 from collections import Counter
-from functools import lru_cache
 from typing import Any
 
 from jinja2 import pass_context
 from nbconvert.filters.markdown_mistune import IPythonRenderer, MarkdownWithMath
 
 from autograder.submissions.images import IMAGE_MB_MAX
-from faultlab.i18n import N_, _, language
+from faultlab.i18n import N_, _
 from faultlab.markup import scrollable
 
 # Each use embeds the image again, so without a limit a small notebook could produce a page of gigabytes.
 USES_MAX = 3
-_CACHED_CHARS_MAX = 20_000
 SCHEME = re.compile(r"[^/?#:]*:")
 SAFE_SCHEMES = ("http:", "https:", "mailto:")
 
@@ -56,20 +54,8 @@ def _note(text: str) -> str:
 @pass_context
 def markdown_to_html(context: Any, source: str) -> str:
     """A replacement for nbconvert's `markdown2html` template filter."""
-    attachments = context.get("cell", {}).get("attachments", {})
-    if attachments or len(source) > _CACHED_CHARS_MAX:
-        return _render(source, attachments)
-    return _render_cached(source, language())
-
-
-@lru_cache(maxsize=256)  # most cells are the same for the whole class
-def _render_cached(source: str, _language: str) -> str:
-    """The language is part of the cache key because the renderer's notes are translated."""
-    return _render(source, {})
-
-
-def _render(source: str, attachments: dict[str, Any]) -> str:
     try:
-        return str(MarkdownWithMath(renderer=Renderer(attachments)).render(source))
+        renderer = Renderer(context.get("cell", {}).get("attachments", {}))
+        return str(MarkdownWithMath(renderer=renderer).render(source))
     except Exception:  # for example, RecursionError from deeply nested quotes
         return f"<pre>{html.escape(source)}</pre>"
