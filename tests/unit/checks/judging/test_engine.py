@@ -138,7 +138,7 @@ def test_code_cannot_skip_hidden_cases_by_imitating_the_runner(name):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("hang", ["while True: pass", "threading.Event().wait(2)"])
+@pytest.mark.parametrize("hang", ["while True: pass", "threading.Event().wait(6)"])
 def test_a_hang_costs_its_own_check_and_the_full_timeout_only_once(hang):
     names = answer(
         "self.at = self.clock()\n",
