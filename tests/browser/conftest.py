@@ -75,6 +75,14 @@ RUN_ALL = """() => {
   for (const cell of jupyterapp.shell.currentWidget.content.widgets) cell.model.executionCount = null;
   jupyterapp.commands.execute('notebook:run-all-cells');
 }"""
+# A document becomes the current widget only when it gets the focus, which opening it doesn't guarantee.
+BRING_TO_FRONT = """(path) => {
+  const { shell } = jupyterapp;
+  if (shell.currentWidget?.context?.path === path) return true;
+  const opened = [...shell.widgets("main")].find((widget) => widget.context?.path === path);
+  if (opened) shell.activateById(opened.id);
+  return false;
+}"""
 CHANGE_THEME = "(theme) => { jupyterapp.commands.execute('apputils:change-theme', {theme}) }"
 BEGUN = """() => {
   const w = window.jupyterapp.shell.currentWidget;
@@ -439,7 +447,7 @@ def in_lab(page, path: str, dark: bool) -> Notebook:
     in_front = "(path) => jupyterapp.shell.currentWidget?.context?.path === path"
     if not page.evaluate(in_front, path):
         page.evaluate("(path) => { jupyterapp.commands.execute('docmanager:open', { path }) }", path)
-        until(page, in_front, arg=path)
+        until(page, BRING_TO_FRONT, arg=path)
     notebook.wait_until_ready()
     return notebook
 
