@@ -1,14 +1,13 @@
 """An `EarlyJudge` in a child process, which stays alive between clicks and exits when its parent does."""
 
 import gc
-import signal
 import sys
 import threading
 from collections.abc import Mapping, Sequence
 from contextlib import closing, suppress
 from typing import Self, cast
 
-from autograder.batch import process
+from autograder.batch import _shutdown, process
 from autograder.judge._ahead import CellRuns, EarlyJudge, EarlyVerdict
 from autograder.judge.job import Job, Settings, fewer_collections
 from autograder.sandbox import NoSandbox
@@ -74,7 +73,7 @@ class RemoteJudge:
 
 
 def serve() -> None:
-    signal.signal(signal.SIGTERM, lambda _number, _frame: sys.exit())
+    _shutdown.exit_on_sigterm()
     parent = Parent(on_disconnect=process._shut_down)
     while True:
         match parent.receive():

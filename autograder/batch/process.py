@@ -6,12 +6,12 @@ here because we control both ends: learners' code runs in a separate sandbox and
 
 import gc
 import os
-import signal
 import sys
 import threading
 import time
 from typing import Protocol, TypeVar
 
+from autograder.batch import _shutdown
 from autograder.judge.job import Job, Judged
 from autograder.sandbox import NoSandbox, watch
 from faultlab.i18n import _, ngettext
@@ -83,7 +83,7 @@ class JudgeProcess:
 def serve(judges: int) -> None:
     """Run the parent's jobs until it disconnects. This is the child's entry point."""
     watch.expect_load(judges)
-    signal.signal(signal.SIGTERM, lambda _number, _frame: sys.exit())
+    _shutdown.exit_on_sigterm()
     parent = Parent(on_disconnect=_shut_down)
     gc.freeze()  # Exclude the imported modules from the collection after each job.
     while True:
@@ -102,6 +102,6 @@ def _run(job: Job) -> Judged | NotJudged:
 
 def _shut_down() -> None:
     """Make the main thread exit through its cleanup code, and force the exit if that takes too long."""
-    signal.pthread_kill(threading.main_thread().ident or 0, signal.SIGTERM)
+    _shutdown.terminate_main_thread()
     time.sleep(END_S)
     os._exit(1)

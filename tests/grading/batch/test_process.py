@@ -1,5 +1,7 @@
 """The child process that runs a judge: what it reports when a job fails or is abandoned."""
 
+import subprocess
+import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -30,3 +32,21 @@ def test_closing_in_the_middle_of_a_job_is_not_reported_as_a_crash(tmp_path):
                 time.sleep(0.01)
         with pytest.raises(NotJudged, match="Grading was stopped"):
             future.result()
+
+
+SIGTERM_IN_A_FINALIZER = """
+import signal, time, weakref
+from autograder.batch._shutdown import exit_on_sigterm
+exit_on_sigterm()
+try:
+    weakref.finalize(set(), signal.raise_signal, signal.SIGTERM)
+    time.sleep(30)
+    print("kept running")
+finally:
+    print("cleaned up")
+"""
+
+
+def test_sigterm_during_a_finalizer_still_exits_quietly():
+    child = subprocess.run([sys.executable, "-c", SIGTERM_IN_A_FINALIZER], capture_output=True, text=True, check=True)
+    assert (child.stdout, child.stderr) == ("cleaned up\n", "")
