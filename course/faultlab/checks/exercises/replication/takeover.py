@@ -49,6 +49,7 @@ ROUND_S = RESEND_S  # the longest gap between health checks or retries
 AT_ONCE_S = 0.15  # the longest delay that counts as immediate
 _RECOVERY_S = 5.0  # the deadline after the controller restarts
 _CRASH_S, _LAGGING_CRASH_S = 3.5, 3.35  # when the scripted runs crash the first primary
+_EARLY_CREDIT = 0.5  # for replacing a successor too early, which must cost less than losing a write
 _STEADY = Constant(0.01)  # the default latency
 BOUNDS = Bounds(states_max=12_000)
 ONE_PRIMARY, NOTHING_LOST = "one primary for each epoch", "nothing acknowledged is lost"
@@ -192,7 +193,13 @@ def _promotions(trace: Trace) -> list[_Promotion]:
 
 def _expect_timely_failover(t: Trial, trace: Trace, dead_s: float, whose: str = FIRST) -> str:
     """Return the server that takes over after `whose` crashes. Fail if that happens too early or too late."""
-    soonest_s, latest_s = dead_s + SOONEST_S, dead_s + LATEST_S
+    if cause := _early_promotion(t, trace, dead_s, whose):
+        wrong(t, trace, cause.text, cause.event)
+    return _expect_failover_by_deadline(t, trace, dead_s, whose)
+
+
+def _early_promotion(t: Trial, trace: Trace, dead_s: float, whose: str) -> Cause | None:
+    soonest_s = dead_s + SOONEST_S
     for at_s, node, _epoch in _promotions(trace):
         is_early = dead_s - 1.0 < at_s < soonest_s  # anything earlier belongs to a previous failover
         if is_early and not _is_too_eager(t):
@@ -201,8 +208,13 @@ def _expect_timely_failover(t: Trial, trace: Trace, dead_s: float, whose: str = 
                 "before {due} s."
             )
             text = _(template, node=node, at=seconds(at_s), name=whose, down=seconds(dead_s), due=seconds(soonest_s))
-            cause = Run(trace).false_alarm(min(dead_s, at_s - 1.0)) or Cause(event_at(trace, at_s), text)
-            wrong(t, trace, cause.text, cause.event)
+            return Run(trace).false_alarm(min(dead_s, at_s - 1.0)) or Cause(event_at(trace, at_s), text)
+    return None
+
+
+def _expect_failover_by_deadline(t: Trial, trace: Trace, dead_s: float, whose: str) -> str:
+    latest_s = dead_s + LATEST_S
+    for at_s, node, _epoch in _promotions(trace):
         if dead_s < at_s <= latest_s and node != whose:
             return node
     _fail_not_replaced(t, trace, dead_s, whose, min(latest_s, trace.end_s))
@@ -349,8 +361,9 @@ def _check_startup(t: Trial) -> None:
     title=N_("Rules 2 to 4: A dead primary is replaced on time, and so is its successor"),
     examples=[[3.5], [0.5]],
 )
-def replaces(t: Trial, schedule: Schedule) -> None:
+def replaces(t: Trial, schedule: Schedule) -> float | None:
     """Each entry is the time at which the primary crashes. It comes back later, and then its successor crashes."""
+    early: list[tuple[Trace, Cause]] = []  # reported last, because any other failure costs more
     for dead_s in schedule or [3.5]:
         first_outage = [crash(FIRST, dead_s), restart(FIRST, dead_s + 6.5)]
         due_s, successor_dead_s = dead_s + NOTICED_S, dead_s + 8.0
@@ -366,15 +379,26 @@ def replaces(t: Trial, schedule: Schedule) -> None:
             )
             wrong(t, trace, _(template, down=seconds(dead_s), due=seconds(due_s)), event_at(trace, due_s))
         trace = _run(t, [*first_outage, crash(successor, successor_dead_s)], until_s=successor_dead_s + 7.0)
-        _expect_timely_failover(t, trace, successor_dead_s, whose=successor)
+        if cause := _early_promotion(t, trace, successor_dead_s, successor):
+            early.append((trace, cause))
+        else:
+            _expect_failover_by_deadline(t, trace, successor_dead_s, successor)
         context = _("The second primary, {name}, went down at {at} s.", name=successor, at=seconds(successor_dead_s))
         _expect_recovery(t, trace, context, since_s=successor_dead_s, after_s=successor_dead_s + LATEST_S)
     if not t.hidden:
-        _check_failure_threshold(t)
+        trace = _with_silent_servers(t, dict.fromkeys(SERVERS, (1, 0)), until_s=9.0)
+        if cause := _check_failure_threshold(t, trace):
+            early.append((trace, cause))
         if applies(t, "takeover", 2):
             trace = _with_lost_seals(t)
             if cause := bad_sealing(trace, slowest="C"):
                 wrong(t, trace, cause.text, cause.event)
+    if not early:
+        return None
+    trace, cause = early[0]
+    t.remark = cause.text
+    t.keep(trace, cause.event)
+    return _EARLY_CREDIT
 
 
 def _with_lost_seals(t: Trial) -> Trace:
@@ -383,9 +407,8 @@ def _with_lost_seals(t: Trial) -> Trace:
     return _with_scripted_servers(t, scripted, until_s=7.5)
 
 
-def _check_failure_threshold(t: Trial) -> None:
-    """Fail unless a silent primary gets three health checks."""
-    trace = _with_silent_servers(t, dict.fromkeys(SERVERS, (1, 0)), until_s=9.0)
+def _check_failure_threshold(t: Trial, trace: Trace) -> Cause | None:
+    """Fail unless a silent primary gets three health checks. If only a successor gets too few, return why instead."""
     leads = _sent(trace, "lead")
     epochs = list(dict.fromkeys(lead.detail[1] for lead in leads))
     for epoch in epochs[:2]:
@@ -400,7 +423,10 @@ def _check_failure_threshold(t: Trial) -> None:
             expected = "–".join(map(str, allowed))
             text = _(template, name=checks[0].other, command=checks[0].detail, expected=expected, count=len(checks))
             at_s = checks[max(allowed)].at_s if len(checks) > max(allowed) else checks[-1].at_s + ROUND_S
+            if epoch != 1 and len(checks) < min(allowed):
+                return Cause(event_at(trace, at_s), text)
             wrong(t, trace, text, event_at(trace, at_s))
+    return None
 
 
 class _Silent(Node):

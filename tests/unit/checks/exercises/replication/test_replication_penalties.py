@@ -78,6 +78,14 @@ def bench_with(topic, old, new):
     return Bench(task, loading.Candidate("answer", task.reference.replace(old, new)))
 
 
+@pytest.mark.parametrize(("threshold", "fraction"), [(2, 0.5), (6, 0)])
+def test_replacing_a_successor_early_costs_half_as_much_as_replacing_it_late(threshold, fraction):
+    bench = bench_with("takeover", "self.unanswered == 3", f"self.unanswered == ({threshold} if self.epoch > 1 else 3)")
+    verdict = bench.judge(judging.find("takeover.replaces"), [0])
+    assert verdict.fraction == fraction
+    assert "Expected" in verdict.message and verdict.trace is not None
+
+
 def test_a_failure_with_too_many_clients_to_draw_still_gets_a_card():
     bench = bench_with("quorum_log", 'ctx.disk["log"] = self.log', 'ctx.disk["log"] = self.log[:1]')
     check = replace(judging.find("quorum_log.majority"), examples=[["cluster(3)", "write_many(130)"]])
