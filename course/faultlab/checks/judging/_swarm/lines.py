@@ -13,6 +13,7 @@ Method = TypeVar("Method", bound=Callable[..., None])
 NUMBER_MAX = 10**9
 LINE_CHARS_MAX = 2_000
 NODE_PARAMETERS = ("node", "nodes", "sources", "targets")
+PLAIN_KEYS = ("x", "y", "z")
 # What shrinking tries in place of a number, by the parameter's annotation. The durations are just above round ones,
 # where timers tend to fire.
 SMALLER = {"int": (0, 1, 2, 3, 4, 10, 30), "float": (0.015, 0.11, 0.51, 1.1, 2.1, 4.1, 12.0, 70.0, 700.0)}
@@ -84,6 +85,23 @@ def simpler(owner: type, text: str, nodes: Sequence[str]) -> Iterator[str]:
             replacements = nodes
         for replacement in replacements:
             yield line(name, *args[:position], replacement, *args[position + 1 :], **keywords)
+
+
+def with_plainer_key(owner: type, schedule: Lines) -> Iterator[Lines]:
+    """Yield versions of a schedule in which one odd `key` argument has a plain, unused name throughout."""
+    steps = [parse(owner, text) for text in schedule]
+    arguments = [dict(zip(signatures(owner)[one.name].parameters, one.args, strict=False)) for one in steps]
+    keys = dict.fromkeys(named["key"] for named in arguments if type(named.get("key")) is str)
+    unused = [key for key in PLAIN_KEYS if key not in keys]
+    for key in keys:
+        if key in PLAIN_KEYS or not unused:
+            continue
+        renamed = list(schedule)
+        for position, (one, named) in enumerate(zip(steps, arguments, strict=True)):
+            if named.get("key") == key:
+                values = (named | {"key": unused[0]}).values()
+                renamed[position] = line(one.name, *values, **one.keywords)
+        yield renamed
 
 
 def _parse_call(text: str) -> Step:

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from faultlab.checks.judging._swarm.lines import InvalidStep, Lines, simpler
+from faultlab.checks.judging._swarm.lines import InvalidStep, Lines, simpler, with_plainer_key
 from faultlab.checks.judging._swarm.simulation import Simulation, Violation
 from faultlab.checks.judging.trial import Trial
 
@@ -23,6 +23,7 @@ def shrink(simulation: type[Simulation], t: Trial, failure: Failure) -> Failure:
         before = shrinker.best.schedule
         shrinker.delete_lines()
         shrinker.simplify_lines()
+        shrinker.simplify_key()
     return shrinker.best
 
 
@@ -53,6 +54,12 @@ class _Shrinker:
                 if self._accept([*lines[:position], replacement, *lines[position + 1 :]]):
                     break
             position += 1
+
+    def simplify_key(self) -> None:
+        """An odd key that has nothing to do with the failure would mislead the learner."""
+        for schedule in with_plainer_key(self._simulation, self.best.schedule):
+            if self._accept(schedule):
+                return
 
     def _accept(self, schedule: Lines) -> bool:
         if self._handlers_left <= 0 or tuple(schedule) in self._tried:

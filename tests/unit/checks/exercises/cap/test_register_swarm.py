@@ -8,6 +8,7 @@ from faultlab.checks import judging
 from faultlab.checks.exercises.cap._ap_model import Model
 from faultlab.checks.exercises.cap._ap_swarm import APCrashSimulation, APSimulation
 from faultlab.checks.exercises.cap._cp_swarm import CPCrashSimulation, CPSimulation
+from faultlab.checks.judging._swarm.shrinking import Failure, shrink
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from tests.answers import tasks
 
@@ -76,3 +77,12 @@ def test_the_model_allows_counting_per_key_and_across_keys():
     of_a, of_b, of_c = (model.write(node, "x", node) for node in "ABC")
     assert not of_a.beats(of_b) and not of_b.beats(of_a)
     assert of_c.beats(of_b)
+
+
+@pytest.mark.parametrize(("mistake", "key"), [("pass", "x"), (f"'a:b' in self.store or {GOSSIP}", "a:b")])
+def test_shrinking_keeps_an_odd_key_only_if_the_failure_needs_it(mistake, key):
+    subject = Subject(LocalChannel(submission(Candidate("answer", REFERENCE.replace(GOSSIP, mistake)))))
+    trial = judging.Trial(subject, [named("APRegister")], 0, True)
+    schedule = ["cluster(3)", "wait(0.1)", "write('A', 'a:b', 1)"]
+    failure = shrink(APSimulation, trial, Failure(schedule, APSimulation(trial).run(schedule)))
+    assert failure.schedule[-1] == f"write('A', {key!r}, 1)"
