@@ -8,7 +8,7 @@ import pytest
 from autograder._stress import campaign
 from autograder.cli._stress import ProgressLine
 from faultlab.checks import check
-from faultlab.checks.judging import _sidebar, custom
+from faultlab.checks.judging import _sidebar, _stress, custom
 from faultlab.checks.judging.cell import CheckFailed
 from tests.commands import faultlab
 
@@ -104,3 +104,8 @@ def test_a_stress_test_starts_with_the_examples_in_case_the_code_was_edited(answ
     exec(learners_course.RIGHT.replace("limit, 0", "limit, limit // 100"), scope)
     _sidebar.KernelStress(['check("tally.limit", Counter)'], scope).run_round()
     assert "expected 1, got 2" in shown[0]
+
+
+def test_progress_shows_no_count_until_a_round_ends():
+    assert _stress.describe_progress({}, 7.5, 60) == "Running the first round… 7 s"
+    assert _stress.describe_progress({"cases": 3}, 7.5, 60) == "7 of 60 s: 3 test cases"

@@ -82,6 +82,8 @@ def describe_tally(tally: Mapping[str, int]) -> str:
 
 
 def describe_progress(tally: Mapping[str, int], elapsed_s: float, seconds: int) -> str:
+    if not tally.get("cases"):
+        return _("Running the first round… {elapsed} s", elapsed=int(elapsed_s))
     if elapsed_s >= seconds:
         return _("Finishing the last round: {counts}", counts=describe_tally(tally))
     return _("{elapsed} of {total} s: {counts}", elapsed=int(elapsed_s), total=seconds, counts=describe_tally(tally))

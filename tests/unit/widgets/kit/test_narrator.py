@@ -11,6 +11,7 @@ import pytest
 
 from faultlab.models.fencing import CONTROLLER, HastyController, around, safety
 from faultlab.sim import Node, always, drop, explore, simulate
+from faultlab.sim.trace import Finding
 from faultlab.widgets import trace_panel
 from faultlab.widgets.kit.player._history import GAP_MAX
 from faultlab.widgets.kit.player._narrator import SLOW_HUE, narrate
@@ -187,3 +188,8 @@ def test_a_message_that_only_resets_a_timer_is_not_called_ignored():
 
     steps = narrate(simulate({"A": Echo, "B": Watchdog}, 1))["guide"]
     assert "B receives “ball” from A." in [step["text"] for step in steps]
+
+
+def test_a_failed_check_concludes_with_its_own_message():
+    trace = simulate(NODES, 1).with_findings(Finding("the check", "always", "violated", "B lost a write.", 3))
+    assert narrate(trace)["conclusion"] == "B lost a write."

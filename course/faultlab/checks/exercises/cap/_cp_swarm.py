@@ -208,6 +208,7 @@ class CPSimulation(RegisterSimulation):
     batch_handlers = 9_500
     long_wait_handlers = 1_100
     outlast_handlers = 18_000
+    captions: ClassVar = {"recover": N_("Repair all faults, then read from every node and check all the reads so far")}
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)

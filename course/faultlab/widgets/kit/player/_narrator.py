@@ -372,6 +372,8 @@ class Narrator:
     def conclusion(self) -> str:
         if violated := [finding for finding in self.trace.findings if finding.status == "violated"]:
             first = min(violated, key=lambda finding: (finding.event < 0, finding.event))
+            if first.because and first.name in ("the check", _("the check")):  # a failed check has no named property
+                return said(first.because)
             text = _("The property “{name}” is violated", name=said(first.name))
             return f"{text}: {said(first.because).rstrip('.')}." if first.because else f"{text}."
         if self.trace.errors:
