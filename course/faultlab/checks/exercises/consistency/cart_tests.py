@@ -5,14 +5,15 @@ A suite that fails a correct cart earns nothing, so tests that always fail, or f
 
 import random
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
 from faultlab.checks.exercises.consistency import carts
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.spec import show
-from faultlab.checks.judging.subject import Outcome, Ref, Served
+from faultlab.checks.judging.subject import Outcome, Ref, Served, Subject
 from faultlab.i18n import N_, _
 
 # With these limits, one check stays within the grader's limit on messages.
@@ -63,6 +64,29 @@ def served(cart: type[carts.Cart], log: list[str], calls_max: int = CALLS_MAX) -
     return new
 
 
+@contextmanager
+def _timeout_between_calls(subject: Subject, log: list[str]) -> Iterator[None]:
+    """Restart a test's timeout whenever `log` grows, because most of a long test's time goes to our own RPCs."""
+    start_timer = subject._countdown
+
+    def countdown(seconds: float) -> Callable[[], float]:
+        calls, timer = len(log), start_timer(seconds)
+
+        def left_s() -> float:
+            nonlocal calls, timer
+            if len(log) > calls:
+                calls, timer = len(log), start_timer(seconds)
+            return timer()
+
+        return left_s
+
+    subject._countdown = countdown
+    try:
+        yield
+    finally:
+        subject._countdown = start_timer
+
+
 class Suite:
     def __init__(self, t: Trial) -> None:
         self.t = t
@@ -76,7 +100,8 @@ class Suite:
         calls_used = 0
         for number, test in enumerate(self.tests, start=1):
             log: list[str] = []
-            outcome = self.t.attempt(test, "", served(cart, log, min(CALLS_MAX, CALLS_IN_ALL - calls_used)))
+            with _timeout_between_calls(self.t.subject, log):
+                outcome = self.t.attempt(test, "", served(cart, log, min(CALLS_MAX, CALLS_IN_ALL - calls_used)))
             if not outcome.ok:
                 return number, outcome, log
             calls_used += len(log)

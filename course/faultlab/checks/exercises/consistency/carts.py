@@ -355,7 +355,7 @@ class KeepsEverything(Cart):
         self.log.append(["add", item, quantity])
 
     def packed(self, lines: Lines) -> Any:
-        return [lines, self.log]
+        return [lines, repr(self.log)]  # a long list would be much slower to send to the test than one string
 
     def unpacked(self, state: Any) -> Lines:
         return state[0]

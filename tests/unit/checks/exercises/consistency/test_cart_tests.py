@@ -1,11 +1,14 @@
 """The checks of the learner's own cart tests."""
 
+import itertools
 import random
+from contextlib import suppress
 
 import pytest
 
 from faultlab.checks import judging
 from faultlab.checks.exercises.consistency import cart_tests, carts
+from faultlab.checks.judging import subject
 from tests.replicated import right, verdict_on
 
 OF_TESTS = [name for name in judging.names("cart") if ".tests_" in name]
@@ -185,6 +188,21 @@ def test_a_test_that_never_stops_calling_is_stopped():
             cart.items()
 
     assert "more than 3,000 calls in one test" in verdict_on([endless], "cart.tests_right").message
+
+
+@pytest.mark.parametrize(("calls", "message"), [(40, "passed on a buggy cart"), (80, "did not return")])
+def test_only_calls_past_the_limit_use_up_the_timeout(monkeypatch, calls, message):
+    monkeypatch.setattr(cart_tests, "CALLS_IN_ALL", 50)
+    # On this clock, every message takes a second.
+    monkeypatch.setattr(subject, "_countdown", lambda _seconds: itertools.count(10, -1).__next__)
+
+    def long(Cart):
+        cart = Cart("phone")
+        for _call in range(calls):
+            with suppress(RuntimeError):
+                cart.items()
+
+    assert message in verdict_on([long], "cart.tests_right").message
 
 
 def test_all_tests_together_have_a_number_of_calls_too(monkeypatch):
