@@ -205,6 +205,20 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     assert "✗" not in exercise.results.inner_text()
 
 
+def test_a_new_cell_below_a_shared_answer_stays_on_the_current_step(page):
+    exercise = ExercisePage(page)
+    exercise.cell("class CircuitBreaker").locator(".cm-content").press("Alt+Enter")
+    added = exercise.panel.locator(".jp-Cell.jp-mod-active:not(.fx-answer)")
+    expect(added.locator(".cm-content")).to_be_focused()
+    page.keyboard.insert_text("print(CircuitBreaker.__name__.upper())")
+    added.get_by_role("button", name="▶ Run").click()
+    expect(added.get_by_text("CIRCUITBREAKER", exact=True)).to_be_in_viewport()
+    expect(exercise.panel.locator(".fx-bar-steps [aria-current=true]")).to_contain_text("Step 2")
+    # The cell sits in the last step, which would start failing if running the cell counted as reading that step.
+    exercise.button.click()
+    expect(exercise.results).to_contain_text("Step 2 of 4 is done")
+
+
 def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, course):
     exercise = ExercisePage(page)
     exercise.results.get_by_role("button", name="Next: Step 3.").press("Enter")

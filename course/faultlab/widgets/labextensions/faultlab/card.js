@@ -42,7 +42,7 @@ export function placeholderCard({ log }, explanation, controls) {
 
 // A card is the grader's own HTML, with the learner's text escaped. Its call log has two columns, which don't fit here.
 // `controls` go right under the message, so that a long log can't push them off the screen.
-export function narrowCard({ card: innerHTML, hidden, crash }, controls) {
+export function narrowCard({ card: innerHTML, crash }, controls) {
   const card = h("div.fx-card", { innerHTML });
   for (const node of card.querySelectorAll("details[open] pre:not([style*='user-select'])")) {
     const log = [...node.textContent.matchAll(LOG_LINE)].map(([, line, outcome = ""]) => [line, outcome]);
@@ -52,8 +52,6 @@ export function narrowCard({ card: innerHTML, hidden, crash }, controls) {
   }
   // The sidebar already shows the line that the traceback ends with.
   if (crash) card.querySelector(".fl-card > div:has(> pre)")?.remove();
-  // The snippet that reproduces a failure adds nothing for an example, which the check's own cell runs.
-  if (!hidden) card.querySelector("details:has(pre[style*='user-select'])")?.remove();
   (card.querySelector(".fl-card > p") ?? card.firstChild).after(...controls);
   return card;
 }

@@ -6,6 +6,7 @@ const PREDICTION = /\*\*(Predict|Прогноз)/;
 // Captures the names in an unindented `class`, `def`, assignment, or import.
 const DEFINITION = /^(?:(?:class|def|async def) +(\w+)|(\w[\w, ]*)(?::[^=\n]+)?=(?!=)|(?:from \S+ )?import (.+))/gm;
 const WORKBENCH = /^(?:design_panel\(|oncall_drill\(.*answer=)"(\w+)"/m;
+const UUID = /^\w{8}(-\w{4}){3}-\w{12}$/;
 const seen = new WeakSet();
 
 const hasTag = (cell, tag) => Boolean(cell.model.getMetadata("tags")?.includes(tag));
@@ -13,6 +14,10 @@ const wordsIn = (text) => text.match(/\w+/g) ?? [];
 const namesIn = (cell) => [...sourceOf(cell).matchAll(DEFINITION)].flatMap(([, ...names]) => wordsIn(names.join(" ")));
 
 export const isUngraded = (cell) => isCode(cell) && !nbgrader(cell).grade_id;
+
+// A cell that the learner added. JupyterLab gives it a UUID, and the course's own cells have shorter IDs.
+export const isScratch = (cell) => isUngraded(cell) && UUID.test(cell.model.id);
+export const isDemo = (cell) => isUngraded(cell) && !isScratch(cell);
 
 // The name of the answer that this cell's workbench or drill writes.
 export const planName = (cell) => isUngraded(cell) && WORKBENCH.exec(sourceOf(cell))?.[1];
@@ -35,7 +40,7 @@ export const hasRunWithoutError = (cell) => Boolean(cell.model.executionCount) &
 
 export const markSeen = (cell) => seen.add(cell);
 export const wasSeen = (cell) => seen.has(cell) || Boolean(cell.model.executionCount);
-export const wasRead = ({ start, cells }) => wasSeen(start) || cells.filter(isUngraded).some(wasSeen);
+export const wasRead = ({ start, cells }) => wasSeen(start) || cells.filter(isDemo).some(wasSeen);
 
 // The first demo that follows a Predict prompt and hasn't been run or skipped. Later cells would give its result away.
 export function pendingDemo(cells) {

@@ -1,7 +1,7 @@
 // Shows an exercise with steps one page at a time. A page is a step, or a section that has no steps.
 
 import { renderNow } from "./_rendering.js";
-import { markSeen, pendingDemo, planName } from "./demos.js";
+import { isScratch, markSeen, pendingDemo, planName } from "./demos.js";
 import { action, h, icon, primary, redraw } from "./dom.js";
 import { config } from "./host.js";
 import { linesOf, sectionsOf } from "./outline.js";
@@ -11,6 +11,15 @@ import { currentStep, isRight } from "./steps.js";
 const NEAR_LINES_MAX = 12;
 
 const createBar = (name) => h(`div.fx.fx-footer.fx-bar.fx-bar-${name}`, { "data-lm-suppress-shortcuts": "" });
+
+// A scratch cell appears wherever the cell above it does, which may be an answer that several steps share.
+function withScratchCells(cells, allCells) {
+  const shown = new Set(cells);
+  allCells.forEach((cell, index) => {
+    if (shown.has(allCells[index - 1]) && isScratch(cell)) shown.add(cell);
+  });
+  return shown;
+}
 
 export class Focus {
   pages = [];  // each is a step, task, or section, plus its `task`, its `section`, and the set of cells `shown` with it
@@ -72,12 +81,13 @@ export class Focus {
   #paginate() {
     const { tasks, panel } = this.exercise;
     if (!tasks.some(({ steps }) => steps.length)) return [];
-    const sections = sectionsOf(panel.content.widgets, "").filter(({ start }) => !start.hasClass("fx-summary"));
+    const { widgets } = panel.content;
+    const sections = sectionsOf(widgets, "").filter(({ start }) => !start.hasClass("fx-summary"));
     return sections.slice(sections.findLastIndex(({ start }) => start === tasks[0].start)).flatMap((section) => {
       const task = tasks.find(({ start }) => start === section.start);
       const parts = task?.steps.length ? task.steps : [task ?? section];
       const introduction = section.cells.slice(0, Math.max(section.cells.indexOf(parts[0].start), 0));
-      const shownWith = (part) => new Set([...introduction, ...part.cells, ...part.answers]);
+      const shownWith = (part) => withScratchCells([...introduction, ...part.cells, ...part.answers], widgets);
       return parts.map((part) => ({ ...part, task, section, shown: shownWith(part) }));
     });
   }

@@ -4,7 +4,7 @@
 // A check that no step names belongs to the step that it's in, or else to the first.
 
 import { designIn } from "./_goals.js";
-import { hasRunWithoutError, isHelper, isPractice, isUngraded, isUnsolved, planName, wasRead } from "./demos.js";
+import { hasRunWithoutError, isDemo, isHelper, isPractice, isUnsolved, planName, wasRead } from "./demos.js";
 import { defines, nbgrader, sourceOf, stepTitle } from "./outline.js";
 import { hasStepComment, stubsIn, stubsInSource } from "./places.js";
 
@@ -37,7 +37,7 @@ function stepOfCheck({ name, cell }, steps) {
 // A page with nothing to grade is done once its practice is solved. If it has none, all of its cells must have run.
 export function isExplored({ cells }) {
   if (cells.some(isPractice)) return !cells.some(isUnsolved);
-  const demos = cells.filter((cell) => isUngraded(cell) && !isHelper(cell));
+  const demos = cells.filter((cell) => isDemo(cell) && !isHelper(cell));
   return wasRead({ start: cells[0], cells }) && demos.every(hasRunWithoutError);
 }
 
