@@ -29,7 +29,12 @@ def failed_cell(name: str, failures: Mapping[int, str], sources: Mapping[int, st
     NameError too, follow the chain upward."""
     if not name:
         return None
-    candidates = sorted(failures)
+    # A cell that failed only because it uses the name is a symptom, such as a demo below an empty answer.
+    candidates = [
+        position
+        for position in sorted(failures)
+        if undefined_in(failures[position]) != name or name in defined_names(sources[position])
+    ]
     # If no failed cell mentions the name, blame one that could have defined it anyway.
     root_cause = next((position for position in candidates if UNSEEN.search(sources[position])), None)
     visited: set[str] = set()

@@ -114,3 +114,9 @@ def test_a_folder_called_like_a_pattern_is_found_and_a_pattern_stays_one(tmp_pat
     assert len(_find(f"{tmp_path}/Courses [2026]/a [b]/*.txt")) == 1
     assert len(_find(f"{tmp_path}/Courses [[]2026]/[ab]/x.txt")) == 1
     assert len(_find(f"{tmp_path}/Courses [123]/c/x.txt")) == 1
+
+
+def test_a_cell_that_only_uses_an_empty_answer_is_not_blamed_for_it():
+    error = "NameError: name 'TESTS' is not defined"
+    assert cause("TESTS", {1: error}, {1: "for test in TESTS: test()"}) == ""
+    assert cause("TESTS", {1: error}, {1: "TESTS = [*TESTS, one_more]"}) == error
