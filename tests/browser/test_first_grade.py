@@ -212,6 +212,7 @@ def test_a_new_cell_below_a_shared_answer_stays_on_the_current_step(page):
     expect(added.locator(".cm-content")).to_be_focused()
     page.keyboard.insert_text("print(CircuitBreaker.__name__.upper())")
     added.get_by_role("button", name="▶ Run").click()
+    expect(added.locator(".fx-footer").first).to_contain_text("▶ Run")
     expect(added.get_by_text("CIRCUITBREAKER", exact=True)).to_be_in_viewport()
     expect(exercise.panel.locator(".fx-bar-steps [aria-current=true]")).to_contain_text("Step 2")
     # The cell sits in the last step, which would start failing if running the cell counted as reading that step.

@@ -47,7 +47,8 @@ export function redraw(node, inputs, build) {
 export function addFooter(cell, ...children) {
   // Otherwise, the notebook would take Enter as its own shortcut.
   const footer = h("div.fx.fx-footer", { "data-lm-suppress-shortcuts": "" }, children);
-  cell.ready.then(() => cell.node.append(footer));
+  // A cell that was just added may already end with the page's own buttons.
+  cell.ready.then(() => cell.node.insertBefore(footer, cell.node.querySelector(":scope > .fx-bar")));
   return footer;
 }
 
