@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from autograder.grades._score_log import EXCUSED, Value
 from autograder.grades.enrollment import Enrollment
-from autograder.lms import names, roster
+from autograder.lms import _canvas_rows, names, roster
 from autograder.lms._team_columns import title_of
 from autograder.lms.people import KEYS, Person, same_learner
 from autograder.lms.records import Records
@@ -279,7 +279,7 @@ class _Table:
             self._check_maximum(raw)
             return
         # Canvas has a row for each assignment's posting policy.
-        if roster.CANVAS_OWN.intersection(row) or (not any(cells.values()) and raw.endswith("Posting")):
+        if _canvas_rows.is_added(row) or (not any(cells.values()) and raw.endswith("Posting")):
             return
         if _is_summary(row) or row[0].startswith("# "):
             return

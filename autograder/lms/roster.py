@@ -17,7 +17,7 @@ from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.lms import _team_columns, _team_lists
+from autograder.lms import _canvas_rows, _team_columns, _team_lists
 from autograder.lms._member_cells import ADDRESS, field_of, is_absent, split_members
 from autograder.lms._team_columns import ANYONE, Columns, title_of
 from autograder.lms._team_lists import Entry
@@ -59,7 +59,7 @@ NOTHING = {"-", "–", "—", "N/A", "n/a", "#N/A", "#Н/Д", "NULL", "null", "�
 # Only earlier releases use these two.
 EMAIL = ADDRESS
 NO_TEAM = re.compile(r"Default group|Группа по умолчанию|.*, so unable to make submissions\.")
-CANVAS_OWN = {"Points Possible", "Student, Test", "Test Student"}  # these mark the rows that Canvas adds to its export
+CANVAS_OWN = _canvas_rows.MARKS
 # A row that isn't a student: a divider, a comment, or a total.
 NOBODY = re.compile(r"\W*|#(?![\dNН]).*|(total|итого|всего)[\W\d]*", re.IGNORECASE)
 DESTROYED = re.compile(r"^\d([.,]\d+)?E\+\d+$|\?\?|\ufffd", re.IGNORECASE)  # a corrupted value (rule 2)
@@ -107,7 +107,7 @@ def _parse_with_notes(data: bytes) -> tuple[list[Person], list[str]]:
     entries = []
     for line, raw in _rows(text, separator, clean=str):
         row = [tidy(cell) for cell in raw]
-        if line <= header_line or row == header or NOBODY.fullmatch("".join(row)) or CANVAS_OWN.intersection(row):
+        if line <= header_line or row == header or NOBODY.fullmatch("".join(row)) or _canvas_rows.is_added(row):
             continue
         if layout == [{ANYONE: len(header) - 1}]:  # the members are last, so they need no quotes
             raw[len(header) - 1 :] = [separator.replace("\t", ";").join(raw[len(header) - 1 :])]

@@ -7,7 +7,7 @@ import random
 
 import pytest
 
-from autograder.lms import _score_sheet
+from autograder.lms import _score_sheet, roster
 from autograder.lms.exporting import _cell
 from autograder.lms.people import Person
 from autograder.workflow.course import CourseError
@@ -77,6 +77,13 @@ def test_a_mistake_is_reported_with_its_line_and_value(text, problem):
     with pytest.raises(CourseError) as error:
         scores(text)
     assert problem in str(error.value)
+
+
+def test_the_test_student_is_skipped_when_canvas_splits_names():
+    text = b"LastName,FirstName,ID,SIS Login ID,Section,Midterm (31)\n    Points Possible,,,,,10\n"
+    text += b"Lee,Ann,5001,alee,A,8.5\nStudent,Test,1,t,A,3\n"
+    assert scores(text) == {"ann": 8.5}
+    assert [person.login for person in roster.parse(text)] == ["alee"]
 
 
 def test_a_column_can_be_chosen_by_its_title():
