@@ -1,20 +1,19 @@
 """Find the manually graded questions in the released notebooks, and a student's answer in the autograded one."""
 
 import json
-import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import takewhile
 from typing import Any
 
 from autograder.manual_grading import rubric
-from autograder.submissions import _untouched, files
+from autograder.submissions import _question_title, _untouched, files
 from autograder.workflow.course import Course, CourseError
-from faultlab.authoring._markers import SOLUTION_MARKER, STEP_NUMBER
+from faultlab.authoring._markers import SOLUTION_MARKER
 from faultlab.i18n import _, language
 
 Cell = dict[str, Any]
-HEADING = re.compile(r"^#+ +(.+?)(?: +\(.*\))?$", re.MULTILINE)  # captures "Design" in "## Design (5 points)"
+HEADING = _question_title.HEADING
 
 
 @dataclass(frozen=True)
@@ -39,13 +38,7 @@ class Question:
     def title(self) -> str:
         """The nearest heading above the question, without its step number, or else the cell's name."""
         cells = self.released()
-        # A step's heading may be several cells up, with subheadings below it.
-        above = _until_graded(reversed(cells[: _position(cells, self.name)]))
-        for cell in (cell for cell in (*self.prompt(), *above) if cell["cell_type"] == "markdown"):
-            if headings := HEADING.findall(_source(cell)):
-                heading = next(filter(STEP_NUMBER.match, headings), headings[-1])
-                return STEP_NUMBER.sub("", heading)
-        return self.name
+        return _question_title.question_title(cells, _position(cells, self.name)) or self.name
 
     def prompt(self, in_language: str | None = None) -> list[Cell]:
         """Return the cells that state the question: a task cell itself, or the Markdown cell above an answer cell."""

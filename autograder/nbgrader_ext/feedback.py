@@ -14,6 +14,7 @@ from nbgrader.preprocessors import GetGrades
 from autograder.grades import _entered, _submission_times, score_summary
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
+from autograder.submissions._question_title import question_title
 from autograder.submissions.sanitize import language_of
 from autograder.submissions.student_ids import key
 from faultlab.checks.judging._money import HALVED
@@ -74,6 +75,16 @@ def summary(nb: Any) -> list[dict[str, Any]]:
     return sorted(tasks, key=lambda task: not task["failed"])
 
 
+def _question_titles(nb: Any) -> dict[str, str]:
+    """Return the titles of the manually graded cells, by ID."""
+    titles = {}
+    for position, cell in enumerate(nb.cells):
+        metadata = cell.metadata.get("nbgrader", {})
+        if metadata.get("task") or (metadata.get("grade") and metadata.get("solution")):
+            titles[metadata["grade_id"]] = question_title(nb.cells, position)
+    return titles
+
+
 def _lost_points(cell: Any) -> bool:
     metadata = cell.metadata.nbgrader
     return metadata.score < metadata.points and not metadata.get("waits")
@@ -122,6 +133,7 @@ class FeedbackExporter(HTMLExporter):
                 "number": number,
                 "language": language(),
                 "summary": summary,
+                "questions": _question_titles(nb),
             }
             self.environment.bytecode_cache = _TemplateCache()
             self.register_filter("highlight_code", lambda source, metadata=None: _highlight(source))

@@ -2,6 +2,7 @@
 
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
+from autograder.manual_grading.questions import Question
 from autograder.nbgrader_ext.pipeline import FeedbackExporter
 from autograder.submissions.sanitize import harmless
 from faultlab.checks.judging import summary
@@ -26,6 +27,16 @@ def test_a_hint_is_folded_and_nothing_else_is_a_tag():
 
 def test_an_answer_stays_text():
     assert "<details>" not in page(HINT, nbgrader={"solution": True, "grade": False, "grade_id": "why"})
+
+
+def test_a_written_answer_has_the_grading_views_title_instead_of_its_id():
+    about = {"grade": True, "solution": True, "grade_id": "plan-reasons", "score": 1, "points": 2}
+    prompt = new_markdown_cell("## Task 3. The drill\n\n### Write the runbook (2 points)")
+    cells = [prompt, new_markdown_cell("# My own heading", metadata={"nbgrader": about})]
+    assert Question("", "", "plan-reasons", {"en": cells}).title == "Write the runbook"
+    shown = page_of(cells)
+    assert '<a href="#plan-reasons">Write the runbook</a>' in shown
+    assert "plan-reasons<" not in shown
 
 
 def test_a_task_with_many_failures_leads_with_the_first():
