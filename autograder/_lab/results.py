@@ -148,10 +148,8 @@ def _receipt(course: Course, name: str, notebook: str) -> Json | None:
 
 
 def _feedback(course: Course, name: str) -> Json | None:
-    rows = enrolled.rows(course)
-    if course.role == "student":
-        rows, _warnings = _scores.with_entries(course, rows)
-    row: Json = next((row for row in rows if row["assignment"] == name), {})
+    rows = _scores.own_grades(course).rows if course.role == "student" else enrolled.rows(course)
+    row: Json = next((dict(row) for row in rows if row["assignment"] == name), {})
     if not row.get("feedback"):
         return None
     pages = [page.relative_to(course.root).as_posix() for page in row["feedback"] if page.is_relative_to(course.root)]

@@ -18,16 +18,15 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import enrollment, final_grade, status, syllabus_dates
-from autograder.grades._score_log import EXCUSED
-from autograder.grades.final_grade import Scheme
+from autograder.grades import enrollment, final_grade, status
+from autograder.grades._record import ClassGrades, StudentGrades
+from autograder.grades.text import Row
 from autograder.lms import case_variants
 from autograder.lms.feedback_zip import UNFINISHED
 from autograder.lms.people import Person
 from autograder.lms.records import Records
 from autograder.reports import progress
-from autograder.submissions.student_ids import Spellings
-from autograder.workflow import _scores, grading_state, instructor
+from autograder.workflow import _grades, grading_state, instructor
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, language
@@ -93,33 +92,30 @@ def _export(
     is_total = total is not None
     if assignment and is_total:
         raise CourseError(_("The course total covers all assignments, so it can't be used with --assignment."))
-    remarks: list[str] = []
-    rows, warnings = _scores.with_entries(course, _current_rows(course, assignment, remarks), assignment)
-    scheme = course.syllabus.scheme
-    remarks += warnings
-    if not rows:
+    record = _grades.for_export(course, assignment)
+    remarks = list(record.warnings)
+    if not record.grades:
         if assignment and assignment not in course.syllabus._exams:
             course.released(assignment)
         raise CourseError(_("Nothing has been graded yet. Run `faultlab grade ASSIGNMENT` before you export."))
     if is_total:
-        rows += _never_graded_rows(course, rows)
-        remarks += _missing_exam_notes(rows, scheme)
-    remarks += _left_out_notes(course, rows, assignment)
+        remarks += _missing_exam_notes(record)
+    remarks += _left_out_notes(course, record)
     if target is None:
         path = path or Path("grades.csv")
         if is_total:
-            progress.write_blocks(rows, path, scheme)
+            progress.write_blocks(_rows_for_totals(record), path, record.scheme)
         else:
-            _write_plain(course, rows, path, assignment, remarks)
+            _write_plain(course, record.rows, path, assignment, remarks)
         return path, remarks
     separator, decimal_mark = ",", "."
     if target == "csv":
         if language() == "ru":  # Excel in Russian splits at semicolons, and reads 12.5 as May 12
             separator, decimal_mark = ";", ","
-        values = _total_table(rows, scheme) if is_total else _assignment_table(rows)
+        values = _total_table(record) if is_total else _assignment_table(record)
         table = [[_cell(value, decimal_mark) for value in row] for row in values]
     else:
-        table = _lms_table(course, rows, target, total, remarks)
+        table = _lms_table(course, record, target, total, remarks)
     if path is None:
         name = {BLOCK: BLOCK, _TOTAL: "total", None: assignment or "all"}[total]
         path = course.grading / "export" / f"{target}-{name}.csv"
@@ -129,36 +125,7 @@ def _export(
     return path, remarks
 
 
-def _current_rows(course: Course, assignment: str | None, remarks: list[str]) -> Rows:
-    """Return the rows to export, after updating any due dates and late penalties that are stale in the gradebook."""
-
-    def read() -> Rows:
-        rows = grading_state.rows(course)
-        return [row for row in rows if assignment in (None, row["assignment"]) and syllabus.uses(row["assignment"])]
-
-    syllabus = course.syllabus
-    before = read()
-    current, stale = syllabus_dates.current_rows(before, syllabus, course.grading)
-    has_policy = syllabus.late or syllabus_dates.has_late_plugin(course.config)
-    for old, new in zip(before, current, strict=True):
-        may_have_penalty = has_policy and (new["late"] or old["late_submission_penalty"])
-        if old != new or may_have_penalty:
-            stale.append(old["assignment"])
-    if not stale:
-        return before
-    from autograder.workflow import deadlines
-
-    for name in sorted(set(stale)):
-        deadlines.recalculate(course, name)
-    after = read()
-    scores = {(row["assignment"], row["student_id"]): row["score"] for row in before}
-    changed = {row["assignment"] for row in after if row["score"] != scores.get((row["assignment"], row["student_id"]))}
-    text = N_("Updated the late penalties for {name}. Run `faultlab feedback {name}` to update the feedback pages.")
-    remarks += [_(text, name=name) for name in sorted(changed)]
-    return after
-
-
-def _write_plain(course: Course, rows: Rows, path: Path, assignment: str | None, remarks: list[str]) -> None:
+def _write_plain(course: Course, rows: list[Row], path: Path, assignment: str | None, remarks: list[str]) -> None:
     """Write nbgrader's format, through the course's export plugin if it configures one."""
     config = course.config
     has_custom_plugin = config.ExportApp.plugin_class != OUR_PLUGIN
@@ -198,30 +165,17 @@ def _write_csv(path: Path, table: Table, encoding: str, separator: str) -> None:
         csv.writer(file, delimiter=separator).writerows(table)
 
 
-def _never_graded_rows(course: Course, rows: Rows) -> Rows:
-    """Return rows for submissions to assignments that aren't in the gradebook yet. They make a total unfinished."""
-    people = {row["student_id"]: row for row in rows}
-    known = {(row["assignment"], row["student_id"]) for row in rows}
-    missing = (pair for pair in _unregistered_work(course, rows) if pair not in known)
-    empty = [status._empty_row(name, id_, people[id_], max_score=0) for name, id_ in missing if id_ in people]
-    return [row | {"status": status.NOT_GRADED} for row in empty]
+def _rows_for_totals(record: ClassGrades) -> list[Row]:
+    """Return the rows, including those of unregistered work. They come first, because they lack the students' names."""
+    known = {student.id for student in record.students}
+    return [grade.row for grade in record.unregistered if grade.student in known] + record.rows
 
 
-def _unregistered_work(course: Course, rows: Rows) -> list[tuple[str, str]]:
-    """Return (assignment, student) for each submission to an assignment that isn't in the gradebook yet."""
-    spellings = Spellings(row["student_id"] for row in rows)
-    folders = status.Folders(course.config)
-    names = course.syllabus.scheme.cores.keys() - {row["assignment"] for row in rows if "entered" not in row}
-    return [(name, spellings.of(id_)) for name in sorted(names) for id_ in sorted(status.handed_in_by(folders, name))]
-
-
-def _left_out_notes(course: Course, rows: Rows, assignment: str | None) -> list[str]:
-    """Return notes about the students who have no rows at all."""
+def _left_out_notes(course: Course, record: ClassGrades) -> list[str]:
+    """Return notes about the students who have no grades at all."""
     notes = _dropped_note(course)
-    if assignment is None:
-        submitters = {student for _name, student in _unregistered_work(course, rows)}
-        if unknown := submitters - {row["student_id"] for row in rows}:
-            notes.append(_(UNFINISHED, names=", ".join(sorted(unknown))))
+    if unknown := {grade.student for grade in record.unregistered} - {student.id for student in record.students}:
+        notes.append(_(UNFINISHED, names=", ".join(sorted(unknown))))
     return notes
 
 
@@ -230,19 +184,15 @@ def _dropped_note(course: Course) -> list[str]:
     return [_("Left out dropped students: {names}.", names=", ".join(dropped))] if dropped else []
 
 
-def _missing_exam_notes(rows: Rows, scheme: Scheme) -> list[str]:
+def _missing_exam_notes(record: ClassGrades) -> list[str]:
     """Unlike a missing notebook, a missing exam score may be the staff's oversight."""
+    scheme = record.scheme
     missing = defaultdict(list)
-    for row in rows:
-        if row.get("is_exam") and "entered" not in row and not scheme.is_extra(row["assignment"]):
-            missing[row["assignment"]].append(row["student_id"])
+    for grade in record.grades:
+        if grade.is_exam and not grade.entry and not scheme.is_extra(grade.assignment):
+            missing[grade.assignment].append(grade.student)
     text = N_("These students have no score for {name}, so it counts as 0: {names}.")
     return [_(text, name=name, names=", ".join(students)) for name, students in missing.items() if scheme.worth(name)]
-
-
-def _graded_students(rows: Rows, scheme: Scheme) -> set[str]:
-    """Return the students who have at least one score that counts toward the total."""
-    return {row["student_id"] for row in rows if row["score"] is not None and row["assignment"] in scheme.cores}
 
 
 def _number(value: float) -> str:
@@ -255,41 +205,48 @@ def _cell(value: str | float | None, decimal_mark: str = ".") -> str:
     return "" if value is None else _number(value).replace(".", decimal_mark)
 
 
-def _assignment_table(rows: Rows) -> Table:
-    results = {(row["student_id"], row["assignment"]): [row["score"], row["status"]] for row in rows}
-    assignments = sorted({row["assignment"] for row in rows})
-    table = [[*NAMES, *(title for name in assignments for title in (name, f"{name} status"))]]
-    for student, row in sorted({row["student_id"]: row for row in rows}.items()):
-        grades = (results.get((student, name), [None, status.NOT_SUBMITTED]) for name in assignments)
-        table.append([*(row[name] for name in NAMES), *(value for grade in grades for value in grade)])
+def _identity(student: StudentGrades) -> list[str | float | None]:
+    return [student.id, student.last_name, student.first_name, student.email]
+
+
+def _assignment_table(record: ClassGrades) -> Table:
+    assignments = sorted({grade.assignment for grade in record.grades})
+    table: Table = [[*NAMES, *(title for name in assignments for title in (name, f"{name} status"))]]
+    for student in record.students:
+        cells = _identity(student)
+        for grade in map(student.grades.get, assignments):
+            cells += [grade.score, grade.status] if grade else [None, status.NOT_SUBMITTED]
+        table.append(cells)
     return table
 
 
-def _total_table(rows: Rows, scheme: Scheme) -> Table:
+def _total_table(record: ClassGrades) -> Table:
     """Return each student's points by area. A cell stays empty, rather than 0, until some of its work is graded."""
-    people = {row["student_id"]: row for row in rows}
-    graded = _graded_students(rows, scheme)
+    scheme = record.scheme
     table: Table = [[*NAMES, *(area.key for area in scheme.areas), "total", "not_graded", "passed"]]
-    for student, grade in progress.blocks(rows, scheme).items():
+    for student in record.students:
+        grade = student.course
         maximums = {area.key: grade.scheme.points(area) for area in grade.scheme.areas}
-        cells = [people[student][name] for name in NAMES]
+        cells = _identity(student)
         for area in scheme.areas:
             points = grade.areas[area.key]
             has_result = points.earned or points.possible < maximums.get(area.key, 0)
             cells.append(points.earned if has_result else None)
-        has_total = not grade._is_excused and (student in graded or not grade.total.waiting)
+        has_total = not grade._is_excused and (student.has_scores or student.is_final)
         total = grade.total.earned if has_total else None
         table.append([*cells, total, grade.total.waiting, progress._outcome(grade)])
     return table
 
 
-def _lms_table(course: Course, rows: Rows, target: str, total_title: str | None, remarks: list[str]) -> Table:
+def _lms_table(course: Course, record: ClassGrades, target: str, total_title: str | None, remarks: list[str]) -> Table:
     records = Records.read(course)
+    rows = [dict(row) for row in (_rows_for_totals(record) if total_title else record.rows)]
     people_by_id = {row["student_id"]: records._person(row["student_id"], row) for row in rows}
     conflicts: list[str] = []
     rows = case_variants.merge(rows, people_by_id, course.grading / "submitted", conflicts)
     remarks += conflicts
-    grades = _final_totals(rows, course.syllabus.scheme, total_title, remarks) if total_title else _final_scores(rows)
+    merged = ClassGrades.from_rows(rows, record.scheme)
+    grades = _final_totals(merged, total_title, remarks) if total_title else _final_scores(merged)
     if not grades.scores:
         text = N_(
             "There's nothing to export because no submission is fully graded yet. Run `faultlab progress` to "
@@ -313,29 +270,29 @@ def _lms_table(course: Course, rows: Rows, target: str, total_title: str | None,
     return table
 
 
-def _final_scores(rows: Rows) -> Grades:
+def _final_scores(record: ClassGrades) -> Grades:
     grades = Grades()
-    for row in rows:
-        if row["status"] in (status.GRADED, EXCUSED):
-            grades._add(row["student_id"], row["assignment"], row["max_score"], row["score"])
-        elif row["status"] != status.NOT_SUBMITTED:
-            grades.waiting.add(row["student_id"])
+    for grade in record.grades:
+        if grade.is_final:
+            grades._add(grade.student, grade.assignment, grade.max_score, grade.score)
+        elif grade.is_waiting:
+            grades.waiting.add(grade.student)
     return grades
 
 
-def _final_totals(rows: Rows, scheme: Scheme, column: str, remarks: list[str]) -> Grades:
+def _final_totals(record: ClassGrades, column: str, remarks: list[str]) -> Grades:
     grades = Grades()
-    graded = _graded_students(rows, scheme)
+    has_scores = any(student.has_scores for student in record.students)
     zeros = []
-    for student, grade in progress.blocks(rows, scheme).items():
-        if grade.total.waiting:
-            grades.waiting.add(student)
-        elif grade._is_excused:
-            grades._add(student, column, final_grade.POINTS, score=None)
-        elif graded:  # before any grading, a file of zeros would be a mistake
-            grades._add(student, column, final_grade.POINTS, grade.total.earned)
-            if student not in graded:
-                zeros.append(student)
+    for student in record.students:
+        if not student.is_final:
+            grades.waiting.add(student.id)
+        elif student.course._is_excused:
+            grades._add(student.id, column, final_grade.POINTS, score=None)
+        elif has_scores:  # before any grading, a file of zeros would be a mistake
+            grades._add(student.id, column, final_grade.POINTS, student.course.total.earned)
+            if not student.has_scores:
+                zeros.append(student.id)
     if zeros:
         text = N_("These students have no submissions or scores, so their total is 0: {names}.")
         remarks.append(_(text, names=", ".join(zeros)))

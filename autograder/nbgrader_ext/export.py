@@ -1,14 +1,14 @@
-"""The plugin for `nbgrader export`. The rows come from `grades/status.py`."""
+"""The plugin for `nbgrader export`. It renders the grade record (`grades/_record.py`)."""
 
 import csv
 from pathlib import Path
-from typing import Any
 
 from nbgrader.api import Gradebook
 from nbgrader.plugins import CsvExportPlugin
 
-from autograder.grades import _entered, enrollment, syllabus, syllabus_dates
-from autograder.grades.status import Folders, as_text, rows
+from autograder.grades import _compute, enrollment, syllabus, syllabus_dates
+from autograder.grades.status import Folders, as_text
+from autograder.grades.text import Row
 from faultlab.atomic import output_path
 from faultlab.i18n import _
 
@@ -43,28 +43,21 @@ class StatusExport(CsvExportPlugin):
                 if not students or row["student_id"] in students:
                     writer.writerow({key: as_text(row[key]) for key in self.KEYS if row[key] is not None})
 
-    def _rows(self, gradebook: Gradebook, assignments: set[str]) -> list[dict[str, Any]]:
+    def _rows(self, gradebook: Gradebook, assignments: set[str]) -> list[Row]:
         """Return the rows for `assignments` (all, if empty) with `course.toml` applied. Exits if any is outdated."""
         # Under nbgrader's command line, `coursedir.config` doesn't have our settings.
         folders = Folders(self.config)
         grading = Path(folders.root, "grading")
         try:
             course_syllabus = syllabus.load(Path(folders.root, syllabus.FILE))
-            all_rows = list(rows(gradebook, folders))
-            selected = (row for row in all_rows if not assignments or row["assignment"] in assignments)
-            current, outdated = syllabus_dates.current_rows(selected, course_syllabus, grading)
-            entered_scores = _entered.read(grading)
+            record = _compute.class_grades(gradebook, folders, course_syllabus, sorted(assignments))
             dropped = enrollment.Enrollment.read(grading).dropped
-            students = () if all_rows else gradebook.students  # needed only if there are no rows to name them
-            roster = _entered.class_list(all_rows, students, grading)
         except (enrollment.EnrollmentError, syllabus.SyllabusError) as error:
             raise SystemExit(str(error)) from error
-        if outdated:
-            raise SystemExit(syllabus_dates.outdated_note(outdated))
-        current = _entered.apply(current, roster, entered_scores, course_syllabus)
-        current = [row for row in current if not assignments or row["assignment"] in assignments]
-        for warning in _entered.warnings(current, entered_scores, course_syllabus):
+        if record.outdated:
+            raise SystemExit(syllabus_dates.outdated_note(record.outdated))
+        for warning in record.warnings:
             self.log.warning("%s", warning)
         if dropped:
             self.log.warning("%s", _("Left out dropped students: {names}.", names=", ".join(dropped)))
-        return current
+        return record.rows

@@ -20,6 +20,7 @@ from autograder import errors
 from autograder.grades import _timezones, final_grade, syllabus_dates
 from autograder.grades import status as grade_status
 from autograder.grades._entered import remarks_of, score_of
+from autograder.grades._record import ClassGrades
 from autograder.grades._score_log import login_name
 from autograder.grades.final_grade import DEFAULT, Points, Scheme
 from autograder.grades.syllabus import Syllabus, SyllabusError
@@ -29,7 +30,7 @@ from autograder.reports import syllabus_summary
 from autograder.reports.last_run import LastRun, last_run
 from autograder.submissions.files import notebook_named
 from autograder.submissions.student_ids import Spellings
-from autograder.workflow import _scores, grading_state
+from autograder.workflow import _grades, _scores
 from autograder.workflow.course import Course, CourseError
 from faultlab import _html
 from faultlab._html import tag
@@ -50,28 +51,23 @@ CODE = re.compile("`([^`]+)`")
 
 def summary(course: Course, student: str | None = None) -> str:
     """Return the output of `faultlab progress`: for `student`, for the only learner, or else for the whole class."""
-    rows, notes = _rows(course, student)
-    return "\n".join([_summary(course, rows, student), *notes])
+    record, notes = _read(course, student)
+    return "\n".join([_summary(course, record, student), *notes])
 
 
-def _rows(course: Course, student: str | None = None) -> tuple[list[dict[str, Any]], list[str]]:
-    """Return the rows as `course.toml` defines them, and any warnings about the course or about `student`."""
-    syllabus = course.syllabus
-    rows = grading_state.rows(course)
-    if course.role == "student":  # their scores come from released feedback, which includes the penalty
-        return _scores.with_entries(course, [row for row in rows if syllabus.uses(row["assignment"])])
-    # `current_rows` drops the optional exercises that the course doesn't use, but a learner may have submitted one.
-    unused = [name for name in course.assignments() if not syllabus.uses(name)]
-    practice = [row for row in rows if row["assignment"] in unused and row["status"] != grade_status.NOT_SUBMITTED]
-    rows, outdated = syllabus_dates.current_rows(rows, syllabus, course.grading)
-    notes = _timezones.warnings(syllabus._timezone_name)
-    if outdated:
-        notes.append(syllabus_dates.outdated_note(outdated))
-    rows, warnings = _scores.with_entries(course, [*rows, *practice], student=student)
-    return rows, [*notes, *warnings]
+def _read(course: Course, student: str | None = None) -> tuple[ClassGrades, list[str]]:
+    """Return the grades, and any warnings about the course or about `student`."""
+    if course.role == "student":
+        return _scores.own_grades(course), []
+    record = _grades.read(course, warn_about=student, with_practice=True)
+    notes = _timezones.warnings(course.syllabus._timezone_name)
+    if record.outdated:
+        notes.append(syllabus_dates.outdated_note(record.outdated))
+    return record, [*notes, *record.warnings]
 
 
-def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
+def _summary(course: Course, record: ClassGrades, student: str | None) -> str:
+    rows = record.rows
     students = {row["student_id"] for row in rows}
     spellings = Spellings(sorted(students))
     if student:
@@ -88,6 +84,8 @@ def _summary(course: Course, rows: Sequence[Row], student: str | None) -> str:
         )
         return _(text, student=student)
     is_theirs = (len(students) < 2 and not is_staff) or student == spellings.of(login_name())
+    if not is_theirs:  # otherwise, `of_one` looks for this work itself
+        rows += [grade.row for grade in record.unregistered]
     return str(of_one(course, [row for row in rows if student in (None, row["student_id"])], is_theirs))
 
 
@@ -117,7 +115,8 @@ def where_am_i(language: str | None = None) -> "Progress | Sorry":
 
 
 def _own_progress(course: Course) -> "Progress | Sorry":
-    rows, notes = _rows(course)
+    record, notes = _read(course)
+    rows = record.rows
     students = {row["student_id"] for row in rows}
     user = Spellings(sorted(students)).of(login_name())
     is_staff = course.role == "staff"

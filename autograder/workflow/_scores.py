@@ -7,13 +7,14 @@ of their submissions reveals. A student who has never submitted anything through
 import dataclasses
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from autograder.grades import _entered, _score_log, enrollment, status, syllabus_dates, text
+from autograder.grades import _entered, _score_log, enrollment, status, text
+from autograder.grades._record import ClassGrades
 from autograder.grades._score_log import Change, Value
 from autograder.nbgrader_ext import publishing
 from autograder.submissions.student_ids import key
-from autograder.workflow import _team_feedback, enrolled, grading_state, sources
+from autograder.workflow import _grades, _team_feedback, enrolled, grading_state, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
@@ -27,24 +28,11 @@ class Request(NamedTuple):
     reason: str
 
 
-def with_entries(
-    course: Course, rows: Sequence[text.Row], assignment: str | None = None, student: str | None = None
-) -> tuple[list[dict[str, Any]], list[str]]:
-    """Apply exams, entered scores, and excusals to rows whose late penalties are final. Also returns warnings.
-
-    For staff, `assignment` limits the result to one assignment, and `student` limits the warnings to one student."""
+def own_grades(course: Course) -> ClassGrades:
+    """Return an enrolled student's grades from their released feedback, which includes penalties, and their entries."""
     syllabus = course.syllabus
-    if course.role == "student":
-        return _entered.apply(rows, {course.user: {}}, _published_entries(course), syllabus), []
-    entries = _entered.read(course.grading)
-    if not (entries or syllabus._exams):
-        return [dict(row) for row in rows], []
-    entries = {(name, owner): entry for (name, owner), entry in entries.items() if assignment in (None, name)}
-    roster = class_list(course, rows or grading_state.rows(course))
-    all_rows = _entered.apply(rows, roster, entries, syllabus)
-    updated = [row for row in all_rows if assignment in (None, row["assignment"])]
-    to_check = [row for row in updated if student is None or key(row["student_id"]) == key(student)]
-    return updated, _entered.warnings(to_check, entries, syllabus)
+    rows = _entered.apply(enrolled.rows(course), {course.user: {}}, _published_entries(course), syllabus)
+    return ClassGrades.from_rows(rows, syllabus.scheme)
 
 
 def class_list(course: Course, rows: Sequence[text.Row]) -> dict[str, text.Row]:
@@ -54,18 +42,11 @@ def class_list(course: Course, rows: Sequence[text.Row]) -> dict[str, text.Row]:
         return _entered.class_list((), gradebook.students, course.grading)
 
 
-def current_rows(course: Course, assignment: str) -> tuple[list[dict[str, Any]], list[str]]:
-    """Return one assignment's rows as `faultlab progress` shows them, and any warnings."""
-    rows = [row for row in grading_state.rows(course) if row["assignment"] == assignment]
-    rows, _outdated = syllabus_dates.current_rows(rows, course.syllabus, course.grading)
-    return with_entries(course, rows, assignment)
-
-
 def rows_to_score(course: Course, assignment: str) -> dict[str, text.Row]:
     require_known(course, assignment)
     if assignment not in course.syllabus._exams:
         sources.register(course, assignment)
-    rows, _warnings = current_rows(course, assignment)
+    rows = _grades.read(course, assignment).rows
     if not rows:
         raise CourseError(_("The course has no students yet. Add them with `faultlab import --roster FILE`."))
     return {row["student_id"]: row for row in rows}
@@ -165,21 +146,21 @@ def after_grading(course: Course, assignment: str, students: Sequence[str]) -> l
     publish(course)
     if not any(name == assignment for name, _student in _entered.read(course.grading)):
         return []
-    rows, warnings = current_rows(course, assignment)
+    record = _grades.read(course, assignment)
+    warnings = list(record.warnings)
     overridden = []
-    for row in rows:
-        if "entered" in row and row["student_id"] in students:
-            overridden.append(f"{row['student_id']} ({_entered.shown(row['entered'].new, row['entered'].points)})")
+    for grade in record.grades:
+        if grade.entry and grade.student in students:
+            overridden.append(f"{grade.student} ({_entered.shown(grade.entry.new, grade.entry.points)})")
     message = N_("Entries from `faultlab score` count instead of these students' notebooks: {names}.")
     return [_(message, names=", ".join(overridden)), *warnings] if overridden else warnings
 
 
 def feedback_lines(course: Course, assignment: str) -> list[str]:
     """Return `enrolled.feedback_lines`, but with the student's entered score if they have one."""
-    rows, _warnings = with_entries(course, enrolled.rows(course))
-    for row in rows:
-        if row["assignment"] == assignment and ("entered" in row or row.get("is_exam")):
-            return [f"{assignment}: {_entered.score_of(row)}", *map(course.shown, row.get("feedback", ()))]
+    grade = own_grades(course).of(assignment).get(course.user)
+    if grade and (grade.entry or grade.is_exam):
+        return [f"{assignment}: {grade}", *map(course.shown, grade.row.get("feedback", ()))]
     return enrolled.feedback_lines(course, assignment)
 
 

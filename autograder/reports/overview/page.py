@@ -10,12 +10,13 @@ from urllib.parse import quote
 import jinja2
 
 from autograder.calibration import loading
-from autograder.grades import _entered, enrollment
+from autograder.grades import enrollment
+from autograder.grades._record import Grade
 from autograder.reports.overview import copies, similarity
 from autograder.reports.overview.mistakes import Mistakes
 from autograder.submissions import files as submission_files
 from autograder.submissions._untouched import is_untouched
-from autograder.workflow import _scores, sources
+from autograder.workflow import _grades, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
@@ -61,22 +62,21 @@ class Overview:
         self.mistakes = Mistakes(assignment)
         self.learners: list[dict[str, Any]] = []
         self.others: dict[str, list[str]] = {}  # the students who are left out of the statistics, by reason
-        rows, _warnings = _scores.current_rows(course, assignment)
-        for row in rows:
-            if reason := self._add_or_explain(row):
-                self.others.setdefault(reason, []).append(row["student_id"])
+        for grade in _grades.read(course, assignment).grades:
+            if reason := self._add_or_explain(grade):
+                self.others.setdefault(reason, []).append(grade.student)
         self.learners.sort(key=lambda row: (row["score"], row["student_id"]))
 
     def _graded_folder(self, student: str) -> Path:
         return self._course.grading / "autograded" / student / self.assignment
 
-    def _add_or_explain(self, row: dict[str, Any]) -> str:
+    def _add_or_explain(self, grade: Grade) -> str:
         """Add a student to the statistics, or return the reason why they're left out."""
-        student = row["student_id"]
-        if row["score"] is None:
-            return _entered.remarks_of(row)
-        learner = {**row, "parts": (), "statuses": None, "score_text": _entered.score_of(row)}
-        if row.get("notebook", row)["score"] is None:  # an entered score, with no graded notebook behind it
+        student = grade.student
+        if grade.score is None:
+            return grade.remarks
+        learner = {**grade.row, "parts": (), "statuses": None, "score_text": str(grade)}
+        if grade.notebook.score is None:  # an entered score, with no graded notebook behind it
             self.learners.append(learner)
             return ""
         try:

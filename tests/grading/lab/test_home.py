@@ -9,6 +9,7 @@ import pytest
 
 from autograder._lab import actions, home, labels, markers, results
 from autograder.grades import status
+from autograder.grades._record import ClassGrades
 from autograder.reports import progress
 from autograder.workflow import grading_state
 from autograder.workflow.course import Course, CourseError
@@ -35,7 +36,11 @@ def set_scores(monkeypatch):
         scores = {"score": score, "raw_score": score, "max_score": 100, "late_submission_penalty": 0, "parts": parts}
         return about | scores
 
-    return lambda scores: monkeypatch.setattr(progress, "_rows", lambda *_: ([*map(row, scores, scores.values())], []))
+    def set_scores(scores):
+        record = ClassGrades.from_rows(map(row, scores, scores.values()), progress.DEFAULT)
+        monkeypatch.setattr(progress, "_read", lambda *_: (record, []))
+
+    return set_scores
 
 
 def opened(course, kind, name, at):

@@ -15,7 +15,7 @@ from click.testing import CliRunner
 from autograder.cli import main
 from autograder.grades import status as grade_status
 from autograder.lms import archives, records
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import instructor
 from autograder.workflow.course import Course
 from faultlab.i18n import speaking
 
@@ -285,7 +285,7 @@ def grades(monkeypatch):
         row("di", None, grade_status.NOT_SUBMITTED, email="d@x.org"),
         row("ed", 90.0),
     ]
-    monkeypatch.setattr(grading_state, "rows", lambda _course: rows)
+    monkeypatch.setattr("autograder.grades.status.rows", lambda *_args: rows)
 
 
 def test_moodle_gets_finished_grades_of_those_whom_it_can_match(grades):

@@ -15,7 +15,7 @@ from autograder.lms import archives, records
 from autograder.lms.importing import import_work
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import instructor
 from tests.grading.lms.test_lms import (
     CANVAS,
     A,
@@ -308,7 +308,7 @@ def with_scores(monkeypatch, *scores, emails=()):
         rows.append(row | {"parts": [grade_status.Part("x", score or 0, 100, False)]})
         if score is not None:
             written(f"grading/submitted/{student}/{assignment}/x.ipynb", A)
-    monkeypatch.setattr(grading_state, "rows", lambda _course: rows)
+    monkeypatch.setattr("autograder.grades.status.rows", lambda *_args: rows)
 
 
 def test_an_lms_gets_the_grades_of_both_spellings(monkeypatch):
