@@ -33,6 +33,8 @@ from faultlab.i18n import N_, _
     help=N_("Import a CSV file with a column of students and a column of scores."),
 )
 @click.option("--column", help=N_("Title of the file's score column, if it has several."))
+@click.option("--out-of", metavar="N", help=N_("Maximum score in the file. Converts to the assignment's points."))
+@click.option("--dry-run", is_flag=True, help=N_("List the scores that the file would change, but don't save them."))
 @click.option("--reason", default="", help=N_("Reason to record in the history. Students don't see it."))
 @click.option("--by", default="", metavar="NAME", help=N_("Grader to record in the history (default: your username)."))
 def score(
@@ -45,9 +47,13 @@ def score(
     column: str | None,
     reason: str,
     by: str,
+    out_of: str | None = None,
+    dry_run: bool = False,
 ) -> None:
     course = Course()
     course.require_staff()
+    if sheet is None and (dry_run or out_of is not None):
+        raise CourseError(_("--out-of and --dry-run work only with --from FILE."))
     action_count = [value is not None, excuse, clear, sheet is not None].count(True)
     if action_count == 0 and not (reason or by or column):
         _show_history(course, assignment, students)
@@ -64,9 +70,11 @@ def score(
 
     scoring = _Scoring(_lock(course), assignment, reason, by)
     if sheet:
-        changes = scoring.import_sheet(sheet, column)
+        changes = scoring.import_sheet(sheet, column, out_of, dry_run)
     else:
         changes = scoring.enter(students, _score_log.EXCUSED if excuse else value)
+    if dry_run:
+        return
 
     unreachable = _scores.publish(course)
     _echo_lines(_scores.follow_ups(course, assignment, changes), err=True)
@@ -103,10 +111,13 @@ class _Scoring:
             echo(results.get(student) or _("{student}: nothing to change.", student=student))
         return changes
 
-    def import_sheet(self, sheet: Path, column: str | None) -> list[_score_log.Change]:
+    def import_sheet(
+        self, sheet: Path, column: str | None, out_of: str | None, dry_run: bool
+    ) -> list[_score_log.Change]:
         from autograder.lms import _score_sheet
 
-        table = _score_sheet.read(sheet, self._assignment, self._scale, self._class_list, column)
+        scale = self._scale if out_of is None else self._scale._replace(out_of=_score_sheet.parse_maximum(out_of))
+        table = _score_sheet.read(sheet, self._assignment, scale, self._class_list, column)
         if column is None:
             _reject_other_assignment(self._course, self._assignment, table.column)
         requests = [_scores.Request(row.student, row.value, row.reason or self._reason) for row in table.lines.values()]
@@ -114,22 +125,27 @@ class _Scoring:
         # Importing a sheet again mustn't undo a retake or an appeal.
         superseded = _scores.superseded(self._course, self._assignment, requests, sheet.name)
         to_apply = [request for request in enrolled if request.student not in superseded]
-        changes = _scores.enter(self._course, self._rows, to_apply, self._by, sheet.name)
+        if dry_run:
+            changes = _scores.plan(self._rows, to_apply, self._by, sheet.name)
+        else:
+            changes = _scores.enter(self._course, self._rows, to_apply, self._by, sheet.name)
 
         text = N_("Kept the changes made since this file was last imported: {names}. To undo one, use --student.")
         _warn_about(sorted(superseded), text)
         for change in changes:
             # A first score that replaces nothing needs no review.
-            if change.old is not None or change.notebook_state or change.new == _score_log.EXCUSED:
+            if dry_run or change.old is not None or change.notebook_state or change.new == _score_log.EXCUSED:
                 echo(_scores.describe(change, self._rows[change.student]))
         listed = [request.student for request in requests]
         _warn_about([name for name in listed if name not in self._rows], N_("Left out dropped students: {names}."))
         unscored = [name for name, row in self._rows.items() if row.get("is_exam") and "entered" not in row]
         _warn_about([name for name in unscored if name not in listed], N_("Still without a score: {names}."))
         _warn_about(table.by_name, N_("Matched by name, because the ID is unknown: {names}."))
-        text = N_("Read the column {column!r}. Saved: {saved}. Unchanged: {unchanged}. Blank, so skipped: {blank}.")
-        unchanged = len(enrolled) - len(changes)
-        echo(_(text, column=table.column, saved=len(changes), unchanged=unchanged, blank=table.blank))
+        echo(_score_sheet.describe_scale(table, scale))
+        text = N_("Saved: {saved}. Unchanged: {unchanged}. Blank, so skipped: {blank}.")
+        if dry_run:
+            text = N_("Dry run, so nothing was saved. To save: {saved}. Unchanged: {unchanged}. Blank: {blank}.")
+        echo(_(text, saved=len(changes), unchanged=len(enrolled) - len(changes), blank=table.blank))
         return changes
 
 

@@ -3,6 +3,7 @@
 Anything ambiguous is an error, and one error rejects the whole file, because a misread score would go unnoticed.
 """
 
+import math
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -28,8 +29,16 @@ SUM_WORDS = {"total", "current", "final", "итог", "итого", "итого�
 REASON_TITLES = re.compile(r"reason|comments?|notes?|remarks?|feedback(comments)?|причина|комментари[йи]|примечани[ея]")
 MAXIMUM_TITLES = re.compile(r"max(imum)?(score|grade|points)?|outof|pointspossible|макс(имум|имальн..)?(балл|оценка)?")
 ROW_NUMBER_TITLES = {"", "n", "no", "num", "row", "пп"}
-SUMMARY_ROW = re.compile(r"(class )?(total|sum|average|mean|median|итого|всего|сумма|среднее|средний балл)\W*", re.I)
+SUMMARY_ROW = re.compile(
+    r"((class |overall |group )?(total|sum|average|mean|median)"
+    r"|итого|всего|сумма|(общее )?среднее( по группе)?|средний балл)\W*",
+    re.IGNORECASE,
+)
 BLANK = {"", "-", "–", "—", "n/a"}
+NOT_GRADED = {"not yet graded", "еще не оценено"}  # a quiz attempt in Moodle
+# Moodle's gradebook export ends each title with the kind of value, and never gives the maximum.
+MOODLE_POINTS = re.compile(r"\((real|значение)\)$")
+CANVAS_POSTING = re.compile(r"\w+ Posting( \(.*\))?")
 EXCUSALS = {"ex", "excused", "exempt", "освобожден", "освобождена", "осв", "осв."}
 NUMBER = r"\d+(?:[.,]\d*)?|[.,]\d+"
 # As in "8,5", "85%", "17/20", and "8 pts". The groups are the number, the percent sign, and the denominator.
@@ -38,11 +47,16 @@ SCORE = re.compile(rf"\+?({NUMBER}) ?(?:(%)|(?:/|of|out of|из) ?({NUMBER})|pts
 STATED_MAXIMUM = re.compile(rf"(?:/|\bout of|\bиз|\bmax\.?|\bмакс\.?) ?({NUMBER})|({NUMBER}) ?(?:pts|points|балл)")
 
 
+class _ColumnError(CourseError):
+    """A problem with the whole score column, which is reported once instead of on every line."""
+
+
 class Scale(NamedTuple):
     """An assignment's maximum score, and the score that means 100%. They differ only for the capstone."""
 
     maximum: float
     full: float
+    out_of: float | None = None  # the maximum that a file's plain numbers are out of, if the instructor gave one
 
 
 class Line(NamedTuple):
@@ -56,6 +70,7 @@ class Line(NamedTuple):
 class Sheet:
     column: str  # the score column's title
     lines: dict[str, Line] = field(default_factory=dict)  # by student ID
+    is_percent: bool = False
     blank: int = 0  # how many students have no score
     by_name: list[str] = field(default_factory=list)  # rows that were matched by name because their ID was unknown
 
@@ -64,15 +79,22 @@ def parse_score(raw: str, scale: Scale) -> Value:
     """Read 8.5, 8,5, 17/20, 85%, or EX. Returns None for a blank."""
     text = tidy(raw).casefold().replace("ё", "е")
     text = re.sub(r"""^="(.*)"$|^'""", r"\1", text)  # a spreadsheet marks text as ="8" or '8
-    if text in BLANK:
+    if text in BLANK or text in NOT_GRADED:
         return None
     if text in EXCUSALS:
         return EXCUSED
     score = _to_points(text, raw, scale)
     if score is None or not 0 <= round(score, 2) <= scale.maximum:
         message = N_("Expected a score from 0 to {most}, or EX for excused, but found {value!r}.")
-        raise CourseError(_(message, most=number(scale.maximum, 2), value=raw[:50]))
+        raise CourseError(_(message, most=number(scale.out_of or scale.maximum, 2), value=raw[:50]))
     return round(score, 2)
+
+
+def parse_maximum(raw: str) -> float:
+    """Read the value of --out-of."""
+    if not re.fullmatch(NUMBER, raw, re.ASCII) or not 0 < _float(raw) < math.inf:
+        raise CourseError(_("--out-of needs a number above 0, but found {value!r}.", value=raw[:50]))
+    return _float(raw)
 
 
 def _to_points(text: str, raw: str, scale: Scale) -> float | None:
@@ -84,11 +106,12 @@ def _to_points(text: str, raw: str, scale: Scale) -> float | None:
     score = _float(digits)
     if percent_sign:
         return score * scale.full / 100
-    if denominator and (out_of := _float(denominator)) != scale.maximum:
-        return score * scale.full / out_of if out_of else None
-    if re.fullmatch(r"[1-9]\d{0,2}[.,]\d{3}", digits) and score * 1000 <= scale.maximum:  # 1,250 or 1.25?
+    out_of = _float(denominator) if denominator else scale.out_of or scale.maximum
+    if re.fullmatch(r"[1-9]\d{0,2}[.,]\d{3}", digits) and score * 1000 <= out_of:  # 1,250 or 1.25?
         raise CourseError(_("{value!r} is ambiguous. Remove the thousands separator.", value=raw[:50]))
-    return score
+    if out_of == scale.maximum:
+        return score
+    return score * scale.full / out_of if out_of else None
 
 
 def _float(text: str) -> float:
@@ -113,6 +136,8 @@ class ClassList:
         name_matches = self._with_name(name)
         no_key_matched = not matches
         if no_key_matched:
+            # The ID ann.lee also reads as the name Ann Lee, which she may share with ann.lee2.
+            name_matches = self._with_exact_key(name) or name_matches
             row = Person(**keys)
             name_matches = {student for student in name_matches if not row.contradicts(self._people[student])}
         if name_matches:
@@ -132,6 +157,11 @@ class ClassList:
             kinds += ["id", *KEYS]
         matches = (self._index.get((candidate, value.casefold())) for candidate in kinds)
         return next(filter(None, matches), set())
+
+    def _with_exact_key(self, value: str) -> set[str]:
+        """Case matters here, because "Madonna" is a name even if one of two Madonnas has the ID madonna."""
+        people = (self._people[student] for student in self._with_key("given", value))
+        return {person.id for person in people if value in (person.id, person.given, person.login)}
 
     def _with_name(self, name: str) -> set[str]:
         """Return the students with this name, or else this ID, because a column titled "Student" may hold either."""
@@ -169,13 +199,28 @@ def parse(data: bytes, assignment: str, scale: Scale, students: ClassList, colum
             continue
         try:
             table.add(sheet, line, row, students)
+        except _ColumnError as error:
+            raise CourseError(_("Line {line}: {problem}", line=line, problem=error)) from error
         except CourseError as error:
             errors.append(_("Line {line}: {problem}", line=line, problem=error))
     if omitted := len(errors[ERRORS_SHOWN_MAX:]):
         errors[ERRORS_SHOWN_MAX:] = [ngettext("{n} more line has an error.", "{n} more lines have errors.", omitted)]
     if errors:
         raise CourseError("\n".join(errors))
+    sheet.is_percent = table.is_percent
     return sheet
+
+
+def describe_scale(sheet: Sheet, scale: Scale) -> str:
+    """Say how the scores were read, so that the instructor can notice a wrong scale."""
+    out_of = scale.out_of or scale.maximum
+    if sheet.is_percent:
+        text = N_("Read the column {column!r} as percentages of {full}.")
+    elif out_of in (scale.maximum, scale.full):
+        text = N_("Read the column {column!r} as scores out of {out_of}.")
+    else:
+        text = N_("Read the column {column!r} as scores out of {out_of}, and converted them to scores out of {full}.")
+    return _(text, column=sheet.column, out_of=number(out_of, 2), full=number(scale.full, 2))
 
 
 def _words(title: str) -> list[str]:
@@ -262,37 +307,57 @@ class _Table:
         self._reason_column = next((index for index, title in titles if REASON_TITLES.fullmatch(title)), None)
         self._maximum_column = next((index for index, title in titles if MAXIMUM_TITLES.fullmatch(title)), None)
         title = self.header[self.score_column].casefold()
-        self._is_percent = bool(re.search(r"%|percent|процент", title))
-        if stated := STATED_MAXIMUM.search(title):
+        # The rest of a Moodle title is the item's name, so "Quiz 1/2, 30% (Real)" says nothing about the scale.
+        is_moodle_points = bool(MOODLE_POINTS.search(title))
+        self.is_percent = not is_moodle_points and bool(re.search(r"%|percent|процент", title))
+        if is_moodle_points and scale.out_of is None:
+            message = N_(
+                "Moodle doesn't say what the scores in {column!r} are out of. Add --out-of with the item's maximum "
+                "grade in Moodle, or export the grades as percentages."
+            )
+            raise CourseError(_(message, column=self.header[self.score_column][:100]))
+        if not is_moodle_points and (stated := STATED_MAXIMUM.search(title)):
             self._check_maximum(stated[1] or stated[2])
 
     def _check_maximum(self, stated: str) -> None:
-        if re.fullmatch(NUMBER, stated, re.ASCII) and _float(stated) not in self._scale and not self._is_percent:
-            message = N_("These scores are out of {stated}, but the assignment is out of {most}.")
-            raise CourseError(_(message, stated=stated, most=number(self._scale.maximum, 2)))
+        if self.is_percent or not re.fullmatch(NUMBER, stated, re.ASCII):
+            return
+        maximum, full, out_of = self._scale
+        if out_of is None and _float(stated) not in (maximum, full):
+            message = N_(
+                "These scores are out of {stated}, but the assignment is out of {most}. To convert them, add "
+                "--out-of {stated}."
+            )
+            raise _ColumnError(_(message, stated=stated, most=number(maximum, 2)))
+        if out_of is not None and _float(stated) != out_of:
+            message = N_("These scores are out of {stated}, but --out-of is {most}.")
+            raise _ColumnError(_(message, stated=stated, most=number(out_of, 2)))
 
     def add(self, sheet: Sheet, line: int, row: list[str], students: ClassList) -> None:
         row = row + [""] * (len(self.header) - len(row))
         cells = {kind: roster._unquoted(row[index]) for kind, index in self._student_columns.items()}
         raw = row[self.score_column]
         if "Points Possible" in row:  # Canvas's row of maximum scores
+            if re.fullmatch(NUMBER, raw, re.ASCII) and _float(raw) != 100:
+                self.is_percent = False  # the sign is part of a name such as "Midterm (30%)"
             self._check_maximum(raw)
             return
-        # Canvas has a row for each assignment's posting policy.
-        if _canvas_rows.is_added(row) or (not any(cells.values()) and raw.endswith("Posting")):
+        if not any(cells.values()) and CANVAS_POSTING.fullmatch(raw):
+            if "hidden" in raw:
+                raise _ColumnError(_("Canvas hid these scores. Post the grades in Canvas, and then export them again."))
             return
-        if _is_summary(row) or row[0].startswith("# "):
+        if _canvas_rows.is_added(row) or _is_summary(row) or row[0].startswith("# "):
             return
         self._reject_split_cell(row)
-        if self._is_percent and re.fullmatch(NUMBER, raw):
+        if self._maximum_column is not None and any(map(str.isdigit, raw)):
+            self._check_maximum(row[self._maximum_column])
+        if self.is_percent and re.fullmatch(NUMBER, raw):
             raw += "%"
         value = parse_score(raw, self._scale)
         if value is None:
             if any(cells.values()):
                 sheet.blank += 1
             return
-        if self._maximum_column is not None:
-            self._check_maximum(row[self._maximum_column])
         name = " ".join(filter(None, (cells.get(kind) for kind in NAME_FIELDS)))
         keys = {kind: cell for kind, cell in cells.items() if kind in KEYS and cell.casefold() not in BLANK}
         if not (keys or name):

@@ -64,10 +64,8 @@ def require_known(course: Course, assignment: str) -> None:
         raise CourseError(_(message, name=assignment, known=", ".join(known) or "–") + example)
 
 
-def enter(
-    course: Course, rows: Mapping[str, text.Row], requests: Sequence[Request], by: str, file: str = ""
-) -> list[Change]:
-    """Record all the requests that change something, or none if that fails. The caller holds the grading lock."""
+def plan(rows: Mapping[str, text.Row], requests: Sequence[Request], by: str, file: str = "") -> list[Change]:
+    """Return the changes that these requests would make."""
     changes = []
     for student, value, reason in requests:
         row = rows[student]
@@ -87,6 +85,14 @@ def enter(
         )
         if not _is_repeat(change, entry):
             changes.append(change)
+    return changes
+
+
+def enter(
+    course: Course, rows: Mapping[str, text.Row], requests: Sequence[Request], by: str, file: str = ""
+) -> list[Change]:
+    """Record all the requests that change something, or none if that fails. The caller holds the grading lock."""
+    changes = plan(rows, requests, by, file)
     _score_log.append(course.grading / _score_log.ENTERED, changes)
     for change in changes:
         if (course.grading / "feedback" / change.student / change.assignment).is_dir():

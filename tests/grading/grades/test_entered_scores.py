@@ -142,6 +142,21 @@ def test_an_import_is_all_or_nothing_and_can_be_repeated(tiny):
     assert second.endswith("JST ann oral 15.5 → 16 of 20 Prof (oral.csv)")
 
 
+def test_a_moodle_export_needs_its_scale_and_a_dry_run_saves_nothing(tiny):
+    (tiny.root / "oral.csv").write_text("Username,Quiz: Oral (Real)\nann,8.50\n")
+    command = ("score", "oral", "--from", "oral.csv")
+    assert "Add --out-of" in faultlab(*command, ok=False)
+    for maximum in ("0", "nan", "9" * 400, ""):
+        assert "needs a number above 0" in faultlab(*command, "--out-of", maximum, ok=False)
+    assert "only with --from" in faultlab("score", "oral", "5", "--student", "ann", "--dry-run", ok=False)
+    preview = faultlab(*command, "--out-of", "10", "--dry-run")
+    assert "ann: 17 of 20." in preview and "nothing was saved" in preview
+    assert history() == []
+    assert "out of 20.\nSaved: 1." in faultlab(*command, "--out-of", "20")
+    corrected = faultlab(*command, "--out-of", "10")
+    assert "ann: 17 of 20. Previous entry: 8.5 of 20." in corrected and "out of 10, and converted" in corrected
+
+
 def test_importing_a_sheet_again_keeps_a_later_retake_until_its_row_changes(tiny):
     sheet = tiny.root / "oral.csv"
     sheet.write_text("student_id,score\nann,5\n")

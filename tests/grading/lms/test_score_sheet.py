@@ -21,9 +21,9 @@ PEOPLE = [
 SCALE = _score_sheet.Scale(10, 10)
 
 
-def scores(text, encoding="utf-8", column=None):
+def scores(text, encoding="utf-8", column=None, out_of=None, people=PEOPLE):
     data = text if isinstance(text, bytes) else text.encode(encoding)
-    sheet = _score_sheet.parse(data, "midterm", SCALE, _score_sheet.ClassList(PEOPLE), column)
+    sheet = _score_sheet.parse(data, "midterm", SCALE._replace(out_of=out_of), _score_sheet.ClassList(people), column)
     return {student: line.value for student, line in sheet.lines.items()}
 
 
@@ -33,6 +33,13 @@ def scores(text, encoding="utf-8", column=None):
         "student_id,name,score,reason\nann,Ann Lee,8.5,\n'007,Пётр Иванов,EX,\nsam1,Sam Roe,,\n",
         "Ведомость\n\n№;ФИО;Оценка\n1;LEE, ann;8,5\n2;Иванов Петр;освобождён\n;Среднее;8,5\n",
         "Email,Exam score\nANN@x.edu,85%\npetr@x.edu,excused\nann@x.edu,17/20\n",
+        "Last name,First name,Email address,State,Grade/10.00,Q. 1 /10.00\nLee,Ann,ann@x.edu,Finished,8.50,8.50\n"
+        "I,P,petr@x.edu,Finished,EX,-\nRoe,Sam,,Finished,Not yet graded,Requires grading\n"
+        "Group average,,,,8.50,8.50\nOverall average,,,,8.50,8.50\n",
+        "Фамилия;Имя;Оценка/10,00\nLee;Ann;8,50\nИванов;Пётр;EX\nRoe;Sam;Ещё не оценено\n"
+        "Среднее по группе;;8,50\nОбщее среднее;;8,50\n",
+        "Email address,Quiz: Midterm (Percentage)\nann@x.edu,85.00 %\npetr@x.edu,EX\n",
+        "Student,Midterm 30% (31)\nPoints Possible,10\nann,8.5\n007,EX\n",
         "uid,Day 1\nann,8.5\n007,EX\n",
         "username\tResult (%)\nalee\t85\n007\tex\n",
         "Student,ID,SIS Login ID,Section,Midterm (31),Quiz (32),Current Score\n,,,,Manual Posting,,\n"
@@ -68,6 +75,11 @@ def test_ordinary_sheets_give_the_same_scores(text):
         ("id,Quiz,Course total\nann,1,2", "--column"),
         ("id,Score (out of 20)\nann,8", "out of 20, but the assignment is out of 10"),
         ("Student,Midterm\nPoints Possible,20\nann,8", "out of 20"),
+        ("id,Grade,Maximum grade\nann,17,20", "add --out-of 20."),
+        ("id,Quiz: Midterm (Real)\nann,8", "Add --out-of"),
+        ("id,Quiz: Midterm 1/10 30% (Real)\nann,8", "Add --out-of"),
+        ("id,Тест: Midterm (Значение)\nann,8", "Add --out-of"),
+        ("Student,Midterm\n,Manual Posting (scores hidden from instructors)\nann,", "Post the grades in Canvas"),
         ("id,name\nann,Ann Lee", "Add a column titled score"),
         ("ann,8", "Can't find the header"),
         ("PK\3\4", "save it as CSV"),
@@ -84,6 +96,33 @@ def test_the_test_student_is_skipped_when_canvas_splits_names():
     text += b"Lee,Ann,5001,alee,A,8.5\nStudent,Test,1,t,A,3\n"
     assert scores(text) == {"ann": 8.5}
     assert [person.login for person in roster.parse(text)] == ["alee"]
+
+
+def test_out_of_converts_plain_numbers_just_as_a_fraction_does():
+    for seed in range(100):
+        rng = random.Random(seed)
+        out_of = rng.randint(1, 200)
+        score = rng.randint(0, 4 * out_of) / 4
+        title = rng.choice(["Quiz: Midterm 30% (Real)", f"Grade/{out_of}.00", "score"])
+        expected = round(10 * score / out_of, 2)
+        text = f"id,{title}\nann,{score}\n007,{score}/{out_of}\nsam1,50%"
+        assert scores(text, out_of=out_of) == {"ann": expected, "007": expected, "sam1": 5}, seed
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"), [("id,Grade/10\nann,4", "out of 10, but --out-of is 5"), ("id,score\nann,6", "from 0 to 5")]
+)
+def test_out_of_cannot_contradict_the_file(text, problem):
+    with pytest.raises(CourseError, match=problem):
+        scores(text, out_of=5)
+
+
+@pytest.mark.parametrize("title", ["id", "student", "name"])
+def test_an_exact_id_or_username_wins_over_a_namesake(title):
+    people = [Person("ann.lee", "Ann", "Lee"), Person("ann.lee2", "Ann", "Lee", login="lee.ann")]
+    assert scores(f"{title},score\nann.lee,5\nlee.ann,6", people=people) == {"ann.lee": 5, "ann.lee2": 6}
+    with pytest.raises(CourseError, match="more than one student"):
+        scores("student,score\nAnn Lee,5", people=people)
 
 
 def test_a_column_can_be_chosen_by_its_title():
