@@ -16,9 +16,12 @@ from __future__ import annotations
 
 import argparse
 import os
+import signal
 import subprocess
 import sys
-from contextlib import suppress
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from functools import wraps
 from pathlib import Path
 from typing import Any
@@ -66,7 +69,14 @@ def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root:
         arguments = ("--MappingKernelManager.transport_encryption=auto", *arguments)
     with subprocess.Popen(lab_command(language, arguments, root), env=environment, cwd=root) as server:
         try:
-            return server.wait()
+            with _exiting_on_termination():
+                return server.wait()
+        except SystemExit:
+            # Unlike Ctrl+C, `kill` reaches only this process.
+            server.terminate()
+            with suppress(KeyboardInterrupt, subprocess.TimeoutExpired):
+                server.wait(_SHUTDOWN_TIMEOUT_S)
+            raise
         except KeyboardInterrupt:
             # The server got the same Ctrl+C. Give it time to shut down its kernels.
             with suppress(KeyboardInterrupt, subprocess.TimeoutExpired):
@@ -74,6 +84,21 @@ def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root:
             return 130
         finally:
             server.kill()
+
+
+@contextmanager
+def _exiting_on_termination() -> Iterator[None]:
+    """Turn SIGTERM and SIGHUP into SystemExit, unless they're already handled or ignored, as under `nohup`."""
+    names = ("SIGTERM", "SIGHUP") if threading.current_thread() is threading.main_thread() else ()
+    numbers = [getattr(signal, name) for name in names if hasattr(signal, name)]
+    unhandled = [number for number in numbers if signal.getsignal(number) == signal.SIG_DFL]
+    for number in unhandled:
+        signal.signal(number, lambda received, _frame: sys.exit(128 + received))
+    try:
+        yield
+    finally:
+        for number in unhandled:
+            signal.signal(number, signal.SIG_DFL)
 
 
 def send_at_once(handler: type) -> None:

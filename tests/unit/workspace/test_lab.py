@@ -1,5 +1,6 @@
 """What opening the course prints, and the language of JupyterLab's menus."""
 
+import contextlib
 import json
 import os
 import re
@@ -69,7 +70,12 @@ def test_a_russian_session_is_quiet_and_has_russian_menus_until_the_user_chooses
         with pytest.raises(OSError, match="404"):
             request("settings/missing:plugin")
         assert "[W " in log.read_text("utf-8")
+
+        process.terminate()  # a plain `kill`, which the server doesn't get
+        assert process.wait(60) == 128 + signal.SIGTERM
+        with pytest.raises(OSError, match="refused"):
+            request(language)
     finally:
-        if process.poll() is None:
+        with contextlib.suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGTERM)
         process.wait()
