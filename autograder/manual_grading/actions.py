@@ -8,7 +8,7 @@ from dataclasses import asdict
 from typing import Any
 
 from autograder.grades import _score_log, enrollment, status
-from autograder.manual_grading import questions, rendering, rubric, scores, shared
+from autograder.manual_grading import _rubric_notes, questions, rendering, rubric, scores, shared
 from autograder.manual_grading.questions import Answer, Question
 from autograder.manual_grading.scores import Entry
 from autograder.submissions import files, student_ids
@@ -53,8 +53,10 @@ def describe(course: Course, question: Question) -> Json:
     notebook = sources.instructor_notebook(course, question.assignment, language())
     return {
         "points": question.points,
-        "prompt": rendering.cells(question.prompt()),
-        "rubric": [{**asdict(item), "html": rendering.markdown(item.text)} for item in question.criteria()],
+        "prompt": rendering.cells(_rubric_notes.hidden(question).prompt()),
+        "rubric": [
+            {**asdict(item), "html": rendering.markdown(item.text)} for item in _rubric_notes.criteria(question)
+        ],
         "model": rendering.cells(questions.model_answer(question, notebook["cells"] if notebook else [])),
     }
 
@@ -87,7 +89,7 @@ def open_answer(course: Course, question: Question, view: str, grader: str, stud
         answer = _team_answer(course, question, entries[student])
     except CourseError as error:
         return {**result, "unavailable": str(error)}
-    return {**result, **_answer_and_grade(question, answer, entries[student])}
+    return {**result, **_answer_and_grade(course, question, answer, entries[student])}
 
 
 def _next_ungraded(entries: dict[str, list[Entry]], current: str, taken: Container[str]) -> str:
@@ -107,11 +109,12 @@ def save(course: Course, question: Question, student: str, version: str, grade: 
     `grader`, the history records a learner's self-assessment."""
     score, earned, comment = _validated(question, grade)
     members = _teams(course, question.assignment).get(student, [])
+    noted = _rubric_notes.needed(course, question, student) if members else set()
     with scores.transaction(course) as connection:
         if not (before := scores.read_locked(connection, question, members)):
             raise _unavailable_error(student)
         answer = _team_answer(course, question, before)
-        text = rubric.join_comment(comment, earned, question.criteria(answer.language))
+        text = rubric.join_comment(comment, earned, _rubric_notes.criteria(question, answer.language, noted))
         after = [
             entry._replace(score=score, comment=text, needs_grade=score is None and entry.auto_score is None)
             for entry in before
@@ -119,7 +122,7 @@ def save(course: Course, question: Question, student: str, version: str, grade: 
         # A retry after a lost response finds its own write, which isn't a conflict.
         is_retry = after == before and version.startswith(answer.digest)
         if version != _version(answer, before) and not is_retry:
-            return {"conflict": _answer_and_grade(question, answer, before)}
+            return {"conflict": _answer_and_grade(course, question, answer, before)}
         for entry in after:
             scores.write(connection, entry)
             grading_state.outdate_feedback(course, question.assignment, entry.student)
@@ -221,10 +224,17 @@ def _version(answer: Answer, team: list[Entry]) -> str:
     return answer.digest + files.digest(stored.encode())
 
 
-def _answer_and_grade(question: Question, answer: Answer, team: list[Entry]) -> Json:
+def _answer_and_grade(course: Course, question: Question, answer: Answer, team: list[Entry]) -> Json:
     shown = next((entry for entry in team if entry.score is not None), team[0])
-    comment, earned = rubric.split_comment(shown.comment, question.criteria(answer.language))
+    noted = _rubric_notes.needed(course, question, team[0].student)
+    comment, earned = rubric.split_comment(shown.comment, _rubric_notes.criteria(question, answer.language, noted))
     notes = list(answer.notes)
+    if noted:
+        text = N_(
+            "This student's copy of the exercise has a different version of the rubric. If an item wasn't in their "
+            "version, grade by the note in parentheses after it."
+        )
+        notes.append(_(text))
     if len({(entry.score, entry.comment) for entry in team}) > 1:
         score_texts = {entry.student: "–" if entry.score is None else number(entry.score, 2) for entry in team}
         grades = ", ".join(f"{student}: {score}" for student, score in score_texts.items())
@@ -235,6 +245,7 @@ def _answer_and_grade(question: Question, answer: Answer, team: list[Entry]) -> 
         "answer": {
             "digest": answer.digest,
             "notes": notes,
+            "criteria": [rendering.markdown(item.text) for item in _rubric_notes.criteria(question, noted=noted)],
             "submission": shown.notebook_id,
             **{part: rendering.cells(getattr(answer, part)) for part in ("cells", "nearby", "code")},
         },

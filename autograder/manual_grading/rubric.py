@@ -5,7 +5,7 @@ they're saved in the same transaction as the score, move with the gradebook, and
 
 Every copy is scored against the current release's table, and saved points are matched by position. So a criterion that
 replaces another keeps its place and points, and says what earlier copies asked for in `<!-- rubric: ... -->`. The
-notebook hides that note, but the grading view and the feedback show it.
+notebook hides that note. The grading view and the feedback show it only for an earlier copy.
 """
 
 import re

@@ -122,8 +122,16 @@ def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, d
     formgrader.close()
     assert stored("bob")["grade"]["score"] == 4
 
+    # Releasing reloads the questions. Another notebook's question with the same ID mustn't take this one's place.
+    overview = handlers.respond(course.root, "overview", {}, "Kim")[1]
+    listed = overview["assignments"][0]["questions"]
+    listed.insert(0, {**listed[0], "notebook": "part1"})
+    desk.route(f"{api}*", lambda route: route.fulfill(json=overview))
     view.get_by_text("Release feedback").click()
     expect(view).to_contain_text(f"Released the feedback for {NAME}.")
+    expect(view.locator(".fg-bar option").first).to_contain_text(f"{NAME}/part1")
+    expect(view.locator(".fg-bar select")).to_have_value("1")
+    desk.unroute(f"{api}*")
     page = (course.grading / "feedback" / "bob" / NAME / f"{NAME}.html").read_text(encoding="utf-8")
     assert "✓ 2/2 What the isolation costs" in page
     desk.evaluate("() => jupyterapp.shell.currentWidget.close()")

@@ -38,6 +38,10 @@ def parse(question: str, points: float) -> list[Criterion]:
     return []
 
 
+def without_notes(question: str) -> str:
+    return _NOTE.sub("", question)
+
+
 def _criteria(line: str, row: int) -> list[Criterion]:
     """A row is worth the number in its last column, or one point if that's its only column.
 

@@ -18,8 +18,8 @@ pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 
 QUESTION = {"assignment": "counter", "notebook": "counter", "name": "why"}
 RUBRICS = {
-    "en": "### Limits (5 points)\n\n| What | Points |\n|-|-|\n| The reason | 3 |\n| The cost | 2 |",
-    "ru": "### Пределы (5 баллов)\n\n| Что | Баллы |\n|-|-|\n| Причина | 3 |\n| Цена | 2 |",
+    "en": "### Limits (5 points)\n\n| What | Points |\n|-|-|\n| Why | 3 |\n| The cost<!-- rubric: or size --> | 2 |",
+    "ru": "### Пределы (5 баллов)\n\n| Что | Баллы |\n|-|-|\n| Причина | 3 |\n| Цена<!-- rubric: объём --> | 2 |",
 }
 
 
@@ -93,6 +93,20 @@ def test_a_grade_reaches_the_gradebook_and_the_feedback_in_the_students_language
     assert ask("overview")["assignments"][0]["questions"] == [{**QUESTION, "title": "Limits", "done": 1, "total": 3}]
     save(ask("open", student="bob"), None)
     assert tiny.grades()["bob"]["status"] == "manual grading pending"
+
+
+@pytest.mark.parametrize(("wording", "shown"), [("The cost", "The cost"), ("The size", "The cost (or size)")])
+def test_only_an_earlier_copy_is_graded_with_the_rubrics_notes(tiny, ask, save, wording, shown):
+    path = tiny.root / "grading" / "submitted" / "ann" / "counter" / "counter.ipynb"
+    path.write_text(path.read_text().replace("The cost<!-- rubric: or size -->", wording))
+    assert "or size" not in json.dumps(ask("question"))
+    opened = ask("open", student="ann")
+    assert opened["answer"]["criteria"][1].strip() == f"<p>{shown}</p>"
+    assert bool(opened["answer"]["notes"]) == (wording != shown)
+    save(opened, 5, earned=[3, 2])
+    assert ask("open", student="ann")["grade"]["earned"] == [3, 2]
+    with tiny.course().api.gradebook as gradebook:
+        assert gradebook.find_comment("why", "counter", "counter", "ann").comment.endswith(f"2/2 {shown}")
 
 
 def test_exactly_one_of_several_simultaneous_saves_wins(tiny, database, ask, save):

@@ -1,10 +1,13 @@
 """Rubric tables become checkboxes, and the earned points survive a round trip through nbgrader's comment."""
 
+import shutil
+from types import SimpleNamespace
+
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from autograder.manual_grading import questions, rubric
+from autograder.manual_grading import _rubric_notes, questions, rubric
 from autograder.workflow.course import Course
 from faultlab.authoring.build import ROOT, read_source, with_summary
 from faultlab.i18n import LANGUAGES
@@ -37,6 +40,18 @@ def test_every_released_rubric_adds_up_to_its_points_in_both_languages(monkeypat
         assert sum(criterion.points for criterion in english) == question.points, question.name
         assert [c.points for c in english] == [c.points for c in russian] == POINTS[question.name]
         assert all(one.text != other.text for one, other in zip(english, russian, strict=True)), question.name
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_no_current_copy_gets_a_note_about_earlier_ones(language, tmp_path, monkeypatch):
+    monkeypatch.setenv("FAULTLAB_ROOT", str(ROOT))
+    course = Course(ROOT)
+    shutil.copytree(ROOT / "exercises" / language, tmp_path / "submitted" / "ann")
+    for name in course.assignments():
+        for question in questions.questions_in(course, name):
+            assert _rubric_notes.needed(SimpleNamespace(grading=tmp_path), question, "ann") == set()
+            text = " ".join(criterion.text for criterion in _rubric_notes.criteria(question, language))
+            assert not any(note in text for note in ("in copies", "earlier copies", "в копиях")), question.name
 
 
 @pytest.mark.parametrize("language", LANGUAGES)

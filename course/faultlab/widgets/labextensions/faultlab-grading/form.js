@@ -20,6 +20,7 @@ export class GradeForm {
     Object.assign(this, { labels, number, question, onEdit, onComments, reusable: [] });
     this.rows = question.rubric.map((criterion, i) => ({
       check: element("input", { type: "checkbox", tabIndex: -1, onchange: () => this.toggle(i) }),
+      wording: element("span"),
       field: this.pointsField(labels.partial, criterion.points, (value, field) => this.earn(i, value ?? 0, field)),
     }));
     this.score = this.pointsField(labels.score, question.points, (score, field) => this.edit({ score }, field));
@@ -40,11 +41,11 @@ export class GradeForm {
 
   criterionNodes(i) {
     const { rubric } = this.question;
-    const { topic, html, points } = rubric[i];
-    const { check, field } = this.rows[i];
+    const { topic, points } = rubric[i];
+    const { check, wording, field } = this.rows[i];
     const startsRow = rubric[i - 1]?.row !== rubric[i].row;
     const shortcut = CRITERION_KEYS[i] && key(CRITERION_KEYS[i]);
-    const label = element("label", {}, shortcut, check, element("span", { innerHTML: html }));
+    const label = element("label", {}, shortcut, check, wording);
     return [
       startsRow && topic && box("fg-topic", topic.replaceAll("**", "")),
       box(`fg-criterion${startsRow && !topic ? " fg-first" : ""}`, label, field, `/ ${this.number(points)}`),
@@ -69,6 +70,11 @@ export class GradeForm {
     showValue(this.comment, grade.comment);
     const isAdjusted = grade.earned && roundedSum(grade.earned) !== grade.score;
     this.total.textContent = isAdjusted ? this.withPoints("rubricTotal", roundedSum(grade.earned)) : "";
+  }
+
+  // An answer from an earlier copy of the exercise has notes on the criteria that have changed since.
+  showCriteria(criteria) {
+    this.rows.forEach(({ wording }, i) => { wording.innerHTML = criteria?.[i] ?? this.question.rubric[i].html; });
   }
 
   showReusable(comments) {

@@ -8,6 +8,8 @@ import { COMMENT_KEYS, CRITERION_KEYS, GradeForm } from "./form.js";
 const TYPING_PAUSE_MS = 500;
 // Renews the lease on the open answer, picks up other graders' work, and retries a failed save.
 const POLL_MS = 20_000;
+// Two notebooks of one assignment can use the same cell ID.
+const QUESTION_KEYS = ["assignment", "notebook", "name"];
 const STATE_ICONS = { graded: "✓", blank: "∅", changed: "⚠", ungraded: "○" };
 
 document.head.append(element("link", { rel: "stylesheet", href: new URL("view.css", import.meta.url) }));
@@ -129,7 +131,7 @@ export class GradingView {
     }));
     const refresh = button(labels.refresh, () => this.go(() => this.load()));
     fill(parts.hint, !assignments.length && notice("info", labels.empty, refresh));
-    const same = this.questions.find((item) => item.assignment === question?.assignment && item.name === question.name);
+    const same = this.questions.find((item) => QUESTION_KEYS.every((name) => item[name] === question?.[name]));
     if (same) {
       this.question = same;
       await this.poll();
@@ -270,6 +272,7 @@ export class GradingView {
 
   showAnswer(answer) {
     const { parts } = this;
+    this.form.showCriteria(answer?.criteria);
     this.showCells(parts.answer, answer?.cells);
     for (const name of ["nearby", "code"]) {
       parts[name].hidden = !answer?.[name];
@@ -292,7 +295,8 @@ export class GradingView {
     const { students, student, answer, unavailable, unreleased } = this.current;
     const { state, grader } = students.find(({ id }) => id === student);
     Object.assign(question, { done: students.filter(isDone).length, total: students.length });
-    const describe = (item) => `${item.assignment} · ${item.title} (${item.name}) · ${item.done}/${item.total}`;
+    const place = ({ assignment, notebook }) => (notebook === assignment ? assignment : `${assignment}/${notebook}`);
+    const describe = (item) => `${place(item)} · ${item.title} (${item.name}) · ${item.done}/${item.total}`;
     const nameOf = (entry) => `${STATE_ICONS[entry.state]} ${entry.name}${entry.grader ? ` (${entry.grader})` : ""}`;
     setOptions(parts.question, this.questions.map((item, i) => [i, describe(item)]), this.questions.indexOf(question));
     setOptions(parts.student, students.map((entry) => [entry.id, nameOf(entry)]), student);
