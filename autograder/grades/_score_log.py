@@ -72,6 +72,8 @@ def append(path: Path, changes: Sequence[Change]) -> None:
     if not changes:
         return
     line = dumps(changes) + b"\n"
+    if loads(line) is None:  # one such line would make the whole log unreadable
+        raise ValueError(f"Can't record an invalid score: {changes!r:.300}")
     path.parent.mkdir(parents=True, exist_ok=True)
     with path.open("a+b") as file:
         if sys.platform != "win32":
@@ -128,6 +130,9 @@ def _parse_change(record: dict[str, Any]) -> Change:
     known = {name: value for name, value in record.items() if name in _FIELD_TYPES}  # a later release may add keys
     if not all(isinstance(value, _FIELD_TYPES[name]) for name, value in known.items()):
         raise TypeError(record)
+    if known.get("cell"):
+        # Formgrader used to accept an infinite score. A cell's log is only history, so that reads as no score.
+        known |= {name: None for name in ("old", "new") if known.get(name) in (math.inf, -math.inf)}
     change = Change(**known)
     for value in (change.old, change.new, change.points):
         is_finite_number = isinstance(value, int | float) and math.isfinite(value)

@@ -1,5 +1,6 @@
 """Records the manual scores that change through nbgrader's models: in Formgrader, and when a cell's points change."""
 
+import math
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import wraps
@@ -7,9 +8,11 @@ from pathlib import Path
 from typing import Any
 
 from nbgrader.api import Grade
+from tornado import web
 
 from autograder.grades import _score_log
 from autograder.grades._score_log import Change
+from faultlab.i18n import _
 
 
 def change_of(grade: Grade, old: float | None, by: str, source: str, is_extra_credit: bool = False) -> Change:
@@ -37,6 +40,9 @@ def recording(put: Callable[[Any, str], None]) -> Callable[[Any, str], None]:
         grade = query.first()
         if grade is None or not grading.is_dir():  # only a Faultlab course has that folder
             return put(self, grade_id)
+        body = self.get_json_body() or {}
+        if not all(_is_score(body.get(name)) for name in ("manual_score", "extra_credit")):
+            raise web.HTTPError(400, _("A score must be a finite number."))
         old_score, old_extra_credit = grade.manual_score, grade.extra_credit
         put(self, grade_id)
         # The page sends scores as text, so read back the values that the database stored.
@@ -50,6 +56,13 @@ def recording(put: Callable[[Any, str], None]) -> Callable[[Any, str], None]:
         return None
 
     return put_and_record
+
+
+def _is_score(value: float | str | None) -> bool:
+    try:
+        return value is None or math.isfinite(float(value))
+    except (TypeError, ValueError, OverflowError):
+        return False
 
 
 def record_rescaling(grading: Path, rescaled: Sequence[tuple[Grade, float, float]]) -> None:

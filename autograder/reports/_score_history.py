@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from datetime import timedelta
 from typing import Any
 
 from autograder.grades import _entered, _score_log, status
@@ -13,6 +14,7 @@ from autograder.workflow import grading_state
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _, number
 
+SITTING = timedelta(minutes=10)
 SOURCES = {
     "command": N_("terminal"),
     "view": N_("grading view"),
@@ -32,7 +34,7 @@ def table(course: Course, recorded: Sequence[Change], assignment: str | None, st
     """Format the history for one assignment and these students. None and an empty list mean all of them."""
     chosen = set(map(student_ids.key, students))
     rows = []
-    for change in [*_unrecorded(course, recorded), *recorded]:
+    for change in [*_unrecorded(course, recorded), *_merge_clicks(recorded)]:
         is_chosen = not chosen or student_ids.key(change.student) in chosen
         if not is_chosen or assignment not in (None, change.assignment):
             continue
@@ -50,6 +52,25 @@ def table(course: Course, recorded: Sequence[Change], assignment: str | None, st
         return _("No manual scores found.")
     header = (_("When"), _("Student"), _("Assignment"), _("Score"), _("Changed by"), _("Reason"))
     return aligned([header, *rows], "<" * len(header))
+
+
+def _merge_clicks(recorded: Sequence[Change]) -> list[Change]:
+    """The grading view saves on every click, so show one grader's run of changes to an answer as a single change."""
+    runs: list[list[Change]] = []
+    latest_run: dict[tuple[str, ...], list[Change]] = {}
+    for change in recorded:
+        answer = (change.assignment, change.student, change.notebook, change.cell)
+        if answer not in latest_run or not _continues(latest_run[answer], change):
+            latest_run[answer] = []
+            runs.append(latest_run[answer])
+        latest_run[answer].append(change)
+    return sorted((replace(run[-1], old=run[0].old) for run in runs), key=lambda change: change.utc)
+
+
+def _continues(run: Sequence[Change], change: Change) -> bool:
+    last = run[-1]
+    is_same_grader = change.source == last.source == "view" and change.by == last.by
+    return is_same_grader and change.old == last.new and change.utc - run[0].utc <= SITTING
 
 
 def _change_text(change: Change) -> str:

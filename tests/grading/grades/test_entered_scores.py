@@ -5,6 +5,7 @@ import shutil
 from types import SimpleNamespace
 
 import pytest
+from tornado.web import HTTPError
 
 from autograder.grades import _score_log, final_grade, syllabus
 from autograder.grades.enrollment import Enrollment
@@ -184,7 +185,7 @@ def test_the_history_names_whoever_changed_a_cell(tiny):
     assert handlers.respond(tiny.root, "save", QUESTION | body, "ta1")[0] == 200
     with tiny.course().api.gradebook as gradebook:
         user = SimpleNamespace(username="ta2", name="Tom")
-        handler = SimpleNamespace(gradebook=gradebook, coursedir=tiny, current_user=user)
+        handler = SimpleNamespace(gradebook=gradebook, coursedir=tiny, current_user=user, get_json_body=dict)
         _score_audit.recording(put)(handler, gradebook.find_grade("why", "counter", "counter", "ann").id)
         doubled = tiny.assignment()
         doubled.cells[5].metadata.nbgrader.points = 10
@@ -195,6 +196,27 @@ def test_the_history_names_whoever_changed_a_cell(tiny):
         "(extra credit) 1 ta2 (Formgrader)",
         f"4 → 8 of 10 {_score_log.grader_name()} (points changed) 5 → 10",
     ]
+
+
+def test_the_history_merges_one_graders_clicks_on_an_answer(tiny):
+    clicks = [(0, "ta1"), (1, "ta1"), (10, "ta1"), (11, "ta1"), (12, "ta2"), (13, "ta1")]
+    for score, (minute, grader) in enumerate(clicks):
+        details = {"cell": "why", "time": f"2026-01-05T10:{minute:02}:00+00:00"}
+        for student in ("ann", "bob"):
+            old = score - 1 if score else None
+            change = _score_log.Change("counter", student, old, score, 5, grader, "view", **details)
+            _score_log.append(tiny.root / "grading" / _score_log.CELLS, [change])
+    shown = [line.partition("/why ")[2].removesuffix(" (grading view)") for line in history("--student", "bob")]
+    assert shown == ["2 of 5 ta1", "2 → 3 of 5 ta1", "3 → 4 of 5 ta2", "4 → 5 of 5 ta1"]
+
+
+def test_formgrader_rejects_a_score_that_is_not_a_finite_number(tiny):
+    put = _score_audit.recording(lambda *_arguments: pytest.fail("The score was saved."))
+    with tiny.course().api.gradebook as gradebook:
+        for body in ({"manual_score": "1e999"}, {"extra_credit": "nan"}, {"manual_score": [1]}):
+            handler = SimpleNamespace(gradebook=gradebook, coursedir=tiny, get_json_body=body.copy)
+            with pytest.raises(HTTPError, match="400"):
+                put(handler, gradebook.find_grade("why", "counter", "counter", "ann").id)
 
 
 def test_a_shared_staff_account_needs_a_name(monkeypatch):

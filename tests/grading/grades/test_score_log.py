@@ -44,6 +44,21 @@ def test_a_corrupted_line_is_an_error_and_not_a_missing_score(tmp_path, old, new
         _score_log.read(path)
 
 
+@pytest.mark.parametrize("value", [float("inf"), float("nan"), "five"])
+def test_a_line_that_could_not_be_read_back_is_never_written(tmp_path, value):
+    _score_log.append(tmp_path / "log", [change("ann")])
+    with pytest.raises(ValueError, match="invalid score"):
+        _score_log.append(tmp_path / "log", [change("bob"), change("cat", value)])
+    assert students(tmp_path / "log") == ["ann"]
+
+
+def test_an_infinite_score_that_formgrader_once_saved_can_be_read_and_corrected(tmp_path):
+    path, infinity = tmp_path / "log", float("inf")
+    path.write_bytes(_score_log.dumps([Change("a", "ann", 2, infinity, 5, "ta", "formgrader", cell="why")]) + b"\n")
+    _score_log.append(path, [Change("a", "ann", infinity, 3, 5, "ta", "formgrader", cell="why")])
+    assert [(one.old, one.new) for one in _score_log.read(path)] == [(2, None), (None, 3)]
+
+
 def test_concurrent_graders_lose_nothing(tmp_path):
     names = [f"s{n}" for n in range(40)]
     with ThreadPoolExecutor(8) as pool:
