@@ -9,7 +9,7 @@ from autograder.cli.common import command, echo
 from autograder.grades.text import aligned
 from autograder.nbgrader_ext import publishing
 from autograder.submissions._released_files import listed
-from autograder.workflow import releasing
+from autograder.workflow import releasing, terms
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _
 
@@ -26,6 +26,7 @@ _FILES_SHOWN_MAX = 12
 @click.argument("assignment", required=False)
 def release(assignment: str | None) -> None:
     course = Course()
+    terms.require_finished(course)
     if course.role == "solo" and (shared_exchange := course.config.Faultlab.get("unclaimed")):
         text = N_(
             "This folder still uses its private exchange. To release to {path} instead, add c.Faultlab.role = 'staff' "

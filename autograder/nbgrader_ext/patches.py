@@ -24,7 +24,7 @@ from nbgrader.validator import Validator
 from traitlets import import_item
 
 from autograder.logs import escape_record
-from autograder.nbgrader_ext import _score_audit, formgrader, literal_paths, source_hooks, stale_edits
+from autograder.nbgrader_ext import _score_audit, _taking_turns, formgrader, literal_paths, source_hooks, stale_edits
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
 from faultlab.atomic import atomic_write
@@ -45,6 +45,10 @@ def apply() -> None:
     replace(GenerateAssignment, "start", source_hooks.around_generating(GenerateAssignment.start))
     api = nbgrader.apps.NbGraderAPI
     replace(api, "get_assignments", source_hooks.before_listing(api.get_assignments))
+    for name in ("autograde", "collect", "generate_assignment"):
+        replace(api, name, _taking_turns.button(getattr(api, name)))
+    for app in (nbgrader.apps.AutogradeApp, nbgrader.apps.CollectApp, nbgrader.apps.GenerateAssignmentApp):
+        replace(app, "start", _taking_turns.command(app.start))
     put_grade = _score_audit.recording(GradeHandler.put)
     replace(GradeHandler, "put", stale_edits.rejecting_stale(put_grade, Grade, "manual_score", "extra_credit"))
     replace(CommentHandler, "put", stale_edits.rejecting_stale(CommentHandler.put, Comment, "manual_comment"))

@@ -26,9 +26,10 @@ def release_now(course: Course, assignment: str) -> list[str]:
     """Rebuild an assignment and release it, whatever its date, replacing any earlier release. Returns warnings."""
     _publish_syllabus(course)
     require_used(course, assignment)
-    sources.register(course, assignment)
-    sources._require_safe(course, assignment)  # the step checks this too, but its error would point to the log
-    step = run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
+    with _locking.lock(course, _locking.announce_wait):
+        sources.register(course, assignment)
+        sources._require_safe(course, assignment)  # the step checks this too, but its error would point to the log
+        step = run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
     return list(getattr(step, "warnings", ()))
 
 

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from autograder.submissions import files as submission_files
+from autograder.workflow import _locking
 from autograder.workflow.course import NAME, Course, CourseError, _as_course_error
 from faultlab.atomic import atomic_path
 from faultlab.authoring import _lint, _origin, assignments, edits
@@ -52,7 +53,10 @@ def prepare(course: Course, assignment: str) -> None:
 def prepare_formgrader(course: Course) -> None:
     for assignment in names(course):
         try:
-            prepare(course, assignment)
+            _build(course, assignment, with_solutions=True)
+            # Waiting would stall the Jupyter server, and whatever grades or releases the assignment records it first.
+            with contextlib.suppress(TimeoutError), _locking.lock_within(course, timeout_s=0):
+                _update_gradebook(course, assignment)
         except (CourseError, OSError) as error:
             _warn(str(error))
 
