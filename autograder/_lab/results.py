@@ -89,9 +89,6 @@ def _grade(course: Course, name: str, notebook: str) -> Json | None:
     record = json.loads(max(records, default=graded / status.RECORD).read_bytes())
     cards = _result_cards(files.read_notebook(graded / f"{notebook}.ipynb"))
     results: dict[str, Json] = {part.name: {"score": part.score, "waits": part.waits} for part in row["parts"]}
-    if row["status"] == status.PENDING:
-        for grade_id in _unreviewed(course, name, student):
-            results[grade_id]["waits"] = True
     for grade_id, verdict in record["verdicts"].items():
         result = results.setdefault(grade_id, {})
         result.update({key: verdict.get(key) for key in ("status", "message", "hidden", "cause", "snippet", "log")})
@@ -106,16 +103,6 @@ def _grade(course: Course, name: str, notebook: str) -> Json | None:
         "results": results,
         "sources": [] if is_resubmitted else _cell_sources(submitted / f"{notebook}.ipynb"),
     }
-
-
-def _unreviewed(course: Course, name: str, student: str) -> list[str]:
-    """Return the written answers that need a score, including those that have changed since they got one."""
-    from autograder.manual_grading import questions, scores  # SQLAlchemy is slow to import
-
-    with scores.transaction(course) as connection:
-        written = questions.questions_in(course, name)
-        entries = {question.name: scores.read(connection, question).get(student) for question in written}
-    return [grade_id for grade_id, entry in entries.items() if entry and entry.needs_grade]
 
 
 def _result_cards(graded: Json) -> dict[str, str]:

@@ -44,7 +44,7 @@ class Change:
     new: Value
     points: float
     by: str  # the grader's name
-    source: str  # "command", "import", "view", "self", "formgrader", "rescaling", or "regrouping"
+    source: str  # "command", "import", "view", "self", "formgrader", "rescaling", "resubmission", or "regrouping"
     reason: str = ""
     time: str = field(default_factory=lambda: datetime.datetime.now(datetime.UTC).isoformat(timespec="microseconds"))
     # For a cell:

@@ -50,7 +50,7 @@ _Versions = list[versions.Version]
 
 
 class Part(NamedTuple):
-    """One cell's `score` out of `points`. `waits` means that it still needs manual grading."""
+    """One cell's `score` out of `points`. `waits` means that it still needs manual grading or review."""
 
     name: str
     score: float
@@ -148,7 +148,9 @@ def _cell_points(assignment: Any) -> dict[str, float]:
 
 def _graded_parts(submission: Any, points: Mapping[str, float]) -> list[Part]:
     grades = (grade for notebook in submission.notebooks for grade in notebook.grades)
-    return [Part(grade.name, grade.score, points.get(grade.name, 0.0), _needs_manual_score(grade)) for grade in grades]
+    return [
+        Part(grade.name, grade.score, points.get(grade.name, 0.0), bool(grade.needs_manual_grade)) for grade in grades
+    ]
 
 
 def as_text(value: Any) -> Any:

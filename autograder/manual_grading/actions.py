@@ -8,6 +8,7 @@ from dataclasses import asdict
 from typing import Any
 
 from autograder.grades import _score_log, enrollment, status
+from autograder.grades._set_aside import SetAside
 from autograder.manual_grading import _rubric_notes, questions, rendering, rubric, scores, shared
 from autograder.manual_grading.questions import Answer, Question
 from autograder.manual_grading.scores import Entry
@@ -82,7 +83,8 @@ def open_answer(course: Course, question: Question, view: str, grader: str, stud
     students = []
     for lead, team in entries.items():
         members = ", ".join(entry.student for entry in team)
-        students.append({"id": lead, "name": members, "state": _state(team), "grader": open_elsewhere.get(lead)})
+        team_state = _state(_with_earlier_grades(course, question, team))
+        students.append({"id": lead, "name": members, "state": team_state, "grader": open_elsewhere.get(lead)})
     markers = (course.grading / "feedback").glob(f"*/.{question.assignment}.outdated")
     result = {"student": student, "students": students, "comments": comments, "unreleased": any(markers)}
     try:
@@ -210,6 +212,21 @@ def _unavailable_error(student: str) -> CourseError:
     return CourseError(_(text, student=student))
 
 
+def _with_earlier_grades(course: Course, question: Question, team: list[Entry]) -> list[Entry]:
+    """Offer the grade that was set aside when the answer changed. It counts again only if the grader saves it."""
+    offered = []
+    for entry in team:
+        earlier = None
+        if entry.needs_grade and entry.score is None and not entry.comment:
+            set_aside = SetAside(course.grading, entry.student, question.assignment, question.notebook)
+            earlier = set_aside.latest(question.name)
+        if earlier:
+            offered.append(entry._replace(score=earlier.score_out_of(question.points), comment=earlier.comment))
+        else:
+            offered.append(entry)
+    return offered
+
+
 def _state(team: list[Entry]) -> str:
     if any(entry.needs_grade and entry.score is not None for entry in team):
         return "changed"  # scored, but flagged for review, as when the answer has changed since
@@ -225,7 +242,8 @@ def _version(answer: Answer, team: list[Entry]) -> str:
 
 
 def _answer_and_grade(course: Course, question: Question, answer: Answer, team: list[Entry]) -> Json:
-    shown = next((entry for entry in team if entry.score is not None), team[0])
+    offered = _with_earlier_grades(course, question, team)
+    shown = next((entry for entry in [*team, *offered] if entry.score is not None), team[0])
     noted = _rubric_notes.needed(course, question, team[0].student)
     comment, earned = rubric.split_comment(shown.comment, _rubric_notes.criteria(question, answer.language, noted))
     notes = list(answer.notes)

@@ -1,9 +1,10 @@
 """Saves the judge's verdicts to the gradebook and to `verdicts.json`.
 
 1. A cell that we failed to judge gets no score, and is flagged for manual grading.
-2. A manual score is never overwritten, and is flagged for review if the answer may have changed. A written answer
-   consists of its text, its images, and any text that the learner added around it. If it's the last graded cell, the
-   code below it counts too. A test's answer consists of all the code above it and the supporting files.
+2. When a written answer changes, its manual score and comment are set aside (`_changed_answers.py`). The answer is
+   its text, its images, and any text that the learner added around it. If it's the last graded cell, the code below
+   it counts too. Where an answer only may have changed, the score stays and is flagged for review. That covers a test,
+   whose answer is all the code above it and the supporting files, and a task cell, whose answer could be anywhere.
 3. A notebook's scores are saved in one transaction.
 """
 
@@ -17,6 +18,7 @@ from nbgrader.preprocessors import SaveAutoGrades
 from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solution, is_task
 
 from autograder.grades.status import RECORD
+from autograder.nbgrader_ext._changed_answers import ChangedAnswers
 from autograder.submissions.files import digest
 from faultlab._compat import retired_names
 from faultlab.atomic import atomic_write
@@ -66,12 +68,15 @@ def answers_in(nb: Any, files: dict[str, str], nearby: dict[str, str] | None = N
 
 def unchanged(record: dict[str, Any], before: dict[str, Any]) -> set[str]:
     """Return the cells whose answers are the same in both records. An old record may lack the per-cell digests."""
-    old_submission, new_submission = before.get("submission", {}), record["submission"]
     # Digests also change when the instructor edits a test, so compare the submissions first.
-    is_same_notebook = old_submission.get("sha256", "") == new_submission.get("sha256")
-    if is_same_notebook and old_submission.get("files", new_submission["files"]) == new_submission["files"]:
+    if _is_same_submission(record, before):
         return set(record["answers"])
     return {name for name, answer in record["answers"].items() if before.get("answers", {}).get(name) == answer}
+
+
+def _is_same_submission(record: dict[str, Any], before: dict[str, Any]) -> bool:
+    old, new = before.get("submission", {}), record["submission"]
+    return bool(old.get("sha256", "") == new.get("sha256") and old.get("files", new["files"]) == new["files"])
 
 
 class SaveVerdicts(SaveAutoGrades):
@@ -84,6 +89,7 @@ class SaveVerdicts(SaveAutoGrades):
         record = resources["faultlab"]["record"]
         folder = Path(resources["metadata"]["path"])
         history = folder.parents[2] / "history" / target["student"] / target["assignment"]  # in grading/
+        changed = ChangedAnswers(folder.parents[2], target["student"], target["assignment"], target["notebook"])
         with Gradebook(target["db_url"]) as gradebook:
             _notebook, grades, comments = entries(gradebook, target)
             last_record = _last_record(history, target["notebook"])
@@ -94,6 +100,7 @@ class SaveVerdicts(SaveAutoGrades):
                 if name in grades
             )
             same_answers = unchanged(record, last_record) if matches_gradebook else set()
+            old_answers = last_record.get("answers", {}) if matches_gradebook else {}
             submission = record["submission"]
             for cell in nb.cells:
                 name = cell.metadata.get("nbgrader", {}).get("grade_id")
@@ -102,7 +109,12 @@ class SaveVerdicts(SaveAutoGrades):
                 if is_grade(cell):
                     score = self._auto_score(cell, record["verdicts"].get(name))
                     grades[name].auto_score = None if is_doubtful else score
-                    _flag_for_review(grades[name], has_changed=name not in same_answers)
+                    if is_solution(cell) and name in old_answers and name not in same_answers:
+                        changed.swap(grades[name], comments[name], old_answers[name], record["answers"][name])
+                    else:
+                        _flag_for_review(grades[name], has_changed=name not in same_answers)
+                elif is_task(cell) and last_record and not _is_same_submission(record, last_record):
+                    _flag_for_review(grades[name], has_changed=True)
                 if is_solution(cell) or is_task(cell):
                     is_blank = is_solution(cell) and cell.metadata.nbgrader.get("checksum") == compute_checksum(cell)
                     comments[name].auto_comment = NO_RESPONSE if is_blank and not is_doubtful else None
@@ -112,6 +124,7 @@ class SaveVerdicts(SaveAutoGrades):
         history.mkdir(parents=True, exist_ok=True)
         atomic_write(folder / RECORD, text)
         atomic_write(history / f"{timestamp}-{target['notebook']}.json", text)  # this copy survives a regrade
+        changed.forget_restored()
         return nb, resources
 
     def _auto_score(self, cell: Any, verdict: dict[str, Any] | None) -> float | None:

@@ -21,6 +21,7 @@ SOURCES = {
     "self": N_("self-assessment"),
     "formgrader": N_("Formgrader"),
     "rescaling": N_("points changed"),
+    "resubmission": N_("answer changed"),
     "regrouping": N_("teams changed"),
 }
 

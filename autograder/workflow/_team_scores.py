@@ -146,7 +146,7 @@ def _individual_scores(course: Course, assignment: str) -> dict[tuple[str, str],
             continue
         if change.source == "formgrader":
             students[change.notebook, change.cell].add(change.student)
-        elif change.source != SOURCE:
+        elif change.source not in (SOURCE, "resubmission"):
             students[change.notebook, change.cell].discard(change.student)
     return students
 

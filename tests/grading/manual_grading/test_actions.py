@@ -156,6 +156,19 @@ def test_regrading_keeps_a_score_and_flags_it_only_if_the_answer_changed(tiny, a
     assert save(after, 3, earned=[3, 0])["state"] == "graded"
 
 
+def test_a_score_and_comment_count_only_for_the_answer_that_earned_them(tiny, ask, save):
+    submit(tiny, "ann", tiny.filled(why="The first answer."))
+    save(ask("open", student="ann"), 3, earned=[3, 0], comment="Well argued.")
+    submit(tiny, "ann", tiny.filled(why="I don't know."))
+    instructor.give_feedback(tiny.course(), "counter", "ann")
+    assert tiny.grades()["ann"]["score"] == 5
+    assert "Well argued." not in tiny.page("ann") and "this score isn't final" in tiny.page("ann")
+    submit(tiny, "ann", tiny.filled(why="The first answer."))
+    restored = ask("open", student="ann")
+    assert (tiny.grades()["ann"]["score"], states(restored)["ann"]) == (8, "graded")
+    assert restored["grade"] == {"score": 3, "earned": [3, 0], "comment": "Well argued."}
+
+
 def test_a_save_that_races_with_autograding_is_refused_or_flagged(tiny, ask, save, monkeypatch):
     opened, write = ask("open", student="ann"), scores.write
 
