@@ -38,7 +38,7 @@ def describe(course: Course) -> Json:
         "chapters": chapters,
         "next": _next_step(chapters, has_passed_tour, optional),
         "total": None,
-        "notes": list(grades.notes) if grades else [str(report)],
+        "notes": [*grades._allowances(), *grades.notes] if grades else [str(report)],
         "syllabus": _syllabus_card(grades) if grades and not grades.syllabus.is_default else None,
     }
     if grades and grades.is_graded and not grades.grade._is_excused:

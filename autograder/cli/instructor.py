@@ -9,6 +9,7 @@ from autograder.cli.common import _announce_wait, _echo_lines, _lock, assignment
 from autograder.grades import status
 from autograder.grades.text import score_of
 from autograder.workflow import (
+    _late_days,
     _other_copies,
     _scores,
     _team_scores,
@@ -191,6 +192,8 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
             echo(" ".join(map(course.shown, pages)))
         learner.fetch_feedback(course, assignment)
     _echo_lines(deadlines.lines(course, assignment))
+    if due is not None or students or team_notes:
+        _echo_lines(_late_days.settle(course))
 
 
 @command(

@@ -2,15 +2,16 @@
 
 1. `status.rows` reads the cells' scores and each submission's status.
 2. `syllabus_dates.current_rows` applies the due dates and the late policy in `course.toml`.
-3. `_entered.apply` adds exams, and replaces the grades that have an entered score or an excusal.
-4. `final_grade.block_of` adds up a student's total, when a view asks the record for it.
+3. `_late_days.charge` spends the free late days.
+4. `_entered.apply` adds exams, and replaces the grades that have an entered score or an excusal.
+5. `final_grade.block_of` adds up a student's total, when a view asks the record for it.
 """
 
 from collections.abc import Container, Sequence
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import _entered, status, syllabus_dates
+from autograder.grades import _entered, _late_days, status, syllabus_dates
 from autograder.grades._record import ClassGrades, Grade
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Row
@@ -36,13 +37,15 @@ def class_grades(
     grading = Path(folders.root, "grading")
     stored = list(status.rows(gradebook, folders))
     people = _entered.class_list(stored, () if stored else gradebook.students, grading)
-    # A conflict over one assignment's due date shouldn't block the others.
-    needed = [row for row in stored if is_selected(row["assignment"])]
-    rows, outdated = syllabus_dates.current_rows(needed, syllabus, grading)
-    rows += [row for row in stored if row["assignment"] in practice and row["status"] != status.NOT_SUBMITTED]
     entries = _entered.read(grading)
-    rows = _entered.apply(rows, people, entries, syllabus)
+    # A conflict over one assignment's due date shouldn't block the others, unless they share the free late days.
+    needed = [row for row in stored if is_selected(row["assignment"]) or syllabus._free_days]
+    dated, outdated = syllabus_dates.current_rows(needed, syllabus, grading)
+    rows = _late_days.charge(dated, syllabus, entries)
+    rows += [row for row in stored if row["assignment"] in practice and row["status"] != status.NOT_SUBMITTED]
+    rows = list(_entered.apply(rows, people, entries, syllabus))
     unregistered = _unregistered_rows(stored, rows, folders, syllabus)
+    rows = _late_days.mark_unsettled(rows, unregistered, syllabus)
     rows = [row for row in rows if is_selected(row["assignment"])]
     to_check = [row for row in rows if warn_about is None or key(row["student_id"]) == key(warn_about)]
     selected_entries = {pair: entry for pair, entry in entries.items() if is_selected(entry.assignment)}
@@ -53,6 +56,16 @@ def class_grades(
         warnings=_entered.warnings(to_check, selected_entries, syllabus),
         outdated=outdated,
     )
+
+
+def one_grade(stored: Sequence[Row], grading: Path, syllabus: Syllabus, assignment: str) -> Grade | None:
+    """Return a notebook's grade from one student's stored rows, which saves reading the class for each feedback page.
+
+    It doesn't look for ungraded work, so `waits_for` is never set. Raises SyllabusError."""
+    entries = _entered.read(grading)
+    dated, _outdated = syllabus_dates.current_rows(stored, syllabus, grading)
+    rows = _entered.apply(_late_days.charge(dated, syllabus, entries), {}, entries, syllabus)
+    return next((Grade.from_row(row) for row in rows if row["assignment"] == assignment), None)
 
 
 def _unregistered_rows(

@@ -69,7 +69,7 @@ def apply(rows: Sequence[Row], people: Mapping[str, Row], entries: Entries, syll
 
 def _with_entry(row: Row, entry: Change) -> dict[str, Any]:
     updated = {**row, "entered": entry, "notebook": row}
-    updated |= {"late": None, "late_span": None, "late_submission_penalty": 0.0}
+    updated |= {"late": None, "late_span": None, "late_charge": None, "late_submission_penalty": 0.0}
     if entry.new == EXCUSED:
         return updated | {"status": EXCUSED, "raw_score": None, "score": None, "parts": []}
     score = float(entry.new or 0)

@@ -8,8 +8,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from autograder.grades import _entered, final_grade
+from autograder.grades._late_charge import LateCharge
 from autograder.grades._score_log import EXCUSED, Change
-from autograder.grades.status import GRADED, NOT_SUBMITTED
+from autograder.grades.status import GRADED, NOT_SUBMITTED, OUTDATED, Part
 from autograder.grades.text import Row
 
 
@@ -23,6 +24,9 @@ class Grade:
     score: float | None  # what counts; None if it's excused, missing, or not autograded
     max_score: float
     penalty: float  # already deducted from `score`
+    late: LateCharge
+    parts: Sequence[Part]  # before the penalty
+    waits_for: str  # an ungraded assignment that may take or give back free late days, or ""
     is_final: bool  # graded in full, entered, or excused, so it can go to an LMS
     is_exam: bool
     entry: Change | None  # from `faultlab score`
@@ -38,7 +42,10 @@ class Grade:
             score=row["score"],
             max_score=row["max_score"],
             penalty=row.get("late_submission_penalty", 0.0),
-            is_final=row["status"] in (GRADED, EXCUSED),
+            late=row.get("late_charge") or LateCharge(),
+            parts=row["parts"],
+            waits_for=row.get("waits_for", ""),
+            is_final=row["status"] in (GRADED, EXCUSED) and not row.get("waits_for"),
             is_exam=bool(row.get("is_exam")),
             entry=row.get("entered"),
             overridden=cls.from_row(row["notebook"]) if "notebook" in row else None,
@@ -58,6 +65,17 @@ class Grade:
     def is_waiting(self) -> bool:
         """Whether there's work that staff still have to grade."""
         return not self.is_final and self.status != NOT_SUBMITTED
+
+    @property
+    def may_fall(self) -> bool:
+        """Whether grading could take away points that count now."""
+        has_unconfirmed_score = any(part.waits and part.score for part in self.parts)
+        return bool(self.score) and (self.status == OUTDATED or has_unconfirmed_score)
+
+    def penalty_on(self, points: float) -> float:
+        """Return the share of the penalty that falls on some of the points, such as one notebook's."""
+        before_penalty = sum(part.score for part in self.parts)
+        return self.penalty * (points / before_penalty) if before_penalty else 0.0
 
     @property
     def remarks(self) -> str:
@@ -92,7 +110,8 @@ class StudentGrades:
     @property
     def is_final(self) -> bool:
         """Whether grading the work submitted so far can't change the total."""
-        return not self.course.total.waiting
+        weighted = [grade for grade in self.counted if self.scheme.worth(grade.assignment)]
+        return not (self.course.total.waiting or any(grade.may_fall or grade.waits_for for grade in weighted))
 
 
 @dataclass(frozen=True)

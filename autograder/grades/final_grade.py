@@ -8,6 +8,8 @@
 5. The capstone's ledger is extra credit. It's prorated, and shares the bonus cap with the capstone's optional work.
 6. An excused assignment is removed from that student's total, and their other weights are scaled back up to 100.
 7. An optional exercise isn't part of the grade unless `course.toml` gives it a weight.
+8. With `drop_lowest`, the assignments that hurt a student most are dropped, and the other droppable ones share their
+   weight. Missing and ungraded work counts as 0 in that choice, which is made again whenever a score changes.
 
 Each contribution is rounded half up to a tenth of a point before it's added, so the displayed numbers add up.
 
@@ -22,6 +24,8 @@ from fractions import Fraction
 from math import floor
 from typing import Any, NamedTuple
 
+from autograder.grades import _drop_lowest
+from autograder.grades._late_charge import LateCharge
 from autograder.grades._score_log import EXCUSED
 from autograder.grades.status import NOT_COLLECTED, NOT_GRADED, NOT_SUBMITTED, OUTDATED, UNGRADABLE, Part
 from faultlab.i18n import N_
@@ -88,6 +92,8 @@ class Scheme:
     bonus: float
     # Before rounding, so that equal weights stay equal after an excusal.
     _weights: Mapping[str, Weight] = field(default_factory=dict, compare=False, repr=False)
+    _drop_lowest: int = field(default=0, repr=False)
+    _droppable: frozenset[str] = field(default=frozenset(), repr=False)
 
     def points(self, area: Area) -> float:
         return self.bonus if area.key == BONUS.key else area.points
@@ -112,6 +118,16 @@ class Scheme:
         if not any(weight.points for weight in remaining.values() if not weight.is_extra):
             return Scheme(areas=(), cores={}, pass_mark=self.pass_mark, bonus=0)
         return scheme_of(remaining, self.pass_mark, self.bonus)
+
+    def _dropping(self, dropped: frozenset[str], droppable: Mapping[str, float]) -> Scheme:
+        """Return the scheme in which the rest of `droppable` has the weight of the `dropped` assignments."""
+        if not dropped:
+            return self
+        kept = {name: weight for name, weight in droppable.items() if name not in dropped}
+        points = {name: self.worth(name) for name in self.cores if name not in dropped}
+        points |= _apportion(kept, sum(map(self.worth, droppable)))
+        weights = {name: Weight(value, self.cores[name], self.is_extra(name)) for name, value in points.items()}
+        return scheme_of(weights, self.pass_mark, self.bonus)
 
 
 _DEFAULT_CORES = dict.fromkeys(EXERCISES, CORE) | {CAPSTONE: 1.0, LEDGER: 1.0}
@@ -189,10 +205,13 @@ class Block:
     areas: dict[str, Points]
     exercises: dict[str, Points]
     scheme: Scheme = DEFAULT
+    _dropped: frozenset[str] = field(default=frozenset(), repr=False)
+    # What the total could gain beyond the areas' own points, because new scores can change what's dropped.
+    _from_dropped: Points = field(default=Points(), repr=False)
 
     @property
     def total(self) -> Points:
-        return sum(self.areas.values(), Points())
+        return sum(self.areas.values(), self._from_dropped)
 
     @property
     def _is_excused(self) -> bool:
@@ -211,10 +230,29 @@ class Block:
 def block_of(rows: Iterable[Mapping[str, Any]], scheme: Scheme = DEFAULT) -> Block:
     """Compute the course grade from one student's `status.rows`."""
     row_by_name = {row["assignment"]: row for row in rows}
-    # Excused areas and exercises are still listed, with no points.
-    areas = {area.key: Points() for area in scheme.areas}
-    exercises = dict.fromkeys(scheme.cores, Points())
-    scheme = scheme._without({name for name, row in row_by_name.items() if row["status"] == EXCUSED})
+    own = scheme._without({name for name, row in row_by_name.items() if row["status"] == EXCUSED})
+    if not scheme._drop_lowest:
+        return _add_up(row_by_name, own, listed=scheme)
+    weights = {name: scheme._weights[name].points for name in own.cores if name in scheme._droppable}
+    credits = {name: _credits(row_by_name.get(name), own.cores[name]) for name in weights}
+
+    def after_dropping(assumed: Mapping[str, float]) -> Block:
+        dropped = _drop_lowest.choose(weights, assumed, scheme._drop_lowest)
+        return replace(_add_up(row_by_name, own._dropping(dropped, weights), listed=scheme), _dropped=dropped)
+
+    block = after_dropping({name: credit.earned for name, credit in credits.items()})
+    if_graded = after_dropping({name: credit.if_graded for name, credit in credits.items()}).total
+    if_submitted = after_dropping({name: credit.if_submitted for name, credit in credits.items()}).total
+    now = block.total
+    waiting = max(now.waiting, if_graded.earned + if_graded.waiting - now.earned)
+    still_open = max(0.0, if_submitted.possible - now.earned - waiting)
+    return replace(block, _from_dropped=Points() + Points(waiting=waiting - now.waiting, open=still_open - now.open))
+
+
+def _add_up(row_by_name: Mapping[str, Mapping[str, Any]], scheme: Scheme, listed: Scheme) -> Block:
+    # Excused and dropped exercises and their areas are still listed, with no points.
+    areas = {area.key: Points() for area in listed.areas}
+    exercises = dict.fromkeys(listed.cores, Points())
     for area in scheme.areas:
         by_exercise = {}
         for name, weight in area.exercises.items():
@@ -240,23 +278,40 @@ def _capped(points: Points, cap: float) -> Points:
 
 def _course_points(row: Mapping[str, Any] | None, weight: float, core: float, task: str = "") -> Points:
     """Convert the score of the cells whose IDs start with `task` to course points, out of `weight`."""
+    earned, if_graded, if_submitted = (_round_half_up(credit * weight) for credit in _credits(row, core, task))
+    return Points(earned, waiting=if_graded - earned, open=if_submitted - if_graded)
+
+
+class _Credits(NamedTuple):
+    """Fractions of an assignment's weight: now, and at best once it's graded or once it's submitted."""
+
+    earned: float
+    if_graded: float
+    if_submitted: float
+
+
+def _credits(row: Mapping[str, Any] | None, core: float, task: str = "") -> _Credits:
     if row is None or row["status"] == NOT_SUBMITTED:
-        return Points(open=weight)
-    if row["status"] in (NOT_GRADED, NOT_COLLECTED, UNGRADABLE):
-        return Points(waiting=weight)
+        return _Credits(0.0, 0.0, 1.0)
+    if row["status"] in (NOT_GRADED, NOT_COLLECTED):
+        return _Credits(0.0, 1.0, 1.0)
+    # Points that are still to be graded will be penalized too. What an nbgrader plugin would deduct is unknown.
+    after_penalty = 1 - (row.get("late_charge") or LateCharge()).percent / 100
+    if row["status"] == UNGRADABLE:
+        best = _credit(after_penalty, core)
+        return _Credits(0.0, best, best)
     parts = _parts_of(row["parts"], task)
     max_score = sum(part.points for part in parts)
     if not max_score:
-        return Points()
+        return _Credits(0.0, 0.0, 0.0)
     # A late penalty applies to the whole assignment, so each area loses the same fraction of its score.
     raw_total = sum(part.score for part in row["parts"])
     fraction_kept = row["score"] / raw_total if raw_total else 1.0
     score = sum(part.score for part in parts) * fraction_kept
-    earned = _round_half_up(_credit(score / max_score, core) * weight)
-    ungraded = sum(max(0.0, part.points - part.score) for part in parts if part.waits)
+    ungraded = sum(max(0.0, part.points - part.score) for part in parts if part.waits) * after_penalty
     # A newer submission could still earn everything.
-    best_credit = 1.0 if row["status"] == OUTDATED else _credit((score + ungraded) / max_score, core)
-    return Points(earned, waiting=_round_half_up(best_credit * weight) - earned)
+    best = 1.0 if row["status"] == OUTDATED else _credit((score + ungraded) / max_score, core)
+    return _Credits(_credit(score / max_score, core), best, best)
 
 
 def _parts_of(parts: Iterable[Part], task: str) -> list[Part]:

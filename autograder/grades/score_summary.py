@@ -7,9 +7,10 @@ import re
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import _calendar, status
+from autograder.grades import _calendar, _page_summary, status
+from autograder.grades._late_charge import LateCharge
 
-VERSION = 1
+VERSION = _page_summary.VERSION
 # The template puts this tag before anything that a submission controls.
 TAG = re.compile(r'<meta name="faultlab-scores" content="([^"]*)">')
 
@@ -18,18 +19,15 @@ def dumps(submission: Any, zone: datetime.tzinfo = datetime.UTC) -> str:
     """Summarize a graded submission (nbgrader's `SubmittedAssignment`) as JSON. `zone` is the course's."""
     parts = status._graded_parts(submission, status._cell_points(submission.assignment))
     late = status._late(submission.timestamp, submission.assignment.duedate, submission.extension)
-    summary = {
-        "version": VERSION,
-        "status": status.status_of(submission, complete=True),
-        "timestamp": submission.timestamp.isoformat() if submission.timestamp else None,
-        "parts": sorted(parts),
-        "penalty": sum(notebook.late_submission_penalty or 0.0 for notebook in submission.notebooks),
-        "late_s": late.total_seconds() if late else 0,
-        "extension_s": submission.extension.total_seconds() if submission.extension else 0,
+    row = {
+        "timestamp": submission.timestamp,
+        "parts": parts,
+        "late_submission_penalty": sum(notebook.late_submission_penalty or 0.0 for notebook in submission.notebooks),
+        "late": late,
+        "late_span": _calendar.lateness(submission.timestamp, late, zone),
+        "extension": submission.extension,
     }
-    if span := _calendar.lateness(submission.timestamp, late, zone):
-        summary |= {"late_days": span.days, "late_rest_s": span.remainder.total_seconds()}
-    return json.dumps(summary)
+    return _page_summary.dumps(row, status.status_of(submission, complete=True))
 
 
 def read(page: Path) -> dict[str, Any]:
@@ -53,6 +51,10 @@ def read(page: Path) -> dict[str, Any]:
         if "late_days" in summary:
             remainder = datetime.timedelta(seconds=summary["late_rest_s"])
             row["late_span"] = _calendar.Span(int(summary["late_days"]), remainder)
+        if charge := summary.get("late_charge"):
+            row["late_charge"] = LateCharge(
+                float(charge["percent"]), int(charge["free_days"]), int(charge["free_days_left"])
+            )
     except (OSError, ValueError, KeyError, TypeError, OverflowError):
         return {}
     if summary["status"] != status.UNGRADABLE:

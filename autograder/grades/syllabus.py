@@ -8,7 +8,7 @@ import difflib
 import math
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from autograder.grades import _calendar, final_grade
@@ -31,12 +31,14 @@ EXAMPLE = """\
 # pass_mark = 80                 # out of 100 course points
 # full_credit = 80               # a chapter exercise earns its whole weight with this percentage
 # max_bonus = 10                 # the limit on extra credit
+# drop_lowest = 0                # how many of each student's lowest scores don't count
 
 # [late]
 # policy = "per_day"             # or "none" or "zero"
 # percent_per_day = 10
 # max_percent = 50
 # grace_minutes = 15
+# free_days = 0                  # late days without a penalty, for the whole course
 
 # [assignments."3.2-resilience"]
 # release = "2030-02-04 09:00"
@@ -62,14 +64,17 @@ class Late:
         """Return the points to deduct from `score`. A day counts as soon as it starts.
 
         `days` is the number of late days on the course's calendar. Without it, every day has 24 hours."""
-        if seconds_late <= self.grace_minutes * 60:
-            return 0.0
         if days is None:
             days = math.ceil(seconds_late / _DAY_S)
-        percent = min(self.max_percent, self.percent_per_day * days)
+        percent = self._percent(seconds_late, days)
         if percent == 100:
             return max(0.0, score)  # unrounded, so that exactly zero is left
         return max(0.0, round(score * percent / 100, 6))
+
+    def _percent(self, seconds_late: float, days: int) -> float:
+        if seconds_late <= self.grace_minutes * 60:
+            return 0.0
+        return min(self.max_percent, self.percent_per_day * days)
 
     def __str__(self) -> str:
         if not (self.percent_per_day and self.max_percent):
@@ -99,6 +104,8 @@ class Syllabus:
     _teams: frozenset[str] = frozenset()
     _timezone_name: str = field(default="", compare=False)  # the `timezone` setting as written, or "" if there's none
     _exams: Mapping[str, float] = field(default_factory=dict)  # the maximum score of each assignment with no notebook
+    _free_days: int = 0  # each student's late days without a penalty
+    _free_days_limits: Mapping[str, int] = field(default_factory=dict)  # how many of them each notebook can take
 
     @property
     def is_default(self) -> bool:
@@ -123,6 +130,14 @@ class Syllabus:
     def due(self, name: str) -> datetime.datetime | None:
         return self._dues.get(name)
 
+    def _late_rules(self) -> list[str]:
+        rules = [str(self.late)] if self.late else []
+        if self._free_days:
+            rules.append(_("Free late days for the whole course: {days}.", days=self._free_days))
+        if limits := [f"{name} ({days})" for name, days in self._free_days_limits.items() if days < self._free_days]:
+            rules[-1] += " " + _("Limits by assignment: {limits}.", limits=", ".join(limits))
+        return rules
+
     def local(self, time: datetime.datetime) -> str:
         return _calendar.format_time(time, self.timezone)
 
@@ -132,7 +147,7 @@ def load(path: Path) -> Syllabus:
     root = read(path)
     if root is None:
         return Syllabus()
-    root.allow("use", "timezone", "pass_mark", "full_credit", "max_bonus", "late", "assignments")
+    root.allow("use", "timezone", "pass_mark", "full_credit", "max_bonus", "drop_lowest", "late", "assignments")
     used = root.names("use")
     zone = root.timezone("timezone")
     available = _available(path.parent)
@@ -144,7 +159,9 @@ def load(path: Path) -> Syllabus:
     tables = _assignment_tables(root, used, available)
     releases, dues = {}, {}
     for name, table in tables.items():
-        table.allow("release", "due", "weight", "full_credit", "extra_credit", "teams", "points")
+        table.allow(
+            "release", "due", "weight", "full_credit", "extra_credit", "teams", "points", "droppable", "max_free_days"
+        )
         if release := table.time("release", zone, default=datetime.time.min):
             releases[name] = release
         if due := table.time("due", zone, default=datetime.time(23, 59, 59)):
@@ -153,8 +170,10 @@ def load(path: Path) -> Syllabus:
             raise table.error("due", _("The due date must be after the release date."))
     late = _late_policy(root.table("late")) if "late" in root.values else None
     teams = frozenset(name for name, table in tables.items() if table.flag("teams", default=False))
+    scheme = _with_drops(_scheme(root, tables, used), root, tables)
+    free_days = root.table("late")._count("free_days", 0)
     return Syllabus(
-        scheme=_scheme(root, tables, used),
+        scheme=scheme,
         late=late,
         timezone=zone or datetime.UTC,
         _used=None if used is None else frozenset(used),
@@ -163,6 +182,8 @@ def load(path: Path) -> Syllabus:
         _teams=teams,
         _timezone_name=root.values.get("timezone", ""),
         _exams=exams,
+        _free_days=free_days,
+        _free_days_limits=_free_days_limits(free_days, scheme, tables),
     )
 
 
@@ -189,7 +210,7 @@ def _exams(assignments: Table, available: set[str] | None) -> dict[str, float]:
             raise assignments.error(name, problem)
         if not re.fullmatch(r"\w[\w .-]{0,59}", name):
             raise assignments.error(name, _("Use up to 60 letters, digits, spaces, dots, and hyphens in the name."))
-        for key in ("release", "teams"):
+        for key in ("release", "teams", "max_free_days"):
             if key in value:
                 raise table.error(key, _("This setting needs a notebook, so it can't be used with `points`."))
         exams[name] = table.number("points", 0, least=1)
@@ -266,10 +287,44 @@ def _scheme(root: Table, tables: Mapping[str, Table], used: list[str] | None) ->
     return final_grade.scheme_of(weights, pass_mark, max_bonus)
 
 
+def _with_drops(scheme: Scheme, root: Table, tables: Mapping[str, Table]) -> Scheme:
+    droppable = set()
+    for name, table in tables.items():
+        can_drop = name != CAPSTONE and not scheme.is_extra(name) and scheme.worth(name) > 0
+        is_homework = name != final_grade.LEDGER and "points" not in table.values
+        if table.flag("droppable", default=can_drop and is_homework):
+            if not can_drop:
+                text = N_("Extra credit, assignments with a weight of 0, and {name} can't be dropped.")
+                raise table.error("droppable", _(text, name=CAPSTONE))
+            droppable.add(name)
+    count = root._count("drop_lowest", 0)
+    if not count:
+        return scheme
+    if count >= len(droppable):
+        text = N_("This must be less than the number of assignments that can be dropped, which is {count}.")
+        raise root.error("drop_lowest", _(text, count=len(droppable)))
+    return replace(scheme, _drop_lowest=count, _droppable=frozenset(droppable))
+
+
+def _free_days_limits(free_days: int, scheme: Scheme, tables: Mapping[str, Table]) -> dict[str, int]:
+    limits = {}
+    for name, table in tables.items():
+        # By default, optional work doesn't use up the days that a required assignment may need.
+        is_required = scheme.worth(name) > 0 and not scheme.is_extra(name)
+        limit = table._count("max_free_days", free_days if is_required else 0)
+        if limit and not free_days:
+            raise table.error("max_free_days", _("This setting requires free_days in the [late] table."))
+        if free_days and "points" not in table.values:
+            limits[name] = min(limit, free_days)
+    return limits
+
+
 def _late_policy(table: Table) -> Late:
-    table.allow("policy", "percent_per_day", "max_percent", "grace_minutes")
+    table.allow("policy", "percent_per_day", "max_percent", "grace_minutes", "free_days")
     policy = table.choice("policy", "per_day", "none", "zero")
     grace = table.number("grace_minutes", 0)
+    if policy == "none" and table._count("free_days", 0):
+        raise table.error("free_days", _('With policy = "none", every late day is already free. Remove this line.'))
     if policy != "per_day":
         for key in ("percent_per_day", "max_percent"):
             if key in table.values:

@@ -81,6 +81,9 @@ class Applied:
     def _fingerprint(self) -> str | None:
         """Return a fingerprint of the settings that penalties depend on, or None if the file has none."""
         due, late = self._syllabus.due(self._name), self._syllabus.late
+        if free_days := self._syllabus._free_days:
+            limits = sorted(self._syllabus._free_days_limits.items())
+            return f"{due} {late!r} {self._syllabus.timezone} {free_days} {limits}"
         if late and self._syllabus._timezone_name:
             return f"{due} {late!r} {self._syllabus.timezone}"
         return f"{due} {late!r}" if due or late else None

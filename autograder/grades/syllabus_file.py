@@ -143,7 +143,7 @@ class Table:
         for key in self.values:
             if key in known:
                 continue
-            if self.keys and key in ("use", "timezone", "pass_mark", "max_bonus"):
+            if self.keys and key in ("use", "timezone", "pass_mark", "max_bonus", "drop_lowest"):
                 raise self.error(key, _("Move this setting to the top of the file, above the first [table]."))
             raise self.error(key, _("Unknown key.") + " " + suggestion(key, known))
 
@@ -164,6 +164,12 @@ class Table:
         if isinstance(value, bool) or not isinstance(value, int | float) or not least <= value <= most:
             text = N_("Expected a number from {least} to {most}, without quotes.")
             raise self.error(key, _(text, least=least, most=most))
+        return value
+
+    def _count(self, key: str, default: int) -> int:
+        value = self.values.get(key, default)
+        if isinstance(value, bool) or not isinstance(value, int) or value < 0:
+            raise self.error(key, _("Expected a whole number, 0 or more, without quotes."))
         return value
 
     def flag(self, key: str, default: bool) -> bool:

@@ -37,8 +37,12 @@ def remarks_of(row: Row) -> str:
     remarks = [] if row["status"] == GRADED else [status]
     if row.get("late"):
         remarks.append(_("{time} late", time=row.get("late_span") or span(row["late"])))
+    if (charge := row.get("late_charge")) and charge.free_days:
+        remarks.append(_("free late days used: {days}", days=charge.free_days))
     if row.get("late_submission_penalty"):
         remarks.append(_("penalty: {points}", points=number(row["late_submission_penalty"], 2)))
+    if row.get("waits_for"):
+        remarks.append(_("free late days may change once {name} is graded", name=row["waits_for"]))
     return "; ".join(remarks)
 
 

@@ -18,7 +18,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import enrollment, final_grade, status
+from autograder.grades import _full_credit, enrollment, final_grade, status
 from autograder.grades._record import ClassGrades, StudentGrades
 from autograder.grades.text import Row
 from autograder.lms import case_variants
@@ -45,6 +45,18 @@ MOODLE_KEYS = (
 BLOCK = "block"  # a column title for the course total (`final_grade.Block`)
 # Not translated, because an LMS maps columns by their titles.
 _TOTAL = "Course total"
+# Neither LMS can import into its own total, so ours arrives as one more grade. In Moodle, an overridden weight of 100
+# leaves none for the other items (`auto_update_weights` in lib/grade/grade_category.php).
+_DOUBLE_COUNTING = {
+    "moodle": N_(
+        'Moodle will add the imported "{column}" to its own total, which counts the assignments twice. To avoid that, '
+        'open "Gradebook setup" and give the imported item a weight of 100 and everything else a weight of 0.'
+    ),
+    "canvas": N_(
+        'Canvas will add the imported "{column}" to its own total, which counts the assignments twice. To avoid that, '
+        'select "Do not count this assignment towards the final grade" for every other assignment.'
+    ),
+}
 # Text that a spreadsheet would convert to a number or a date: 007, 1e5, 3-2.
 NUMERIC = re.compile(r"\d[\d .,:/-]*([eE][+-]?\d+)?")
 
@@ -99,7 +111,8 @@ def _export(
             course.released(assignment)
         raise CourseError(_("Nothing has been graded yet. Run `faultlab grade ASSIGNMENT` before you export."))
     if is_total:
-        remarks += _missing_exam_notes(record)
+        remarks += _missing_exam_notes(record) + _full_credit.absorbed_notes(record)
+    remarks += _unsettled_notes(record, is_total)
     remarks += _left_out_notes(course, record)
     if target is None:
         path = path or Path("grades.csv")
@@ -179,6 +192,16 @@ def _left_out_notes(course: Course, record: ClassGrades) -> list[str]:
     return notes
 
 
+def _unsettled_notes(record: ClassGrades, is_total: bool) -> list[str]:
+    """Warn about results that can still change, although neither `status` nor `not_graded` shows it."""
+    if is_total:
+        names = [student.id for student in record.students if not (student.is_final or student.course.total.waiting)]
+        text = N_("These students' totals can still change, because their work isn't fully graded: {names}.")
+        return [_(text, names=", ".join(names))] if names else []
+    unsettled = [grade for grade in record.grades if grade.waits_for]
+    return [f"{grade.student}, {grade.assignment}: {grade}" for grade in unsettled]
+
+
 def _dropped_note(course: Course) -> list[str]:
     dropped = enrollment.Enrollment.read(course.grading).dropped
     return [_("Left out dropped students: {names}.", names=", ".join(dropped))] if dropped else []
@@ -255,6 +278,8 @@ def _lms_table(course: Course, record: ClassGrades, target: str, total_title: st
         raise CourseError(conflicts[0] if conflicts else _(text))
     people = [people_by_id[student] for student in sorted(grades.scores)]
     table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)
+    if total_title:
+        remarks.append(_(_DOUBLE_COUNTING["moodle" if target == "moodle" else "canvas"], column=total_title))
     if unmatched := sorted(grades.scores.keys() - {person.id for person in matched}):
         text = N_(
             "Skipped students that {lms} wouldn't be able to identify: {names}. Import your {lms} roster with "

@@ -1,6 +1,8 @@
 """The learner's feedback page: each task's score and failures, then the notebook with a result card at each test."""
 
+import contextlib
 import copy
+from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 from typing import Any, ClassVar
@@ -11,7 +13,10 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
-from autograder.grades import _entered, _submission_times, score_summary
+from autograder.grades import _entered, _page_summary, _submission_times, score_summary, status
+from autograder.grades._record import Grade
+from autograder.grades.syllabus import SyllabusError
+from autograder.nbgrader_ext import _grades
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
 from autograder.submissions._question_title import question_title
@@ -31,6 +36,7 @@ class GetScores(GetGrades):
     def preprocess(self, nb: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         target = resources["nbgrader"]
         root = Path(self.config.CourseDirectory.get("root", "."))
+        record = self._record(target)
         with Gradebook(target["db_url"]) as gradebook:
             submitted, grades, comments = entries(gradebook, target)
             graded_cells = [*submitted.notebook.grade_cells, *submitted.notebook.task_cells]
@@ -41,15 +47,34 @@ class GetScores(GetGrades):
                 if comment := comments.get(name):
                     metadata["comment"] = comment.comment
                 if grade := grades.get(name):
-                    is_pending = bool(grade.needs_manual_grade) and grade.manual_score is None
-                    metadata.update(score=grade.score, points=points[name], waits=is_pending)
+                    metadata.update(score=grade.score, points=points[name], waits=bool(grade.needs_manual_grade))
             penalty = submitted.late_submission_penalty or 0
+            stored_penalty = sum(each.late_submission_penalty or 0 for each in submitted.assignment.notebooks)
             # Add these up here, because nbgrader's own total scans every grade in the course.
             score = sum(grade.score for grade in grades.values())
-            target["score_summary"] = score_summary.dumps(submitted.assignment, _submission_times.calendar_zone(root))
-        target.update(score=score - penalty, max_score=sum(points.values()), late_penalty=penalty)
-        target["entered"] = _entered.read(root / "grading").get((target["assignment"], key(target["student"])))
+            if record:
+                graded_status = status.status_of(submitted.assignment, complete=True)
+                target["score_summary"] = _page_summary.dumps(record.notebook.row, graded_status)
+            else:
+                zone = _submission_times.calendar_zone(root)
+                target["score_summary"] = score_summary.dumps(submitted.assignment, zone)
+        entry = _entered.read(root / "grading").get((target["assignment"], key(target["student"])))
+        if record:
+            # An nbgrader plugin may charge each notebook differently, so a stored penalty stands while it's current.
+            if abs(record.notebook.penalty - stored_penalty) > 1e-5:
+                penalty = record.notebook.penalty_on(score)
+            target["late"] = record.late
+            if entry and record.score is not None:  # it's rescaled if the notebook's points have changed
+                entry = replace(entry, new=record.score, points=record.max_score)
+        target["entered"] = entry
+        target.update(score=max(0.0, score - penalty), max_score=sum(points.values()), late_penalty=penalty)
         return nb, resources
+
+    def _record(self, target: dict[str, str]) -> Grade | None:
+        """Without a record, as for work that isn't part of the course, the page shows what's stored."""
+        with contextlib.suppress(SyllabusError):  # the commands that apply course.toml report it
+            return _grades.of_student(self.config, target["db_url"], target["assignment"], target["student"])
+        return None
 
 
 def summary(nb: Any) -> list[dict[str, Any]]:

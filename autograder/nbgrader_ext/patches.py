@@ -18,13 +18,22 @@ from nbconvert.preprocessors import ExecutePreprocessor
 from nbconvert.writers import FilesWriter
 from nbgrader.api import Comment, Grade
 from nbgrader.converters import Autograde, GenerateAssignment, base
+from nbgrader.server_extensions.formgrader import base as formgrader_base
 from nbgrader.server_extensions.formgrader.apihandlers import CommentHandler, GradeHandler
 from nbgrader.server_extensions.formgrader.formgrader import FormgradeExtension
 from nbgrader.validator import Validator
 from traitlets import import_item
 
 from autograder.logs import escape_record
-from autograder.nbgrader_ext import _score_audit, _taking_turns, formgrader, literal_paths, source_hooks, stale_edits
+from autograder.nbgrader_ext import (
+    _formgrader_scores,
+    _score_audit,
+    _taking_turns,
+    formgrader,
+    literal_paths,
+    source_hooks,
+    stale_edits,
+)
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
 from faultlab.atomic import atomic_write
@@ -49,6 +58,7 @@ def apply() -> None:
         replace(api, name, _taking_turns.button(getattr(api, name)))
     for app in (nbgrader.apps.AutogradeApp, nbgrader.apps.CollectApp, nbgrader.apps.GenerateAssignmentApp):
         replace(app, "start", _taking_turns.command(app.start))
+    replace(formgrader_base, "NbGraderAPI", _formgrader_scores.PenalizedAPI)
     put_grade = _score_audit.recording(GradeHandler.put)
     replace(GradeHandler, "put", stale_edits.rejecting_stale(put_grade, Grade, "manual_score", "extra_credit"))
     replace(CommentHandler, "put", stale_edits.rejecting_stale(CommentHandler.put, Comment, "manual_comment"))

@@ -12,6 +12,7 @@ from nbgrader.preprocessors import AssignLatePenalties
 
 from autograder.grades import _calendar, _submission_times, syllabus
 from autograder.grades.syllabus_dates import Applied
+from autograder.nbgrader_ext import _grades
 
 
 def _root(config: Any) -> Path:
@@ -35,7 +36,8 @@ def require_valid_syllabus(exporter: Any) -> None:
         coursedir = converter.coursedir
         with Gradebook(coursedir.db_url, coursedir.course_id) as gradebook:
             for assignment in gradebook.assignments:
-                if fnmatchcase(assignment.name, coursedir.assignment_id):
+                shares_late_days = assignment.name in course_syllabus._free_days_limits
+                if shares_late_days or fnmatchcase(assignment.name, coursedir.assignment_id):
                     Applied(root / "grading", course_syllabus, assignment.name).check(assignment.duedate)
     except syllabus.SyllabusError as error:
         converter.log.error(str(error))
@@ -53,6 +55,9 @@ class LatePolicy(LateSubmissionPlugin):
         if isinstance(self.parent, AssignLatePenalties):
             submission = self.parent.gradebook.find_submission(self.parent.assignment_id, student_id)
             days_late = _calendar.between(submission.duedate, submission.timestamp, rules.timezone).days_started
+            if rules._free_days:
+                grade = _grades.of_student(self.config, self.parent.db_url, self.parent.assignment_id, student_id)
+                days_late -= grade.late.free_days if grade else 0
         return rules.late.penalty(score, total_seconds_late, days_late)
 
 

@@ -17,7 +17,7 @@ from urllib.parse import quote
 from markupsafe import Markup
 
 from autograder import errors
-from autograder.grades import _timezones, final_grade, syllabus_dates
+from autograder.grades import _full_credit, _timezones, final_grade, syllabus_dates
 from autograder.grades import status as grade_status
 from autograder.grades._entered import remarks_of, score_of
 from autograder.grades._record import ClassGrades
@@ -26,7 +26,7 @@ from autograder.grades.final_grade import DEFAULT, Points, Scheme
 from autograder.grades.syllabus import Syllabus, SyllabusError
 from autograder.grades.text import Cells, Row, aligned, points_of
 from autograder.grades.text import span as span  # compatibility alias
-from autograder.reports import syllabus_summary
+from autograder.reports import _class_table, syllabus_summary
 from autograder.reports.last_run import LastRun, last_run
 from autograder.submissions.files import notebook_named
 from autograder.submissions.student_ids import Spellings
@@ -76,8 +76,9 @@ def _summary(course: Course, record: ClassGrades, student: str | None) -> str:
     is_class = course.role == "staff" or len(students) > 1 or (is_staff and not students)
     if student is None and is_class:
         dues = {row["assignment"]: row["duedate"] for row in rows}
-        table = of_class(rows, course.syllabus.scheme) if rows else _("Nothing has been graded yet.")
-        return "\n".join([*syllabus_summary.lines(course.syllabus, dues), table])
+        heading = syllabus_summary.lines(course.syllabus, dues)
+        heading[-1:-1] = _full_credit.policy_notes(course.syllabus)  # above the blank line
+        return "\n".join([*heading, _class_text(record)])
     if student not in (None, *students):
         text = N_(
             "No grades found for student {student}. Run `faultlab progress` without --student to see everyone's grades."
@@ -87,6 +88,16 @@ def _summary(course: Course, record: ClassGrades, student: str | None) -> str:
     if not is_theirs:  # otherwise, `of_one` looks for this work itself
         rows += [grade.row for grade in record.unregistered]
     return str(of_one(course, [row for row in rows if student in (None, row["student_id"])], is_theirs))
+
+
+def _class_text(record: ClassGrades) -> str:
+    if not record.grades:
+        return _("Nothing has been graded yet.")
+    # With one score for each student, and no names or totals, a plain list says it all.
+    for student in record.students:
+        if len(student.grades) > 1 or student.counted or _class_table.full_name(student):
+            return _class_table.render(record)
+    return of_class(record.rows, record.scheme)
 
 
 def _is_instructor(course: Course, students: set[str]) -> bool:
@@ -154,10 +165,7 @@ def _total(grade: final_grade.Block) -> tuple[str, str]:
         return "", _("excused")
     total = grade.total
     score = _("{score} of {points}", score=number(total.earned, 1), points=final_grade.POINTS)
-    remarks = [_("course passed")] if grade.passed else []
-    if total.waiting:
-        remarks.append(ngettext("up to {n} point awaiting grading", "up to {n} points awaiting grading", total.waiting))
-    return score, "; ".join(remarks)
+    return score, "; ".join(_class_table.total_remarks(grade))
 
 
 def _outcome(grade: final_grade.Block) -> str:
@@ -256,7 +264,7 @@ class Progress:
 
     def steps(self) -> list[str]:
         """Return sentences on what needs manual grading and what to do next. Commands and paths are in backticks."""
-        steps = []
+        steps = self._allowances()
         if self.is_student:
             if names := self._with_status(FOR_A_PERSON + FOR_THE_GRADER):
                 steps.append(_("Waiting for your instructor to grade {names}.", names=", ".join(names)))
@@ -269,6 +277,23 @@ class Progress:
         if self.is_theirs and (step := self.next_step()):
             steps.append(step)
         return [*steps, *self.notes]
+
+    def _allowances(self) -> list[str]:
+        """Say where the learner stands with dropped scores and free late days."""
+        lines = []
+        total = self.grade.total
+        if self.grade._dropped and self.is_graded:
+            text = N_("Dropped from the total: {names}.")
+            if total.waiting or total.open:
+                text = N_("Dropped from the total for now: {names}. This can change as more work is graded.")
+            lines.append(_(text, names=", ".join(sorted(self.grade._dropped))))
+        if budget := self.syllabus._free_days:
+            charges = [exercise.row.get("late_charge") for exercise in self.exercises if exercise.row]
+            left = max(0, budget - sum(charge.free_days for charge in charges if charge))
+            lines.append(
+                _("Free late days left after the work graded so far: {left} of {days}.", left=left, days=budget)
+            )
+        return lines
 
     def _with_status(self, statuses: Sequence[str]) -> list[str]:
         return [exercise.name for exercise in self.exercises if exercise.row and exercise.row["status"] in statuses]
@@ -347,7 +372,9 @@ class Progress:
         exercises: list[Cells] = [(_("Exercise"), _("Points"), _("Out of"), _("Exercise score"), _("Status"))]
         for exercise in self.exercises:
             worth = number(scheme.worth(exercise.name), 1)
-            exercises.append((exercise.name, _or_dash(exercise.points.earned), worth, exercise.score, exercise.status))
+            dropped = _("dropped from the total") if exercise.name in self.grade._dropped else ""
+            remarks = "; ".join(filter(None, [exercise.status, dropped]))
+            exercises.append((exercise.name, _or_dash(exercise.points.earned), worth, exercise.score, remarks))
         exercises += [(row["assignment"], "", "", points_of(row), remarks_of(row)) for row in self.others]
         return areas, exercises
 

@@ -39,4 +39,10 @@ def rules(syllabus: Syllabus) -> list[str]:
     scoring = _("Passing score: {points} of 100.", points=number(scheme.pass_mark, 2))
     if scheme.bonus:
         scoring += " " + _("Extra credit: up to {points}.", points=number(scheme.bonus, 1))
-    return [scoring, str(syllabus.late)] if syllabus.late else [scoring]
+    sentences = [scoring]
+    if scheme._drop_lowest:
+        names = ", ".join(name for name in scheme.cores if name in scheme._droppable)
+        sentences.append(
+            _("Lowest scores dropped: {count}, from among {names}.", count=scheme._drop_lowest, names=names)
+        )
+    return [*sentences, *syllabus._late_rules()]

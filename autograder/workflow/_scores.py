@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.grades import _entered, _score_log, enrollment, status, text
+from autograder.grades import _entered, _full_credit, _score_log, enrollment, status, text
 from autograder.grades._record import ClassGrades
 from autograder.grades._score_log import Change, Value
 from autograder.nbgrader_ext import publishing
 from autograder.submissions.student_ids import key
-from autograder.workflow import _grades, _team_feedback, enrolled, grading_state, sources
+from autograder.workflow import _grades, _late_days, _team_feedback, enrolled, grading_state, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
@@ -145,18 +145,22 @@ def follow_ups(course: Course, assignment: str, changes: Sequence[Change]) -> It
         yield _("This doesn't apply to their teammates: {names}.", names=", ".join(teammates))
     if any(grading_state.outdated_marker(course, assignment, change.student).exists() for change in changes):
         yield _("Some feedback pages are outdated. Run `faultlab feedback {name}` to update them.", name=assignment)
+    yield from _late_days.settle(course)
 
 
 def after_grading(course: Course, assignment: str, students: Sequence[str]) -> list[str]:
-    """Publish entries that may now be deliverable, and return notes on the notebooks that an entry overrides."""
+    """Publish entries that may now be deliverable, and return notes on grades that differ from how they look."""
     publish(course)
-    if not any(name == assignment for name, _student in _entered.read(course.grading)):
+    has_entries = any(name == assignment for name, _student in _entered.read(course.grading))
+    if not (has_entries or course.syllabus.late):
         return []
     record = _grades.read(course, assignment)
-    warnings = list(record.warnings)
+    just_graded = set(students)
+    graded = dataclasses.replace(record, grades=[grade for grade in record.grades if grade.student in just_graded])
+    warnings = [*record.warnings, *_full_credit.absorbed_notes(graded), *_late_days.settle(course)]
     overridden = []
-    for grade in record.grades:
-        if grade.entry and grade.student in students:
+    for grade in graded.grades:
+        if grade.entry:
             overridden.append(f"{grade.student} ({_entered.shown(grade.entry.new, grade.entry.points)})")
     message = N_("Entries from `faultlab score` count instead of these students' notebooks: {names}.")
     return [_(message, names=", ".join(overridden)), *warnings] if overridden else warnings

@@ -12,11 +12,12 @@ from typing import Any
 
 from nbgrader.api import Assignment, Gradebook, MissingEntry, SubmittedAssignment
 
-from autograder.grades import _calendar, _submission_times, _timezones
+from autograder.grades import _calendar, _compute, _full_credit, _submission_times, _timezones, status
 from autograder.grades._extensions import Extensions
+from autograder.grades._record import Grade
 from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
-from autograder.grades.text import Row, aligned, score_of
+from autograder.grades.text import Row, aligned
 from autograder.nbgrader_ext.penalties import update_penalty
 from autograder.submissions import _provenance, files, timestamps, versions
 from autograder.submissions.student_ids import Spellings
@@ -201,11 +202,17 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
         when += f" ({syllabus.timezone})"
     yield _("{name} is due {when}.", name=assignment, when=when)
     if syllabus.late:
-        yield str(syllabus.late)
+        yield from syllabus._late_rules()
+        yield from _full_credit.policy_notes(syllabus, assignment)
         if has_late_plugin(course.config):
             yield _("The late policy in {file} overrides the one in nbgrader_config.py.", file=FILE)
-    rows = [row for row in grading_state.rows(course) if row["assignment"] == assignment]
-    if table := [_table_row(row, syllabus) for row in rows if row["late"] or row["extension"]]:
+    practice = [] if syllabus.uses(assignment) else [assignment]
+    folders = status.Folders(course.config)
+    with grading_state._gradebook(course) as gradebook:
+        grades = _compute.class_grades(gradebook, folders, syllabus, [assignment], practice=practice).grades
+    rows = [grade.notebook.row for grade in grades]
+    listed = [grade for grade in grades if grade.notebook.row["late"] or grade.notebook.row["extension"]]
+    if table := [_table_row(grade, syllabus) for grade in listed]:
         header = (_("Student"), _("Submission time"), _("Extension"), _("Due date"), _("Points"))
         yield aligned([header, *table], "<<<<<")  # five left-aligned columns
     else:
@@ -221,10 +228,11 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
         )
 
 
-def _table_row(row: Row, syllabus: Syllabus) -> tuple[str, ...]:
+def _table_row(grade: Grade, syllabus: Syllabus) -> tuple[str, ...]:
+    row = grade.notebook.row
     submitted = syllabus.local(row["timestamp"]) if row["timestamp"] else "–"
     extension = str(_calendar.between(row["duedate"], _deadline(row), syllabus.timezone))
-    return row["student_id"], submitted, extension or "–", syllabus.local(_deadline(row)), score_of(row)
+    return row["student_id"], submitted, extension or "–", syllabus.local(_deadline(row)), str(grade)
 
 
 def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> Iterator[str]:

@@ -188,7 +188,7 @@ def test_an_unused_assignment_is_hidden_and_keeps_its_grades(course):
     assert [row["assignment"] for row in exported()] == ["second"]
     write(course, "2026-02-01")
     course.hand_in("bob", course.filled())
-    assert "2026-02-01 23:59 MSK" in (shown := faultlab("progress")) and "50 of 100" in shown and "bob" in shown
+    assert "2026-02-01 23:59 MSK" in (shown := faultlab("progress")) and "50" in shown.split() and "bob" in shown
 
 
 def test_the_progress_page_shows_the_syllabus_before_any_grade(course):
@@ -222,7 +222,7 @@ def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, tmp_path
 def test_staff_see_the_class_even_if_it_has_one_student_or_none(course, tmp_path_factory):
     write(course)
     configure(course, f'c.Faultlab.role = "staff"\nc.Exchange.root = "{tmp_path_factory.mktemp("exchange")}"')
-    assert faultlab("progress").splitlines()[-1].split()[:4] == ["ann", "course", "total", "50"]
+    assert faultlab("progress").splitlines()[-1].split()[:3] == ["ann", "5", "50"]
     assert "has 1 student" in str(progress.where_am_i("en"))
     course.course().gradebook.unlink()
     for shown in (faultlab("progress"), str(progress.where_am_i("en"))):

@@ -1,0 +1,43 @@
+"""Where nbgrader's steps and pages get the grade record (`grades/_record.py`)."""
+
+import contextlib
+from collections.abc import Iterator
+from pathlib import Path
+
+from nbgrader.api import Gradebook
+from traitlets.config import Config
+
+from autograder.grades import _compute, gradebook, status, syllabus
+from autograder.grades._record import ClassGrades, Grade
+from autograder.grades.text import Row
+
+
+def of_class(config: Config, url: str, assignment: str | None = None) -> ClassGrades:
+    """Raises SyllabusError."""
+    folders = status.Folders(config)
+    rules = syllabus.load(Path(folders.root, syllabus.FILE))
+    with _open(url) as tables:
+        return _compute.class_grades(tables, folders, rules, [assignment] if assignment else [])
+
+
+def of_student(config: Config, url: str, assignment: str, student: str) -> Grade | None:
+    """Return None if the student was dropped or the course doesn't use the assignment. Raises SyllabusError."""
+    folders = status.Folders(config)
+    rules = syllabus.load(Path(folders.root, syllabus.FILE))
+    stored: list[Row] = []
+    for name in sorted({assignment, *rules._free_days_limits}):
+        with _open(url, (name, student)) as tables:
+            stored += status.rows(tables, folders, (name, student))
+    return _compute.one_grade(stored, Path(folders.root, "grading"), rules, assignment)
+
+
+@contextlib.contextmanager
+def _open(url: str, only: tuple[str, str] | None = None) -> Iterator[gradebook.Gradebook | Gradebook]:
+    """Avoid nbgrader's models if possible, because listing the students through them sums every grade in the course."""
+    if url.startswith("postgresql"):
+        yield gradebook.read_postgres(url, only)
+    elif url.startswith("sqlite:///") and "?" not in url:
+        yield gradebook.read_gradebook(Path(url.removeprefix("sqlite:///")), only)
+    else:
+        with Gradebook(url) as models:
+            yield models

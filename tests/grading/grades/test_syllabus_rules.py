@@ -1,0 +1,163 @@
+"""Dropped scores, free late days, and what a late penalty does to the total. `test_random_terms.py` combines them."""
+
+import itertools
+import random
+from datetime import datetime, timedelta
+
+import pytest
+
+from autograder.grades import _calendar, _drop_lowest, _full_credit, _late_days, status, syllabus
+from autograder.grades._late_charge import LateCharge
+from autograder.grades._record import ClassGrades
+from autograder.grades.final_grade import CAPSTONE, EXERCISES, Points, block_of
+from autograder.reports import _class_table
+
+HOMEWORK = """
+use = ["a", "b", "c"]
+[assignments]
+a = {weight = 5}
+b = {weight = 25}
+c = {weight = 30}
+exam = {weight = 40, points = 100}
+"""
+
+
+@pytest.fixture
+def load(tmp_path):
+    def load(text):
+        (tmp_path / "course.toml").write_text(text)
+        return syllabus.load(tmp_path / "course.toml")
+
+    return load
+
+
+def row(name, score, ungraded=0, **fields):
+    parts = [status.Part("code", score, 100 - ungraded, False), status.Part("why", 0, ungraded, bool(ungraded))]
+    graded = {"status": status.PENDING if ungraded else status.GRADED, "raw_score": score, "score": score}
+    return status._empty_row(name, "ann", {"first_name": "Ann"}, 100) | graded | {"parts": parts} | fields
+
+
+def late(name, due_day, days):
+    due, by = datetime(2030, 1, due_day), timedelta(days=days)
+    span = _calendar.Span(by.days, by % timedelta(days=1))
+    return row(name, 100, duedate=due, timestamp=due + by, late=by, late_span=span)
+
+
+def test_the_dropped_scores_are_the_best_of_all_combinations():
+    def average(names):
+        return sum(weights[name] * credits[name] for name in names) / sum(weights[name] for name in names)
+
+    rng = random.Random(0)
+    for _case in range(300):
+        weights = {name: rng.choice([0.5, 1, 2, 30]) for name in "abcdef"[: rng.randint(1, 6)]}
+        credits = {name: rng.choice([0, 1, rng.random()]) for name in weights}
+        count = rng.randint(1, 3)
+        kept = weights.keys() - _drop_lowest.choose(weights, credits, count)
+        assert len(kept) == max(1, len(weights) - count)
+        assert average(kept) == pytest.approx(max(map(average, itertools.combinations(weights, len(kept)))))
+
+
+@pytest.mark.parametrize(
+    ("rows", "dropped", "total"),
+    [
+        ([row("a", 30), row("b", 50), row("c", 100)], "b", Points(54)),  # not the lowest percentage
+        ([row("a", 50), row("b", 50)], "c", Points(30, open=25.7)),
+        ([row("a", 50), row("b", 50), row("c", 0, ungraded=100)], "c", Points(30, waiting=25.7)),
+        ([row("a", 50), row("b", 50), row("c", 0, ungraded=10)], "c", Points(30)),  # it's dropped either way
+        ([row("a", 0, status="excused"), row("b", 0), row("c", 100)], "b", Points(57.9)),
+        ([row("a", 0, status="excused"), row("b", 0, status="excused"), row("c", 100)], "", Points(42.9)),
+    ],
+)
+def test_a_dropped_weight_goes_to_the_other_homework(load, rows, dropped, total):
+    block = block_of([*rows, row("exam", 0)], load("drop_lowest = 1" + HOMEWORK).scheme)
+    assert (block._dropped, block.total) == (set(dropped), total)
+
+
+def test_dropping_leaves_the_capstone_and_the_bonus_alone(load):
+    block = block_of([row(name, 100) for name in EXERCISES[2:]], load("drop_lowest = 2").scheme)
+    assert (block._dropped, block.scheme.worth(CAPSTONE), block.total.earned) == (set(EXERCISES[:2]), 64, 110)
+
+
+@pytest.mark.parametrize(
+    ("policy", "rows", "charges"),
+    [
+        ("percent_per_day = 10", [late("a", 1, 1.5), late("b", 10, 2)], [(0, 2, 1), (10, 1, 0)]),
+        ("percent_per_day = 1", [late("a", 1, 20), late("b", 10, 3)], [(20, 0, 0), (0, 3, 0)]),
+        ("percent_per_day = 10\nmax_percent = 20", [late("a", 1, 5), late("b", 10, 4)], [(20, 0, 0), (10, 3, 0)]),
+        ('policy = "zero"', [late("a", 1, 4), late("b", 10, 3)], [(100, 0, 0), (0, 3, 0)]),
+        ('policy = "zero"\ngrace_minutes = 15', [late("a", 1, 0.01), late("b", 10, 3.01)], [(0, 0, 0), (100, 0, 0)]),
+    ],
+)
+def test_free_days_go_to_the_first_work_that_they_help(load, policy, rows, charges):
+    rules = load(f"{HOMEWORK}[late]\nfree_days = 3\n{policy}")
+    assert [charged["late_charge"] for charged in _late_days.charge(rows, rules, ())] == charges
+
+
+@pytest.mark.parametrize(("due_day", "is_final"), [(1, False), (20, True)])
+def test_a_late_grade_waits_for_ungraded_work_that_may_need_its_days(load, due_day, is_final):
+    rules = load(f"{HOMEWORK}[late]\nfree_days = 3\npercent_per_day = 10")
+    ungraded = row("a", 0, status=status.NOT_GRADED, duedate=datetime(2030, 1, due_day))
+    rows = _late_days.mark_unsettled(_late_days.charge([late("b", 10, 2)], rules, ()), [ungraded], rules)
+    assert ClassGrades.from_rows(rows, rules.scheme).grades[0].is_final == is_final
+
+
+@pytest.mark.parametrize(
+    ("text", "error"),
+    [
+        ("drop_lowest = 7", "1: drop_lowest: .* which is 7"),
+        ("drop_lowest = 1.5", "1: drop_lowest: Expected a whole number"),
+        ("[assignments.capstone-banking]\ndroppable = true", "2: .* can't be dropped"),
+        ("[assignments.capstone-banking]\nmax_free_days = 1", "2: .* requires free_days"),
+        ("[late]\npercent_per_day = 5\nfree_days = -1", "3: late.free_days: Expected a whole number"),
+        ('[late]\npolicy = "none"\nfree_days = 1', "3: late.free_days: .* already free"),
+    ],
+)
+def test_a_rule_that_cannot_work_is_rejected(load, text, error):
+    with pytest.raises(syllabus.SyllabusError, match=error):
+        load(text)
+
+
+def test_points_awaiting_grading_allow_for_the_penalty_even_with_no_score_yet(load):
+    pending = row("c", 0, ungraded=20, late_charge=LateCharge(50))
+    assert block_of([pending], load(HOMEWORK).scheme).total.waiting == 3
+
+
+def test_a_total_with_an_unconfirmed_score_is_not_final(load):
+    flagged = row("c", 100, status=status.PENDING, parts=[status.Part("why", 100, 100, waits=True)])
+    (student,) = ClassGrades.from_rows([flagged], load(HOMEWORK).scheme).students
+    assert (student.course.total.earned, student.is_final) == (30, False)
+
+
+@pytest.mark.parametrize(
+    ("text", "phrase"),
+    [
+        ("[late]\npercent_per_day = 10", "2 days late"),
+        ("[late]\npercent_per_day = 15", "1 day late"),
+        ("[late]\npercent_per_day = 10\nmax_percent = 20", "however late"),
+        ('[late]\npolicy = "zero"', None),
+        ("full_credit = 100\n[late]\npercent_per_day = 10", None),
+    ],
+)
+def test_staff_learn_how_many_late_days_full_credit_absorbs(load, text, phrase):
+    notes = _full_credit.policy_notes(load(text))
+    assert phrase in notes[0] if phrase else not notes
+
+
+def test_staff_learn_whose_penalty_cost_nothing(load):
+    scores = {"ann": 80, "bob": 79}
+    rows = [row("3.1-cap", score, late_submission_penalty=9, student_id=id_) for id_, score in scores.items()]
+    note, advice = _full_credit.absorbed_notes(ClassGrades.from_rows(rows, load("").scheme))
+    assert note.endswith(": ann.") and "full_credit = 100" in advice
+
+
+def test_the_class_table_has_a_row_for_each_student(load):
+    rows = [row("a", 0), row("b", 50, ungraded=10), row("c", 50, late_submission_penalty=5)]
+    table = _class_table.render(ClassGrades.from_rows(rows, load("drop_lowest = 1" + HOMEWORK).scheme))
+    assert table.splitlines()[:6] == [
+        "Student  Full name        a        b        c  Course total",
+        "                    of 100   of 100   of 100         of 100",
+        "ann      Ann             0~      50*      50!          30.1  up to 2.7 points awaiting grading",
+        "",
+        "* not final   ! late penalty   ~ dropped from the total",
+        "b (awaiting manual grading): ann",
+    ]
