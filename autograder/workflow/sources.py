@@ -53,12 +53,18 @@ def prepare(course: Course, assignment: str) -> None:
 def prepare_formgrader(course: Course) -> None:
     for assignment in names(course):
         try:
-            _build(course, assignment, with_solutions=True)
-            # Waiting would stall the Jupyter server, and whatever grades or releases the assignment records it first.
-            with contextlib.suppress(TimeoutError), _locking.lock_within(course, timeout_s=0):
-                _update_gradebook(course, assignment)
+            _prepare_without_waiting(course, assignment)
         except (CourseError, OSError) as error:
             _warn(str(error))
+
+
+def _prepare_without_waiting(course: Course, assignment: str) -> None:
+    """Waiting for the grading lock would stall the Jupyter server."""
+    try:
+        with _locking.lock_within(course, timeout_s=0):
+            prepare(course, assignment)
+    except TimeoutError:
+        _build(course, assignment, with_solutions=True)  # enough for Formgrader to list it
 
 
 def build(course: Course, check: bool) -> int:
