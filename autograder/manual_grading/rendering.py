@@ -73,7 +73,9 @@ def markdown(source: str, attachments: dict[str, Any] | None = None) -> str:
     # The sanitizer defuses tags with a zero-width space, which would break "a<b" in a formula.
     source = _dollars.restore(source.replace("<\u200b", "<"))
     try:
-        return str(MarkdownWithMath(renderer=_InertRenderer(attachments or {})).render(source))
+        parser = MarkdownWithMath(renderer=_InertRenderer(attachments or {}))
+        parser.block.block_quote_rules.append("table")  # an earlier copy's rubric is shown as a quotation
+        return str(parser.render(source))
     except Exception:  # for example, RecursionError from deeply nested quotes
         return _preformatted(source)
 

@@ -44,3 +44,8 @@ def test_prices_are_not_formulas(text):
 def test_tex_with_side_effects_is_shown_as_code(tex):
     shown = page(f"${tex}$")
     assert not shown.select(".fg-math") and shown.code.text == f"${tex}$"
+
+
+def test_a_quoted_rubric_is_still_a_table():
+    quoted = page("> Explain.\n> \n> | What | Points |\n> |---|---|\n> | Why | 3 |")
+    assert [cell.text for cell in quoted.select("blockquote td")] == ["Why", "3"]
