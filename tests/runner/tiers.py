@@ -68,6 +68,17 @@ def tier_of(path: str, markers: Collection[str]) -> str:
     return COURSE
 
 
+def tier_of_item(item: pytest.Item) -> str:
+    markers = {marker.name for marker in item.iter_markers()}
+    if not SERVER_FIXTURES.isdisjoint(getattr(item, "fixturenames", ())):
+        markers.add("server")
+    return tier_of(item.nodeid.partition("::")[0], markers)
+
+
+def is_all_slow(root: Path, path: str) -> bool:
+    return matches(path, SLOW_PATHS) and "mark.essential" not in (root / path).read_text("utf-8")
+
+
 def selection_of(config: pytest.Config) -> str:
     """The selection that `--tier` names. "auto" is the fast tier, unless other options ask for particular tests."""
     if hasattr(config, "workerinput"):
@@ -94,17 +105,12 @@ class TierFilter:
         if self.selection != FAST or not collection_path.match("test_*.py"):
             return None
         path = Path(os.path.relpath(collection_path, config.rootpath)).as_posix()
-        if matches(path, SLOW_PATHS) and "mark.essential" not in collection_path.read_text("utf-8"):
-            return True
-        return None
+        return True if is_all_slow(config.rootpath, path) else None
 
     def is_selected(self, item: pytest.Item) -> bool:
-        markers = {marker.name for marker in item.iter_markers()}
-        if "browser" in markers and not self.has_browser:
+        if item.get_closest_marker("browser") and not self.has_browser:
             return False
-        if not SERVER_FIXTURES.isdisjoint(getattr(item, "fixturenames", ())):
-            markers.add("server")
-        return tier_of(item.nodeid.partition("::")[0], markers) in SELECTIONS[self.selection]
+        return tier_of_item(item) in SELECTIONS[self.selection]
 
     # Last, because a folder's conftest.py may add markers.
     @pytest.hookimpl(trylast=True)

@@ -147,30 +147,51 @@ def test_every_path_that_the_tiers_name_has_tests():
         assert [pattern for pattern in patterns if not any(fnmatchcase(file, pattern) for file in files)] == []
 
 
-def collect(selection, **variables):
-    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-p", "no:cacheprovider", "--tier", selection]
+def collect(*paths, **variables):
+    """Return each test's tier. Collecting takes long, so one run covers all the tiers."""
+    options = ["--collect-only", "-qq", "-p", "no:cacheprovider", "-p", "tests.runner.listing"]
+    command = [sys.executable, "-m", "pytest", *options, *paths]
     output = subprocess.check_output(command, cwd=ROOT, env=environment(**variables), text=True)
-    return {line for line in output.splitlines() if line.startswith("tests/") and "::" in line}
+    return {test: tier for tier, test in re.findall(r"^tier (\w+) (.+)", output, re.MULTILINE)}
+
+
+def fast_among(collected):
+    return {test for test, tier in collected.items() if tier == tiers.FAST}
 
 
 @pytest.fixture(scope="module")
-def fast():
-    return collect("fast", FAULTLAB_IGNORE_CHANGES="1")
+def suite():
+    return collect(FAULTLAB_IGNORE_CHANGES="1")
+
+
+@pytest.fixture(scope="module")
+def fast(suite):
+    return fast_among(suite)
 
 
 @pytest.mark.slow
 def test_the_fast_tier_is_the_same_whatever_has_changed(fast):
+    texts = {path.relative_to(ROOT).as_posix(): path.read_text("utf-8") for path in (ROOT / "tests").rglob("*.py")}
+    asking = {
+        file for file, text in texts.items() if re.search(r"\b(touches|has_task_changed|change_under_test)\(", text)
+    }
+    helpers = {file for file in asking if not Path(file).name.startswith("test_")}
+    assert helpers == {"tests/answers.py", "tests/touched.py"}, "Add the new helper's function to the pattern above."
     # An unknown base makes every file count as changed.
-    assert collect("fast", FAULTLAB_IGNORE_CHANGES="", FAULTLAB_BASE="no-such-commit") == fast
+    changed = collect(*sorted(asking - helpers), FAULTLAB_IGNORE_CHANGES="", FAULTLAB_BASE="no-such-commit")
+    assert fast_among(changed) == {test for test in fast if test.partition("::")[0] in asking}
 
 
 @pytest.mark.slow
-def test_the_fast_tier_takes_at_most_a_sixth_of_the_recorded_time(fast):
+def test_the_fast_tier_takes_at_most_a_sixth_of_the_recorded_time(fast, suite):
     """The goal is a fifth, but that includes installing and collecting, which aren't recorded."""
-    rest = collect("rest", FAULTLAB_IGNORE_CHANGES="1")
-    assert not fast & rest
     durations = Durations(ROOT)
-    assert durations.total_s(fast) <= durations.total_s(fast | rest) / 6, "Mark the slowest new tests as `slow`."
+    assert durations.total_s(fast) <= durations.total_s(suite) / 6, "Mark the slowest new tests as `slow`."
+
+
+@pytest.mark.slow
+def test_the_fast_tier_imports_every_file_that_has_a_test_for_it(fast):
+    assert [file for file in {test.partition("::")[0] for test in fast} if tiers.is_all_slow(ROOT, file)] == []
 
 
 @pytest.mark.slow
