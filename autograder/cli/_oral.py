@@ -1,6 +1,7 @@
 """`faultlab oral`: prepare a five-minute oral exam for each student."""
 
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
@@ -10,6 +11,9 @@ from autograder.submissions.student_ids import key
 from autograder.workflow import grading_state
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext
+
+if TYPE_CHECKING:  # importing it would slow down every other command
+    from autograder.lms._score_sheet import ClassList
 
 
 @command(
@@ -25,7 +29,8 @@ from faultlab.i18n import N_, _, ngettext
 )
 @click.option("--jobs", "-j", type=click.IntRange(1), metavar="N", help=N_("Number of submissions to run in parallel."))
 def oral(assignment: str, student: str | None, seed: str, jobs: int | None) -> None:
-    from autograder._oral import pages, preparation
+    from autograder._oral import pages, preparation, scores
+    from autograder.lms._score_sheet import class_list
 
     course = _lock(Course())
     course.released(assignment)
@@ -60,9 +65,26 @@ def oral(assignment: str, student: str | None, seed: str, jobs: int | None) -> N
             questions, answers = pages.write(folder, sorted(prepared, key=lambda page: page.student), assignment, seed)
         echo(_("For students: {path}", path=course.shown(questions)))
         echo(_("For the examiner: {path}", path=course.shown(answers)))
-        _explain_import(course, assignment, pages.write_score_sheet(folder, names), pages.POINTS)
+        path = folder / "scores.csv"
+        students = class_list(course, {row["student_id"]: row for row in rows})
+        _update_scores(course, path, names, students)
+        _explain_import(course, assignment, path, scores.POINTS)
     if failed:
         raise CourseError(_("Couldn't prepare questions for {names}.", names=", ".join(sorted(failed))))
+
+
+def _update_scores(course: Course, path: Path, names: dict[str, str], students: "ClassList") -> None:
+    from autograder._oral import scores
+
+    try:
+        added = scores.add_students(path, names, students)
+    except (CourseError, OSError) as error:
+        text = N_("Couldn't update {path}, so it may lack some students. {problem}")
+        echo(_(text, path=course.shown(path), problem=error), err=True)
+        return
+    if added:
+        text = N_("Added to {path}: {names}. If the file is open in a spreadsheet, reopen it.")
+        echo(_(text, path=course.shown(path), names=", ".join(added)))
 
 
 def _explain_import(course: Course, assignment: str, scores: Path, points: int) -> None:

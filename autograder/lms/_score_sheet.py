@@ -7,6 +7,7 @@ import math
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -189,9 +190,7 @@ def read(path: Path, assignment: str, scale: Scale, students: ClassList, column:
 
 
 def parse(data: bytes, assignment: str, scale: Scale, students: ClassList, column: str | None = None) -> Sheet:
-    if len(data) > roster.BYTES_MAX or data.startswith((*roster._WORKBOOK_SIGNATURES, b"%PDF")):
-        raise CourseError(_("This isn't a CSV file of scores. In your spreadsheet, save it as CSV UTF-8."))
-    text = data.decode(encoding_of(data), "replace")
+    text = _decoded(data)
     table = _Table(text, assignment, scale, column)
     sheet, errors = Sheet(table.header[table.score_column]), []
     for line, row in roster._rows(text, table.separator):
@@ -221,6 +220,43 @@ def describe_scale(sheet: Sheet, scale: Scale) -> str:
     else:
         text = N_("Read the column {column!r} as scores out of {out_of}, and converted them to scores out of {full}.")
     return _(text, column=sheet.column, out_of=number(out_of, 2), full=number(scale.full, 2))
+
+
+class Listing(NamedTuple):
+    """Who has a row in a file, and how to write another row."""
+
+    students: set[str]
+    separator: str
+    width: int
+    id_column: int
+    name_column: int | None
+
+
+def listing(data: bytes, students: ClassList) -> Listing:
+    """Find the students in a file, whatever their scores are. Raises CourseError if it isn't a table of students."""
+    text = _decoded(data)
+    separator, header_line, header = _find_header(text)
+    columns = _student_columns(header)
+    listed = set()
+    for line, row in roster._rows(text, separator):
+        if line > header_line:
+            cells = {kind: roster._unquoted(row[index]) for kind, index in columns.items() if index < len(row)}
+            with suppress(CourseError):  # the import reports a row that matches no one
+                student, _is_matched_by_name = students.find(*_keys_and_name(cells))
+                listed.add(student)
+    id_column = next(columns[kind] for kind in (*KEYS, *NAME_FIELDS) if kind in columns)
+    return Listing(listed, separator, len(header), id_column, columns.get("name"))
+
+
+def _decoded(data: bytes) -> str:
+    if len(data) > roster.BYTES_MAX or data.startswith((*roster._WORKBOOK_SIGNATURES, b"%PDF")):
+        raise CourseError(_("This isn't a CSV file of scores. In your spreadsheet, save it as CSV UTF-8."))
+    return data.decode(encoding_of(data), "replace")
+
+
+def _keys_and_name(cells: Mapping[str, str]) -> tuple[dict[str, str], str]:
+    keys = {kind: cell for kind, cell in cells.items() if kind in KEYS and cell.casefold() not in BLANK}
+    return keys, " ".join(filter(None, (cells.get(kind) for kind in NAME_FIELDS)))
 
 
 def _words(title: str) -> list[str]:
@@ -358,8 +394,7 @@ class _Table:
             if any(cells.values()):
                 sheet.blank += 1
             return
-        name = " ".join(filter(None, (cells.get(kind) for kind in NAME_FIELDS)))
-        keys = {kind: cell for kind, cell in cells.items() if kind in KEYS and cell.casefold() not in BLANK}
+        keys, name = _keys_and_name(cells)
         if not (keys or name):
             raise CourseError(_("The score {value!r} has no student.", value=raw[:50]))
         student, is_matched_by_name = students.find(keys, name)

@@ -141,8 +141,9 @@ def test_submitted_code_stays_in_the_sandbox_and_stays_text(root):
 def test_a_seed_reproduces_its_questions_and_a_rerun_keeps_the_entered_scores(root):
     scores, before = root / f"grading/oral/{NAME}/scores.csv", source(root, "answers/bob")
     assert "eve,'=Eve <b>,," in scores.read_text(encoding="utf-8-sig")
-    scores.write_bytes(scores.read_bytes().replace(b"Ann Lee,,", b"Ann Lee,3,"))
-    faultlab("oral", NAME, "--student", "BOB", "--seed", "retake")
+    scores.write_bytes(scores.read_bytes().replace(b"Ann Lee,,", b"Ann Lee,3,").replace(b"bob,Bo,,\r\n", b""))
+    assert "scores.csv: bob." in faultlab("oral", NAME, "--student", "BOB", "--seed", "retake")
+    assert scores.read_bytes().endswith(b"bob,Bo,,\r\n")
     assert source(root, "answers/bob").replace(" <code>--seed retake</code>", "") != before
     faultlab("oral", NAME, "--student", "bob")
     assert source(root, "answers/bob") == before
