@@ -1,4 +1,4 @@
-"""Changes one assumption behind a design, and simulates the student's plan before and after.
+"""Asks why the student chose some settings of their plan, and what happens to it if one assumption changes.
 
 Each function in `SIMULATIONS` reads one kind of plan from the sandbox, picks a change at random, and runs the course's
 model both ways, with the same seed if it takes one. It may return None if the plan lacks the part to change.
@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from autograder._oral.session import Part, Session, new_seed
 from autograder._oral.sheet import Exhibit, Question
-from faultlab._format import duration, latency, percent_down
+from faultlab._format import calendar_duration, duration, latency, percent_down
 from faultlab.checks.exercises.backup import _rules as backup_rules
 from faultlab.checks.exercises.backup import plan_report as backup_report
 from faultlab.checks.exercises.backup import plan_schema as backup_schema
@@ -28,7 +28,7 @@ from faultlab.checks.judging.schema import parse_plan
 from faultlab.i18n import N_, _, number
 from faultlab.models import backup_plan, bulkhead, cap_strategy, dr_plan
 from faultlab.models.bank import demand, recovery, stores
-from faultlab.models.failover import critical_path
+from faultlab.models.failover import Step, critical_path
 
 ATTEMPTS = 5  # random changes to try
 # By workload and setting. Each factor is large enough that its effect stands out from the simulation's noise.
@@ -43,12 +43,13 @@ Results = dict[str, str]  # each metric's label and value
 
 
 class Change(NamedTuple):
-    """A changed assumption and its effect. `background` has the settings or steps that explain it to the examiner."""
+    """A changed assumption, its effect, and the student's `settings` that matter. `background` is for the examiner."""
 
     assumption: str
     before: Results
     after: Results
-    background: str
+    settings: str
+    background: str = ""
 
 
 def changed_assumption(session: Session, rng: Random) -> Question | None:
@@ -68,8 +69,12 @@ def changed_assumption(session: Session, rng: Random) -> Question | None:
     for label, before in change.before.items():
         after = change.after[label] if change.after[label] != before else _("no change")
         effects.append(f"{label}: {before} → {after}")
-    answer = [Exhibit(prompt), Exhibit(_("Answer:"), "\n".join(effects), is_key=True), Exhibit(change.background)]
-    return Question(_("Change an assumption"), session.part.task, [Exhibit(prompt, current)], answer)
+    opening = _("These settings are from your plan. Why did you choose them, and what else did you try?")
+    why = Exhibit(opening, change.settings)
+    answer = [why, Exhibit(prompt), Exhibit(_("Answer:"), "\n".join(effects), is_key=True)]
+    if change.background:
+        answer.append(Exhibit(change.background))
+    return Question(_("Explain your choice"), session.part.task, [why, Exhibit(prompt, current)], answer)
 
 
 def is_design(part: Part) -> bool:
@@ -77,13 +82,21 @@ def is_design(part: Part) -> bool:
     return len(part.objects) == 1 and part.objects[0] in SIMULATIONS and not topics.isdisjoint(TOPICS)
 
 
-def _background(values: object) -> str:
-    return _("Their settings: {values}", values=values)
+def _settings(name: str, values: object) -> str:
+    if isinstance(values, dict):
+        values = ", ".join(f"{key}={value}".removesuffix(".0") for key, value in values.items())
+    return f"{name}: {values}"
+
+
+def _to_the_minute(time_s: float) -> str:
+    """Unlike `duration`, keep the minutes next to days, so that the steps of a recovery add up to its downtime."""
+    return calendar_duration(*divmod(round(time_s / MINUTE_S), 24 * 60)) or duration(time_s)
 
 
 def _recovery_results(downtime_s: float, loss_s: float) -> Results:
+    downtime = _("no recovery") if math.isinf(downtime_s) else _to_the_minute(downtime_s)
     loss = _("everything") if math.isinf(loss_s) else duration(loss_s)
-    return {_("Downtime"): duration(downtime_s, if_infinite=_("no recovery")), _("Data loss"): loss}
+    return {_("Downtime"): downtime, _("Data loss"): loss}
 
 
 def _replication(trial: Trial, rng: Random) -> Change | None:
@@ -108,12 +121,12 @@ def _replication(trial: Trial, rng: Random) -> Change | None:
         rows = map(cap_design._requirement, strategy_requirements.graded(run))
         return {row.label.partition(" (")[0]: row.actual for row in rows}  # drops a label's parenthetical
 
-    intro = _("Consider your strategy for {name}.", name=kind.name)
-    return Change(f"{intro} {assumption}", results(kind.system), results(system), _background(plan[kind.name]))
+    return Change(assumption, results(kind.system), results(system), _settings(kind.name, plan[kind.name]))
 
 
 def _bulkheads(trial: Trial, rng: Random) -> Change:
-    design = bulkhead_schema.scaled_to_fit(parse_plan(trial, bulkhead_schema.parse))
+    plan = parse_plan(trial, bulkhead_schema.parse)
+    design = bulkhead_schema.scaled_to_fit(plan)
     (workload, setting), factors = rng.choice(list(BULKHEAD_FACTORS.items()))
     normal = getattr(bulkhead_checks.TRAFFIC[workload], setting)
     seed = new_seed(rng)
@@ -135,8 +148,8 @@ def _bulkheads(trial: Trial, rng: Random) -> Change:
 
     before = results(bulkhead_checks.scenario())
     after = results(bulkhead_checks.scenario(**{workload: {setting: changed}}))
-    pool = ", ".join(f"{key}={value}" for key, value in vars(design.pool_of(workload)).items())
-    return Change(assumption, before, after, _background(pool))
+    pool = {key: value for key, value in vars(plan.pool_of(workload)).items() if key != "name" and value is not None}
+    return Change(assumption, before, after, _settings(workload, pool))
 
 
 def _backups(trial: Trial, rng: Random) -> Change:
@@ -157,11 +170,28 @@ def _backups(trial: Trial, rng: Random) -> Change:
         assumption = _("Someone deletes {name} after it has grown by a factor of {n}.", name=public_name, n=factor)
 
     def results(outcome: backup_plan.Outcome) -> Results:
-        return _recovery_results(outcome.downtime_h * HOUR_S, outcome.loss_h * HOUR_S)
+        downtime_s = sum(time_s for _step, time_s in _rounded_steps(outcome)) or outcome.downtime_h * HOUR_S
+        return _recovery_results(downtime_s, outcome.loss_h * HOUR_S)
 
     after = backup_plan.suffer(plan, dataset, disaster, backup_report.needs_of(name, kind))
-    _recovered, explanation = backup_report.simulate(plan, name, kind, after)
-    return Change(assumption, results(backup_rules.outcome(plan, name, kind)), results(after), explanation)
+    _recovered, explanation = backup_report.simulate(plan, name, kind, replace(after, steps=()))
+    if steps := [f"{_(backup_report.STEPS[step])} {_to_the_minute(time_s)}" for step, time_s in _rounded_steps(after)]:
+        explanation = f"{explanation.strip()} " + _("Downtime = {steps}.", steps=" + ".join(steps))
+    settings = "\n".join(_settings(public_name, _copy_settings(copy)) for copy in plan.copies[name])
+    return Change(assumption, results(backup_rules.outcome(plan, name, kind)), results(after), settings, explanation)
+
+
+def _rounded_steps(outcome: backup_plan.Outcome) -> list[tuple[str, float]]:
+    """Return each step of a recovery with its time in seconds, rounded to whole minutes."""
+    return [(step, minutes * MINUTE_S) for step, hours in outcome.steps if (minutes := round(hours * 60))]
+
+
+def _copy_settings(copy: backup_plan.Copy) -> str:
+    settings = [backup_schema.public_name(copy.kind), backup_schema.LOCATIONS[copy.place]]
+    if copy.kind == backup_plan.STANDBY:
+        return ", ".join([*settings, f"synchronous={copy.synchronous}"])
+    settings += [f"interval={duration(copy.every_h * HOUR_S)}", f"retention={duration(copy.keep_d * DAY_S)}"]
+    return ", ".join([*settings, f"storage_class={copy.store.name}", f"immutable={copy.locked}"])
 
 
 def _runbook(trial: Trial, rng: Random) -> Change | None:
@@ -182,7 +212,14 @@ def _runbook(trial: Trial, rng: Random) -> Change | None:
     timed = dr_plan.run_book(changed).timed
     path = critical_path(timed, dr_plan.REDIRECT) if dr_plan.REDIRECT in timed else []
     names = " → ".join(dr_plan.STEP_NAMES[name] for name in path) or "–"
-    return Change(assumption, results(plan), results(changed), _("The critical path is now {path}.", path=names))
+    background = _("The critical path is now {path}.", path=names)
+    return Change(assumption, results(plan), results(changed), "\n".join(map(_step_settings, plan.runbook)), background)
+
+
+def _step_settings(step: Step) -> str:
+    after = ", ".join(dr_plan.STEP_NAMES.get(name, name) for name in step.after)
+    owner = f", owner={step.owner}" if step.owner else ""
+    return f"{dr_plan.STEP_NAMES[step.name]}: {duration(step.minutes * MINUTE_S)}, after=[{after}]{owner}"
 
 
 def _stores(trial: Trial, rng: Random) -> Change:
@@ -196,7 +233,7 @@ def _stores(trial: Trial, rng: Random) -> Change:
 
     assumption = _("Someone deletes {name} after it has grown by a factor of {n}.", name=name, n=factor)
     grown = replace(store, size_gb=factor * store.size_gb)
-    return Change(assumption, results(store), results(grown), _background(trial.value(trial.objects[0]).get(name)))
+    return Change(assumption, results(store), results(grown), _settings(name, trial.value(trial.objects[0]).get(name)))
 
 
 def _failover(trial: Trial, rng: Random) -> Change:
@@ -210,7 +247,8 @@ def _failover(trial: Trial, rng: Random) -> Change:
 
     text = N_("The primary database stalls for {after} instead of {before}, and then recovers.")
     assumption = _(text, before=duration(short_s), after=duration(long_s))
-    return Change(assumption, results(short_s), results(long_s), _background(trial.value(trial.objects[0])["server"]))
+    settings = _settings("server", trial.value(trial.objects[0])["server"])
+    return Change(assumption, results(short_s), results(long_s), settings)
 
 
 # By the name of the plan's variable. An instructor's task could reuse a name, so `is_design` also looks at `TOPICS`.

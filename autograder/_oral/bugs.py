@@ -6,10 +6,13 @@ from itertools import islice
 from random import Random
 from typing import NamedTuple
 
-from autograder._oral.cases import legend
+from autograder._oral.cases import annotated, legend, with_plain_names
+from autograder._oral.listings import code_lines
 from autograder._oral.mutants import Definition, Mutant, mutants
+from autograder._oral.programs import Programs
 from autograder._oral.session import Session, new_seed
-from autograder._oral.sheet import Exhibit, Question, annotated, rounded
+from autograder._oral.sheet import Exhibit, Question, rounded
+from autograder.judge import postgres
 from faultlab.checks.judging import EVERY_RULE, PARTLY, WRONG, Check, Trial, Verdict
 from faultlab.checks.judging.engine import _ENGINES
 from faultlab.checks.judging.story import trace_text
@@ -19,8 +22,7 @@ from faultlab.sim.trace import Trace
 
 MUTANTS_MAX = 6  # to try for one part
 SEEDS = 3  # for generating test cases
-# A specification's cases take a millisecond, while a simulation can take a tenth of a second.
-SPEC_SHRINK_RUNS, OTHER_SHRINK_RUNS = 150, 12
+SHRINK_RUNS = 12  # A simulation can take a tenth of a second.
 CODE_LINES_MAX, CASE_LINES_MAX, CASE_CHARS_MAX = 16, 7, 900
 
 
@@ -42,7 +44,7 @@ def planted_bug(session: Session, code: list[Definition], provided: Collection[s
 
     for mutant in islice(mutants(session.cells, code, provided, rng), MUTANTS_MAX):
         run_cells_with(mutant, mutant.source)
-        failure = _shrunk_failure(session, seeds)
+        failure = _shrunk_failure(session, seeds, rng)
         run_cells_with(mutant, session.cells[mutant.position])
         if failure is None:
             continue
@@ -54,18 +56,28 @@ def planted_bug(session: Session, code: list[Definition], provided: Collection[s
     return None
 
 
-def _shrunk_failure(session: Session, seeds: list[int]) -> Failure | None:
+def _shrunk_failure(session: Session, seeds: list[int], rng: Random) -> Failure | None:
     """Find and shrink a wrong result. A crash or a hang doesn't count, because it breaks no particular rule."""
     has_spec = any(check.name in _ENGINES for check in session.part.passed)
     try:
         failure = _clearest_violation(session, seeds) if has_spec else _first_failure(session, seeds[0])
+        if failure is None or not _is_wrong_result(failure.verdict):
+            return None
+        check, verdict = failure
+        shrunk = _simplified(session, failure, rng) if has_spec else session.shrink(check, verdict, SHRINK_RUNS)
     except SubjectLost:
         session.restart()
         return None
-    if failure is None or not _is_wrong_result(failure.verdict):
-        return None
-    shrunk = session.shrink(failure.check, failure.verdict, SPEC_SHRINK_RUNS if has_spec else OTHER_SHRINK_RUNS)
-    return Failure(failure.check, shrunk) if _is_wrong_result(shrunk) else None
+    return Failure(check, shrunk) if _is_wrong_result(shrunk) else None
+
+
+def _simplified(session: Session, failure: Failure, rng: Random) -> Verdict:
+    programs = Programs(session, failure.check, rng)
+    lines = programs.smallest_failure(failure.verdict.schedule or [])
+    verdict = session.play(failure.check, lines, failure.verdict.seed or 0)
+    if verdict.log and verdict.log[-1][1] == "✗":  # A call log doesn't mention a result of None.
+        verdict.log[-1][1] += " " + _("returned {value}", value=None)
+    return verdict
 
 
 def _is_wrong_result(verdict: Verdict) -> bool:
@@ -73,7 +85,7 @@ def _is_wrong_result(verdict: Verdict) -> bool:
 
 
 def _clearest_violation(session: Session, seeds: list[int]) -> Failure | None:
-    """Return the violation, if any, with the fewest rules that could explain it, so the page names the right one."""
+    """Return the violation, if any, with the fewest rules that could explain it, so the hint names the right one."""
     passed = {check.name: check for check in session.part.passed if check.name in _ENGINES}
     check_by_engine = {_ENGINES[name]: check for name, check in passed.items()}  # any of its checks can generate cases
     trial = session.trial(Trial, seeds[0])
@@ -97,7 +109,10 @@ def _first_failure(session: Session, seed: int) -> Failure | None:
     """Return the first failure. None if the first check crashes or the first two both fail: no one rule is to blame."""
 
     def failure_of(check: Check) -> Failure | None:
-        verdicts = (session.play(check, case, seed) for case in [check.examples[0], *check.hidden_cases(seed)])
+        cases = [check.examples[0], *check.hidden_cases(seed)]
+        if check.name.partition(".")[0] in postgres.TOPICS:
+            cases[1:] = [*check.examples[1:3], *map(with_plain_names, cases[1:])]
+        verdicts = (session.play(check, case, seed) for case in cases)
         return next((Failure(check, verdict) for verdict in verdicts if not verdict), None)
 
     failures = map(failure_of, session.part.passed)  # lazy, because each check takes time to run
@@ -110,7 +125,7 @@ def _first_failure(session: Session, seed: int) -> Failure | None:
 def _case_text(verdict: Verdict) -> str:
     """Format the failing case, or return "" if it's too long for the page. A long trace is cut to its last events."""
     if verdict.log:
-        lines = annotated(verdict.log).splitlines()
+        lines = [annotated([entry]) for entry in verdict.log]
     elif verdict.side_by_side:
         lines = [str(step) for step in verdict.schedule or []]
     else:
@@ -123,22 +138,23 @@ def _case_text(verdict: Verdict) -> str:
 
 
 def _question(task: str, mutant: Mutant, verdict: Verdict, case: str, rng: Random) -> Question:
-    nonblank = [index for index in mutant.function if mutant.lines[index].strip()]
+    lines = code_lines(mutant.source)
+    nonblank = [index for index in mutant.function if lines[index].strip()]
     shown = _excerpt(nonblank, mutant.index, rng)
-    code = textwrap.dedent("\n".join(mutant.lines[index] for index in shown)).split("\n")
+    code = textwrap.dedent("\n".join(lines[index] for index in shown)).split("\n")
     listing = [f"{number:2}  {line}".rstrip() for number, line in enumerate(code, start=1)]
     if shown[0] != nonblank[0]:
         listing.insert(0, "    ...")
     if shown[-1] != nonblank[-1]:
         listing.append("    ...")
-    rule = _("It now breaks this rule: “{rule}”.", rule=_(verdict.title))
-    failure = Exhibit(f"{rule} {rounded(verdict.message)}", case)
-    prompt = _(
-        "Keep your notebook closed. We changed one of these lines. Find it, fix it, and explain the failure below."
-    )
+    failure = Exhibit(_("The changed code fails this test case:"), case)
+    # The rule and the expected value point straight at the line, so only the examiner gets them.
+    rule = _("If they're stuck, give this hint: the code now breaks the rule “{rule}”.", rule=_(verdict.title))
+    hint = Exhibit(f"{rule} {rounded(verdict.message)}")
+    prompt = _("We changed one of these lines and removed the comments. What did you write there, and why?")
     diff = f"- {mutant.original.strip()}\n+ {mutant.lines[mutant.index].strip()}"
     key = _("Answer: line {n}. They submitted the version marked with a minus.", n=shown.index(mutant.index) + 1)
-    answer = [Exhibit(key, diff, is_key=True), failure]
+    answer = [Exhibit(key, diff, is_key=True), failure, hint]
     return Question(_("Find the bug"), task, [Exhibit(prompt, "\n".join(listing)), failure, *legend(case)], answer)
 
 

@@ -6,8 +6,8 @@ from itertools import cycle, islice
 from random import Random
 from typing import NamedTuple
 
-from autograder._oral import assumptions, bugs, mutants, predictions
-from autograder._oral.session import Part, Session, session_for
+from autograder._oral import assumptions, bugs, choices, mutants, predictions
+from autograder._oral.session import Part, Session, cells_above, session_for
 from autograder._oral.sheet import Question, Sheet
 from autograder.judge import postgres
 from autograder.judge.job import Job, fewer_collections
@@ -17,7 +17,7 @@ from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Check, 
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.i18n import _, speaking
 
-PREDICTIONS = 2  # per sheet
+QUESTIONS = 3  # per sheet
 ROUNDS = 4  # Going through the parts again gets a second case from a student who solved only one.
 REASON_CHARS_MAX, FAILURES_SHOWN_MAX = 200, 4
 PARTS_MAX = 4  # to try for each kind of question
@@ -54,11 +54,17 @@ class OralJob:
             # By the course's convention, an uppercase name is data, such as a plan.
             code_parts = [part for part in parts if not all(name.isupper() for name in part.objects)]
             sheet = Sheet(notes=self._notes())
-            # The bug comes first, because the other questions need the notebook, which has the original line.
+            # The bug is chosen first, so that the opening question can avoid the code in its listing.
             self._add_bug(sheet, [part for part in code_parts if part.passed])
+            bug_count = len(sheet.questions)
+            self._add_assumption(sheet, [part for part in parts if assumptions.is_design(part)])
+            if len(sheet.questions) == bug_count:
+                self._add_choice(sheet, code_parts, position=bug_count)
+            sheet.questions.reverse()
             sheet.closed_book = len(sheet.questions)
             self._add_predictions(sheet, code_parts)
-            self._add_assumption(sheet, [part for part in parts if assumptions.is_design(part)])
+            if len(sheet.questions) < QUESTIONS and self._add_choice(sheet, code_parts, position=sheet.closed_book):
+                sheet.closed_book += 1
         return sheet
 
     def _tests(self) -> Iterator[_Test]:
@@ -82,6 +88,9 @@ class OralJob:
                 part.checks.append(test.check)
                 if test.status == RIGHT:
                     part.passed.append(test.check)
+        for test in self._tests():
+            if test.check and test.status in (WRONG, PARTLY) and test.objects in parts:
+                parts[test.objects].failed.append(test.check)
         return list(parts.values())
 
     def _notes(self) -> list[str]:
@@ -106,11 +115,34 @@ class OralJob:
             notes.insert(0, _("As submitted, their work already fails these checks: {titles}", titles=titles))
         return notes
 
+    def _own_choices(self, part: Part) -> list[choices.Choice]:
+        cells = cells_above(self.graded, part)
+        return choices.names_in(cells, mutants.definitions(cells, part.objects, excluded=()), self.provided)
+
+    def _add_choice(self, sheet: Sheet, parts: list[Part], position: int) -> bool:
+        tasks: dict[choices.Choice, str] = {}
+        for part in parts:
+            for choice in self._own_choices(part):
+                if choice.name not in part.objects:
+                    tasks.setdefault(choice, part.task)
+        question = choices.explained_choice(tasks, sheet.questions, Random(f"{self.seed}/choice"))
+        if question:
+            sheet.questions.insert(position, question)
+        return question is not None
+
     def _add_predictions(self, sheet: Sheet, parts: list[Part]) -> None:
+        """Fill the rest of the sheet, starting with a case that the student's code gets wrong."""
+
+        def ask(session: Session, rng: Random) -> Question | None:
+            return predictions.prediction(session, self._own_choices(session.part), rng)
+
         rng = Random(f"{self.seed}/predictions")
+        with_mistakes = _shuffled([part for part in parts if part.failed], rng)[:PARTS_MAX]
+        count = self._add_questions(sheet, with_mistakes, predictions.predicted_mistake, rng)
         with_cases = [part for part in parts if any(check._has_hidden_cases for check in part.checks)]
         order = _shuffled(with_cases, rng)[:PARTS_MAX] * ROUNDS
-        if parts and self._add_questions(sheet, order, predictions.prediction, rng, wanted=PREDICTIONS) < PREDICTIONS:
+        count += self._add_questions(sheet, order, ask, rng, wanted=QUESTIONS - len(sheet.questions))
+        if parts and count == 0:
             sheet.notes.append(_("Found too few short cases to predict."))
 
     def _add_assumption(self, sheet: Sheet, parts: list[Part]) -> None:
@@ -150,7 +182,7 @@ class OralJob:
                 why = f"{type(error).__name__}: {error}"[:REASON_CHARS_MAX]
                 sheet.notes.append(_("{task}: skipped a question ({why}).", task=part.task, why=why))
                 continue
-            if question and question not in added:
+            if question and question not in (*sheet.questions, *added):
                 added.append(question)
         sheet.questions += added
         return len(added)

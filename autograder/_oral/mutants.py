@@ -13,7 +13,10 @@ from autograder.calibration import operators
 
 CELL_CHARS_MAX = 100_000
 LINE_CHARS_MAX = 160
+STATEMENTS_MIN = 6
 MAGIC = re.compile(r"^[%!].*", re.MULTILINE)  # IPython's magics and shell commands
+# No one writes x += 0, 1 * x, or x = x, so such a line gives itself away.
+POINTLESS = re.compile(r"[-+]=? 0(?![\w.])|[*/]=? 1(?![\w.])|(?<![\w.])(0 \+|1 \*)|^(.+) = \2$")
 UNPARSABLE = (SyntaxError, ValueError, RecursionError, MemoryError)
 
 
@@ -83,9 +86,12 @@ def mutants(
 ) -> Iterator[Mutant]:
     """Yield mutants in random order, at most one for each line. The lines in `provided` are left alone."""
     sites = []
+    tiny = set()
     for definition in code:
         lines = re.split(r"\r\n|\r|\n", cells[definition.position])
         for function in (node for node in ast.walk(definition.node) if isinstance(node, ast.FunctionDef)):
+            if sum(isinstance(node, ast.stmt) for node in ast.walk(function)) < STATEMENTS_MIN:
+                tiny.add(function)
             # Changing a loop's condition tends to make it endless, and a hang is slow to find and dull to explain.
             loop_lines = {node.lineno for node in ast.walk(function) if isinstance(node, ast.While)}
             for node, role in operators._nodes(function, in_function=True):
@@ -94,14 +100,16 @@ def mutants(
                 is_exempt = role == "decorator_list" or node.lineno in loop_lines or without_comment(line) in provided
                 if fits_on_line and not is_exempt:
                     sites.append((definition.position, lines, function, node))
-    rng.shuffle(sites)
+    # In a tiny function, anyone can guess the line, so those tend to come later.
+    sites.sort(key=lambda site: rng.expovariate(0.2 if site[2] in tiny else 1))
     changed_lines = set()
     for position, lines, function, node in sites:
         index = node.lineno - 1
         replacements = [*operators._swapped(node), *operators._simplified(node)]
         if not replacements or (position, index) in changed_lines:
             continue
-        if mutated := _with_replacement(lines, node, rng.choice(replacements)):
+        mutated = _with_replacement(lines, node, rng.choice(replacements))
+        if mutated and not POINTLESS.search(without_comment(mutated[index])):
             changed_lines.add((position, index))
             yield Mutant(position, mutated, index, lines[index], range(function.lineno - 1, function.end_lineno or 0))
 

@@ -1,7 +1,7 @@
 """Runs a submission in the sandbox up to one of its test cells, so that questions can be tried on it."""
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from random import Random
@@ -27,13 +27,19 @@ def new_seed(rng: Random) -> int:
 class Part:
     """A part of a task: the objects that a run of test cells checks, and the checks that earned points for them.
 
-    `position` is the first of those cells. `passed` has only the checks that passed in full."""
+    `position` is the first of those cells. `passed` has only the checks that passed in full, and `failed` has
+    those that lost points."""
 
     task: str
     position: int
     objects: tuple[str, ...]
     checks: list[Check] = field(default_factory=list)
     passed: list[Check] = field(default_factory=list)
+    failed: list[Check] = field(default_factory=list)
+
+
+def cells_above(job: Job, part: Part) -> dict[int, str]:
+    return {position: cell.source for position, cell in enumerate(job.cells[: part.position]) if cell.grade_id is None}
 
 
 class Session:
@@ -43,7 +49,7 @@ class Session:
         self._runner = _CellRunner(job.settings.starter(job.files), job.settings.limits, Judgement())
         self._runner.revisions = _revisions.declared_in(cell.source for cell in job.cells)
         self.part = part
-        self.cells = {i: cell.source for i, cell in enumerate(job.cells[: part.position]) if cell.grade_id is None}
+        self.cells = cells_above(job, part)
         self.objects = [named(name) for name in part.objects]
         self._subject: Subject | None = None
 
@@ -76,16 +82,14 @@ class Session:
             self.restart()
         return verdict
 
-    def shrink(
-        self, check: Check, verdict: Verdict, runs_max: int, is_done: Callable[[], bool] = lambda: False
-    ) -> Verdict:
+    def shrink(self, check: Check, verdict: Verdict, runs_max: int) -> Verdict:
         """Shrink a failure. A limit on runs, unlike the shrinker's own time limit, doesn't depend on the CPU's load."""
         runs = 0
 
         def run(trial: Trial, case: Schedule) -> float | None:
             nonlocal runs
             runs += 1
-            if runs > runs_max or is_done():
+            if runs > runs_max:
                 return None  # With every remaining candidate passing, the shrinker runs out of things to try.
             return check.run(trial, case)
 

@@ -34,10 +34,6 @@ class Sheet:
     closed_book: int = 0  # how many of the first questions are asked with the notebook closed
 
 
-def annotated(log: Log) -> str:
-    return "\n".join(f"{line}  # {outcome}" if outcome else line for line, outcome in log)
-
-
 def rounded(text: str) -> str:
     """Truncate each number with six or more decimals, such as a simulated time, to three."""
     return re.sub(r"(\d\.\d{3})\d{3,}", r"\1", text)

@@ -42,7 +42,7 @@ def root(tmp_path_factory):
         if task == "restore":
             return "def plan_restore(:"
         escape = f"\ntry:\n    open({str(root / 'escaped')!r}, 'w')\nexcept OSError:\n    pass"
-        return "\n".join(f"{line}  # {MARKUP}" if "policy[" in line else line for line in solution.split("\n")) + escape
+        return "\n".join(f"{line}; {MARKUP!r}" if "policy[" in line else line for line in solution.split("\n")) + escape
 
     submit(root, "ann", lambda _task, solution, _starter: solution)
     submit(root, "bob", lambda _task, solution, _starter: solution)
@@ -76,9 +76,12 @@ def code_of(root, student):
     return "\n".join(cell.source for cell in cells if cell.metadata.get("nbgrader", {}).get("solution"))
 
 
-def test_a_complete_submission_gets_a_bug_two_cases_and_a_design_question(root):
+def test_a_complete_submission_gets_a_choice_a_bug_and_a_prediction(root):
     headings = [re.search(r"\d\. (.*?) ·", text)[1] for text in sections(root, "questions/ann")]
-    assert headings == ["Find the bug", "Predict", "Predict", "Change an assumption"]
+    assert headings == ["Explain your choice", "Find the bug", "Predict"]
+    assert re.search(
+        "notebook closed.*Explain.*Find the bug.*can read the notebook", source(root, "questions/ann"), re.S
+    )
 
 
 @pytest.mark.parametrize("student", ["ann", "bob", "cy"])
@@ -87,9 +90,9 @@ def test_each_answer_is_what_the_students_own_code_returns(root, student):
     exec(code_of(root, student), names)
     pairs = zip(sections(root, f"questions/{student}"), sections(root, f"answers/{student}"), strict=True)
     predictions = [(question, answer) for question, answer in pairs if "Predict" in question]
-    assert len(predictions) == 2
+    assert predictions
     for question, answer in predictions:
-        result = eval(re.search(r"(plan_restore|worst_case)\(.*", question)[0], names)
+        result = eval(re.search(r"^ *(plan_restore|worst_case)\(.*", question, re.S | re.M)[0].strip(), names)
         assert f"Answer: returned {result!r}" in answer
         assert "returned" not in question
 
@@ -102,14 +105,15 @@ def test_the_examiner_is_told_when_that_result_is_wrong(root):
 
 @pytest.mark.parametrize("student", ["ann", "bob"])
 def test_the_bug_is_on_the_stated_line_and_breaks_the_stated_rule(root, student):
-    question, answer = sections(root, f"questions/{student}")[0], sections(root, f"answers/{student}")[0]
+    question, answer = sections(root, f"questions/{student}")[1], sections(root, f"answers/{student}")[1]
     number, original, changed = re.search(r"line (\d+)\..*?- (.*?)\n\+ (.*?)\n", answer, re.DOTALL).groups()
     assert re.search(rf"\b{number} +{re.escape(changed)}\n", question)
     assert original not in question
     names = {}
     exec(code_of(root, student).replace(original, changed), names)
     checks = [judging.find(name) for topic in ("restore", "objectives") for name in judging.names(topic)]
-    (check,) = (check for check in checks if f"“{check.title}”" in question)
+    (check,) = (check for check in checks if f"“{check.title}”" in answer)
+    assert check.title not in question and "expected" not in question and "# Step" not in question
     function = "plan_restore" if check.name.startswith("restore") else "worst_case"
     assert not judging.judge(check, Subject(LocalChannel(names)), [named(function)], hidden=True, shorten=False)
 
@@ -128,13 +132,13 @@ def test_unanswered_and_broken_tasks_are_skipped_with_a_note(root):
     assert sections(root, "questions/dee") == []
     assert "Task 1. Plan a restore: skipped, because it isn&#39;t answered." in source(root, "answers/dee")
     assert "Task 1. Plan a restore: skipped, because it passes none of its checks." in source(root, "answers/eve")
-    assert len(sections(root, "questions/eve")) == 4
+    assert len(sections(root, "questions/eve")) == 3
     assert "Skipped (not submitted): fay." in (root / "output.txt").read_text()
 
 
 def test_submitted_code_stays_in_the_sandbox_and_stays_text(root):
     assert not (root / "escaped").exists()
-    assert MARKUP in sections(root, "questions/eve")[0]
+    assert MARKUP in sections(root, "questions/eve")[1]
     assert not re.search("<script|Eve <b>", source(root, "questions") + source(root, "answers"))
 
 
