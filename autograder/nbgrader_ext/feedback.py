@@ -71,9 +71,11 @@ class GetScores(GetGrades):
         return nb, resources
 
     def _record(self, target: dict[str, str]) -> Grade | None:
-        """Without a record, as for work that isn't part of the course, the page shows what's stored."""
+        """Return None if the work has no score in the course, as for a dropped student, to show what's stored."""
         with contextlib.suppress(SyllabusError):  # the commands that apply course.toml report it
-            return _grades.of_student(self.config, target["db_url"], target["assignment"], target["student"])
+            grade = _grades.of_student(self.config, target["db_url"], target["assignment"], target["student"])
+            if grade and grade.notebook.score is not None:
+                return grade
         return None
 
 

@@ -372,11 +372,16 @@ class Progress:
         exercises: list[Cells] = [(_("Exercise"), _("Points"), _("Out of"), _("Exercise score"), _("Status"))]
         for exercise in self.exercises:
             worth = number(scheme.worth(exercise.name), 1)
-            dropped = _("dropped from the total") if exercise.name in self.grade._dropped else ""
-            remarks = "; ".join(filter(None, [exercise.status, dropped]))
+            remarks = "; ".join(filter(None, [exercise.status, self._drop_remark(exercise)]))
             exercises.append((exercise.name, _or_dash(exercise.points.earned), worth, exercise.score, remarks))
         exercises += [(row["assignment"], "", "", points_of(row), remarks_of(row)) for row in self.others]
         return areas, exercises
+
+    def _drop_remark(self, exercise: Exercise) -> str:
+        if exercise.name not in self.grade._dropped:
+            return ""
+        # Early in the term, this is usually work that isn't due yet, which the learner shouldn't take for optional.
+        return _("dropped from the total") if exercise.score else _("dropped while it has no score")
 
     def begun(self) -> list[str]:
         return [f"{exercise.name}: {exercise.state}" for exercise in self.exercises if exercise.state]

@@ -231,7 +231,7 @@ def test_a_person_s_grade_stays_settled_until_its_answer_changes(course):
     assert waiting() == {"limit"}
     course.hand_in("bob", course.filled(why="Other words."), when="2026-02-02 00:00:00")
     assert waiting() == waiting() == {"limit", "why"}
-    assert scores(course)["bob"] == 6
+    assert scores(course)["bob"] == 3, "the test keeps its manual score, but the new answer has none"
 
 
 # Due dates

@@ -137,7 +137,7 @@ def test_a_self_assessment_counts_and_needs_another_look_when_the_answer_changes
     assert "another tab" in client.post("assess", 400, question="why", version=version, earned=[5])["message"]
     assert tiny.grades()[ME]["score"] == 8
     assert client.grade(tiny.filled(tiny.WRONG))["results"]["why"] == {"score": 3, "waits": False}
-    assert client.grade(tiny.filled(why="No idea."))["results"]["why"] == {"score": 3, "waits": True}
+    assert client.grade(tiny.filled(why="No idea."))["results"]["why"] == {"score": 0, "waits": True}
 
 
 def test_canceling_or_a_crash_submits_nothing_and_leaves_no_process(client, tiny):
