@@ -105,7 +105,7 @@ def _collect_and_grade(
 
     collected = instructor.collect(course, assignment)
     blocked = {name: reason for name, reason in collected.renamed.blocked.items() if student in (None, name)}
-    _echo_lines([*collected.renamed.notes, *blocked.values()], err=True)
+    _echo_lines([*collected.renamed.notes, *dict.fromkeys(blocked.values())], err=True)
     misnamed = [repr(name) for name in blocked]  # quoted, to show the stray spaces in these folder names
     if student is not None:
         student = instructor.resolve_student(course, collected, student)
@@ -234,16 +234,32 @@ def overview(assignment: str) -> None:
     is_flag=True,
     help=N_("Export the feedback pages as a zip file for Moodle. Requires --assignment."),
 )
+@click.option("--worksheet", is_flag=True, help=N_("Fill in Moodle's grading worksheet. Requires --assignment."))
 def export(
-    path: Path | None, block: bool, target: str | None, assignment: str | None, pages: bool = False, total: bool = False
+    path: Path | None,
+    block: bool,
+    target: str | None,
+    assignment: str | None,
+    pages: bool = False,
+    total: bool = False,
+    worksheet: bool = False,
 ) -> None:
-    from autograder.lms import exporting
+    from autograder.lms import _anonymous, _reminders, _worksheet_export, exporting
     from autograder.lms.feedback_zip import export_feedback
 
     course = Course()
     course.require_staff()
     terms.require_finished(course)
-    if pages:
+    if total or block:
+        _anonymous.require_revealed(course)
+    if worksheet:
+        if not assignment or block or total or pages or target not in (None, "moodle"):
+            raise CourseError(
+                _("--worksheet exports one assignment for Moodle, as in `--worksheet --assignment NAME`.")
+            )
+        written, remarks = _worksheet_export.export_worksheet(_lock(course), assignment, path)
+        remarks += exporting._dropped_note(course)
+    elif pages:
         if not assignment or block or total or target not in (None, "moodle"):
             raise CourseError(_("--feedback exports one assignment for Moodle, as in `--feedback --assignment NAME`."))
         written, remarks = export_feedback(_lock(course), assignment, path)
@@ -252,21 +268,46 @@ def export(
         written, remarks = exporting._export(course, path, target, assignment, exporting._TOTAL)
     else:
         written, remarks = exporting.export_grades(course, path, target, assignment, block)
+        if target == "moodle" and assignment in course.assignments():
+            remarks.append(_(_worksheet_export.PREFER_WORKSHEET))
     echo(str(path or course.shown(written)))
-    _echo_lines(remarks, err=True)
+    _echo_lines([*remarks, *_reminders.lines(course, assignment)], err=True)
 
 
 @command(N_("Import submissions from Moodle, Canvas, an archive, or a folder."), name="import")
 @click.argument("source", required=False, metavar="ARCHIVE|FOLDER|NOTEBOOK", type=click.Path(path_type=Path))
-@click.option("--roster", type=click.Path(path_type=Path), help=N_("Class roster in CSV format."))
+@click.option(
+    "--roster", type=click.Path(path_type=Path), help=N_("Class roster in CSV format, or Moodle's grading worksheet.")
+)
 @click.option("--assignment", help=N_("Include only this assignment."))
-@click.option("--student", help=N_("Import all the files as this student's work."))
-def import_(source: Path | None, roster: Path | None, assignment: str | None, student: str | None) -> None:
+@click.option(
+    "--student", help=N_("Import the files as this student's work. From a class's download, import only theirs.")
+)
+@click.option(
+    "--times",
+    type=click.Path(path_type=Path),
+    help=N_("CSV file of submission times, with the columns student, submitted, and optionally due."),
+)
+@click.option(
+    "--timezone", metavar="ZONE", help=N_("Time zone of the imported times (default: the one in course.toml).")
+)
+@click.option("--dry-run", is_flag=True, help=N_("Show what the import would do, without changing anything."))
+def import_(
+    source: Path | None,
+    roster: Path | None,
+    assignment: str | None,
+    student: str | None,
+    times: Path | None = None,
+    timezone: str | None = None,
+    dry_run: bool = False,
+) -> None:
     from autograder.lms.importing import import_work
 
     course = Course()
     course.require_staff()
-    result = import_work(course, source, roster, assignment, student, _announce_wait)
+    result = import_work(
+        course, source, roster, assignment, student, _announce_wait, times=times, timezone=timezone, dry_run=dry_run
+    )
     _echo_lines(result.told)
     _echo_lines(result.left, err=True)
     sys.exit(1 if result.left else 0)
@@ -320,7 +361,10 @@ def _convert_times(course: Course, assignment: str) -> None:
 
 def _report_problems(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
     """Report skipped files and feedback that must be sent manually. Raises CourseError if any submission failed."""
+    from autograder.lms import _reminders
+
     _echo_lines(_scores.after_grading(course, assignment, students))
+    _echo_lines(_reminders.lines(course, assignment), err=True)
     if misplaced := instructor.misplaced(course):
         text = N_(
             "Skipped misplaced files: {names}. To grade them, move them to grading/submitted/<student>/<assignment>/."
@@ -336,7 +380,16 @@ def _report_problems(course: Course, assignment: str, students: list[str], faile
             "Can't deliver feedback to students who didn't submit through nbgrader: {names}. Send them their "
             "feedback pages from grading/feedback/."
         )
-        echo(_(text, names=names))
+        if _came_from_moodle(course, assignment):
+            text = N_("To return the feedback through Moodle, run `faultlab export --feedback --assignment {name}`.")
+        echo(_(text, names=names, name=assignment))
     if failed:
         text = N_("Couldn't process the submissions from {names}. Fix the errors above and run the command again.")
         raise CourseError(_(text, names=", ".join(failed)))
+
+
+def _came_from_moodle(course: Course, assignment: str) -> bool:
+    from autograder.lms.records import Records
+
+    people = Records.read(course).people.known.values()
+    return any(assignment in names for person in people for names in person.participants.values())

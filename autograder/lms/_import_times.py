@@ -26,6 +26,8 @@ class ImportTimes:
     def __init__(self, course: Course, scratch: Path) -> None:
         self._course = course
         self._scratch = scratch
+        self._path = course.grading / "syllabus" / ".imported-times.json"
+        self._saved = _read_json_object(self._path)
         # The original text and the note about it, by parcel and converted time.
         self._originals: dict[tuple[str, str], tuple[str, str]] = {}
 
@@ -47,9 +49,7 @@ class ImportTimes:
         return replace(file, path=copy)
 
     def keep_recorded(self, plan: Plan, imported: dict[str, list[str]], force: bool) -> list[str]:
-        """Restore each time in `plan` to its first import's reading, unless `force`. Save them, and return notes."""
-        path = self._course.grading / "syllabus" / ".imported-times.json"
-        saved_times = _read_json_object(path)
+        """Restore each time in `plan` to its first import's reading, unless `force`. Returns notes."""
         students_by_note = defaultdict(list)
         for (student, assignment), claims in plan.items():
             parcel, work = claims[0]
@@ -60,17 +60,19 @@ class ImportTimes:
             key = f"{folder} {text}"
             time = work.time
             if not force:
-                time = saved_times.get(key) or _from_earlier_release(text, imported.get(folder, [])) or time
+                time = self._saved.get(key) or _from_earlier_release(text, imported.get(folder, [])) or time
             if time != work.time:
                 claims[0] = parcel, replace(work, time=time)
                 message = N_("Kept {text!r} as {time}, as in the first import. To change it, use --student.")
                 note = _(message, text=text, time=time)
-            saved_times[key] = time
+            self._saved[key] = time
             if note:
                 students_by_note[note].append(student)
-        if self._originals:
-            _write_json_object(path, saved_times)
         return [f"{', '.join(names)}: {note}" for note, names in students_by_note.items()]
+
+    def save(self) -> None:
+        if self._originals:
+            _write_json_object(self._path, self._saved)
 
 
 def _from_earlier_release(text: str, versions: list[str]) -> str:

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from autograder.grades._score_log import EXCUSED, Value
 from autograder.grades.enrollment import Enrollment
-from autograder.lms import _canvas_rows, names, roster
+from autograder.lms import _canvas_rows, _tables, names, roster
 from autograder.lms._team_columns import title_of
 from autograder.lms.people import KEYS, Person, same_learner
 from autograder.lms.records import Records
@@ -193,7 +193,7 @@ def parse(data: bytes, assignment: str, scale: Scale, students: ClassList, colum
     text = _decoded(data)
     table = _Table(text, assignment, scale, column)
     sheet, errors = Sheet(table.header[table.score_column]), []
-    for line, row in roster._rows(text, table.separator):
+    for line, row in _tables.rows(text, table.separator):
         if line <= table.header_line or row == table.header or not any(row):
             continue
         try:
@@ -236,11 +236,11 @@ def listing(data: bytes, students: ClassList) -> Listing:
     """Find the students in a file, whatever their scores are. Raises CourseError if it isn't a table of students."""
     text = _decoded(data)
     separator, header_line, header = _find_header(text)
-    columns = _student_columns(header)
+    columns = student_columns(header)
     listed = set()
-    for line, row in roster._rows(text, separator):
+    for line, row in _tables.rows(text, separator):
         if line > header_line:
-            cells = {kind: roster._unquoted(row[index]) for kind, index in columns.items() if index < len(row)}
+            cells = {kind: _tables.unquoted(row[index]) for kind, index in columns.items() if index < len(row)}
             with suppress(CourseError):  # the import reports a row that matches no one
                 student, _is_matched_by_name = students.find(*_keys_and_name(cells))
                 listed.add(student)
@@ -249,7 +249,7 @@ def listing(data: bytes, students: ClassList) -> Listing:
 
 
 def _decoded(data: bytes) -> str:
-    if len(data) > roster.BYTES_MAX or data.startswith((*roster._WORKBOOK_SIGNATURES, b"%PDF")):
+    if len(data) > roster.BYTES_MAX or data.startswith((*_tables.WORKBOOK_SIGNATURES, b"%PDF")):
         raise CourseError(_("This isn't a CSV file of scores. In your spreadsheet, save it as CSV UTF-8."))
     return data.decode(encoding_of(data), "replace")
 
@@ -263,7 +263,7 @@ def _words(title: str) -> list[str]:
     return re.findall(r"[^\W_]+", title.casefold())
 
 
-def _student_columns(header: list[str]) -> dict[str, int]:
+def student_columns(header: list[str]) -> dict[str, int]:
     titles = [title_of(cell) for cell in header]
     columns: dict[str, int] = {}
     for index, title in enumerate(titles):
@@ -275,13 +275,13 @@ def _student_columns(header: list[str]) -> dict[str, int]:
     return columns
 
 
-def _find_header(text: str) -> roster._Row:
-    candidates = [row for row in roster._leading_rows(text) if len(row.cells) > 1 and _student_columns(row.cells)]
+def _find_header(text: str) -> _tables.Row:
+    candidates = [row for row in _tables.leading_rows(text) if len(row.cells) > 1 and student_columns(row.cells)]
     if not candidates:
         raise CourseError(_("Can't find the header. Start the file with a row such as student_id,score."))
 
-    def count_known_columns(row: roster._Row) -> int:
-        count = len(_student_columns(row.cells))
+    def count_known_columns(row: _tables.Row) -> int:
+        count = len(student_columns(row.cells))
         return count + 1 if any(map(_is_score_title, row.cells)) else count
 
     return max(candidates, key=count_known_columns)
@@ -294,11 +294,11 @@ def _is_score_title(title: str) -> bool:
 
 
 def _score_column(header: list[str], assignment: str, wanted: str | None) -> int:
-    student_columns = _student_columns(header).values()
+    about_student = student_columns(header).values()
     candidates = {}
     for index, title in enumerate(header):
         normalized = title_of(title)
-        is_about_student = index in student_columns or normalized in roster.FIELDS
+        is_about_student = index in about_student or normalized in roster.FIELDS
         is_row_number = normalized in ROW_NUMBER_TITLES and title != "%"  # "%" normalizes to "", as "#" does
         is_about_score = REASON_TITLES.fullmatch(normalized) or MAXIMUM_TITLES.fullmatch(normalized)
         if not (is_about_student or is_row_number or is_about_score):
@@ -338,7 +338,7 @@ class _Table:
         self.separator, self.header_line, self.header = _find_header(text)
         self.score_column = _score_column(self.header, assignment, column)
         self._scale = scale
-        self._student_columns = _student_columns(self.header)
+        self._student_columns = student_columns(self.header)
         titles = list(enumerate(map(title_of, self.header)))
         self._reason_column = next((index for index, title in titles if REASON_TITLES.fullmatch(title)), None)
         self._maximum_column = next((index for index, title in titles if MAXIMUM_TITLES.fullmatch(title)), None)
@@ -371,7 +371,7 @@ class _Table:
 
     def add(self, sheet: Sheet, line: int, row: list[str], students: ClassList) -> None:
         row = row + [""] * (len(self.header) - len(row))
-        cells = {kind: roster._unquoted(row[index]) for kind, index in self._student_columns.items()}
+        cells = {kind: _tables.unquoted(row[index]) for kind, index in self._student_columns.items()}
         raw = row[self.score_column]
         if "Points Possible" in row:  # Canvas's row of maximum scores
             if re.fullmatch(NUMBER, raw, re.ASCII) and _float(raw) != 100:
@@ -400,7 +400,7 @@ class _Table:
         student, is_matched_by_name = students.find(keys, name)
         if is_matched_by_name:
             sheet.by_name.append(f"{name} → {student}")
-        reason = "" if self._reason_column is None else roster._unquoted(row[self._reason_column])
+        reason = "" if self._reason_column is None else _tables.unquoted(row[self._reason_column])
         first_line = sheet.lines.setdefault(student, Line(line, student, value, reason))
         if first_line.value != value:
             message = N_("{student} has {value!r} here, but a different score on line {first}.")

@@ -4,6 +4,7 @@ from collections import defaultdict
 
 from autograder.grades._team_names import is_placeholder, natural_order, words
 from autograder.grades.enrollment import Enrollment, is_team_work
+from autograder.lms._anonymous import is_stand_in
 from autograder.lms._team_lists import listed
 from autograder.lms.people import People
 from autograder.submissions import student_ids
@@ -19,6 +20,7 @@ def describe(people: People, enrollment: Enrollment, earlier: dict[str, str]) ->
     Raises CourseError if the roster gives a new team the name of an earlier one."""
     dropped = set(map(student_ids.key, enrollment.dropped))
     active = {student for student in people.known if student_ids.key(student) not in dropped}
+    active -= {person.id for person in people.known.values() if is_stand_in(person)}
     teams = {team.name: [member for member in team.members if member in active] for team in enrollment.roster()}
     in_this_roster = {student for student, row in people.rows.items() if row.team is not None}
     team_names = sorted((name for name in teams if teams[name]), key=natural_order)
@@ -41,6 +43,35 @@ def describe(people: People, enrollment: Enrollment, earlier: dict[str, str]) ->
     if carried_over:
         lines.append(_("Kept in their teams from an earlier roster: {names}.", names=listed(carried_over)))
     return lines + _doubtful_names(teams)
+
+
+def changes(course: Course, before: Enrollment, after: Enrollment) -> list[str]:
+    """List the students whose team changes, on the roster or in an assignment that already has work."""
+    lines = []
+    if before.roster_teams and (moves := _moves(before.roster_teams, after.roster_teams)):
+        lines.append(_("Team changes: {changes}.", changes=moves))
+    for name, recorded in sorted(before.recorded.items()):
+        if recorded and recorded != after.recorded.get(name):
+            old, new = (_names_by_student(course, teams, name) for teams in (before, after))
+            # A group's first submission doesn't change anyone's team.
+            new = {student: team for student, team in new.items() if student in old or team in old.values()}
+            if moves := _moves(old, new):
+                lines.append(_("Team changes in {name}: {changes}.", name=name, changes=moves))
+    return lines
+
+
+def _names_by_student(course: Course, enrollment: Enrollment, assignment: str) -> dict[str, str]:
+    teams = enrollment.teams_for(assignment, is_team_work(course.grading, assignment))
+    return {member: team.name for team in teams for member in team.members}
+
+
+def _moves(old: dict[str, str], new: dict[str, str]) -> str:
+    moves = []
+    for student in sorted({*old, *new}):
+        old_team, new_team = (teams.get(student) or _("no team") for teams in (old, new))
+        if old_team != new_team:
+            moves.append(f"{student} ({old_team} → {new_team})")
+    return ", ".join(moves)
 
 
 def scope(course: Course, enrollment: Enrollment, assignment: str | None) -> str:

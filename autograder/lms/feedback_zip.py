@@ -1,4 +1,4 @@
-"""`faultlab export --feedback`: the zip for Moodle's "Upload multiple feedback files in a zip".
+"""`faultlab export --feedback`: the zip for Moodle's "Upload feedback files in a zip".
 
 Moodle (mod/assign/feedback/file/importziplib.php) splits a folder's name at underscores, ignores the first part, and
 reads a number and a plugin from the rest. It silently skips anything else. The number is the student's participant
@@ -8,14 +8,15 @@ number for that assignment or, for a group submission, the group's ID.
 import re
 import zipfile
 from collections import defaultdict
+from collections.abc import Container
 from pathlib import Path
-from typing import Any
 
 from autograder.grades import status
 from autograder.grades.enrollment import Enrollment
 from autograder.lms import names
+from autograder.lms._anonymous import STAND_IN
 from autograder.lms.records import Records
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import _grades, grading_state, instructor
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _
@@ -43,19 +44,24 @@ _CHECK_GROUPS = N_(
 def export_feedback(course: Course, assignment: str, path: Path | None) -> tuple[Path, list[str]]:
     """Write the zip, and return its path and notes on who's missing from it. The caller holds the grading lock."""
     course.released(assignment)
-    rows = {row["student_id"]: row for row in grading_state.rows(course) if row["assignment"] == assignment}
-    folders, no_folder_message = _folders(course, assignment, rows)
+    grades = _grades.read(course, assignment, with_practice=True).of(assignment)
+    graded = set(grading_state.graded_students(course, assignment))
+    folders, no_folder_message = _folders(course, assignment, grades)
     with_folder = {student for students in folders.values() for student in students}
     skipped = defaultdict(list)  # student IDs, by the message that says why
-    for student, row in rows.items():
-        if row["status"] == status.NOT_SUBMITTED:
+    ready = []
+    for student, grade in sorted(grades.items()):
+        if grade.notebook.status == status.NOT_SUBMITTED:
             skipped[NO_WORK].append(student)
-        elif row["status"] != status.GRADED:
+        elif not grade.is_final or student not in graded:
             skipped[UNFINISHED].append(student)
         elif student not in with_folder:
             skipped[no_folder_message].append(student)
+        else:
+            ready.append(student)
+    if any(map(STAND_IN.fullmatch, graded)):
+        skipped.pop(NO_WORK, None)  # any of them may have submitted anonymously
     # Scores and comments can change in the gradebook without leaving a trace, so every page is generated again.
-    ready = sorted(student for student in with_folder if rows[student]["status"] == status.GRADED)
     pages, notes = {}, []
     results = instructor.regenerate_feedback(course, assignment, ready) if ready else ()
     for student, result in results:
@@ -82,22 +88,22 @@ def export_feedback(course: Course, assignment: str, path: Path | None) -> tuple
     with output_path(path) as temporary, zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, page in entries.items():
             archive.write(page, name)
-    notes.append(_('On the assignment\'s page in Moodle, choose "Upload multiple feedback files in a zip".'))
+    notes.append(_('On the assignment\'s page in Moodle, choose "Upload feedback files in a zip".'))
     if no_folder_message == NO_GROUP:
         notes.append(_(_CHECK_GROUPS))
     return path, notes
 
 
-def _folders(course: Course, assignment: str, rows: dict[str, Any]) -> tuple[dict[str, list[str]], str]:
+def _folders(course: Course, assignment: str, enrolled: Container[str]) -> tuple[dict[str, list[str]], str]:
     """Return the students by folder, and the message to show about those who have no folder."""
     # In a group assignment, Moodle would take a participant number for some other group's ID.
     if teams := [team for team in Enrollment.read(course.grading).recorded.get(assignment, []) if team.moodle_id]:
-        return {_folder(t.name, t.moodle_id): [m for m in t.members if m in rows] for t in teams}, NO_GROUP
+        return {_folder(t.name, t.moodle_id): [m for m in t.members if m in enrolled] for t in teams}, NO_GROUP
     return {
         _folder(person.name or person.id, number): [person.id]
         for person in Records.read(course).people.known.values()
         for number, assignments in person.participants.items()
-        if assignment in assignments and person.id in rows
+        if assignment in assignments and person.id in enrolled
     }, NO_NUMBER
 
 

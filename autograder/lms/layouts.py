@@ -121,6 +121,8 @@ class Sorter:
             elif len(nested) == len(contents):  # a folder or an archive
                 if self._has_several_students(name, nested, parents, has_all_work=with_work == [name]):
                     yield from self._split(nested, (*parents, name))
+                elif with_work == [name] and self._names_someone_else(label, nested):
+                    yield Parcel(where, None, nested)
                 else:
                     yield Parcel(where, sender, nested)
             elif sender and contents[0].is_notebook:
@@ -131,6 +133,15 @@ class Sorter:
             if not _attach_to_sender(parcel.files[0], by_label):
                 yield parcel
         yield from by_label.values()
+
+    def _names_someone_else(self, label: str, files: list[File]) -> bool:
+        """Whether a new name's folder has several notebooks, one with another name: spring/ann.ipynb may be Ann's."""
+        labels = {self._label_on_path(file) for file in files if self.answers(file)}
+        return not self.knows(label) and len(labels) > 1 and bool(labels - {"", label})
+
+    def _label_on_path(self, file: File) -> str:
+        """Return the outermost label on a file's path, or "" if there's none."""
+        return next(filter(None, map(self.label, file.parts)), "")
 
     def _has_several_students(self, name: str, files: list[File], parents: tuple[str, ...], has_all_work: bool) -> bool:
         """Whether a folder contains students' submissions, as opposed to being one submission."""
@@ -144,8 +155,7 @@ class Sorter:
             return not parents  # only the top folder is split, so that each entry gets its own error
         if _lms_names({part for file in notebooks for part in file.parts}, self._canvas_ids):
             return True
-        # A notebook's label is the outermost one on its path, or "" if there's none.
-        notebook_labels = {next(filter(None, map(self.label, file.parts)), "") for file in notebooks}
+        notebook_labels = set(map(self._label_on_path, notebooks))
         student_labels = notebook_labels - {""}
         if not label or any(map(self.knows, student_labels)):
             return bool(student_labels)
@@ -177,7 +187,7 @@ def _from_lms(where: str, match: re.Match[str], files: list[File]) -> Parcel:
         files = [replace(file, parts=file.parts[1:] or file.parts) for file in files]
     if match.re is MOODLE:
         sender = Person(last_name=name, participants={number: []} if number else {})
-        return Parcel(where, None if name in ANONYMOUS else sender, files, from_lms=True)
+        return Parcel(where, sender, files, from_lms=True)
     canvas_user = Person(last_name=name, canvas=number) if number else None
     late, anonymous_id = bool(match["late"]), match["anonymous"] or ""
     return Parcel(where, canvas_user, files, from_lms=True, late=late, from_canvas=True, anonymous_id=anonymous_id)

@@ -11,7 +11,8 @@ from dataclasses import replace
 from autograder.grades import enrollment
 from autograder.grades._team_names import MOODLE_DEFAULT_GROUPS, team_key
 from autograder.grades.enrollment import Enrollment, Team
-from autograder.lms import _team_report, names
+from autograder.lms import _anonymous, _team_report, names
+from autograder.lms._worksheet import Worksheet
 from autograder.lms.people import People, Person, Unclear
 from autograder.submissions.student_ids import key
 from autograder.workflow import _regrouping, _team_extensions
@@ -23,7 +24,7 @@ from faultlab.i18n import N_, _
 class Membership:
     """Applies teams and drops to one import. It appends to `notes`, and collects dropped students in `skipped`."""
 
-    def __init__(self, course: Course, people: People, notes: list[str]) -> None:
+    def __init__(self, course: Course, people: People, notes: list[str], worksheet: Worksheet | None = None) -> None:
         self.course, self.people, self.notes = course, people, notes
         self.enrollment = Enrollment.read(course.grading)
         self.dropped = enrollment.dropped(course.grading)
@@ -39,6 +40,22 @@ class Membership:
         self._teams_by_name: dict[str, list[Team]] = defaultdict(list)  # the roster's, by `_name_key`
         for team in self.enrollment.roster():
             self._teams_by_name[_name_key(team.name)].append(team)
+        self._ungrouped: list[str] = []  # the students who share the submission of Moodle's default group
+        if worksheet:
+            self._add_worksheet_groups(worksheet)
+
+    def _add_worksheet_groups(self, worksheet: Worksheet) -> None:
+        owners = _anonymous.owners(self.people)
+        members = defaultdict(list)
+        for row in worksheet.participants:
+            if row.number in owners and row.cells.get("group"):
+                members[row.cells["group"]].append(owners[row.number])
+        for name in MOODLE_DEFAULT_GROUPS:
+            self._ungrouped += members.pop(name, [])
+        if worksheet.is_anonymous:  # stand-ins belong to one assignment, so they stay out of the roster's teams
+            self._teams_by_name.clear()
+            for name, students in members.items():
+                self._teams_by_name[_name_key(name)].append(Team(name, sorted(students)))
 
     def _with_known_spellings(self) -> dict[str, str]:
         """Return the roster's team for each student, spelled as the course already spells it."""
@@ -103,7 +120,8 @@ class Membership:
     def missing(self) -> list[str]:
         """Return the enrolled students that the roster doesn't list."""
         accounted_for = self.dropped | set(map(key, self.people.rows))
-        return [student for student in self.people.known if key(student) not in accounted_for]
+        students = [person.id for person in self.people.known.values() if not _anonymous.is_stand_in(person)]
+        return [student for student in students if key(student) not in accounted_for]
 
     def enrolled(self, students: list[str]) -> list[str]:
         self.skipped.update(student for student in students if key(student) in self.dropped)
@@ -112,6 +130,8 @@ class Membership:
     def authors(self, sender: Person, assignments: Collection[str], only_known: bool) -> list[str]:
         """Return the students who get credit for the sender's work. Raises Unclear if that can't be determined."""
         if sender.name in MOODLE_DEFAULT_GROUPS:
+            if len(self._ungrouped) == 1:
+                return self._ungrouped
             text = N_(
                 "In Moodle, all students without a group share this submission. Find out who wrote it, and import it "
                 "separately with --student."

@@ -3,7 +3,7 @@
 1. A notebook's cells identify its assignment. It's renamed to match the released notebook.
 2. Among several versions, prefer one with answers, then one with the expected name. Anything else is ambiguous.
 3. Supporting files keep their paths relative to the notebook.
-4. Only a `timestamp.txt` in a plain folder sets the submission time. One in an archive or an LMS download could have
+4. A `timestamp.txt` sets the submission time only in a plain folder. One in an archive or an LMS download could have
    been written by the student, and modification times only show when the files were copied.
 """
 

@@ -217,6 +217,10 @@ class People:
         candidates = exact
         if not exact:
             similar = {student for student in self._by_similar_name(sender) if self.known[student].listed}
+            if sender.participants or sender.canvas:
+                # An LMS writes only names, so a word that the roster lacks may mean a different person.
+                words = set(names.words(sender.name))
+                similar = {student for student in similar if words <= set(names.words(self.known[student].name))}
             candidates = self._compatible(sender, similar)
         if sender.canvas and not candidates:
             return None

@@ -27,6 +27,10 @@ class Records:
     imported: dict[str, list[str]] = field(default_factory=dict)
     # Same keys: the versions that an import was about to place, each with the submission's `state_of` at the time.
     pending: dict[str, dict[str, str]] = field(default_factory=dict)
+    # Same keys: the digests of undated work that rivaled a teammate's, and whether the instructor has chosen since.
+    _contested: dict[str, dict[str, bool]] = field(default_factory=dict)
+    _unconfirmed: list[Person] = field(default_factory=list)  # people who are only on Moodle's participant list
+    _held: dict[str, str] = field(default_factory=dict)  # same keys: the digest of work that still awaits an answer
 
     @classmethod
     def read(cls, course: Course) -> "Records":
@@ -35,7 +39,9 @@ class Records:
             data = json.loads(path.read_bytes())
             people = People((Person(**fields) for fields in data["people"]), data["shared"])
             pending = {key: dict(versions) for key, versions in data.get("pending", {}).items()}
-            return cls(people, dict(data["imported"]), pending)
+            contested = {key: dict(digests) for key, digests in data.get("contested", {}).items()}
+            unconfirmed = [Person(**fields) for fields in data.get("unconfirmed", [])]
+            return cls(people, dict(data["imported"]), pending, contested, unconfirmed, dict(data.get("held", {})))
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -47,6 +53,8 @@ class Records:
             del person["team"]
         data: dict[str, object] = {"people": people, "shared": sorted(self.people.shared), "imported": self.imported}
         data["pending"] = {key: versions for key, versions in self.pending.items() if versions}
+        data |= {"contested": self._contested, "held": self._held}
+        data["unconfirmed"] = [asdict(person) for person in self._unconfirmed]
         with atomic_path(course.grading / FILE) as temporary:
             with temporary.open("w", encoding="utf-8", errors="backslashreplace") as file:
                 json.dump(data, file, ensure_ascii=False, indent=1)

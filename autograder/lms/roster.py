@@ -7,27 +7,22 @@
 4. A row can also list a whole team, in columns such as Member 1 or in one cell. `_team_lists` decides on the teams.
 """
 
-import csv
-import io
 import re
-from collections.abc import Callable, Iterator
-from contextlib import suppress
 from difflib import get_close_matches
-from itertools import islice
 from pathlib import Path
-from typing import NamedTuple
 
-from autograder.lms import _canvas_rows, _team_columns, _team_lists
+from autograder.lms import _admission, _canvas_rows, _tables, _team_columns, _team_lists
+from autograder.lms._admission import Roster
 from autograder.lms._member_cells import ADDRESS, field_of, is_absent, split_members
 from autograder.lms._team_columns import ANYONE, Columns, title_of
 from autograder.lms._team_lists import Entry
 from autograder.lms.people import KEYS, VALUE_CHARS_MAX, Person
-from autograder.lms.text import encoding_of, tidy
+from autograder.lms.text import tidy
 from autograder.workflow.course import CourseError
 from faultlab.i18n import N_, _
 
-BYTES_MAX = 20_000_000
-HEADER_ROWS_MAX = 30
+BYTES_MAX = _tables.BYTES_MAX
+HEADER_ROWS_MAX = _tables.HEADER_ROWS_MAX
 # The column titles for each field, normalized with `title_of`.
 TITLES = {
     "first_name": "firstname first givenname forename имя имяотчество",
@@ -63,69 +58,50 @@ CANVAS_OWN = _canvas_rows.MARKS
 # A row that isn't a student: a divider, a comment, or a total.
 NOBODY = re.compile(r"\W*|#(?![\dNН]).*|(total|итого|всего)[\W\d]*", re.IGNORECASE)
 DESTROYED = re.compile(r"^\d([.,]\d+)?E\+\d+$|\?\?|\ufffd", re.IGNORECASE)  # a corrupted value (rule 2)
-_WORKBOOK_SIGNATURES = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # .xlsx (or any zip) and .xls
 _NO_STUDENTS = N_("The roster has no students. Add one row per student below the header.")
-
-
-class _Row(NamedTuple):
-    separator: str
-    line: int
-    cells: list[str]
 
 
 def read_roster(path: Path) -> list[Person]:
     """Return the students in a file. Raises CourseError with the file, the line, and the cause."""
-    return _read_with_notes(path)[0]
+    return _read(path).people
 
 
-def _read_with_notes(path: Path) -> tuple[list[Person], list[str]]:
-    """Return the students in a file, and notes for the instructor on how it was interpreted."""
-    with path.open("rb") as file:
-        data = file.read(BYTES_MAX + 1)
-    try:
-        return _parse_with_notes(data)
-    except CourseError as error:
-        raise CourseError(f"{path}: {error}") from error
+def _read(path: Path) -> Roster:
+    with _tables.errors_in(path):
+        return _parse_text(_tables.read_text(path))
 
 
 def parse(data: bytes) -> list[Person]:
-    return _parse_with_notes(data)[0]
+    return _parse_text(_tables.decode(data)).people
 
 
-def _parse_with_notes(data: bytes) -> tuple[list[Person], list[str]]:
-    if len(data) > BYTES_MAX:
-        message = N_("The roster exceeds the {mb} MB limit. Check that this is the right file.")
-        raise CourseError(_(message, mb=BYTES_MAX // 1_000_000))
-    if data.startswith(_WORKBOOK_SIGNATURES):
-        raise CourseError(_("The roster is an Excel workbook or an archive. Save it as CSV UTF-8 and import again."))
-    text = data.decode(encoding_of(data), "replace")
+def _parse_text(text: str) -> Roster:
     if not text.strip():
         raise CourseError(_(_NO_STUDENTS))
     separator, header_line, header = _find_header(text)
     layout = _layout(header)
     has_teams = len(layout) > 1 or bool(_team_columns.team_columns(header))
     entries = []
-    for line, raw in _rows(text, separator, clean=str):
+    for line, raw in _tables.rows(text, separator, clean=str):
         row = [tidy(cell) for cell in raw]
         if line <= header_line or row == header or NOBODY.fullmatch("".join(row)) or _canvas_rows.is_added(row):
             continue
         if layout == [{ANYONE: len(header) - 1}]:  # the members are last, so they need no quotes
             raw[len(header) - 1 :] = [separator.replace("\t", ";").join(raw[len(header) - 1 :])]
         elif any(row[len(header) :]):
-            message = N_(
-                "Line {line} has more columns than the header. Put quotes around any value that contains {sign!r}."
-            )
-            raise CourseError(_(message, line=line, sign=separator))
+            raise CourseError(_(_tables.TOO_WIDE, line=line, sign=separator))
         padding = [""] * (len(header) - len(row))
         for columns in layout:
             students = _people_in(raw + padding, header, columns, line, has_teams)
             entries += [Entry(line, person, row + padding) for person in students]
+    entries, skipped = _admission.active_students(header, entries)
     people = _merge_duplicates(entries)
     if not people:
         raise CourseError(_(_NO_STUDENTS))
     used = {index for columns in layout for index in columns.values()}
+    used.update(_admission.standing_columns(header))
     notes = _team_lists.assign_teams(header, entries, is_row_per_team=len(layout) > 1)
-    return people, notes + _ignored_columns(header, used, people)
+    return Roster(people, skipped + notes + _ignored_columns(header, used, people), header, entries)
 
 
 def _people_in(row: list[str], header: list[str], columns: Columns, line: int, has_teams: bool) -> list[Person]:
@@ -188,32 +164,10 @@ def _ignored_columns(header: list[str], used: set[int], people: list[Person]) ->
     return [_("Ignored columns: {names}.", names=_team_lists.listed(ignored))] if ignored else []
 
 
-def _rows(text: str, separator: str, clean: Callable[[str], str] = tidy) -> Iterator[tuple[int, list[str]]]:
-    """Yield each row with the number of its first line."""
-    # Strict mode catches an unmatched quote, but it also rejects a space after a closing quote, so remove those.
-    text = re.sub(rf'" +(?=[{separator}\r\n]|$)', '"', text.rstrip("\x1a"))  # \x1a ends a file from MS-DOS
-    reader = csv.reader(io.StringIO(text, newline=None), delimiter=separator, skipinitialspace=True, strict=True)
-    line = 1
-    try:
-        for row in reader:
-            yield line, [clean(cell) for cell in row]
-            line = reader.line_num + 1
-    except csv.Error as error:
-        raise CourseError(_("Line {line} isn't valid CSV. Check for unmatched quotes.", line=line)) from error
-
-
-def _leading_rows(text: str) -> Iterator[_Row]:
-    """Yield the rows that could be the header, split at each possible separator, the most frequent one first."""
-    for separator in sorted(",;\t|", key=text.count, reverse=True):
-        with suppress(CourseError):
-            for line, cells in islice(_rows(text, separator), HEADER_ROWS_MAX):
-                yield _Row(separator, line, cells)
-
-
-def _find_header(text: str) -> _Row:
-    candidates: list[tuple[int, _Row]] = []  # each with its number of known columns
+def _find_header(text: str) -> _tables.Row:
+    candidates: list[tuple[int, _tables.Row]] = []  # each with its number of known columns
     rejected = []  # the other rows' cells, for the error message
-    for row in _leading_rows(text):
+    for row in _tables.leading_rows(text):
         layout = _layout(row.cells)
         # Below a header, student1 and student2 are usernames.
         if len(layout) > 1 and any(known > 1 and above.line < row.line for known, above in candidates):
@@ -276,15 +230,10 @@ def _person(cells: dict[str, str], line: int) -> Person:
     return person
 
 
-def _unquoted(cell: str) -> str:
-    """Undo the two ways to mark a value as text in a spreadsheet: ="007" and '007."""
-    return re.sub(r"""^="(.*)"$|^'(?=[\d=+@-])""", r"\1", cell)
-
-
 def _parse_value(field: str, cell: str, line: int) -> str:
     if field == "section":
         return cell
-    value = _unquoted(cell)
+    value = _tables.unquoted(cell)
     if DESTROYED.search(value):
         message = N_(
             "Line {line}: the value {value} was corrupted when the file was saved. Format the column as text, "

@@ -92,6 +92,21 @@ def grant(course: Course, assignment: str, students: Sequence[str], span: Span) 
     return sorted(teammates)
 
 
+def own(course: Course, assignment: str) -> dict[str, Span]:
+    """Return the extensions that students were granted themselves, rather than through a team."""
+    _due, grants = _due_and_grants(course, assignment)
+    return {student: grant.own for student, grant in grants.items() if grant.own != NO_EXTENSION}
+
+
+def grant_own(course: Course, assignment: str, spans: dict[str, Span]) -> None:
+    """Grant several extensions at once. Unlike with `grant`, a teammate's longer one still wins."""
+    _due, grants = _due_and_grants(course, assignment)
+    for student, span in spans.items():
+        grants[student] = _Grant(own=span, applied=grants[student].applied)
+    _write(course, assignment, grants)
+    share(course, assignment)
+
+
 def share(course: Course, assignment: str) -> list[str]:
     """Give everyone the extension of their current team. Returns notes for the instructor."""
     teams = _regrouping.current_teams(course, assignment)

@@ -46,7 +46,7 @@ def collect(course: Course, assignment: str) -> Collected:
         step = run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
         version_notes = dict(getattr(step, "told", {}))
         renamed.notes += getattr(step, "notes", ())
-    renamed.notes += teams.share(course, assignment)
+    renamed.notes += teams.share(course, assignment, renamed.blocked)
     dropped = enrollment.dropped(course.grading)
     students = files.students(submitted, assignment)
     students = [name for name in students if name not in renamed.blocked and student_ids.key(name) not in dropped]

@@ -13,7 +13,7 @@ from autograder.grades.enrollment import Enrollment, Team
 from autograder.submissions import _provenance, files, swapping, timestamps, versions
 from autograder.submissions._provenance import Origin
 from autograder.submissions.student_ids import key
-from autograder.workflow import _regrouping, _team_scores
+from autograder.workflow import _regrouping, _team_choice, _team_scores
 from autograder.workflow._team_feedback import can_deliver as can_deliver
 from autograder.workflow._team_feedback import deliver as deliver
 from autograder.workflow._team_feedback import fetch_feedback as fetch_feedback
@@ -33,18 +33,25 @@ class _Work(NamedTuple):
     timestamp: str
 
 
-def share(course: Course, assignment: str) -> list[str]:
-    """Copy each team's latest work and its extension to its members. Returns notes for the instructor."""
+class _Undecided(Exception):
+    """Only the instructor can say which of a team's submissions counts."""
+
+
+def share(course: Course, assignment: str, blocked: dict[str, str] | None = None) -> list[str]:
+    """Copy each team's latest work and its extension to its members. Returns notes for the instructor.
+
+    If it's unclear which work is the latest, each member is added to `blocked` with the reason."""
     from autograder.workflow import _team_extensions
 
     notes = _regrouping.settle(course, assignment)
     if notes and (course.exchange / "inbound").is_dir():
         # A former team's copy may have kept the student's own work from being collected.
         run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
-    return notes + _share_work(course, assignment) + _team_extensions.share(course, assignment)
+    notes += _share_work(course, assignment, {} if blocked is None else blocked)
+    return notes + _team_extensions.share(course, assignment)
 
 
-def _share_work(course: Course, assignment: str) -> list[str]:
+def _share_work(course: Course, assignment: str, blocked: dict[str, str]) -> list[str]:
     """Share the work within each team, and record the teams that have any, so later rosters don't change them."""
     roster = Enrollment.read(course.grading)
     is_team_work = course.syllabus.has_teams(assignment)
@@ -79,7 +86,11 @@ def _share_work(course: Course, assignment: str) -> list[str]:
                     "`faultlab import --roster FILE --assignment {name}` with your team list, and grade again."
                 )
                 notes.append(_(text, names=", ".join(team.members), team=team.name, name=assignment))
-            notes += _share_within(course, assignment, team, dropped, authors, sent)
+            try:
+                notes += _share_within(course, assignment, team, dropped, authors, sent)
+            except _Undecided as reason:
+                blocked |= {member: str(reason) for member in team.members if key(member) not in dropped}
+                continue
         if team not in recorded:
             recorded.append(team)
     roster.write(course.grading)
@@ -133,7 +144,15 @@ def _share_within(
         eligible = _starting_work(eligible, superseded)
     # A correction, or a return to earlier work, counts even though its timestamp isn't the latest.
     changed = [work for work in eligible if work.state != team.shared.get(work.member)]
-    source = _latest_work(changed or eligible)
+    chosen = [work for work in eligible if _team_choice.is_chosen(work.folder)]
+    candidates = chosen or changed or eligible
+    if not _team_choice.has_clear_latest((work.fingerprint, work.timestamp) for work in candidates):
+        text = N_(
+            "{team}: {names} submitted different work, and its times don't show which is the latest. Import the times "
+            "with --times, or choose whose counts by importing it with --student."
+        )
+        raise _Undecided(_(text, team=team.name, names=", ".join(work.member for work in candidates)))
+    source = _latest_work(candidates)
     receivers = {work.member: work for work in enrolled_work if work.state != source.state}
 
     notes = []
@@ -154,6 +173,7 @@ def _share_within(
         if kept and not (is_same_work and work in eligible):
             notes.append(_("{student}: the earlier work was moved to {path}.", student=member, path=course.shown(kept)))
     team.shared = {work.member: work.state for work in all_work} | dict.fromkeys(receivers, source.state)
+    _team_choice.forget(work.folder for work in chosen)
     return notes
 
 
@@ -173,11 +193,10 @@ def _starting_work(eligible: list[_Work], superseded: set[str]) -> list[_Work]:
 def _latest_work(candidates: list[_Work]) -> _Work:
     """Return the earliest copy of the latest work. Unchanged work keeps its timestamp, whoever submits it again."""
 
-    def submitted_at(work: _Work) -> tuple[float, float]:
-        modified_s = timestamps.handed_in_s(work.folder)  # breaks ties, and stands in for a missing timestamp
-        if not work.timestamp:
-            return modified_s, modified_s
-        return timestamps.time_in(work.timestamp).replace(tzinfo=datetime.UTC).timestamp(), modified_s
+    def submitted_at(work: _Work) -> tuple[datetime.datetime, float]:
+        # Undated work competes only with the same work, whose time it mustn't erase.
+        time = timestamps.time_in(work.timestamp) if work.timestamp else datetime.datetime.max
+        return time, timestamps.handed_in_s(work.folder)
 
-    latest = max(candidates, key=submitted_at)
+    latest = max(candidates, key=lambda work: work.timestamp)
     return min((work for work in candidates if work.fingerprint == latest.fingerprint), key=submitted_at)

@@ -127,7 +127,7 @@ def test_modules_and_scratch_go_along_and_the_blank_notebook_does_not_count(tiny
     blank = json.dumps(tiny.assignment()).encode()
     for name, data in {**beside, "counter.ipynb": blank, "mine.ipynb": A}.items():
         written(f"ann/{name}", data)
-    faultlab("import", "ann")
+    faultlab("import", "ann", "--student", "ann")
     expected = {**beside, "counter.ipynb": A, "other-counter.ipynb": blank}
     assert placed() == {f"ann/counter/{name}": data for name, data in expected.items()}
 
@@ -160,7 +160,7 @@ def test_a_correction_keeps_what_it_replaces_and_outlasts_the_next_download():
     take(download)
     assert "0 new, 0 replaced, 1 unchanged" in take(download)
     faultlab("import", written("ann.ipynb", B))
-    assert "updated since you first imported these files" in take(download)
+    assert "newer work has replaced these files" in take(download)
     assert (list(placed().values()), list(placed("replaced").values())) == ([B], [A])
     take(download, "--student", "ann")
     assert (list(placed().values()), sorted(placed("replaced").values())) == ([A], [A, B])
@@ -231,7 +231,7 @@ def test_what_is_not_placed_has_a_line_with_its_cause_and_costs_nobody_else():
         "unsupported archive format": (moodle("E", 5, "w.rar"), "Rar!"),
         "an assignment notebook: w.pdf": (moodle("F", 6, "w.pdf"), "x"),
         "is for 3.9-queue": (moodle("G", 7), answer(cell="queue")),
-        "Can't identify the student": ("LATE_anon_x7Yz2_901_x.ipynb", A),
+        "doesn't identify the student": ("LATE_anon_x7Yz2_901_x.ipynb", A),
         "too long": (moodle("H", 8, "w.zip"), zipped({"x.ipynb": A, "x" * 300: "x"})),
     }
     lines = take({moodle("Ann", 1): A, **dict(bad.values())}, "--assignment", "counter", status=1).splitlines()

@@ -48,7 +48,8 @@ SPELLINGS = [
 
 def read(text):
     """The members of each team, and the notes."""
-    people, notes = roster._parse_with_notes(text.encode())
+    parsed = roster._parse_text(text)
+    people, notes = parsed.people, parsed.notes
     teams = defaultdict(list)
     for person in people:
         if person.team:

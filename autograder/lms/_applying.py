@@ -1,0 +1,88 @@
+"""Carries out a planned import.
+
+The students and the plan are saved before any work is placed. So after a crash, the next import assigns the same IDs
+and can tell which submissions have been corrected since.
+"""
+
+from collections import defaultdict
+
+from autograder.lms import records
+from autograder.lms._planning import Planner
+from autograder.lms._review import Arrival, Review, file_problem
+from autograder.lms.placing import place, state_of, version_of
+from autograder.workflow import _reassigning, _team_choice, _team_extensions, deadlines
+
+
+def apply(plan: Planner) -> None:
+    course, saved = plan.course, plan.saved
+    plan.written_times.save()
+    for review in plan.reviews:
+        _record_pending(review)
+    saved.write(course)  # just once, because saving after each student would take quadratic time
+    records.enter(course, plan.people, plan.in_gradebook)
+    if plan.timing.worksheet:
+        plan.timing.worksheet.save(course, plan.timing.assignment)
+    try:
+        _save_people(plan)
+        for review, changes in zip(plan.reviews, plan.time_changes, strict=True):
+            changes.save_times()
+            for arrival in _accepted(review):
+                _place(review, arrival)
+    finally:
+        saved.write(course)
+    for changes in plan.time_changes:
+        plan.report.told += changes.update_gradebook()
+
+
+def _accepted(review: Review) -> list[Arrival]:
+    return [arrival for arrival in review.arrivals.values() if not (arrival.held or arrival.is_passed_over)]
+
+
+def _record_pending(review: Review) -> None:
+    for arrival in _accepted(review):
+        if review.force:
+            # The instructor's choice overrides whatever an interrupted import was about to place.
+            review.saved.resolve_pending(arrival.key, None)
+        try:
+            version = version_of(arrival.work)
+        except OSError as error:
+            arrival.held = file_problem(error)
+            continue
+        owner = review.former_ids.get(arrival.student, arrival.student)
+        state = state_of(review.submitted / owner / review.assignment)
+        review.saved.pending.setdefault(arrival.key, {})[version] = state
+
+
+def _save_people(plan: Planner) -> None:
+    """Save the teams, and replace the revealed stand-ins. They go last, so that an interrupted move is resumed."""
+    new_ids: dict[str, dict[str, str]] = defaultdict(dict)  # by assignment, then by stand-in
+    for reveal in plan.revealed:
+        for assignment in reveal.assignments:
+            new_ids[assignment][reveal.stand_in] = reveal.student
+    for assignment, students in new_ids.items():
+        _reassigning.reassign(plan.course, assignment, students)
+    plan.membership.save()
+    for assignment, students in new_ids.items():
+        _team_extensions.share(plan.course, assignment)
+        deadlines.bring_up_to_date(plan.course, assignment, students.values())
+    _reassigning.remove_students(plan.course, [reveal.stand_in for reveal in plan.revealed])
+    for reveal in plan.revealed:
+        del plan.people.known[reveal.stand_in]
+
+
+def _place(review: Review, arrival: Arrival) -> None:
+    saved, key = review.saved, arrival.key
+    target = review.submitted / key
+    before = saved.imported.setdefault(key, [])  # `place` appends this version
+    try:
+        arrival.outcome = place(arrival.work, target, review.scratch, before, review.force, arrival.group)
+    except OSError as error:
+        arrival.held = file_problem(error)
+        del saved.pending[key]
+        return
+    saved.pending[key] = {version: state for version, state in saved.pending[key].items() if version not in before}
+    team = review.team_of.get(arrival.student)
+    if team and (arrival.is_placed or arrival.is_chosen):
+        _team_choice.forget(review.submitted / member / review.assignment for member in team.members)
+    if arrival.is_chosen:
+        _team_choice.choose(target)

@@ -1,0 +1,225 @@
+"""Plans an import in memory: who's in the class, whose work each file is, and what happens to it."""
+
+import contextlib
+import copy
+from collections import defaultdict
+from collections.abc import Collection
+from dataclasses import replace
+from pathlib import Path
+
+from autograder.grades.enrollment import Enrollment
+from autograder.lms import _admission, _anonymous, _tables, _team_report, _timing, records
+from autograder.lms._import_times import ImportTimes, Plan
+from autograder.lms._report import DROPPED, NAMES_MAX, NOT_LISTED, Report
+from autograder.lms._review import Review
+from autograder.lms._time_changes import TimeChanges
+from autograder.lms.archives import File
+from autograder.lms.layouts import Parcel, Sorter
+from autograder.lms.membership import Membership
+from autograder.lms.notebooks import Reader
+from autograder.lms.people import VALUE_CHARS_MAX, Person, Unclear
+from autograder.lms.records import Records
+from autograder.lms.roster import _read as read_roster
+from autograder.submissions.swapping import state_of
+from autograder.workflow._schedule import Schedule
+from autograder.workflow.course import _INVALID_ID, NAME, Course, CourseError
+from faultlab.i18n import N_, _, ngettext
+
+NO_SENDER = N_("Can't identify the student from the file name. Import this submission separately with --student.")
+CANVAS_ANONYMOUS = N_(
+    "Canvas's anonymous download doesn't identify the student. Turn off anonymous grading and download it again, or "
+    "import this submission separately with --student."
+)
+
+
+class Planner:
+    def __init__(
+        self, course: Course, request: _timing.Request, roster: Path | None, scratch: Path, report: Report
+    ) -> None:
+        self.course, self.scratch, self.report, self._request = course, scratch, report, request
+        self.submitted = course.grading / "submitted"
+        self.saved = Records.read(course)
+        for key in self.saved.pending:
+            self.saved.resolve_pending(key, state_of(self.submitted / key))
+        self.in_gradebook = records.students(course)
+        self.people = self.saved.people = records.everybody(self.saved.people, self.in_gradebook, self.submitted)
+        self.written_times = ImportTimes(course, scratch)
+        self.timing = _timing.Timing()
+        self.revealed: list[_anonymous.Reveal] = []
+        self.reviews: list[Review] = []
+        self.time_changes: list[TimeChanges] = []
+        self._enrolled = copy.deepcopy(self.people.known)
+        self._teams_before = Enrollment.read(course.grading)
+        self._has_unconfirmed = False
+
+        sheet = request.worksheet
+        if sheet and sheet.is_anonymous:
+            _anonymous.enroll(self.people, (row.number for row in sheet.participants if row.has_work))
+            roster = None if roster == sheet.path else roster
+        if roster:
+            self._enroll(roster)
+        self.membership = Membership(course, self.people, report.told, sheet)
+        self._reveal()
+        if roster:
+            self.membership.apply_roster(request.assignment, numbers=not (request.source or sheet))
+            if not request.assignment:  # a list for one assignment doesn't have to cover the whole class
+                report.name(NOT_LISTED, self.membership.missing(), NAMES_MAX)
+
+    def _enroll(self, path: Path) -> None:
+        roster = read_roster(path)
+        unconfirmed = _admission.take_unconfirmed(roster, self.people)
+        others = [person for person in self.saved._unconfirmed if person not in unconfirmed]
+        self.saved._unconfirmed, self._has_unconfirmed = others + unconfirmed, bool(unconfirmed)
+        _admission.protect_teams(roster, self._teams_before.roster_teams.values())
+        self.report.left += [f"{path}: {line}" for line in self.people.enrol(roster.people)]
+        with _tables.errors_in(path):
+            _admission.reject_unknown_members(roster, self.people, self._enrolled)
+        if count := len(roster.people):
+            summary = ngettext("Found {n} student on the roster.", "Found {n} students on the roster.", count)
+            self.report.told += [summary, *roster.notes]
+
+    def _reveal(self) -> None:
+        revealed = _anonymous.reveals(self.course, self.people, self.revealed)
+        for teams in (self._teams_before, self.membership.enrollment):
+            _anonymous.rename(revealed, teams, self.saved)
+        self.revealed += revealed
+
+    def add_work(self, files: list[File], student: str | None) -> None:
+        """Finish the plan. With `student`, the files replace whatever that student has."""
+        people, force = self.people, student is not None
+        reader = Reader(self.course)
+        canvas_ids = {person.canvas for person in people.known.values()}
+        parcels = Sorter(self.course.assignments(), people.knows, reader.answers, canvas_ids).parcels(files)
+        senders = [Person(last_name=student)] if student else [parcel.sender for parcel in parcels if parcel.sender]
+        self._meet(parcels)
+        self.saved._unconfirmed = _admission.confirm(self.saved._unconfirmed, senders, people)
+        if student is not None and files:
+            student = people.spelling(student)
+            parcels = [self._parcel_of(student, parcels, files)]
+        plan = self._claims([self.written_times.in_utc(parcel) for parcel in parcels], reader, student)
+        self._reveal()
+        self.report.told += self.written_times.keep_recorded(plan, self.saved.imported, force)
+        self.timing = _timing.read(self.course, self._request, people, self.membership.enrollment, plan)
+        if self.timing.worksheet:
+            owners = _anonymous.owners(people)
+            for number in owners.keys() & {row.number for row in self.timing.worksheet.participants}:
+                people.assign(owners[number], Person(participants={number: []}), [self.timing.assignment])
+        self._report_people()
+        self.report.told += self.timing.notes
+        for assignment in sorted({self.timing.assignment, *(name for _student, name in plan)} - {""}):
+            self._review(assignment, plan, force)
+
+    def _meet(self, parcels: list[Parcel]) -> None:
+        downloads = defaultdict(list)  # senders by folder; within one download, equal names are different people
+        for parcel in parcels:
+            if parcel.from_lms and parcel.sender:
+                downloads[parcel.where.rpartition("/")[0]].append(parcel.sender)
+        for senders in downloads.values():
+            self.people.meet(senders)
+
+    def _parcel_of(self, student: str, parcels: list[Parcel], files: list[File]) -> Parcel:
+        """Return the student's part of a class's download, or else all the files as one submission."""
+        if student not in self.people.known and not (NAME.fullmatch(student) and len(student) <= VALUE_CHARS_MAX):
+            raise CourseError(_(_INVALID_ID, name=student))
+        from_lms = [parcel for parcel in parcels if parcel.from_lms]
+        if len(from_lms) == 1:
+            return replace(from_lms[0], files=[file for parcel in parcels for file in parcel.files])
+        if not from_lms:
+            nested = [replace(file, parts=file.parts[1:] or file.parts) for file in files]
+            return Parcel(files[0].parts[0], None, nested)
+        trial = copy.deepcopy(self.people)  # identifying a sender also records the match
+        own = []
+        for parcel in from_lms:
+            with contextlib.suppress(Unclear):
+                if parcel.sender and trial.identify(parcel.sender, (), only_known=True).id == student:
+                    own.append(parcel)
+        if len(own) != 1:
+            text = N_(
+                "This download contains submissions from several students. Remove --student, or import just that "
+                "student's files."
+            )
+            raise CourseError(_(text))
+        return own[0]
+
+    def _claims(self, parcels: list[Parcel], reader: Reader, student: str | None) -> Plan:
+        """Return the parcels that claim each (student, assignment). Those that can't be imported are reported."""
+        wanted = self._request.assignment
+        has_roster = bool(self.saved._unconfirmed) or any(person.listed for person in self.people.known.values())
+        owners = _anonymous.owners(self.people)
+        plan: Plan = defaultdict(list)
+        for parcel in parcels:
+            try:
+                works = {work.assignment: work for work in reader.works(parcel)}
+                for other in sorted(works):
+                    if wanted and other != wanted:
+                        text = N_("This submission is for {other}, not {name}. To import it, omit --assignment.")
+                        self.report.leave(parcel, _(text, other=other, name=wanted))
+                        del works[other]
+                if not works:
+                    continue
+                if student:
+                    authors = [self.people.assign(student, parcel.sender or Person(), works).id]
+                else:
+                    authors = self._authors(parcel, works, has_roster, owners)
+            except CourseError as error:
+                self.report.leave(parcel, error)
+                continue
+            for author in self.membership.enrolled(authors):
+                for name, work in works.items():
+                    plan[author, name].append((parcel, work))
+        return plan
+
+    def _authors(
+        self, parcel: Parcel, assignments: Collection[str], has_roster: bool, owners: dict[str, str]
+    ) -> list[str]:
+        if parcel.sender is None:
+            raise Unclear(_(CANVAS_ANONYMOUS if parcel.anonymous_id else NO_SENDER))
+        if not _anonymous.is_anonymous(parcel.sender):
+            return self.membership.authors(parcel.sender, assignments, only_known=has_roster)
+        (number,) = parcel.sender.participants
+        stand_in = _anonymous.new_stand_in(number)
+        return [self.people.assign(owners.get(number, stand_in.id), stand_in, assignments).id]
+
+    def _report_people(self) -> None:
+        report, people = self.report, self.people
+        report.told += _team_report.changes(self.course, self._teams_before, self.membership.enrollment)
+        report.name(DROPPED, self.membership.skipped, NAMES_MAX)
+        added = people.known.keys() - self._enrolled.keys()
+        report.name(N_("Added students: {names}."), added, NAMES_MAX)
+        if any(_anonymous.is_stand_in(people.known[student]) for student in added):
+            report.told.append(_(_anonymous.HOW_TO_REVEAL))
+        if self._has_unconfirmed and self.saved._unconfirmed:
+            report.told.append(_admission.unconfirmed_note(self.saved._unconfirmed))
+        moves = (f"{reveal.stand_in} → {reveal.student}" for reveal in self.revealed)
+        report.name(N_("Moved the anonymous work and its grades: {names}."), moves)
+        report.name(
+            N_("Matched by name only: {names}. Check that these are the right students."), people.by_name, NAMES_MAX
+        )
+        report.told += people.told
+
+    def _review(self, assignment: str, plan: Plan, force: bool) -> None:
+        schedule = Schedule(self.course, assignment)
+        former_ids = {reveal.student: reveal.stand_in for reveal in self.revealed if assignment in reveal.assignments}
+        for student, stand_in in former_ids.items():
+            if deadline := schedule.extended.pop(stand_in, None):
+                schedule.extended[student] = max(deadline, schedule.extended.get(student, deadline))
+        teams = self.membership.enrollment.teams_for(assignment, self.course.syllabus.has_teams(assignment))
+        timing = self.timing if self.timing.assignment == assignment else _timing.Timing()
+        review = Review(
+            assignment, self.submitted, self.scratch, self.saved, schedule, timing, teams, former_ids, force
+        )
+        for (student, name), claims in plan.items():
+            if name != assignment:
+                continue
+            if len(claims) == 1:
+                review.add(student, *claims[0], group=self.membership._groups.get((student, name), ""))
+                continue
+            timing.dates.pop(student, None)
+            text = N_("More than one submission matches {student}. Import each one separately with --student.")
+            for parcel, _work in claims:
+                self.report.leave(parcel, _(text, student=student))
+        review.decide()
+        changes = TimeChanges(self.course, review)
+        self.report.told += changes.lines()
+        self.reviews.append(review)
+        self.time_changes.append(changes)

@@ -1,0 +1,40 @@
+"""Repeats an import's open questions when grading or exporting, because the grades look final without them."""
+
+from collections import defaultdict
+
+from autograder.grades import enrollment
+from autograder.lms._team_lists import listed
+from autograder.lms.records import Records
+from autograder.submissions.files import TIMESTAMP
+from autograder.submissions.student_ids import key
+from autograder.workflow.course import Course
+from faultlab.i18n import N_, _
+
+HELD = N_(
+    "The latest work from {names} for {name} couldn't be imported, so it isn't counted. Import it again to see why."
+)
+UNDATED = N_(
+    "{name} has a late policy, but the work of {names} has no submission time, so it counts as on time. Import the "
+    "times with --times FILE, or with Moodle's grading worksheet as --roster."
+)
+
+
+def lines(course: Course, assignment: str | None) -> list[str]:
+    saved, syllabus = Records.read(course), course.syllabus
+    dropped = enrollment.dropped(course.grading)
+    held, imported = defaultdict(list), defaultdict(list)
+    for folder in sorted({*saved._held, *saved.imported}):
+        student, _slash, name = folder.partition("/")
+        if assignment not in (None, name) or key(student) in dropped:
+            continue
+        if folder in saved._held:
+            held[name].append(student)
+        if (course.grading / "submitted" / folder).is_dir():
+            imported[name].append(student)
+    notes = [_(HELD, name=name, names=listed(students)) for name, students in held.items()]
+    for name, students in imported.items():
+        # An instructor may list the times of only the late work.
+        has_times = any((course.grading / "submitted" / student / name / TIMESTAMP).exists() for student in students)
+        if syllabus.late and syllabus.late.percent_per_day and syllabus.due(name) and not has_times:
+            notes.append(_(UNDATED, name=name, names=listed(students)))
+    return notes

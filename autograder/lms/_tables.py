@@ -1,0 +1,93 @@
+"""Splits a CSV file into rows, whichever program saved it."""
+
+import csv
+import io
+import re
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from itertools import islice
+from pathlib import Path
+from typing import NamedTuple
+
+from autograder.lms.text import encoding_of, tidy
+from autograder.workflow.course import CourseError
+from faultlab.i18n import N_, _
+
+BYTES_MAX = 20_000_000
+HEADER_ROWS_MAX = 30
+WORKBOOK_SIGNATURES = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # .xlsx (or any zip) and .xls
+TOO_WIDE = N_("Line {line} has more columns than the header. Put quotes around any value that contains {sign!r}.")
+
+
+class Row(NamedTuple):
+    separator: str
+    line: int
+    cells: list[str]
+
+
+@contextmanager
+def errors_in(path: Path) -> Iterator[None]:
+    try:
+        yield
+    except CourseError as error:
+        raise CourseError(f"{path}: {error}") from error
+
+
+@contextmanager
+def errors_on(line: int) -> Iterator[None]:
+    try:
+        yield
+    except CourseError as error:
+        raise CourseError(_("Line {line}: {problem}", line=line, problem=error)) from error
+
+
+def read_text(path: Path) -> str:
+    with path.open("rb") as file:
+        return decode(file.read(BYTES_MAX + 1))
+
+
+def decode(data: bytes) -> str:
+    if len(data) > BYTES_MAX:
+        message = N_("The file exceeds the {mb} MB limit. Check that this is the right file.")
+        raise CourseError(_(message, mb=BYTES_MAX // 1_000_000))
+    if data.startswith(WORKBOOK_SIGNATURES):
+        raise CourseError(_("The file is an Excel workbook or an archive. Save it as CSV UTF-8 and import again."))
+    return data.decode(encoding_of(data), "replace")
+
+
+def rows(text: str, separator: str, clean: Callable[[str], str] = tidy) -> Iterator[tuple[int, list[str]]]:
+    """Yield each row with the number of its first line."""
+    # Strict mode catches an unmatched quote, but it also rejects a space after a closing quote, so remove those.
+    text = re.sub(rf'" +(?=[{separator}\r\n]|$)', '"', text.rstrip("\x1a"))  # \x1a ends a file from MS-DOS
+    reader = csv.reader(io.StringIO(text, newline=None), delimiter=separator, skipinitialspace=True, strict=True)
+    line = 1
+    try:
+        for row in reader:
+            yield line, [clean(cell) for cell in row]
+            line = reader.line_num + 1
+    except csv.Error as error:
+        raise CourseError(_("Line {line} isn't valid CSV. Check for unmatched quotes.", line=line)) from error
+
+
+def leading_rows(text: str) -> Iterator[Row]:
+    """Yield the rows that could be the header, split at each possible separator, the most frequent one first."""
+    for separator in sorted(",;\t|", key=text.count, reverse=True):
+        with suppress(CourseError):
+            for line, cells in islice(rows(text, separator), HEADER_ROWS_MAX):
+                yield Row(separator, line, cells)
+
+
+def unquoted(cell: str) -> str:
+    """Undo the two ways to mark a value as text in a spreadsheet: ="007" and '007."""
+    return re.sub(r"""^="(.*)"$|^'(?=[\d=+@-])""", r"\1", cell)
+
+
+def rows_below(header: Row, text: str) -> Iterator[tuple[int, list[str]]]:
+    """Yield each row that has data, with as many cells as the header."""
+    width = len(header.cells)
+    for line, cells in rows(text, header.separator):
+        if line <= header.line or cells == header.cells or not any(cells):
+            continue
+        if any(cells[width:]):
+            raise CourseError(_(TOO_WIDE, line=line, sign=header.separator))
+        yield line, cells[:width] + [""] * (width - len(cells))
