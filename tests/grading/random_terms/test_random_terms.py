@@ -1,0 +1,182 @@
+"""Runs random terms, and compares every view of the grades with an oracle that can't depend on the order of files.
+
+FAULTLAB_TERMS sets the number of terms, and FAULTLAB_TERMS_ORDER replays the same ones with other names and file
+orders. A failure's captured output lists the term's commands.
+"""
+
+import copy
+import csv
+import os
+import re
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from autograder.cli import main
+from autograder.grades import score_summary
+from autograder.judge.job import Job
+from autograder.nbgrader_ext._formgrader_scores import PenalizedAPI
+from autograder.reports.overview.page import Overview
+from autograder.workflow import grading_state, instructor
+from tests.commands import faultlab
+from tests.grading.random_terms.oracle import DUE, SOLO
+from tests.grading.random_terms.term import Term
+from tests.sampling import examples
+
+pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
+
+TERMS = int(os.environ.get("FAULTLAB_TERMS") or examples(2))
+ORDER = int(os.environ.get("FAULTLAB_TERMS_ORDER") or 0)
+ROUNDING = 0.25  # the grader rounds each weight and each contribution to a tenth, and the oracle doesn't
+
+
+@pytest.fixture(scope="module", autouse=True)
+def judge_each_program_once():
+    run, results = Job.run, {}
+
+    def run_once(job):
+        program = re.sub(r"# 2026[-\d :]+", "", repr(job.cells))
+        if program not in results:
+            results[program] = run(job)
+        return copy.deepcopy(results[program])
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Job, "run", run_once)
+        yield
+
+
+@pytest.mark.parametrize("seed", range(1, TERMS + 1))
+def test_every_view_shows_the_grades_that_the_rules_give(tiny_class, empty_gradebook, tmp_path, monkeypatch, seed):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    term = Term(tiny_class(tmp_path, empty_gradebook), seed, order=seed + ORDER)
+
+    def submit(names=(), count=1):
+        names = names or [term.rng.choice(list(DUE))]
+        for name in names:
+            term.submit(name, count)
+        for name in term.shuffled(names):
+            check_only_final_grades_leave(term)
+            term.run("grade", name)
+
+    submit(DUE, count=term.rng.choice([2, 3]))
+    term.mark_answers()
+    events = [submit, submit, term.import_again, term.regrade, term.extend, term.enter_score, term.enter_score]
+    events += term.rng.choices([*events, term.mark_answers, term.mark_answers], k=2)
+    for event in term.rng.sample(events, len(events)):
+        check_progress(term)
+        event()
+    totals = check_progress(term)
+    # The exports come last, because they bring the stored penalties up to date.
+    for name in DUE:
+        check_pages(term, name)
+    check_exports(term, totals)
+
+
+def value(cell):
+    text = (cell or "").rstrip("*!=~")
+    if text in ("", "-", "–"):
+        return None
+    return text if text == "EX" else float(text)
+
+
+def near(score):
+    return pytest.approx(score, abs=0.0051)
+
+
+def exported(*options):
+    """Return an export's rows, or none if it refuses because no grade is final."""
+    result = CliRunner().invoke(main, ["--language", "en", "export", "out.csv", *options], catch_exceptions=False)
+    if result.exit_code:
+        assert re.search("nothing to export|Nothing has been graded|no final grades", result.output)
+        return []
+    return read_csv("out.csv")
+
+
+def read_csv(path):
+    with open(path, encoding="utf-8-sig") as file:
+        return list(csv.DictReader(file))
+
+
+def cell(rows, student, column):
+    own = [row for row in rows if {student, f"{student}@x.org"} & set(row.values())]
+    return value(own[0].get(column)) if own else None
+
+
+def check_only_final_grades_leave(term):
+    """While work is waiting for the autograder, an LMS may get a grade only if grading won't change it."""
+    rows = exported("--for", "moodle")
+    for student in term.oracle.students:
+        for name, grade in term.oracle.grades(student).items():
+            assert cell(rows, student, name) in (None, near(grade.score)), (student, name)
+
+
+def check_progress(term):
+    """Returns each student's total and the points awaiting grading."""
+    table, totals = faultlab("progress"), {}
+    for student in term.oracle.students:
+        grades = term.oracle.grades(student)
+        line = next(line for line in table.splitlines() if line.startswith(student))
+        *scores, total = line.split()[3:7]
+        for shown, grade in zip(scores, grades.values(), strict=True):
+            assert value(shown) == ("EX" if grade.is_excused else near(grade.score)), (student, table)
+            assert ("*" in shown) == (grade.score is not None and not grade.is_final), (student, table)
+        waiting = sum(map(float, re.findall(r"up to ([\d.]+)", line)))
+        if counted := {name: grade for name, grade in grades.items() if not grade.is_excused}:
+            earned = term.oracle.total({name: grade.score or 0 for name, grade in counted.items()})
+            best = term.oracle.total({name: grade.best for name, grade in counted.items()})
+            assert [float(total), float(total) + waiting] == pytest.approx([earned, best], abs=ROUNDING), table
+            totals[student] = float(total), waiting
+    return totals
+
+
+def check_pages(term, name):
+    course = term.tiny.course()
+    overview = {row["student_id"]: row["score"] for row in Overview(course, name).learners}
+    formgrader = PenalizedAPI(course.api.coursedir, config=course.config)
+    listed = {row["student"]: row["score"] for row in formgrader.get_submissions(name)}
+    for student in term.oracle.students:
+        grade = term.oracle.grades(student)[name]
+        assert overview.get(student) == near(grade.score)
+        if grade.notebook_score is None:
+            continue
+        assert listed[student] == formgrader.get_submission(name, student)["score"] == near(grade.notebook_score)
+        if grading_state.needs_feedback(course, name, student):  # so any other page has to be current
+            instructor.give_feedback(course, name, student)
+        path = Path("grading/feedback", student, name, f"{name}.html")
+        page = path.read_text(encoding="utf-8")
+        headline = float(re.search(r"<[bs]>([\d.]+) of 10 points", page)[1])
+        assert [headline, score_summary.read(path)["score"]] == near([grade.notebook_score] * 2)
+        assert ("this score isn't final" in page) != grade.is_final
+        assert ("<s>" in page) == ((name, student) in term.oracle.entered)
+        assert set(re.findall(r"Worth [\d.]+", page)) == {grade.comment} - {""}
+        assert sum(map(int, re.findall(r"Free late days used: (\d+)", page))) == grade.free_days
+
+
+def check_exports(term, totals):
+    instructor.export(term.tiny.course(), Path("plugin.csv"))
+    plain = exported()
+    assert read_csv("plugin.csv") == plain
+    sheet, moodle, canvas = (exported("--for", target) for target in ("csv", "moodle", "canvas"))
+    worksheet = exported("--worksheet", "--assignment", SOLO)
+    stored = {(row["assignment"], row["student_id"]): row["score"] for row in grading_state.rows(term.tiny.course())}
+    for student in term.oracle.students:
+        for name, grade in term.oracle.grades(student).items():
+            final = near(grade.score if grade.is_final else None)
+            assert cell([row for row in plain if row["assignment"] == name], student, "score") == near(grade.score)
+            assert cell(sheet, student, name) == near(grade.score)
+            assert cell(moodle, student, name) == final
+            assert cell(canvas, student, name) == ("EX" if grade.is_excused else final)
+            assert name != SOLO or cell(worksheet, student, "Grade") == final
+            assert stored.get((name, student)) == near(grade.notebook_score)
+    for options in ([], ["--for", "csv"]):
+        rows = exported("--total", *options)
+        assert {id_: (cell(rows, id_, "total"), cell(rows, id_, "not_graded")) for id_ in totals} == totals
+    for target in ("moodle", "canvas"):
+        rows = exported("--total", "--for", target)
+        for student, (total, waiting) in totals.items():
+            assert cell(rows, student, "Course total") == (None if waiting else total)
+    for student, (total, _waiting) in totals.items():
+        line = re.search(r"Course total +(\S+)", faultlab("progress", "--student", student))
+        assert (value(line[1]) or 0) == total
