@@ -12,7 +12,7 @@ from autograder.lms._time_sheet import MINUTE_S
 from autograder.submissions import _provenance
 from autograder.submissions.files import TIMESTAMP
 from autograder.submissions.timestamps import time_in
-from autograder.workflow import _team_extensions, deadlines, grading_state, instructor, teams
+from autograder.workflow import _late_days, _team_extensions, deadlines, grading_state, instructor, teams
 from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import Course
 from faultlab.atomic import atomic_write
@@ -152,4 +152,4 @@ class TimeChanges:
             return []
         notes = teams.share(course, assignment)
         deadlines.bring_up_to_date(course, assignment, grading_state.graded_students(course, assignment))
-        return notes
+        return [*notes, *_late_days.settle(course)]

@@ -8,6 +8,7 @@ import copy
 import csv
 import os
 import re
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -20,7 +21,7 @@ from autograder.nbgrader_ext._formgrader_scores import PenalizedAPI
 from autograder.reports.overview.page import Overview
 from autograder.workflow import grading_state, instructor
 from tests.commands import faultlab
-from tests.grading.random_terms.oracle import DUE, SOLO
+from tests.grading.random_terms.oracle import BLANK, DUE, PAIR, SOLO, Work
 from tests.grading.random_terms.term import Term
 from tests.sampling import examples
 
@@ -72,6 +73,21 @@ def test_every_view_shows_the_grades_that_the_rules_give(tiny_class, empty_grade
     for name in DUE:
         check_pages(term, name)
     check_exports(term, totals)
+
+
+def test_a_corrected_time_frees_late_days_for_other_work(tiny_class, empty_gradebook, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
+    term = Term(tiny_class(tmp_path, empty_gradebook), seed=1, order=0)
+    assert (term.oracle.free_days, term.oracle.percent_per_day) == (2, 25)
+    for name, due in DUE.items():
+        term.oracle.sent[name, "cat"] = Work(due + timedelta(days=2), 5, BLANK)
+        term.submit(name, count=0)
+        term.run("grade", name)
+    assert grading_state.rows(term.tiny.course(), (PAIR, "cat"))[0]["score"] == 2.5
+    Path("times.csv").write_text(f"student,submitted\ncat,{DUE[SOLO]}")
+    assert f"faultlab feedback {PAIR}" in faultlab("import", "--times", "times.csv", "--assignment", SOLO)
+    assert grading_state.rows(term.tiny.course(), (PAIR, "cat"))[0]["score"] == 5
 
 
 def value(cell):
