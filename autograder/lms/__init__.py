@@ -8,7 +8,7 @@
 4. `people` matches each sender to a student ID, using `names` and a `roster`, and `records` saves the matches.
    `membership` expands a team to its members and leaves out dropped students.
    `_admission` limits what a roster may change, and `_anonymous` supplies stand-ins for unnamed students.
-5. `_timing` reads the times, and `_review` holds any work whose time or place in a team isn't settled.
+5. `_timing` reads the times, and `_review` and `_team_review` hold any work that the files leave in doubt.
 6. `placing` moves the work into `grading/submitted/`, and `_time_changes` saves the times and extensions.
 
 `exporting` writes the grades, after merging IDs with `case_variants`. For Moodle, `_worksheet_export` fills in the

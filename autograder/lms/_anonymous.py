@@ -8,7 +8,7 @@ import re
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
-from autograder.grades import enrollment
+from autograder.grades import _entered, enrollment
 from autograder.lms.layouts import ANONYMOUS
 from autograder.lms.people import People, Person
 from autograder.lms.records import Records
@@ -63,9 +63,9 @@ def reveals(course: Course, people: People, done: Collection[Reveal] = ()) -> li
         stand_in = people.known.get(f"participant-{number}")
         if not stand_in or not is_stand_in(stand_in) or stand_in.id == student or stand_in.id in handled:
             continue
-        assignments = sorted(folder.name for folder in (submitted / stand_in.id).glob("[!.]*"))
+        assignments = _assignments_of(course, stand_in.id)
         for name in assignments:
-            if (submitted / student / name).exists():
+            if (submitted / student / name).exists() and (submitted / stand_in.id / name).exists():
                 text = N_(
                     "{other} is {student}, who has another submission for {name}. Move the one that shouldn't count "
                     "out of grading/submitted/, and import again."
@@ -76,12 +76,17 @@ def reveals(course: Course, people: People, done: Collection[Reveal] = ()) -> li
     return found
 
 
+def _assignments_of(course: Course, student: str) -> list[str]:
+    """Return the assignments for which the student has a submission or an entered score."""
+    names = {folder.name for folder in (course.grading / "submitted" / student).glob("[!.]*")}
+    return sorted(names | {name for name, owner in _entered.read(course.grading) if owner == student})
+
+
 def require_revealed(course: Course) -> None:
     """Raise CourseError if a course total would miss someone's anonymous work."""
     dropped = enrollment.dropped(course.grading)
     for person in Records.read(course).people.known.values():
-        has_work = any((course.grading / "submitted" / person.id).glob("[!.]*"))
-        if is_stand_in(person) and has_work and person.id not in dropped:
+        if is_stand_in(person) and person.id not in dropped and _assignments_of(course, person.id):
             raise CourseError(_(HOW_TO_REVEAL))
 
 
@@ -89,6 +94,8 @@ def rename(revealed: Collection[Reveal], teams: enrollment.Enrollment, saved: Re
     """Put the students in their stand-ins' places, in memory."""
     new_ids = {reveal.stand_in: reveal.student for reveal in revealed}
     for recorded in teams.recorded.values():
+        # A stand-in was graded alone only because their team was unknown.
+        recorded[:] = [team for team in recorded if team.name or new_ids.keys().isdisjoint(team.members)]
         for team in recorded:
             if not new_ids.keys().isdisjoint(team.members):
                 team.members = sorted(new_ids.get(member, member) for member in team.members)

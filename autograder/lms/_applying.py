@@ -10,7 +10,9 @@ from autograder.lms import records
 from autograder.lms._planning import Planner
 from autograder.lms._review import Arrival, Review, file_problem
 from autograder.lms.placing import place, state_of, version_of
-from autograder.workflow import _reassigning, _team_choice, _team_extensions, deadlines
+from autograder.submissions._provenance import Origin
+from autograder.workflow import _reassigning, _regrouping, _team_choice, _team_extensions, deadlines
+from autograder.workflow.course import Course
 
 
 def apply(plan: Planner) -> None:
@@ -25,9 +27,12 @@ def apply(plan: Planner) -> None:
     try:
         _save_people(plan)
         for review, changes in zip(plan.reviews, plan.time_changes, strict=True):
+            review.former_ids.clear()  # their work has moved
             changes.save_times()
             for arrival in _accepted(review):
                 _place(review, arrival)
+            for student in review.chosen:
+                _choose(course, review, student)
     finally:
         saved.write(course)
     for changes in plan.time_changes:
@@ -48,8 +53,7 @@ def _record_pending(review: Review) -> None:
         except OSError as error:
             arrival.held = file_problem(error)
             continue
-        owner = review.former_ids.get(arrival.student, arrival.student)
-        state = state_of(review.submitted / owner / review.assignment)
+        state = state_of(review.folder(arrival.student))
         review.saved.pending.setdefault(arrival.key, {})[version] = state
 
 
@@ -75,14 +79,24 @@ def _place(review: Review, arrival: Arrival) -> None:
     target = review.submitted / key
     before = saved.imported.setdefault(key, [])  # `place` appends this version
     try:
-        arrival.outcome = place(arrival.work, target, review.scratch, before, review.force, arrival.group)
+        # The review compared the work with the student's own, so a teammate's copy has no say.
+        if arrival.is_placed or not arrival.current.is_displaced:
+            place(arrival.work, target, review.scratch, before, review.force or arrival.is_placed, arrival.group)
+        elif (version := version_of(arrival.work)) not in before:
+            before.append(version)
     except OSError as error:
         arrival.held = file_problem(error)
         del saved.pending[key]
         return
     saved.pending[key] = {version: state for version, state in saved.pending[key].items() if version not in before}
-    team = review.team_of.get(arrival.student)
-    if team and (arrival.is_placed or arrival.is_chosen):
-        _team_choice.forget(review.submitted / member / review.assignment for member in team.members)
-    if arrival.is_chosen:
-        _team_choice.choose(target)
+
+
+def _choose(course: Course, review: Review, student: str) -> None:
+    """Make the student's own work the one that their team shares next."""
+    own, members = review.current(student), review.members(student)
+    if not own.folder.is_dir():  # placing it failed
+        return
+    if own.is_displaced:
+        _regrouping.copy(course, own.folder, review.folder(student), Origin(author=student))
+    _team_choice.forget(map(review.folder, members))
+    _team_choice.choose(review.folder(student), members)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from autograder.lms.canvas_names import earlier_names
 from autograder.lms.notebooks import Work
-from autograder.submissions import _provenance, timestamps
+from autograder.submissions import timestamps
 from autograder.submissions._provenance import import_digest
 from autograder.submissions.files import TIMESTAMP, entries, fingerprint
 from autograder.submissions.swapping import shelf_of
@@ -42,19 +42,15 @@ def outcome_of(work: Work, target: Path, scratch: Path, before: list[str], force
         if is_same_time or is_later:
             return Outcome.RESUBMITTED if is_later else Outcome.SAME
         return Outcome.SUPERSEDED if version_of(work) in before else Outcome.REPLACED
-    return Outcome.SUPERSEDED if is_earlier or _was_replaced(work, target, scratch, before) else Outcome.REPLACED
+    return Outcome.SUPERSEDED if is_earlier or _was_replaced(work, target, before) else Outcome.REPLACED
 
 
-def _was_replaced(work: Work, target: Path, scratch: Path, before: list[str]) -> bool:
+def _was_replaced(work: Work, target: Path, before: list[str]) -> bool:
     """Whether this work was imported before, with or without its time."""
     digest = import_digest(work.files)
     times = {version.partition(" ")[2] for version in before if version.startswith(digest)}
-    if work.time in times or (times and not work.time):
+    if work.time in times or times == {""} or (times and not work.time):
         return True
-    if times == {""}:
-        # If only a teammate's work displaced it, its time may show that it should count after all.
-        own = [folder for folder, origin in _provenance.displaced(target) if origin is None]
-        return not any(is_same_work(work, folder, scratch) for folder in own)
     return any(_was_imported_as(work, old, before) for old in shelf_of(target).glob(f"{target.name}-*"))
 
 

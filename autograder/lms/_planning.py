@@ -7,8 +7,9 @@ from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path
 
+from autograder.grades._team_names import MOODLE_DEFAULT_GROUPS
 from autograder.grades.enrollment import Enrollment
-from autograder.lms import _admission, _anonymous, _tables, _team_report, _timing, records
+from autograder.lms import _admission, _anonymous, _tables, _team_report, _team_review, _timing, records
 from autograder.lms._import_times import ImportTimes, Plan
 from autograder.lms._report import DROPPED, NAMES_MAX, NOT_LISTED, Report
 from autograder.lms._review import Review
@@ -51,6 +52,7 @@ class Planner:
         self._enrolled = copy.deepcopy(self.people.known)
         self._teams_before = Enrollment.read(course.grading)
         self._has_unconfirmed = False
+        self._unreadable: list[Person] = []  # senders in an LMS download
 
         sheet = request.worksheet
         if sheet and sheet.is_anonymous:
@@ -96,6 +98,8 @@ class Planner:
         if student is not None and files:
             student = people.spelling(student)
             parcels = [self._parcel_of(student, parcels, files)]
+            if parcels[0].sender and student in self._group_members(parcels[0].sender):
+                student = None  # it's still the whole group's work
         plan = self._claims([self.written_times.in_utc(parcel) for parcel in parcels], reader, student)
         self._reveal()
         self.report.told += self.written_times.keep_recorded(plan, self.saved.imported, force)
@@ -106,8 +110,28 @@ class Planner:
                 people.assign(owners[number], Person(participants={number: []}), [self.timing.assignment])
         self._report_people()
         self.report.told += self.timing.notes
-        for assignment in sorted({self.timing.assignment, *(name for _student, name in plan)} - {""}):
+        affected = {self.timing.assignment, *(name for _student, name in plan)} - {""}
+        if len(affected) == 1:
+            self._remember_unreadable(*affected)
+        recorded = self.membership.enrollment.recorded
+        affected.update(name for name, teams in self._teams_before.recorded.items() if teams != recorded[name])
+        for assignment in sorted(affected):
             self._review(assignment, plan, force)
+
+    def _remember_unreadable(self, assignment: str) -> None:
+        """Without a reminder, an earlier draft or a teammate's would pass for the final work."""
+        by_number = _anonymous.owners(self.people)
+        by_canvas_id = {person.canvas: person.id for person in self.people.known.values() if person.canvas}
+        for sender in self._unreadable:
+            student = by_canvas_id.get(sender.canvas) or by_number.get(next(iter(sender.participants), ""))
+            for member in self._group_members(sender) or filter(None, [student]):
+                self.saved._held[f"{member}/{assignment}"] = ""
+
+    def _group_members(self, sender: Person) -> list[str]:
+        with contextlib.suppress(Unclear):
+            if team := self.membership._team_of(sender, self.course.assignments()):
+                return team.members
+        return []
 
     def _meet(self, parcels: list[Parcel]) -> None:
         downloads = defaultdict(list)  # senders by folder; within one download, equal names are different people
@@ -128,11 +152,16 @@ class Planner:
             nested = [replace(file, parts=file.parts[1:] or file.parts) for file in files]
             return Parcel(files[0].parts[0], None, nested)
         trial = copy.deepcopy(self.people)  # identifying a sender also records the match
-        own = []
+        own, ungrouped = [], []
         for parcel in from_lms:
+            sender = parcel.sender or Person()
             with contextlib.suppress(Unclear):
-                if parcel.sender and trial.identify(parcel.sender, (), only_known=True).id == student:
+                if sender.name in MOODLE_DEFAULT_GROUPS:
+                    ungrouped.append(parcel)
+                elif student in (self._group_members(sender) or [trial.identify(sender, (), only_known=True).id]):
                     own.append(parcel)
+        if not own and student not in self.membership.enrollment.roster_teams:
+            own = ungrouped
         if len(own) != 1:
             text = N_(
                 "This download contains submissions from several students. Remove --student, or import just that "
@@ -163,6 +192,8 @@ class Planner:
                     authors = self._authors(parcel, works, has_roster, owners)
             except CourseError as error:
                 self.report.leave(parcel, error)
+                if parcel.from_lms and parcel.sender and not isinstance(error, Unclear):
+                    self._unreadable.append(parcel.sender)
                 continue
             for author in self.membership.enrolled(authors):
                 for name, work in works.items():
@@ -199,14 +230,16 @@ class Planner:
 
     def _review(self, assignment: str, plan: Plan, force: bool) -> None:
         schedule = Schedule(self.course, assignment)
-        former_ids = {reveal.student: reveal.stand_in for reveal in self.revealed if assignment in reveal.assignments}
+        former_ids = {reveal.student: reveal.stand_in for reveal in self.revealed}
+        former_ids = {new: old for new, old in former_ids.items() if (self.submitted / old / assignment).is_dir()}
         for student, stand_in in former_ids.items():
             if deadline := schedule.extended.pop(stand_in, None):
                 schedule.extended[student] = max(deadline, schedule.extended.get(student, deadline))
         teams = self.membership.enrollment.teams_for(assignment, self.course.syllabus.has_teams(assignment))
         timing = self.timing if self.timing.assignment == assignment else _timing.Timing()
+        dropped = set(self.membership.enrollment.dropped)
         review = Review(
-            assignment, self.submitted, self.scratch, self.saved, schedule, timing, teams, former_ids, force
+            assignment, self.submitted, self.scratch, self.saved, schedule, timing, teams, former_ids, force, dropped
         )
         for (student, name), claims in plan.items():
             if name != assignment:
@@ -219,7 +252,16 @@ class Planner:
             for parcel, _work in claims:
                 self.report.leave(parcel, _(text, student=student))
         review.decide()
-        changes = TimeChanges(self.course, review)
+        regrouped: set[str] = set()
+        for team in self._teams_before.recorded.get(assignment, []):
+            for member in team.members:
+                if review.members(member) != team.members:
+                    regrouped.update(review.members(member))
+        for team in teams:
+            if len(team.members) > 1:
+                _team_review.settle(review, team, is_regrouped=team.members[0] in regrouped)
+        review.remember_holds()
+        changes = TimeChanges(self.course, review, regrouped)
         self.report.told += changes.lines()
         self.reviews.append(review)
         self.time_changes.append(changes)

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 
-from autograder.grades import enrollment
+from autograder.grades import _entered, enrollment
 from autograder.lms._team_lists import listed
 from autograder.lms.records import Records
 from autograder.submissions.files import TIMESTAMP
@@ -22,12 +22,13 @@ UNDATED = N_(
 def lines(course: Course, assignment: str | None) -> list[str]:
     saved, syllabus = Records.read(course), course.syllabus
     dropped = enrollment.dropped(course.grading)
+    entered = _entered.read(course.grading)
     held, imported = defaultdict(list), defaultdict(list)
     for folder in sorted({*saved._held, *saved.imported}):
         student, _slash, name = folder.partition("/")
         if assignment not in (None, name) or key(student) in dropped:
             continue
-        if folder in saved._held:
+        if folder in saved._held and (name, key(student)) not in entered:
             held[name].append(student)
         if (course.grading / "submitted" / folder).is_dir():
             imported[name].append(student)

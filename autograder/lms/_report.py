@@ -8,6 +8,7 @@ from autograder.lms._outcomes import Outcome
 from autograder.lms._review import Review
 from autograder.lms._team_lists import listed
 from autograder.lms.layouts import Parcel
+from autograder.submissions.timestamps import time_in
 from faultlab.i18n import N_, _
 
 NAMES_MAX = 30
@@ -53,7 +54,8 @@ def report_outcomes(report: Report, review: Review, dry_run: bool) -> None:
             continue
         imported.append(arrival)
         report.told += [f"{student}: {remark}" for remark in arrival.work.remarks]
-        if arrival.is_chosen:
+    for student in review.chosen:
+        if not review.team_of[student].from_lms or review.force:
             text = N_("{team}: the submission from {student} counts for the whole team.")
             report.told.append(_(text, team=review.team_of[student].name, student=student))
     report.left[:] = dict.fromkeys(report.left)  # a group's submission arrives once for each member
@@ -78,5 +80,8 @@ def report_outcomes(report: Report, review: Review, dry_run: bool) -> None:
         "Canvas marked the submissions from {names} as late but didn't include timestamps, so no late penalty was "
         "applied."
     )
-    undated = (arrival for arrival in imported if not review.time_after(arrival.student))
-    report.name(text, (arrival.student for arrival in undated if arrival.parcel.late))
+    marked = {arrival.student: review.own_time(arrival.student) for arrival in imported if arrival.parcel.late}
+    report.name(text, (student for student, time in marked.items() if not time))
+    if due := review.schedule.due:
+        text = N_("Canvas marked the work of {names} as late, but its time is before the due date. Check both.")
+        report.name(text, (student for student, time in marked.items() if time and time_in(time) <= due))

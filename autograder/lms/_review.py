@@ -7,6 +7,7 @@ student, and the instructor is told what to supply.
 import contextlib
 import datetime
 import errno
+from collections.abc import Container
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import NamedTuple
@@ -14,13 +15,15 @@ from typing import NamedTuple
 from autograder.grades import _calendar
 from autograder.grades.enrollment import Team
 from autograder.lms import _timing
-from autograder.lms._outcomes import CHANGES_WORK, Outcome, digest_of, fingerprint_of, is_same_work, outcome_of
+from autograder.lms._outcomes import CHANGES_WORK, Outcome, digest_of, is_same_work, outcome_of
+from autograder.lms._upload_dates import CLEARLY_LATER_S, UPLOAD_S, ZONES_APART_MAX_S
 from autograder.lms.layouts import Parcel
 from autograder.lms.notebooks import Work
 from autograder.lms.records import Records
 from autograder.submissions import _provenance, files, timestamps
 from autograder.workflow import _regrouping, _team_choice
 from autograder.workflow._schedule import Schedule
+from autograder.workflow.course import CourseError
 from faultlab.i18n import N_, _
 
 NO_TIME = N_(
@@ -32,18 +35,15 @@ STALE_TIME = N_(
     "again, and import them together. If the time is right, add --student {student}."
 )
 GROUP_TIMES = N_("The members of this group are listed with different submission times. Give them the same one.")
-RIVALS = N_(
-    "Members of the team {team} submitted different work, and the files don't show which is the latest. Add their "
-    "times with --times FILE, or choose whose counts by importing it with --student."
-)
 
 
 class Current(NamedTuple):
-    """The submission that counts for a student under this import's teams. The folder may not exist."""
+    """A student's own submission, or their LMS group's. The folder may not exist."""
 
     folder: Path
     time: str = ""
-    author: str = ""  # a teammate, if it's a copy of theirs
+    is_displaced: bool = False  # a copy of a teammate's work has its place
+    is_from_group: bool = False
 
 
 @dataclass
@@ -55,8 +55,8 @@ class Arrival:
     group: str  # the LMS group that submitted it, if any
     outcome: Outcome = Outcome.SAME
     held: str = ""  # why it isn't imported
-    is_chosen: bool = False  # the instructor has just picked it for the team
-    is_passed_over: bool = False  # they picked a teammate's earlier
+    has_own_time: bool = False  # rather than one from the work that it replaces
+    is_passed_over: bool = False  # the instructor has chosen a teammate's
 
     @property
     def key(self) -> str:
@@ -82,27 +82,65 @@ class Review:
     teams: list[Team]
     former_ids: dict[str, str]  # the anonymous ID of each student whom this import reveals
     force: bool
+    dropped: Container[str]
     arrivals: dict[str, Arrival] = field(default_factory=dict)
     # For work that stays in place: the times that it gets, and the listed times that weren't applied.
     new_times: dict[str, str] = field(default_factory=dict)
     ignored_times: dict[str, str] = field(default_factory=dict)
+    # For the teams that this import affects: whose work counts for each member, and those authors if it decided that.
+    counted: dict[str, str] = field(default_factory=dict)
+    chosen: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.team_of = {member: team for team in self.teams for member in team.members}
 
-    def current(self, student: str) -> Current:
-        target = self.submitted / self.former_ids.get(student, student) / self.assignment
-        for folder, origin in _provenance.displaced(target):
-            if student in self.former_ids or _regrouping.belongs(origin, self.team_of.get(student)):
-                return Current(folder, timestamps.written_in(folder / files.TIMESTAMP), origin.author if origin else "")
-        return Current(self.scratch / "none" / student / self.assignment)
+    def folder(self, student: str) -> Path:
+        return self.submitted / self.former_ids.get(student, student) / self.assignment
 
-    def time_after(self, student: str) -> str:
-        """Return the time that the student's submission has after this import."""
+    def members(self, student: str) -> list[str]:
+        return self.team_of[student].members if student in self.team_of else [student]
+
+    def current(self, student: str) -> Current:
+        is_displaced = False
+        for folder, origin in _provenance.displaced(self.folder(student)):
+            if student not in self.former_ids and not _regrouping.belongs(origin, self.team_of.get(student)):
+                continue
+            if origin and origin.author:
+                is_displaced = True
+            else:
+                return Current(folder, time_in_folder(folder), is_displaced, is_from_group=origin is not None)
+        return Current(self.scratch / "none" / student / self.assignment, is_displaced=is_displaced)
+
+    def own_time(self, student: str) -> str:
+        """Return the time that the student's own submission has after this import."""
         arrival = self.arrivals.get(student)
         if arrival and arrival.is_placed:
             return arrival.work.time
         return self.new_times.get(student) or (arrival.current if arrival else self.current(student)).time
+
+    def time_after(self, student: str) -> str | None:
+        """Return the time of the work that counts for the student after this import, or None if there's no work."""
+        arrival = self.arrivals.get(student)
+        if student in self.counted or (arrival and arrival.is_placed):
+            return self.own_time(self.counted.get(student, student))
+        current = self.current(student)
+        if current.is_displaced:
+            return time_in_folder(self.folder(student))
+        return self.own_time(student) if current.folder.is_dir() else None
+
+    def _time_before(self, student: str) -> str:
+        """Return the time of the work that counts now, even if the team hasn't shared it yet."""
+        members = self.members(student)
+        folders = [self.folder(member) for member in members]
+        chosen = [folder for folder in folders if _team_choice.is_chosen(folder, members)]
+        return max(map(time_in_folder, chosen or folders))
+
+    def contested(self, student: str) -> dict[str, bool]:
+        return self.saved._contested.setdefault(f"{student}/{self.assignment}", {})
+
+    def contest_key(self, arrival: Arrival) -> str:
+        """A choice between teammates holds only for that team."""
+        return " ".join([arrival.digest, *self.members(arrival.student)])
 
     def add(self, student: str, parcel: Parcel, work: Work, group: str) -> None:
         self.arrivals[student] = Arrival(student, parcel, work, self.current(student), group)
@@ -114,11 +152,11 @@ class Review:
             except OSError as error:
                 arrival.held = file_problem(error)
         if not self.force:
-            for student in self.timing.dates.keys() - self.arrivals.keys():
+            listed = {member for student in self.timing.dates for member in self.members(student)}
+            for student in listed - self.arrivals.keys():
                 self._retime_absent(student)
-        for team in self.teams:
-            if len(team.members) > 1:
-                self._settle_team(team)
+
+    def remember_holds(self) -> None:
         for arrival in self.arrivals.values():
             with contextlib.suppress(OSError):
                 self._remember_hold(arrival)
@@ -128,17 +166,16 @@ class Review:
         if arrival.held:
             held[arrival.key] = arrival.digest
         elif self.force:
-            team = self.team_of.get(arrival.student)
-            for member in team.members if team else [arrival.student]:
+            for member in self.members(arrival.student):
                 held.pop(f"{member}/{self.assignment}", None)
-        elif arrival.key in held and (arrival.is_placed or held[arrival.key] == arrival.digest):
+        elif arrival.key in held and (arrival.is_placed or held[arrival.key] in ("", arrival.digest)):
             del held[arrival.key]
 
     def _listed_times(self, students: list[str]) -> set[str]:
         times = (self.timing.of(student, self.assignment).submitted for student in students)
         return {f"{time} UTC" for time in times if time}
 
-    def _versions(self, student: str) -> list[str]:
+    def versions(self, student: str) -> list[str]:
         return self.saved.imported.get(f"{student}/{self.assignment}", [])
 
     def _decide(self, arrival: Arrival) -> None:
@@ -151,38 +188,50 @@ class Review:
             return
         if listed:
             arrival.work = replace(arrival.work, time=min(listed))
-        elif self.force and not arrival.work.time and current.time and self.schedule.has_penalty:
-            note = _("Kept the time of the earlier submission. To change it, use --times.")
-            arrival.work = replace(arrival.work, time=current.time, remarks=[*arrival.work.remarks, note])
+        arrival.has_own_time = bool(arrival.work.time)
+        if self.force and not arrival.has_own_time and self.schedule.has_penalty:
+            self._inherit_time(arrival)
 
         work = arrival.work
         if listed and not self.force and is_same_work(work, current.folder, self.scratch):
-            if (
-                not current.author
-                or not current.time
-                or timestamps.time_in(work.time) < timestamps.time_in(current.time)
-            ):
-                self._retime(student, current, work.time, arrival.digest)
+            self._retime(student, current, work.time, arrival.digest)
             arrival.work = replace(work, time=self.new_times.get(student, current.time))
             return
-        arrival.outcome = outcome_of(work, current.folder, self.scratch, self._versions(student), self.force)
+        arrival.outcome = outcome_of(work, current.folder, self.scratch, self.versions(student), self.force)
+        if listed and arrival.outcome is Outcome.SUPERSEDED and not current.time:
+            self.ignored_times[student] = work.time
         if arrival.outcome not in CHANGES_WORK or self.force:
             return
-        if not work.time and self.saved._contested.get(arrival.key, {}).get(arrival.digest):
+        if not work.time and self.contested(student).get(self.contest_key(arrival)):
             arrival.outcome, arrival.is_passed_over = Outcome.SUPERSEDED, True
-        elif listed and self._is_stale(student, work.time, arrival.digest):
+        elif listed and self.is_stale(student, work.time, arrival.digest):
             arrival.held = _(STALE_TIME, student=student)
         elif not work.time and self._needs_time(arrival):
             arrival.held = _(NO_TIME, student=student)
 
-    def _is_stale(self, student: str, time: str, digest: str) -> bool:
+    def _inherit_time(self, arrival: Arrival) -> None:
+        """Give work from --student the time that it had before or, if it's a correction, that of what it replaces."""
+        digest = arrival.digest
+        versions = (version.partition(" ") for version in self.versions(arrival.student))
+        times = [time for known, _space, time in versions if known == digest and time]
+        if time := times[-1] if times else self._time_before(arrival.student):
+            note = _("Kept the time of the earlier submission. To change it, use --times.")
+            arrival.work = replace(arrival.work, time=time, remarks=[*arrival.work.remarks, note])
+
+    def is_stale(self, student: str, time: str, digest: str) -> bool:
         """Whether the list of times and the work were downloaded on different sides of a resubmission."""
         newer_by_s = self.timing.newer_by_s.get(student)
-        if newer_by_s is not None and abs(newer_by_s) <= _timing.UPLOAD_S:
+        if newer_by_s is not None and abs(newer_by_s) <= UPLOAD_S:
             return False
-        if newer_by_s is not None and newer_by_s > _timing.CLEARLY_LATER_S:
+        if newer_by_s is not None and newer_by_s > CLEARLY_LATER_S:
             return True
-        with_that_time = [version for version in self._versions(student) if version.endswith(f" {time}")]
+        if newer_by_s is not None and newer_by_s < -CLEARLY_LATER_S and self.schedule.has_penalty:
+            # The student may just have clicked Submit later, so ask only if it affects the penalty.
+            submitted = timestamps.time_in(time)
+            uploaded = submitted + datetime.timedelta(seconds=newer_by_s)
+            if self.schedule.days_late(student, uploaded) != self.schedule.days_late(student, submitted):
+                return True
+        with_that_time = [version for version in self.versions(student) if version.endswith(f" {time}")]
         return bool(with_that_time) and f"{digest} {time}" not in with_that_time
 
     def _needs_time(self, arrival: Arrival) -> bool:
@@ -204,55 +253,36 @@ class Review:
     def _retime(self, student: str, current: Current, time: str, digest: str) -> None:
         if time == current.time:
             return
-        may_change = not current.time or self.timing.is_correction
-        if may_change and not self._is_stale(student, time, digest):
+        may_change = not current.time or self._may_correct(student, current.time, time)
+        if may_change and not self.is_stale(student, time, digest):
             self.new_times[student] = time
         else:
             self.ignored_times[student] = time
 
+    def _may_correct(self, student: str, old: str, new: str) -> bool:
+        if self.timing.by_hand:
+            return student in self.timing.by_hand or not self.timing.is_complete
+        # A worksheet can correct the time zone. If its time is earlier than that explains, it's an old worksheet.
+        earlier_by = timestamps.time_in(old) - timestamps.time_in(new)
+        return self.timing.is_correction and earlier_by.total_seconds() <= ZONES_APART_MAX_S
+
     def _retime_absent(self, student: str) -> None:
         """Date the work of a student who's on the list of times, but whose files aren't in this import."""
         current = self.current(student)
-        for time in self._listed_times([student]):
-            if current.author or not current.folder.is_dir():
-                if time != current.time:
-                    self.ignored_times[student] = time
-            else:
+        listed = self._listed_times(self.members(student) if current.is_from_group else [student])
+        if len(listed) > 1:
+            raise CourseError(f"{self.team_of[student].name}: {_(GROUP_TIMES)}")
+        for time in listed:
+            if current.folder.is_dir():
                 self._retime(student, current, time, digest_of(current.folder))
+            elif time != time_in_folder(self.folder(student)):
+                self.ignored_times[student] = time
+        if self.timing.is_complete and self.ignored_times.get(student, "") > current.time:
+            self.saved._held.setdefault(f"{student}/{self.assignment}", "")  # Moodle has newer work
 
-    def _settle_team(self, team: Team) -> None:
-        arrivals = [self.arrivals[member] for member in team.members if member in self.arrivals]
-        if reason := next((arrival.held for arrival in arrivals if arrival.held), ""):
-            # Otherwise a teammate's draft would count in place of the work that's held.
-            self._hold([arrival for arrival in arrivals if arrival.is_placed], reason)
-            return
-        placed = [arrival for arrival in arrivals if not arrival.group and (arrival.is_placed or self.force)]
-        if not placed:
-            return
-        if self.force:
-            placed[0].is_chosen = not placed[0].work.time or not self._has_clear_latest(team, placed)
-            for member in team.members:
-                contested = self.saved._contested.get(f"{member}/{self.assignment}", {})
-                contested.update(dict.fromkeys(contested, True))
-        elif not self._has_clear_latest(team, placed):
-            self._hold(placed, _(RIVALS, team=team.name))
-            for arrival in placed:
-                self.saved._contested.setdefault(arrival.key, {})[arrival.digest] = False
 
-    def _hold(self, arrivals: list[Arrival], reason: str) -> None:
-        for arrival in arrivals:
-            arrival.held = reason
-
-    def _has_clear_latest(self, team: Team, placed: list[Arrival]) -> bool:
-        rivals = [(fingerprint_of(arrival.work, self.scratch), arrival.work.time) for arrival in placed]
-        senders = {arrival.student for arrival in placed}
-        for member in set(team.members) - senders:
-            current = self.current(member)
-            # A sender's new work replaces the copies of their old work, and any other copy repeats its author's.
-            if current.folder.is_dir() and not current.author:
-                with contextlib.suppress(OSError):
-                    rivals.append((files.fingerprint(current.folder), self.time_after(member)))
-        return _team_choice.has_clear_latest(rivals)
+def time_in_folder(folder: Path) -> str:
+    return timestamps.written_in(folder / files.TIMESTAMP)
 
 
 def file_problem(error: OSError) -> str:

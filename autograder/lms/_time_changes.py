@@ -6,7 +6,7 @@ import datetime
 from autograder.grades import _calendar
 from autograder.lms._outcomes import digest_of
 from autograder.lms._reminders import UNDATED
-from autograder.lms._review import Review
+from autograder.lms._review import Review, time_in_folder
 from autograder.lms._team_lists import listed
 from autograder.lms._time_sheet import MINUTE_S
 from autograder.submissions import _provenance
@@ -20,18 +20,22 @@ from faultlab.i18n import N_, _, number
 
 
 class TimeChanges:
-    def __init__(self, course: Course, review: Review) -> None:
+    def __init__(self, course: Course, review: Review, regrouped: set[str]) -> None:
+        self._regrouped = regrouped
         self._course, self._review = course, review
         self._before = review.schedule
         self._after = copy.deepcopy(review.schedule)
+        if regrouped:
+            planned = _team_extensions.deadlines_with(course, review.assignment, review.teams)
+            self._after.extended |= {student: due for student, due in planned.items() if student in regrouped}
         self._listed_deadlines = self._deadlines_in_file()
         self._granted: dict[str, datetime.datetime] = {}
+        existing = dict(self._after.extended)
         for student, due in self._listed_deadlines.items():
             # An old worksheet mustn't take back an extension, so an import can only lengthen one.
-            if due > (self._before.deadline(student) or due):
+            if due > (existing.get(student) or self._before.due or due):
                 self._granted[student] = due
-                team = review.team_of.get(student)
-                for member in team.members if team else [student]:
+                for member in review.members(student):
                     self._after.extended[member] = max(due, self._after.extended.get(member, due))
 
     def _deadlines_in_file(self) -> dict[str, datetime.datetime]:
@@ -53,15 +57,10 @@ class TimeChanges:
     def lines(self) -> list[str]:
         review = self._review
         lines, undated = [], []
-        for student in sorted({*review.arrivals, *review.timing.dates, *self._after.extended}):
-            current, arrival = review.current(student), review.arrivals.get(student)
-            time = review.time_after(student)
-            lines += self._about_deadline(student)
-            old, new = self._describe(student, current.time, self._before), self._describe(student, time, self._after)
-            if current.folder.is_dir() and old != new:
-                lines.append(_("{student}: submission time {old} → {new}.", student=student, old=old, new=new))
-            elif not current.folder.is_dir() and time and self._after.lateness(student, time_in(time)):
-                lines.append(_("{student}: submitted {time}.", student=student, time=new))
+        affected = {*review.arrivals, *review.new_times, *review.ignored_times, *review.counted, *self._regrouped}
+        for student in sorted({*affected, *review.timing.dates, *self._after.extended}):
+            arrival, time = review.arrivals.get(student), review.time_after(student)
+            lines += self._about_deadline(student) + self._about_time(student, time)
             if student in review.ignored_times:
                 lines.append(self._about_ignored_time(student))
             if time or not arrival or arrival.held or arrival.is_passed_over:
@@ -71,12 +70,26 @@ class TimeChanges:
                 undated.append(student)
         if undated and self._before.has_penalty:
             lines.append(_(UNDATED, name=review.assignment, names=listed(undated)))
-        elif self._before.has_policy and not self._before.due:
+        elif review.arrivals and self._before.has_policy and not self._before.due:
             text = N_(
                 "{name} has no due date, so the late policy doesn't apply. Set one in course.toml and import again."
             )
             lines.append(_(text, name=review.assignment))
         return lines
+
+    def _about_time(self, student: str, time: str | None) -> list[str]:
+        folder = self._review.folder(student)
+        if time is None:
+            return (
+                [_("{student}: the former team's work no longer counts.", student=student)] if folder.is_dir() else []
+            )
+        old = self._describe(student, time_in_folder(folder), self._before)
+        new = self._describe(student, time, self._after)
+        if folder.is_dir() and old != new:
+            return [_("{student}: submission time {old} → {new}.", student=student, old=old, new=new)]
+        if not folder.is_dir() and time and self._after.lateness(student, time_in(time)):
+            return [_("{student}: submitted {time}.", student=student, time=new)]
+        return []
 
     def _local(self, time: datetime.datetime) -> str:
         return _calendar.format_time(time, self._before.zone)
@@ -100,9 +113,9 @@ class TimeChanges:
 
     def _about_ignored_time(self, student: str) -> str:
         current = self._review.current(student)
-        if current.author or not current.folder.is_dir():
+        if not current.folder.is_dir():
             text = N_("{student}: ignored the time {time}. Import it together with their own submission.")
-        elif self._review.timing.is_correction:
+        elif self._review.timing.is_correction or not current.time:
             text = N_(
                 "{student}: ignored the time {time}, which belongs to another version of their work. To use it "
                 "anyway, import the work with --student and --times."
@@ -132,7 +145,7 @@ class TimeChanges:
     def save_times(self) -> None:
         review = self._review
         for student, time in review.new_times.items():
-            folder = review.submitted / student / review.assignment
+            folder = review.current(student).folder
             origin = _provenance.read(folder)
             atomic_write(folder / TIMESTAMP, time)
             if origin:
@@ -148,7 +161,8 @@ class TimeChanges:
             spans = {student: _calendar.between(due, end, self._before.zone) for student, end in self._granted.items()}
             _team_extensions.grant_own(course, assignment, spans)
         # Even if no time has changed now, an interrupted import may have changed one.
-        if self._review.timing.assignment != assignment or not grading_state.graded_students(course, assignment):
+        may_have_changed = self._review.timing.assignment or self._review.chosen
+        if not may_have_changed or not grading_state.graded_students(course, assignment):
             return []
         notes = teams.share(course, assignment)
         deadlines.bring_up_to_date(course, assignment, grading_state.graded_students(course, assignment))

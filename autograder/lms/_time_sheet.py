@@ -6,6 +6,7 @@ One doubtful time rejects the whole file, because the same mistake probably affe
 import contextlib
 import datetime
 import re
+from collections import Counter
 from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
@@ -99,6 +100,8 @@ def read_worksheet(sheet: Worksheet, zone: datetime.tzinfo | None, due: datetime
         with _tables.errors_in(sheet.path), _tables.errors_on(row.line):
             own_due = max(instants(row.extension or row.cells.get("due", ""), zone), default=None)
             times = instants(row.cells["submitted"], zone)
+        if row.lateness and row.lateness.least_s < MINUTE_S:
+            times = [time + datetime.timedelta(seconds=row.lateness.least_s) for time in times]
         # In the hour that a clock change repeats, Moodle's verdict may tell the two times apart.
         agreeing = [time for time in times if _agrees(row, time, own_due or due)]
         dates[row.number] = Dates(min(agreeing or times, default=None), own_due)
@@ -115,6 +118,13 @@ def disagreement(sheet: Worksheet, dates: dict[str, Dates], zone: datetime.tzinf
         if time and not _agrees(row, time, own_due or due):
             return _describe(row, f"{row.cells['submitted']}: {row.cells['status'].strip(' -')}", zone, due)
     return ""
+
+
+def without_class_due_date(sheet: Worksheet, dates: dict[str, Dates]) -> dict[str, Dates]:
+    """When Moodle's due date isn't the course's, keep it from looking like everyone's extension."""
+    counts = Counter(dates[row.number].due for row in sheet.participants if not row.extension)
+    usual = min((due for due, count in counts.items() if due and count == max(counts.values())), default=None)
+    return {number: row._replace(due=None) if row.due == usual else row for number, row in dates.items()}
 
 
 def _includes(times: Iterable[datetime.datetime], wanted: datetime.datetime) -> bool:

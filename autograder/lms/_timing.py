@@ -1,8 +1,6 @@
 """Decides which assignment an import's worksheet and times are for, and which student each time belongs to."""
 
 import datetime
-import statistics
-import zipfile
 from collections import Counter
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -12,22 +10,16 @@ from autograder.grades import _timezones
 from autograder.grades._submission_times import course_zone
 from autograder.grades._team_names import team_key
 from autograder.grades.enrollment import Enrollment, Team
-from autograder.lms import _anonymous, _time_sheet
+from autograder.lms import _anonymous, _time_sheet, _upload_dates
 from autograder.lms._import_times import Plan
 from autograder.lms._score_sheet import ClassList
 from autograder.lms._team_lists import listed
 from autograder.lms._time_sheet import Dates
 from autograder.lms._worksheet import Worksheet
-from autograder.lms.layouts import MOODLE
 from autograder.lms.people import People
 from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
-
-# A file is uploaded shortly before its submission is saved.
-UPLOAD_S = 300
-# More than a clock change can explain when the site and the teacher are in different zones.
-CLEARLY_LATER_S = 3_600 + UPLOAD_S
 
 
 class Request(NamedTuple):
@@ -44,6 +36,7 @@ class Timing:
     worksheet: Worksheet | None = None  # only if it's this assignment's
     dates: dict[str, Dates] = field(default_factory=dict)  # by student ID
     is_correction: bool = False  # --times may change the time of work that already has one
+    by_hand: set[str] = field(default_factory=set)  # the students in the instructor's own file
     is_complete: bool = False  # the dates are Moodle's, so all of its submissions should have one
     # By student: how much newer their files in the download are than the worksheet says, if the download shows that.
     newer_by_s: dict[str, float] = field(default_factory=dict)
@@ -68,8 +61,10 @@ def read(course: Course, request: Request, people: People, enrollment: Enrollmen
     if sheet and _is_for(assignment, sheet, people, request, enrollment.recorded.get(assignment, [])):
         timing.worksheet = sheet
         _add_worksheet(timing, sheet, Schedule(course, assignment), request, zone, people)
-        if request.source and timing.dates and not request.times:
-            timing.newer_by_s = _compare_with_download(request.source, timing, plan, zone or datetime.UTC)
+        if request.source and timing.dates:
+            timing.newer_by_s = _upload_dates.compare(
+                request.source, plan, assignment, timing.dates, zone or datetime.UTC
+            )
     elif sheet:
         text = N_("{path} doesn't match the submissions for {name}, so its times don't apply to them.")
         if sheet.path == request.times:
@@ -77,6 +72,9 @@ def read(course: Course, request: Request, people: People, enrollment: Enrollmen
         timing.notes.append(_(text, path=sheet.path, name=assignment))
     if request.times and not (sheet and sheet.path == request.times):
         for student, dates in _time_sheet.read_csv(request.times, ClassList(people.known.values()), zone).items():
+            timing.by_hand.add(student)
+            if dates.submitted:
+                timing.newer_by_s.pop(student, None)
             from_moodle = timing.of(student, assignment)
             timing.dates[student] = Dates(dates.submitted or from_moodle.submitted, dates.due or from_moodle.due)
     for student in enrollment.dropped:
@@ -118,11 +116,15 @@ def _is_for(assignment: str, sheet: Worksheet, people: People, request: Request,
     """Moodle gives a student a new participant number in each assignment."""
     if known := _assignments_of(sheet, people):
         return assignment in known
-    if not request.source or sheet.path == request.times:
-        return True
     # A group's download has no participant numbers to compare.
     groups = {team_key(row.cells.get("group", "")) for row in sheet.participants}
-    return any(team.from_lms and team_key(team.name) in groups for team in teams)
+    if request.source and any(team.from_lms and team_key(team.name) in groups for team in teams):
+        return True
+    if request.source and sheet.path != request.times:
+        return False
+    owners = _anonymous.owners(people)
+    senders = [people.known[owners[row.number]] for row in sheet.participants if row.has_work and row.number in owners]
+    return not any(assignment in names for sender in senders for names in sender.participants.values())
 
 
 def _add_worksheet(
@@ -135,6 +137,7 @@ def _add_worksheet(
                 advice = _("Correct the due date, or pass --timezone with the zone in your Moodle profile.")
                 raise CourseError(f"{sheet.path}: {problem} {advice}")
             timing.notes.append(f"{sheet.path}: {problem} {_('Lateness counts from the due date in the course.')}")
+            dates = _time_sheet.without_class_due_date(sheet, dates)
     except CourseError as error:
         if schedule.has_penalty or request.times:
             raise
@@ -147,39 +150,3 @@ def _add_worksheet(
         timing.notes.append(_("Read the worksheet's times in the time zone {zone}.", zone=zone))
     if drafts := sorted(owners[row.number] for row in sheet.participants if row.is_draft and row.number in owners):
         timing.notes.append(_("Moodle lists the work of {names} as a draft. It counts anyway.", names=listed(drafts)))
-
-
-def _compare_with_download(source: Path, timing: Timing, plan: Plan, zone: datetime.tzinfo) -> dict[str, float]:
-    """Moodle dates each file in its zip, but in the site's zone, so compare each student with the typical one."""
-    uploaded = _upload_times(source)
-    gaps_s = {}
-    for (student, assignment), claims in plan.items():
-        sender, time = claims[0][0].sender, timing.of(student, assignment).submitted
-        number = next(iter(sender.participants), "") if sender else ""
-        if time and number in uploaded:
-            gap = uploaded[number].replace(tzinfo=zone) - time.replace(tzinfo=datetime.UTC)
-            gaps_s[student] = gap.total_seconds()
-    if not gaps_s:
-        return {}
-    typical_s = statistics.median_low(gaps_s.values())
-    typical_count = sum(abs(gap_s - typical_s) <= UPLOAD_S for gap_s in gaps_s.values())
-    # A zip that was repacked has dates that say nothing about the submissions.
-    is_repacked = (max(uploaded.values()) - min(uploaded.values())).total_seconds() <= UPLOAD_S
-    if is_repacked or 2 * typical_count <= len(gaps_s):
-        return {student: gap_s for student, gap_s in gaps_s.items() if abs(gap_s) <= UPLOAD_S}
-    return {student: gap_s - typical_s for student, gap_s in gaps_s.items()}
-
-
-def _upload_times(source: Path) -> dict[str, datetime.datetime]:
-    """Return the local time of each participant's or group's newest file."""
-    times: dict[str, datetime.datetime] = {}
-    try:
-        with zipfile.ZipFile(source) as archive:
-            for info in archive.infolist():
-                match = MOODLE.fullmatch(info.filename.partition("/")[0])
-                if match and not info.is_dir() and "_assignsubmission_file" in match[0]:
-                    time = datetime.datetime(*info.date_time)
-                    times[match["number"]] = max(time, times.get(match["number"], time))
-    except (OSError, ValueError, zipfile.BadZipFile):  # a folder or a tar, or a zip without valid dates
-        return {}
-    return times

@@ -142,7 +142,9 @@ class Membership:
             for assignment in assignments:
                 self._record(assignment, Team(team.name, team.members, from_lms=True, moodle_id=moodle_id))
                 self._groups |= {(member, assignment): team.name for member in team.members}
-            self.notes.append(_("{team}: imported for {names}.", team=team.name, names=", ".join(team.members)))
+            self.notes.append(
+                _("{team}: the submission is from {names}.", team=team.name, names=", ".join(team.members))
+            )
             return team.members
         person = self.people.identify(sender, assignments, only_known)
         if sender.canvas and sender.name and not _is_own_name(sender.name, person):

@@ -30,7 +30,7 @@ def place(work: Work, target: Path, scratch: Path, before: list[str], force: boo
         _provenance.swap_in(build_folder(work, scratch), target, Origin(group=group))
     elif outcome in CHANGES_WORK:
         swap(build_folder(work, scratch), target)
-    elif outcome is not Outcome.SUPERSEDED or not (before or group):  # a student's only work is never discarded
+    elif outcome is not Outcome.SUPERSEDED:
         _record_origin(work, target, scratch, group, is_new=force or version not in before)
     if version not in before:
         before.append(version)

@@ -30,7 +30,7 @@ class Records:
     # Same keys: the digests of undated work that rivaled a teammate's, and whether the instructor has chosen since.
     _contested: dict[str, dict[str, bool]] = field(default_factory=dict)
     _unconfirmed: list[Person] = field(default_factory=list)  # people who are only on Moodle's participant list
-    _held: dict[str, str] = field(default_factory=dict)  # same keys: the digest of work that still awaits an answer
+    _held: dict[str, str] = field(default_factory=dict)  # same keys: work that isn't imported, by digest if known
 
     @classmethod
     def read(cls, course: Course) -> "Records":
@@ -53,7 +53,8 @@ class Records:
             del person["team"]
         data: dict[str, object] = {"people": people, "shared": sorted(self.people.shared), "imported": self.imported}
         data["pending"] = {key: versions for key, versions in self.pending.items() if versions}
-        data |= {"contested": self._contested, "held": self._held}
+        data["contested"] = {key: choices for key, choices in self._contested.items() if choices}
+        data["held"] = self._held
         data["unconfirmed"] = [asdict(person) for person in self._unconfirmed]
         with atomic_path(course.grading / FILE) as temporary:
             with temporary.open("w", encoding="utf-8", errors="backslashreplace") as file:

@@ -28,6 +28,8 @@ def reassign(course: Course, assignment: str, new_ids: dict[str, str]) -> None:
         _team_extensions.grant_own(course, assignment, moved)
     _copy_score_logs(grading, assignment, new_ids)
     for old, new in new_ids.items():
+        if not (grading / "submitted" / old / assignment).is_dir():
+            continue
         _move_grades(course, assignment, old, new)
         _rename_in_record(grading / "autograded" / old / assignment / status.RECORD, new)
         grading_state.outdated_marker(course, assignment, old).unlink(missing_ok=True)

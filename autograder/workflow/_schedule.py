@@ -36,3 +36,7 @@ class Schedule:
         if not (time and deadline) or time <= deadline:
             return None
         return _calendar.between(deadline, time, self.zone)
+
+    def days_late(self, student: str, time: datetime.datetime) -> int:
+        late = self.lateness(student, time)
+        return late.days_started if late else 0

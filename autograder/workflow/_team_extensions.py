@@ -107,6 +107,27 @@ def grant_own(course: Course, assignment: str, spans: dict[str, Span]) -> None:
     share(course, assignment)
 
 
+def deadlines_with(course: Course, assignment: str, teams: Sequence[enrollment.Team]) -> dict[str, datetime.datetime]:
+    """Return the deadlines that `share` would give students in these teams, without changing anything."""
+    due, grants = _due_and_grants(course, assignment)
+    if due is None:
+        return {}
+    zone = course.syllabus.timezone
+    found = {student: grant.own.after(due, zone) for student, grant in grants.items()}
+    for team in teams:
+        grantee = _grantee(team.members, grants, due, zone)
+        found |= dict.fromkeys(team.members, grants[grantee].own.after(due, zone) if grantee else due)
+    return found
+
+
+def _grantee(
+    members: list[str], grants: dict[str, _Grant], due: datetime.datetime, zone: datetime.tzinfo
+) -> str | None:
+    """Return who has the latest deadline, among the grants that no current teammate's grant has replaced."""
+    candidates = [member for member in members if set(members).isdisjoint(grants[member].replaced_by)]
+    return max(candidates, key=lambda member: grants[member].own.after(due, zone), default=None)
+
+
 def share(course: Course, assignment: str) -> list[str]:
     """Give everyone the extension of their current team. Returns notes for the instructor."""
     teams = _regrouping.current_teams(course, assignment)
@@ -121,9 +142,7 @@ def share(course: Course, assignment: str) -> list[str]:
     groups += [[student] for student in sorted(set(grants).difference(*groups))]  # everyone else is a team of one
     notes, changed_by_span = [], defaultdict(list)
     for members in groups:
-        # Use the latest deadline among the grants that no current teammate's grant has replaced.
-        candidates = [member for member in members if set(members).isdisjoint(grants[member].replaced_by)]
-        grantee = max(candidates, key=lambda member: grants[member].own.after(due, zone), default=None)
+        grantee = _grantee(members, grants, due, zone)
         span = grants[grantee].own if grantee else NO_EXTENSION
         changed = [member for member in members if grants[member].applied != span and key(member) not in dropped]
         for member in changed:

@@ -144,7 +144,7 @@ def _share_within(
         eligible = _starting_work(eligible, superseded)
     # A correction, or a return to earlier work, counts even though its timestamp isn't the latest.
     changed = [work for work in eligible if work.state != team.shared.get(work.member)]
-    chosen = [work for work in eligible if _team_choice.is_chosen(work.folder)]
+    chosen = [work for work in eligible if _team_choice.is_chosen(work.folder, team.members)]
     candidates = chosen or changed or eligible
     if not _team_choice.has_clear_latest((work.fingerprint, work.timestamp) for work in candidates):
         text = N_(

@@ -7,6 +7,9 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import NamedTuple
 
+from autograder.submissions import timestamps
+from autograder.workflow._schedule import Schedule
+
 DUE = datetime(2026, 3, 2, 23, 59)
 SETTINGS = """timezone = "America/New_York"
 [late]
@@ -96,3 +99,18 @@ def exported(school, column="Grade"):
 def stored():
     files = (path for path in Path("grading").rglob("*") if path.is_file())
     return {path: path.read_bytes() for path in files if path.name not in (".lock", "log.txt")}
+
+
+def late_days(school):
+    """By student. It's None for undated work."""
+    schedule, days = Schedule(school.course(), "counter"), {}
+    for folder in Path("grading/submitted").glob("*/counter"):
+        time = timestamps.settle_time(folder)
+        late = schedule.lateness(folder.parent.name, time)
+        days[folder.parent.name] = time and (late.days_started if late else 0)
+    return days
+
+
+def times(rows):
+    Path("times.csv").write_text(f"student,submitted,due\n{rows}\n", encoding="utf-8")
+    return "--times", "times.csv", "--assignment", "counter"

@@ -47,3 +47,15 @@ def test_revealing_never_overwrites_the_students_other_submission(school):
     school("import", download(school, rows, anonymous=True))
     assert "has another submission" in school("import", *worksheet(rows), status=1)
     assert school.labels() == {"ann": "emailed", "participant-18": "final"}
+
+
+def test_a_score_for_unreadable_work_follows_its_author_too(school):
+    rows = [Sent("ann", 18, -5), Sent("bob", 21, -5)]
+    with zipfile.ZipFile(download(school, rows[:1], anonymous=True), "a") as archive:
+        archive.writestr("Participant_21_assignsubmission_file/work.pdf", "%PDF")
+    school("import", "moodle.zip", *worksheet(rows, anonymous=True), status=1)
+    school("score", "counter", "--student", "participant-18", "3")
+    assert "work from participant-21 for counter couldn't be imported" in exported(school)[1]
+    school("score", "counter", "--student", "participant-21", "7")
+    school("import", *worksheet(rows))
+    assert school.scores() == {"ann": "3.0", "bob": "7.0"}

@@ -2,16 +2,15 @@
 
 import random
 from datetime import UTC, datetime, timedelta
+from itertools import product
 from pathlib import Path
 
 import pytest
 
 from autograder.lms import _time_sheet, _worksheet
-from autograder.submissions import timestamps
-from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import CourseError
 from tests.grading.roster import moodle
-from tests.grading.roster.moodle import Sent, download, exported, stored, worksheet
+from tests.grading.roster.moodle import Sent, download, exported, late_days, stored, times, worksheet
 
 FIRST = [Sent("ann", 1, -30), Sent("bob", 2, 33), Sent("eve", 3, -50, "draft")]
 SECOND = [*FIRST[:2], Sent("eve", 3, 100)]
@@ -20,21 +19,6 @@ SECOND = [*FIRST[:2], Sent("eve", 3, 100)]
 @pytest.fixture(autouse=True)
 def late_policy(school):
     Path("course.toml").write_text(moodle.SETTINGS)
-
-
-def late_days(school):
-    """By student. It's None for undated work."""
-    schedule, days = Schedule(school.course(), "counter"), {}
-    for folder in Path("grading/submitted").glob("*/counter"):
-        time = timestamps.settle_time(folder)
-        late = schedule.lateness(folder.parent.name, time)
-        days[folder.parent.name] = time and (late.days_started if late else 0)
-    return days
-
-
-def times(rows):
-    Path("times.csv").write_text(f"student,submitted,due\n{rows}\n", encoding="utf-8")
-    return "--times", "times.csv", "--assignment", "counter"
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])
@@ -74,6 +58,7 @@ def test_times_reach_graded_work_and_the_worksheet_goes_back_filled_in(school):
 def test_the_latest_work_and_its_penalty_survive_any_order_of_downloads(school, order):
     for rows in order:
         school("import", download(school, rows), *worksheet(rows))
+        school("import", "--times", worksheet(FIRST)[1])
     school("import", download(school, FIRST))
     school("import", *worksheet(FIRST))
     school("import", download(school, SECOND), "--times", "worksheet.csv")
@@ -82,7 +67,10 @@ def test_the_latest_work_and_its_penalty_survive_any_order_of_downloads(school, 
 
 
 def test_a_resubmission_is_held_until_it_comes_with_its_own_time(school):
-    assert "another version" in school("import", download(school, SECOND), *worksheet(FIRST), status=1)
+    for files, listed, option in product([FIRST, SECOND], [FIRST, SECOND], ["--roster", "--times"]):
+        if files != listed:
+            said = school("import", download(school, files), option, worksheet(listed)[1], status=1)
+            assert "eve belongs to another version" in said
     school("import", download(school, FIRST), *worksheet(FIRST))
     assert "no submission time" in school("import", download(school, SECOND), status=1)
     assert "another version" in school("import", "moodle.zip", *times("eve,2026-02-28 21:59"), status=1)
@@ -102,7 +90,15 @@ def test_a_resubmission_is_held_until_it_comes_with_its_own_time(school):
 def test_another_assignments_worksheet_is_only_a_roster(school):
     other = [row._replace(number=row.number + 10) for row in FIRST]
     assert "doesn't match the submissions" in school("import", download(school, FIRST), *worksheet(other))
+    assert "doesn't match" in school("import", "--times", "worksheet.csv", "--assignment", "counter", status=1)
     assert set(late_days(school).values()) == {None}
+
+
+def test_a_different_due_date_in_moodle_isnt_everyones_extension(school):
+    Path("course.toml").write_text(moodle.SETTINGS.replace("03-02", "03-01"))
+    rows = [Sent("ann", 1, -5), Sent("bob", 2, 5, override=24)]
+    school("import", download(school, rows), *worksheet(rows), "--timezone", "America/New_York")
+    assert late_days(school) == {"ann": 1, "bob": 0}
 
 
 def test_a_group_shares_its_time_and_a_lone_ungrouped_student_gets_their_work(school):

@@ -39,7 +39,7 @@ def test_a_moodle_group_download_reaches_every_member_and_keeps_earlier_work(sch
     assert school.labels() == {"bob": "own"}
     # The group's ID happens to be Cy's participant number.
     download = school.download({"R D 1_12_assignsubmission_file/x.ipynb": "ours"})
-    assert "R_&D: 1: imported for ann, bob" in school.roster(WORKSHEET, download)
+    assert "R_&D: 1: the submission is from ann, bob" in school.roster(WORKSHEET, download)
     assert (school.labels(), school.labels("replaced")) == ({"ann": "ours", "bob": "ours"}, {"bob": "own"})
     assert enrollment.teams(Path("grading").absolute(), "counter") == [["ann", "bob"]]
     school.roster("username,team\nann,X\nbob,Y\ncy,R_&D: 1\n")
