@@ -14,14 +14,13 @@ from autograder.batch.local import InPlace, Judges, Processes
 from autograder.batch.process import NotJudged
 from autograder.batch.regrade import Regrade
 from autograder.grades.status import RECORD
-from autograder.grades.text import score_of
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, Settings
 from autograder.nbgrader_ext import _own_work, database, pipeline
 from autograder.sandbox import backends, watch
 from autograder.submissions import _released_files
 from autograder.submissions.sanitize import Trusted
-from autograder.workflow import deadlines, grading_state, instructor, learner
+from autograder.workflow import _late_days, deadlines, grading_state, instructor, learner
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext
 
@@ -275,8 +274,7 @@ class Run:
                 return str(error)
             errors.keep(error, course.log)
             return errors.of(error, course.database)
-        row = grading_state.rows(course, (assignment, student))[0]
-        return " ".join([score_of(row), *map(course.shown, pages)])
+        return " ".join([_late_days.score_line(course, assignment, student), *map(course.shown, pages)])
 
     def _report_outcome(self, student: str, total: int, outcome: str) -> None:
         self.done.append(student)

@@ -9,7 +9,7 @@ import click
 from autograder.cli.common import _echo_lines, _lock, command, echo
 from autograder.grades import _entered, _score_log
 from autograder.submissions.student_ids import key
-from autograder.workflow import _scores, grading_state
+from autograder.workflow import _grades, _scores, grading_state
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
@@ -106,7 +106,11 @@ class _Scoring:
             grading_state._require_enrolled(self._course, student)
         requests = [_scores.Request(student, value, self._reason) for student in students]
         changes = _scores.enter(self._course, self._rows, requests, self._by)
-        results = {change.student: _scores.describe(change, self._rows[change.student]) for change in changes}
+        rows = dict(self._rows)
+        if value is None:  # a notebook that counts again may get its free late days back
+            for student, grade in _grades.read(self._course, self._assignment).of(self._assignment).items():
+                rows[student] = {**rows.get(student, {}), "notebook": grade.notebook.row}
+        results = {change.student: _scores.describe(change, rows[change.student]) for change in changes}
         for student in students:
             echo(results.get(student) or _("{student}: nothing to change.", student=student))
         return changes

@@ -7,7 +7,6 @@ import click
 
 from autograder.cli.common import _announce_wait, _echo_lines, _lock, assignment_argument, command, echo, student_filter
 from autograder.grades import status
-from autograder.grades.text import score_of
 from autograder.workflow import (
     _late_days,
     _other_copies,
@@ -335,7 +334,7 @@ def _restore_manual_scores(course: Course, assignment: str, students: list[str])
     echo(_(text, names=", ".join(restored)))
     # These replace the scores that were printed during grading.
     for student in restored:
-        echo(f"{student} ... {score_of(grading_state.rows(course, (assignment, student))[0])}")
+        echo(f"{student} ... {_late_days.score_line(course, assignment, student)}")
 
 
 def _warn_about_other_copies(course: Course, assignment: str, students: list[str]) -> None:

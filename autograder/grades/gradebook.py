@@ -111,7 +111,7 @@ def address_in(grading: Path) -> str:
         return f"sqlite:///{grading / 'gradebook.db'}"
 
 
-def read_postgres(url: str, only: tuple[str, str] | None = None) -> Gradebook:
+def read_postgres(url: str, only: tuple[str | None, str] | None = None) -> Gradebook:
     import psycopg
     from sqlalchemy import make_url
 
@@ -125,10 +125,11 @@ def read_postgres(url: str, only: tuple[str, str] | None = None) -> Gradebook:
         return _read(database, only, placeholder="%s")
 
 
-def read_gradebook(path: Path, only: tuple[str, str] | None = None) -> Gradebook:
+def read_gradebook(path: Path, only: tuple[str | None, str] | None = None) -> Gradebook:
     """Read a SQLite gradebook with every submission, or `only` the one for an (assignment, student) pair.
 
-    A file without tables is an empty gradebook. Raises OlderGradebook or sqlite3.Error."""
+    An assignment of None selects all of that student's work, and leaves out the other students. A file without tables
+    is an empty gradebook. Raises OlderGradebook or sqlite3.Error."""
     with _read_transaction(path) as database:
         if not database.execute("SELECT count(*) FROM sqlite_master").fetchone()[0]:
             return Gradebook()
@@ -168,10 +169,10 @@ SUBMITTED = "SELECT id, assignment_id, late_submission_penalty FROM submitted_no
 GRADES = "SELECT notebook_id, cell_id, auto_score, manual_score, extra_credit, needs_manual_grade FROM grade"
 
 
-def _read(database: Any, only: tuple[str, str] | None, placeholder: str) -> Gradebook:
+def _read(database: Any, only: tuple[str | None, str] | None, placeholder: str) -> Gradebook:
     """Join the tables in Python, because SQLite takes four times as long for a whole class's grades."""
     # The conditions for `only`. Each one narrows the next table to the children of the previous one's rows.
-    assignment_query = f"SELECT id FROM assignment WHERE name = {placeholder}"
+    assignment_query = f"SELECT id FROM assignment WHERE name = COALESCE({placeholder}, name)"
     submission_filter = f"assignment_id IN ({assignment_query}) AND student_id = {placeholder}"
     notebook_filter = f"assignment_id IN (SELECT id FROM submitted_assignment WHERE {submission_filter})"
     grade_filter = f"notebook_id IN (SELECT id FROM submitted_notebook WHERE {notebook_filter})"
@@ -179,7 +180,11 @@ def _read(database: Any, only: tuple[str, str] | None, placeholder: str) -> Grad
     def select(query: str, condition: str) -> Any:
         return database.execute(f"{query} WHERE {condition}", only) if only else database.execute(query)
 
-    students = [Student(*row) for row in database.execute(STUDENTS)]
+    if only and only[0] is None:
+        student_rows = database.execute(f"SELECT * FROM ({STUDENTS}) AS everyone WHERE id = {placeholder}", only[1:])
+    else:
+        student_rows = database.execute(STUDENTS)
+    students = [Student(*row) for row in student_rows]
     assignments = {row_id: Assignment(name, _as_datetime(due)) for row_id, name, due in database.execute(ASSIGNMENTS)}
     notebooks = {}
     for row_id, name, assignment_id in database.execute(NOTEBOOKS):

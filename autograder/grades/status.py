@@ -7,7 +7,7 @@ import contextlib
 import datetime
 import json
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -46,6 +46,7 @@ END_BYTES = 65_536
 METADATA = b'\n "metadata": {'
 
 _Time = datetime.datetime | None
+_Row = Mapping[str, Any]
 _Versions = list[versions.Version]
 
 
@@ -194,6 +195,24 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             _add_grade(row, course, assignment, submission, sent.get(student))
             row["late_span"] = _calendar.lateness(submission.timestamp, row["late"], zone)
             yield row
+
+
+def _recorded_rows(gradebook: Any, course: Folders, student: str, assignments: Container[str]) -> Iterator[_Row]:
+    """Yield one student's `rows` for the work in the gradebook, without scanning the whole class's exchange."""
+    if key(student) in enrollment.dropped(Path(course.root, "grading")):
+        return
+    zone = _submission_times.calendar_zone(Path(course.root))
+    for assignment in gradebook.assignments:
+        if assignment.name not in assignments:
+            continue
+        try:
+            submission = gradebook.find_submission(assignment.name, student)
+        except ValueError:  # includes nbgrader's MissingEntry
+            continue
+        row = _empty_row(assignment.name, student, {}, assignment.max_score) | {"duedate": assignment.duedate}
+        _add_grade(row, course, assignment, submission, sent=None)
+        row["late_span"] = _calendar.lateness(submission.timestamp, row["late"], zone)
+        yield row
 
 
 def _empty_row(assignment: str, student: str, names: Mapping[str, Any], max_score: float) -> dict[str, Any]:

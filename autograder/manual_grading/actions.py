@@ -221,7 +221,9 @@ def _with_earlier_grades(course: Course, question: Question, team: list[Entry]) 
             set_aside = SetAside(course.grading, entry.student, question.assignment, question.notebook)
             earlier = set_aside.latest(question.name)
         if earlier:
-            offered.append(entry._replace(score=earlier.score_out_of(question.points), comment=earlier.comment))
+            score = earlier.score_out_of(question.points)
+            extra_credit = entry.extra_credit or earlier.extra_credit
+            offered.append(entry._replace(score=score, comment=earlier.comment, extra_credit=extra_credit))
         else:
             offered.append(entry)
     return offered
@@ -243,7 +245,7 @@ def _version(answer: Answer, team: list[Entry]) -> str:
 
 def _answer_and_grade(course: Course, question: Question, answer: Answer, team: list[Entry]) -> Json:
     offered = _with_earlier_grades(course, question, team)
-    shown = next((entry for entry in [*team, *offered] if entry.score is not None), team[0])
+    shown = next((entry for entry in [*team, *offered] if entry.score is not None), offered[0])
     noted = _rubric_notes.needed(course, question, team[0].student)
     comment, earned = rubric.split_comment(shown.comment, _rubric_notes.criteria(question, answer.language, noted))
     notes = list(answer.notes)
@@ -257,7 +259,10 @@ def _answer_and_grade(course: Course, question: Question, answer: Answer, team: 
         score_texts = {entry.student: "–" if entry.score is None else number(entry.score, 2) for entry in team}
         grades = ", ".join(f"{student}: {score}" for student, score in score_texts.items())
         notes.append(_("The members' grades differ ({each}). Saving gives them all the same grade.", each=grades))
-    if shown.extra_credit:
+    if shown.extra_credit and not any(entry.extra_credit for entry in team):
+        text = N_("Extra credit for the earlier answer: {points}. To keep it, enter it again in Formgrader.")
+        notes.append(_(text, points=number(shown.extra_credit, 2)))
+    elif shown.extra_credit:
         notes.append(_("Extra credit from Formgrader: {points}.", points=number(shown.extra_credit, 2)))
     return {
         "answer": {

@@ -9,7 +9,6 @@ from traitlets.config import Config
 
 from autograder.grades import _compute, gradebook, status, syllabus
 from autograder.grades._record import ClassGrades, Grade
-from autograder.grades.text import Row
 
 
 def of_class(config: Config, url: str, assignment: str | None = None) -> ClassGrades:
@@ -21,18 +20,16 @@ def of_class(config: Config, url: str, assignment: str | None = None) -> ClassGr
 
 
 def of_student(config: Config, url: str, assignment: str, student: str) -> Grade | None:
-    """Return None if the student was dropped or the course doesn't use the assignment. Raises SyllabusError."""
+    """Return None for unrecorded work, a dropped student, or an unused assignment. Raises SyllabusError."""
     folders = status.Folders(config)
     rules = syllabus.load(Path(folders.root, syllabus.FILE))
-    stored: list[Row] = []
-    for name in sorted({assignment, *rules._free_days_limits}):
-        with _open(url, (name, student)) as tables:
-            stored += status.rows(tables, folders, (name, student))
+    with _open(url, (None, student)) as tables:
+        stored = list(status._recorded_rows(tables, folders, student, {assignment, *rules._free_days_limits}))
     return _compute.one_grade(stored, Path(folders.root, "grading"), rules, assignment)
 
 
 @contextlib.contextmanager
-def _open(url: str, only: tuple[str, str] | None = None) -> Iterator[gradebook.Gradebook | Gradebook]:
+def _open(url: str, only: tuple[None, str] | None = None) -> Iterator[gradebook.Gradebook | Gradebook]:
     """Avoid nbgrader's models if possible, because listing the students through them sums every grade in the course."""
     if url.startswith("postgresql"):
         yield gradebook.read_postgres(url, only)

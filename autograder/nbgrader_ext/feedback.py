@@ -74,7 +74,7 @@ class GetScores(GetGrades):
         """Return None if the work has no score in the course, as for a dropped student, to show what's stored."""
         with contextlib.suppress(SyllabusError):  # the commands that apply course.toml report it
             grade = _grades.of_student(self.config, target["db_url"], target["assignment"], target["student"])
-            if grade and grade.notebook.score is not None:
+            if grade and (grade.notebook.score is not None or grade.notebook.status == status.UNGRADABLE):
                 return grade
         return None
 

@@ -108,8 +108,10 @@ class SaveVerdicts(SaveAutoGrades):
                 is_doubtful = submission.get("ungradable") or name in submission.get("doubtful", ())
                 if is_grade(cell):
                     score = self._auto_score(cell, record["verdicts"].get(name))
+                    # Credit for a blank cell is for something else in the notebook, which may still be there.
+                    is_still_blank = grades[name].auto_score == score == 0 and bool(grades[name].manual_score)
                     grades[name].auto_score = None if is_doubtful else score
-                    if is_solution(cell) and name in old_answers and name not in same_answers:
+                    if is_solution(cell) and name in old_answers and name not in same_answers and not is_still_blank:
                         changed.swap(grades[name], comments[name], old_answers[name], record["answers"][name])
                     else:
                         _flag_for_review(grades[name], has_changed=name not in same_answers)

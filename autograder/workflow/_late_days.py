@@ -2,6 +2,7 @@
 
 from autograder.grades import score_summary
 from autograder.grades._late_charge import LateCharge
+from autograder.grades.text import score_of
 from autograder.workflow import _grades, grading_state
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _
@@ -15,10 +16,9 @@ def settle(course: Course) -> list[str]:
         return []
     moved: dict[str, list[str]] = {}
     for grade in _grades.read(course).grades:
-        if not grade.notebook.row["late"] or grade.entry:
+        if grade.entry:
             continue
-        pages = (course.grading / "feedback" / grade.student / grade.assignment).glob("*.html")
-        shown = [score_summary.read(page).get("late_charge", LateCharge()) for page in pages]
+        shown = _shown_charges(course, grade.assignment, grade.student)
         if any(charge._replace(percent=grade.late.percent) != grade.late for charge in shown):
             grading_state.outdate_feedback(course, grade.assignment, grade.student)
             moved.setdefault(grade.assignment, []).append(grade.student)
@@ -26,7 +26,20 @@ def settle(course: Course) -> list[str]:
         return []
     from autograder.workflow import deadlines  # imports nbgrader, which takes seconds
 
-    for name in moved:
-        deadlines.recalculate(course, name)
+    for name, students in moved.items():
+        deadlines.recalculate(course, name, students)
     text = N_("The free late days of {names} have changed for {name}. Run `faultlab feedback {name}` to show them.")
     return [_(text, name=name, names=", ".join(students)) for name, students in moved.items()]
+
+
+def score_line(course: Course, assignment: str, student: str) -> str:
+    """Format the score of work that has just got its feedback, with the free days that explain its penalty."""
+    row = grading_state.rows(course, (assignment, student))[0]
+    if row["late"] and (shown := _shown_charges(course, assignment, student)):
+        row["late_charge"] = shown[0]
+    return score_of(row)
+
+
+def _shown_charges(course: Course, assignment: str, student: str) -> list[LateCharge]:
+    pages = (course.grading / "feedback" / student / assignment).glob("*.html")
+    return [score_summary.read(page).get("late_charge", LateCharge()) for page in pages]

@@ -7,7 +7,7 @@ extension, add manual points, or correct a timestamp.
 import contextlib
 import datetime
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any
 
 from nbgrader.api import Assignment, Gradebook, MissingEntry, SubmittedAssignment
@@ -15,7 +15,7 @@ from nbgrader.api import Assignment, Gradebook, MissingEntry, SubmittedAssignmen
 from autograder.grades import _calendar, _compute, _full_credit, _submission_times, _timezones, status
 from autograder.grades._extensions import Extensions
 from autograder.grades._record import Grade
-from autograder.grades.syllabus import FILE, Syllabus
+from autograder.grades.syllabus import FILE, Syllabus, SyllabusError
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
 from autograder.grades.text import Row, aligned
 from autograder.nbgrader_ext.penalties import update_penalty
@@ -43,9 +43,10 @@ def apply_syllabus(course: Course, assignment: str) -> None:
         applied.copy_due(gradebook)
         _outdate_changed_extensions(course, record, previous)
         if not applied.has_current_penalties and course.syllabus.due(assignment) in (None, record.duedate):
-            for submission in record.submissions:
-                _update_penalties(course, gradebook, submission)
-            applied.mark_penalties_current()
+            with contextlib.suppress(SyllabusError):  # the conflict is in an assignment that shares the free late days
+                for submission in record.submissions:
+                    _update_penalties(course, gradebook, submission)
+                applied.mark_penalties_current()
 
 
 def _extensions(record: Assignment) -> dict[str, datetime.timedelta]:
@@ -83,12 +84,13 @@ def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -
             _update_penalties(course, gradebook, submission)
 
 
-def recalculate(course: Course, assignment: str) -> None:
-    """Update every penalty for an assignment, including those that a manual score has made stale."""
+def recalculate(course: Course, assignment: str, students: Container[str] | None = None) -> None:
+    """Update an assignment's penalties, or only those of `students`, including any that a manual score made stale."""
     apply_syllabus(course, assignment)
     with course.api.gradebook as gradebook:
         for submission in gradebook.find_assignment(assignment).submissions:
-            _update_penalties(course, gradebook, submission)
+            if students is None or submission.student_id in students:
+                _update_penalties(course, gradebook, submission)
 
 
 def _update_penalties(course: Course, gradebook: Gradebook, submission: SubmittedAssignment) -> None:

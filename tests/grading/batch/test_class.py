@@ -184,6 +184,7 @@ def test_a_gradebook_moves_to_postgresql_and_back_with_all_that_people_gave(cour
     file = course.root / "grading" / "gradebook.db"
     assert faultlab("progress") == before and not file.exists()
     assert file.with_suffix(".url").stat().st_mode & 0o077 == 0
+    assert "counter.html" in faultlab("feedback", "counter", "--student", "bob")
     assert {s["student"]: s["score"] for s in course.course().api.get_submissions("counter")} == scores(course)
     postgres_server.stop()
     try:

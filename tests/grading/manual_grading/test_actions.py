@@ -169,6 +169,28 @@ def test_a_score_and_comment_count_only_for_the_answer_that_earned_them(tiny, as
     assert restored["grade"] == {"score": 3, "earned": [3, 0], "comment": "Well argued."}
 
 
+def test_a_changed_answer_shows_its_earlier_comment_and_extra_credit(tiny, ask, save):
+    save(ask("open", student="ann"), None, comment="Ask about the cost.")
+    with tiny.course().api.gradebook as gradebook:
+        gradebook.find_grade("why", "counter", "counter", "ann").extra_credit = 2
+        gradebook.db.commit()
+    submit(tiny, "ann", tiny.filled(why="Another answer."))
+    opened = ask("open", student="ann")
+    assert (opened["grade"]["comment"], opened["answer"]["notes"]) == (
+        "Ask about the cost.",
+        ["Extra credit for the earlier answer: 2. To keep it, enter it again in Formgrader."],
+    )
+
+
+def test_credit_for_an_answer_that_stays_blank_is_flagged_instead_of_zeroed(tiny, ask, save):
+    submit(tiny, "ann", tiny.filled(why=tiny.WRITTEN))
+    save(ask("open", student="ann"), 4, comment="Answered in a code comment.")
+    notebook = tiny.filled(why=tiny.WRITTEN)
+    notebook.cells.append(new_code_cell("print(1)", id="scratch"))
+    submit(tiny, "ann", notebook)
+    assert (tiny.grades()["ann"]["score"], states(ask("open", student="ann"))["ann"]) == (9, "changed")
+
+
 def test_a_save_that_races_with_autograding_is_refused_or_flagged(tiny, ask, save, monkeypatch):
     opened, write = ask("open", student="ann"), scores.write
 

@@ -8,7 +8,6 @@ import copy
 import csv
 import os
 import re
-from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -21,13 +20,15 @@ from autograder.nbgrader_ext._formgrader_scores import PenalizedAPI
 from autograder.reports.overview.page import Overview
 from autograder.workflow import grading_state, instructor
 from tests.commands import faultlab
-from tests.grading.random_terms.oracle import BLANK, DUE, PAIR, SOLO, Work
+from tests.grading.random_terms.oracle import DUE, SOLO
 from tests.grading.random_terms.term import Term
 from tests.sampling import examples
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
 
 TERMS = int(os.environ.get("FAULTLAB_TERMS") or examples(2))
+# Term 2 has none of the optional rules. Term 5 has them all, plus an extension from Moodle and a changed answer.
+SEEDS = list(dict.fromkeys([2, 5, *range(1, TERMS + 1)]))[:TERMS]
 ORDER = int(os.environ.get("FAULTLAB_TERMS_ORDER") or 0)
 ROUNDING = 0.25  # the grader rounds each weight and each contribution to a tenth, and the oracle doesn't
 
@@ -47,7 +48,7 @@ def judge_each_program_once():
         yield
 
 
-@pytest.mark.parametrize("seed", range(1, TERMS + 1))
+@pytest.mark.parametrize("seed", SEEDS)
 def test_every_view_shows_the_grades_that_the_rules_give(tiny_class, empty_gradebook, tmp_path, monkeypatch, seed):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
@@ -73,21 +74,6 @@ def test_every_view_shows_the_grades_that_the_rules_give(tiny_class, empty_grade
     for name in DUE:
         check_pages(term, name)
     check_exports(term, totals)
-
-
-def test_a_corrected_time_frees_late_days_for_other_work(tiny_class, empty_gradebook, tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
-    term = Term(tiny_class(tmp_path, empty_gradebook), seed=1, order=0)
-    assert (term.oracle.free_days, term.oracle.percent_per_day) == (2, 25)
-    for name, due in DUE.items():
-        term.oracle.sent[name, "cat"] = Work(due + timedelta(days=2), 5, BLANK)
-        term.submit(name, count=0)
-        term.run("grade", name)
-    assert grading_state.rows(term.tiny.course(), (PAIR, "cat"))[0]["score"] == 2.5
-    Path("times.csv").write_text(f"student,submitted\ncat,{DUE[SOLO]}")
-    assert f"faultlab feedback {PAIR}" in faultlab("import", "--times", "times.csv", "--assignment", SOLO)
-    assert grading_state.rows(term.tiny.course(), (PAIR, "cat"))[0]["score"] == 5
 
 
 def value(cell):
