@@ -15,7 +15,7 @@ NAMES_MAX = 30
 OUTCOMES = {
     Outcome.REPLACED: N_("Replaced earlier submissions from {names}. The old versions are saved in grading/replaced/."),
     Outcome.SUPERSEDED: N_(
-        "Kept the current submissions from {names} because newer work has replaced these files. "
+        "Kept the current submissions from {names} because they've taken the place of these files. "
         "To overwrite one, import it with --student."
     ),
     Outcome.RESUBMITTED: N_(

@@ -80,9 +80,8 @@ class TimeChanges:
     def _about_time(self, student: str, time: str | None) -> list[str]:
         folder = self._review.folder(student)
         if time is None:
-            return (
-                [_("{student}: the former team's work no longer counts.", student=student)] if folder.is_dir() else []
-            )
+            text = N_("{student}: the former team's work no longer counts.")
+            return [_(text, student=student)] if folder.is_dir() else []
         old = self._describe(student, time_in_folder(folder), self._before)
         new = self._describe(student, time, self._after)
         if folder.is_dir() and old != new:

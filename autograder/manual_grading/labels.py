@@ -28,7 +28,7 @@ def translated() -> dict[str, str]:
         "noModel": _("This question has no model answer."),
         "notebook": _("Open in Formgrader"),
         "blank": _("This answer is blank, so it scores 0 unless you enter a score."),
-        "changed": _("The student changed this answer after it was graded."),
+        "changed": _("The student changed this answer after it was graded. Confirm or change the old grade."),
         "replaced": _("A newer submission has just replaced the answer you were reading."),
         "confirm": _("Keep this grade"),
         "alsoOpen": _("{grader} has this answer open too."),

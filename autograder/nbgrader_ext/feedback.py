@@ -64,6 +64,7 @@ class GetScores(GetGrades):
             if abs(record.notebook.penalty - stored_penalty) > 1e-5:
                 penalty = record.notebook.penalty_on(score)
             target["late"] = record.late
+            target["late_by"] = record.notebook.row["late_span"]
             if entry and record.score is not None:  # it's rescaled if the notebook's points have changed
                 entry = replace(entry, new=record.score, points=record.max_score)
         target["entered"] = entry

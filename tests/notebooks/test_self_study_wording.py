@@ -30,6 +30,7 @@ CLASS_ONLY = (
     "Name at least one staff member",
     "Couldn't prepare the staff folder",
     "Done. Next steps:",
+    "Didn't enroll {names}",
     "Show Instructor Tools",
     "Prepare a five-minute oral exam",
     "For the examiner",

@@ -57,5 +57,8 @@ def test_the_worked_term_runs_as_printed_and_ends_in_the_restored_copy(school, m
 
     archived = school.root.parent / "restored/grading/terms/2030-spring/grading"
     assert column(archived / "export/moodle-counter-worksheet.csv", "Grade") == ["50.00", "40.00"]
+    assert "Submitted 1 d 9 h after your deadline" in (archived / "feedback/bob/counter/counter.html").read_text(
+        "utf-8"
+    )
     # 75% of each grade above, plus 25% for the midterm's 18 and 15 out of 20.
     assert column(archived / "total.csv", "total") == ["60.0", "48.8"]
