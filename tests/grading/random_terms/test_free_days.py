@@ -48,6 +48,7 @@ def edit_syllabus(old, new):
     Path("course.toml").write_text(Path("course.toml").read_text().replace(old, new))
 
 
+@pytest.mark.essential
 def test_a_corrected_time_frees_late_days_for_other_work(school):
     assert grading_state.rows(school.course(), (PAIR, "cat"))[0]["score"] == 2.5
     Path("times.csv").write_text(f"student,submitted\ncat,{DUE[SOLO]}")
