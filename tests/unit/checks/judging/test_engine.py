@@ -30,7 +30,9 @@ ROUNDS_THE_RATE = ("* self.rate", "* int(self.rate)")
 
 
 @pytest.fixture(autouse=True)
-def bucket():
+def bucket(monkeypatch):
+    for name in NAMES:  # an earlier test in this process may have loaded checks with the same names
+        monkeypatch.delitem(registry.CHECKS, name, raising=False)
     exec(SOURCE, {"__name__": "private"})
     yield
     for name in NAMES:
