@@ -161,7 +161,9 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
         text = N_("Submitted {name}. Once your instructor has graded it, `faultlab progress` will show your feedback.")
     echo(_(text, name=assignment))
     if course.role == "solo":
-        echo(_("This didn't send anything from your computer. In a class, upload or email your work to hand it in."))
+        echo(
+            _("This didn't send anything from your computer. In a class, you still need to upload or email your work.")
+        )
 
 
 @command(N_("Show current scores and submission status."))

@@ -1,7 +1,7 @@
 """What lateness costs each submission, after the student's free late days (`free_days` in `course.toml`).
 
 1. Days are spent in the order that the work was submitted, so neither the order of grading nor a later submission can
-   take them away from earlier work. A resubmission gives back the days of the work that it replaces.
+   take them away from earlier work. A resubmission refunds the earlier submission's days.
 2. A submission takes as many days as it needs, up to the balance and the assignment's own limit. It takes none if they
    wouldn't lower its penalty, as when `policy = "zero"` and they don't cover every late day.
 3. Work that has an entered score or an excusal has no penalty, so it takes none.

@@ -73,7 +73,7 @@ class Grade:
         return bool(self.score) and (self.status == OUTDATED or has_unconfirmed_score)
 
     def penalty_on(self, points: float) -> float:
-        """Return the share of the penalty that falls on some of the points, such as one notebook's."""
+        """Return the part of the penalty that falls on some of the points, such as one notebook's."""
         before_penalty = sum(part.score for part in self.parts)
         return self.penalty * (points / before_penalty) if before_penalty else 0.0
 

@@ -1,4 +1,4 @@
-"""Carries out a planned import.
+"""Applies a planned import.
 
 The students and the plan are saved before any work is placed. So after a crash, the next import assigns the same IDs
 and can tell which submissions have been corrected since.

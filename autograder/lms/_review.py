@@ -55,7 +55,7 @@ class Arrival:
     group: str  # the LMS group that submitted it, if any
     outcome: Outcome = Outcome.SAME
     held: str = ""  # why it isn't imported
-    has_own_time: bool = False  # rather than one from the work that it replaces
+    has_own_time: bool = False  # rather than an inherited one
     is_passed_over: bool = False  # the instructor has chosen a teammate's
 
     @property
@@ -84,7 +84,7 @@ class Review:
     force: bool
     dropped: Container[str]
     arrivals: dict[str, Arrival] = field(default_factory=dict)
-    # For work that stays in place: the times that it gets, and the listed times that weren't applied.
+    # For work that stays in place: its new times, and the listed times that weren't applied.
     new_times: dict[str, str] = field(default_factory=dict)
     ignored_times: dict[str, str] = field(default_factory=dict)
     # For the teams that this import affects: whose work counts for each member, and those authors if it decided that.
@@ -210,7 +210,7 @@ class Review:
             arrival.held = _(NO_TIME, student=student)
 
     def _inherit_time(self, arrival: Arrival) -> None:
-        """Give work from --student the time that it had before or, if it's a correction, that of what it replaces."""
+        """Give work from --student its earlier time. A correction inherits the current submission's."""
         digest = arrival.digest
         versions = (version.partition(" ") for version in self.versions(arrival.student))
         times = [time for known, _space, time in versions if known == digest and time]

@@ -14,7 +14,7 @@ from autograder.nbgrader_ext import _grades
 
 
 class Listed(TypedDict):
-    """The fields that we use in a row of one of the lists. A student's row has no `student`, only an `id`."""
+    """The fields we use in a row of one of the lists. A student's row has no `student`, only an `id`."""
 
     id: str
     student: str

@@ -287,7 +287,7 @@ class Progress:
             if total.waiting or total.open:
                 text = N_("Dropped from the total for now: {names}. This can change as more work is graded.")
             lines.append(_(text, names=", ".join(sorted(self.grade._dropped))))
-        # On a student's own computer, the gradebook doesn't have the work that they handed in.
+        # On a student's own computer, the gradebook doesn't have their LMS submissions.
         is_local_copy = self.is_theirs and not self.is_student
         if (budget := self.syllabus._free_days) and not is_local_copy:
             charges = [exercise.row.get("late_charge") for exercise in self.exercises if exercise.row]

@@ -99,7 +99,7 @@ def own(course: Course, assignment: str) -> dict[str, Span]:
 
 
 def grant_own(course: Course, assignment: str, spans: dict[str, Span]) -> None:
-    """Grant several extensions at once. Unlike with `grant`, a teammate's longer one still wins."""
+    """Grant several extensions together. Unlike with `grant`, a teammate's longer one still wins."""
     _due, grants = _due_and_grants(course, assignment)
     for student, span in spans.items():
         grants[student] = _Grant(own=span, applied=grants[student].applied)
