@@ -39,6 +39,9 @@ BLANK = {"", "-", "–", "—", "n/a"}
 NOT_GRADED = {"not yet graded", "еще не оценено"}  # a quiz attempt in Moodle
 # Moodle's gradebook export ends each title with the kind of value, and never gives the maximum.
 MOODLE_POINTS = re.compile(r"\((real|значение)\)$")
+MOODLE_PERCENT = re.compile(r"\((percentage|процент\w*)\)$")
+# As in "Midterm (30%)", where the percentage is probably the exam's share of the course grade.
+WEIGHT = re.compile(r"\d(?<!100) ?(?:%|percent|процент)")
 CANVAS_POSTING = re.compile(r"\w+ Posting( \(.*\))?")
 EXCUSALS = {"ex", "excused", "exempt", "освобожден", "освобождена", "осв", "осв."}
 NUMBER = r"\d+(?:[.,]\d*)?|[.,]\d+"
@@ -46,6 +49,7 @@ NUMBER = r"\d+(?:[.,]\d*)?|[.,]\d+"
 SCORE = re.compile(rf"\+?({NUMBER}) ?(?:(%)|(?:/|of|out of|из) ?({NUMBER})|pts?|points?|балл(?:а|ов)?)?", re.ASCII)
 # As in "Score (out of 20)", "Grade/20.00", and "Points (20 pts)".
 STATED_MAXIMUM = re.compile(rf"(?:/|\bout of|\bиз|\bmax\.?|\bмакс\.?) ?({NUMBER})|({NUMBER}) ?(?:pts|points|балл)")
+OTHER_MAXIMUM = N_("These scores are out of {stated}, but --out-of is {most}.")
 
 
 class _ColumnError(CourseError):
@@ -346,6 +350,9 @@ class _Table:
         # The rest of a Moodle title is the item's name, so "Quiz 1/2, 30% (Real)" says nothing about the scale.
         is_moodle_points = bool(MOODLE_POINTS.search(title))
         self.is_percent = not is_moodle_points and bool(re.search(r"%|percent|процент", title))
+        self._may_be_points = bool(WEIGHT.search(title)) and not MOODLE_PERCENT.search(title)
+        if scale.out_of is not None and self._may_be_points:
+            self.is_percent = False
         if is_moodle_points and scale.out_of is None:
             message = N_(
                 "Moodle doesn't say what the scores in {column!r} are out of. Add --out-of with the item's maximum "
@@ -356,7 +363,12 @@ class _Table:
             self._check_maximum(stated[1] or stated[2])
 
     def _check_maximum(self, stated: str) -> None:
-        if self.is_percent or not re.fullmatch(NUMBER, stated, re.ASCII):
+        if not re.fullmatch(NUMBER, stated, re.ASCII):
+            return
+        if self._may_be_points:
+            self.is_percent = self.is_percent and _float(stated) == 100
+            self._may_be_points = False
+        if self.is_percent:
             return
         maximum, full, out_of = self._scale
         if out_of is None and _float(stated) not in (maximum, full):
@@ -366,8 +378,18 @@ class _Table:
             )
             raise _ColumnError(_(message, stated=stated, most=number(maximum, 2)))
         if out_of is not None and _float(stated) != out_of:
-            message = N_("These scores are out of {stated}, but --out-of is {most}.")
-            raise _ColumnError(_(message, stated=stated, most=number(out_of, 2)))
+            raise _ColumnError(_(OTHER_MAXIMUM, stated=stated, most=number(out_of, 2)))
+
+    def _check_percentages(self) -> None:
+        """Raise unless plain numbers under a title with a percent sign can only be percentages."""
+        if self._may_be_points and self._scale.full != 100:
+            message = N_(
+                "The scores in {column!r} could be points or percentages. Add --out-of with their maximum, which is "
+                "100 for percentages."
+            )
+            raise _ColumnError(_(message, column=self.header[self.score_column][:100]))
+        if self._scale.out_of and self._scale.out_of != 100:
+            raise _ColumnError(_(OTHER_MAXIMUM, stated=100, most=number(self._scale.out_of, 2)))
 
     def add(self, sheet: Sheet, line: int, row: list[str], students: ClassList) -> None:
         row = row + [""] * (len(self.header) - len(row))
@@ -388,6 +410,7 @@ class _Table:
         if self._maximum_column is not None and any(map(str.isdigit, raw)):
             self._check_maximum(row[self._maximum_column])
         if self.is_percent and re.fullmatch(NUMBER, raw):
+            self._check_percentages()
             raw += "%"
         value = parse_score(raw, self._scale)
         if value is None:

@@ -40,6 +40,12 @@ def scores(text, encoding="utf-8", column=None, out_of=None, people=PEOPLE):
         "Среднее по группе;;8,50\nОбщее среднее;;8,50\n",
         "Email address,Quiz: Midterm (Percentage)\nann@x.edu,85.00 %\npetr@x.edu,EX\n",
         "Student,Midterm 30% (31)\nPoints Possible,10\nann,8.5\n007,EX\n",
+        "Student,Midterm 30% (31)\nPoints Possible,100\nann,85\n007,EX\n",
+        "id,Midterm (30%; out of 10)\nann,8.5\n007,EX\n",
+        "id,Midterm (30%),Max\nann,8.5,10\n007,EX,\n",
+        "id,Midterm (30%)\nann,85%\n007,EX\n",
+        "id,Midterm 30% (Percentage)\nann,85\n007,EX\n",
+        "id,Midterm (0-100%)\nann,85\n007,EX\n",
         "uid,Day 1\nann,8.5\n007,EX\n",
         "username\tResult (%)\nalee\t85\n007\tex\n",
         "Student,ID,SIS Login ID,Section,Midterm (31),Quiz (32),Current Score\n,,,,Manual Posting,,\n"
@@ -78,6 +84,7 @@ def test_ordinary_sheets_give_the_same_scores(text):
         ("id,Grade,Maximum grade\nann,17,20", "add --out-of 20."),
         ("id,Quiz: Midterm (Real)\nann,8", "Add --out-of"),
         ("id,Quiz: Midterm 1/10 30% (Real)\nann,8", "Add --out-of"),
+        ("id,Midterm (30%)\nann,8", "points or percentages"),
         ("id,Тест: Midterm (Значение)\nann,8", "Add --out-of"),
         ("Student,Midterm\n,Manual Posting (scores hidden from instructors)\nann,", "Post the grades in Canvas"),
         ("id,name\nann,Ann Lee", "Add a column titled score"),
@@ -103,14 +110,19 @@ def test_out_of_converts_plain_numbers_just_as_a_fraction_does():
         rng = random.Random(seed)
         out_of = rng.randint(1, 200)
         score = rng.randint(0, 4 * out_of) / 4
-        title = rng.choice(["Quiz: Midterm 30% (Real)", f"Grade/{out_of}.00", "score"])
+        title = rng.choice(["Quiz: Midterm 30% (Real)", "Midterm (30%)", f"Grade/{out_of}.00", "score"])
         expected = round(10 * score / out_of, 2)
         text = f"id,{title}\nann,{score}\n007,{score}/{out_of}\nsam1,50%"
         assert scores(text, out_of=out_of) == {"ann": expected, "007": expected, "sam1": 5}, seed
 
 
 @pytest.mark.parametrize(
-    ("text", "problem"), [("id,Grade/10\nann,4", "out of 10, but --out-of is 5"), ("id,score\nann,6", "from 0 to 5")]
+    ("text", "problem"),
+    [
+        ("id,Grade/10\nann,4", "out of 10, but --out-of is 5"),
+        ("id,Result (%)\nann,4", "out of 100, but --out-of is 5"),
+        ("id,score\nann,6", "from 0 to 5"),
+    ],
 )
 def test_out_of_cannot_contradict_the_file(text, problem):
     with pytest.raises(CourseError, match=problem):
