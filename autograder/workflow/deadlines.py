@@ -245,8 +245,8 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
     spellings = Spellings(row["student_id"] for row in rows)
     sent = versions.by_student(versions.received(course.config, assignment), spellings)
     text = N_(
-        "{student}: a late submission replaced the on-time one from {when}, which is saved in {path}. To waive "
-        "the late penalty, run `faultlab deadline` with --extend."
+        "{student}: a late submission replaced the on-time one from {when}, which is saved in {path}. To count "
+        "the new one as on time, run `faultlab deadline` with --extend."
     )
     team_of = {member: team for team in _regrouping.current_teams(course, assignment) for member in team.members}
     for row in late:
