@@ -33,7 +33,7 @@ def graded(tiny):
     """Fetched, solved, handed in by two learners and graded."""
     faultlab("fetch", "counter")
     solve(tiny)
-    faultlab("submit", "counter", "--student", "ada")
+    assert "didn't send anything" in faultlab("submit", "counter", "--student", "ada")
     solve(tiny, tiny.WRONG)
     faultlab("submit", "counter", "--student", "bob")
     tiny.graded = faultlab("grade", "counter")

@@ -24,6 +24,7 @@ class Term:
         self.tiny = tiny
         self.rng, self._order = random.Random(seed), random.Random(order)
         self.oracle = Oracle(self.rng, sorted(["ann", "bob", "cat"], reverse=order % 2 == 1))
+        self._uses_canvas = seed % 2 == 0
         self._downloads: list[tuple[str, Path, dict[str, Path]]] = []
         for name in DUE:
             for language in ("en", "ru"):
@@ -82,7 +83,7 @@ class Term:
         self._import(*self._downloads[-1])
 
     def _download(self, name: str) -> None:
-        """Individual work comes from Moodle with a worksheet, and team work as loose notebooks with a list of times."""
+        """Individual work comes from Moodle with a worksheet, and team work with a list of times."""
         stem = f"download-{len(self._downloads)}"
         participants, times = [], []
         with zipfile.ZipFile(f"{stem}.zip", "w") as archive:
@@ -92,7 +93,7 @@ class Term:
                 extension = 24 * self.oracle.extension_days.get((name, student), 0)
                 participants.append(moodle.Sent(student, number, hours, extension=extension))
                 if work:
-                    path = f"{student.title()} Lee_{number}_assignsubmission_file/x" if name == SOLO else student
+                    path = self._path(name, student, number, hours, is_late=hours > extension)
                     archive.writestr(
                         zipfile.ZipInfo(f"{path}.ipynb", work.time.timetuple()[:6]), self._notebook(name, work)
                     )
@@ -103,6 +104,15 @@ class Term:
         else:
             tables = {"times": self._table(f"{stem}.csv", "student,submitted", times)}
         self._downloads.append((name, Path(f"{stem}.zip"), tables))
+
+    def _path(self, name: str, student: str, number: int, hours: int, is_late: bool) -> str:
+        if name == SOLO:
+            return f"{student.title()} Lee_{number}_assignsubmission_file/x"
+        if self._uses_canvas:
+            mark = "_LATE" if is_late else ""
+            upload_id = 9000 + 10 * hours + number
+            return f"lee{student}{mark}_{500 + number}_{upload_id}_x"
+        return student
 
     def _import(self, name: str, archive: Path, tables: dict[str, Path], is_new: bool = True) -> None:
         report = import_work(self.tiny.course(), archive, assignment=name, **tables)

@@ -10,6 +10,7 @@ import pytest
 from autograder.grades import score_summary
 from autograder.grades.syllabus import SyllabusError
 from autograder.nbgrader_ext import _grades
+from autograder.reports import progress
 from autograder.submissions import versions
 from autograder.workflow import deadlines, grading_state, sources
 from tests.commands import faultlab
@@ -96,3 +97,9 @@ def test_the_page_of_unreadable_work_shows_the_days_that_it_took(school):
     assert "have changed" not in faultlab("grade", SOLO)
     page = score_summary.read(Path("grading/feedback/cat", SOLO, f"{SOLO}.html"))
     assert (page["status"], page["late_charge"].free_days) == ("ungradable", 2)
+
+
+def test_a_students_own_computer_shows_no_balance_because_it_lacks_their_lms_submissions(monkeypatch):
+    assert "graded so far: 0 of 2" in faultlab("progress", "--student", "cat")
+    monkeypatch.setattr(progress, "login_name", lambda: "cat")
+    assert "graded so far" not in faultlab("progress", "--student", "cat")

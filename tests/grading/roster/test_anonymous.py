@@ -59,3 +59,13 @@ def test_a_score_for_unreadable_work_follows_its_author_too(school):
     school("score", "counter", "--student", "participant-21", "7")
     school("import", *worksheet(rows))
     assert school.scores() == {"ann": "3.0", "bob": "7.0"}
+
+
+def test_the_export_names_work_that_was_missing_from_the_download(school):
+    Path("course.toml").write_text(moodle.SETTINGS)
+    rows = [Sent("ann", 18, -5), Sent("bob", 21, -5)]
+    school("import", download(school, rows[:1], anonymous=True), *worksheet(rows, anonymous=True))
+    school("score", "counter", "--student", "participant-18", "7")
+    grades, said = exported(school)
+    assert grades == {"Participant 18": "7.00", "Participant 21": ""}
+    assert "participant-21 that hasn't been imported" in said
