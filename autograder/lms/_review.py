@@ -30,6 +30,10 @@ NO_TIME = N_(
     "It has no submission time, and the late penalty for {student} depends on that. Import it with --times FILE, or "
     "with Moodle's current grading worksheet as --roster."
 )
+NO_CANVAS_TIME = N_(
+    "Canvas downloads have no submission times, and the late penalty for {student} depends on one. Import it with "
+    "--times FILE, a CSV file with the columns `student` and `submitted`."
+)
 STALE_TIME = N_(
     "The time listed for {student} belongs to another version of their work. Get the submissions and their times "
     "again, and import them together. If the time is right, add --student {student}."
@@ -207,7 +211,7 @@ class Review:
         elif listed and self.is_stale(student, work.time, arrival.digest):
             arrival.held = _(STALE_TIME, student=student)
         elif not work.time and self._needs_time(arrival):
-            arrival.held = _(NO_TIME, student=student)
+            arrival.held = _(NO_CANVAS_TIME if arrival.parcel.from_canvas else NO_TIME, student=student)
 
     def _inherit_time(self, arrival: Arrival) -> None:
         """Give work from --student its earlier time. A correction inherits the current submission's."""

@@ -135,10 +135,12 @@ class TimeChanges:
             return self._local(time)
         if not late:
             return _("{time} (on time)", time=self._local(time))
-        if not policy or self._course.syllabus._free_days:  # with free days, the penalty depends on other work
+        if not policy:
             return _("{time} ({late} late)", time=self._local(time), late=late)
         percent = policy.penalty(100, (time - deadline).total_seconds(), late.days_started)
         message = N_("{time} ({late} late; penalty: {percent}%)")
+        if self._course.syllabus._free_days:  # how many apply depends on work that may not be graded yet
+            message = N_("{time} ({late} late; penalty before any free late days: {percent}%)")
         return _(message, time=self._local(time), late=late, percent=number(percent, 2))
 
     def save_times(self) -> None:

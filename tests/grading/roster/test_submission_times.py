@@ -108,10 +108,16 @@ def test_a_group_shares_its_time_and_a_lone_ungrouped_student_gets_their_work(sc
     assert late_days(school) == {"ann": 1, "bob": 1, "eve": 0}
 
 
+def test_an_import_shows_the_penalty_in_a_course_with_free_late_days(school):
+    Path("course.toml").write_text(moodle.SETTINGS.replace("[late]", "[late]\nfree_days = 1"))
+    said = school("import", download(school, FIRST), *worksheet(FIRST), "--dry-run")
+    assert "(1 d 9 h late; penalty before any free late days: 20%)" in said
+
+
 def test_late_work_from_canvas_needs_a_time_and_a_doubtful_one_changes_nothing(school):
     school.roster("id,name\nann,Ann Lee\nbob,Bob Ray\n")
     files = school.download({"leeann_5_901_x.ipynb": "a", "raybob_LATE_6_902_x.ipynb": "b"})
-    assert "--times FILE" in school("import", files, status=1)
+    assert "--times FILE, a CSV file with the columns" in school("import", files, status=1)
     before = stored()
     doubtful = ["2026-03-04", "03/04/2026 09:30", "Mar 4 at 9:30am", "46085.39", "2026-11-01 01:30"]
     for row in ["bobb,2026-03-04 09:30", *(f"bob,{time}" for time in doubtful)]:
