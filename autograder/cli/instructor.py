@@ -362,6 +362,7 @@ def _report_problems(course: Course, assignment: str, students: list[str], faile
     """Report skipped files and feedback that must be sent manually. Raises CourseError if any submission failed."""
     from autograder.lms import _reminders
 
+    _echo_lines(_scores.changed_answer_notes(course, assignment, students))
     _echo_lines(_scores.after_grading(course, assignment, students))
     _echo_lines(_reminders.lines(course, assignment), err=True)
     if misplaced := instructor.misplaced(course):

@@ -166,6 +166,22 @@ def after_grading(course: Course, assignment: str, students: Sequence[str]) -> l
     return [_(message, names=", ".join(overridden)), *warnings] if overridden else warnings
 
 
+def changed_answer_notes(course: Course, assignment: str, students: Sequence[str]) -> list[str]:
+    """Name those of `students` who lost a manual score by changing an answer, and haven't got a new one."""
+    try:
+        history = _score_log.read(course.grading / _score_log.CELLS)
+    except enrollment.EnrollmentError:  # no grade depends on this log, so it mustn't stop grading
+        return []
+    latest = {}
+    for change in history:
+        if change.assignment == assignment and not change.is_extra_credit:
+            latest[change.student, change.notebook, change.cell] = change
+    affected = {change.student for change in latest.values() if change.source == "resubmission" and change.new is None}
+    names = ", ".join(sorted(affected.intersection(students)))
+    message = N_("Written answers by {names} changed after they were graded, so their old scores no longer count.")
+    return [_(message, names=names)] if names else []
+
+
 def feedback_lines(course: Course, assignment: str) -> list[str]:
     """Return `enrolled.feedback_lines`, but with the student's entered score if they have one."""
     grade = own_grades(course).of(assignment).get(course.user)

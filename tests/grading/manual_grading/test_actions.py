@@ -12,7 +12,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell
 
 from autograder.grades import enrollment
 from autograder.manual_grading import handlers, scores, shared
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import _scores, grading_state, instructor
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 
@@ -163,7 +163,9 @@ def test_a_score_and_comment_count_only_for_the_answer_that_earned_them(tiny, as
     instructor.give_feedback(tiny.course(), "counter", "ann")
     assert tiny.grades()["ann"]["score"] == 5
     assert "Well argued." not in tiny.page("ann") and "this score isn't final" in tiny.page("ann")
+    assert "answers by ann changed" in _scores.changed_answer_notes(tiny.course(), "counter", ["ann", "bob"])[0]
     submit(tiny, "ann", tiny.filled(why="The first answer."))
+    assert not _scores.changed_answer_notes(tiny.course(), "counter", ["ann", "bob"])
     restored = ask("open", student="ann")
     assert (tiny.grades()["ann"]["score"], states(restored)["ann"]) == (8, "graded")
     assert restored["grade"] == {"score": 3, "earned": [3, 0], "comment": "Well argued."}
