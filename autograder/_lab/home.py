@@ -43,7 +43,8 @@ def describe(course: Course) -> Json:
     }
     if grades and grades.is_graded and not grades.grade._is_excused:
         grade = grades.grade
-        screen["total"] = {"score": grade.total.earned, "passMark": grade.scheme.pass_mark, "passed": grade.passed}
+        has_passed = grade.passed and not grade._may_fall
+        screen["total"] = {"score": grade.total.earned, "passMark": grade.scheme.pass_mark, "passed": has_passed}
     return screen
 
 

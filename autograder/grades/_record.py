@@ -10,7 +10,7 @@ from functools import cached_property
 from autograder.grades import _entered, final_grade
 from autograder.grades._late_charge import LateCharge
 from autograder.grades._score_log import EXCUSED, Change
-from autograder.grades.status import GRADED, NOT_SUBMITTED, OUTDATED, Part
+from autograder.grades.status import GRADED, NOT_SUBMITTED, Part
 from autograder.grades.text import Row
 
 
@@ -66,12 +66,6 @@ class Grade:
         """Whether there's work that staff still have to grade."""
         return not self.is_final and self.status != NOT_SUBMITTED
 
-    @property
-    def may_fall(self) -> bool:
-        """Whether grading could take away points that count now."""
-        has_unconfirmed_score = any(part.waits and part.score for part in self.parts)
-        return bool(self.score) and (self.status == OUTDATED or has_unconfirmed_score)
-
     def penalty_on(self, points: float) -> float:
         """Return the part of the penalty that falls on some of the points, such as one notebook's."""
         before_penalty = sum(part.score for part in self.parts)
@@ -110,8 +104,7 @@ class StudentGrades:
     @property
     def is_final(self) -> bool:
         """Whether grading the work submitted so far can't change the total."""
-        weighted = [grade for grade in self.counted if self.scheme.worth(grade.assignment)]
-        return not (self.course.total.waiting or any(grade.may_fall or grade.waits_for for grade in weighted))
+        return not (self.course.total.waiting or self.course._may_fall)
 
 
 @dataclass(frozen=True)

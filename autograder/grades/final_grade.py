@@ -208,6 +208,7 @@ class Block:
     _dropped: frozenset[str] = field(default=frozenset(), repr=False)
     # What the total could gain beyond the areas' own points, because new scores can change what's dropped.
     _from_dropped: Points = field(default=Points(), repr=False)
+    _may_fall: bool = field(default=False, repr=False, compare=False)
 
     @property
     def total(self) -> Points:
@@ -266,7 +267,17 @@ def _add_up(row_by_name: Mapping[str, Mapping[str, Any]], scheme: Scheme, listed
         areas[area.key] = _capped(sum(by_exercise.values(), Points()), scheme.points(area))
         for name, points in by_exercise.items():
             exercises[name] += points
-    return Block(areas, exercises, scheme)
+    weighted = [row for name, row in row_by_name.items() if name in listed.cores and listed.worth(name)]
+    return Block(areas, exercises, scheme, _may_fall=any(map(_may_fall, weighted)))
+
+
+def _may_fall(row: Mapping[str, Any]) -> bool:
+    """Whether grading could take away points or free late days that count now."""
+    if row.get("waits_for"):
+        return True
+    if not row.get("score"):
+        return False
+    return row["status"] == OUTDATED or any(part.waits and part.score for part in row.get("parts", ()))
 
 
 def _capped(points: Points, cap: float) -> Points:

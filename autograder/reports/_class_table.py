@@ -51,7 +51,11 @@ def full_name(student: StudentGrades) -> str:
 
 
 def total_remarks(course: final_grade.Block) -> list[str]:
-    remarks = [_("course passed")] if course.passed else []
+    remarks = []
+    if course._may_fall:
+        remarks.append(_("grading may lower the total"))
+    elif course.passed:
+        remarks.append(_("course passed"))
     if waiting := course.total.waiting:
         remarks.append(ngettext("up to {n} point awaiting grading", "up to {n} points awaiting grading", waiting))
     return remarks

@@ -248,7 +248,7 @@ class Progress:
         if self.grade._is_excused:
             return _("There's no course total, because every assignment that counts is excused.")
         pass_mark = number(self.grade.scheme.pass_mark, 2)
-        if self.grade.passed:
+        if self.grade.passed and not self.grade._may_fall:
             return ngettext(
                 "Course passed with {n} point ({least} required).",
                 "Course passed with {n} points ({least} required).",
@@ -274,6 +274,8 @@ class Progress:
             if names := self._with_status([grade_status.PENDING]):
                 text = _SELF_ASSESS if self.is_theirs else _GRADE_ANSWERS
                 steps.append(_(text, names=", ".join(names)))
+        if self.grade._may_fall:
+            steps.append(_("Grading the latest work may lower the total."))
         if self.is_theirs and (step := self.next_step()):
             steps.append(step)
         return [*steps, *self.notes]

@@ -10,7 +10,7 @@ from autograder.grades import _calendar, _drop_lowest, _full_credit, _late_days,
 from autograder.grades._late_charge import LateCharge
 from autograder.grades._record import ClassGrades
 from autograder.grades.final_grade import CAPSTONE, EXERCISES, Points, block_of
-from autograder.reports import _class_table
+from autograder.reports import _class_table, progress
 
 HOMEWORK = """
 use = ["a", "b", "c"]
@@ -126,6 +126,24 @@ def test_a_total_with_an_unconfirmed_score_is_not_final(load):
     flagged = row("c", 100, status=status.PENDING, parts=[status.Part("why", 100, 100, waits=True)])
     (student,) = ClassGrades.from_rows([flagged], load(HOMEWORK).scheme).students
     assert (student.course.total.earned, student.is_final) == (30, False)
+
+
+@pytest.mark.parametrize(
+    ("fields", "is_settled"),
+    [
+        ({}, True),
+        ({"status": status.PENDING, "ungraded": 10}, True),
+        ({"status": status.OUTDATED}, False),
+        ({"waits_for": "a"}, False),
+    ],
+)
+def test_a_pass_is_announced_only_if_grading_cannot_lower_the_total(load, fields, is_settled):
+    rows, scheme = [row("b", 100), row("exam", 100), row("c", 90, **fields)], load(HOMEWORK).scheme
+    own = progress.Progress([], [], block_of(rows, scheme), is_theirs=False)
+    assert own.grade.passed
+    for text in (_class_table.render(ClassGrades.from_rows(rows, scheme)), " ".join([own.result(), *own.steps()])):
+        assert ("course passed" in text.lower()) == is_settled
+        assert ("may lower the total" in text) != is_settled
 
 
 @pytest.mark.parametrize(

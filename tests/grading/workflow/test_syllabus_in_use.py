@@ -212,9 +212,9 @@ def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, tmp_path
     student = course.course()
     student.exchange.mkdir()
     (course.root / "course.toml").rename(student.exchange / "course.toml")
-    for state in (status.PENDING, status.OUTDATED):
+    for state, warnings in ((status.PENDING, []), (status.OUTDATED, ["Grading the latest work may lower the total."])):
         page = progress.of_one(student, [row | {"status": state}])
-        assert page.steps() == ["Waiting for your instructor to grade counter."]
+        assert page.steps() == ["Waiting for your instructor to grade counter.", *warnings]
     assert 'href="../../work/counter/feedback/a%20b.html"' in page.to_html()
     assert progress.of_one(student, []).steps() == ["No assignments have been released yet."]
 
