@@ -28,6 +28,7 @@ import subprocess
 import sys
 import time
 import urllib.request
+import warnings
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, suppress
 from dataclasses import dataclass, field
@@ -83,6 +84,7 @@ BRING_TO_FRONT = """(path) => {
   if (opened) shell.activateById(opened.id);
   return false;
 }"""
+DIALOG = ".jp-Dialog"
 CHANGE_THEME = "(theme) => { jupyterapp.commands.execute('apputils:change-theme', {theme}) }"
 BEGUN = """() => {
   const w = window.jupyterapp.shell.currentWidget;
@@ -441,15 +443,29 @@ def stage(request: pytest.FixtureRequest) -> Iterator[Stage | Notebook]:
 
 def in_lab(page, path: str, dark: bool) -> Notebook:
     """The notebook in this page's JupyterLab, ready to run."""
+    from playwright.sync_api import TimeoutError as TimedOut
+
     notebook = Notebook(page, SCREENSHOTS)
     page.on("pageerror", notebook.hear)
     notebook.use_theme(dark)
+    dismiss_dialogs(page)
     in_front = "(path) => jupyterapp.shell.currentWidget?.context?.path === path"
     if not page.evaluate(in_front, path):
-        page.evaluate("(path) => { jupyterapp.commands.execute('docmanager:open', { path }) }", path)
-        until(page, BRING_TO_FRONT, arg=path)
+        page.evaluate("async (path) => { await jupyterapp.commands.execute('docmanager:open', { path }) }", path)
+        try:
+            until(page, BRING_TO_FRONT, arg=path)
+        except TimedOut:
+            pytest.fail(f"{path} didn't get the focus. Open dialogs: {page.locator(DIALOG).all_inner_texts()}")
     notebook.wait_until_ready()
     return notebook
+
+
+def dismiss_dialogs(page) -> None:
+    """A dialog keeps the focus from every later test. Closing a notebook during an autosave leaves one, for example."""
+    while dialog := page.query_selector(DIALOG):
+        warnings.warn(f"Dismissed a dialog from an earlier test: {dialog.inner_text()!r}", stacklevel=2)
+        dialog.query_selector(".jp-Dialog-footer button").dispatch_event("click")
+        dialog.wait_for_element_state("hidden")
 
 
 def close_all(lab: Lab, page) -> None:
@@ -465,3 +481,4 @@ def close_all(lab: Lab, page) -> None:
     for session in sessions:
         address = f"{lab.url}/api/sessions/{session['id']}"
         urllib.request.urlopen(urllib.request.Request(address, headers=headers, method="DELETE"), timeout=60).close()
+    dismiss_dialogs(page)
