@@ -11,9 +11,10 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from itertools import permutations
 
 from autograder.grades._team_names import team_key
-from autograder.lms import _team_columns
+from autograder.lms import _team_columns, names
 from autograder.lms._team_columns import title_of
 from autograder.lms._team_lists import Entry, listed
 from autograder.lms.people import People, Person
@@ -132,13 +133,16 @@ def reject_unknown_members(roster: Roster, people: People, enrolled: dict[str, P
     """Apply rule 3, after `people` has enrolled the roster. `enrolled` has the students from before that."""
     if not any(person.listed for person in enrolled.values()):
         return
-    unmatched = (person for student, person in enrolled.items() if student not in people.rows)
+    unmatched = [person for student, person in enrolled.items() if student not in people.rows]
     unmatched_names = {form for person in unmatched for form in person.forms()}
+    # A list of the same class that swaps a student for a near namesake probably has a typo.
+    is_same_class = len(unmatched) < len(enrolled.keys() & people.rows.keys())
+    unmatched_outlines = {outline for person in unmatched for outline in _outlines(person) if is_same_class}
     for student, row in people.rows.items():
         if student in enrolled or row.team is None or row.participants or row.canvas:
             continue
         is_bare_mention = len(row.keys) + bool(row.name) == 1
-        if is_bare_mention or row.forms() & unmatched_names:
+        if is_bare_mention or row.forms() & unmatched_names or _outlines(row) & unmatched_outlines:
             line = next(entry.line for entry in roster.entries if entry.person is row)
             text = N_(
                 "Line {line}: unknown student {student!r}. Correct the spelling, and separate members with semicolons. "
@@ -146,6 +150,11 @@ def reject_unknown_members(roster: Roster, people: People, enrolled: dict[str, P
             )
             values = [row.name, *sorted(_labels(row))]
             raise CourseError(_(text, line=line, student=", ".join(filter(None, values))))
+
+
+def _outlines(person: Person) -> set[tuple[str, str]]:
+    """Pair each word of the name with another word's initial, so that "Bobby Lee" and "Bob Lee" share one."""
+    return {(word, other[0]) for word, other in permutations(names.words(person.name)[: names.WORDS_MAX], 2)}
 
 
 def protect_teams(roster: Roster, teams: Iterable[str]) -> None:

@@ -103,6 +103,8 @@ def rename(revealed: Collection[Reveal], teams: enrollment.Enrollment, saved: Re
     for folder in list(saved._held):
         owner, _slash, name = folder.partition("/")
         saved._held[f"{new_ids.get(owner, owner)}/{name}"] = saved._held.pop(folder)
+    ungranted = (folder.partition("/") for folder in saved._ungranted)
+    saved._ungranted = {f"{new_ids.get(owner, owner)}/{name}" for owner, _slash, name in ungranted}
     for stand_in, student, assignments in revealed:
         for name in assignments:
             saved.imported.setdefault(f"{student}/{name}", []).extend(saved.imported.pop(f"{stand_in}/{name}", []))

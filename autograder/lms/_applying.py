@@ -9,7 +9,7 @@ from collections import defaultdict
 from autograder.lms import records
 from autograder.lms._planning import Planner
 from autograder.lms._review import Arrival, Review, file_problem
-from autograder.lms.placing import place, state_of, version_of
+from autograder.lms.placing import Outcome, place, state_of, version_of
 from autograder.submissions._provenance import Origin
 from autograder.workflow import _reassigning, _regrouping, _team_choice, _team_extensions, deadlines
 from autograder.workflow.course import Course
@@ -80,7 +80,7 @@ def _place(review: Review, arrival: Arrival) -> None:
     before = saved.imported.setdefault(key, [])  # `place` appends this version
     try:
         # The review compared the work with the student's own, so a teammate's copy has no say.
-        if arrival.is_placed or not arrival.current.is_displaced:
+        if arrival.is_placed or not (arrival.current.is_displaced or arrival.outcome is Outcome.SUPERSEDED):
             place(arrival.work, target, review.scratch, before, review.force or arrival.is_placed, arrival.group)
         elif (version := version_of(arrival.work)) not in before:
             before.append(version)
@@ -88,6 +88,8 @@ def _place(review: Review, arrival: Arrival) -> None:
         arrival.held = file_problem(error)
         del saved.pending[key]
         return
+    if arrival.parcel._upload_id > saved._upload_ids.get(key, 0):
+        saved._upload_ids[key] = arrival.parcel._upload_id
     saved.pending[key] = {version: state for version, state in saved.pending[key].items() if version not in before}
 
 

@@ -1,29 +1,27 @@
 """Plans an import in memory: who's in the class, whose work each file is, and what happens to it."""
 
-import contextlib
 import copy
 from collections import defaultdict
 from collections.abc import Collection
-from dataclasses import replace
 from pathlib import Path
 
-from autograder.grades._team_names import MOODLE_DEFAULT_GROUPS
 from autograder.grades.enrollment import Enrollment
-from autograder.lms import _admission, _anonymous, _tables, _team_report, _team_review, _timing, records
+from autograder.lms import _admission, _anonymous, _strays, _tables, _team_report, _team_review, _timing, records
 from autograder.lms._import_times import ImportTimes, Plan
 from autograder.lms._report import DROPPED, NAMES_MAX, NOT_LISTED, Report
 from autograder.lms._review import Review
+from autograder.lms._senders import group_members, parcel_of
 from autograder.lms._time_changes import TimeChanges
 from autograder.lms.archives import File
 from autograder.lms.layouts import Parcel, Sorter
 from autograder.lms.membership import Membership
-from autograder.lms.notebooks import Reader
-from autograder.lms.people import VALUE_CHARS_MAX, Person, Unclear
+from autograder.lms.notebooks import Reader, Work
+from autograder.lms.people import Person, Unclear
 from autograder.lms.records import Records
 from autograder.lms.roster import _read as read_roster
 from autograder.submissions.swapping import state_of
 from autograder.workflow._schedule import Schedule
-from autograder.workflow.course import _INVALID_ID, NAME, Course, CourseError
+from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext
 
 NO_SENDER = N_("Can't identify the student from the file name. Import this submission separately with --student.")
@@ -72,10 +70,10 @@ class Planner:
         unconfirmed = _admission.take_unconfirmed(roster, self.people)
         others = [person for person in self.saved._unconfirmed if person not in unconfirmed]
         self.saved._unconfirmed, self._has_unconfirmed = others + unconfirmed, bool(unconfirmed)
-        _admission.protect_teams(roster, self._teams_before.roster_teams.values())
         self.report.left += [f"{path}: {line}" for line in self.people.enrol(roster.people)]
         with _tables.errors_in(path):
             _admission.reject_unknown_members(roster, self.people, self._enrolled)
+        _admission.protect_teams(roster, self._teams_before.roster_teams.values())
         if count := len(roster.people):
             summary = ngettext("Found {n} student on the roster.", "Found {n} students on the roster.", count)
             self.report.told += [summary, *roster.notes]
@@ -97,13 +95,14 @@ class Planner:
         self.saved._unconfirmed = _admission.confirm(self.saved._unconfirmed, senders, people)
         if student is not None and files:
             student = people.spelling(student)
-            parcels = [self._parcel_of(student, parcels, files)]
-            if parcels[0].sender and student in self._group_members(parcels[0].sender):
+            parcels = [parcel_of(self.membership, student, parcels, files)]
+            if parcels[0].sender and student in group_members(self.membership, parcels[0].sender):
                 student = None  # it's still the whole group's work
         plan = self._claims([self.written_times.in_utc(parcel) for parcel in parcels], reader, student)
         self._reveal()
         self.report.told += self.written_times.keep_recorded(plan, self.saved.imported, force)
         self.timing = _timing.read(self.course, self._request, people, self.membership.enrollment, plan)
+        self._reject_foreign_groups()
         if self.timing.worksheet:
             owners = _anonymous.owners(people)
             for number in owners.keys() & {row.number for row in self.timing.worksheet.participants}:
@@ -118,20 +117,26 @@ class Planner:
         for assignment in sorted(affected):
             self._review(assignment, plan, force)
 
+    def _reject_foreign_groups(self) -> None:
+        """Another assignment's worksheet can identify students, but it mustn't say who wrote a group's work."""
+        sheet = self._request.worksheet
+        if not sheet or self.timing.worksheet or not self.timing.assignment:
+            return
+        if self.membership._groups and "group" in sheet.titles:
+            text = N_(
+                "{path} doesn't match the submissions for {name}, so its groups may be wrong. Download this "
+                "assignment's worksheet or, if this is it, add --assignment."
+            )
+            raise CourseError(_(text, path=sheet.path, name=self.timing.assignment))
+
     def _remember_unreadable(self, assignment: str) -> None:
         """Without a reminder, an earlier draft or a teammate's would pass for the final work."""
         by_number = _anonymous.owners(self.people)
         by_canvas_id = {person.canvas: person.id for person in self.people.known.values() if person.canvas}
         for sender in self._unreadable:
             student = by_canvas_id.get(sender.canvas) or by_number.get(next(iter(sender.participants), ""))
-            for member in self._group_members(sender) or filter(None, [student]):
+            for member in group_members(self.membership, sender) or filter(None, [student]):
                 self.saved._held[f"{member}/{assignment}"] = ""
-
-    def _group_members(self, sender: Person) -> list[str]:
-        with contextlib.suppress(Unclear):
-            if team := self.membership._team_of(sender, self.course.assignments()):
-                return team.members
-        return []
 
     def _meet(self, parcels: list[Parcel]) -> None:
         downloads = defaultdict(list)  # senders by folder; within one download, equal names are different people
@@ -141,64 +146,53 @@ class Planner:
         for senders in downloads.values():
             self.people.meet(senders)
 
-    def _parcel_of(self, student: str, parcels: list[Parcel], files: list[File]) -> Parcel:
-        """Return the student's part of a class's download, or else all the files as one submission."""
-        if student not in self.people.known and not (NAME.fullmatch(student) and len(student) <= VALUE_CHARS_MAX):
-            raise CourseError(_(_INVALID_ID, name=student))
-        from_lms = [parcel for parcel in parcels if parcel.from_lms]
-        if len(from_lms) == 1:
-            return replace(from_lms[0], files=[file for parcel in parcels for file in parcel.files])
-        if not from_lms:
-            nested = [replace(file, parts=file.parts[1:] or file.parts) for file in files]
-            return Parcel(files[0].parts[0], None, nested)
-        trial = copy.deepcopy(self.people)  # identifying a sender also records the match
-        own, ungrouped = [], []
-        for parcel in from_lms:
-            sender = parcel.sender or Person()
-            with contextlib.suppress(Unclear):
-                if sender.name in MOODLE_DEFAULT_GROUPS:
-                    ungrouped.append(parcel)
-                elif student in (self._group_members(sender) or [trial.identify(sender, (), only_known=True).id]):
-                    own.append(parcel)
-        if not own and student not in self.membership.enrollment.roster_teams:
-            own = ungrouped
-        if len(own) != 1:
-            text = N_(
-                "This download contains submissions from several students. Remove --student, or import just that "
-                "student's files."
-            )
-            raise CourseError(_(text))
-        return own[0]
-
     def _claims(self, parcels: list[Parcel], reader: Reader, student: str | None) -> Plan:
         """Return the parcels that claim each (student, assignment). Those that can't be imported are reported."""
-        wanted = self._request.assignment
         has_roster = bool(self.saved._unconfirmed) or any(person.listed for person in self.people.known.values())
         owners = _anonymous.owners(self.people)
         plan: Plan = defaultdict(list)
-        for parcel in parcels:
+        for parcel, works in self._read_works(parcels, reader):
             try:
-                works = {work.assignment: work for work in reader.works(parcel)}
-                for other in sorted(works):
-                    if wanted and other != wanted:
-                        text = N_("This submission is for {other}, not {name}. To import it, omit --assignment.")
-                        self.report.leave(parcel, _(text, other=other, name=wanted))
-                        del works[other]
-                if not works:
-                    continue
                 if student:
                     authors = [self.people.assign(student, parcel.sender or Person(), works).id]
                 else:
                     authors = self._authors(parcel, works, has_roster, owners)
             except CourseError as error:
-                self.report.leave(parcel, error)
-                if parcel.from_lms and parcel.sender and not isinstance(error, Unclear):
-                    self._unreadable.append(parcel.sender)
+                self._leave(parcel, error)
                 continue
             for author in self.membership.enrolled(authors):
                 for name, work in works.items():
                     plan[author, name].append((parcel, work))
         return plan
+
+    def _read_works(self, parcels: list[Parcel], reader: Reader) -> list[tuple[Parcel, dict[str, Work]]]:
+        """Return each parcel that has work to import, with that work by assignment. The rest is reported."""
+        found = []
+        for parcel in parcels:
+            try:
+                found.append((parcel, {work.assignment: work for work in reader.works(parcel)}))
+            except CourseError as error:
+                self._leave(parcel, error)
+        wanted, downloads = self._request.assignment, _strays.Downloads(found)
+        for parcel, works in found:
+            for other in sorted(works):
+                if wanted and other != wanted:
+                    text = N_("This submission is for {other}, not {name}. To import it, omit --assignment.")
+                    self.report.leave(parcel, _(text, other=other, name=wanted))
+                    del works[other]
+                elif not wanted and (intended := downloads.intended(parcel, other)):
+                    del works[other]
+                    note = _(_strays.SKIPPED, other=other, name=intended)
+                    if works:
+                        self.report.told.append(f"{parcel.where}: {note}")
+                    else:
+                        self._leave(parcel, CourseError(note))
+        return [(parcel, works) for parcel, works in found if works]
+
+    def _leave(self, parcel: Parcel, error: CourseError) -> None:
+        self.report.leave(parcel, error)
+        if parcel.from_lms and parcel.sender and not isinstance(error, Unclear):
+            self._unreadable.append(parcel.sender)
 
     def _authors(
         self, parcel: Parcel, assignments: Collection[str], has_roster: bool, owners: dict[str, str]
@@ -232,8 +226,11 @@ class Planner:
         schedule = Schedule(self.course, assignment)
         former_ids = {reveal.student: reveal.stand_in for reveal in self.revealed}
         former_ids = {new: old for new, old in former_ids.items() if (self.submitted / old / assignment).is_dir()}
+        earlier_schedule = copy.deepcopy(schedule)
         for student, stand_in in former_ids.items():
+            earlier_schedule.extended.pop(student, None)
             if deadline := schedule.extended.pop(stand_in, None):
+                earlier_schedule.extended[student] = deadline
                 schedule.extended[student] = max(deadline, schedule.extended.get(student, deadline))
         teams = self.membership.enrollment.teams_for(assignment, self.course.syllabus.has_teams(assignment))
         timing = self.timing if self.timing.assignment == assignment else _timing.Timing()
@@ -259,9 +256,11 @@ class Planner:
                     regrouped.update(review.members(member))
         for team in teams:
             if len(team.members) > 1:
+                if not team.from_lms and not former_ids.keys().isdisjoint(team.members):
+                    regrouped.update(team.members)  # their anonymous work was graded individually
                 _team_review.settle(review, team, is_regrouped=team.members[0] in regrouped)
-        review.remember_holds()
-        changes = TimeChanges(self.course, review, regrouped)
+        review.remember_open_questions()
+        changes = TimeChanges(self.course, review, regrouped, earlier_schedule)
         self.report.told += changes.lines()
         self.reviews.append(review)
         self.time_changes.append(changes)

@@ -1,4 +1,4 @@
-"""Repeats an import's open questions when grading or exporting, because the grades look final without them."""
+"""Repeats an import's open questions wherever staff see grades, because the grades look final without them."""
 
 from collections import defaultdict
 
@@ -17,22 +17,31 @@ UNDATED = N_(
     "{name} has a late policy, but the work of {names} has no submission time, so it counts as on time. Import the "
     "times with --times FILE, or with Moodle's grading worksheet as --roster."
 )
+UNGRANTED = N_(
+    "The imported deadlines of {names} don't apply, because {name} had no due date at the time. Import the worksheet "
+    "or the times again."
+)
 
 
 def lines(course: Course, assignment: str | None) -> list[str]:
     saved, syllabus = Records.read(course), course.syllabus
     dropped = enrollment.dropped(course.grading)
     entered = _entered.read(course.grading)
-    held, imported = defaultdict(list), defaultdict(list)
-    for folder in sorted({*saved._held, *saved.imported}):
+    held, imported, ungranted = defaultdict(list), defaultdict(list), defaultdict(list)
+    for folder in sorted({*saved._held, *saved.imported, *saved._ungranted}):
         student, _slash, name = folder.partition("/")
         if assignment not in (None, name) or key(student) in dropped:
             continue
         if folder in saved._held and (name, key(student)) not in entered:
             held[name].append(student)
+        if folder in saved._ungranted:
+            ungranted[name].append(student)
         if (course.grading / "submitted" / folder).is_dir():
             imported[name].append(student)
     notes = [_(HELD, name=name, names=listed(students)) for name, students in held.items()]
+    for name, students in ungranted.items():
+        if syllabus.late and syllabus.due(name):
+            notes.append(_(UNGRANTED, name=name, names=listed(students)))
     for name, students in imported.items():
         # An instructor may list the times of only the late work.
         has_times = any((course.grading / "submitted" / student / name / TIMESTAMP).exists() for student in students)

@@ -38,7 +38,18 @@ STALE_TIME = N_(
     "The time listed for {student} belongs to another version of their work. Get the submissions and their times "
     "again, and import them together. If the time is right, add --student {student}."
 )
-GROUP_TIMES = N_("The members of this group are listed with different submission times. Give them the same one.")
+GROUP_TIMES = N_(
+    "The members of this group are listed with different submission times. Give them the same one or, if the groups "
+    "have changed, import the worksheet with --assignment."
+)
+LATE_BUT_ON_TIME = N_(
+    "Canvas marked it late, but the time listed for {student} is before the due date. Correct that time or, if it's "
+    "right, add --student {student}."
+)
+MAY_BE_OLDER = N_(
+    "The files don't show whether it's newer than the current submission. Import the version that should count with "
+    "--student {student}."
+)
 
 
 class Current(NamedTuple):
@@ -160,10 +171,15 @@ class Review:
             for student in listed - self.arrivals.keys():
                 self._retime_absent(student)
 
-    def remember_holds(self) -> None:
+    def remember_open_questions(self) -> None:
         for arrival in self.arrivals.values():
             with contextlib.suppress(OSError):
                 self._remember_hold(arrival)
+        for student, dates in self.timing.dates.items():
+            if dates.due and not self.schedule.due:
+                self.saved._ungranted.add(f"{student}/{self.assignment}")
+            elif dates.due or self.timing.is_complete:
+                self.saved._ungranted.discard(f"{student}/{self.assignment}")
 
     def _remember_hold(self, arrival: Arrival) -> None:
         held = self.saved._held
@@ -197,14 +213,19 @@ class Review:
             self._inherit_time(arrival)
 
         work = arrival.work
+        if listed and not self.force and self._contradicts_late_mark(arrival):
+            arrival.held = _(LATE_BUT_ON_TIME, student=student)
+            return
         if listed and not self.force and is_same_work(work, current.folder, self.scratch):
             self._retime(student, current, work.time, arrival.digest)
             arrival.work = replace(work, time=self.new_times.get(student, current.time))
             return
         arrival.outcome = outcome_of(work, current.folder, self.scratch, self.versions(student), self.force)
+        if not self.force:
+            self._check_order(arrival)
         if listed and arrival.outcome is Outcome.SUPERSEDED and not current.time:
             self.ignored_times[student] = work.time
-        if arrival.outcome not in CHANGES_WORK or self.force:
+        if not arrival.is_placed or self.force:
             return
         if not work.time and self.contested(student).get(self.contest_key(arrival)):
             arrival.outcome, arrival.is_passed_over = Outcome.SUPERSEDED, True
@@ -212,6 +233,35 @@ class Review:
             arrival.held = _(STALE_TIME, student=student)
         elif not work.time and self._needs_time(arrival):
             arrival.held = _(NO_CANVAS_TIME if arrival.parcel.from_canvas else NO_TIME, student=student)
+
+    def _contradicts_late_mark(self, arrival: Arrival) -> bool:
+        """Whether Canvas marked the work late although its time isn't, as it would be in last week's list of times."""
+        due, time = self.schedule.due, arrival.work.time
+        if not (arrival.parcel.late and self.schedule.has_policy and due):
+            return False
+        is_confirmed = f"{arrival.digest} {time}" in self.versions(arrival.student)
+        return timestamps.time_in(time) <= due and not is_confirmed
+
+    def _check_order(self, arrival: Arrival) -> None:
+        """Question an outcome that rests on the order of imports, or on times that may be from different zones."""
+        time, current_time = arrival.work.time, arrival.current.time
+        if time and current_time:
+            earlier_by_s = (timestamps.time_in(current_time) - timestamps.time_in(time)).total_seconds()
+            may_be_zone = self.timing.has_chosen_zone and 0 < earlier_by_s <= ZONES_APART_MAX_S
+            if arrival.outcome is Outcome.SUPERSEDED and may_be_zone and not self.has_seen(arrival):
+                arrival.held = _(MAY_BE_OLDER, student=arrival.student)
+            return
+        upload_id, newest_id = arrival.parcel._upload_id, self.saved._upload_ids.get(arrival.key)
+        if not (upload_id and newest_id):
+            return
+        if arrival.outcome is Outcome.SUPERSEDED and upload_id > newest_id:
+            arrival.outcome = Outcome.REPLACED  # the student went back to an earlier version
+        elif arrival.outcome is Outcome.REPLACED and upload_id < newest_id and not self.has_seen(arrival):
+            # Not necessarily an old download, because a student can submit a file that they uploaded earlier.
+            arrival.held = _(MAY_BE_OLDER, student=arrival.student)
+
+    def has_seen(self, arrival: Arrival) -> bool:
+        return any(version.startswith(arrival.digest) for version in self.versions(arrival.student))
 
     def _inherit_time(self, arrival: Arrival) -> None:
         """Give work from --student its earlier time. A correction inherits the current submission's."""
@@ -279,10 +329,15 @@ class Review:
         for time in listed:
             if current.folder.is_dir():
                 self._retime(student, current, time, digest_of(current.folder))
-            elif time != time_in_folder(self.folder(student)):
+            elif time != time_in_folder(self.folder(student)) and not self._is_groups_time(student, time):
                 self.ignored_times[student] = time
         if self.timing.is_complete and self.ignored_times.get(student, "") > current.time:
             self.saved._held.setdefault(f"{student}/{self.assignment}", "")  # Moodle has newer work
+
+    def _is_groups_time(self, student: str, time: str) -> bool:
+        """Whether the time is for the work of an LMS group that the student has just joined."""
+        submissions = map(self.current, self.members(student))
+        return any(current.is_from_group and current.time == time for current in submissions)
 
 
 def time_in_folder(folder: Path) -> str:

@@ -4,10 +4,12 @@ It compares the members' own submissions, not the copies, so it doesn't matter w
 """
 
 import contextlib
+from dataclasses import replace
+from itertools import product
 from typing import NamedTuple
 
 from autograder.grades.enrollment import Team
-from autograder.lms._outcomes import fingerprint_of
+from autograder.lms._outcomes import CHANGES_WORK, Outcome, fingerprint_of
 from autograder.lms._review import Arrival, Review
 from autograder.submissions import files
 from autograder.workflow import _team_choice
@@ -28,6 +30,7 @@ class Rival(NamedTuple):
 def settle(review: Review, team: Team, is_regrouped: bool) -> None:
     """Hold the team's new work, or add its members to `review.counted`."""
     arrivals = [review.arrivals[member] for member in team.members if member in review.arrivals]
+    _align_newcomers(review, arrivals)
     placed = [arrival for arrival in arrivals if arrival.is_placed]
     if reason := next((arrival.held for arrival in arrivals if arrival.held), ""):
         _hold(placed, reason)  # or else a teammate's draft would count in place of the work that's held
@@ -56,6 +59,19 @@ def settle(review: Review, team: Team, is_regrouped: bool) -> None:
     review.counted |= dict.fromkeys(team.members, winner)
     if is_changed:
         review.chosen.append(winner)
+
+
+def _align_newcomers(review: Review, arrivals: list[Arrival]) -> None:
+    """A group's work is new to someone who joined later, but the other members know its age and its time."""
+    newcomers = [arrival for arrival in arrivals if arrival.group and arrival.outcome in CHANGES_WORK]
+    others = [arrival for arrival in arrivals if arrival.group and arrival.outcome not in CHANGES_WORK]
+    for newcomer, member in product(newcomers, others):
+        if member.held or not review.has_seen(member):
+            continue
+        if member.outcome is Outcome.SUPERSEDED:
+            newcomer.outcome, newcomer.held = Outcome.SUPERSEDED, ""
+        elif not newcomer.work.time:
+            newcomer.work = replace(newcomer.work, time=member.current.time)
 
 
 def _hold(arrivals: list[Arrival], reason: str) -> None:

@@ -20,10 +20,10 @@ from faultlab.i18n import N_, _, number
 
 
 class TimeChanges:
-    def __init__(self, course: Course, review: Review, regrouped: set[str]) -> None:
+    def __init__(self, course: Course, review: Review, regrouped: set[str], before: Schedule) -> None:
         self._regrouped = regrouped
         self._course, self._review = course, review
-        self._before = review.schedule
+        self._before = before
         self._after = copy.deepcopy(review.schedule)
         if regrouped:
             planned = _team_extensions.deadlines_with(course, review.assignment, review.teams)
@@ -162,7 +162,7 @@ class TimeChanges:
             spans = {student: _calendar.between(due, end, self._before.zone) for student, end in self._granted.items()}
             _team_extensions.grant_own(course, assignment, spans)
         # Even if no time has changed now, an interrupted import may have changed one.
-        may_have_changed = self._review.timing.assignment or self._review.chosen
+        may_have_changed = self._review.timing.assignment or self._review.chosen or self._regrouped
         if not may_have_changed or not grading_state.graded_students(course, assignment):
             return []
         notes = teams.share(course, assignment)

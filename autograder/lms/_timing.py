@@ -21,6 +21,11 @@ from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
+CLASS_DUE_DATE = N_(
+    "Ignored Moodle's due date for {names}, because it's the most common one. If it's an override, grant it with the "
+    "`due` column of --times."
+)
+
 
 class Request(NamedTuple):
     source: Path | None
@@ -38,6 +43,7 @@ class Timing:
     is_correction: bool = False  # --times may change the time of work that already has one
     by_hand: set[str] = field(default_factory=set)  # the students in the instructor's own file
     is_complete: bool = False  # the dates are Moodle's, so all of its submissions should have one
+    has_chosen_zone: bool = False  # so an earlier import may have read its times in another
     # By student: how much newer their files in the download are than the worksheet says, if the download shows that.
     newer_by_s: dict[str, float] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
@@ -57,7 +63,7 @@ def read(course: Course, request: Request, people: People, enrollment: Enrollmen
         if request.times:
             raise CourseError(_("Pass --assignment to say which assignment these times are for."))
         return Timing(notes=[_("To use the worksheet's submission times too, import it with --assignment.")])
-    timing = Timing(assignment, is_correction=bool(request.times))
+    timing = Timing(assignment, is_correction=bool(request.times), has_chosen_zone=bool(request.timezone))
     if sheet and _is_for(assignment, sheet, people, request, enrollment.recorded.get(assignment, [])):
         timing.worksheet = sheet
         _add_worksheet(timing, sheet, Schedule(course, assignment), request, zone, people)
@@ -118,9 +124,10 @@ def _is_for(assignment: str, sheet: Worksheet, people: People, request: Request,
         return assignment in known
     # A group's download has no participant numbers to compare.
     groups = {team_key(row.cells.get("group", "")) for row in sheet.participants}
-    if request.source and any(team.from_lms and team_key(team.name) in groups for team in teams):
+    has_groups = request.source and any(team.from_lms and team_key(team.name) in groups for team in teams)
+    if has_groups and request.assignment:
         return True
-    if request.source and sheet.path != request.times:
+    if request.source and not has_groups and sheet.path != request.times:
         return False
     owners = _anonymous.owners(people)
     senders = [people.known[owners[row.number]] for row in sheet.participants if row.has_work and row.number in owners]
@@ -130,6 +137,7 @@ def _is_for(assignment: str, sheet: Worksheet, people: People, request: Request,
 def _add_worksheet(
     timing: Timing, sheet: Worksheet, schedule: Schedule, request: Request, zone: datetime.tzinfo | None, people: People
 ) -> None:
+    owners = _anonymous.owners(people)
     try:
         dates = _time_sheet.read_worksheet(sheet, zone, schedule.due)
         if zone and schedule.due and (problem := _time_sheet.disagreement(sheet, dates, zone, schedule.due)):
@@ -137,13 +145,14 @@ def _add_worksheet(
                 advice = _("Correct the due date, or pass --timezone with the zone in your Moodle profile.")
                 raise CourseError(f"{sheet.path}: {problem} {advice}")
             timing.notes.append(f"{sheet.path}: {problem} {_('Lateness counts from the due date in the course.')}")
-            dates = _time_sheet.without_class_due_date(sheet, dates)
+            listed_dates, dates = dates, _time_sheet.without_class_due_date(sheet, dates)
+            if ignored := [owners[number] for number in owners.keys() & dates if dates[number] != listed_dates[number]]:
+                timing.notes.append(_(CLASS_DUE_DATE, names=listed(sorted(ignored))))
     except CourseError as error:
         if schedule.has_penalty or request.times:
             raise
         timing.notes.append(_("Ignored the submission times. {why}", why=error))
         return
-    owners = _anonymous.owners(people)
     timing.dates = {owners[number]: row for number, row in dates.items() if number in owners}
     timing.is_complete = True
     if zone:

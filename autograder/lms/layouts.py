@@ -29,7 +29,7 @@ MOODLE = re.compile(
     rf"(?P<name>.+?)(?:_(?P<number>\d+)|{_DEFAULT_GROUP})_assignsubmission_[a-z]+(?:_|$|(?=\.))(?P<file>.*)"
 )
 # Require three digits in a file ID, or ann_3_2_resilience.ipynb would look like the work of user 3.
-_CANVAS_FILE = r"(?:[1-9]\d{2,}_|(?=(?:text|link)\.html$))(?P<file>.+)"
+_CANVAS_FILE = r"(?:(?P<upload>[1-9]\d{2,30})_|(?=(?:text|link)\.html$))(?P<file>.+)"
 # An optional name without capitals, LATE, a user ID (or anon_<id> in anonymous grading), and then `_CANVAS_FILE`.
 CANVAS = re.compile(
     r"(?:(?P<name>[^\WA-ZА-Я]*?)_)??(?P<late>LATE_|late_)?(?:(?P<anonymous>anon_[^\W_]+)|(?P<number>[1-9]\d*))_"
@@ -62,6 +62,8 @@ class Parcel:
     late: bool = False  # Canvas marked it LATE
     from_canvas: bool = False
     anonymous_id: str = ""
+    _download: str | None = None  # the folder of the LMS download, if all the files are from one
+    _upload_id: int = 0  # the highest of Canvas's file IDs, which grow with each upload
 
 
 class Sorter:
@@ -97,8 +99,11 @@ class Sorter:
             key = parcel.anonymous_id or parcel.where
             if parcel.from_lms and parcel.sender:
                 key = repr(parcel.sender)
-            if key in by_sender:
-                by_sender[key].files += parcel.files
+            if earlier := by_sender.get(key):
+                earlier.files += parcel.files
+                earlier._upload_id = max(earlier._upload_id, parcel._upload_id)
+                if earlier._download != parcel._download:
+                    earlier._download = None
             else:
                 by_sender[key] = parcel
         return list(by_sender.values())
@@ -185,12 +190,17 @@ def _from_lms(where: str, match: re.Match[str], files: list[File]) -> Parcel:
         files = [replace(file, parts=(original_name, *file.parts[1:])) for file in files]
     else:
         files = [replace(file, parts=file.parts[1:] or file.parts) for file in files]
+    parcel = Parcel(where, None, files, from_lms=True, _download=where.rpartition("/")[0])
     if match.re is MOODLE:
-        sender = Person(last_name=name, participants={number: []} if number else {})
-        return Parcel(where, sender, files, from_lms=True)
-    canvas_user = Person(last_name=name, canvas=number) if number else None
-    late, anonymous_id = bool(match["late"]), match["anonymous"] or ""
-    return Parcel(where, canvas_user, files, from_lms=True, late=late, from_canvas=True, anonymous_id=anonymous_id)
+        return replace(parcel, sender=Person(last_name=name, participants={number: []} if number else {}))
+    return replace(
+        parcel,
+        sender=Person(last_name=name, canvas=number) if number else None,
+        late=bool(match["late"]),
+        from_canvas=True,
+        anonymous_id=match["anonymous"] or "",
+        _upload_id=int(match["upload"] or 0),
+    )
 
 
 def _attach_to_sender(file: File, by_label: dict[str, Parcel]) -> bool:

@@ -102,8 +102,8 @@ class People:
         return any(self.known[student].listed for student in self._by_full_name(who))
 
     def spelling(self, student: str) -> str:
-        """Return the ID as the course already spells it, or unchanged if it's new."""
-        match = self._only_student(self._lookup("id", student.casefold()), exact=student)
+        """Return the ID of the student with this ID, email address, or username, or else `student` unchanged."""
+        match = self._only_student(self._lookup("id", student.casefold()) or self._by_label(student), exact=student)
         return match.id if match else student
 
     def meet(self, different: Iterable[Person]) -> None:

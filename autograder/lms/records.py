@@ -31,6 +31,8 @@ class Records:
     _contested: dict[str, dict[str, bool]] = field(default_factory=dict)
     _unconfirmed: list[Person] = field(default_factory=list)  # people who are only on Moodle's participant list
     _held: dict[str, str] = field(default_factory=dict)  # same keys: work that isn't imported, by digest if known
+    _upload_ids: dict[str, int] = field(default_factory=dict)  # same keys: the highest Canvas file ID imported
+    _ungranted: set[str] = field(default_factory=set)  # same keys: extensions that came before there was a due date
 
     @classmethod
     def read(cls, course: Course) -> "Records":
@@ -41,7 +43,9 @@ class Records:
             pending = {key: dict(versions) for key, versions in data.get("pending", {}).items()}
             contested = {key: dict(digests) for key, digests in data.get("contested", {}).items()}
             unconfirmed = [Person(**fields) for fields in data.get("unconfirmed", [])]
-            return cls(people, dict(data["imported"]), pending, contested, unconfirmed, dict(data.get("held", {})))
+            held, upload_ids = dict(data.get("held", {})), dict(data.get("upload_ids", {}))
+            ungranted = set(data.get("ungranted", []))
+            return cls(people, dict(data["imported"]), pending, contested, unconfirmed, held, upload_ids, ungranted)
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -55,6 +59,8 @@ class Records:
         data["pending"] = {key: versions for key, versions in self.pending.items() if versions}
         data["contested"] = {key: choices for key, choices in self._contested.items() if choices}
         data["held"] = self._held
+        data["upload_ids"] = self._upload_ids
+        data["ungranted"] = sorted(self._ungranted)
         data["unconfirmed"] = [asdict(person) for person in self._unconfirmed]
         with atomic_path(course.grading / FILE) as temporary:
             with temporary.open("w", encoding="utf-8", errors="backslashreplace") as file:

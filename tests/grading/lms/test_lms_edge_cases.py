@@ -129,6 +129,7 @@ def test_a_record_that_covers_an_environment_and_a_canvas_suffix_still_protects_
     folder(recorded, "grading/submitted/ann/counter")
     digests = json.dumps({name: submission_files.digest(data) for name, data in recorded.items()}, sort_keys=True)
     data = json.loads(Path("grading/lms.json").read_bytes())
+    del data["upload_ids"]  # earlier releases didn't record these
     written(
         "grading/lms.json",
         json.dumps(data | {"imported": {"ann/counter": [submission_files.digest(digests.encode())]}}),

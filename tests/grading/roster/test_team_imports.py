@@ -78,3 +78,19 @@ def test_revealed_work_counts_for_its_authors_team(school):
     assert counted(school) == [("good", 0)]
     school("import", *worksheet(ROWS[:1]))
     assert counted(school) == [("good", 0)] * 2
+
+
+def test_regrouping_outdates_the_grades_that_it_changes(school):
+    rows = [*ROWS, Sent("cat", 3, -4, "own")]
+    school("import", download(school, rows), *worksheet(rows))
+    school("grade", "counter")
+    school.roster("id,Team\nann,Red\nbob,Blue\ncat,Blue\n", "--assignment", "counter")
+    assert moodle.exported(school)[0] == {"Participant 1": "", "Participant 2": "3.50", "Participant 3": ""}
+
+
+def test_a_dry_run_shows_what_revealing_the_authors_changes(school):
+    school("deadline", "counter", "--extend", "1d", "--student", "bob")
+    school("import", download(school, ROWS, anonymous=True), *worksheet(ROWS, anonymous=True))
+    said = school("import", *worksheet(ROWS), "--dry-run")
+    assert "(on time) → 2026-03-05 11:59 EST (1 d 12 h late; penalty: 20%)" in said
+    assert "penalty: 30%) → 2026-03-05 11:59 EST (1 d 12 h late; penalty: 20%)" in said

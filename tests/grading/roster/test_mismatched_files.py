@@ -1,0 +1,166 @@
+"""Files that don't belong together: another assignment's, another student's, or an older download."""
+
+import json
+import shutil
+import zipfile
+from pathlib import Path
+
+import pytest
+from nbgrader.utils import compute_checksum
+
+from autograder.lms import records
+from autograder.workflow import instructor
+from tests.grading.roster import moodle
+from tests.grading.roster.moodle import Sent, download, late_days, stored, times, worksheet
+
+NO_POLICY = 'timezone = "America/New_York"\n[assignments.counter]\nweight = 1\n'
+
+
+@pytest.fixture(autouse=True)
+def enrolled(school):
+    Path("course.toml").write_text(moodle.SETTINGS)
+    school.roster("id,name,email\nann,Ann Lee,ann@x.org\nbob,Bob Lee,bob@x.org\ncat,Cat Lee,cat@x.org\n")
+
+
+def counted(school):
+    instructor.collect(school.course(), "counter")
+    return school.labels()
+
+
+def group(name, students, at, label="final", first_number=1):
+    numbers = {"ann": 0, "bob": 1, "cat": 2}
+    return [Sent(student, first_number + numbers[student], at, label, group=name) for student in students.split()]
+
+
+def as_second_assignment(notebook):
+    for cell in notebook.cells[2:]:
+        cell.id = cell.metadata.nbgrader.grade_id = f"second-{cell.id}"
+        cell.metadata.nbgrader.checksum = compute_checksum(cell)
+    return notebook
+
+
+@pytest.mark.parametrize("name", ["{0} Lee_{1}_assignsubmission_file/x.ipynb", "lee{0}_{1}_90{1}_x.ipynb"])
+def test_a_notebook_uploaded_to_another_assignment_changes_nothing(school, name):
+    for language in ("en", "ru"):
+        released = as_second_assignment(school.assignment(language))
+        school.write(Path("exercises", language, "second", "second.ipynb"), released)
+    Path("course.toml").write_text(NO_POLICY + "[assignments.second]\nweight = 1\n")
+    school("import", school.download({"bob.ipynb": "final"}))
+    second = as_second_assignment(school.work())
+    with zipfile.ZipFile("second.zip", "w") as archive:
+        for number, (student, work) in enumerate({"ann": second, "bob": school.work("stray"), "cat": second}.items()):
+            archive.writestr(name.format(student, number + 1), json.dumps(work))
+    assert "this download is for second" in school("import", "second.zip", status=1)
+    assert school.labels() == {"bob": "final"}
+    school("import", "second.zip", "--assignment", "counter", status=1)
+    assert school.labels() == {"bob": "stray"}
+
+
+def test_each_download_in_a_folder_keeps_its_own_assignment(school):
+    school.write(Path("exercises/en/second/second.ipynb"), as_second_assignment(school.assignment()))
+    Path("course.toml").write_text(NO_POLICY + "[assignments.second]\nweight = 1\n")
+    school.write(Path("both/first/leeann_1_901_x.ipynb"), school.work("final"))
+    for name in ("leeann_1_911_x.ipynb", "leebob_2_912_x.ipynb", "leecat_3_913_x.ipynb"):
+        school.write(Path("both/next", name), as_second_assignment(school.work()))
+    assert "second: 3 new" in school("import", "both")
+    assert school.labels() == {"ann": "final"}
+
+
+def test_an_old_download_doesnt_come_back_through_a_new_member(school):
+    Path("course.toml").write_text(NO_POLICY)
+    draft, final = group("Red", "ann bob", -30, "draft"), group("Red", "ann bob cat", -3)
+    school("import", download(school, draft), *worksheet(draft))
+    shutil.move("moodle.zip", "old.zip")
+    school("import", download(school, final), *worksheet(final))
+    assert "Kept the current submissions from ann, bob, cat" in school("import", "old.zip")
+    assert counted(school) == dict.fromkeys(["ann", "bob", "cat"], "final")
+
+
+def test_a_new_member_gets_the_groups_time(school):
+    rows = [*group("Red", "ann", -3), *group("Blue", "cat", 30, "late")]
+    school("import", download(school, rows), *worksheet(rows))
+    assert "counts as on time" not in school.roster("id,Team\nann,Red\nbob,Blue\ncat,Blue\n", "moodle.zip")
+    assert late_days(school) == {"ann": 0, "bob": 2, "cat": 2}
+
+
+def test_only_an_assignments_own_worksheet_regroups_it(school):
+    rows = [*group("Red", "ann bob", -3), *group("Blue", "cat", 30, "late")]
+    school("import", download(school, rows), *worksheet(rows))
+    before = stored()
+    other = [*group("Red", "ann", -3, first_number=11), *group("Blue", "bob cat", 30, first_number=11)]
+    assert "its groups may be wrong" in school("import", "moodle.zip", *worksheet(other), status=1)
+    assert "bob (Red → Blue)" in school("import", "moodle.zip", *worksheet(other), "--assignment=counter", "--dry-run")
+    moved = worksheet([*group("Red", "ann", -3), *group("Blue", "bob cat", 30)])
+    assert "with --assignment" in school("import", *moved, status=1)
+    assert stored() == before
+    school("import", *moved, "--assignment", "counter")
+    assert counted(school) == {"ann": "final", "bob": "late", "cat": "late"}
+    assert "couldn't be imported" not in school("progress")
+
+
+def test_an_extension_that_came_before_the_due_date_isnt_forgotten(school):
+    Path("course.toml").write_text(NO_POLICY)
+    rows = [Sent("ann", 1, -5), Sent("bob", 2, 60, extension=72)]
+    school("import", download(school, rows), *worksheet(rows))
+    Path("course.toml").write_text(moodle.SETTINGS)
+    assert "deadlines of bob don't apply" in school("progress")
+    school("import", *worksheet(rows))
+    assert "don't apply" not in school("progress")
+    assert late_days(school) == {"ann": 0, "bob": 0}
+
+
+def test_an_ignored_due_date_is_reported(school):
+    rows = [Sent("ann", 1, 20, override=24), Sent("bob", 2, 20, override=24), Sent("cat", 3, 90, override=96)]
+    said = school("import", download(school, rows), *worksheet(rows), "--timezone", "America/New_York")
+    assert "Ignored Moodle's due date for ann, bob," in said
+
+
+def test_a_corrected_time_zone_doesnt_favor_the_draft(school):
+    draft, final = [Sent("bob", 2, -12, "draft")], [Sent("bob", 2, -6)]
+    school("import", download(school, draft), *worksheet(draft, ahead=8))
+    command = "import", download(school, final), *worksheet(final, ahead=8), "--timezone", "Europe/Moscow"
+    assert "whether it's newer" in school(*command, status=1)
+    assert "work from bob for counter couldn't be imported" in school("progress")
+    school(*command, "--student", "bob")
+    school(*command)
+    assert (school.labels(), late_days(school)) == ({"bob": "final"}, {"bob": 0})
+    assert "couldn't be imported" not in school("progress")
+
+
+def test_canvas_file_ids_show_an_old_download_and_a_return_to_earlier_work(school):
+    for upload, label, status, expected in [
+        (950, "first", 0, "first"),
+        (901, "draft", 1, "first"),
+        (960, "second", 0, "second"),
+        (950, "first", 0, "second"),
+        (970, "first", 0, "first"),
+        (960, "second", 0, "first"),
+    ]:
+        school("import", school.download({f"leeann_5_{upload}_x.ipynb": label}), status=status)
+        assert school.labels() == {"ann": expected}
+
+
+def test_an_early_time_cant_cancel_canvas_late_mark_unless_its_confirmed(school):
+    command = "import", school.download({"leebob_LATE_6_902_x.ipynb": "b"}), *times("bob,2026-02-20 09:30")
+    assert "Canvas marked it late" in school(*command, status=1)
+    assert school.labels() == {}
+    school(*command, "--student", "bob")
+    school(*command)
+    assert late_days(school) == {"bob": 0}
+
+
+def test_the_student_option_agrees_with_the_roster(school):
+    rows = [Sent("ann", 1, -9), Sent("bob", 2, None)]
+    for sheet in (worksheet(rows), ()):
+        assert "from ann, not bob" in school("import", download(school, rows), *sheet, "--student", "bob", status=1)
+    school("import", school.download({"x.ipynb": "emailed"}), "--student", "Bob@x.org")
+    assert school.labels() == {"bob": "emailed"}
+
+
+def test_a_near_namesake_in_a_team_list_isnt_a_new_student(school):
+    school.roster("id,Team\nann,Red\nbob,Red\n")
+    known = "name,email,Team\nAnn Lee,ann@x.org,Red\nCat Lee,cat@x.org,Blue\n"
+    for text in ("name,Group\nBbo Lee,Early lab\n", f"{known}Bobby Lee,bobby@y.org,Red\n"):
+        assert "unknown student" in school.roster(text, status=1)
+    school.roster(f"{known}Dan Fox,dan@x.org,Red\n")
+    assert set(records.students(school.course())) == {"ann", "bob", "cat", "dan"}
