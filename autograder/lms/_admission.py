@@ -142,7 +142,9 @@ def reject_unknown_members(roster: Roster, people: People, enrolled: dict[str, P
         if student in enrolled or row.team is None or row.participants or row.canvas:
             continue
         is_bare_mention = len(row.keys) + bool(row.name) == 1
-        if is_bare_mention or row.forms() & unmatched_names or _outlines(row) & unmatched_outlines:
+        has_own_id = bool(row.given or row.login or row.number)
+        is_near_namesake = not has_own_id and not _outlines(row).isdisjoint(unmatched_outlines)
+        if is_bare_mention or row.forms() & unmatched_names or is_near_namesake:
             line = next(entry.line for entry in roster.entries if entry.person is row)
             text = N_(
                 "Line {line}: unknown student {student!r}. Correct the spelling, and separate members with semicolons. "

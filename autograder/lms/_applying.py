@@ -88,8 +88,8 @@ def _place(review: Review, arrival: Arrival) -> None:
         arrival.held = file_problem(error)
         del saved.pending[key]
         return
-    if arrival.parcel._upload_id > saved._upload_ids.get(key, 0):
-        saved._upload_ids[key] = arrival.parcel._upload_id
+    if arrival.upload_id > saved._upload_ids.get(key, 0):
+        saved._upload_ids[key] = arrival.upload_id
     saved.pending[key] = {version: state for version, state in saved.pending[key].items() if version not in before}
 
 

@@ -3,6 +3,8 @@
 import copy
 from collections import defaultdict
 from collections.abc import Collection
+from dataclasses import replace
+from itertools import product
 from pathlib import Path
 
 from autograder.grades.enrollment import Enrollment
@@ -12,6 +14,7 @@ from autograder.lms._report import DROPPED, NAMES_MAX, NOT_LISTED, Report
 from autograder.lms._review import Review
 from autograder.lms._senders import group_members, parcel_of
 from autograder.lms._time_changes import TimeChanges
+from autograder.lms._uploads import upload_of
 from autograder.lms.archives import File
 from autograder.lms.layouts import Parcel, Sorter
 from autograder.lms.membership import Membership
@@ -101,7 +104,7 @@ class Planner:
         plan = self._claims([self.written_times.in_utc(parcel) for parcel in parcels], reader, student)
         self._reveal()
         self.report.told += self.written_times.keep_recorded(plan, self.saved.imported, force)
-        self.timing = _timing.read(self.course, self._request, people, self.membership.enrollment, plan)
+        self.timing = _timing.read(self.course, self._request, self.membership, plan)
         self._reject_foreign_groups()
         if self.timing.worksheet:
             owners = _anonymous.owners(people)
@@ -151,43 +154,46 @@ class Planner:
         has_roster = bool(self.saved._unconfirmed) or any(person.listed for person in self.people.known.values())
         owners = _anonymous.owners(self.people)
         plan: Plan = defaultdict(list)
-        for parcel, works in self._read_works(parcels, reader):
+        submissions = []
+        for parcel in parcels:
+            try:
+                submissions.append((parcel, reader.works(parcel)))
+            except CourseError as error:
+                self._leave(parcel, error)
+        downloads = _strays.Downloads(submissions)
+        for parcel, all_works in submissions:
+            works = self._wanted(parcel, all_works, downloads)
+            if not works:
+                continue
+            # Participant numbers and groups belong to the LMS assignment, whichever notebook was uploaded to it.
+            assignments = sorted({downloads.assignment_of(parcel, work) for work in works})
             try:
                 if student:
-                    authors = [self.people.assign(student, parcel.sender or Person(), works).id]
+                    authors = [self.people.assign(student, parcel.sender or Person(), assignments).id]
                 else:
-                    authors = self._authors(parcel, works, has_roster, owners)
+                    authors = self._authors(parcel, assignments, has_roster, owners)
             except CourseError as error:
                 self._leave(parcel, error)
                 continue
-            for author in self.membership.enrolled(authors):
-                for name, work in works.items():
-                    plan[author, name].append((parcel, work))
+            for author, work in product(self.membership.enrolled(authors), works):
+                upload = upload_of(parcel._uploads, work.files)
+                own_parcel = replace(parcel, late=upload.is_late) if upload else parcel
+                plan[author, work.assignment].append((own_parcel, work))
         return plan
 
-    def _read_works(self, parcels: list[Parcel], reader: Reader) -> list[tuple[Parcel, dict[str, Work]]]:
-        """Return each parcel that has work to import, with that work by assignment. The rest is reported."""
-        found = []
-        for parcel in parcels:
-            try:
-                found.append((parcel, {work.assignment: work for work in reader.works(parcel)}))
-            except CourseError as error:
-                self._leave(parcel, error)
-        wanted, downloads = self._request.assignment, _strays.Downloads(found)
-        for parcel, works in found:
-            for other in sorted(works):
-                if wanted and other != wanted:
-                    text = N_("This submission is for {other}, not {name}. To import it, omit --assignment.")
-                    self.report.leave(parcel, _(text, other=other, name=wanted))
-                    del works[other]
-                elif not wanted and (intended := downloads.intended(parcel, other)):
-                    del works[other]
-                    note = _(_strays.SKIPPED, other=other, name=intended)
-                    if works:
-                        self.report.told.append(f"{parcel.where}: {note}")
-                    else:
-                        self._leave(parcel, CourseError(note))
-        return [(parcel, works) for parcel, works in found if works]
+    def _wanted(self, parcel: Parcel, works: list[Work], downloads: _strays.Downloads) -> list[Work]:
+        """Return the work to import from a parcel, and report the rest."""
+        wanted, kept = self._request.assignment, []
+        for work in sorted(works, key=lambda work: work.assignment):
+            expected = wanted or downloads.assignment_of(parcel, work)
+            if work.assignment == expected:
+                kept.append(work)
+                continue
+            text = N_("This submission is for {other}, not {name}. To import it, omit --assignment.")
+            self.report.leave(parcel, _(text if wanted else _strays.SKIPPED, other=work.assignment, name=expected))
+        if not (kept or wanted) and parcel.sender:
+            self._unreadable.append(parcel.sender)
+        return kept
 
     def _leave(self, parcel: Parcel, error: CourseError) -> None:
         self.report.leave(parcel, error)

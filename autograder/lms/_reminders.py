@@ -7,6 +7,7 @@ from autograder.lms._team_lists import listed
 from autograder.lms.records import Records
 from autograder.submissions.files import TIMESTAMP
 from autograder.submissions.student_ids import key
+from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _
 
@@ -40,8 +41,10 @@ def lines(course: Course, assignment: str | None) -> list[str]:
             imported[name].append(student)
     notes = [_(HELD, name=name, names=listed(students)) for name, students in held.items()]
     for name, students in ungranted.items():
-        if syllabus.late and syllabus.due(name):
-            notes.append(_(UNGRANTED, name=name, names=listed(students)))
+        if not (syllabus.late and syllabus.due(name)):
+            continue
+        if waiting := sorted(set(students) - Schedule(course, name).extended.keys()):
+            notes.append(_(UNGRANTED, name=name, names=listed(waiting)))
     for name, students in imported.items():
         # An instructor may list the times of only the late work.
         has_times = any((course.grading / "submitted" / student / name / TIMESTAMP).exists() for student in students)

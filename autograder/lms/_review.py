@@ -17,6 +17,7 @@ from autograder.grades.enrollment import Team
 from autograder.lms import _timing
 from autograder.lms._outcomes import CHANGES_WORK, Outcome, digest_of, is_same_work, outcome_of
 from autograder.lms._upload_dates import CLEARLY_LATER_S, UPLOAD_S, ZONES_APART_MAX_S
+from autograder.lms._uploads import upload_of
 from autograder.lms.layouts import Parcel
 from autograder.lms.notebooks import Work
 from autograder.lms.records import Records
@@ -80,6 +81,11 @@ class Arrival:
     @property
     def digest(self) -> str:
         return _provenance.import_digest(self.work.files)
+
+    @property
+    def upload_id(self) -> int:
+        upload = upload_of(self.parcel._uploads, self.work.files)
+        return upload.id if upload else 0
 
     @property
     def is_placed(self) -> bool:
@@ -161,6 +167,8 @@ class Review:
         self.arrivals[student] = Arrival(student, parcel, work, self.current(student), group)
 
     def decide(self) -> None:
+        if self.timing.is_complete:
+            self.saved._zones[self.assignment] = sorted({self.timing.zone, *self.saved._zones.get(self.assignment, [])})
         for arrival in self.arrivals.values():
             try:
                 self._decide(arrival)
@@ -247,17 +255,18 @@ class Review:
         time, current_time = arrival.work.time, arrival.current.time
         if time and current_time:
             earlier_by_s = (timestamps.time_in(current_time) - timestamps.time_in(time)).total_seconds()
-            may_be_zone = self.timing.has_chosen_zone and 0 < earlier_by_s <= ZONES_APART_MAX_S
+            has_mixed_zones = len(self.saved._zones.get(self.assignment, [])) > 1
+            may_be_zone = has_mixed_zones and 0 < earlier_by_s <= ZONES_APART_MAX_S
             if arrival.outcome is Outcome.SUPERSEDED and may_be_zone and not self.has_seen(arrival):
                 arrival.held = _(MAY_BE_OLDER, student=arrival.student)
             return
-        upload_id, newest_id = arrival.parcel._upload_id, self.saved._upload_ids.get(arrival.key)
+        upload_id, newest_id = arrival.upload_id, self.saved._upload_ids.get(arrival.key)
         if not (upload_id and newest_id):
             return
         if arrival.outcome is Outcome.SUPERSEDED and upload_id > newest_id:
             arrival.outcome = Outcome.REPLACED  # the student went back to an earlier version
         elif arrival.outcome is Outcome.REPLACED and upload_id < newest_id and not self.has_seen(arrival):
-            # Not necessarily an old download, because a student can submit a file that they uploaded earlier.
+            # Not necessarily an old download, because a student can resubmit an earlier upload.
             arrival.held = _(MAY_BE_OLDER, student=arrival.student)
 
     def has_seen(self, arrival: Arrival) -> bool:

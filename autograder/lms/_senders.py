@@ -13,6 +13,11 @@ from autograder.lms.people import VALUE_CHARS_MAX, Person, Unclear
 from autograder.workflow.course import _INVALID_ID, NAME, CourseError
 from faultlab.i18n import N_, _
 
+OTHER_SENDER = N_(
+    "{name} is from {sender}, not {student}. To credit it to {student} anyway, import just its notebook, under a new "
+    "file name."
+)
+
 
 def group_members(membership: Membership, sender: Person) -> list[str]:
     with contextlib.suppress(Unclear):
@@ -54,7 +59,11 @@ def parcel_of(membership: Membership, student: str, parcels: list[Parcel], files
 
 def _reject_other_sender(membership: Membership, student: str, parcel: Parcel) -> None:
     """--student can settle who a sender is, but it can't overrule the roster."""
-    if parcel.sender is None or group_members(membership, parcel.sender):
+    if parcel.sender is None:
+        return
+    if members := group_members(membership, parcel.sender):
+        if student not in members:
+            raise CourseError(_(OTHER_SENDER, name=parcel.where, sender=", ".join(members), student=student))
         return
     try:
         sender = copy.deepcopy(membership.people).identify(parcel.sender, (), only_known=True)
@@ -63,8 +72,4 @@ def _reject_other_sender(membership: Membership, student: str, parcel: Parcel) -
     name = membership.people.known.get(student, Person()).name
     is_certain = sender.id in membership.people.rows or not names.agree(parcel.sender.name, name)
     if sender.listed and sender.id != student and is_certain:
-        text = N_(
-            "{name} is from {sender}, not {student}. To credit it to {student} anyway, import just its notebook, "
-            "under a new file name."
-        )
-        raise CourseError(_(text, name=parcel.where, sender=sender.id, student=student))
+        raise CourseError(_(OTHER_SENDER, name=parcel.where, sender=sender.id, student=student))

@@ -9,13 +9,13 @@ from typing import NamedTuple
 from autograder.grades import _timezones
 from autograder.grades._submission_times import course_zone
 from autograder.grades._team_names import team_key
-from autograder.grades.enrollment import Enrollment, Team
-from autograder.lms import _anonymous, _time_sheet, _upload_dates
+from autograder.lms import _anonymous, _strays, _time_sheet, _upload_dates
 from autograder.lms._import_times import Plan
 from autograder.lms._score_sheet import ClassList
 from autograder.lms._team_lists import listed
 from autograder.lms._time_sheet import Dates
 from autograder.lms._worksheet import Worksheet
+from autograder.lms.membership import Membership
 from autograder.lms.people import People
 from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import Course, CourseError
@@ -43,7 +43,7 @@ class Timing:
     is_correction: bool = False  # --times may change the time of work that already has one
     by_hand: set[str] = field(default_factory=set)  # the students in the instructor's own file
     is_complete: bool = False  # the dates are Moodle's, so all of its submissions should have one
-    has_chosen_zone: bool = False  # so an earlier import may have read its times in another
+    zone: str = ""  # the one that the dates were read in
     # By student: how much newer their files in the download are than the worksheet says, if the download shows that.
     newer_by_s: dict[str, float] = field(default_factory=dict)
     notes: list[str] = field(default_factory=list)
@@ -52,9 +52,9 @@ class Timing:
         return self.dates.get(student, Dates()) if assignment == self.assignment else Dates()
 
 
-def read(course: Course, request: Request, people: People, enrollment: Enrollment, plan: Plan) -> Timing:
+def read(course: Course, request: Request, membership: Membership, plan: Plan) -> Timing:
     """Raises CourseError if the times can't be read with certainty and they could affect a grade."""
-    sheet = request.worksheet
+    sheet, people = request.worksheet, membership.people
     if not sheet and not request.times:
         return Timing()
     zone = _zone(course, request.timezone)
@@ -63,8 +63,8 @@ def read(course: Course, request: Request, people: People, enrollment: Enrollmen
         if request.times:
             raise CourseError(_("Pass --assignment to say which assignment these times are for."))
         return Timing(notes=[_("To use the worksheet's submission times too, import it with --assignment.")])
-    timing = Timing(assignment, is_correction=bool(request.times), has_chosen_zone=bool(request.timezone))
-    if sheet and _is_for(assignment, sheet, people, request, enrollment.recorded.get(assignment, [])):
+    timing = Timing(assignment, is_correction=bool(request.times), zone=str(zone))
+    if sheet and _is_for(assignment, sheet, request, membership):
         timing.worksheet = sheet
         _add_worksheet(timing, sheet, Schedule(course, assignment), request, zone, people)
         if request.source and timing.dates:
@@ -83,7 +83,7 @@ def read(course: Course, request: Request, people: People, enrollment: Enrollmen
                 timing.newer_by_s.pop(student, None)
             from_moodle = timing.of(student, assignment)
             timing.dates[student] = Dates(dates.submitted or from_moodle.submitted, dates.due or from_moodle.due)
-    for student in enrollment.dropped:
+    for student in membership.enrollment.dropped:
         timing.dates.pop(student, None)
     return timing
 
@@ -118,15 +118,17 @@ def _known_for(sheet: Worksheet | None, people: People) -> str:
     return _most_common(_assignments_of(sheet, people))
 
 
-def _is_for(assignment: str, sheet: Worksheet, people: People, request: Request, teams: list[Team]) -> bool:
+def _is_for(assignment: str, sheet: Worksheet, request: Request, membership: Membership) -> bool:
     """Moodle gives a student a new participant number in each assignment."""
-    if known := _assignments_of(sheet, people):
-        return assignment in known
     # A group's download has no participant numbers to compare.
-    groups = {team_key(row.cells.get("group", "")) for row in sheet.participants}
-    has_groups = request.source and any(team.from_lms and team_key(team.name) in groups for team in teams)
+    in_sheet = {team_key(row.cells.get("group", "")) for row in sheet.participants}
+    in_download = {team_key(group) for (_student, name), group in membership._groups.items() if name == assignment}
+    has_groups = not in_sheet.isdisjoint(in_download)
     if has_groups and request.assignment:
         return True
+    people = membership.people
+    if known := _assignments_of(sheet, people):
+        return not _strays.is_outnumbered(assignment, Counter(known))
     if request.source and not has_groups and sheet.path != request.times:
         return False
     owners = _anonymous.owners(people)

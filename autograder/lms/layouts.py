@@ -17,8 +17,10 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 
 from autograder.grades._team_names import MOODLE_DEFAULT_GROUPS
+from autograder.lms._uploads import Upload
 from autograder.lms.archives import ARCHIVE, File
 from autograder.lms.people import Person
 from autograder.lms.text import tidy
@@ -62,8 +64,7 @@ class Parcel:
     late: bool = False  # Canvas marked it LATE
     from_canvas: bool = False
     anonymous_id: str = ""
-    _download: str | None = None  # the folder of the LMS download, if all the files are from one
-    _upload_id: int = 0  # the highest of Canvas's file IDs, which grow with each upload
+    _uploads: dict[Path, Upload] = field(default_factory=dict)  # by file
 
 
 class Sorter:
@@ -101,9 +102,7 @@ class Sorter:
                 key = repr(parcel.sender)
             if earlier := by_sender.get(key):
                 earlier.files += parcel.files
-                earlier._upload_id = max(earlier._upload_id, parcel._upload_id)
-                if earlier._download != parcel._download:
-                    earlier._download = None
+                earlier._uploads |= parcel._uploads
             else:
                 by_sender[key] = parcel
         return list(by_sender.values())
@@ -190,17 +189,18 @@ def _from_lms(where: str, match: re.Match[str], files: list[File]) -> Parcel:
         files = [replace(file, parts=(original_name, *file.parts[1:])) for file in files]
     else:
         files = [replace(file, parts=file.parts[1:] or file.parts) for file in files]
-    parcel = Parcel(where, None, files, from_lms=True, _download=where.rpartition("/")[0])
+    download = where.rpartition("/")[0]
     if match.re is MOODLE:
-        return replace(parcel, sender=Person(last_name=name, participants={number: []} if number else {}))
-    return replace(
-        parcel,
-        sender=Person(last_name=name, canvas=number) if number else None,
-        late=bool(match["late"]),
-        from_canvas=True,
-        anonymous_id=match["anonymous"] or "",
-        _upload_id=int(match["upload"] or 0),
-    )
+        upload = Upload(download)
+        sender = Person(last_name=name, participants={number: []} if number else {})
+        parcel = Parcel(where, sender, files, from_lms=True)
+    else:
+        late, anonymous_id = bool(match["late"]), match["anonymous"] or ""
+        upload = Upload(download, int(match["upload"] or 0), late)
+        user = Person(last_name=name, canvas=number) if number else None
+        parcel = Parcel(where, user, files, from_lms=True, late=late, from_canvas=True, anonymous_id=anonymous_id)
+    parcel._uploads = {file.path: upload for file in files}
+    return parcel
 
 
 def _attach_to_sender(file: File, by_label: dict[str, Parcel]) -> bool:

@@ -32,7 +32,8 @@ class Records:
     _unconfirmed: list[Person] = field(default_factory=list)  # people who are only on Moodle's participant list
     _held: dict[str, str] = field(default_factory=dict)  # same keys: work that isn't imported, by digest if known
     _upload_ids: dict[str, int] = field(default_factory=dict)  # same keys: the highest Canvas file ID imported
-    _ungranted: set[str] = field(default_factory=set)  # same keys: extensions that came before there was a due date
+    _zones: dict[str, list[str]] = field(default_factory=dict)  # by assignment: the zones that times were read in
+    _ungranted: set[str] = field(default_factory=set)  # submissions whose extension came before the due date was set
 
     @classmethod
     def read(cls, course: Course) -> "Records":
@@ -44,8 +45,9 @@ class Records:
             contested = {key: dict(digests) for key, digests in data.get("contested", {}).items()}
             unconfirmed = [Person(**fields) for fields in data.get("unconfirmed", [])]
             held, upload_ids = dict(data.get("held", {})), dict(data.get("upload_ids", {}))
-            ungranted = set(data.get("ungranted", []))
-            return cls(people, dict(data["imported"]), pending, contested, unconfirmed, held, upload_ids, ungranted)
+            zones, ungranted = dict(data.get("zones", {})), set(data.get("ungranted", []))
+            imported = dict(data["imported"])
+            return cls(people, imported, pending, contested, unconfirmed, held, upload_ids, zones, ungranted)
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -60,6 +62,7 @@ class Records:
         data["contested"] = {key: choices for key, choices in self._contested.items() if choices}
         data["held"] = self._held
         data["upload_ids"] = self._upload_ids
+        data["zones"] = self._zones
         data["ungranted"] = sorted(self._ungranted)
         data["unconfirmed"] = [asdict(person) for person in self._unconfirmed]
         with atomic_path(course.grading / FILE) as temporary:

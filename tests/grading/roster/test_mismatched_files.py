@@ -56,14 +56,32 @@ def test_a_notebook_uploaded_to_another_assignment_changes_nothing(school, name)
     assert school.labels() == {"bob": "stray"}
 
 
-def test_each_download_in_a_folder_keeps_its_own_assignment(school):
+def test_each_download_in_a_folder_keeps_its_own_assignment_and_marks(school):
     school.write(Path("exercises/en/second/second.ipynb"), as_second_assignment(school.assignment()))
     Path("course.toml").write_text(NO_POLICY + "[assignments.second]\nweight = 1\n")
-    school.write(Path("both/first/leeann_1_901_x.ipynb"), school.work("final"))
-    for name in ("leeann_1_911_x.ipynb", "leebob_2_912_x.ipynb", "leecat_3_913_x.ipynb"):
+    school.write(Path("both/first/leeann_1_901_x.ipynb"), school.work("draft"))
+    school("import", "both")
+    school("import", school.download({"x.ipynb": "emailed"}), "--student", "ann")
+    for name in ("leeann_LATE_1_911_x.ipynb", "leecat_3_913_x.ipynb"):
         school.write(Path("both/next", name), as_second_assignment(school.work()))
-    assert "second: 3 new" in school("import", "both")
-    assert school.labels() == {"ann": "final"}
+    school.write(Path("both/next/leebob_2_912_x.ipynb"), school.work("stray"))
+    said = school("import", "both", status=1)
+    assert "second: 2 new" in said and said.count("submissions from ann as late") == 1
+    assert school.labels() == {"ann": "emailed"}
+
+
+def test_counting_a_stray_notebook_doesnt_adopt_its_worksheet(school):
+    school.write(Path("exercises/en/second/second.ipynb"), as_second_assignment(school.assignment()))
+    Path("course.toml").write_text(NO_POLICY + "[assignments.second]\nweight = 1\n")
+    rows = [Sent("ann", 11, -5), Sent("bob", 12, -5), Sent("cat", 13, -5)]
+    for student, number, *_rest in rows:
+        work = school.work("stray") if student == "bob" else as_second_assignment(school.work())
+        school.write(Path(f"next/{student.title()} Lee_{number}_assignsubmission_file/x.ipynb"), work)
+    school("import", "next", *worksheet(rows), status=1)
+    for options, status in (((), 1), (("--student", "bob"), 0)):
+        said = school("import", "next", *worksheet(rows), "--assignment", "counter", *options, status=status)
+        assert "doesn't match the submissions for counter" in said
+    assert school.labels() == {"bob": "stray"}
 
 
 def test_an_old_download_doesnt_come_back_through_a_new_member(school):
@@ -98,13 +116,16 @@ def test_only_an_assignments_own_worksheet_regroups_it(school):
     assert "couldn't be imported" not in school("progress")
 
 
-def test_an_extension_that_came_before_the_due_date_isnt_forgotten(school):
+@pytest.mark.parametrize(
+    "remedy", [("import", "--roster", "worksheet.csv"), ("deadline", "counter", "--extend", "3d", "--student", "bob")]
+)
+def test_an_extension_that_came_before_the_due_date_isnt_forgotten(school, remedy):
     Path("course.toml").write_text(NO_POLICY)
     rows = [Sent("ann", 1, -5), Sent("bob", 2, 60, extension=72)]
     school("import", download(school, rows), *worksheet(rows))
     Path("course.toml").write_text(moodle.SETTINGS)
     assert "deadlines of bob don't apply" in school("progress")
-    school("import", *worksheet(rows))
+    school(*remedy)
     assert "don't apply" not in school("progress")
     assert late_days(school) == {"ann": 0, "bob": 0}
 
@@ -115,10 +136,13 @@ def test_an_ignored_due_date_is_reported(school):
     assert "Ignored Moodle's due date for ann, bob," in said
 
 
-def test_a_corrected_time_zone_doesnt_favor_the_draft(school):
-    draft, final = [Sent("bob", 2, -12, "draft")], [Sent("bob", 2, -6)]
-    school("import", download(school, draft), *worksheet(draft, ahead=8))
-    command = "import", download(school, final), *worksheet(final, ahead=8), "--timezone", "Europe/Moscow"
+@pytest.mark.parametrize(
+    ("wrong", "right", "ahead"), [("America/New_York", ["--timezone=Europe/Moscow"], 8), ("America/Los_Angeles", [], 0)]
+)
+def test_a_corrected_time_zone_doesnt_favor_the_draft(school, wrong, right, ahead):
+    draft, final = [Sent("bob", 2, -12, "draft")], [Sent("bob", 2, -10)]
+    school("import", download(school, draft), *worksheet(draft, ahead=ahead), "--timezone", wrong)
+    command = "import", download(school, final), *worksheet(final, ahead=ahead), *right
     assert "whether it's newer" in school(*command, status=1)
     assert "work from bob for counter couldn't be imported" in school("progress")
     school(*command, "--student", "bob")
@@ -153,6 +177,8 @@ def test_the_student_option_agrees_with_the_roster(school):
     rows = [Sent("ann", 1, -9), Sent("bob", 2, None)]
     for sheet in (worksheet(rows), ()):
         assert "from ann, not bob" in school("import", download(school, rows), *sheet, "--student", "bob", status=1)
+    rows = [*group("Red", "ann cat", -9), *group("Blue", "bob", None)]
+    assert "ann, cat, not bob" in school("import", download(school, rows), *worksheet(rows), "--student=bob", status=1)
     school("import", school.download({"x.ipynb": "emailed"}), "--student", "Bob@x.org")
     assert school.labels() == {"bob": "emailed"}
 
@@ -163,4 +189,5 @@ def test_a_near_namesake_in_a_team_list_isnt_a_new_student(school):
     for text in ("name,Group\nBbo Lee,Early lab\n", f"{known}Bobby Lee,bobby@y.org,Red\n"):
         assert "unknown student" in school.roster(text, status=1)
     school.roster(f"{known}Dan Fox,dan@x.org,Red\n")
-    assert set(records.students(school.course())) == {"ann", "bob", "cat", "dan"}
+    school.roster("id,name,Team\nann,Ann Lee,Red\ncat,Cat Lee,Blue\ndan,Dan Fox,Red\nben,Ben Lee,Red\n")
+    assert set(records.students(school.course())) == {"ann", "ben", "bob", "cat", "dan"}
