@@ -3,6 +3,7 @@
 It fixes how Jupyter finds its extensions, reports any of ours that didn't load, and prints the address regardless.
 """
 
+import os
 import sys
 from pathlib import Path
 
@@ -24,6 +25,9 @@ def main() -> None:
     class ServerApp(LabApp.serverapp_class):  # type: ignore[misc]
         def init_server_extensions(self) -> None:
             self.log.addFilter(problems)
+            if os.name != "nt":
+                # When its output is redirected, Jupyter starts a login shell, which drops `faultlab` from PATH.
+                self.terminado_settings.setdefault("shell_command", [os.environ.get("SHELL") or "sh"])
             super().init_server_extensions()
 
         def start_app(self) -> None:

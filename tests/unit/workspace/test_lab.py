@@ -39,6 +39,10 @@ def test_the_course_language_overrides_the_system_locale(language, expected, mon
 def test_a_russian_session_is_quiet_and_has_russian_menus_until_the_user_chooses_english(tmp_path):
     environment = {name: value for name, value in os.environ.items() if not name.startswith("JUPYTER")}
     environment |= {"HOME": str(tmp_path), "FAULTLAB_ROOT": str(tmp_path), "PYTHONUTF8": "1"}
+    shell = tmp_path / "shell"
+    shell.write_text('#!/bin/sh\necho $# > "$0.arguments"\nexec cat\n')
+    shell.chmod(0o700)
+    environment["SHELL"] = str(shell)
     options = ("--no-browser", "--ip=127.0.0.1")
     script = f"from faultlab.workspace.lab import open_lab; open_lab('ru', {options}, {str(tmp_path)!r})"
     log = tmp_path / "lab.log"
@@ -66,6 +70,13 @@ def test_a_russian_session_is_quiet_and_has_russian_menus_until_the_user_chooses
         assert not list(tmp_path.rglob("*.jupyterlab-settings"))
         request(language, method="PUT", data=json.dumps({"raw": '{"locale": "en"}'}).encode())
         assert request(language)["schema"]["title"] == "Language"
+
+        terminals = urllib.request.Request(f"{address}/api/terminals?token={token}", method="POST")
+        urllib.request.urlopen(terminals, timeout=60).close()
+        while not (started := shell.with_suffix(".arguments")).exists() or not started.read_text():
+            assert time.monotonic() < deadline
+            time.sleep(0.1)
+        assert started.read_text() == "0\n", "a login shell would reset PATH"
 
         with pytest.raises(OSError, match="404"):
             request("settings/missing:plugin")
