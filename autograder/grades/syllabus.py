@@ -301,7 +301,10 @@ def _with_drops(scheme: Scheme, root: Table, tables: Mapping[str, Table]) -> Sch
     if not count:
         return scheme
     if count >= len(droppable):
-        text = N_("This must be less than the number of assignments that can be dropped, which is {count}.")
+        text = N_(
+            "This must be less than the number of assignments that can be dropped, which is {count}. To include an "
+            "exam, set its `droppable = true`."
+        )
         raise root.error("drop_lowest", _(text, count=len(droppable)))
     return replace(scheme, _drop_lowest=count, _droppable=frozenset(droppable))
 

@@ -15,8 +15,8 @@ NAMES_MAX = 30
 OUTCOMES = {
     Outcome.REPLACED: N_("Replaced earlier submissions from {names}. The old versions are saved in grading/replaced/."),
     Outcome.SUPERSEDED: N_(
-        "Kept the current submissions from {names} because they've taken the place of these files. "
-        "To overwrite one, import it with --student."
+        "Kept the current submissions from {names} because these files are older versions. "
+        "To use one anyway, import it with --student."
     ),
     Outcome.RESUBMITTED: N_(
         "Kept the original submission time for {names} because the work hasn't changed. To use "

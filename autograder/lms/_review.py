@@ -193,11 +193,18 @@ class Review:
         held = self.saved._held
         if arrival.held:
             held[arrival.key] = arrival.digest
+        elif self._has_newer_work(arrival):
+            held[arrival.key] = ""
         elif self.force:
             for member in self.members(arrival.student):
                 held.pop(f"{member}/{self.assignment}", None)
         elif arrival.key in held and (arrival.is_placed or held[arrival.key] in ("", arrival.digest)):
             del held[arrival.key]
+
+    def _has_newer_work(self, arrival: Arrival) -> bool:
+        """Whether the worksheet lists a resubmission that the download is too old to have."""
+        is_listed_later = self.ignored_times.get(arrival.student, "") > arrival.current.time > ""
+        return is_listed_later and self.timing.newer_by_s.get(arrival.student, 0) < -CLEARLY_LATER_S
 
     def _listed_times(self, students: list[str]) -> set[str]:
         times = (self.timing.of(student, self.assignment).submitted for student in students)

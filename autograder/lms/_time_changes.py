@@ -101,7 +101,9 @@ class TimeChanges:
             text = N_("{student}: due date {old} → {new}.")
             return [_(text, student=student, old=self._local(old), new=self._local(new))]
         in_file = self._listed_deadlines.get(student)
-        if self._review.timing.is_complete and self._review.timing.of(student, self._review.assignment).submitted:
+        review = self._review
+        is_applied = student in review.arrivals or not review.force
+        if is_applied and review.timing.is_complete and review.timing.of(student, review.assignment).submitted:
             in_file = in_file or self._before.due
         if in_file and in_file < old and student not in self._review.team_of:
             text = N_(

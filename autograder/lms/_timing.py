@@ -9,7 +9,7 @@ from typing import NamedTuple
 from autograder.grades import _timezones
 from autograder.grades._submission_times import course_zone
 from autograder.grades._team_names import team_key
-from autograder.lms import _anonymous, _strays, _time_sheet, _upload_dates
+from autograder.lms import _anonymous, _strays, _time_sheet, _upload_dates, _worksheet
 from autograder.lms._import_times import Plan
 from autograder.lms._score_sheet import ClassList
 from autograder.lms._team_lists import listed
@@ -21,6 +21,9 @@ from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
+NEW_NUMBERS = N_(
+    "{path} is from a different Moodle assignment than the last worksheet for {name}. Exports now fill in this one."
+)
 CLASS_DUE_DATE = N_(
     "Ignored Moodle's due date for {names}, because it's the most common one. If it's an override, grant it with the "
     "`due` column of --times."
@@ -66,6 +69,8 @@ def read(course: Course, request: Request, membership: Membership, plan: Plan) -
     timing = Timing(assignment, is_correction=bool(request.times), zone=str(zone))
     if sheet and _is_for(assignment, sheet, request, membership):
         timing.worksheet = sheet
+        if _has_new_numbers(sheet, _worksheet.saved_path(course, assignment)):
+            timing.notes.append(_(NEW_NUMBERS, path=sheet.path, name=assignment))
         _add_worksheet(timing, sheet, Schedule(course, assignment), request, zone, people)
         if request.source and timing.dates:
             timing.newer_by_s = _upload_dates.compare(
@@ -134,6 +139,12 @@ def _is_for(assignment: str, sheet: Worksheet, request: Request, membership: Mem
     owners = _anonymous.owners(people)
     senders = [people.known[owners[row.number]] for row in sheet.participants if row.has_work and row.number in owners]
     return not any(assignment in names for sender in senders for names in sender.participants.values())
+
+
+def _has_new_numbers(sheet: Worksheet, saved: Path) -> bool:
+    earlier = _worksheet.read(saved) if saved.is_file() else None
+    numbers = {row.number for row in earlier.participants} if earlier else set()
+    return bool(numbers) and numbers.isdisjoint(row.number for row in sheet.participants)
 
 
 def _add_worksheet(

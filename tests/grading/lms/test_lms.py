@@ -160,7 +160,7 @@ def test_a_correction_keeps_what_it_replaces_and_outlasts_the_next_download():
     take(download)
     assert "0 new, 0 replaced, 1 unchanged" in take(download)
     faultlab("import", written("ann.ipynb", B))
-    assert "they've taken the place of these files" in take(download)
+    assert "these files are older versions" in take(download)
     assert (list(placed().values()), list(placed("replaced").values())) == ([B], [A])
     take(download, "--student", "ann")
     assert (list(placed().values()), sorted(placed("replaced").values())) == ([A], [A, B])

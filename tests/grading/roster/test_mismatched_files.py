@@ -191,3 +191,20 @@ def test_a_near_namesake_in_a_team_list_isnt_a_new_student(school):
     school.roster(f"{known}Dan Fox,dan@x.org,Red\n")
     school.roster("id,name,Team\nann,Ann Lee,Red\ncat,Cat Lee,Blue\ndan,Dan Fox,Red\nben,Ben Lee,Red\n")
     assert set(records.students(school.course())) == {"ann", "ben", "bob", "cat", "dan"}
+
+
+def test_an_old_download_with_a_new_worksheet_leaves_a_reminder(school):
+    first = [Sent("ann", 1, -30), Sent("bob", 2, 30, extension=48), Sent("cat", 3, -50, "draft")]
+    second = [*first[:2], Sent("cat", 3, 100)]
+    school("import", download(school, first), *worksheet(first))
+    school("import", "moodle.zip", *worksheet(second))
+    assert "work from cat for counter couldn't be imported" in school("progress")
+    assert "bob:" not in school("import", download(school, second), "--roster=worksheet.csv", "--student=cat")
+    assert "couldn't be imported" not in school("progress")
+
+
+def test_a_switch_to_another_moodle_assignment_is_reported(school):
+    for number, is_switch in ((1, False), (1, False), (11, True)):
+        rows = [Sent("ann", number, -30)]
+        said = school("import", download(school, rows), *worksheet(rows))
+        assert ("a different Moodle assignment" in said) == is_switch
