@@ -171,4 +171,10 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
 def progress(student: str | None) -> None:
     from autograder.reports.progress import summary
 
-    echo(summary(Course(), student))
+    course = Course()
+    echo(summary(course, student))
+    if course.role != "student" and (course.grading / "lms.json").exists():
+        from autograder.lms import _reminders  # only a class with imports should wait for these modules
+
+        for line in _reminders.lines(course, None):
+            echo(line, err=True)

@@ -52,10 +52,6 @@ CODE = re.compile("`([^`]+)`")
 def summary(course: Course, student: str | None = None) -> str:
     """Return the output of `faultlab progress`: for `student`, for the only learner, or else for the whole class."""
     record, notes = _read(course, student)
-    if course.role != "student" and (course.grading / "lms.json").exists():
-        from autograder.lms import _reminders  # only a class with imports should wait for these modules
-
-        notes += _reminders.lines(course, None)
     return "\n".join([_summary(course, record, student), *notes])
 
 
