@@ -26,7 +26,7 @@ from pygments.lexers import PythonLexer
 
 from faultlab.authoring.badge import with_site_links
 from faultlab.i18n import _, speaking
-from faultlab.widgets.kit import modules, theme
+from faultlab.widgets.kit import _styles, modules, theme
 from faultlab.widgets.kit.page import HERE as KIT
 from faultlab.widgets.kit.page import THEME, Recording
 from faultlab.widgets.kit.panel import WIDGETS
@@ -70,7 +70,7 @@ def write_assets(target: Path) -> None:
         tools.write(assets / "widgets" / path.relative_to(WIDGETS), path.read_bytes())
     tools.copy([*PAGE_FILES.glob("*.js"), *PAGE_FILES.glob("*.css"), *PAGE_FILES.glob("*.svg")], assets)
     pictures = sorted(WIDGETS.glob("**/picture.js"))
-    sheets = [KIT / "theme.css", *modules.styles(pictures), KIT / "page.css"]
+    sheets = [_styles.DESIGN, KIT / "theme.css", *modules.styles(pictures), KIT / "page.css"]
     css = "\n".join([theme.css_variables(), *(sheet.read_text("utf-8") for sheet in sheets)])
     tools.write(assets / "panels.css", css)
     tools.write(assets / "theme.js", THEME)

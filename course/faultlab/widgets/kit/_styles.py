@@ -11,12 +11,13 @@ from pathlib import Path
 from faultlab.widgets.kit import modules, theme
 
 KIT = Path(__file__).parent
+DESIGN = KIT.parent / "labextensions" / "faultlab" / "_design.css"
 
 
 def sheets_of(script: Path) -> dict[str, str]:
     """Return the CSS that `script` needs, by name and in cascade order."""
     sheets = {"variables": theme.css_variables()}
-    for path in [KIT / "theme.css", *modules.styles([script])]:
+    for path in [DESIGN, KIT / "theme.css", *modules.styles([script])]:
         name = str(path).removeprefix(f"{KIT.parent}/")
         sheets[name] = path.read_text("utf-8")
     return sheets
