@@ -23,7 +23,7 @@ from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import _copies, _lint, assignments, markdown
+from faultlab.authoring import _copies, _lint, _thumbnails, assignments, markdown
 from faultlab.authoring.markdown import CHAPTERS, LANGUAGES, ROOT, BuildError, Source, read_source, relative
 from faultlab.authoring.notebooks import as_text, cell_id, generate_config, in_language, with_summary
 from faultlab.console import escape_controls, show_everything
@@ -129,7 +129,7 @@ def build_all(root: Path | str = ROOT, check: bool = False, config: Any = None) 
     with builds.lock(root):
         if not check:
             assignments.restore_edits(root)
-        chapters = {name: text.encode() for name, text in _chapters(root).items()}
+        chapters = {name: text.encode() for name, text in _chapters(root).items()} | _thumbnails.files(root)
         plans = _plans(root, config)
         files = chapters | {name: data for plan in plans for name, data in plan.files.items()}
         edited = {name for plan in plans for name in plan.edited}

@@ -7,12 +7,15 @@ from __future__ import annotations
 
 import json
 import re
+from dataclasses import replace
 from functools import cache
 from html import unescape
 from itertools import pairwise
 from urllib.parse import unquote
+from xml.etree import ElementTree
 
 import pytest
+from bs4 import BeautifulSoup
 
 from faultlab.authoring import badge
 from faultlab.authoring.badge import launch_url, site_url
@@ -20,7 +23,7 @@ from faultlab.authoring.build import LANGUAGES, ROOT
 from web import lite, outline, pages
 from web.chapters import Cell, Chapter, StaticOutput, defined_and_used, read
 
-LINK = re.compile(r'<(?:a|link|script)\b[^>]*? (?:href|src)="([^"]+)"')
+LINK = re.compile(r'<(?:a|img|link|script)\b[^>]*? (?:href|src)="([^"]+)"')
 ID = re.compile(r'\bid="([^"]+)"')
 HEADING = re.compile(r"<h([1-6])\b")
 
@@ -87,6 +90,20 @@ def test_the_course_map_leads_to_every_exercise(site, language):
             f"{outline.NOTEBOOK_URL}exercises/{language}/{exercise.name}/{exercise.name}.ipynb"
             in site[f"{language}/index.html"]
         )
+
+
+def test_each_chapter_on_the_map_has_its_own_thumbnail_without_text(site, assets):
+    rows = BeautifulSoup(site["ru/index.html"], "html.parser").select(".map > li")
+    images = {(assets / row.img["src"].removeprefix("../")).read_text("utf-8") for row in rows}
+    assert len(images) == len(rows) >= 10
+    assert not any("".join(ElementTree.fromstring(image).itertext()) for image in images)
+
+
+def test_an_instructors_own_chapter_is_on_the_map_without_a_thumbnail():
+    index = read("index", "en")
+    cells = [replace(cell, source=cell.source.replace("(3.8-operations.", "(4.1-queues.")) for cell in index.cells]
+    page = BeautifulSoup(pages.render_page(Chapter("index", "en", cells)), "html.parser")
+    assert page.select('[data-chapter="4.1-queues"] .title') and not page.select('[data-chapter="4.1-queues"] img')
 
 
 def test_the_course_map_and_next_follow_the_index(site):
