@@ -56,4 +56,38 @@ declare namespace Faultlab {
       getMetadata(key: string): unknown;
     };
   }
+
+  /** A Lumino signal. Disposing of `owner` disconnects the listener. */
+  interface Signal {
+    connect(listener: () => void, owner?: object): void;
+  }
+
+  /** The part of JupyterLab's code cell widget that a chapter runs and decorates. */
+  interface CodeCell {
+    readonly node: HTMLElement;
+    readonly ready: Promise<void>;
+    readonly isDisposed: boolean;
+    inputHidden: boolean;
+    readonly model: Cell["model"] & {
+      readonly id: string;
+      readonly executionCount: number | null;
+      readonly executionState: "idle" | "running";
+      readonly outputs: { readonly length: number };
+      readonly metadataChanged: Signal;
+      readonly stateChanged: Signal;
+    };
+    toggleClass(name: string, isOn: boolean): void;
+  }
+
+  /** The part of JupyterLab's notebook tab that a chapter uses. */
+  interface NotebookPanel {
+    readonly isDisposed: boolean;
+    readonly disposed: Signal;
+    readonly content: { readonly widgets: Cell[]; readonly outerNode: HTMLElement };
+    readonly model: { dirty: boolean; readonly cells: { readonly changed: Signal } };
+    readonly sessionContext: {
+      readonly statusChanged: Signal;
+      readonly session: { readonly kernel: { readonly status: string } | null } | null;
+    };
+  }
 }
