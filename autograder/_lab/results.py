@@ -10,7 +10,6 @@ from autograder.grades import _entered, final_grade, status
 from autograder.submissions import _untouched, files, sanitize, student_ids
 from autograder.workflow import _scores, enrolled, grading_state, sources
 from autograder.workflow.course import Course, CourseError
-from faultlab.i18n import _
 
 
 def own_id(course: Course) -> str:
@@ -77,7 +76,8 @@ def _full_credit(course: Course, name: str) -> float:
 
 def _grade(course: Course, name: str, notebook: str) -> Json | None:
     """Return a solo learner's recorded grade, with each cell's result, or None if there's no grade yet."""
-    from faultlab.checks.judging._sidebar import crash_in  # slow to import
+    from faultlab.checks.judging import _result  # slow to import
+    from faultlab.checks.judging._sidebar import crash_in
 
     student = own_id(course)
     row = next(iter(grading_state.rows(course, (name, student))), None)
@@ -91,8 +91,8 @@ def _grade(course: Course, name: str, notebook: str) -> Json | None:
     results: dict[str, Json] = {part.name: {"score": part.score, "waits": part.waits} for part in row["parts"]}
     for grade_id, verdict in record["verdicts"].items():
         result = results.setdefault(grade_id, {})
-        result.update({key: verdict.get(key) for key in ("status", "message", "hidden", "cause", "snippet", "log")})
-        result.update(crash=crash_in(verdict), title=_(verdict["title"]), card=cards.get(grade_id, ""))
+        result.update(_result.of(verdict), cause=verdict.get("cause"))
+        result.update(crash=crash_in(verdict), card=cards.get(grade_id, ""))
     submitted = course.grading / "submitted" / student / name
     is_resubmitted = status.has_changed(submitted, graded, course.expected(name))
     return {

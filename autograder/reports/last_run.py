@@ -1,7 +1,7 @@
 """Reads an exercise's progress from the test results saved in its notebook, without running anything.
 
-Each test cell displays a card whose text starts with a language-independent status sign. The result reflects neither
-later edits nor hidden tests, so it's a measure of progress, not a grade.
+Each test cell displays a card that has its result as JSON or, in an older notebook, as the sign that starts its text.
+The result reflects neither later edits nor hidden tests, so it's a measure of progress, not a grade.
 """
 
 from collections.abc import Iterator
@@ -40,13 +40,17 @@ def _is_test(cell: Any) -> bool:
 
 
 def _has_passed(cell: dict[str, Any]) -> bool:
-    cards = [text for text in _texts(cell.get("outputs")) if text.startswith((RIGHT, *OTHERS))]
-    return bool(cards) and cards[-1].startswith(RIGHT)
+    passes = list(_passes(cell.get("outputs")))
+    return bool(passes) and passes[-1]
 
 
-def _texts(outputs: Any) -> Iterator[str]:
-    """Yield the start of each plain-text output. A notebook stores text as either a string or a list of lines."""
+def _passes(outputs: Any) -> Iterator[bool]:
+    """Yield whether each card is a pass. A notebook stores text as either a string or a list of lines."""
     for output in outputs if isinstance(outputs, list) else ():
         match output:
+            case {"data": {"application/vnd.faultlab.verdict+json": {"status": status}}}:
+                if status != "not checked here":
+                    yield status == "right"
             case {"output_type": "display_data", "data": {"text/plain": str(text) | [str(text), *_]}}:
-                yield text
+                if text.startswith((RIGHT, *OTHERS)):
+                    yield text.startswith(RIGHT)

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 
-from faultlab.checks.judging import _stress, cell
+from faultlab.checks.judging import _result, _stress, cell
 from faultlab.checks.judging.card import NOT_HERE, Verdict
 from faultlab.checks.judging.registry import Check
 from faultlab.i18n import _
@@ -25,17 +25,7 @@ _memo: dict[Any, Any] = {}
 
 
 def describe(verdict: Verdict) -> dict[str, Any]:
-    return {
-        "status": verdict.status,
-        "fraction": verdict.fraction,
-        "title": _(verdict.title),
-        "message": verdict.message,
-        "hidden": verdict.hidden,
-        "snippet": verdict.snippet,
-        "log": verdict.log,
-        "crash": crash_in(vars(verdict)),
-        "card": verdict.to_html(),
-    }
+    return {**_result.of(vars(verdict)), "crash": crash_in(vars(verdict)), "card": verdict.to_html()}
 
 
 def crash_in(verdict: Mapping[str, Any]) -> dict[str, Any] | None:

@@ -9,6 +9,7 @@ from markupsafe import Markup
 
 from faultlab import _html
 from faultlab._html import tag
+from faultlab.checks.judging import _result
 from faultlab.checks.judging.side_by_side import SideBySide, side_by_side_html, side_by_side_text
 from faultlab.checks.judging.story import Story, trace_text
 from faultlab.checks.judging.trial import _MINIMIZED
@@ -183,8 +184,8 @@ class Verdict:
     def __str__(self) -> str:
         return self.to_text()  # what `check` prints outside a notebook
 
-    def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
-        return {"text/plain": self.to_text(), "text/html": self.to_html()}
+    def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, Any]:
+        return {"text/plain": self.to_text(), "text/html": self.to_html(), _result.MIME_TYPE: _result.of(vars(self))}
 
 
 def _log_text(log: list[list[str]]) -> str:

@@ -42,9 +42,9 @@ function recordChecks(context) {
   context.sessionContext.iopubMessage.connect((_sender, { header, content }) => {
     if (header.msg_type === "execute_input") checkId = CHECK_CALL.exec(content.code)?.[1];
     const exercise = exerciseOf(context.path);
-    const isCard = header.msg_type === "display_data" && content.data["text/html"]?.includes("fl-card");
-    if (!exercise || !checkId || !isCard) return;
-    recordCheck(exercise, checkId, content.data["text/plain"].startsWith("✓"));
+    const result = content.data?.["application/vnd.faultlab.verdict+json"];
+    if (!exercise || !checkId || !result) return;
+    recordCheck(exercise, checkId, result.status === "right");
     recordWorkIn(context.path);
   });
 }

@@ -6,7 +6,7 @@ import { sourceOf } from "./outline.js";
 
 /**
  * @typedef {{ title: string, answers: Faultlab.Cell[], checks: { name?: string, status?: string }[] }} Task
- * @typedef {{ title: string, card: string, crash: object }} Failure
+ * @typedef {{ title: string, card: string, crash: object, log: string[][], message: string }} Failure
  * @typedef {{ fraction: number, progress: string, summary: string, skipped: string[], failure: Failure }} Report
  *   See `describe_stress` in `checks/judging/_sidebar.py`.
  * @typedef {{ end?: string, message?: string }} Outcome

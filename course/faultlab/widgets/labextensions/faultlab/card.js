@@ -5,8 +5,6 @@ import { h, muted } from "./dom.js";
 import { jupyter, withErrorDialog } from "./host.js";
 import { isCode, linesOf, nbgrader, sourceOf } from "./outline.js";
 
-// A call and its optional outcome, such as "breaker.call()  # ✗ raised".
-const LOG_LINE = /^(.+?)(?:\s{2,}# (.*))?$/gm;
 const LOG_MIN_PX = 88;  // two calls and their outcomes
 
 const joinCells = (cells) => cells.map(sourceOf).join("\n\n");
@@ -42,12 +40,12 @@ export function placeholderCard({ log }, explanation, controls) {
 
 // A card is the grader's own HTML, with the learner's text escaped. Its call log has two columns, which don't fit here.
 // `controls` go right under the message, so that a long log can't push them off the screen.
-export function narrowCard({ card: innerHTML, crash }, controls) {
+export function narrowCard({ card: innerHTML, crash, log, message }, controls) {
   const card = h("div.fx-card", { innerHTML });
-  for (const node of card.querySelectorAll("details[open] pre:not([style*='user-select'])")) {
-    const log = [...node.textContent.matchAll(LOG_LINE)].map(([, line, outcome = ""]) => [line, outcome]);
+  const node = log?.length > 0 && card.querySelector("details[open] pre:not([style*='user-select'])");
+  if (node) {
     // A single call is already quoted in the message.
-    if (log.length === 1 && card.querySelector("p")?.textContent.includes(log[0][0])) node.closest("details").remove();
+    if (log.length === 1 && message?.includes(log[0][0])) node.closest("details").remove();
     node.replaceChildren(...callLog(log).childNodes);
   }
   // The sidebar already shows the line that the traceback ends with.

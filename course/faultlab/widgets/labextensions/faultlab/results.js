@@ -1,31 +1,38 @@
 // Combines the two sources of results, the last grade and the check cells' outputs, into one result for each check.
 
+import { resultInText } from "./_fallback.js";
 import { isUnsolved, wasRead } from "./demos.js";
 import { BLANK, errorsIn, sourceOf, stepTitle } from "./outline.js";
 import { isFailing, isRight, stepsOf } from "./steps.js";
 
-// These are the statuses in `checks/judging/card.py`, by the icon that starts a card's text.
+// These are the statuses in `checks/judging/card.py`.
 export const STATUS_ICONS = {
   right: "✓", wrong: "✗", "partly right": "◐", "not attempted": "○", "grader error": "?", "not checked here": "–",
 };
 const FAILED = ["wrong", "partly right", "grader error"];
-// Captures a card's icon, its percentage if any, its title, and the indented message on the next line.
-const HEADLINE = /^(\S) [^:(\n]+(?:\((\d+)%\))?: (.*)(?:\n {2}(.*))?/;
+// As in `checks/judging/_result.py`.
+const VERDICT_MIME = "application/vnd.faultlab.verdict+json";
 
 export const sum = (items, key) => items.reduce((total, item) => total + (item[key] ?? 0), 0);
 
 // If an answer doesn't run, its check tests whatever the cell defined the last time that it did.
 export const hasError = (cell) => errorsIn(cell).some((name) => !name.includes("NotImplementedError"));
 
+function resultInCard({ data, trusted }) {
+  const result = data[VERDICT_MIME] ?? resultInText(data["text/plain"] ?? "");
+  if (!result) return null;
+  if (trusted) return { ...result, cellCard: data["text/html"] };
+  // An output that came with the file could hold any HTML or code, so only its text is used.
+  const { status, fraction, title = "", message = "" } = result;
+  return { status, fraction: Number(fraction) || 0, title: String(title), message: String(message) };
+}
+
 function resultInCell({ cell, name, id }) {
   const { outputs, executionCount } = cell.model;
   const items = Array.from({ length: outputs?.length ?? 0 }, (_item, index) => outputs.get(index));
   const card = items.findLast(({ data }) => data["text/html"]);
-  const [, icon, percent, title, message] = HEADLINE.exec(card?.data["text/plain"] ?? "") ?? [];
-  const status = Object.keys(STATUS_ICONS).find((key) => STATUS_ICONS[key] === icon);
-  // An output that came with the file could hold any HTML.
-  const cellCard = card?.trusted && card.data["text/html"];
-  if (status) return { status, title, message, cellCard, fraction: status === "right" ? 1 : (percent ?? 0) / 100 };
+  const shown = card && resultInCard(card);
+  if (shown) return shown;
   const error = items.find(({ type }) => type === "error")?.toJSON();
   if (error?.ename === "NotImplementedError") return { status: "not attempted", fraction: 0 };
   // An error in a `check` cell means that the check never ran, but a cell of assertions has no card.

@@ -3,15 +3,14 @@
 // A step owns the checks that its text names, and the placeholders under a "# Step 2:" comment.
 // A check that no step names belongs to the step that it's in, or else to the first.
 
+import { rulesInTitle } from "./_fallback.js";
 import { designIn } from "./_goals.js";
 import { hasRunWithoutError, isDemo, isHelper, isPractice, isUnsolved, planName, wasRead } from "./demos.js";
 import { defines, nbgrader, sourceOf, stepTitle } from "./outline.js";
 import { hasStepComment, stubsIn, stubsInSource } from "./places.js";
 
-// A check with the title "Rules 1 and 2" can fail on either.
-const RULES_TITLE = /^(?:Rules?|Правил[оа]) (\d+)(?: (?:and|и) (\d+))?/;
-
-export const ruleNumbers = ({ title }) => RULES_TITLE.exec(title ?? "")?.slice(1).filter(Boolean) ?? [];
+// A check of several rules can fail on any of them.
+export const ruleNumbers = ({ rules, title }) => rules ?? rulesInTitle(title ?? "");
 
 // A check has a `status`. A step or a task has a `state`.
 export const isRight = ({ status }) => status === "right";
@@ -55,7 +54,7 @@ function stepState({ checks, written, cells, design }, wasUnwritten) {
 
 // Once a step is written, only a bug can lead its test cases to a later step's placeholder.
 function failIfStubReached(check) {
-  const hasReachedStub = check.status === "not attempted" && check.log?.length > 0;
+  const hasReachedStub = check.isGraded && check.status === "not attempted" && check.log?.length > 0;
   return hasReachedStub ? { ...check, hasFailed: true, hasReachedStub } : check;
 }
 
