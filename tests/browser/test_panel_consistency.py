@@ -134,3 +134,24 @@ def test_an_operation_that_cannot_be_is_refused_in_one_line(stage):
     panel.locator('[data-action="scenario"]').fill(json.dumps(scenario))
     panel.locator('[data-action="apply"]').click()
     panel.locator(".fl-status.fl-bad", has_text="Invalid operation").wait_for()
+
+
+def test_the_session_guarantees_are_judged_in_the_picture_and_only_a_violation_is_red(stage):
+    panel = opened(stage, "history_panel", 'part="sessions"', simple=True)
+    picture = panel.locator("svg.fl-picture:visible")
+    marked = picture.locator(".fl-history-is-ok, .fl-history-is-violated, .fl-good, .fl-wrong, .fl-loss")
+    assert {"Phone call", "Monotonic reads", "?"} <= set(picture.locator("text").all_text_contents())
+    assert marked.count() == 0
+
+    def show_result():
+        panel.get_by_role("button", name="None of these").press("Enter")
+        panel.get_by_role("button", name="Result").press("Enter")
+
+    show_result()
+    assert picture.locator(".fl-good").all_text_contents() == [*"✓✓✓✓", "All four guarantees hold"]
+    assert picture.locator(".fl-history-is-violated, .fl-wrong, .fl-loss").count() == 0
+    choose_scenario(panel, "gone")
+    assert marked.count() == 0
+    show_result()
+    violated = picture.locator(".fl-history-is-violated").all_text_contents()
+    assert [text[:9] for text in violated] == ["can't see", "Monotonic"] and "reads" in violated[1]

@@ -258,7 +258,7 @@ def test_the_panel_speaks_the_language_and_is_plain_json(language):
 
 
 def test_every_word_and_every_model_of_the_picture_is_known():
-    source = PICTURE.read_text("utf-8")
+    source = PICTURE.read_text("utf-8") + PICTURE.with_name("_sessions.js").read_text("utf-8")
     words = history_panel(part="sessions").spec["words"]
     used = set(re.findall(r"words\.(\w+)", source))
     assert used <= words.keys() and words.keys() == used | {"key", "value"}
@@ -279,6 +279,15 @@ def test_the_key_step_is_the_read_that_violates_the_guarantee():
     steps = history_panel(part="sessions").view["guide"]
     (text,) = (step["text"] for step in steps if step["key"])
     assert text == "Bob's read goes to replica 2, which doesn't have the comment yet."
+
+
+def test_the_phone_call_is_an_event_of_its_own_story_but_not_an_operation():
+    panel = history_panel(part="sessions")
+    assert [event.get("index") for event in panel.view["story"]] == [0, None, 1, 2]
+    assert panel.view["guide"][1]["text"].startswith("Ann calls Bob.")
+    for one in panel.spec["presets"][1:]:
+        assert not any("callee" in event for event in ask(panel, **one["params"])["story"])
+    assert ask(panel, operations=module.written("A x=1 0-3", "B x>0 5-7"))["story"] == []
 
 
 def test_an_empty_read_is_blamed_only_if_it_starts_after_the_write():

@@ -214,11 +214,13 @@ class HistoryPanel(Panel):
                 "own": _("{name}'s operation"),
                 "key": _("Data item"),
                 "replica": _("Replica {name}"),
-                "late": _("Still replicating"),
+                "call": _("Phone call"),
+                "fresh": _("Nothing seen or written yet"),
+                "all_hold": _("All four guarantees hold"),
                 "broken": _("{name} is violated"),
                 "signs": self._words()["signs"][3:],
             },
-            reading=_("The requests happen from left to right."),
+            reading=_("Each lane is one user's session."),
             plain=True,
         )  # fmt: skip
 
@@ -312,9 +314,11 @@ class HistoryPanel(Panel):
 
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
         editor = Editor(params["operations"], self.sessions)
-        operations = _with_story(params["operations"]) if self.sessions else params["operations"]
+        operations = params["operations"]
+        story = _story(operations) if self.sessions else []
         return {
-            "guide": _steps(operations) if "noun" in operations[0] else [],
+            "story": story,
+            "guide": [_step(event, i) for i, event in enumerate(story)],
             "checks": {name: _check_text(editor, name) for name in editor.verdicts},
             "operations": [{**item, "text": label(one)} for item, one in zip(operations, editor.history, strict=True)],
             "clients": list(CLIENTS),
@@ -342,27 +346,35 @@ class HistoryPanel(Panel):
         }
 
 
-def _with_story(operations: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Describe a scenario's operations in the words of its question. An edited history has no story."""
+def _story(operations: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Return a scenario's events in the words of its question. An edited history has no story."""
     name = next((one["name"] for one in complaints() if one["params"]["operations"] == operations), None)
     if name is None:
-        return operations
+        return []
     stories = {"answer": {"x": _("question"), "y": _("reply")}, "album": {"x": _("restriction"), "y": _("photo")}}
     nouns = stories.get(name, {"x": _("comment")})
     verbs = {(WRITE, 1): _("adds"), (READ, 1): _("sees"), (READ, 0): _("can't see")}
-    return [one | {"verb": verbs[one["kind"], one["value"]], "noun": nouns[one["key"]]} for one in operations]
+    events = []
+    for index, one in enumerate(operations):
+        # Replica 1 takes the writes, and the write to x is slow to reach replica 2.
+        replica = 2 if one["kind"] == READ and (one["key"], one["value"]) != ("x", 1) else 1
+        words = {"verb": verbs[one["kind"], one["value"]], "noun": nouns[one["key"]]}
+        events.append(one | words | {"index": index, "replica": replica})
+    if name == "phone":
+        events.insert(1, {"client": "A", "callee": "B"})
+    return events
 
 
-def _steps(operations: list[dict[str, Any]]) -> list[_guide.Step]:
-    """A step for each request of a story. For any other history, the picture makes a step for each model."""
-    steps = []
-    for i, one in enumerate(operations):
-        n = 2 if one["kind"] == READ and (one["key"], one["value"]) != ("x", 1) else 1
-        who, text = PEOPLE[one["client"]], N_("{who} {verb} the {noun} on replica {n}.")
-        if not one["value"]:
-            text = N_("{who}'s read goes to replica 2, which doesn't have the {noun} yet.")
-        steps.append(_guide.step(_(text, who=_(who), n=n, **one), i, key=not one["value"], replica=n))
-    return steps
+def _step(event: dict[str, Any], position: int) -> _guide.Step:
+    """Return the step for an event of a story. For any other history, the picture makes a step for each model."""
+    if "callee" in event:
+        text = _("Ann calls Bob. The call doesn't go through the site, so it's part of neither session.")
+        return _guide.step(text, position)
+    text = N_("{who} {verb} the {noun} on replica {n}.")
+    if not event["value"]:
+        text = N_("{who}'s read goes to replica 2, which doesn't have the {noun} yet.")
+    caption = _(text, who=_(PEOPLE[event["client"]]), n=event["replica"], **event)
+    return _guide.step(caption, position, key=not event["value"])
 
 
 def complaints() -> list[dict[str, Any]]:

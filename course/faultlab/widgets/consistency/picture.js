@@ -1,11 +1,12 @@
 // Draws a history (`view.operations`) as draggable bars, above a map of the consistency models and their verdicts (`view.models`).
-// With `spec.plain`, the clients are named users, and the four session guarantees replace the map.
+// With `spec.plain`, the clients are named users, and the four session guarantees replace the map. _sessions.js draws their stories.
 
 import { drawLoss, drawShape } from "../kit/_cluster/view.js";
-import { centered, drawPath, drawRect, groupAt, groupIf, hLine, indices, labelFont, markEach, markIf,
+import { centered, drawPath, drawRect, groupIf, hLine, indices, markEach, markIf,
   measure, moveTo, remember, rightAligned, ROOMY_PX, shownIf, textAt, toneOf, vLine } from "../kit/_shorthands.js";
 import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable,
   mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
+import { drawSessions, sessionsHeight } from "./_sessions.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
 const REASON_Y = 204;
@@ -18,13 +19,11 @@ const POSITIONS = {
 // On a phone, the session guarantees are a list, and the map moves down as far as the longest verdict needs.
 const NARROW = { top: 204, row: 54, box: 36, pitch: 33, height: 578, covered: 280 };
 const NARROW_CENTERS = { linearizable: 0.5, sequential: 0.5, "causal convergence": 0.25, "causal memory": 0.75, causal: 0.42, PRAM: 0.88 };
-const SESSION = { screen: 152, replicas: 266, height: 384 };
 // The rows of a model's card. `lastLane` and `verdict` are measured from the bottom, and `request` is a request's height.
 const CARD = {
   wide: { name: 28, rule: 48, ruleWidth: 0.8, firstLane: 112, lastLane: 96, request: 44, time: 42, verdict: 20 },
   narrow: { name: 22, rule: 39, ruleWidth: 1, firstLane: 86, lastLane: 48, request: 36, time: 38, verdict: 10 },
 };
-const BUBBLE = "M-16 -15h32q6 0 6 6v15q0 6 -6 6h-20l-9 8v-8h-3q-6 0 -6 -6v-15q0 -6 6 -6z";
 const STATUS_ICONS = { ok: "✓", violated: "✗", unknown: "?" };
 
 // The selected operation (`ctx.chosen`) and model (`ctx.model`) are browser-only state.
@@ -33,8 +32,7 @@ const displayName = (ctx, client) => ctx.words.people?.[client] ?? client;
 const shownClients = (view, ctx) => view.clients.filter((name) => !ctx.simple || view.operations.some(({ client }) => client === name));
 const shownModels = (view, ctx) => (ctx.simple && !ctx.spec.plain ? ctx.question().name.split("/") : Object.keys(view.models));
 const clientHue = (client, ctx) => ctx.view.clients.indexOf(client) + 1;
-const isSession = (view, ctx) => ctx.simple && "noun" in view.operations[0];
-const showsVerdicts = (ctx) => ctx.revealed && !isSession(ctx.view, ctx);
+const isSession = (view, ctx) => ctx.simple && view.story.length > 0;
 const editOperation = (ctx, index, changes) =>
   ctx.set("operations", ctx.params.operations.map((item, i) => (i === index ? { ...item, ...changes } : item)));
 const lastEnd = (name, operations) => Math.max(-1, ...operations.filter(({ client }) => client === name).map(({ to }) => to));
@@ -91,7 +89,7 @@ function drawHistory(parent, view, ctx) {
     drawShape(g, { shape: "client", hue: clientHue(name, ctx), lead: true }, bar * 0.5);
     centered(g, "name", { y: bar * 0.4 + 14 }, displayName(ctx, name), "fl-strong");
   });
-  const verdict = showsVerdicts(ctx) ? view.models[selectedModel(view, ctx)] : { operations: [], order: [] };
+  const verdict = ctx.revealed ? view.models[selectedModel(view, ctx)] : { operations: [], order: [] };
   markEach(parent, "bars", view.operations, (g, operation, i) => {
     const width = round(x(operation.to) - x(operation.from));
     const blamed = verdict.operations.includes(i);
@@ -119,67 +117,6 @@ function drawHistory(parent, view, ctx) {
     label: words.end, text: say(words.span, selected), value: selected.to, min: selected.from + 1, max: dragBounds(selected, ctx)[1], step: 1,
     at: x.invert, set: (to) => editOperation(ctx, selectedIndex(ctx), { to }),
   });
-}
-
-// The session view: each request is a screen, served by one of two replicas. The first write is slow to reach the second.
-
-// What a user wrote, in the hue of its data item.
-function drawPost(parent, key, { x, y, size = 1, missing = false }) {
-  const attributes = { style: `translate: ${x}px ${y}px; scale: ${size}`, "data-missing": missing };
-  drawPath(parent, "post", BUBBLE + (missing ? "" : "M-12 -6h24M-12 2h15"), `fl-history-post fl-hue-${key === "x" ? 1 : 3}`, attributes);
-}
-
-function drawScreen(g, { client, key, verb, noun, value }, i, { ctx, x, width, active }) {
-  const font = width > 130 ? "fl-big" : "fl-strong";
-  moveTo(g, x(i), 1, { class: "fl-hue-0", "data-idle": Boolean(ctx.step) && !active.includes(i) });
-  drawRect(g, "card", { x: -width / 2, width, height: SESSION.screen, rx: 12 }, "fl-card");
-  drawPath(g, "bar", `M${-width / 2} 36v-24q0 -12 12 -12h${width - 24}q12 0 12 12v24z`, "fl-history-tint");
-  const user = groupAt(g, "user", (width < 130 ? 16 : 22) - width / 2, 19, shownIf(width >= 100));
-  drawShape(user, { shape: "client", hue: clientHue(client, ctx), lead: true }, 14);
-  textAt(g, "name", { y: 23 }, `${i + 1}. ${displayName(ctx, client)}`, font);
-  drawPost(g, key, { x: 0, y: 73, size: Math.min(1.6, width / 60), missing: !value });
-  marks(g, "lines", width > 200 ? [`${verb} ${noun}`] : [verb, noun], String, (row, text, k) =>
-    textAt(row, "line", { y: (width > 200 ? 135 : 122) + k * 18 }, text, `${font}${!value && active.includes(i) ? " fl-wrong" : ""}`));
-}
-
-function drawReplicas(g, { operations, guide, models }, { ctx, x, active }) {
-  const { words, step, width, say, narrow } = ctx;
-  const [y, replicaXs] = [SESSION.replicas, [Math.max(50, x(0)), width - Math.max(50, x(0))]];
-  const written = operations.slice(0, step.at + 1).filter(({ kind }) => kind === "write").map(({ key }) => key);
-  drawPath(g, "copy", hLine(y, replicaXs[0] + 52, replicaXs[1] - 52), "fl-history-dashed fl-hue-0", { "marker-end": arrowHead(ctx, "plain") });
-  drawPost(g, "x", { x: scale(0, operations.length - 1, width * 0.44, width * 0.56)(step.at), y });
-  textAt(g, "late", [width / 2, y + 42], words.late, labelFont(ctx));
-  marks(g, "requests", active, String, (row, i) => {
-    const ends = [[x(i), SESSION.screen + 6], [replicaXs[guide[i].replica - 1], y - 50]];
-    const [[x1, y1], [x2, y2], back] = operations[i].kind === "write" ? [...ends, -7] : [...ends.toReversed(), 7];
-    drawPath(row, "arrow", `M${x1} ${y1}V${(y1 + y2) / 2}H${x2}V${y2}m-7 ${back}l7 ${-back}l7 ${back}`, `fl-history-link fl-hue-${operations[i].value ? 0 : "failed"}`);
-    const label = ends[1][0] < width / 2 ? [ends[1][0] + 16, y - 58, "start"] : [ends[1][0] - 16, y - 58, "end"];
-    const isLatest = i === active.findLast((k) => guide[k].replica === guide[i].replica);
-    textAt(row, "kind", label, isLatest ? words[operations[i].kind] : "", "fl-big");
-  });
-  markEach(g, "replicas", replicaXs, (row, at, i) => {
-    moveTo(row, at, y);
-    drawShape(row, { shape: "database" }, 44);
-    marks(row, "posts", written, String, (group, key, k) =>
-      drawPost(group, key, { x: (k - (written.length - 1) / 2) * 40, y: 10, size: 1.6 - 0.4 * written.length, missing: i > 0 && key === "x" }));
-    textAt(row, "name", { y: 65 }, say(words.replica, { name: i + 1 }), "fl-big");
-  });
-  const violated = step.final && Object.keys(models).find((name) => models[name].status === "violated");
-  const verdict = violated ? say(words.broken, { name: words.names[violated] }) : "";
-  textAt(g, "verdict", { x: width / 2, y: y + 110, style: narrow && "font-size: 17px" }, verdict, "fl-huge fl-wrong");
-}
-
-// The last step shows the read that missed the write, and the request before it that it contradicts.
-function drawSession(g, view, ctx) {
-  const gap = ctx.narrow ? 4 : 16;
-  const pitch = (ctx.width - 2 + gap) / view.operations.length;
-  const missed = view.guide.findIndex(({ key }) => key);
-  const earlier = view.operations.findLastIndex(({ client }, i) => i < missed && client === view.operations[missed].client);
-  const active = ctx.step?.final ? [Math.max(0, earlier), missed] : [ctx.step?.at];
-  const scene = { ctx, active, width: pitch - gap, x: (i) => round((i + 0.5) * pitch + 1 - gap / 2) };
-  setAttributes(g, { "text-anchor": "middle" });
-  markEach(g, "screens", view.operations, (row, operation, i) => drawScreen(row, operation, i, scene));
-  markIf(g, "replicas", ctx.step, (row) => drawReplicas(row, view, scene));
 }
 
 // Defaults to the weakest violated model, which says the most about a history.
@@ -329,7 +266,7 @@ function drawModelCards(parent, view, ctx) {
 function drawGuarantee(g, name, rowsBelow, view, ctx) {
   const { words, width } = ctx;
   const { status } = view.models[name];
-  const result = showsVerdicts(ctx) ? words.status[status] : "";
+  const result = ctx.revealed ? words.status[status] : "";
   const wide = width > ROOMY_PX;
   moveTo(g, 0, ctx.height - (rowsBelow + 1) * 46);
   drawRect(g, "target", { width, height: 44, fill: "transparent" });
@@ -358,7 +295,7 @@ function arrowsFrom(strong, weaker, view, width) {
 
 export const picture = {
   height(width, view, ctx) {
-    if (ctx.spec.plain) return isSession(view, ctx) ? SESSION.height : MAP.height - 20;
+    if (ctx.spec.plain) return isSession(view, ctx) ? sessionsHeight(ctx) : MAP.height - 20;
     if (ctx.simple) return ctx.narrow ? 290 + 64 * Math.max(2, shownClients(view, ctx).length) : 350;
     if (!ctx.narrow) return MAP.height;
     return ctx.revealed ? NARROW.height + reasonHeight(width, view) : NARROW.covered;
@@ -368,9 +305,9 @@ export const picture = {
     if (!ctx.spec.plain) view.guide = ctx.question().name.split("/").map((name, i) => ({ index: i, text: view.checks[name], key: i === 0 }));
   },
   draw(view, ctx) {
-    const drawOpening = ctx.simple && !ctx.spec.plain ? drawModelCards : isSession(view, ctx) && drawSession;
+    const drawOpening = ctx.simple && !ctx.spec.plain ? drawModelCards : isSession(view, ctx) && drawSessions;
     marks(ctx.svg, "scene", [drawOpening || drawHistory], ({ name }) => name, (g, drawScene) => drawScene(g, view, ctx));
-    const names = ctx.spec.plain && !(drawOpening && ctx.step) ? shownModels(view, ctx) : [];
+    const names = ctx.spec.plain && !drawOpening ? shownModels(view, ctx) : [];
     marks(ctx.svg, "promises", names, String, (g, name, i) => drawGuarantee(g, name, names.length - 1 - i, view, ctx));
     drawReason(view, ctx);
     marks(ctx.svg, "map", ctx.simple || ctx.spec.plain ? [] : ["map"], String, (parent) => {
