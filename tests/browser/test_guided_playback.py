@@ -7,7 +7,8 @@ import pytest
 from faultlab.sim import Node, simulate
 from faultlab.widgets import trace_panel
 from tests.animation import MANUAL_FRAMES
-from tests.panels import act_and_wait, evaluate, press
+from tests.panels import PANELS, act_and_wait, evaluate, press
+from tests.sampling import sampled
 from tests.workshop import Workshop, open_panel, served
 
 WATCH = """(panel) => {
@@ -21,6 +22,39 @@ WATCH = """(panel) => {
     });
   }
   return frames;
+}"""
+
+# Plays a whole run, and describes the picture in the frame in which each caption appears.
+CAPTIONS = """(panel) => {
+  const { guide, views, timeline } = panel.faultlab;
+  const texts = (selector) => [...views.node.querySelectorAll(selector)].map((node) => node.textContent);
+  const animations = () => views.node.getAnimations({ subtree: true });
+  const describe = () => ({
+    caption: guide.caption.textContent.replaceAll("\\u00a0", " "),
+    time: timeline?.time ?? null,
+    texts: texts(".fl-view:not([hidden]) svg text").sort(),
+    // Shorter ones only fade in what has already happened, such as a callout.
+    animations: timeline ? 0 : animations().filter(({ effect }) => effect.getComputedTiming().endTime > 400).length,
+    leaders: texts(".fl-node[data-lead] > text"),
+    down: texts(".fl-node[data-down] > text"),
+  });
+  const appeared = [];
+  guide.show(-1);
+  let caption = guide.caption.textContent;
+  for (let frame = 0; frame < 3000 && (guide.playing || !guide.finished); frame++) {
+    if (guide.playing) {
+      for (const animation of animations()) animation.currentTime += 200;
+      advance(200);
+    } else guide.play();
+    if (caption !== guide.caption.textContent) appeared.push({ ...describe(), step: guide.index });
+    caption = guide.caption.textContent;
+  }
+  for (const one of appeared) {
+    guide.show(one.step);
+    for (const ms of [0, 5000]) advance(ms);  // a picture may have a clock of its own
+    one.still = describe();
+  }
+  return appeared;
 }"""
 
 
@@ -39,8 +73,8 @@ def raft(browser):
     with served(workshop, still=True) as address, browser.new_page(viewport={"width": 900, "height": 800}) as page:
         page.add_init_script(MANUAL_FRAMES)
 
-        def show(arguments='preset="stale_leader"', motion="no-preference"):
-            workshop.arguments = arguments
+        def show(arguments='preset="stale_leader"', motion="no-preference", name="raft_panel"):
+            workshop.name, workshop.arguments = name, arguments
             page.emulate_media(reduced_motion=motion)
             open_panel(page, address)
             return page.locator(".fl-panel")
@@ -123,6 +157,47 @@ def test_a_prediction_plays_up_to_the_key_moment_and_marks_it(raft):
     assert "Correct." in panel.locator(".fl-finding").inner_text()
     assert caption(panel).endswith("it can't commit them without a quorum.")
     assert panel.get_by_role("button", name="Replay").is_visible()
+
+
+# Between them, these move in every way: along a trace, along a timeline, with CSS, and with their own clock.
+MOVING = ("paxos_panel", "breaker_panel", "quorum_panel", "timeouts_panel")
+
+
+@pytest.mark.parametrize("name", sampled(zip(PANELS), lambda name: name in MOVING))
+def test_when_a_caption_appears_the_picture_already_shows_its_step(raft, name):
+    panel = raft("", name=name)
+    evaluate(panel, "(p) => p.faultlab.reveal(null)")
+    appeared = evaluate(panel, CAPTIONS)
+    assert appeared[-1]["caption"] == appeared[-1]["still"]["caption"]
+    for seen in appeared:
+        if seen["caption"] == seen["still"]["caption"]:  # otherwise it's a preface, which has no still
+            assert seen["time"] == pytest.approx(seen["still"]["time"]), seen["caption"]
+            assert seen["texts"] == seen["still"]["texts"], seen["caption"]
+            assert seen["animations"] == 0, seen["caption"]
+
+
+def test_a_crash_is_captioned_when_the_node_is_down_and_an_election_when_it_has_the_crown(raft):
+    # This run has so many steps that each fault shares one with what follows it.
+    faults = [("crash", "A", 1.0), ("restart", "A", 2.0), ("crash", "B", 2.2), ("restart", "B", 2.7)]
+    arguments = [{"kind": kind, "node": node, "at_s": at_s} for kind, node, at_s in faults]
+    appeared = evaluate(raft(f'preset="old_term", reveal=True, faults={arguments}'), CAPTIONS)
+    crashes = [seen for seen in appeared if "crashes" in seen["caption"]]
+    assert [(seen["caption"].partition(" leader")[0], seen["down"], seen["leaders"]) for seen in crashes] == [
+        ("A crashes.", ["A"], []),
+        ("A crashes. B is elected", ["A"], ["B"]),
+        ("A restarts. B crashes.", ["B"], []),
+        ("A restarts. B crashes. A is elected", ["B"], ["A"]),
+    ]
+
+
+def test_the_messages_of_a_broadcast_leave_one_after_another(raft):
+    panel = raft('preset="old_term", reveal=True')
+    count = """(p, at) => {
+      p.faultlab.guide.show(0);
+      p.faultlab.guide.seek(p.faultlab.guide.step.since + at);
+      return p.querySelectorAll(".fl-flight-head[data-flying]").length;
+    }"""
+    assert [evaluate(panel, count, at_s) for at_s in (0.0004, 0.0012, 0.002, 0.009)] == [1, 2, 3, 4]
 
 
 def test_with_reduced_motion_each_click_shows_one_still_step(raft):

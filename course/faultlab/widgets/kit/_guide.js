@@ -8,6 +8,7 @@ import { clamp, html, marks, mark, placeIn, setAttributes, setText, unbroken } f
 const SKIP_MS = 1200;  // the default time to fast-forward to a step's `since`
 const FRAME_MAX_MS = 250;  // a longer gap between frames counts as this long
 const TRAVEL_MS = 2200;  // the default time to play the rest of the step
+const HOLD_MIN_MS = 800;  // how long the picture rests once a step has landed, besides the time to read its caption
 const READING_MS_PER_CHAR = 22;
 const HIGHLIGHT_MARGIN_PX = 4;
 // On a phone, this many finger-sized buttons fit beside Play: the previous, current, next, and last steps.
@@ -29,9 +30,24 @@ function mergeNearby(boxes) {
   return merged;
 }
 
+// How a step plays from the time `from`: fast-forward up to `slowFrom`, and then slowly.
+function paceOf({ at, since, skip_ms = SKIP_MS, travel_ms = TRAVEL_MS }, from) {
+  const slowFrom = Math.max(from, since ?? from);
+  const skipMs = slowFrom > from ? skip_ms : 0;
+  const travelMs = at > slowFrom ? travel_ms : 0;
+  return { slowFrom, skipMs, travelMs, movingMs: skipMs + travelMs };
+}
+
+// The time until the CSS animations and transitions inside `node` end.
+function animationMs(node) {
+  const remaining = node.getAnimations({ subtree: true }).map((animation) =>
+    animation.effect.getComputedTiming().endTime - animation.currentTime);
+  return Math.max(0, ...remaining.filter(Number.isFinite));
+}
+
 export class Guide {
   constructor(panel) {
-    Object.assign(this, { panel, steps: [], index: -1, frame: null, skipping: false });
+    Object.assign(this, { panel, steps: [], index: -1, frame: null, skipping: false, animating: false });
     this.caption = html("p", { class: "fl-caption", "aria-live": "polite" });
     const toggle = () => (this.playing ? this.stop() : this.play());
     this.button = button("", toggle, { class: "fl-guide-play", "data-action": "guide" });
@@ -45,7 +61,16 @@ export class Guide {
   get step() { return this.steps[this.index] ?? null; }
   get playing() { return this.frame !== null; }
   get arrived() { return !this.step || !this.panel.timeline || this.panel.timeline.time >= this.step.at - 1e-9; }
-  get finished() { return this.index === this.steps.length - 1 && this.arrived; }
+  // Without a timeline, a step arrives immediately, and lands when the picture has finished animating it.
+  get landed() { return this.arrived && !this.animating; }
+  get finished() { return this.index === this.steps.length - 1 && this.landed; }
+
+  // The latest step that the picture already shows, if any. A caption must never announce what's still to come.
+  get captioned() {
+    if (!this.step || this.landed) return this.step;
+    const { preface } = this.step;
+    return preface && this.panel.timeline.time >= preface.at - 1e-9 ? preface : this.steps[this.index - 1];
+  }
 
   // Reads the steps of the current view. Before the prediction, only those that set the scene are available.
   load() {
@@ -108,14 +133,13 @@ export class Guide {
     if (this.index < 0) this.seek(timeline?.start);
     if (this.arrived) this.index += 1;
     if (ctx.reduced || !this.step) return this.show(Math.min(this.index, this.steps.length - 1));
-    const { at, since, text, key, skip_ms = SKIP_MS, travel_ms = TRAVEL_MS } = this.step;
+    const { at, text, key, travel_ms = 0 } = this.step;
     const from = timeline?.time ?? 0;
-    const slowFrom = Math.max(from, since ?? from);
-    const skipMs = slowFrom > from ? skip_ms : 0;
-    const travelMs = at > slowFrom ? travel_ms : 0;
-    const pausesAfter = once || key || this.index === this.steps.length - 1;
-    const movingMs = skipMs + travelMs;
-    const totalMs = pausesAfter ? movingMs : Math.max(movingMs, TRAVEL_MS) + text.length * READING_MS_PER_CHAR;
+    const { slowFrom, skipMs, travelMs } = paceOf(this.step, from);
+    const next = once || key ? null : this.steps[this.index + 1];
+    // The caption stays up while the next step plays, which counts as time to read it.
+    const holdMs = next && Math.max(HOLD_MIN_MS, TRAVEL_MS - paceOf(next, at).movingMs) + text.length * READING_MS_PER_CHAR;
+    let movingMs = skipMs + travelMs;
     let elapsedMs = 0;
     let previousMs = null;
     const onFrame = (nowMs) => {
@@ -127,34 +151,42 @@ export class Guide {
       this.skipping = elapsedMs < skipMs;
       const traveled = (at - slowFrom) * (elapsedMs - skipMs) / (travelMs || 1);
       if (this.skipping) this.seek(from + (slowFrom - from) * elapsedMs / skipMs);
-      else if (!this.arrived) this.seek(Math.min(at, slowFrom + traveled));
-      if (elapsedMs < totalMs) return;
-      if (pausesAfter) this.stop();
-      else this.play();
+      else if (!this.arrived) this.seek(elapsedMs < movingMs ? slowFrom + traveled : at);
+      this.animating &&= elapsedMs < movingMs;
+      if (this.captioned !== this.shown) this.update();
+      if (elapsedMs < movingMs + (holdMs ?? 0)) return;
+      if (next) this.play();
+      else this.stop();
     };
     this.frame = requestAnimationFrame(onFrame);
+    this.animating = !timeline;
+    if (!skipMs && slowFrom > from) this.seek(slowFrom);
     this.panel.draw();
+    if (timeline) return;
+    movingMs = Math.max(travel_ms, animationMs(this.panel.views.node));
+    this.animating = movingMs > 0;
+    this.update();
   }
 
   stop() {
     if (!this.playing) return;
     cancelAnimationFrame(this.frame);
     this.frame = null;
-    this.skipping = false;
+    this.skipping = this.animating = false;
     this.update();
   }
 
   update() {
     const { labels, spec, view, ctx, timeline } = this.panel;
-    // The result is captioned only once it has happened.
-    const captioned = this.step?.final && !this.arrived ? this.steps[this.index - 1] : this.step;
-    const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = captioned ?? {};
+    this.shown = this.captioned;
+    const { text = view.reading ?? spec.reading ?? "", takeaway, key, final } = this.shown ?? {};
     const lesson = takeaway ? ` ${takeaway}` : "";
     if (this.caption.textContent !== text + lesson) {
       this.caption.replaceChildren(...unbroken(text), lesson && " ", html("strong", {}, ...unbroken(takeaway || "")));
     }
     const keyLabel = Boolean(key && ctx.revealed) && labels.key_moment;
-    setAttributes(this.caption, { "data-key": keyLabel, "data-lesson": Boolean(lesson) });
+    const isPast = this.index > 0 && this.shown === this.steps[this.index - 1];
+    setAttributes(this.caption, { "data-key": keyLabel, "data-lesson": Boolean(lesson), "data-past": isPast });
     const position = this.step && this.steps.length > 1 && `${this.index + 1}/${this.steps.length}`;
     setAttributes(this.numbers, { "data-position": position });
     if (ctx.simple) this.panel.head.update();

@@ -222,7 +222,7 @@ def _shorten(moments: list[Moment], limit: int) -> list[Moment]:
     for moment in moments:
         is_setup = len(merged) == 1 and merged[0].kind == "won" and moment.kind == "write"
         if is_setup or (merged and merged[-1].kind == "fault"):
-            merged[-1] = replace(moment, text=f"{merged[-1].text} {moment.text}")
+            merged[-1] = replace(moment, text=f"{merged[-1].text} {moment.text}", preface=merged[-1])
         else:
             merged.append(moment)
     return merged

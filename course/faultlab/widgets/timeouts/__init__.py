@@ -379,7 +379,7 @@ def _chain_guide(chain: Sequence[Level], tree: CallTree) -> list[Step]:
     # The remaining steps keep the callout of the one before.
     if work_continues:
         steps.append(steps[-1] | step(_("The work in red continues after the client has left."), until=end_s))
-    return [*steps, steps[-1] | step("")]
+    return [*(one | {"travel_ms": 2000} for one in steps), steps[-1] | step("")]
 
 
 def _words() -> dict[str, Any]:

@@ -16,7 +16,6 @@ const LATENCY = { above: 70, histogram: 66, gap: 24, strip: 38, axis: 20 };
 // On a phone, each row of the tree has an extra line for its name, the legend and the histogram's title wrap, and the cost
 // of a hung call goes under the chart.
 const NARROW = { left: 46, name: 16, legend: 18, above: 44, costs: 20 };
-const STEP_MS = 2000;  // how long the chain animates between two steps
 const BIN_S = 0.01;  // the width of a bin in `view.counts`
 const LATENCY_MIN_S = 0.01;
 const LATENCY_MAX_S = 20;
@@ -215,10 +214,11 @@ function animateTo(ctx, to) {
   if (ctx.transition?.to !== to) ctx.transition = { from: ctx.transition?.to ?? to, to, progress: 0 };
   const { transition } = ctx;
   if (ctx.reduced || !ctx.step || ctx.step.final || transition.progress >= 1 || transition.from >= to) return to;
+  const { travel_ms: travelMs } = ctx.step;
   cancelAnimationFrame(transition.frame);
   transition.frame = requestAnimationFrame((now) => {
     transition.began ??= now;
-    transition.progress = (now - transition.began) / STEP_MS;
+    transition.progress = (now - transition.began) / travelMs;
     ctx.redraw();
   });
   return transition.from + transition.progress * (to - transition.from);

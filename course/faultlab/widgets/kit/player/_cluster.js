@@ -7,10 +7,11 @@ import { centered, overriding } from "../_shorthands.js";
 import { clamp, fill, marks, widthOf } from "../drawing.js";
 import { drawHistory, historyHeight } from "./_history.js";
 import { addAtCursor, nowOf } from "./faults.js";
-import { countBelow, cutsAt, inFlight, statusAt, timerOwner } from "./trace.js";
+import { countBelow, cutsAt, inFlight, KIND, statusAt, timerOwner } from "./trace.js";
 
 const MESSAGES_MAX = 40;
 const WAITING_PROGRESS = 0.45;  // without a clock, a message waits this far along its link until it's delivered
+const STAGGER = { each: 0.08, count: 4 };  // a broadcast's messages leave this fraction of their flight apart
 const valueAt = (history, index) => history.values[countBelow(history.events, index + 1) - 1];
 
 // Each node's appearance, log, and timer over time, indexed for binary search.
@@ -79,7 +80,16 @@ function messageProgress({ trace, pos, mode }, message) {
   const flight = (ended ? trace.at[message.end] : trace.end) - sent;
   // A lost message only has to get as far as the barrier.
   const duration = message.lost ? trace.latency * 0.4 : flight;
-  return duration ? (pos - sent) / duration + 1e-6 : 1;  // above 0, so that it's drawn from the moment it's sent
+  const share = duration ? (pos - sent) / duration + 1e-6 : 1;  // above 0, so that it's drawn from the moment it's sent
+  // A message that leaves late flies faster, so it still arrives on time.
+  const lag = STAGGER.each * placeInBroadcast(trace, message.send);
+  return (share - lag) / (1 - lag);
+}
+
+function placeInBroadcast({ kind, at }, send) {
+  let place = 0;
+  while (place < STAGGER.count && kind[send - place - 1] === KIND.send && at[send - place - 1] === at[send]) place += 1;
+  return place;
 }
 
 // Returns the messages in flight. While paused on a step that lists its messages, returns those instead: the latest

@@ -45,6 +45,7 @@ class Moment:
     # How long to keep playing after the last event, so that the messages it sent are visibly on their way.
     linger_s: float = 0.0
     says: dict[str, Any] | None = None  # a callout, with `node`, `text`, and `tone`
+    preface: "Moment | None" = None  # an earlier moment whose text this one starts with
 
 
 def listed(names: Iterable[str]) -> str:
@@ -125,5 +126,6 @@ def _step(trace: Trace, moment: Moment) -> Step:
         messages=moment.messages,
         calls=moment.calls,
         says=moment.says,
+        preface=moment.preface and _step(trace, moment.preface),
         both_ways=moment.kind in ("deposed", "repeat"),
     )

@@ -32,7 +32,8 @@ const FULL_PLAYBACK_S = 12;
 const ANNOUNCE_DELAY_MS = 250;
 const MESSAGE_IDENTITY = ["from", "to", "ordinal", "copy"];  // finds a message again after a rerun changes its `number`
 
-const stepInRows = (step) => ({ ...step, since: step.events[0] - 1, at: step.events[1] });
+const stepInRows = (step) =>
+  ({ ...step, since: step.events[0] - 1, at: step.events[1], preface: step.preface && stepInRows(step.preface) });
 
 class TracePlayer {
   constructor(panel, startsAtEnd) {
