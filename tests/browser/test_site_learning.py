@@ -28,11 +28,22 @@ def page(browser):
     assert errors == []
 
 
+# Describes the demo in the first frame that a visitor sees of it.
+FIRST_FRAME = """requestAnimationFrame(function look() {
+  const count = (selector) => document.querySelectorAll(`.hero ${selector}`).length;
+  if (!document.querySelector(".hero .fl-panel")?.faultlab.guide.playing) return requestAnimationFrame(look);
+  window.firstFrame = { leaders: count(".fl-node[data-lead]"), isSending: count("[data-flying]") > 0 };
+});"""
+
+
 def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fault(page, site):
     requests = []
     page.on("request", lambda request: requests.append(request.url))
+    page.add_init_script(FIRST_FRAME)
     page.goto(f"{site}/ru/index.html")
-    until(page, f"{PANEL}?.guide.playing && {PANEL}.timeline.time > 0")
+    until(page, f"window.firstFrame && {PANEL}.guide.playing")
+    assert page.evaluate("firstFrame") == {"leaders": 1, "isSending": True}
+    assert "Нажмите на узел" in page.locator(".hero figcaption").inner_text()
     assert page.locator(".hero .fl-picture").first.bounding_box()["y"] < PHONE["height"] - 200
     assert page.locator(".hero .button").get_attribute("href") == "start-here.html"
     page.get_by_role("button", name="Пауза").click()

@@ -1,9 +1,22 @@
 // Plays the front page's panel in a loop until the visitor touches it. With reduced motion, it shows a still picture.
 
 const REPLAY_AFTER_MS = 2500;
+const HEARTBEATS = { duration_s: 0.125, travel_ms: 5000 };  // three rounds
+
+// Replaces the first election with the heartbeats that follow it, so that the demo opens on a working cluster.
+function skipFirstElection(panel, text) {
+  const { steps } = panel.timeline;
+  panel.timeline.steps = () => {
+    if (panel.intervened) return steps();
+    const [{ at }, ...rest] = steps();
+    const { duration_s, travel_ms } = HEARTBEATS;
+    return [{ text, since: at, at: at + duration_s, skip_ms: 0, travel_ms, preface: { text, at } }, ...rest];
+  };
+}
 
 export function playDemo(panel) {
   const { guide, ctx, root } = panel;
+  skipFirstElection(panel, root.closest("[data-demo]").dataset.heartbeats);
   // The demo shows no question, so it ends on the cluster's state. Without Explore, Reset goes next to Play.
   function forgetQuestion() {
     panel.asked = null;
