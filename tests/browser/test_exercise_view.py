@@ -317,3 +317,45 @@ def test_reloading_from_disk_keeps_the_cells_in_order(page, course):
     expect(exercise.panel.locator(".fx-bar-steps")).to_be_visible()
     expect(headings).to_have_text(before)
     assert [message for message in messages if "TypeError" in message] == []
+
+
+def test_one_click_plays_a_failure_and_full_marks_open_the_showcase_once(page, course, photograph):
+    write_copy(course, RESILIENCE, breaker=code_of(f"{RESILIENCE}/breaker", "one_too_early"))
+    exercise = open_copy(page, RESILIENCE)
+    cell_count = page.evaluate(f"{NOTEBOOK}.widgets.length")
+    answer, stage = exercise.cell("class CircuitBreaker"), exercise.panel.locator(".fx-stage")
+    exercise.unfold(answer)
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
+    play = exercise.results.get_by_role("button", name="Play this failure").first
+    play.click()
+    expect(stage.locator(".fl-callout")).to_have_text("It goes wrong here")
+    expect(stage.locator("svg").first).to_contain_text("Yours: open")
+    expect(stage.locator(".fl-caption")).to_contain_text("expected 'CLOSED', got 'OPEN'")
+    photograph(page, "replay-failure")
+    page.keyboard.press("Escape")
+    expect(play).to_be_focused()
+
+    # The button runs the code that's on the screen now, not the code that was graded.
+    for source, line in [
+        ("class CircuitBreaker(", "failed with SyntaxError"),
+        (code_of(f"{RESILIENCE}/breaker", "reference"), "passes this test case now"),
+    ]:
+        exercise.write(answer, source)
+        play.click()
+        expect(stage.get_by_role("status")).to_contain_text(line)
+        expect(stage.locator(".fl-panel")).to_have_count(0)
+        stage.get_by_role("button", name="Close").click()
+
+    answer.locator(".cm-content").click()
+    exercise.button.click()
+    expect(stage.locator(".fl-panel")).to_contain_text("Your class (CircuitBreaker)")
+    expect(answer.locator(".cm-content")).to_be_focused()
+    photograph(page, "replay-showcase")
+    page.keyboard.press("Control+Enter")
+    expect(exercise.code.filter(has_text="breaker.http").locator(".fl-card")).to_be_attached()
+    exercise.wait_until_idle()
+    expect(stage).to_have_count(0)
+    exercise.results.get_by_role("button", name="Watch yours beside ours").click()
+    expect(stage.locator(".fl-panel")).to_be_visible()
+    assert page.evaluate(f"{NOTEBOOK}.widgets.length") == cell_count

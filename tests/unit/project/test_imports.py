@@ -102,7 +102,7 @@ LAYERS = [
     ["autograder._context", "autograder.errors", "autograder.logs"],
     ["faultlab.legacy", "faultlab.authoring"],
     [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py")],
-    ["faultlab.checks._designs"],
+    ["faultlab.checks._designs", "faultlab.checks._replay"],
     [f"faultlab.checks.exercises.{path.parent.name}" for path in PACKAGE.glob("checks/exercises/*/__init__.py")],
     ["faultlab.checks.judging", "faultlab.plots", "faultlab.workspace"],
     ["faultlab.widgets"],

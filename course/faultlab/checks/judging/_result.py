@@ -4,6 +4,7 @@ import re
 from collections.abc import Mapping
 from typing import Any, TypedDict
 
+from faultlab.checks.judging._pictures import Picture, picture_of
 from faultlab.i18n import _
 
 MIME_TYPE = "application/vnd.faultlab.verdict+json"
@@ -21,6 +22,7 @@ class Result(TypedDict):
     hidden: bool
     snippet: str
     log: list[list[str]]
+    picture: Picture
 
 
 def of(verdict: Mapping[str, Any]) -> Result:
@@ -36,4 +38,5 @@ def of(verdict: Mapping[str, Any]) -> Result:
         hidden=verdict.get("hidden", False),
         snippet=verdict.get("snippet", ""),
         log=verdict.get("log", []),
+        picture=picture_of(verdict),
     )

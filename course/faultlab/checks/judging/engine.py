@@ -360,6 +360,21 @@ class Engine:
         """Return the call log of a case, whether or not it passes."""
         return self._log(self._compare(case, self._run(t, case, Findings()), keep_results=True).results)
 
+    def _follow(self, t: Trial, case: Schedule, model: Spec) -> Iterator[tuple[str, dict[str, Any], Result]]:
+        """Run a case, and yield each line's operation, values, and result once `model` has judged the line."""
+        results, report = iter(self._run(t, case, Findings())), Report()
+        for step, line in enumerate(case):
+            model.step = step
+            try:
+                self._judge_line(model, line, results, report, is_original=False)
+            except StopCase:
+                report.stopped = True
+            if step < len(report.results) and not _hard_cases.is_unmodeled(line):
+                name, _operation, values = self._parse_line(line)
+                yield name, values, report.results[step][0]
+            if report.stopped:
+                return
+
     def _log(self, results: list[tuple[Result, float]]) -> list[list[str]]:
         model = self.spec()
         log, previous_s = [], 0.0

@@ -10,7 +10,7 @@ import { arrowHead, clamp, draggableStretch, mark, marks, round, SHAPES, shapes,
 const GAP_PX = 10;
 const GLYPHS = { s: "m-3.5 0l2.5 3l4.5 -6", f: "m-3 -3l6 6m0 -6l-6 6", r: "m-3.5 0h7" };
 const SHORT_LABELS = { s: "✓", f: "✕", c: "404", r: "" };
-const STATES = {
+export const STATES = {
   CLOSED: { column: -1, hue: "ok", angle: 0 }, OPEN: { column: 0, hue: "failed", angle: -28 },
   HALF_OPEN: { column: 1, hue: 3, angle: -12 },
 };
@@ -105,7 +105,7 @@ function drawCircuit(g, view, ctx, lane, time, reach) {
   drawShape(groupAt(g, "service", reach, 10), { hue: 1, down: isDown(view, time) }, 29);
 }
 
-function drawSwitch(g, state, [, slots, filled]) {
+export function drawSwitch(g, state, [, slots, filled]) {
   const arm = { "stroke-dasharray": state === "HALF_OPEN" && "5 10", style: `translate: -32px -4px; rotate: ${STATES[state].angle}deg` };
   const className = state === "OPEN" && slots === 1 ? "fl-breaker-r" : "fl-breaker-f";
   drawRect(g, "housing", { x: -54, y: -44, width: 108, height: 86, rx: 16 }, "fl-breaker-housing");

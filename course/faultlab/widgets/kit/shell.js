@@ -93,6 +93,13 @@ class FaultlabPanel {
     this.settle();
     this.resultPending = this.revealed && !this.guide.finished;
     if (this.needsFullView) this.link.ask(this.params);
+    if (this.spec.autoplay && this.drawable) this.autoplay();
+  }
+
+  // Plays from the first step. With reduced motion, it shows the last one instead.
+  autoplay() {
+    this.guide.show(this.ctx.reduced ? undefined : -1);
+    if (!this.ctx.reduced) this.guide.play();
   }
 
   // Python may send a patch. Returns the full view, or null if the patch can't be applied.

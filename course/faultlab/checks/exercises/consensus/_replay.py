@@ -1,10 +1,12 @@
 """Scripted incidents for the demos in exercise 3.5. Learners' copies import this module, so keep its names."""
 
+import sys
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from types import SimpleNamespace
 from typing import Any
 
+from faultlab import _html
 from faultlab.checks.exercises.consensus.paxos_rules import Handled, handled
 from faultlab.i18n import _
 from faultlab.models import paxos, raft
@@ -13,6 +15,8 @@ from faultlab.sim.node import Context, Factory
 from faultlab.sim.scenario import Client
 from faultlab.sim.trace import Trace
 from faultlab.wording import said
+
+Problem = tuple[str, str]  # a node, and what's wrong with it
 
 
 class Correct(raft.Raft):
@@ -40,7 +44,7 @@ class CorrectAcceptor(paxos.Acceptor):
 
 
 def replay(node: Factory, fields: str, scenes: dict[str, str], practice: str = "") -> None:
-    """Run each scene on nodes A, B, and C, and print the messages that matter and the nodes' fields.
+    """Run each scene on nodes A, B, and C, and play the scenes in a panel. Outside a notebook, print them.
 
     `scenes` maps captions to `raft_stages` commands, joined by `;`. `newest A B` delivers A's last message to B.
     With `practice`, a last line says whether the scenes meet the goal of step 8 ("reads") or step 9 ("writes")."""
@@ -49,7 +53,9 @@ def replay(node: Factory, fields: str, scenes: dict[str, str], practice: str = "
     nodes = dict.fromkeys("ABC", node)
     acknowledged: list[str] = []  # each client writes its own name
     script: list[tuple[Any, ...]] = []
-    events_printed = 0
+    events_told = 0
+    lines: list[str] = []
+    played: list[tuple[str, int, Problem | None]] = []
     for number, (caption, scene) in enumerate(scenes.items(), 1):
         for verb, *names in map(str.split, scene.split(";")):
             if verb == "newest":
@@ -65,14 +71,34 @@ def replay(node: Factory, fields: str, scenes: dict[str, str], practice: str = "
             for error in trace.of("error"):
                 error_type = NotImplementedError if "NotImplementedError" in str(error.detail) else RuntimeError
                 raise error_type(f"{error.node}: {said(error.detail)}")
-        print(f"{number}. {caption}")
+        lines.append(f"{number}. {caption}")
+        problems: list[Problem] = []
         for step in handled(trace):
-            if step.at >= events_printed:
-                _print_step(trace, step, acknowledged)
-        events_printed = len(trace)
-        _print_nodes(trace.state(events_printed - 1), fields.split(), acknowledged, is_final=number == len(scenes))
+            if step.at >= events_told:
+                lines += _step_lines(trace, step, acknowledged, problems)
+        events_told = len(trace)
+        states = trace.state(events_told - 1)
+        lines += _node_lines(states, fields.split(), acknowledged, problems, is_final=number == len(scenes))
+        played.append((caption, events_told, problems[-1] if problems else None))
+    trace = story(nodes, script, clients)
+    _show(trace, getattr(node, "__name__", "Raft"), played, "\n".join(lines))
     if practice:
-        _print_goal(practice, story(nodes, script, clients))
+        _print_goal(practice, trace)
+
+
+def _show(trace: Trace, title: str, scenes: list[tuple[str, int, Problem | None]], transcript: str) -> None:
+    """Display the panel, with the transcript folded below it."""
+    ipython = sys.modules.get("IPython")
+    if not scenes or not hasattr(ipython and ipython.get_ipython(), "kernel"):
+        print(transcript)
+        return
+    from IPython.display import display
+
+    from faultlab.widgets._replay.traces import scenes_panel
+
+    display(scenes_panel(trace, title, scenes))
+    folded = _html.disclosure(_("View as text"), _html.tag("pre", transcript))
+    display({"text/plain": transcript, "text/html": str(folded)}, raw=True)
 
 
 def _print_goal(practice: str, trace: Trace) -> None:
@@ -96,33 +122,39 @@ def _is_stale(step: Handled, value: Any, acknowledged: list[str]) -> bool:
     return step.kind == "request" and value in overwritten
 
 
-def _print_step(trace: Trace, step: Handled, acknowledged: list[str]) -> None:
-    """Print what a handler did, and add the writes that it acknowledged to `acknowledged`."""
+def _step_lines(trace: Trace, step: Handled, acknowledged: list[str], problems: list[Problem]) -> Iterator[str]:
+    """Say what a handler did. Add the writes that it acknowledged to `acknowledged`, and a stale read to `problems`."""
     if text := _describe(step):
-        print(f"   {step.node} {text}")
+        yield f"   {step.node} {text}"
     for at, _request, value in step.answers:
         client = trace[at].other
         if client == "reader":
             note = _("← stale read") if _is_stale(step, value, acknowledged) else ""
-            print(f"   {step.node} → reader: x={value}", note)
+            if note:
+                problems.append((step.node, f"{note.removeprefix('← ')}: x={value}"))
+            yield f"   {step.node} → reader: x={value} {note}"
         elif client not in acknowledged:
             acknowledged.append(client)
-            print(f"   {step.node} → {client}: OK")
+            yield f"   {step.node} → {client}: OK"
 
 
-def _print_nodes(states: dict[str, Any], fields: list[str], acknowledged: list[str], *, is_final: bool) -> None:
+def _node_lines(
+    states: dict[str, Any], fields: list[str], acknowledged: list[str], problems: list[Problem], *, is_final: bool
+) -> Iterator[str]:
     leader_terms = [state["term"] for state in states.values() if state.get("role") == raft.LEADER]
     for name, state in states.items():
-        role = state.get("role") or _("(crashed)")
+        role, note = state.get("role") or _("(crashed)"), ""
         values = [f"{key}={_format_log(state[key]) if key == 'log' else state[key]}" for key in fields if key in state]
         if role == raft.LEADER and state["term"] == max(leader_terms):
             if leader_terms.count(state["term"]) > 1:
-                values.append(_("← two leaders in one term"))
+                note = _("← two leaders in one term")
             elif acknowledged and set(acknowledged) - {_client_of(entry) for entry in state["log"]}:
-                values.append(_("← an acknowledged write is missing"))
+                note = _("← an acknowledged write is missing")
         elif role == raft.CANDIDATE and not leader_terms and is_final:
-            values.append(_("← still no leader"))
-        print(f"     │ {name}  {role:9}  {'  '.join(values)}".rstrip())
+            note = _("← still no leader")
+        if note:
+            problems.append((name, note.removeprefix("← ")))
+        yield f"     │ {name}  {role:9}  {'  '.join([*values, note])}".rstrip()
 
 
 def _describe(step: Handled) -> str:

@@ -51,6 +51,8 @@ export function narrowCard({ card: innerHTML, crash, log, message }, controls) {
   // The sidebar already shows the line that the traceback ends with.
   if (crash) card.querySelector(".fl-card > div:has(> pre)")?.remove();
   (card.querySelector(".fl-card > p") ?? card.firstChild).after(...controls);
+  // The button plays the trace, where it has more room.
+  if (card.querySelector(".fx-replay")) card.querySelector("iframe")?.closest("details").remove();
   return card;
 }
 

@@ -66,10 +66,15 @@ export class Cells {
     holdAtTop(this.panel.content, () => cell.outputArea?.node);
   }
 
-  // The grader doesn't keep what a check's calls print, so replay the failing case in the kernel.
-  async printedBy({ cell, snippet }) {
+  // Queues whatever a cell needs, without running the cell itself.
+  async prepare(cell) {
     await this.runner.connect();
     this.#runPrerequisites(cell);
+  }
+
+  // The grader doesn't keep what a check's calls print, so replay the failing case in the kernel.
+  async printedBy({ cell, snippet }) {
+    await this.prepare(cell);
     let text = "";
     const future = this.runner.request(snippet || sourceOf(cell));
     future.onIOPub = ({ content }) => { text = (text + (content.text ?? "")).slice(0, PRINTED_CHARS_MAX); };

@@ -1,6 +1,7 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
 import { Goals } from "./_goals.js";
+import { Replay } from "./_replay.js";
 import { StressTests } from "./_stress.js";
 import { linkAnswers } from "./answer-link.js";
 import { lastEdit, lastPage, rememberPage, watchEdits } from "./bookmark.js";
@@ -60,6 +61,7 @@ class Exercise {
     this.cells = new Cells(panel, say, { onAssess: this.assess.bind(this), onReveal: this.#onReveal.bind(this) });
     this.goals = new Goals(panel);
     this.stress = new StressTests(this);
+    this.replay = new Replay(this);
     this.sidebar = new Sidebar(this);
     this.focus = new Focus(this);
     this.#addToolbar();
@@ -195,10 +197,12 @@ class Exercise {
 
   // Runs check cells, which try only the example cases.
   async runChecks(checks) {
+    this.replay.close();
     for (const { cell } of checks) this.#ranSinceGrade.add(cell);
     await this.cells.run(checks.map(({ cell }) => cell));
     this.draw();
     this.sidebar.showFailure();
+    this.replay.celebrate();
   }
 
   // In a solo learner's own copy, Shift+Enter in an answer does what the button does. Elsewhere it runs only the
@@ -274,6 +278,7 @@ class Exercise {
   }
 
   async start() {
+    this.replay.close();
     // On the site, a stress test uses the kernel that grading needs.
     if (this.stress.isRunning) await this.stress.stop();
     this.sidebar.show();
@@ -312,6 +317,7 @@ class Exercise {
     this.draw();
     this.sidebar.showFailure();
     if (job.needsRerun && this.outcome.end === "done") await this.start();
+    else if (this.outcome.end === "done") this.replay.celebrate();
   }
 
   // Only the copy in work/ is submitted, so a download or a duplicate has to take its place first.

@@ -174,6 +174,7 @@ export class TaskList {
       ...(steps.length ? this.#steps(task, failuresIn) : this.#checks(task, failures(), hasResults)),
       task.written.filter((answer) => !isWholeStep(answer)).map((answer) => this.#written(answer)),
       canCompare && actionRow(action(`${title}/solution`, say("compare"), () => showSolution(this.exercise, task))),
+      this.exercise.replay.linkFor(task),
       this.exercise.stress.nodeFor(task),
     ]);
   }
@@ -296,14 +297,15 @@ export class TaskList {
       check.step && action(`${id}/rules`, say("toHint"), () => this.#showRule(check)),
       !check.isGraded && action(`${id}/cell`, say("toFailure"), () => exercise.cells.reveal(check.cell)),
       canPrint && action(`${id}/debug`, say("debug"), debug));
+    const play = exercise.replay.buttonFor(check) || "";
     const rule = () => check.step && ruleText(exercise.panel.content, check.step, ruleNumbers(check));
     const crashDetails = () => {
       const hint = exercise.hasLostPoints && muted(say("pointsReturn"));
       const error = h("div.fx-card", {}, h("p", {}, crash.error ?? say("hangHint")), h("pre", {}, crash.code), hint);
       const fold = !crash.isSyntax && this.#fold(`${id}/details`, false, [span(), span(say("failingCase"))], details);
-      return [error, actions, printed, fold];
+      return [error, play, actions, printed, fold];
     };
-    const node = this.#fold(id, isFirst, summary, crash ? crashDetails : () => details(rule() || "", actions, printed));
+    const node = this.#fold(id, isFirst, summary, crash ? crashDetails : () => details(play, rule() || "", actions, printed));
     node.classList.add("fx-failure");
     return node;
   }
