@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { designIn } from "../../course/faultlab/widgets/labextensions/faultlab/_goals.js";
-import { prerequisites } from "../../course/faultlab/widgets/labextensions/faultlab/demos.js";
+import { readStructure } from "../../course/faultlab/widgets/labextensions/faultlab/_structure.js";
+import { definitionsIn, prerequisites } from "../../course/faultlab/widgets/labextensions/faultlab/demos.js";
 
 /**
  * @param {string} source
@@ -12,7 +13,9 @@ import { prerequisites } from "../../course/faultlab/widgets/labextensions/fault
  * @returns {Faultlab.Cell}
  */
 function codeCell(source, metadata = {}) {
-  return { model: { type: "code", sharedModel: { getSource: () => source }, getMetadata: (key) => metadata[key] } };
+  return {
+    model: { id: source, type: "code", sharedModel: { getSource: () => source }, getMetadata: (key) => metadata[key] },
+  };
 }
 
 const DEFINITIONS = [
@@ -36,6 +39,12 @@ for (const definition of DEFINITIONS) {
 test("a step's design comes from its workbench, not from a call in the learner's answer", () => {
   const answer = codeCell('design_panel("OTHER", "mine")', { nbgrader: { grade_id: "plan", solution: true } });
   const workbench = codeCell("design_panel('DR_PLAN', 'drill')");
+  readStructure([answer, workbench]);
   assert.deepEqual(designIn([answer, workbench]), { variable: "DR_PLAN", scenario: "drill" });
   assert.equal(designIn([answer]), null);
+});
+
+test("a quiet run keeps a demo's definitions and drops its displays, however many lines they take", () => {
+  const demo = codeCell('class A: ...\nreplay(A, "log", {\n    "one": "two",\n})\nb = 1\ndemo("x", A)');
+  assert.equal(definitionsIn(demo), "class A: ...\n\nb = 1\n");
 });

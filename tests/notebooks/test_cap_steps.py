@@ -17,7 +17,9 @@ from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models.cap_strategy import KINDS
 from faultlab.sim import Client, simulate
+from faultlab.widgets import cap_panel
 from faultlab.widgets.cap import STORIES
+from tests.notebooks.predictions import prediction_for
 
 
 @cache
@@ -201,6 +203,12 @@ def test_the_closing_comparison(register, rejected, final):
     history = simulate(nodes, clients=clients, faults=STORIES["ap_heal"].faults).history()
     assert [op.client[-1] for op in history if op.failed] == rejected
     assert history[-1].result == final
+
+
+def test_the_closing_panels_answer_the_prediction():
+    views = [cap_panel(reference()[name], preset="ap_heal", reveal=True).view for name in ("APRegister", "CPRegister")]
+    findings = views[0]["answers"]["ap_heal"], views[1]["answers"]["crashes"]
+    prediction_for("3.1-cap", "cap_panel(APRegister").check(" ".join(finding["because"] for finding in findings))
 
 
 def test_the_checks_know_the_starter():

@@ -9,6 +9,7 @@ from faultlab.checks import demo
 from faultlab.checks.judging._revisions import declared_in
 from faultlab.checks.judging.cell import parse_test
 from faultlab.models import raft_story
+from tests.notebooks.predictions import prediction_for
 
 CELLS = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.5-consensus.md"), "en").cells
 # The checks read the revisions from the globals of their caller.
@@ -60,7 +61,9 @@ def test_the_reference_survives_the_incidents(capsys):
     assert re.search("ann: OK A → cid: OK .* C denies B its vote for term 4.* ✓ Goal", rescued)
     assert output("FastReads(").endswith("✗ Goal: the reader gets a stale value.")
     deposed = "ask bob A; talk A B C", "timeout B; talk B C; ask bob B; talk B C"
-    assert re.search("x=ann ← stale read .* ✓ Goal", output("FastReads(", *deposed))
+    stale = output("FastReads(", *deposed)
+    assert re.search("x=ann ← stale read .* ✓ Goal", stale)
+    prediction_for("3.5-consensus", 'practice="reads"').check(stale)
     assert "x=" not in output('replay(Raft, "term log", scenes)')
     slow, halved, too_short = map(int, re.findall(r"(\d+)%", output("Timeouts of")))
     assert halved < slow < too_short

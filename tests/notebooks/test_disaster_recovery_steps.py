@@ -15,6 +15,7 @@ from faultlab.checks.exercises.disaster_recovery.plan_report import cost, dr_rep
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import dr_plan as model
+from tests.notebooks.predictions import prediction_for
 
 NAME = "3.4-disaster-recovery"
 STUB = "raise NotImplementedError()"
@@ -262,10 +263,11 @@ def test_the_game_day_needs_every_graded_answer(starter):
 
 def test_the_later_demos_and_the_game_day_print_what_the_text_says(output):
     names = finished("en")
-    assert "split-brain at 22.0 s" in output(cell("def send_everything"), names)
-    assert ": 25 s to react" in output(cell("try_link({"), names)
+    for demo in ("def send_everything", "try_link({"):
+        prediction_for(NAME, demo).check(output(cell(demo), names))
     assert "back: RPO kept, 32 of" in output("try_guard(LagGuard)", names)
     text = output("game_day()", names)
+    prediction_for(NAME, "game_day();").check(text)
     for claim in (" 0 rejected", "37 orders", "36 s today", "controller: 8 min", "hand: 10 min", "a.m.: 13 min"):
         assert claim in text
     assert "A column is 5 s" in text

@@ -1,6 +1,6 @@
 """The exercises run in a learner's own kernel: as they are released, and with the instructor's answers.
 
-Chapters run in JupyterLab (`tests/browser/test_notebooks.py`), and so does the exercise that is left out here. That the
+Each demo must print its prediction's answer. Chapters run in JupyterLab (`tests/browser/test_notebooks.py`). That the
 answers have full marks is seen where they are graded (`tests/grading/test_exercise_graded.py`).
 """
 
@@ -19,11 +19,11 @@ from nbclient import NotebookClient
 from nbformat import NotebookNode
 
 from faultlab.authoring import build
+from tests.notebooks.predictions import predictions_of, text_of
 from tests.sampling import sampled
 
 ASSIGNMENTS = sorted((build.ROOT / build.ASSIGNMENTS).glob("*.md"))
 CASES = [(path, language) for path in ASSIGNMENTS for language in build.LANGUAGES]
-IN_THE_BROWSER = "3.2-resilience"
 
 pytestmark = pytest.mark.slow
 
@@ -41,11 +41,12 @@ def kernel(tmp_path_factory: pytest.TempPathFactory) -> Iterator[BlockingKernelC
     manager.shutdown_kernel(now=True)
 
 
-def errors_of(source: str, kernel: BlockingKernelClient) -> set[str]:
-    """Run a cell, and return the names of the exceptions that it shows."""
+def execute(source: str, kernel: BlockingKernelClient) -> tuple[set[str], str]:
+    """Run a cell, and return the names of the exceptions that it shows, and its text."""
     messages = []
     kernel.execute_interactive(source, stop_on_error=False, allow_stdin=False, timeout=120, output_hook=messages.append)
-    return {message["content"]["ename"] for message in messages if message["msg_type"] == "error"}
+    errors = {message["content"]["ename"] for message in messages if message["msg_type"] == "error"}
+    return errors, text_of([message["content"] for message in messages if "comm" not in message["msg_type"]])
 
 
 def run(notebook: NotebookNode, folder: Path) -> list[NotebookNode]:
@@ -62,26 +63,34 @@ def assert_quiet(cells: list[NotebookNode]) -> None:
 
 @pytest.mark.parametrize(
     ("path", "language"),
-    sampled(CASES, lambda path, language: language == "en" and path.stem != IN_THE_BROWSER, name),
+    sampled(CASES, lambda path, language: language == "en", name),
 )
 def test_a_released_assignment_fails_only_where_an_answer_is_missing(path: Path, language: str, kernel) -> None:
     released = nbformat.read(build.ROOT / "exercises" / language / path.stem / f"{path.stem}.ipynb", as_version=4)
-    assert not errors_of("%reset -f", kernel)
-    tests = 0
+    assert not execute("%reset -f", kernel)[0]
+    tests, printed = 0, {}
     for cell in released.cells:
         if cell.cell_type != "code":
             continue
         ast.parse(TransformerManager().transform_cell(cell.source))
-        errors = errors_of(cell.source, kernel)
+        errors, printed[cell.id] = execute(cell.source, kernel)
         if cell.metadata.get("nbgrader", {}).get("grade"):
             tests += 1
             assert errors, f"{cell.source} passes without an answer"
         else:
             assert errors <= {"NotImplementedError"}, f"{cell.source[:200]}: {errors}"
     assert tests
+    for prediction in predictions_of(path.stem):
+        if language == "en" and not prediction.is_deferred:
+            prediction.check(printed[prediction.cell_id])
 
 
 @pytest.mark.thorough
 @pytest.mark.parametrize(("path", "language"), CASES, ids=[name(*case) for case in CASES])
 def test_the_instructors_answers_run_and_pass_every_visible_test(path: Path, language: str, tmp_path: Path) -> None:
-    assert_quiet(run(build.in_language(build.read_source(path), language), tmp_path))
+    cells = run(build.in_language(build.read_source(path), language), tmp_path)
+    assert_quiet(cells)
+    printed = {cell.id: text_of(cell.outputs) for cell in cells}
+    for prediction in predictions_of(path.stem):
+        if language == "en" and prediction.is_printed:
+            prediction.check(printed[prediction.cell_id])

@@ -10,7 +10,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from faultlab.authoring import _headers, _markers, plain_tests
+from faultlab.authoring import _headers, _markers, _predictions, plain_tests
 
 if TYPE_CHECKING:
     from nbformat import NotebookNode
@@ -47,6 +47,8 @@ class Source:
     root: Path = ROOT
     # The Russian text of each cell with translation markers, by index. `notebook` has the English text.
     _russian: dict[int, str] = field(default_factory=dict, init=False)
+    # The comment that was removed from each cell that asks for a prediction, by index.
+    _prompts: dict[int, _predictions.Comment] = field(default_factory=dict, init=False)
 
     @property
     def name(self) -> str:
@@ -85,8 +87,21 @@ def read_source(path: Path, root: Path = ROOT) -> Source:
     if source.is_custom:
         _share_untranslated(notebook.cells)
     _split_languages(source, text.split("\n"))
+    _extract_predictions(source)
     lint(source)
     return source
+
+
+def _extract_predictions(source: Source) -> None:
+    for index, cell in enumerate(source.notebook.cells):
+        if cell.cell_type != "markdown":
+            continue
+        try:
+            cell.source, comment = _predictions.split(cell.source)
+        except ValueError as error:
+            raise source.error(index, str(error)) from error
+        if comment:
+            source._prompts[index] = comment
 
 
 def _text_of(path: Path) -> str:

@@ -7,7 +7,7 @@ import hashlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import _dollars, _explanations, _markers
+from faultlab.authoring import _dollars, _explanations, _markers, _structure
 from faultlab.authoring.markdown import CYRILLIC, LANGUAGES, ROOT, BuildError, Source, language_of
 from faultlab.i18n import _, speaking
 
@@ -53,6 +53,7 @@ def with_summary(source: Source, language: str) -> NotebookNode:
         notebook.metadata.faultlab.revisions = revisions
     if source.is_custom and not any(map(language_of, source.notebook.cells)):
         notebook.metadata.faultlab.language = language = written_in(notebook)
+    _structure.add(source, language, notebook.cells)
     return _append_summary(notebook, source.name, language)
 
 
@@ -69,6 +70,8 @@ def with_current_summary(edited: NotebookNode, name: str) -> NotebookNode:
 
     notebook = copy.deepcopy(edited)
     notebook.cells = [c for c in notebook.cells if "nbgrader" in c.metadata or not is_summary_cell(c.source)]
+    if not _structure.is_intact(notebook.cells):
+        _structure.remove(notebook.cells)
     if len(notebook.cells) == len(edited.cells):
         return notebook
     return _append_summary(notebook, name, notebook.metadata.get("faultlab", {}).get("language", "en"))
@@ -86,6 +89,9 @@ def _append_summary(notebook: NotebookNode, name: str, language: str) -> Noteboo
         hidden = {"jupyter": {"source_hidden": True}}
         for cell in (new_markdown_cell(introduction), new_code_cell(code, metadata=hidden)):
             cell.id = cell_id(name, cell, {})
+            if _structure.KEY in notebook.cells[0].metadata:
+                heading = {"starts": "section"} if cell.cell_type == "markdown" else {}
+                cell.metadata[_structure.KEY] = {"key": cell.id, "role": "summary", **heading}
             notebook.cells.append(cell)
     return notebook
 

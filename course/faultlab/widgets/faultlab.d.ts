@@ -51,10 +51,43 @@ declare namespace Faultlab {
   /** The part of JupyterLab's cell widget that the extension reads an exercise from. */
   interface Cell {
     readonly model: {
+      readonly id: string;
       readonly type: "code" | "markdown" | "raw";
       readonly sharedModel: { getSource(): string };
       getMetadata(key: string): unknown;
     };
+  }
+
+  /** What a cell is to its exercise: the `faultlab` metadata that `authoring/_structure.py` writes. */
+  interface Structure {
+    /** The cell's ID when it was built. A learner's own cell has none. */
+    key?: string;
+    starts?: "section" | "subtask" | "step";
+    optional?: boolean;
+    /** The number of the step that this cell starts. */
+    step?: number;
+    /** The step that a check belongs to, if one lists it. */
+    of_step?: number;
+    /** The steps that have a gap in this answer. */
+    steps?: number[];
+    /** The placeholder in a written answer. */
+    blank?: string;
+    chapter_section?: number;
+    role?: "setup" | "summary";
+    /** The plan and the scenario that this cell's workbench opens on. */
+    design?: { variable: string; scenario?: string };
+    /** The answer that this cell's drill writes. */
+    drill?: string;
+    prediction?: Prediction;
+    /** Only inferred, because an older copy's heading may be anywhere in its cell. */
+    heading?: string;
+  }
+
+  /** See `authoring/_predictions.py`. In an older copy, it has no members. */
+  interface Prediction {
+    choices?: string[];
+    answer?: number;
+    deferred?: boolean;
   }
 
   /** A Lumino signal. Disposing of `owner` disconnects the listener. */

@@ -1,12 +1,11 @@
 // Whether a design step's plan meets the requirements of the step's scenario. Only the workbench can tell, so its
 // verdicts are saved with the notebook, each with a hash of the plan that it's about.
 
-import { isUngraded } from "./demos.js";
+import { structureOf } from "./_structure.js";
 import { defines, sourceOf } from "./outline.js";
 
 // Holds { [variable]: { [scenario]: { plan: hash, isMet } } } in the notebook's metadata.
 const VERDICTS_KEY = "faultlab_workbench";
-const DESIGN_CALL = /^design_panel\(\s*["'](\w+)["'],\s*["'](\w+)["']/m;
 
 // 32-bit FNV-1a.
 function hashOf(text) {
@@ -16,10 +15,7 @@ function hashOf(text) {
 }
 
 // The plan's `variable` and the `scenario` that the workbench among these cells opens on, or null if there's none.
-export function designIn(cells) {
-  const call = cells.filter(isUngraded).map((cell) => DESIGN_CALL.exec(sourceOf(cell))).find(Boolean);
-  return call ? { variable: call[1], scenario: call[2] } : null;
-}
+export const designIn = (cells) => cells.map((cell) => structureOf(cell).design).find((design) => design?.scenario) ?? null;
 
 export class Goals {
   constructor(panel) {

@@ -76,7 +76,7 @@ export function pageInstructions(notebook, page, gate) {
   const folds = [];
   if (stepNumber) {
     const introduction = section.cells.slice(0, section.cells.indexOf(task.steps[0].start));
-    const steps = task.steps.slice(0, stepNumber - 1);
+    const steps = task.steps.filter(({ n }) => n < stepNumber);
     folds.push(fold(section.title, introduction), ...steps.map((step) => fold(step.title, step.cells)));
   }
   return render(notebook, [textOf(ruleCells) || textOf(cells), ...folds].join("\n\n"));

@@ -1,20 +1,22 @@
 // How an exercise's cells look and behave beside the sidebar. The styling isn't saved in the notebook's file.
 
+import { workbenchInCode } from "./_fallback.js";
+import { Prediction } from "./_prediction.js";
 import { renderNow } from "./_rendering.js";
-import { definitionsIn, isHelper, isUngraded, isPractice, planName, prerequisites, markSeen } from "./demos.js";
+import { structureOf } from "./_structure.js";
+import { definitionsIn, isHelper, isPractice, isSummary, isUngraded, markSeen, planName, prerequisites } from "./demos.js";
 import { action, addFooter, h, holdAtTop, tool } from "./dom.js";
 import { jupyter } from "./host.js";
-import { BLANK, defines, errorsIn, isAnswer, isCode, linesOf, nbgrader, OPENS_PANEL, sourceOf } from "./outline.js";
+import {
+  blankLines, defines, errorsIn, isAnswer, isCode, linesOf, nbgrader, OPENS_PANEL, sourceOf, withoutBlanks,
+} from "./outline.js";
 import { Runner } from "./runner.js";
 
-const IMPORTS = /^import faultlab\nfrom faultlab\.checks import [\w, ]+(\n+(#|_CONTRACT_REVISIONS).*)*$/;
-const LANGUAGE = /^faultlab\.use_language\("\w+"\)$/;
-// The summary is for editors without the sidebar. Here, it would be a second score, so it's hidden with its heading.
-const SUMMARY = /^#.*\nimport faultlab\.checks\s+faultlab\.checks\.show_summary\(/;
 const PRINTED_CHARS_MAX = 5000;
 
 export class Cells {
   #adapted = new WeakSet();
+  #predictions = new WeakMap();
   #starters = {};
 
   constructor(panel, say, { onAssess, onReveal }) {
@@ -25,13 +27,17 @@ export class Cells {
 
   // After a restart, a workbench would look live but couldn't save a change.
   #closeWorkbenches() {
-    for (const cell of this.runner.cells.filter(planName)) cell.model.outputs.clear();
+    for (const cell of this.runner.cells.filter(isUngraded)) {
+      // This goes by the code, because the learner may have opened one from a cell of their own.
+      const { design, drill } = workbenchInCode(sourceOf(cell));
+      if (design || drill) cell.model.outputs.clear();
+    }
   }
 
   // Like Check and grade, a check cell should test the code on the screen, whether or not the learner has run it.
   #runPrerequisites(target) {
     const { widgets } = this.panel.content;
-    const firstSection = widgets.findIndex((cell) => cell.model.type === "markdown" && /^## /m.test(sourceOf(cell)));
+    const firstSection = widgets.findIndex((cell) => structureOf(cell).starts === "section");
     const isRequired = (cell) => isAnswer(cell) || widgets.indexOf(cell) < firstSection;
     const needed = prerequisites(target, this.runner.above(target), isRequired);
     // The later answers may extend the one that changed, so they run again too.
@@ -57,6 +63,7 @@ export class Cells {
 
   // A panel is about as tall as the window, so it goes to the top. Other output leaves room for some of its code.
   async runDemo(cell) {
+    this.#predictions.get(cell)?.commit();
     // A workbench hides its code, and with it JupyterLab's own sign that the cell is running.
     cell.node.style.setProperty("--fx-waiting", JSON.stringify(this.say("runningCode")));
     await this.run([cell]).finally(() => cell.node.style.removeProperty("--fx-waiting"));
@@ -87,30 +94,26 @@ export class Cells {
     if (!target.closest(".fx-written .jp-RenderedMarkdown") || target.closest("a")) return;
     const cell = this.panel.content.widgets.find(({ node }) => node.contains(target));
     // An answer with several sections has a placeholder in each.
-    const blanks = [...cell.node.querySelectorAll(".jp-RenderedMarkdown p")].filter((p) => BLANK.test(p.textContent));
-    const lines = linesOf(cell).flatMap((text, line) => (BLANK.test(text) ? [line] : []));
-    this.edit(cell, { line: lines[blanks.indexOf(target.closest("p"))], scroll: false });
+    const isBlank = (p) => p.textContent.split("\n").includes(structureOf(cell).blank);
+    const blanks = [...cell.node.querySelectorAll(".jp-RenderedMarkdown p")].filter(isBlank);
+    this.edit(cell, { line: blankLines(cell)[blanks.indexOf(target.closest("p"))], scroll: false });
   }
 
   adapt(tasks, starters) {
     this.#starters = starters ?? {};
-    const { widgets } = this.panel.content;
-    widgets.forEach((cell, index) => {
+    this.panel.content.widgets.forEach((cell) => {
       if (this.#adapted.has(cell)) return;
       this.#adapted.add(cell);
       const { solution, grade } = nbgrader(cell);
-      const source = sourceOf(cell);
       const isEditable = isCode(cell) && (solution || isPractice(cell));
       if (isEditable) cell.updateEditorConfig({ lineNumbers: true, highlightActiveLine: true });
       if (solution) cell.addClass(isCode(cell) ? "fx-answer" : "fx-written");
       if (cell.hasClass("fx-answer")) addFooter(cell, action("reset", this.say("reset"), () => this.#reset(cell)));
       if (cell.hasClass("fx-written") && grade) this.#addRubricButton(cell);
-      const isPreamble = cell.inputHidden && index < widgets.indexOf(tasks[0]?.start);
-      if (isPreamble || isHelper(cell) || IMPORTS.test(source) || LANGUAGE.test(source)) cell.addClass("fx-folded");
-      if (SUMMARY.test(source)) {
-        cell.addClass("fx-summary");
-        if (index > 0 && /^## .*\n\n.*$/.test(sourceOf(widgets[index - 1]))) widgets[index - 1].addClass("fx-summary");
-      } else if (isUngraded(cell) && !cell.hasClass("fx-folded")) this.#addRunButton(cell);
+      if (structureOf(cell).role === "setup" || isHelper(cell)) cell.addClass("fx-folded");
+      // Beside the sidebar, the summary would be a second score, so it's hidden.
+      else if (isSummary(cell)) cell.addClass("fx-summary");
+      else if (isUngraded(cell)) this.#addRunButton(cell);
     });
     for (const { checks, ownAnswers, isStale } of tasks) {
       this.#markChecks(checks);
@@ -128,12 +131,12 @@ export class Cells {
       markSeen(cell);
       this.onReveal();
     };
-    const openLabel = sourceOf(cell).includes("oncall_drill(") ? "openDrill" : "openWorkbench";
-    const run = tool(this.say(plan ? openLabel : "run"), () => this.runDemo(cell));
-    // Writing a prediction down makes the learner commit to it. It stays beside the output.
-    const onkeydown = ({ key }) => { if (key === "Enter") this.runDemo(cell); };
-    const guess = h("input.fx-guess", { placeholder: this.say("guess"), "aria-label": this.say("guess"), onkeydown });
-    addFooter(cell, guess, run, action("skip", this.say("skip"), onSkip));
+    const { drill, prediction } = structureOf(cell);
+    const run = () => this.runDemo(cell);
+    const openLabel = drill ? "openDrill" : "openWorkbench";
+    const runButton = tool(this.say(plan ? openLabel : "run"), run);
+    if (prediction) this.#predictions.set(cell, new Prediction(cell, prediction, this.say, run));
+    addFooter(cell, this.#predictions.get(cell)?.node, runButton, action("skip", this.say("skip"), onSkip));
   }
 
   async #reset(cell) {
@@ -150,7 +153,7 @@ export class Cells {
 
   #addRubricButton(cell) {
     const words = h("span.fx-muted");
-    const countWords = () => sourceOf(cell).split(BLANK).join("").match(/[\p{L}\d]\S*/gu)?.length ?? 0;
+    const countWords = () => withoutBlanks(cell).match(/[\p{L}\d]\S*/gu)?.length ?? 0;
     const update = () => { words.textContent = this.say("words", { n: countWords() }); };
     update();
     cell.model.contentChanged.connect(update, cell);
@@ -205,11 +208,11 @@ export class Cells {
     this.panel.content.mode = "edit";
     const { editor } = cell;
     const lines = linesOf(cell);
-    line ??= BLANK.test(sourceOf(cell)) ? lines.findIndex((text) => BLANK.test(text)) : lines.length - 1;
+    line ??= blankLines(cell)[0] ?? lines.length - 1;
     line = Math.min(line, lines.length - 1);
     const text = lines[line];
     const end = { line, column: text.length };
-    const placeholder = BLANK.test(text) ? 0 : text.search(/raise NotImplementedError\(\)$/);
+    const placeholder = text === structureOf(cell).blank ? 0 : text.search(/raise NotImplementedError\(\)$/);
     editor.focus();
     editor.setSelection({ start: placeholder < 0 ? end : { line, column: placeholder }, end });
     if (!scroll) return;

@@ -1,12 +1,12 @@
 // An exercise's ungraded code cells: naive versions, experiments, and panels.
 
+import { structureOf } from "./_structure.js";
 import { errorsIn, isCode, nbgrader, sourceOf } from "./outline.js";
 
-const PREDICTION = /\*\*(Predict|Прогноз)/;
 // Captures the names in an unindented `class`, `def`, assignment, or import.
 const DEFINITION = /^(?:(?:class|def|async def) +(\w+)|(\w[\w, ]*)(?::[^=\n]+)?=(?!=)|(?:from \S+ )?import (.+))/gm;
-const WORKBENCH = /^(?:design_panel\(|oncall_drill\(.*answer=)"(\w+)"/m;
-const UUID = /^\w{8}(-\w{4}){3}-\w{12}$/;
+// An unindented call that only displays something, with its continuation lines.
+const DISPLAY_CALL = /^(demo|replay|\w+_panel|oncall_drill)\(.*(\n[ \t)}\]].*)*/gm;
 const seen = new WeakSet();
 
 const hasTag = (cell, tag) => Boolean(cell.model.getMetadata("tags")?.includes(tag));
@@ -15,12 +15,15 @@ const namesIn = (cell) => [...sourceOf(cell).matchAll(DEFINITION)].flatMap(([, .
 
 export const isUngraded = (cell) => isCode(cell) && !nbgrader(cell).grade_id;
 
-// A cell that the learner added. JupyterLab gives it a UUID, and the course's own cells have shorter IDs.
-export const isScratch = (cell) => isUngraded(cell) && UUID.test(cell.model.id);
+// A cell that the learner added.
+export const isScratch = (cell) => isUngraded(cell) && !structureOf(cell).key;
 export const isDemo = (cell) => isUngraded(cell) && !isScratch(cell);
 
 // The name of the answer that this cell's workbench or drill writes.
-export const planName = (cell) => isUngraded(cell) && WORKBENCH.exec(sourceOf(cell))?.[1];
+export const planName = (cell) => structureOf(cell).design?.variable ?? structureOf(cell).drill;
+
+// The summary is for editors without the sidebar.
+export const isSummary = (cell) => structureOf(cell).role === "summary";
 
 // Definitions that stay out of sight, and run when another cell needs them.
 export const isHelper = (cell) => hasTag(cell, "helper");
@@ -42,14 +45,11 @@ export const markSeen = (cell) => seen.add(cell);
 export const wasSeen = (cell) => seen.has(cell) || Boolean(cell.model.executionCount);
 export const wasRead = ({ start, cells }) => wasSeen(start) || cells.filter(isDemo).some(wasSeen);
 
-// The first demo that follows a Predict prompt and hasn't been run or skipped. Later cells would give its result away.
-export function pendingDemo(cells) {
-  const followsPrediction = (index) => index > 0 && PREDICTION.test(sourceOf(cells[index - 1]));
-  return cells.find((cell, index) => isUngraded(cell) && !wasSeen(cell) && followsPrediction(index));
-}
+// The first demo that has a prediction and hasn't been run or skipped. Later cells would give its result away.
+export const pendingDemo = (cells) => cells.find((cell) => structureOf(cell).prediction && !wasSeen(cell));
 
 // A cell's code without the calls that only display something.
-export const definitionsIn = (cell) => sourceOf(cell).replace(/^(demo|\w+_panel|oncall_drill)\(.*\)$/gm, "");
+export const definitionsIn = (cell) => sourceOf(cell).replace(DISPLAY_CALL, "");
 
 // The cells in `above` that `isRequired` accepts, and those that define a name that they or `cell` use.
 export function prerequisites(cell, above, isRequired) {

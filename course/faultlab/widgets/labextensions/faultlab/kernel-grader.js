@@ -1,6 +1,6 @@
 // Grading on the site: runs the learner's cells, and each check with its hidden cases, in the notebook's own kernel.
 
-import { definitionsIn } from "./demos.js";
+import { definitionsIn, isSummary } from "./demos.js";
 import { config, jupyter } from "./host.js";
 import { linesOf, sourceOf, tasksOf } from "./outline.js";
 
@@ -14,7 +14,7 @@ const STOP_WAIT_MS = 2000;
 // A canceled stress test gets time to finish its round, because a restart would close the open panels.
 const ROUND_WAIT_MS = 30_000;
 
-const isRunnable = (cell) => cell.model?.type === "code" && !cell.hasClass("fx-summary");
+const isRunnable = (cell) => cell.model?.type === "code" && !isSummary(cell);
 // After an error, the kernel drops requests from the same millisecond.
 const pauseAfterError = () => new Promise((resolve) => setTimeout(resolve, 20));
 

@@ -1,5 +1,6 @@
 // Moving between the home screen, the chapters, and the exercises on a server.
 
+import { structureOf } from "./_structure.js";
 import { h, holdAtTop, tool } from "./dom.js";
 import { config, hasTabs, inCourse, jupyter, post, withErrorDialog } from "./host.js";
 import { sourceOf } from "./outline.js";
@@ -8,7 +9,6 @@ export const HOME = "faultlab:home";
 export const TOUR = "start-here";
 export const FIRST_TOPIC = "3.2-resilience";  // the chapter and exercise that follow the tour
 export const CHAPTER = /^course\/(en|ru)\/([\w.-]+)\.ipynb$/;
-const SECTION_REF = /(?:section|разделе?) (\d+) (?:of the chapter|главы)/;
 const EXERCISE = /^work\/(3\.[1-8]-[\w-]+|capstone-(?:banking|ledger))\//;
 const EXERCISE_LINK = /\/work\/([\w.-]+)\/\1\.ipynb$/;
 const CHAPTER_LINK = /\/course\/(en|ru)\/([\w.-]+)\.ipynb$/;
@@ -26,7 +26,7 @@ export function onOpen(panel, listener) {
 }
 
 // The number of the chapter's section that these cells of an exercise last refer to.
-export const chapterSection = (cells) => cells.map((cell) => SECTION_REF.exec(sourceOf(cell))?.[1]).findLast(Boolean);
+export const chapterSection = (cells) => cells.map((cell) => structureOf(cell).chapter_section).findLast(Boolean);
 
 async function showSection(panel, number) {
   await panel.revealed;

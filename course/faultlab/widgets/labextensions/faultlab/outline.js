@@ -1,12 +1,10 @@
-// An exercise's tasks, read from the notebook's headings and nbgrader metadata, so it works for any release's copy.
+// An exercise's tasks, read from its cells' structure and nbgrader metadata.
 
-const HEADING = /^(#{2,3}) (.+)$/gm;
-const OPTIONAL = /^(Optional|Дополнительно)/;
-const STEP_HEADING = /^### ((?:Step|Шаг) \d+\. .*) \([^()]*(?:min|мин)[^()]*\)/;
+import { readStructure, structureOf } from "./_structure.js";
+
 const CHECK_CALL = /^check\("([^"]+)"([\w\s,]*)/;  // captures the name and the objects in `check("name", A, b)`
 
-export const BLANK = /^(?:YOUR ANSWER HERE|ВАШ ОТВЕТ)$/m;
-export const OPENS_PANEL = /_(panel|drill)\(/;
+export const OPENS_PANEL = /_(panel|drill)\(|^replay\(\w+, "/m;
 
 export const sourceOf = (cell) => cell.model.sharedModel.getSource();
 export const linesOf = (cell) => sourceOf(cell).split("\n");
@@ -18,21 +16,30 @@ export const defines = (source, name) => new RegExp(`^(class |def )?${name}\\b`,
 
 const isProse = (cell) => cell.model.type === "markdown" && !isAnswer(cell);
 
-// The title of the step that this cell starts, from a heading like "### Step 2. Reject calls (10 min)".
-export const stepTitle = (cell) => isProse(cell) && STEP_HEADING.exec(sourceOf(cell))?.[1];
+// The numbers of a written answer's lines that are still placeholders, counting from 0.
+export const blankLines = (cell) => linesOf(cell).flatMap((text, line) => (text === structureOf(cell).blank ? [line] : []));
+export const withoutBlanks = (cell) => linesOf(cell).filter((text) => text !== structureOf(cell).blank).join("\n");
 
-function newTask(heading, start) {
-  const title = heading.replace(/\([^()]*\)\s*$/, "").trim();
-  const isOptional = OPTIONAL.test(title);
+// A cell's heading, without the points and minutes in parentheses at its end. It's only ever displayed.
+function titleOf(cell) {
+  const heading = structureOf(cell).heading ?? sourceOf(cell).trim().split("\n")[0].replace(/^#+ /, "");
+  return heading.replace(/\([^()]*\)\s*$/, "").trim() || "…";
+}
+
+// The title of the step that this cell starts, if it starts one.
+export const stepTitle = (cell) => structureOf(cell).starts === "step" && titleOf(cell);
+
+function newTask(title, start, isOptional = false) {
   return { title, start, isOptional, checks: [], written: [], answers: [], ownAnswers: [], text: [], cells: [] };
 }
 
-// Each `##` section with graded cells is a task. So is an optional subsection that follows a task's required checks.
+// Each section or subtask with graded cells is a task.
 // A task's `ownAnswers` are the code answers in its own section. Its `answers` add any others that its checks test.
 export const tasksOf = (cells, untitled) =>
   sectionsOf(cells, untitled).filter((task) => task.checks.length || task.written.length);
 
 export function sectionsOf(cells, untitled) {
+  readStructure(cells);
   let section = newTask(untitled, cells[0]);
   let task = section;
   const tasks = [section];
@@ -40,17 +47,14 @@ export function sectionsOf(cells, untitled) {
   const seenIds = new Set();
   for (const cell of cells) {
     const { grade_id: id, grade, solution, task: isTaskCell, points } = nbgrader(cell);
-    if (isProse(cell)) {
-      for (const [, level, heading] of sourceOf(cell).matchAll(HEADING)) {
-        const startsTask = level === "##" || (OPTIONAL.test(heading) && section.checks.length > 0);
-        if (!startsTask) continue;
-        task = newTask(heading, cell);
-        tasks.push(task);
-        if (level === "##") section = task;
-      }
-      if (stepTitle(cell)) task = section;
-      task.text.push(cell);
+    const { starts, optional } = structureOf(cell);
+    if (starts === "section" || starts === "subtask") {
+      task = newTask(titleOf(cell), cell, optional);
+      tasks.push(task);
     }
+    if (starts === "section") section = task;
+    if (starts === "step") task = section;
+    if (isProse(cell)) task.text.push(cell);
     task.cells.push(cell);
     // Copying a cell copies its ID.
     if (!id || seenIds.has(id)) continue;

@@ -1,9 +1,9 @@
 // Lines of the learner's code that the sidebar links to. Lines count from 0, except in a crash from the grader.
 
+import { rulesInComment, stepInComment } from "./_fallback.js";
+import { structureOf } from "./_structure.js";
 import { linesOf, sourceOf } from "./outline.js";
 
-const STEP_COMMENT = /# (?:Step|Шаг) (\d+):/;
-const RULES_COMMENT = /#.*\((?:rules?|правил[оа]) ([\d, ]+)\)/;
 const hasCode = (text) => /^\s*[^#\s]/.test(text);
 
 // The function or variable that each line belongs to, such as "CircuitBreaker.call".
@@ -28,7 +28,7 @@ export function stubsInSource(source) {
   lines.forEach((text, line) => {
     if (/^\s*raise NotImplementedError\(\)/.test(text)) stubs.push({ line, name: names[line], step });
     if (hasCode(text)) step = 0;
-    else step ||= Number(STEP_COMMENT.exec(text)?.[1] ?? 0);
+    else step ||= stepInComment(text);
   });
   return stubs;
 }
@@ -55,8 +55,8 @@ export function workingLine(cell, starters) {
   return firstEdit < 0 ? stubsIn([cell])[0]?.line ?? 0 : firstEdit;
 }
 
-const namesRule = (rule) => (text) => RULES_COMMENT.exec(text)?.[1].split(", ").includes(rule);
-const namesStep = (n) => (text) => Number(STEP_COMMENT.exec(text)?.[1]) === n;
+const namesRule = (rule) => (text) => rulesInComment(text).includes(rule);
+const namesStep = (n) => (text) => n > 0 && stepInComment(text) === n;
 
 // The first line of code under a comment, or null if the learner has deleted the comment.
 function lineUnderComment(lines, isComment) {
@@ -76,7 +76,8 @@ function lineOfFunction(lines, isComment, starter) {
   return line < 0 ? null : line;
 }
 
-export const hasStepComment = (cell, n) => linesOf(cell).some(namesStep(n));
+// Whether an answer was released with a gap for this step.
+export const hasStepComment = (cell, n) => Boolean(structureOf(cell).steps?.includes(n));
 
 // Where a step's code is. A step can have several comments, so prefer the one that names `rule`, as in "(rules 7, 8)".
 export function lineOfStep(cell, n, rule, starter = "") {

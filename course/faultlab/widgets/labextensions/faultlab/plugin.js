@@ -30,7 +30,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   };
   const whenReady = (panel, adapt) => panel.context.ready.then(() => adapt(panel)).catch(console.warn);
   const forEachNotebook = (adapt) => forEachPanel((panel) => whenReady(panel, adapt));
-  ["_design.css", "base.css", "exercise.css"].forEach(addStyle);
+  ["_design.css", "base.css", "exercise.css", "_prediction.css"].forEach(addStyle);
   skipUnchangedEditorStyles();
 
   forEachNotebook(guard);

@@ -2,7 +2,7 @@
 
 import { resultInText } from "./_fallback.js";
 import { isUnsolved, wasRead } from "./demos.js";
-import { BLANK, errorsIn, sourceOf, stepTitle } from "./outline.js";
+import { errorsIn, sourceOf, stepTitle, withoutBlanks } from "./outline.js";
 import { isFailing, isRight, stepsOf } from "./steps.js";
 
 // These are the statuses in `checks/judging/card.py`.
@@ -58,7 +58,7 @@ function evaluateCheck(check, graded, hasRunSince, isChanged) {
 }
 
 function evaluateWritten(answer, graded, assessed, isChanged) {
-  const isBlank = !sourceOf(answer.cell).split(BLANK).join("").replace(/^#.*/gm, "").trim();
+  const isBlank = !withoutBlanks(answer.cell).replace(/^#.*/gm, "").trim();
   const hasScore = !isBlank && !isChanged && !graded?.waits;
   if (graded) return { ...answer, isBlank, score: graded.score, isGraded: !isChanged, isScored: hasScore };
   const isScored = !isBlank && Array.isArray(assessed[answer.id]);

@@ -1,10 +1,11 @@
 // A task's steps. Each runs from its heading to the next one.
 //
-// A step owns the checks that its text names, and the placeholders under a "# Step 2:" comment.
-// A check that no step names belongs to the step that it's in, or else to the first.
+// A step owns the checks that it lists, and the placeholders under a "# Step 2:" comment.
+// A check that no step lists belongs to the step that it's in, or else to the first.
 
 import { rulesInTitle } from "./_fallback.js";
 import { designIn } from "./_goals.js";
+import { structureOf } from "./_structure.js";
 import { hasRunWithoutError, isDemo, isHelper, isPractice, isUnsolved, planName, wasRead } from "./demos.js";
 import { defines, nbgrader, sourceOf, stepTitle } from "./outline.js";
 import { hasStepComment, stubsIn, stubsInSource } from "./places.js";
@@ -21,16 +22,17 @@ export const isUntouched = ({ state }) => state === "untouched";
 function splitIntoSteps(task) {
   const steps = [];
   for (const cell of task.cells) {
-    if (stepTitle(cell)) steps.push({ n: steps.length + 1, title: stepTitle(cell), start: cell, cells: [], text: [] });
+    const { step: n } = structureOf(cell);
+    if (n) steps.push({ n, title: stepTitle(cell), start: cell, cells: [], text: [] });
     steps.at(-1)?.cells.push(cell);
     if (task.text.includes(cell)) steps.at(-1)?.text.push(cell);
   }
   return steps;
 }
 
-function stepOfCheck({ name, cell }, steps) {
-  const namingStep = steps.find(({ text }) => text.some((prose) => sourceOf(prose).includes(`\`${name}\``)));
-  return namingStep ?? steps.find(({ cells }) => cells.includes(cell)) ?? steps[0];
+function stepOfCheck({ cell }, steps) {
+  const listingStep = steps.find(({ n }) => n === structureOf(cell).of_step);
+  return listingStep ?? steps.find(({ cells }) => cells.includes(cell)) ?? steps[0];
 }
 
 // A page with nothing to grade is done once its practice is solved. If it has none, all of its cells must have run.
