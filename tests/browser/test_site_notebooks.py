@@ -224,6 +224,8 @@ def check_that_the_button_grades_in_the_browser(exercise: ExercisePage) -> None:
     assert exercise.page.evaluate(entry("faultlab/progress/check/3.2-resilience/breaker.settings"))
     assert '"status":"right"' in exercise.page.evaluate(entry(f"faultlab/results/{EXERCISE}"))
     exercise.stress_test()
+    exercise.results.get_by_role("button", name="Watch yours beside ours").click()
+    expect(exercise.panel.locator(".fx-stage .fl-panel")).to_contain_text("Your class (CircuitBreaker)")
     exercise.assess("2")
     exercise.expect_score("42", "Graded in this browser")
     exercise.results.get_by_role("button", name="Tests").click()

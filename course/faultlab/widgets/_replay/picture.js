@@ -25,7 +25,7 @@ import { clamp, hueClass, setAttributes, widthOf } from "../kit/drawing.js";
 
 /** @type {Record<string, number>} */
 const SCENE_PX = { circuits: 150, replicas: 190, attempt: 110 };
-const STRIP = { label: 24, row: 48, gap: 4, callout: 42, names: 84, columnMin: 62, columnMax: 230 };
+const STRIP = { label: 24, row: 48, gap: 4, callout: 42, columnMin: 62, columnMax: 230 };
 const STRIP_PX = STRIP.label + 2 * (STRIP.row + STRIP.gap) + STRIP.callout;
 const PLAIN_NODE = { hue: 1, lead: false, down: false };
 const SIDES = /** @type {const} */ (["yours", "ours"]);
@@ -133,18 +133,19 @@ function drawStrip(g, ctx, columns) {
   const rowTop = (/** @type {number} */ i) => STRIP.label + i * (STRIP.row + STRIP.gap);
   /** @type {{ column: Column, width: number }[]} */
   const shown = [];
-  let room = ctx.width - STRIP.names - STRIP.gap;
+  const namesPx = Math.max(...SIDES.map((side) => widthOf(ctx.words[side], 600, 13))) + 12;
+  let room = ctx.width - namesPx - STRIP.gap;
   for (const column of columns.toReversed()) {
     const texts = [column.label, ...SIDES.flatMap((side) => [column[side].text, column[side].note ?? ""])];
     const wanted = Math.max(...texts.map((text) => widthOf(text, 600, 13))) + 16;
-    const width = clamp(wanted, STRIP.columnMin, shown.length ? STRIP.columnMax : Math.min(room - 20, 400));
+    const width = clamp(wanted, STRIP.columnMin, shown.length ? STRIP.columnMax : Math.min(room - 20, 300));
     if (width + STRIP.gap > room) break;
     room -= width + STRIP.gap;
     shown.unshift({ column, width });
   }
   SIDES.forEach((side, i) => textAt(g, side, [0, rowTop(i) + 29], ctx.words[side], "fl-node-title"));
-  textAt(g, "earlier", [STRIP.names - 20, 15], shown.length < columns.length ? "…" : "", "fl-node-title");
-  let x = STRIP.names;
+  textAt(g, "earlier", [namesPx - 20, 15], shown.length < columns.length ? "…" : "", "fl-node-title");
+  let x = namesPx;
   markEach(
     g,
     "columns",

@@ -43,7 +43,7 @@ def takeover(controller: Factory) -> list[Panel]:
 # By the check whose objects they take. `checks/judging/_pictures.py` lists those checks too.
 PANELS: Mapping[str, Callable[..., list[Panel]]] = {
     "breaker.answers": lambda breaker: [widgets.breaker_panel(breaker, reveal=True)],
-    "cap_register.ap_heals": partial(pair, "cap_panel", preset="ap_cut"),
+    "cap_register.ap_heals": partial(pair, "cap_panel", preset="ap_heal"),
     "cap_register.cp_majority": partial(pair, "cap_panel", preset="majority"),
     "failover.takes_over": lambda controller: [failover(controller), failover(fencing.FencingController)],
     "paxos.accept": partial(pair, "paxos_panel", None, preset="adopted"),

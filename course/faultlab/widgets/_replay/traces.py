@@ -21,6 +21,7 @@ LEAD_UP_TURNS, EARLIER_FAULTS = 7, 3
 RUN_TURNS = 12
 LABEL_CHARS_MAX = 26
 ENTRIES_MAX = 4
+READER = "reader"  # the client in a Raft demo whose response is the point
 # The fields that the exercises' provided code keeps. The first two are drawn as entries under each node.
 STORED_FIELDS = ("log", "store")
 SHOWN_FIELDS = (*STORED_FIELDS, "promised", "accepted_value", "value", "epoch", "unanswered")
@@ -180,6 +181,16 @@ def scenes_panel(trace: Trace, title: str, scenes: Sequence[Scene]) -> TracePane
         details = [step for step in story["guide"][:-1] if first <= step["events"][1] < end]
         moment.text = " ".join([moment.text, *(step["text"] for step in details[-2:])])
         moment.calls = [call for step in details for call in step["calls"]]
+        for event, reply in enumerate(list(trace)[first:end], first):
+            if reply.kind == "reply" and reply.other == READER:
+                value = f"x={reply.detail[1]}"
+                moment.text += (
+                    " " + _("{node} responds to {other}: {detail}", node=reply.node, other=READER, detail=value) + "."
+                )
+                moment.calls.append(
+                    {"event": event, "client": READER, "node": reply.node, "text": value, "reply": True}
+                )
+                story["cluster"]["table"]["rack"]["clients"] = True
         if problem:
             moment.says = {"node": problem[0], "text": problem[1], "tone": "failed"}
             story["cluster"]["table"]["rack"]["verdict"] = [problem[1].capitalize(), "failed"]

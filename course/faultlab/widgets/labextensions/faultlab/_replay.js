@@ -119,17 +119,17 @@ export class Replay {
     const close = tool(say("closeReplay"), () => this.close());
     const attributes = { "aria-label": title, "data-kind": kind, "data-lm-suppress-shortcuts": "", tabIndex: -1 };
     const node = h(
-      "section.fx.fx-stage",
+      "section.fx-stage",
       attributes,
-      h("div.fx-stage-head", {}, h("div", {}, h("h2", {}, title), status), close),
+      h("div.fx.fx-stage-head", {}, h("div", {}, h("h2", {}, title), status), close),
       panels,
     );
     const sheet = { node, renderers: /** @type {any[]} */ ([]), opener: document.activeElement, isUninvited };
     this.#sheet = sheet;
-    // The toolbar stays in view, and so do the results beside a showcase that has only one panel.
+    // A showcase leaves the toolbar in view, and the results too if it has only one panel.
     const results = panel.node.querySelector(".fx-results")?.getBoundingClientRect();
     const resultsPx = results?.width ? panel.node.getBoundingClientRect().right - results.left : 0;
-    node.style.top = `${panel.toolbar.node.offsetHeight}px`;
+    if (kind === "showcase") node.style.top = `${panel.toolbar.node.offsetHeight}px`;
     node.style.setProperty("--fx-results", `${panel.node.offsetWidth - resultsPx < PANEL_MIN_PX ? 0 : resultsPx}px`);
     panel.node.append(node);
     if (!isUninvited) node.focus({ preventScroll: true });
