@@ -719,6 +719,7 @@ def page(
         lines = (line.lstrip() for line in modules.joined([SCRIPT], "").split("\n"))
         script = "\n".join(line for line in lines if line and not line.startswith("// "))
         css = re.sub(r"/\*.*?\*/", "", style(SCRIPT), flags=re.DOTALL).replace(" { ", "{").replace("; }", "}")
+        css = re.sub(r"([:;,])\s+", r"\1", css)
         title = escape(spec["title"])
         return PAGE.format(language=i18n.language(), title=title, style=css, script=script, data=data)
 
