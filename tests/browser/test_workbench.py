@@ -1,6 +1,7 @@
 """The design workbench on its own. `test_first_grade.py` and `test_site_notebooks.py` use it in a notebook."""
 
 import re
+from itertools import product
 
 import pytest
 
@@ -8,11 +9,40 @@ import faultlab
 from faultlab.checks._designs import MODULES, design_of
 from tests import axe
 from tests.journeys import expect
+from tests.sampling import sampled
 from tests.workbench import WorkbenchPage, starter_of
 
 STARTER = starter_of("BULKHEAD")
 OVERFLOWING = """(panel) => [panel, ...panel.querySelectorAll(".wb-stage, .wb-groups, .wb-requirement")]
   .filter((node) => node.scrollWidth > node.clientWidth + 1).map((node) => node.className)"""
+SMALLEST_TEXT_PX = """(panel) => Math.min(...[...panel.querySelectorAll("*")]
+  .filter((node) => [...node.childNodes].some((child) => child.data?.trim()))
+  .map((node) => parseFloat(getComputedStyle(node).fontSize)))"""
+# A bar's tooltip is its label, with or without a duration. Some bar with that label must show it, or have a callout.
+LABEL_PROBLEMS = """(panel) => {
+  const all = (selector) => [...panel.querySelectorAll(selector)];
+  const box = (node) => node.getBoundingClientRect();
+  const labels = all(".wb-track > i > span, .wb-callout");
+  const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+  const withoutDuration = (text) => text.replace(/\\s[\\d.,]+\\s.*/, "");
+  const named = new Set(labels.map((label) => withoutDuration(label.textContent)));
+  return [
+    ...all(".wb-track > i").filter(({ title }) => !named.has(withoutDuration(title))).map(({ title }) => title),
+    ...labels.filter((label) => box(label).right > box(label.parentNode).right + 1
+      || labels.some((other) => other !== label && overlap(box(label), box(other)))).map((label) => label.outerHTML),
+  ];
+}"""
+AFTER_RESIZE = "async () => { for (let n = 0; n < 3; n++) await new Promise(requestAnimationFrame); }"
+DARK = """() => {
+  document.body.dataset.jpThemeLight = "false";
+  document.body.style.setProperty("--jp-layout-color1", "#212121");
+}"""
+# Russian has the longest text, so it covers every plan.
+LOOKS = sampled(
+    product(MODULES, ("en", "ru"), ("light", "dark")),
+    keep=lambda variable, *look: look == ("ru", "light") or (variable, *look) == ("BULKHEAD", "en", "dark"),
+    ids=lambda *case: "-".join(case),
+)
 
 
 @pytest.fixture
@@ -25,18 +55,36 @@ def bench(browser):
     assert failures == []
 
 
-@pytest.mark.parametrize("variable", MODULES)
-def test_every_scenario_opens_on_a_failure_and_fits_in_russian(bench, variable):
-    faultlab.use_language("ru")
+@pytest.mark.parametrize(("variable", "language", "theme"), LOOKS)
+def test_every_scenario_leads_with_a_failure_labels_its_bars_and_fits(bench, variable, language, theme):
+    faultlab.use_language(language)
+    if theme == "dark":
+        bench.page.evaluate(DARK)
     for scenario in design_of(variable).scenarios:
         panel = bench.show(variable, scenario)
         panel.locator(".wb-body").wait_for()
-        assert panel.get_by_role("status").get_attribute("data-met") == "false", scenario
+        headline = panel.get_by_role("status")
+        assert headline.get_attribute("data-met") == "false", scenario
+        assert panel.inner_text().startswith(headline.inner_text()), scenario
         for width in (360, 760):
             bench.page.set_viewport_size({"width": width, "height": 900})
+            bench.page.evaluate(AFTER_RESIZE)
             assert panel.evaluate(OVERFLOWING) == [], (scenario, width)
+            assert panel.evaluate(LABEL_PROBLEMS) == [], (scenario, width)
+            assert panel.evaluate(SMALLEST_TEXT_PX) >= 13, (scenario, width)
         assert panel.bounding_box()["height"] <= 720, scenario
     assert axe.violations(bench.page.main_frame, ".fl-workbench") == []
+
+
+def test_the_headline_names_the_first_miss_and_the_longest_phase_stands_out(bench):
+    panel = bench.show("BACKUP_PLAN", "deletion")
+    panel.locator(".wb-body").wait_for()
+    expect(panel.get_by_role("status")).to_contain_text("0 of 2 Deletion: downtime → 1 h 43 min")
+    longest = panel.locator(".wb-track > [data-kind=waiting]")
+    expect(longest).to_have_attribute("title", "futile failover 1 h")
+    panel.get_by_role("combobox", name="Deletion").select_option(label="Restore a backup")
+    expect(panel.get_by_role("status")).to_contain_text("1 of 2 Deletion: prior writes lost")
+    expect(longest).to_have_attribute("title", "loading the backup 33 min 20 s")
 
 
 def test_typing_during_a_change_is_kept_and_undo_never_discards_it(bench):

@@ -1,5 +1,6 @@
 // The architecture at the timeline's cursor, and the results against their targets.
 
+import { fill } from "../kit/drawing.js";
 import { el, percent } from "./dom.js";
 
 const STATE_ICONS = { up: "●", standby: "◐", degraded: "▲", down: "✕", absent: "○" };
@@ -30,11 +31,24 @@ export function diagram(bench) {
   ]));
 }
 
+const targetText = (target, { deadline }) => (/^[≤≥<>]/.test(target) ? target : `${deadline.toLowerCase()}: ${target}`);
+
+// How many requirements are met, and the first one that isn't. It's empty if there are no results.
+export function headline(results, labels) {
+  if (!results.length) return el("p.headline", { role: "status" });
+  const misses = results.filter(({ is_met }) => !is_met);
+  const [miss] = misses;
+  const count = fill(labels.met, { n: results.length - misses.length, total: results.length });
+  const target = miss?.target && ` (${targetText(miss.target, labels)})`;
+  return el("p.headline", { role: "status", "data-met": String(!miss) },
+    el("strong", {}, el("i", {}, miss ? "✗" : "✓"), count),
+    miss && el("span", {}, ` ${miss.label} → `, el("b", {}, miss.actual), target));
+}
+
 // `is_met` is null for a target that a later step deals with.
 export function requirement({ label, actual, target, is_met, ratio }, labels) {
-  const targetText = /^[≤≥<>]/.test(target) ? target : `${labels.deadline.toLowerCase()}: ${target}`;
   return el("div.requirement", { "data-met": String(is_met) },
     el("span", {}, el("i", {}, { true: "✓", false: "✗" }[is_met]), label),
-    el("span", {}, el("b", {}, actual), " ", target && el("small", {}, `(${targetText})`)),
+    el("span", {}, el("b", {}, actual), " ", target && el("small", {}, `(${targetText(target, labels)})`)),
     ratio !== null && el("div.meter", { style: `--share: ${percent(ratio / FULL_METER_RATIO)}` }));
 }

@@ -1,23 +1,23 @@
 // The recovery timeline: each lane's downtime and data loss, with a cursor that replays the recovery.
 
-import { fill } from "../kit/drawing.js";
+import { clamp, fill, measureIn } from "../kit/drawing.js";
 import { button, el, percent } from "./dom.js";
+import { calloutsFor, indentPast, insideText, labelWidth, stacked } from "./labels.js";
 
 const FOREVER_S = 1e15;  // JSON has no infinity. panel.py has the same constant.
 const REPLAY_MS = 5000;
 const UNITS = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
-const COLORS = { up: "var(--fl-fill-green)", degraded: "var(--fl-fill-orange)", down: "var(--fl-fill-vermillion)" };
-const WORK_COLORS = [
-  "var(--fl-fill-blue)", "var(--fl-fill-purple)", "#b8a500", "var(--fl-fill-sky)",
-  "#7b61c9", "#8a8a8a", "#8c564b", "#17808a", "#a3206e", "#6b7d2a", "#c9a27e", "#44517a",
-];
 
-// Each panel has its own copy of this module, so only the page can keep a phase's color the same in all of them.
-const phaseLabels = (globalThis.faultlabPhases ??= {});
+// No phase stands out on a timeline of states, which has "up" periods, or on one that marks its own waits.
+function longestPhaseS(bars) {
+  if (bars.some(({ kind }) => kind === "up" || kind === "waiting")) return Infinity;
+  return Math.max(...bars.filter(({ kind }) => kind === "work").map(({ start_s, end_s }) => end_s - start_s));
+}
 
 export class Timeline {
   position = 1;  // of the cursor, as a fraction of the axis
   #frame = null;
+  #trackPx = 0;
 
   constructor(bench) {
     this.bench = bench;
@@ -34,6 +34,14 @@ export class Timeline {
   get cursorS() { return this.position < 1 ? this.position * this.endS : FOREVER_S - 1; }
 
   stop() { cancelAnimationFrame(this.#frame); }
+
+  // Labels are placed for the tracks' width at the last measurement. Returns whether it has changed since.
+  measure() {
+    const before = this.#trackPx;
+    measureIn(this.bench.root);
+    this.#trackPx = this.bench.root.querySelector(".wb-track")?.clientWidth || before;
+    return this.#trackPx !== before;
+  }
 
   #seek(position) {
     this.stop();
@@ -58,17 +66,13 @@ export class Timeline {
     return rounded % majorS ? `${majorText} ${inUnit(minorUnit, (rounded % majorS) / minorS)}` : majorText;
   }
 
-  #color({ kind, label }) {
-    const seenLabels = (phaseLabels[this.bench.spec.variable] ??= []);
-    if (kind === "work" && !seenLabels.includes(label)) seenLabels.push(label);
-    return COLORS[kind] ?? WORK_COLORS[seenLabels.indexOf(label) % WORK_COLORS.length];
-  }
-
   #describe({ label, kind, start_s, end_s }) {
     return kind === "up" || end_s >= FOREVER_S ? label : `${label} ${this.#duration(end_s - start_s)}`;
   }
 
   #showsTarget({ target_s }) { return target_s !== null && target_s <= this.endS; }
+
+  #x(seconds) { return clamp(seconds / this.endS, 0, 1) * this.#trackPx; }
 
   // Losses range from seconds to weeks, so each is drawn against its own limit.
   #loss({ lost_s, lost_target_s }) {
@@ -78,34 +82,60 @@ export class Timeline {
     return el("div.loss", { "data-met": String(isMet), style: `--share: ${percent(fraction)}` }, text);
   }
 
-  #track(lane) {
-    const { spans, target_s } = lane;
-    const { endS } = this;
-    const extent = (span) => `left: ${percent(span.start_s / endS)}; right: ${percent(1 - span.end_s / endS)}`;
-    const bars = spans.map((span) => el("i", {
-      title: this.#describe(span), "data-kind": span.kind, style: `${extent(span)}; background: ${this.#color(span)}`,
-    }));
-    const target = this.#showsTarget(lane) && el("b", {
-      title: `${this.bench.labels.deadline} ${this.#duration(target_s)}`, style: `left: ${percent(target_s / endS)}`,
-    });
+  // The note at the end of a lane that recovers after the axis ends.
+  #overflowText({ spans }) {
     const recoveredS = Math.max(...spans.filter(({ kind }) => kind !== "up").map(({ end_s }) => end_s));
-    const overflow = recoveredS > endS * 1.001 && el("small", {}, `${this.#duration(recoveredS)} ›`);
-    const description = bars.map(({ title }) => title).join(", ") || "–";
-    return el("div.track", { role: "img", "aria-label": description }, bars, target, overflow);
+    return recoveredS > this.endS * 1.001 ? `${this.#duration(recoveredS)} ›` : "";
   }
 
-  // A phase that takes equally long in every lane is listed with its duration.
-  #legend(lanes) {
-    const spans = lanes.flatMap((lane) => lane.spans.filter(({ label, start_s, end_s }) => label && end_s > start_s));
-    const items = [...new Set(spans.map(({ label }) => label))].map((label) => {
-      const matching = spans.filter((span) => span.label === label);
-      const occursOnce = lanes.every((lane) => lane.spans.filter((span) => span.label === label).length <= 1);
-      const texts = new Set(occursOnce ? matching.map((span) => this.#describe(span)) : []);
-      const swatch = el("i", { "data-kind": matching[0].kind, style: `background: ${this.#color(matching[0])}` });
-      return el("small", {}, swatch, texts.size === 1 ? [...texts] : label);
+  #bars(lane) {
+    const overflow = this.#overflowText(lane);
+    const limit = this.#trackPx - (overflow ? labelWidth(overflow) : 0);
+    return lane.spans.filter(({ start_s, end_s }) => end_s > start_s && this.#x(start_s) <= limit).map((span) => {
+      const left = this.#x(span.start_s);
+      return { ...span, text: this.#describe(span), left, width: Math.min(this.#x(span.end_s), limit) - left };
     });
-    const hasTarget = lanes.some((lane) => this.#showsTarget(lane));
-    return el("div.legend", {}, items, hasTarget && el("small", {}, el("b", {}, "┃"), this.bench.labels.deadline));
+  }
+
+  #track(lane, bars, longestS) {
+    const marks = bars.map((bar) => {
+      const isLongest = bar.kind === "work" && bar.end_s - bar.start_s > longestS * 0.999;
+      const text = insideText(bar);
+      const indent = text && this.#showsTarget(lane) ? indentPast(this.#x(lane.target_s), bar, text) : 0;
+      const style = `left: ${bar.left}px; width: ${bar.width}px; padding-left: ${indent}px`;
+      const attributes = { title: bar.text, "data-kind": isLongest ? "waiting" : bar.kind, style };
+      return el("i", attributes, text && el("span", {}, text));
+    });
+    const target = this.#showsTarget(lane) && el("b", {
+      title: this.#targetText(lane), style: `left: ${this.#x(lane.target_s)}px`,
+    });
+    const overflow = this.#overflowText(lane);
+    const description = lane.spans.map((span) => this.#describe(span)).join(", ") || "–";
+    const note = overflow && el("small", {}, overflow);
+    return el("div.track", { role: "img", "aria-label": description }, marks, target, note);
+  }
+
+  #targetText({ target_s }) { return `${this.bench.labels.deadline} ${this.#duration(target_s)}`; }
+
+  #callouts(callouts) {
+    return stacked(callouts, this.#trackPx).flatMap(({ text, x, left, row }) => [
+      el("i.leader", { style: `grid-row: 2 / ${row + 2}; margin-left: ${Math.min(x, this.#trackPx - 1)}px` }),
+      el("span.callout", { style: `grid-row: ${row + 1}; margin-left: ${left}px` }, text),
+    ]);
+  }
+
+  #lanes(lanes, hasLoss) {
+    const barsByLane = lanes.map((lane) => this.#bars(lane));
+    const allCallouts = calloutsFor(barsByLane.flat());
+    const longestS = longestPhaseS(barsByLane.flat());
+    const laneToExplain = lanes.findLast((lane) => this.#showsTarget(lane));
+    return lanes.map((lane, index) => {
+      const bars = barsByLane[index];
+      const callouts = allCallouts.filter(({ bar }) => bars.includes(bar));
+      if (lane === laneToExplain) callouts.push({ text: this.#targetText(lane), x: this.#x(lane.target_s) });
+      const drawing = el("div.lane", {}, this.#track(lane, bars, longestS), this.#callouts(callouts));
+      return [el("span", {}, lane.label), hasLoss && this.#loss(lane), drawing];
+    });
   }
 
   draw() {
@@ -122,7 +152,6 @@ export class Timeline {
       button(labels.replay, () => this.#replay()),
       hasLoss && el("small", {}, `${labels.lost}\u00a0↓`),
       el("div.axis", {}, el("small", {}, "0"), middle, el("small", {}, this.#duration(this.endS)), scrubber),
-      lanes.map((lane) => [el("span", {}, lane.label), hasLoss && this.#loss(lane), this.#track(lane)]),
-      this.#legend(lanes));
+      this.#lanes(lanes, hasLoss));
   }
 }

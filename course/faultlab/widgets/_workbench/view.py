@@ -88,12 +88,12 @@ class Zone:
 
 @dataclass(frozen=True)
 class Span:
-    """A period on the timeline. Each "work" label gets its own color. `end_s` can be infinite."""
+    """A period on the timeline. A recovery's longest "work" is drawn as "waiting". `end_s` can be infinite."""
 
     label: str
     start_s: float
     end_s: float
-    kind: Literal["work", "up", "degraded", "down"] = "work"
+    kind: Literal["work", "waiting", "up", "degraded", "down"] = "work"
 
 
 @dataclass(frozen=True)

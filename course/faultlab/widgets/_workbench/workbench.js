@@ -1,9 +1,8 @@
 // The workbench's state, and how it stays in sync with the answer cell. panel.py describes the requests.
 
 import { answerCell, codeToCopy, merge, panelRoot } from "../kit/_dom.js";
-import { fill } from "../kit/drawing.js";
 import { choices } from "./choices.js";
-import { diagram, requirement } from "./diagram.js";
+import { diagram, headline, requirement } from "./diagram.js";
 import { button, el } from "./dom.js";
 import { Timeline } from "./timeline.js";
 
@@ -53,6 +52,9 @@ class Workbench {
     model.on("msg:custom", this.#onMessage);
     this.pollTimer = setInterval(() => this.#poll(), POLL_MS);
     requestAnimationFrame(() => this.#poll());
+    // Redrawing within the callback would resize the panel again, which browsers report as an error.
+    this.resizeObserver = new ResizeObserver(() => requestAnimationFrame(() => this.#fitLabels()));
+    this.resizeObserver.observe(this.root);
   }
 
   get #cell() { return answerCell(this.root, this.spec.variable); }
@@ -181,8 +183,6 @@ class Workbench {
 
   #body() {
     const { view, labels } = this;
-    const results = requiredResults(view);
-    const count = { n: results.filter(({ is_met }) => is_met).length, total: results.length };
     const inert = Boolean(this.#verdicts[this.scenario]?.isInvalid);
     return [
       el("div.body", { inert },
@@ -190,7 +190,6 @@ class Workbench {
         el("div.stage", {}, el("p.story", {}, view.story), diagram(this), this.timeline.draw())),
       el("div.results", { inert }, view.requirements.map((result) => requirement(result, labels))),
       el("div.foot", {},
-        el("b", { role: "status", "data-met": String(count.n === count.total) }, !inert && fill(labels.met, count)),
         el("small", {}, view.is_linked ? labels.linked : labels.detached),
         button(labels.undo, () => this.#undo(), { "aria-disabled": String(!this.#canUndo) })),
       !view.is_linked && codeToCopy(this.draft, this.spec.variable, 3),
@@ -198,8 +197,19 @@ class Workbench {
   }
 
   draw() {
+    this.#render();
+    this.#fitLabels();
+  }
+
+  #fitLabels() {
+    if (this.timeline.measure()) this.#render();
+  }
+
+  #render() {
     const tabs = this.spec.scenarios.map((scenario) => this.#tab(scenario));
+    const hasResult = this.view && !this.#verdicts[this.scenario]?.isInvalid;
     merge(this.root, [
+      headline(hasResult ? requiredResults(this.view) : [], this.labels),
       el("div.chips", { role: "group", "aria-label": this.labels.presets }, tabs),
       el("p.problem", { role: "alert" }, this.#problem),
       this.view && this.#body(),
@@ -211,6 +221,7 @@ class Workbench {
   close() {
     clearInterval(this.pollTimer);
     this.timeline.stop();
+    this.resizeObserver.disconnect();
     clearTimeout(this.#retryTimer);
     this.model.off("msg:custom", this.#onMessage);
   }

@@ -149,14 +149,14 @@ def _missed_writes(result: Result, read: Operation) -> Iterator[Operation]:
 
 
 def _outcome(result: Result, op: Operation) -> tuple[str, Literal["work", "up", "degraded", "down"]]:
-    """Return a request's untranslated label and its status on the timeline. "work" gives a label its own color."""
+    """Return a request's untranslated label and its status on the timeline."""
     if op.outcome != model.ANSWERED:
         return N_("Request failed"), "down"
     needs = result.kind.needs
     if needs.fresh and any(_missed_writes(result, op)):
-        return N_("Stale, with no warning"), "work"
+        return N_("Stale, with no warning"), "degraded"
     if needs.none_lost and op.kind == model.WRITE and op.won and result.lacks(result.final[op.key], op):
-        return N_("Accepted, then lost"), "work"
+        return N_("Accepted, then lost"), "degraded"
     if not op.is_whole:
         return N_("Served without a quorum"), "degraded"
     if _is_isolated(op, result.kind.system):  # otherwise, a partition that fails no requests would be invisible

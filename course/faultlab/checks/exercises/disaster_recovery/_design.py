@@ -210,13 +210,16 @@ def _lane(plan: Plan, name: str, recovery: Recovery, scenario: str) -> ui.Lane:
 def _drill_lanes(plan: Plan, run: model.Failover, path: list[str]) -> list[ui.Lane]:
     lanes = []
     for name, timed in run.timed.items():
-        label = _("Critical path") if name in path or delays_redirect(plan, name) else _("Other steps")
-        ends_min = {label: timed.end}
+        is_critical = name in path or delays_redirect(plan, name)
+        ends_min = {_("Critical path") if is_critical else _("Other steps"): timed.end}
         target_s = None
         if name == model.REDIRECT:
             ends_min |= {_("Ordering penalties"): run.switched_min, _("DNS TTL"): run.switched_min + plan.ttl_min}
             target_s = report.RUNBOOK_MIN * MINUTE_S
-        lanes.append(ui.Lane(STEP_NAMES[name], _consecutive_spans(timed.begin, ends_min), target_s))
+        spans = _consecutive_spans(timed.begin, ends_min)
+        if is_critical:
+            spans = [replace(span, kind="waiting") for span in spans]
+        lanes.append(ui.Lane(STEP_NAMES[name], spans, target_s))
     return lanes
 
 

@@ -33,7 +33,7 @@ SETTINGS: dict[str, tuple[str, list[Any]]] = {
     "cpu_share": (N_("CPU share"), [None, *(n / 100 for n in range(1, 101))]),
 }
 OK, FAILING, HUNG = N_("Healthy"), N_("Requests failing"), N_("Waiting for a hung database")
-SPAN_KINDS: dict[str, Any] = {OK: "up", FAILING: "down", "Out of memory": "degraded"}
+SPAN_KINDS: dict[str, Any] = {OK: "up", FAILING: "down", HUNG: "waiting", "Out of memory": "degraded"}
 
 
 class Run(NamedTuple):
