@@ -16,9 +16,10 @@ from markupsafe import Markup, escape
 # Text, markup, or any nesting of them. None stands for an optional part that's left out.
 Content: TypeAlias = "str | Iterable[Content] | None"
 
-# These hues stay distinct with color blindness (Okabe and Ito, "Color Universal Design", 2008).
-GREEN, VERMILLION, ORANGE, SKY = "#009E73", "#D55E00", "#E69F00", "#56B4E9"
+# The panels' hues, which work on a light or a dark page. Green is for success, vermillion failure, and orange waiting.
+GREEN, VERMILLION, ORANGE, SKY = "#009E73", "#F2452F", "#E69F00", "#56B4E9"
 DARK_ORANGE, BLUE, GRAY = "#B87F00", "#3B8FC7", "#888"
+_VARIABLES = {GREEN: "--faultlab-success", VERMILLION: "--faultlab-failure", ORANGE: "--faultlab-waiting"}
 
 
 class Status(NamedTuple):
@@ -30,11 +31,11 @@ class Status(NamedTuple):
 
 PASSED = Status("✓", GREEN)
 FAILED = Status("✗", VERMILLION)
-PARTIAL = Status("◐", ORANGE)
+PARTIAL = Status("◐", VERMILLION)
 BLANK = Status("○", ORANGE)
-SKIPPED = Status("–", ORANGE)
+SKIPPED = Status("–", GRAY)
 UNKNOWN = Status("?", ORANGE)
-WARNING = Status("⚠", ORANGE)
+WARNING = Status("⚠", VERMILLION)
 INFO = Status("·", SKY)
 
 SVG_NAMESPACE = "http://www.w3.org/2000/svg"
@@ -88,9 +89,18 @@ def without_math(*content: Content, class_: str = "", style: str | None = None) 
     return tag("div", content, class_=f"{class_} mathjax_ignore".lstrip(), style=style)
 
 
+def themed(color: str, fallback: str) -> str:
+    """Return the CSS for a hue's shade in the page's theme, or for `fallback` on a page without _design.css."""
+    return f"var({_VARIABLES[color]},{fallback})" if color in _VARIABLES else fallback
+
+
 def card(color: str, *content: Content, class_: str = "fl-card", style: str = "") -> Markup:
-    """Return the frame of a result: a block with a colored bar on its left."""
-    frame = f"border-left:4px solid {color};padding:.4em .9em;margin:.4em 0"
+    """Return the frame of a result: the course's card, with a colored border."""
+    # An untrusted notebook drops every declaration that has a variable, which leaves the plain border.
+    frame = (
+        f"border:1px solid {color};border-color:{themed(color, color)};padding:.7em 1.1em;margin:.4em 0;"
+        "border-radius:var(--faultlab-card-radius,16px);background:var(--faultlab-card,#8881)"
+    )
     return without_math(content, class_=class_, style=f"{frame};{style}")
 
 

@@ -119,7 +119,8 @@ class Verdict:
 
     def to_html(self) -> str:
         """Return the card as HTML: the status, the rule, what went wrong, the evidence, and how to reproduce it."""
-        parts = [tag("div", tag("b", self._headline()), " · ", _(self.title))]
+        color = _html.themed(_STATUS_STYLES[self.status].color, fallback="inherit")
+        parts = [tag("div", tag("b", self._headline(), style=f"color:{color}"), " · ", _(self.title))]
         if self.message:
             parts.append(_html.paragraph(_html.with_code(self.message, _QUOTED_NAME), style="overflow-wrap:anywhere"))
         if self.loses_money:
