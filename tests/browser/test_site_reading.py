@@ -4,10 +4,26 @@ from __future__ import annotations
 
 import pytest
 
+from tests.journeys import expect
 from tests.waiting import until
 
 PHONE = {"width": 360, "height": 740}
 TEXT_COLOR = "chart => getComputedStyle(chart.querySelector('text')).fill"
+TYPOGRAPHY = """() => {
+  const center = (node) => node.getBoundingClientRect().left + node.offsetWidth / 2;
+  const paragraphs = [...document.querySelectorAll("main > .text > p")];
+  const lengths = paragraphs.map((one) => one.innerText.length / Math.round(one.offsetHeight / 28.8));
+  const centers = [...paragraphs, ...document.querySelectorAll("main > .code .fl-panel")].map(center);
+  const styles = paragraphs.map((one) => getComputedStyle(one));
+  const distinct = (values) => [...new Set(values)];
+  return {
+    text: distinct(styles.map(({ fontSize, lineHeight }) => `${fontSize}/${lineHeight}`)),
+    headings: ["h1", "main > .text h2"].map((selector) => getComputedStyle(document.querySelector(selector)).fontSize),
+    widths: distinct(paragraphs.map((one) => one.offsetWidth)),
+    centers: distinct(centers.map(Math.round)),
+    charactersPerLine: Math.max(...lengths),
+  };
+}"""
 
 
 @pytest.fixture
@@ -38,6 +54,29 @@ def test_on_a_telephone_only_pictures_and_code_are_wider_than_the_screen(opened,
         "[...document.querySelectorAll('.bar nav > a, .bar summary, .open-search')].map((one) => one.offsetHeight)"
     )
     assert len(heights) >= 3 and min(heights) >= 40
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_text_is_18_px_in_a_680_px_column_on_the_same_axis_as_the_panels(opened, language):
+    page = opened(f"{language}/3.2-resilience.html", viewport={"width": 1440, "height": 900})
+    until(page, "document.querySelector('.fl-panel')")
+    for scheme in ("light", "dark"):
+        page.emulate_media(color_scheme=scheme)
+        measured = page.evaluate(TYPOGRAPHY)
+        assert 50 < measured.pop("charactersPerLine") <= 90
+        assert measured == {"text": ["18px/28.8px"], "headings": ["40px", "28px"], "widths": [680], "centers": [720]}
+    assert page.locator(".fl-panel").first.bounding_box()["width"] == 848
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_the_front_page_opens_with_the_demos_controls_in_view_and_no_empty_progress_bars(opened, language):
+    page = opened(f"{language}/index.html")
+    for width, height in ((1366, 768), (1440, 900)):
+        page.set_viewport_size({"width": width, "height": height})
+        expect(page.locator(".hero .fl-guide-play")).to_be_in_viewport(ratio=1)
+        expect(page.locator(".hero .button")).to_be_in_viewport(ratio=1)
+    assert page.locator(".map progress").count() > 0
+    expect(page.locator(".map progress >> visible=true")).to_have_count(0)
 
 
 def test_figures_are_in_the_page_without_python_and_follow_its_theme(opened):

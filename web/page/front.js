@@ -17,6 +17,7 @@ let files = new Map();
 function showCount(counter, value) {
   const bar = counter.querySelector("progress");
   bar.value = value;
+  counter.hidden = value === 0;
   counter.querySelector("span").textContent = `${numbers.format(value)}/${bar.max}`;
 }
 
@@ -29,7 +30,8 @@ function showProgress() {
   for (const exercise of exercises) showCount(exercise.counter, scoreOf(exercise, files).score);
   const read = chapters.filter(({ dataset }) => isRead(dataset.chapter));
   document.querySelector(".total span").textContent = `${read.length}/${chapters.length}`;
-  for (const stats of document.querySelectorAll(".stats")) stats.hidden = false;
+  for (const stats of document.querySelectorAll(".map .stats")) stats.hidden = false;
+  document.querySelector(".total").hidden = read.length === 0;
 }
 
 function continueAt(address, title) {
