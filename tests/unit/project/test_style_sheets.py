@@ -1,11 +1,15 @@
-"""No style rule makes a small change to a page restyle all of it."""
+"""Style sheets share one palette, and no rule makes a small change to a page restyle all of it."""
 
 import re
 from pathlib import Path
 
 import pytest
 
+from faultlab.widgets.kit import theme
+from faultlab.widgets.kit._styles import DESIGN
+
 ROOT = Path(__file__).resolve().parents[3]
+COLOR = re.compile(r"#[0-9a-f]{6}\b")
 
 
 def matches_any_element_after_has(selector):
@@ -41,3 +45,21 @@ def test_a_selector_that_continues_after_has_ends_in_a_tag_class_or_attribute():
             selectors += re.findall(r"([^{};]+)\{", text)
     assert selectors
     assert [selector for selector in selectors if matches_any_element_after_has(selector)] == []
+
+
+def test_no_style_sheet_copies_a_color_of_the_palette():
+    palette = set(COLOR.findall(f"{DESIGN.read_text('utf-8')} {theme.OKABE_ITO}".lower()))
+    sheets = [path for folder in ("course/faultlab", "web") for path in (ROOT / folder).rglob("*.css")]
+    sheets = [path for path in sheets if path.name != DESIGN.name and "node_modules" not in path.parts]
+    assert palette and sheets
+    copies = {path: palette.intersection(COLOR.findall(path.read_text("utf-8").lower())) for path in sheets}
+    assert {path: colors for path, colors in copies.items() if colors} == {}
+
+
+@pytest.mark.parametrize(
+    ("name", "role"), [("success", "ok"), ("failure", "failed"), ("waiting", "orange"), ("accent", "accent")]
+)
+def test_the_panels_compute_the_same_text_colors_in_both_themes(name, role):
+    designed = re.findall(rf"--faultlab-{name}: (#\w+)", DESIGN.read_text("utf-8"))
+    assert len(designed) == 2
+    assert re.findall(rf"--fl-{role}-text: (#\w+)", theme.css_variables().lower()) == designed
