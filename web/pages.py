@@ -181,7 +181,7 @@ def render_code(number: int, cell: Cell, follows_question: bool = False) -> str:
     source = highlight(cell.source, PythonLexer(), HtmlFormatter(cssclass="source"))
     if cell.hidden or cell.setup:
         label = _("Setup") if cell.setup else _("Code")
-        source = f"<details><summary>{escape(label)}</summary>{source}</details>"
+        source = f'<details><summary title="{escape(label)}">{escape(label)}</summary>{source}</details>'
     outputs = "".join(map(render_output, cell.outputs))
     must_show = any(isinstance(output, Recording) or LISTING in output.text for output in cell.outputs)
     if follows_question and outputs and not must_show:

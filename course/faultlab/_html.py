@@ -99,7 +99,9 @@ def card(color: str, *content: Content, class_: str = "fl-card", style: str = ""
     # An untrusted notebook drops every declaration that has a variable, which leaves the plain border.
     frame = (
         f"border:1px solid {color};border-color:{themed(color, color)};padding:.7em 1.1em;margin:.4em 0;"
-        "border-radius:var(--faultlab-card-radius,16px);background:var(--faultlab-card,#8881)"
+        "border-radius:var(--faultlab-card-radius,16px);"
+        # It's translucent because a panel in VS Code loads the light theme's variables, even on a dark page.
+        "background:color-mix(in srgb,var(--faultlab-line,#999) 14%,transparent)"
     )
     return without_math(content, class_=class_, style=f"{frame};{style}")
 
