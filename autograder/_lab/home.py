@@ -15,6 +15,7 @@ from faultlab.i18n import _, language
 
 TOUR = "start-here"
 TITLE = re.compile(r"^# (.+)", re.MULTILINE)
+OPTIONAL_HEADINGS = ("Optional", "Дополнительно")  # for notebooks without structure metadata
 HEADING = re.compile(r"^(###?) (.+)", re.MULTILINE)
 # A row of the index's table: the link, the question, the chapter's time, and the exercises' times.
 CHAPTER_ROW = re.compile(r"^\| *\[([^|\n]+)\]\(([\w.-]+)\.ipynb\) *\|([^|\n]*)\|([^|\n]*)\|([^|\n]*)\|", re.MULTILINE)
@@ -104,7 +105,9 @@ def _required_cells(notebook: Json) -> Iterator[Json]:
     is_optional = is_task_optional = False
     for cell in notebook["cells"]:
         for level, heading in HEADING.findall(_markdown({"cells": [cell]})):
-            is_optional = heading.startswith(("Optional", "Дополнительно"))
+            structure = cell["metadata"].get("faultlab", {})
+            is_built = "starts" in structure
+            is_optional = structure.get("optional", False) if is_built else heading.startswith(OPTIONAL_HEADINGS)
             if level == "##":
                 is_task_optional = is_optional
         if not (is_optional or is_task_optional):

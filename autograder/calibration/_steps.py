@@ -2,7 +2,7 @@
 
 The rules are those of the JupyterLab extension (`outline.js` and `steps.js`):
 
-1. A section starts at a `##` heading, or at an optional subsection that follows checks. Without steps, it's one step.
+1. Cell headers say where a section, a subtask, or a step starts. A section without steps is one step.
 2. A step owns the checks that its text names. Any other check belongs to the step that it's in, or else to the first.
 3. A solution block belongs to the steps in the `# Step N:` comments between it and the block before it.
 4. In a cell with no such comments, a block belongs to the step that the cell is in.
@@ -23,8 +23,6 @@ from faultlab.authoring.build import ASSIGNMENTS, in_language, read_source
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.workspace.material import ROOT
 
-HEADING = re.compile(r"(#{2,3}) (.+)")
-STEP_HEADING = re.compile(r"### Step \d+\. ")
 STEP_COMMENT = re.compile(r"# Step (\d+):")
 
 
@@ -85,15 +83,12 @@ def sections_of(assignment: str, root: Path) -> list[Section]:
     main = current = Section(assignment)
     sections = [main]
     for cell in in_language(source, "en").cells:
-        is_prose = cell.cell_type == "markdown" and not cell.metadata.get("nbgrader", {}).get("solution")
-        heading = HEADING.match(cell.source) if is_prose else None
-        if heading and heading[1] == "##":
-            main = current = Section(heading[2])
+        starts = cell.metadata.get("faultlab", {}).get("starts")
+        if starts in ("section", "subtask"):
+            current = Section(cell.source.partition("\n")[0].lstrip("# "))
             sections.append(current)
-        elif heading and heading[2].startswith("Optional") and any(main.checks()):
-            current = Section(heading[2])
-            sections.append(current)
-        elif heading and STEP_HEADING.match(cell.source):
+            main = current if starts == "section" else main
+        elif starts == "step":
             current = main
             current.parts.append([])
         current.parts[-1].append(cell)
