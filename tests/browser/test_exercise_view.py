@@ -8,6 +8,7 @@ import nbformat
 import pytest
 
 from faultlab.authoring.build import ROOT
+from tests import axe
 from tests.answers import code_of, tasks
 from tests.journeys import LAPTOP, PATIENCE_MS, ExercisePage, expect, scroll_through_task
 from tests.sampling import sampled
@@ -166,6 +167,43 @@ def test_a_phone_and_a_collapsed_sidebar_keep_the_guided_view(page, course, phot
     expect(test_cells.first).to_be_visible()
     exercise.results.get_by_role("button", name="Back to the guided view").click()
     expect(test_cells).to_have_count(0)
+
+
+def test_a_prediction_is_shown_beside_its_answer_and_survives_a_reload(page, course, photograph):
+    write_copy(course, RESILIENCE)
+    exercise = open_copy(page, RESILIENCE)
+    reaction = exercise.panel.locator(".fx-reaction:visible")
+    open_step(exercise, "Task 2.", 3)
+    exercise.panel.get_by_role("spinbutton", name="Your prediction").fill("24")
+    photograph(page, "prediction-number")
+    page.keyboard.press("Enter")
+    expect(reaction.first).to_have_text("✓ You predicted: 24Correct.")
+    photograph(page, "prediction-right")
+    assert axe.violations(page.main_frame, ".fx-prediction") == []
+    close(page)
+
+    exercise = open_copy(page, RESILIENCE)
+    expect(reaction.first).to_have_text("✓ You predicted: 24Correct.")
+    open_step(exercise, "Task 3.", 4)
+    exercise.panel.get_by_role("button", name="No queue").click()
+    exercise.panel.get_by_role("button", name="Show the answer").click()
+    expect(reaction).to_have_text("✓ You predicted: No queueCorrect.")
+
+
+def test_a_copy_without_metadata_has_its_steps_and_a_free_text_prediction(page, course):
+    write_copy(course, RESILIENCE)
+    path = course.root / f"work/{RESILIENCE}/{RESILIENCE}.ipynb"
+    notebook = nbformat.read(path, 4)
+    for cell in notebook.cells:
+        del cell.metadata["faultlab"]
+    nbformat.write(notebook, path)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 2)
+    guess = exercise.panel.get_by_role("textbox", name="Your prediction")
+    guess.fill("a mix of both")
+    guess.press("Enter")
+    expect(exercise.panel.locator(".jp-Cell li", has_text="Open. While the breaker is")).to_be_visible()
+    expect(guess).to_have_value("a mix of both")
 
 
 def test_skipping_a_prediction_completes_no_step(page, course):
