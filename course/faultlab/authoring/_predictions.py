@@ -12,13 +12,8 @@
 5. A bare `<!-- predict -->` gives a free-text box, for a question whose answer depends on the learner's own design.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, NamedTuple, TypedDict
-
-if TYPE_CHECKING:
-    from faultlab.authoring.markdown import Source
+from typing import NamedTuple, TypedDict
 
 COMMENT = re.compile(r"\n*^<!-- predict( deferred)?\n(.*?)\n-->$|\n*^<!-- predict -->$", re.DOTALL | re.MULTILINE)
 OPENING = re.compile(r"<!--\s*predict", re.IGNORECASE)
@@ -50,19 +45,16 @@ def split(text: str) -> tuple[str, Comment | None]:
     return rest, Comment([choice.strip() for choice, _arrow, _pattern in rows], evidence, bool(match[1]))
 
 
-def describe(source: Source, index: int, english_index: int) -> Prediction | None:
-    """Return the prediction in the cell at `index`, whose answer is in the English cell at `english_index`."""
-    own, english = source._prompts.get(index), source._prompts.get(english_index)
-    if not own and not english:
-        return None
+def describe(own: Comment | None, english: Comment | None) -> Prediction:
+    """Return a cell's prediction, whose answer is in its English version. Raises ValueError if it's incomplete."""
     if english and not english.choices:
         return Prediction()
     if not english or len(english.evidence) != 1:
-        raise source.error(english_index, f"follow one choice with '{ARROW}' and a pattern from the demo's output")
+        raise ValueError(f"follow one choice with '{ARROW}' and a pattern from the demo's output, in the English cell")
     if len(english.choices) == 1:
         if not re.fullmatch(r"-?\d+(\.\d+)?", english.choices[0]):
-            raise source.error(english_index, "a prediction needs either several choices or a number")
+            raise ValueError("a prediction needs either several choices or a number")
         return Prediction(choices=[], answer=float(english.choices[0]), deferred=english.is_deferred)
     if not own or len(own.choices) != len(english.choices):
-        raise source.error(index, f"translate the prediction's {len(english.choices)} choices")
+        raise ValueError(f"translate the prediction's {len(english.choices)} choices")
     return Prediction(choices=own.choices, answer=min(english.evidence), deferred=english.is_deferred)

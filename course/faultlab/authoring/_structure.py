@@ -46,12 +46,16 @@ def add(source: Source, language: str, cells: Sequence[NotebookNode]) -> None:
     for cell, header in zip(cells, headers, strict=True):
         cell.metadata[KEY] = {"key": cell.id, **header, **_implied_by(cell, language)}
     _place_in_sections(cells)
-    for position, (index, english_index) in enumerate(zip(own, english, strict=True)):
-        if (prediction := _predictions.describe(source, index, english_index)) is not None:
-            demo = cells[position + 1] if position + 1 < len(cells) else None
-            if demo is None or demo.cell_type != "code" or "nbgrader" in demo.metadata:
-                raise source.error(index, "a prediction must come right before an ungraded code cell")
-            demo.metadata[KEY]["prediction"] = prediction
+    for index, english_index, following in zip(own, english, [*cells[1:], None], strict=True):
+        comments = source._prompts.get(index), source._prompts.get(english_index)
+        if not any(comments):
+            continue
+        if following is None or following.cell_type != "code" or "nbgrader" in following.metadata:
+            raise source.error(index, "a prediction must come right before an ungraded code cell")
+        try:
+            following.metadata[KEY]["prediction"] = _predictions.describe(*comments)
+        except ValueError as error:
+            raise source.error(index, str(error)) from error
 
 
 def remove(cells: Sequence[NotebookNode]) -> None:
