@@ -13,6 +13,7 @@ from tests.waiting import until
 PATIENCE_MS = 120_000
 CELLS_MAX = 200
 LAPTOP = {"width": 1366, "height": 768}
+TABS = ("Instructions", "Results", "Tests")
 WHEEL_PX = 400
 WHEEL_TURNS_MAX = 40
 # What the summary says about a breaker that opens one failure late, with the other tasks untouched.
@@ -50,7 +51,8 @@ def words(text):
 
 
 def replace_text(editor, text):
-    editor.click()
+    # The middle of an editor may be a fold.
+    (editor.locator(".cm-line").first if editor.locator(".fx-provided").count() else editor).click()
     editor.press("ControlOrMeta+a")
     editor.page.keyboard.insert_text(text)
 
@@ -118,8 +120,24 @@ class NotebookPage:
         index = self.code.filter(has=editor).first.get_attribute("data-windowed-list-index")
         return self.panel.locator(f'.jp-CodeCell[data-windowed-list-index="{index}"]')
 
+    def show(self, tab):
+        """Pick a tab of an exercise's sidebar, in either language."""
+        self.panel.locator(".fx-tab").nth(TABS.index(tab)).click()
+
+    def uncover(self):
+        """Beside a pinned editor, the other tabs cover the rest of the notebook."""
+        if self.panel.get_attribute("data-fx-place") == "split":
+            self.show("Instructions")
+
+    def open_task(self, heading):
+        self.uncover()
+        self.panel.locator(".jp-Cell h2", has_text=heading).click()
+
     def unfold(self, cell):
         """Click through the cell's task until the exercise shows the cell, skipping any predictions."""
+        if "fx-editor" in cell.get_attribute("class"):
+            return
+        self.uncover()
         if cell.get_attribute("data-fx-focus") != "hidden" or cell.is_visible():
             return
         cell.locator("xpath=preceding-sibling::*[.//h2][1]//h2").click()
@@ -171,11 +189,22 @@ class NotebookPage:
         prompts = f'[...{IN_FRONT}.querySelectorAll(".jp-InputPrompt")].map((prompt) => prompt.textContent).join("")'
         numbers = f'{prompts}.replaceAll("[ ]:", "")'
         before = self.page.evaluate(numbers)
-        self.page.get_by_role("menuitem", name=re.compile("^(Run|Выполнить)$")).click()
+        menu = self.page.get_by_role("menuitem", name=re.compile("^(Run|Выполнить)$"))
+        # On the site, only an exercise's plain view has menus.
+        needs_plain_view = not menu.is_visible()
+        if needs_plain_view:
+            self.switch_view()
+        menu.click()
         self.page.locator('.lm-Menu [data-command="runmenu:run-all"]').click()
         # A queued cell doesn't always show a star while JupyterLab is still rendering the notebook.
         until(self.page, f"(before) => {numbers} !== before", arg=before, timeout=PATIENCE_MS)
         self.wait_until_idle()
+        if needs_plain_view:
+            self.switch_view()
+
+    def switch_view(self):
+        self.show("Results")
+        self.panel.locator(".fx-view button").click()
 
     def output(self, cell):
         return words(cell.locator(".jp-OutputArea").text_content())
@@ -231,7 +260,7 @@ def scroll_through_task(exercise, name, steps):
         expect(skip.or_(exercise.panel.locator(".fx-bar-next")).first).to_be_attached()
         if skip.count():
             skip.click()
-        page.mouse.move(300, 300)
+        page.mouse.move(1000, 300)
         page.mouse.wheel(0, -WHEEL_PX * WHEEL_TURNS_MAX)
         has_seen_answer = has_seen_next = False
         for _ in range(WHEEL_TURNS_MAX):
@@ -249,6 +278,7 @@ def tune_the_bulkheads(exercise):
     """The workbench and the answer cell follow each other. This leaves the plan as it was, with a comment."""
     plan = exercise.cell("BULKHEAD = ")
     exercise.unfold(plan)
+    exercise.uncover()
     exercise.panel.locator(".fx-bar-steps button").first.click()
     exercise.panel.get_by_role("button", name="Open the workbench").click()
     exercise.wait_until_idle()
@@ -261,7 +291,7 @@ def tune_the_bulkheads(exercise):
     expect(threads).to_have_attribute("aria-valuetext", "7")
     threads.press("ArrowRight")
     expect(plan).to_contain_text(re.compile('"threads": 8,.*# mine'))
-    exercise.results.get_by_role("button", name="Results", exact=True).click()
+    exercise.show("Results")
 
 
 def follow_link(page, link, name):
@@ -297,6 +327,7 @@ def solve_half_of_the_exercise(notebook):
     assert failed.count() == 1 and "threshold" in failed.text_content()
     exercise = ExercisePage(notebook.page)
     expect(exercise.tasks.nth(1)).to_contain_text("37/40")
+    exercise.show("Results")
     exercise.results.get_by_role("button", name="Show the failure").click()
     expect(failed).to_be_in_viewport()
     # The failure isn't repeated as an error, and each untouched task says so once.

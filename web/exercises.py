@@ -56,12 +56,12 @@ def _how_to_submit(name: str, language: str) -> str:
         page=f"../{language}/work.html",
     )
     limits = _("**On this site,** the button skips any checks that a browser can't run.")
-    title = _("Get a full grade")
+    title = _("Keep your work and get a full grade")
     steps = _(
-        "Choose *File → Download*. In a class, send `{name}.ipynb` to your instructor. On your own, clone {repository} "
-        "and run `make lab` in the clone. Drag the file into JupyterLab's file browser, open it, and click *Check and "
-        "grade*. You need Linux, macOS, or WSL, with `make` and Python 3.11 or newer.",
+        "To run every check, click *Download*. In a class, send `{name}.ipynb` to your instructor. On your own, "
+        "clone {repository} and run `make lab` in the clone. Drag the file into JupyterLab's file browser, open it, "
+        "and click *Check and grade*. You need Linux, macOS, or WSL, with `make` and Python 3.11 or newer.",
         name=name,
         repository=_repository(),
     )
-    return f"{limits} {storage}\n\n<details><summary>{title}</summary>\n\n{steps}\n\n</details>"
+    return f"<details><summary>{title}</summary>\n\n{storage}\n\n{limits} {steps}\n\n</details>"

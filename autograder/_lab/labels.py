@@ -134,7 +134,9 @@ LABELS = {
     "step": N_("Step {n}"),
     "openStep": N_("Open this step"),
     "checkStep": N_("Check the examples"),
-    "writeCode": N_("Write the code"),
+    "stepCount": N_("{done} of {n} steps done"),
+    "taskCount": N_("{done} of {n} tasks done"),
+    "provided": N_("Show {n} lines of provided code"),
     "openDrill": N_("▶ Open the drill"),
     "openWorkbench": N_("▶ Open the workbench"),
     "guess": N_("Your prediction"),
@@ -152,9 +154,7 @@ LABELS = {
     "ourSolution": N_("Our solution"),
     "pointsReturn": N_("Any points that this error cost come back once you fix it."),
     "reset": N_("Restore the starter code"),
-    "resetBody": N_(
-        "This replaces your code in this cell. To get it back, use Edit → Undo before you close the notebook."
-    ),
+    "resetBody": N_("This replaces your code in this cell. To get it back, press Ctrl+Z (⌘Z on a Mac) in the cell."),
     "keysIgnored": N_("Press Enter to edit this cell. Single-key shortcuts are off here."),
     "noStarter": N_("The starter code isn't available for this notebook."),
     "instructions": N_("Instructions"),

@@ -54,9 +54,11 @@ def wait_until_idle() -> None:
 def click_from_each_step(page) -> None:
     for heading, steps in TASKS.items():
         assert page.locator(".fx-tasks b", has_text=heading).count()
+        page.get_by_role("button", name="Instructions").click()
         page.locator(".jp-Notebook h2", has_text=heading).click()
         for step in range(steps):
             if steps > 1:
+                page.get_by_role("button", name="Instructions").click()
                 page.locator(".fx-bar-steps button").nth(step).click()
             wait_until_idle()
             clicks[f"{heading}, step {step + 1}"] = page.evaluate(CLICK, heading)
@@ -79,7 +81,7 @@ def test_the_button(learner, running_lab, token, tmp_path_factory) -> None:
         with learner.new_page() as page:
             page.goto(f"{lab.url}/?token={token}")
             page.get_by_role("button", name="Continue").click()
-            page.locator(".fx-tasks > li").first.wait_for()
+            page.locator(".fx-tasks > li").first.wait_for(state="attached")
             click_from_each_step(page)
     peer_s.extend(stock_nbgrader.seconds_to_feedback(tmp_path_factory.mktemp("stock"), NAME, source, answers))
 

@@ -3,6 +3,7 @@
 import re
 import shutil
 import sys
+import time
 
 import nbformat
 import pytest
@@ -17,7 +18,10 @@ from tests.workbench import starter_of
 
 pytestmark = pytest.mark.sandbox
 RESILIENCE, BACKUP = "3.2-resilience", "3.3-backup"
+EXERCISES = sorted(folder.name for folder in (ROOT / "exercises/en").iterdir())
 PHONE = {"width": 390, "height": 844}
+# Everything but JupyterLab's own cell wrappers and editors.
+COURSE_MARKUP = ".fx-results, .fx-provided, .fx-footer, [data-fx-focus=''] .jp-RenderedMarkdown"
 NOTEBOOK = "jupyterapp.shell.currentWidget.content"
 STARTER_PLAN = starter_of("BACKUP_PLAN")
 LOG_ARCHIVE = '{"kind": "log", "location": "other_zone", "interval": "1 min", "retention": "7 days"},'
@@ -34,6 +38,37 @@ ALWAYS_IDLE = """() => {
   window.whenIdle = requestIdleCallback;
   window.requestIdleCallback = (callback) => whenIdle(callback, { timeout: 1 });
 }"""
+# What's on top in the window: the page's text, and the line to write (or else the first line of the pinned cell).
+MEASURE_PAGE = """async () => {
+  const panel = jupyterapp.shell.currentWidget;
+  const frames = async () => { for (let n = 0; n < 2; n++) await new Promise(requestAnimationFrame); };
+  const isOnTop = (node) => {
+    const { left, top } = node?.getBoundingClientRect() ?? {};
+    return Boolean(node?.contains(document.elementFromPoint(left + 12, top + 8)));
+  };
+  await frames();
+  const cells = panel.content.widgets.filter(({ node }) => node.dataset.fxFocus === "" && node.offsetHeight > 0);
+  const texts = cells.filter((cell) => cell.model.type === "markdown" && !cell.hasClass("fx-written"));
+  const editor = cells.find((cell) => cell.hasClass("fx-editor"));
+  if (!editor) return cells.some(({ node }) => node.matches(".fx-answer, .fx-written")) ? "no editor" : "ok";
+
+  const step = panel.node.querySelector(".fx-bar-steps [aria-current=true]")?.textContent.match(/\\d+/)[0];
+  const comment = new RegExp(`# (Step|Шаг) ${step}:`);
+  const lines = [...editor.node.querySelectorAll(".cm-line, .jp-RenderedMarkdown > *")];
+  const hasComment = comment.test(editor.model.sharedModel.source);
+  const isLineOnTop = () => lines.some((line) => (!hasComment || comment.test(line.textContent)) && isOnTop(line));
+  if (!isLineOnTop()) return "the line to write is out of sight";
+  if (!texts.some(({ node }) => [...node.querySelectorAll("h2, h3")].some(isOnTop))) return "no heading in sight";
+  const last = texts.at(-1).node.querySelector(".jp-RenderedMarkdown");
+  last.scrollIntoView();
+  await frames();
+  return isOnTop(last) && isLineOnTop() ? "ok" : "the end of the instructions is apart from the editor";
+}"""
+CURRENT_PAGE = "Object.entries(localStorage).find(([key]) => key.startsWith('faultlab-page'))?.[1]"
+SKIP_PREDICTIONS = """() => {
+  jupyterapp.shell.currentWidget.node.querySelector(".fx-gate [data-key=skip]")?.click();
+  return !jupyterapp.shell.currentWidget.node.querySelector(".fx-gate");
+}"""
 
 
 def wait_for_every_cell(page):
@@ -49,11 +84,8 @@ def wait_for_every_cell(page):
 def course(tmp_path_factory, running_lab):
     root = tmp_path_factory.mktemp("clone")
     shutil.copytree(ROOT / "course/en", root / "course/en")
-    (root / "solutions").mkdir()
-    for name in (RESILIENCE, BACKUP):
-        shutil.copy(ROOT / f"solutions/{name}.md", root / "solutions")
-        for folder in (f"exercises/en/{name}", f"exercises/ru/{name}"):
-            shutil.copytree(ROOT / folder, root / folder)
+    for folder in ("solutions", "exercises"):
+        shutil.copytree(ROOT / folder, root / folder)
     with running_lab([sys.executable, "-m", "autograder.cli", "lab"], root, tmp_path_factory.mktemp("home")) as lab:
         yield lab
 
@@ -92,9 +124,9 @@ def close(page):
     }""")
 
 
-def write_copy(course, name, **answers):
+def write_copy(course, name, language="en", **answers):
     """Replace the learner's copy with a new one that has these answers, by grade ID."""
-    notebook = nbformat.read(ROOT / f"exercises/en/{name}/{name}.ipynb", 4)
+    notebook = nbformat.read(ROOT / f"exercises/{language}/{name}/{name}.ipynb", 4)
     for cell in notebook.cells:
         cell.source = answers.pop(cell.metadata.get("nbgrader", {}).get("grade_id"), cell.source)
     assert answers == {}
@@ -115,7 +147,7 @@ def open_copy(page, name):
 
 
 def open_step(exercise, task, step):
-    exercise.panel.locator("h2", has_text=task).click()
+    exercise.open_task(task)
     exercise.panel.locator(".fx-bar-steps button").nth(step - 1).click()
 
 
@@ -146,6 +178,77 @@ def test_every_step_shows_its_answer_cell_in_any_windowing_mode(page, course, mo
         page.evaluate(CHANGE_SETTING, ["windowingMode", "contentVisibility"])
 
 
+@pytest.mark.parametrize(
+    ("name", "language"),
+    sampled(
+        [(name, language) for name in EXERCISES for language in ("en", "ru")],
+        lambda name, language: (name, language) == (RESILIENCE, "ru"),
+        ids=lambda name, language: f"{name}-{language}",
+    ),
+)
+def test_every_step_has_its_instructions_and_its_editor_on_one_screen(page, course, name, language):
+    write_copy(course, name, language)
+    open_copy(page, name)
+    next_button = "jupyterapp.shell.currentWidget.node.querySelector('.fx-bar-next [data-key=next]')"
+    visited = set()
+    while True:
+        until(page, f"(seen) => !seen.includes({CURRENT_PAGE}) && {CURRENT_PAGE}", arg=list(visited))
+        visited.add(page.evaluate(CURRENT_PAGE))
+        deadline = time.monotonic() + 10
+        while (verdict := page.evaluate(MEASURE_PAGE)) != "ok":
+            assert time.monotonic() < deadline, f"{verdict}, on the page of cell {page.evaluate(CURRENT_PAGE)}"
+        until(page, SKIP_PREDICTIONS)
+        page.locator(".fx-bar-next").wait_for(state="attached")
+        if not page.evaluate(f"Boolean({next_button})"):
+            break
+        page.evaluate(f"{next_button}.click()")
+    cells = nbformat.read(course.root / f"work/{name}/{name}.ipynb", 4).cells
+    assert visited >= {cell.id for cell in cells if re.match(r"### (Step|Шаг) \d", cell.source)} != set()
+
+
+def test_provided_code_is_folded_until_the_learner_or_an_error_needs_it(page, course, photograph):
+    write_copy(course, RESILIENCE)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 1)
+    cell = exercise.cell("class CircuitBreaker")
+    fold, provided = cell.locator(".fx-provided"), cell.get_by_text("ticket = self._let_through()")
+    source = f"{NOTEBOOK}.widgets.find((cell) => cell.model.id === 'breaker').model.sharedModel.source"
+    starter = page.evaluate(source)
+    expect(fold).to_have_text(re.compile("Show 13 lines of provided code.*state, call"))
+    expect(provided).to_have_count(0)
+    for theme in ("Dark", "Light"):
+        page.evaluate(
+            "(theme) => jupyterapp.commands.execute('apputils:change-theme', { theme })", f"JupyterLab {theme}"
+        )
+        page.locator(f'body[data-jp-theme-name="JupyterLab {theme}"]:not(:has(#jupyterlab-splash))').wait_for(
+            state="attached"
+        )
+        photograph(page, f"one-screen-{theme.lower()}")
+        for tab in ("Results", "Instructions"):
+            exercise.show(tab)
+            assert axe.violations(page.main_frame, COURSE_MARKUP) == []
+    fold.click()
+    expect(provided).to_be_visible()
+    assert page.evaluate(source) == starter
+
+    # A replacement covers the folded lines too, and undoing it folds them again.
+    exercise.write(cell, "class CircuitBreaker: pass")
+    expect(exercise.tasks.nth(1)).to_have_attribute("data-state", "started")
+    page.keyboard.press("ControlOrMeta+z")
+    expect(fold).to_be_visible()
+    assert page.evaluate(source) == starter
+
+    # This makes the provided `state` raise an error.
+    cell.locator(".cm-line", has_text='self._state = "CLOSED"').click()
+    page.keyboard.press("End")
+    page.keyboard.insert_text("; del self._state")
+    expect(fold).to_be_visible()
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-failure")).to_contain_text("AttributeError")
+    expect(cell.get_by_text("return self._state")).to_be_visible()
+    expect(exercise.results.locator(".fx-steps-done")).to_have_text("0 of 4 steps done")
+
+
 def test_a_phone_and_a_collapsed_sidebar_keep_the_guided_view(page, course, photograph):
     write_copy(course, RESILIENCE)
     page.set_viewport_size(PHONE)
@@ -162,7 +265,7 @@ def test_a_phone_and_a_collapsed_sidebar_keep_the_guided_view(page, course, phot
     sidebar.click()
     test_cells = code.filter(has_text='check("')
     expect(test_cells).to_have_count(0)
-    sidebar.click()
+    exercise.show("Results")
     exercise.results.get_by_role("button", name="Show the whole notebook").click()
     expect(test_cells.first).to_be_visible()
     exercise.results.get_by_role("button", name="Back to the guided view").click()

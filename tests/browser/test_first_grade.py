@@ -114,6 +114,7 @@ def test_stray_keys_and_double_clicks_leave_the_cells_alone(page):
     page.keyboard.press("Enter")
     expect(answer.locator(".cm-content")).to_be_focused()
     expect(answer.get_by_role("status")).to_have_count(0)
+    exercise.show("Instructions")
     word = exercise.panel.locator(".jp-Cell strong").get_by_text("Check and grade")
     word.dblclick(position={"x": 5, "y": 5})
     assert page.evaluate("getSelection().toString()") == "Check"
@@ -147,8 +148,10 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     exercise.button.click()
 
     def fill_in(link, rule, code):
-        exercise.panel.get_by_role("button", name=link).click()
-        expect(exercise.results.locator(".fx-text")).to_contain_text(rule)
+        exercise.show("Results")
+        exercise.results.get_by_role("button", name=link).click()
+        expect(exercise.results.get_by_role("button", name="Instructions")).to_have_attribute("aria-pressed", "true")
+        expect(exercise.panel.locator(".jp-Cell li", has_text=rule)).to_be_visible()
         page.wait_for_function("getSelection().toString() === 'raise NotImplementedError()'")
         page.keyboard.insert_text(code)
         page.keyboard.press("Shift+Enter")
@@ -160,9 +163,9 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     # The later steps passed earlier in this tab, so they'd count as read and could fail.
     page.reload()
     expect(exercise.tasks).to_have_count(6)
-    exercise.panel.locator("h2", has_text="Task 1.").click()
+    exercise.open_task("Task 1.")
     exercise.panel.get_by_role("button", name="Skip prediction").click()
-    fill_in("Write the code", "Failure threshold", trip)
+    fill_in("Step 1. Open the breaker", "Failure threshold", trip)
     decide = f"{count}; return len(self.times) >= self._failure_threshold"
     fill_in("CircuitBreaker._should_open", "Failure threshold", decide)
     unreachable = "raise NotImplementedError()\n        " + classify.format("ConnectionError | TimeoutError")
@@ -184,7 +187,7 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
     expect(exercise.results.locator(".fx-failure").first).to_contain_text("Expected the call to be rejected")
     expect(exercise.results.locator(".fx-rule")).to_contain_text("While the breaker is OPEN")
     exercise.results.get_by_role("button", name="Rules and hint").click()
-    expect(exercise.results.locator(".fx-relevant")).to_contain_text("While the breaker is OPEN")
+    expect(exercise.panel.locator(".fx-relevant")).to_contain_text("While the breaker is OPEN")
     exercise.results.get_by_role("button", name="Tests").click()
     exercise.results.locator(".fx-tests summary", has_text="retry_after_s").click()
     expect(exercise.results.locator(".fx-tests details[open]").first).to_contain_text("raised CircuitOpenError")
@@ -226,7 +229,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     exercise = ExercisePage(page)
     exercise.results.get_by_role("button", name="Next: Step 3.").press("Enter")
     exercise.panel.get_by_role("button", name="Skip prediction").press("Enter")
-    exercise.panel.get_by_role("button", name="Write the code").press("Enter")
+    exercise.cell("class CircuitBreaker").press("Enter")
     expect(page.locator(".fx-answer.jp-mod-active .cm-content")).to_be_focused()
     page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(RIGHT)
@@ -254,6 +257,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     exercise.results.get_by_role("button", name="Results", exact=True).click()
     exercise.results.get_by_role("button", name="Step 2. S3").click()
     expect(exercise.panel.get_by_role("heading", name="Step 2. S3")).to_be_in_viewport()
+    exercise.show("Results")
     exercise.results.get_by_role("button", name="Step 1. Redis").click()
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("raise NotImplementedError")
     copy = course.root / f"work/{NAME}/{NAME}.ipynb"
@@ -264,7 +268,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
 
 
 def test_the_chapter_opens_at_the_section_for_the_current_task(page):
-    ExercisePage(page).panel.locator("h2", has_text="Task 2.").click()
+    ExercisePage(page).open_task("Task 2.")
     page.get_by_role("button", name="Chapter", exact=True).click()
     expect(page.get_by_role("heading", name="5. Retries")).to_be_in_viewport()
     page.get_by_role("button", name="Exercise", exact=True).click()
@@ -373,6 +377,7 @@ def test_a_task_stays_open_until_its_ungraded_work_passes(page):
     expect(practice).to_contain_text("✗ Missing")
     exercise.write(practice, "print('✓')")
     page.keyboard.press("Control+Enter")
+    exercise.show("Results")
     exercise.results.get_by_role("button", name="Next: Step 5.").click()
     expect(exercise.tasks.first).to_have_attribute("data-state", "started")
     exercise.write(exercise.cell("def restore_test"), "print('✓')")

@@ -162,8 +162,7 @@ def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instruc
     check_that_an_answer_survives_an_endless_loop_and_a_reload(page)
 
     clone = fresh_clone(tmp_path / "clone")
-    page.get_by_role("menuitem", name="File").click()
-    downloaded = download(page, page.get_by_role("menuitem", name="Download"), clone)
+    downloaded = download(page, page.locator("#fl-navigation").get_by_role("button", name="Download"), clone)
     assert downloaded.name == f"{NAME}.ipynb"
     nbformat.validate(nbformat.read(downloaded, 4))
 
@@ -183,9 +182,13 @@ def test_an_exercise_is_solved_downloaded_started_over_and_graded_as_its_instruc
 
 def check_that_links_lead_to_the_course(page) -> None:
     links = page.locator("#fl-navigation a, .jp-RenderedMarkdown a:text('Your work')")
-    expect(links).to_have_count(4, timeout=PATIENCE_MS)
+    expect(links).to_have_count(5, timeout=PATIENCE_MS)
     pages = [address.partition("/faultlab/")[2] for address in links.evaluate_all("all => all.map((a) => a.href)")]
-    assert pages == ["en/index.html", "en/3.2-resilience.html", "en/work.html", "en/work.html"]
+    in_russian = f"notebooks/index.html?path={EXERCISE.replace('/en/', '/ru/').replace('/', '%2F')}"
+    assert pages == ["en/index.html", "en/3.2-resilience.html", "en/work.html", in_russian, "en/work.html"]
+    expect(page.locator(".fx-editor")).to_be_in_viewport(timeout=PATIENCE_MS)
+    expect(page.locator("#jp-NotebookLogo")).to_be_hidden()
+    assert not re.search("Trusted|Pyodide|Settings|3.2-resilience", page.inner_text("body"))
 
 
 def check_that_an_answer_survives_an_endless_loop_and_a_reload(page) -> None:

@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { designIn } from "../../course/faultlab/widgets/labextensions/faultlab/_goals.js";
 import { readStructure } from "../../course/faultlab/widgets/labextensions/faultlab/_structure.js";
 import { definitionsIn, prerequisites } from "../../course/faultlab/widgets/labextensions/faultlab/demos.js";
+import { providedCode } from "../../course/faultlab/widgets/labextensions/faultlab/_provided.js";
 
 /**
  * @param {string} source
@@ -47,4 +48,35 @@ test("a step's design comes from its workbench, not from a call in the learner's
 test("a quiet run keeps a demo's definitions and drops its displays, however many lines they take", () => {
   const demo = codeCell('class A: ...\nreplay(A, "log", {\n    "one": "two",\n})\nb = 1\ndemo("x", A)');
   assert.equal(definitionsIn(demo), "class A: ...\n\nb = 1\n");
+});
+
+const STARTER = `class Node:
+    def __init__(self):
+        self.term = 0
+
+    @property
+    def name(self):
+        return "A"
+
+    def send(
+        self, message
+    ):
+        pass
+
+    def vote(self):
+        # Write this.
+        raise NotImplementedError()`;
+
+test("provided code is the starter's functions that have no gap, apart from the constructor", () => {
+  assert.deepEqual(providedCode(STARTER, [STARTER]), [{ first: 4, last: 11, names: ["name", "send"] }]);
+});
+
+test("a function that the learner has changed or added isn't provided code", () => {
+  const edited = STARTER.replace('"A"', '"B"').replace("# Write this.", "a = 1\n        b = 2");
+  assert.deepEqual(providedCode(edited, [STARTER]), [{ first: 8, last: 11, names: ["send"] }]);
+});
+
+test("a starter without gaps has no provided code", () => {
+  const starter = STARTER.slice(0, STARTER.indexOf("    def vote"));
+  assert.deepEqual(providedCode(starter, [starter]), []);
 });

@@ -54,6 +54,7 @@ declare namespace Faultlab {
       readonly id: string;
       readonly type: "code" | "markdown" | "raw";
       readonly sharedModel: { getSource(): string };
+      readonly outputs?: { readonly length?: number; toJSON(): unknown[] };
       getMetadata(key: string): unknown;
     };
   }
@@ -122,5 +123,41 @@ declare namespace Faultlab {
       readonly statusChanged: Signal;
       readonly session: { readonly kernel: { readonly status: string } | null } | null;
     };
+  }
+
+  /** What an exercise shows at one time: a step, or a section that has no steps. */
+  interface Page {
+    readonly n?: number;
+    readonly cells: Cell[];
+    readonly answers: Cell[];
+    readonly written: { cell: Cell }[];
+  }
+
+  /** JupyterLab's editor, and the parts of CodeMirror that the extension folds code with. */
+  interface Editor {
+    readonly editor: EditorView;
+    injectExtension(extension: unknown): void;
+  }
+
+  interface EditorView {
+    readonly state: {
+      readonly doc: { length: number; line(number: number): { from: number; to: number } };
+      readonly selection: { main: { head: number } };
+      field(field: unknown, isRequired: false): Decorations | undefined;
+    };
+    dispatch(transaction: { effects: unknown }): void;
+    posAtDOM(node: Node): number;
+  }
+
+  interface Decorations {
+    readonly size: number;
+    map(changes: Transaction["changes"]): Decorations;
+    update(change: { filter(from: number, to: number): boolean }): Decorations;
+  }
+
+  interface Transaction {
+    readonly changes: { touchesRange(from: number, to: number): boolean | "cover" };
+    readonly effects: { is(type: unknown): boolean; value: Decorations & { from: number; to: number } }[];
+    readonly selection?: EditorView["state"]["selection"];
   }
 }

@@ -1,16 +1,34 @@
-// Links from a notebook to the site's pages. They're in the top bar, so notebooks that are already stored get them too.
+// The course's header. It's in the top bar, so notebooks that are already stored get it too.
 
 import { exerciseOf } from "../../../assets/progress.js";
 import { canStartOver } from "../../../assets/start-over.js";
+import { downloadDocument } from "./download.js";
 import { element, pageLanguage, settings, words } from "./notice.js";
 import { offerStartOver } from "./reset.js";
 
 const PAGE_LINK = /^\.\.\/(en|ru)\/[\w.-]+\.html(#|$)/;
+const LANGUAGE_NAMES = { en: "English", ru: "Русский" };
 
 // JupyterLab would look for a page among the notebook's files. A link that it leaves alone is relative to the app.
 export function allowPageLinks({ urlResolver }) {
   const isLocal = urlResolver.isLocal.bind(urlResolver);
   urlResolver.isLocal = (url, ...options) => !PAGE_LINK.test(url) && isLocal(url, ...options);
+}
+
+function brand(language) {
+  const link = element("a", { className: "fl-brand", href: `../${language}/index.html`, title: words.map });
+  const icon = element("img", { src: "../assets/icon.svg", alt: "", width: 26, height: 26 });
+  link.append(icon, element("span", { textContent: "Faultlab" }));
+  return link;
+}
+
+// Each language has its own copy of a notebook, so this opens another file.
+function languageLink(path, language) {
+  const other = language === "ru" ? "en" : "ru";
+  const search = new URLSearchParams({ path: path.replace(`/${language}/`, `/${other}/`) });
+  const textContent = other.toUpperCase();
+  const ariaLabel = `${textContent}: ${LANGUAGE_NAMES[other]}`;
+  return element("a", { href: `../notebooks/index.html?${search}`, lang: other, hreflang: other, textContent, ariaLabel });
 }
 
 export function addNavigation(shell, { Dialog, Widget }) {
@@ -20,13 +38,22 @@ export function addNavigation(shell, { Dialog, Widget }) {
     const path = context?.path ?? "";
     const language = /^\w+\/(en|ru)\//.exec(path)?.[1] ?? pageLanguage;
     const chapter = settings.chapters[exerciseOf(path) ?? /^course\/\w+\/(.+)\.ipynb$/.exec(path)?.[1]];
-    const links = [["index", words.map], [chapter, words.chapter], ["work", words.work]].filter(([page]) => page);
-    const link = ([page, textContent]) => element("a", { href: `../${language}/${page}.html`, textContent });
-    const onclick = () => offerStartOver(context, Dialog);
-    node.replaceChildren(...links.map(link));
-    if (canStartOver(path)) node.append(element("button", { textContent: words.startOver, onclick }));
+    const link = (page, textContent) => element("a", { href: `../${language}/${page}.html`, textContent });
+    const button = (textContent, onclick) => element("button", { textContent, onclick });
+    const items = [
+      brand(language),
+      chapter && link(chapter, words.chapter),
+      element("span", { className: "fl-spacer" }),
+      link("work", words.work),
+      exerciseOf(path) && button(words.download, () => downloadDocument(context)),
+      canStartOver(path) && button(words.startOver, () => offerStartOver(context, Dialog)),
+      canStartOver(path) && languageLink(path, language),
+    ];
+    node.replaceChildren(...items.filter(Boolean));
   }
   update();
   shell.currentChanged?.connect(update);
   shell.add(new Widget({ node }), "top", { rank: 20_000 });
+  // The guided view needs no menus. Only Jupyter Notebook's shell gives them a row of their own.
+  addEventListener("faultlab-view", ({ detail: { isGuided } }) => shell.menu?.setHidden(isGuided));
 }

@@ -1,5 +1,6 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
+import { foldProvided, unfold } from "./_folding.js";
 import { Goals } from "./_goals.js";
 import { Replay } from "./_replay.js";
 import { StressTests } from "./_stress.js";
@@ -12,12 +13,12 @@ import { config, inCourse, jupyter, post, translator } from "./host.js";
 import { KernelGrader } from "./kernel-grader.js";
 import { openFile } from "./navigation.js";
 import { isCode, nbgrader, sourceOf, tasksOf } from "./outline.js";
-import { lineOfStep, workingLine } from "./places.js";
+import { lineOfStep, locateCrash, workingLine } from "./places.js";
 import { evaluate, hasError } from "./results.js";
 import { saveAssignment } from "./saving.js";
 import { ServerGrader } from "./server-grader.js";
 import { Sidebar } from "./sidebar.js";
-import { currentStep, isDone, isUntouched } from "./steps.js";
+import { currentStep, isDone, isFailing, isUntouched } from "./steps.js";
 
 // Where there's no gradebook to write to, self-assessments are kept under this key of the notebook's metadata.
 const ASSESSED_KEY = "faultlab_self_assessment";
@@ -51,6 +52,7 @@ class Exercise {
   // Until the first results arrive, every task would look untouched.
   isLoading = true;
   #ranSinceGrade = new WeakSet();  // the cells that have run since the last grade
+  #folded = new WeakMap();  // by editor: whether its cell held just the starter code at the last draw
   #timer = null;
   #refreshedAt = 0;
   #hasResumed = false;
@@ -67,7 +69,7 @@ class Exercise {
     this.#addToolbar();
     linkAnswers(panel);
     panel.addClass("fx-exercise");
-    panel.addClass("fx-guided");
+    this.#setView(true);
     this.loadingNote = h("p.fx.fx-loading", { role: "status" }, say("loading"));
     panel.content.node.before(this.loadingNote);
     // The chapter's file has the same name.
@@ -97,7 +99,7 @@ class Exercise {
     }, panel);
     panel.sessionContext.statusChanged.connect(() => this.#drawSoon(), panel);
     panel.content.node.addEventListener("click", ({ target }) => {
-      const isNewPage = this.focus.page?.state === "untouched";
+      const isNewPage = this.focus.page?.state === "untouched" && !this.focus.editor;
       if (isNewPage && target.closest(".fx-answer .cm-content")) this.sidebar.switchTo("instructions");
     });
     // The site has its own autosave.
@@ -118,7 +120,7 @@ class Exercise {
   get #currentChecks() { return (this.focus.page ?? this.currentTask)?.checks ?? []; }
 
   // A returning learner goes back to where they were, unless they have already moved.
-  #resume() {
+  async #resume() {
     if (this.#hasResumed || !this.panel.isVisible) return;
     this.#hasResumed = true;
     if (this.focus.page && this.panel.node.offsetWidth < ROOMY_PX) jupyter.app.shell.collapseLeft?.();
@@ -126,13 +128,16 @@ class Exercise {
     if (hasMoved) return;
     const { cell, line } = lastEdit(this.panel);
     const place = this.#placeToResume(cell);
-    if (!place) return;
-    if (this.focus.page) this.focus.turnTo(place);
+    if (place && this.focus.page) this.focus.turnTo(place);
     this.sidebar.draw();
+    const isEditedHere = place?.answers.includes(cell) || place?.cells.includes(cell);
+    const resumesEditing = isEditedHere && !place.design && !this.focus.gate;
+    const isLaterPage = place && place.start !== this.focus.pages[0]?.start;
+    if (isLaterPage && (this.focus.editor || !resumesEditing)) await this.cells.reveal(place.start);
+    if (resumesEditing) await this.cells.edit(cell, { line });
+    else this.scrollToWork();
+    if ((place && isFailing(place)) || this.sidebar.hasProblem) this.sidebar.switchTo("results");
     this.sidebar.showFailure();
-    const isEditedHere = place.answers.includes(cell) || place.cells.includes(cell);
-    if (isEditedHere && !place.design && !this.focus.gate) this.cells.edit(cell, { line });
-    else if (place.start !== this.focus.pages[0]?.start) this.cells.reveal(place.start);
   }
 
   // The page that the learner left, unless it's done. Otherwise, the step or the task that's underway.
@@ -150,8 +155,15 @@ class Exercise {
   // The guided view shows one step at a time. The other one is the plain notebook, with its test cells.
   get isGuided() { return this.panel.hasClass("fx-guided"); }
 
+  #setView(isGuided) {
+    this.panel.toggleClass("fx-guided", isGuided);
+    this.#folded = new WeakMap();
+    // The site listens for this, to hide its menus.
+    dispatchEvent(new CustomEvent("faultlab-view", { detail: { isGuided } }));
+  }
+
   toggleView() {
-    this.panel.toggleClass("fx-guided");
+    this.#setView(!this.isGuided);
     this.draw();
     if (this.focus.page) holdAtTop(this.panel.content, () => this.focus.page.start.node);
   }
@@ -171,17 +183,44 @@ class Exercise {
     this.cells.edit(cell, { line });
   }
 
-  // The workbench takes the whole window, so its step's goal moves beside it.
+  // A workbench takes the editor's place or the whole window, so its step's goal goes beside it.
   #onReveal(cell) {
     this.draw();
-    if (cell?.hasClass("fx-design")) this.sidebar.switchTo("instructions");
+    if (cell !== this.focus.editor) this.sidebar.uncoverNotebook();
+    if (!cell?.hasClass("fx-design")) return;
+    this.sidebar.switchTo("instructions");
+    const { widgets } = this.panel.content;
+    if (cell === this.focus.editor) widgets[widgets.indexOf(cell) - 1].node.scrollIntoView({ block: "start" });
   }
 
-  // Moves the cursor to the current page's placeholder, and shows its instructions beside it.
-  writeCode() {
-    const { page } = this.focus;
-    this.editCode(page.answers[0], page);
-    this.sidebar.switchTo("instructions");
+  // Brings the current step's lines into the pinned editor, without moving the cursor.
+  async scrollToWork() {
+    const { editor: cell, page } = this.focus;
+    if (!cell || !page.answers.includes(cell)) return;
+    await cell.ready;
+    this.#foldAnswers();
+    const [starter] = this.#startersOf(cell);
+    const line = lineOfStep(cell, page.n, undefined, starter) ?? workingLine(cell, this.recorded.starters ?? {});
+    const { EditorView } = jupyter.codeMirror;
+    const offset = cell.editor.getOffsetAt({ line, column: 0 });
+    cell.editor.editor.dispatch({ effects: EditorView.scrollIntoView(offset, { y: "center" }) });
+  }
+
+  #startersOf(cell) { return this.recorded.starters?.[nbgrader(cell).grade_id] ?? []; }
+
+  // An answer is folded when it first appears and when it returns to its starter code. Errors stay in sight.
+  #foldAnswers() {
+    const answers = this.tasks.flatMap(({ ownAnswers }) => ownAnswers).filter(({ editor }) => editor);
+    const crashes = this.checks.filter(({ crash }) => crash).map(({ crash }) => locateCrash(crash, answers));
+    for (const cell of answers.filter((answer) => this.#startersOf(answer).length)) {
+      const { editor } = cell;
+      const isStarter = this.#startersOf(cell).includes(sourceOf(cell));
+      const shouldFold = !this.#folded.has(editor) || (isStarter && !this.#folded.get(editor));
+      this.#folded.set(editor, isStarter);
+      if (!this.isGuided || hasError(cell)) unfold(editor);
+      else if (shouldFold) foldProvided(editor, this.#startersOf(cell), (n) => this.say("provided", { n }));
+      for (const crash of crashes) if (crash?.cell === cell) unfold(editor, crash.line);
+    }
   }
 
   // Opens a written answer's rubric. A solo learner's score goes in the gradebook, so the answer must get there first.
@@ -354,6 +393,7 @@ class Exercise {
       this.cells.adapt(this.tasks, this.recorded.starters);
     }
     this.focus.draw();
+    this.#foldAnswers();
     if (this.#hasResumed && this.focus.page) rememberPage(this.panel, this.focus.page);
     this.loadingNote.hidden = !this.isLoading;
     this.button.setAttribute("aria-disabled", Boolean(this.job));

@@ -1,14 +1,12 @@
 // Shows an exercise with steps one page at a time. A page is a step, or a section that has no steps.
 
+import { editorOf, skipScrollingTo } from "./_editor-pane.js";
 import { renderNow } from "./_rendering.js";
-import { isScratch, markSeen, pendingDemo, planName } from "./demos.js";
+import { isScratch, markSeen, pendingDemo } from "./demos.js";
 import { action, h, icon, primary, redraw } from "./dom.js";
 import { config } from "./host.js";
-import { linesOf, sectionsOf } from "./outline.js";
+import { sectionsOf } from "./outline.js";
 import { currentStep, isRight } from "./steps.js";
-
-// A placeholder this many lines into a cell is probably off the screen, so the page gets a button that jumps to it.
-const NEAR_LINES_MAX = 12;
 
 const createBar = (name) => h(`div.fx.fx-footer.fx-bar.fx-bar-${name}`, { "data-lm-suppress-shortcuts": "" });
 
@@ -26,10 +24,14 @@ export class Focus {
   // The first cell of the page on the screen.
   #pageStart = null;
   #activeCell = null;
-  #bars = { steps: createBar("steps"), write: createBar("write"), next: createBar("next") };
+  #lastAnswer = null;
+  // The cell that's pinned beside the instructions. There's none in a narrow window, or on a page that's only for reading.
+  editor = null;
+  #bars = { steps: createBar("steps"), next: createBar("next") };
 
   constructor(exercise) {
     this.exercise = exercise;
+    skipScrollingTo(exercise.panel.content, (cell) => cell === this.editor);
     // The notebook would select the cell on this event, which moves things before the click ends.
     exercise.panel.node.addEventListener("mousedown", (event) => {
       const heading = event.target.closest('.fx-guided [data-fx-focus="folded"]');
@@ -39,7 +41,9 @@ export class Focus {
       if (heading) this.open(this.#pageToOpen(this.pages.filter(({ section }) => section.start.node === heading)));
     }, { capture: true });
     // Otherwise, focusing a control would add its cell to the selection.
-    exercise.panel.node.addEventListener("focusin", ({ target }) => {
+    exercise.panel.node.addEventListener("focusin", ({ target, relatedTarget }) => {
+      // Without a `relatedTarget`, it's only the window that has got the focus back.
+      if (relatedTarget && target.closest(".jp-Cell:not(.fx-editor)")) exercise.sidebar.uncoverNotebook();
       if (target.closest(".fx-footer, .fl-workbench, .fl-oncall")) exercise.panel.content.deselectAll();
     });
   }
@@ -70,11 +74,12 @@ export class Focus {
   async open(page) {
     const { cells, sidebar } = this.exercise;
     this.turnTo(page);
-    sidebar.switchTo("results");
+    sidebar.beginPage();
     const { n, start, section, stubs = [], practiceLeft } = this.page;
     await cells.reveal(practiceLeft || (n === 1 ? section.start : start));
     if (stubs.length && !this.gate) await cells.edit(stubs[0].cell, { line: stubs[0].line, scroll: false });
     this.exercise.draw();
+    this.exercise.scrollToWork();
     sidebar.list.showTask(this.page.task);
   }
 
@@ -100,6 +105,7 @@ export class Focus {
       const owners = this.pages.filter(({ shown, section }) => shown.has(cell) && section.cells.includes(cell));
       this.#pageStart = this.#pageToOpen(owners)?.start ?? this.#pageStart;
     }
+    if (this.page.answers.includes(cell)) this.#lastAnswer = cell;
     const isPastGate = () => this.gate && widgets.indexOf(cell) > widgets.indexOf(this.gate);
     while (isPastGate() && this.page.shown.has(cell)) markSeen(this.gate);
   }
@@ -107,8 +113,11 @@ export class Focus {
   draw() {
     const notebook = this.exercise.panel.content;
     this.pages = this.#paginate();
+    const hasMoved = notebook.activeCell !== this.#activeCell;
     if (this.page) this.#followActiveCell(notebook);
     const { page, gate } = this;
+    this.#pinEditor();
+    if (hasMoved && notebook.activeCell !== this.editor) this.exercise.sidebar.uncoverNotebook();
     const paged = new Set(this.pages.flatMap(({ section }) => section.cells));
     let visible = notebook.widgets.filter((cell) => page?.shown.has(cell));
     if (gate) visible = visible.slice(0, visible.indexOf(gate) + 1);
@@ -118,12 +127,24 @@ export class Focus {
     for (const cell of notebook.widgets) {
       let visibility = "";
       if (paged.has(cell) && !visible.includes(cell)) visibility = headings.has(cell) ? "folded" : "hidden";
+      if (cell === this.editor) visibility = "";
       if (cell.node.dataset.fxFocus !== visibility) cell.node.dataset.fxFocus = visibility;
       cell.toggleClass("fx-gate", cell === gate);
     }
     const headingsAndPage = notebook.widgets.filter((cell) => cell.node.dataset.fxFocus !== "hidden");
     if (page) renderNow(notebook, headingsAndPage);
-    if (page) this.#drawBars(page, gate ? [] : visible.filter((cell) => !cell.hasClass("fx-folded")));
+    const isInColumn = (cell) => cell !== this.editor && !cell.hasClass("fx-folded");
+    if (page) this.#drawBars(page, gate ? [] : visible.filter(isInColumn));
+  }
+
+  #pinEditor() {
+    const { page, exercise: { isGuided, sidebar } } = this;
+    const editor = (page && isGuided && sidebar.isOpenBeside && editorOf(page, this.#lastAnswer)) || null;
+    if (editor === this.editor) return;
+    if (!this.editor?.isDisposed) this.editor?.removeClass("fx-editor");
+    editor?.addClass("fx-editor");
+    this.editor = editor;
+    sidebar.layOut();
   }
 
   #drawBars(page, visible) {
@@ -137,21 +158,15 @@ export class Focus {
     this.#bars.steps.style.visibility = exercise.isLoading ? "hidden" : "";
     this.#placeBar("steps", steps.length > 1 && page.start, steps.map(({ state }) => state), () => steps.map(tab));
 
-    // The code to write can be far down a long cell, or in an earlier one.
-    const [answer] = page.cells.some(planName) ? [] : page.answers;
-    const line = answer && (page.stubs?.[0]?.line ?? linesOf(answer).length);
-    const isAbove = (upper, lower) => visible.indexOf(upper) < visible.indexOf(lower);
-    const isFar = Boolean(answer) && (line > NEAR_LINES_MAX || isAbove(answer, page.start));
-    const rules = visible.findLast((cell) => page.text.includes(cell) && isAbove(cell, answer)) ?? visible.at(-1);
-    this.#placeBar("write", isFar && rules, [], () => [primary("write", say("writeCode"), () => exercise.writeCode())]);
-
     const isPassing = page.state === "done" || page.checks.every(isRight);
     const needsCheck = page.checks.length > 0 && (!isPassing || page.task.isStale);
+    // On your own, this would be a second Check and grade beside the toolbar's.
+    const hasCheckButton = needsCheck && !(this.editor && config.role === "solo");
     const check = () => exercise.runAnswer(this.page.checks[0].code, {});
     const nextButton = needsCheck || page.state === "untouched" ? action : primary;
     const destination = next?.section === page.section ? next : next?.section;
-    this.#placeBar("next", visible.at(-1), [needsCheck, page.state], () => [
-      needsCheck && primary("check", say(config.role === "solo" ? "grade" : "checkStep"), check),
+    this.#placeBar("next", visible.at(-1), [needsCheck, hasCheckButton, page.state], () => [
+      hasCheckButton && primary("check", say(config.role === "solo" ? "grade" : "checkStep"), check),
       next && nextButton("next", say("nextTask", destination), () => this.open(next)),
     ]);
   }

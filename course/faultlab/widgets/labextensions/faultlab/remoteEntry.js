@@ -16,6 +16,7 @@
       for (const version of Object.values(shared[WIDGETS] ?? {})) addFallback((await version.get())().WidgetRenderer);
       const names = [...PACKAGES.map((name) => `@jupyterlab/${name}`), "@lumino/widgets"];
       const jupyter = Object.assign({}, ...await Promise.all(names.map(load)));
+      jupyter.codeMirror = Object.assign({}, ...await Promise.all(["@codemirror/state", "@codemirror/view"].map(load)));
       return () => ({ __esModule: true, default: plugins(jupyter) });
     },
   };

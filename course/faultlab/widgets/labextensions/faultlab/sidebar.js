@@ -1,9 +1,12 @@
 // The results sidebar: the score, the job's progress, and what to do next, above the list of tasks.
 //
+// When a page pins its editor, the panel is "split": the notebook's other cells move under the sidebar, where they
+// serve as its Instructions tab. Otherwise, that tab has a copy of their text.
+//
 // It's part of the notebook's own panel, so it works the same way in JupyterLab, Jupyter Notebook, and JupyterLite.
 
 import { fitCallLog, instructions, pageInstructions } from "./card.js";
-import { action, actionRow, button, h, meter, note, primary, redraw } from "./dom.js";
+import { action, actionRow, button, h, note, primary, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
 import { chapterSection, openChapter, openExercise, openFile, openHome } from "./navigation.js";
 import { errorsIn, sourceOf } from "./outline.js";
@@ -15,14 +18,17 @@ import { TestList } from "./test-list.js";
 
 // A narrower panel has the results below the notebook.
 const BESIDE_MIN_PX = 860;
-const VIEWS = ["results", "instructions", "tests"];
+const VIEWS = ["instructions", "results", "tests"];
+const COLLAPSED_PX = 34;
 const WARNINGS_SHOWN_MAX = 2;
 const FAILURE_MARGIN_PX = 12;
 
 export class Sidebar {
   // While this is null, the panel's width decides whether the sidebar is open.
   #isOpen = null;
-  #view = "results";
+  #isBeside = false;
+  // While this is null, a split panel shows the instructions, and any other shows the results.
+  #chosenView = null;
   #rendered = null;
   // The titles of the tasks that were finished before the last job, so that each gets only one success message.
   #doneBefore = [];
@@ -31,38 +37,53 @@ export class Sidebar {
     const { panel, say } = exercise;
     const list = new TaskList(exercise);
     Object.assign(this, { exercise, panel, say, list, tests: new TestList(exercise) });
-    const onclick = () => this.show(this.#view, this.toggle.ariaExpanded !== "true");
+    const onclick = () => this.show(this.#chosenView, this.toggle.ariaExpanded !== "true");
     this.toggle = button("fx-toggle", { "aria-label": say("sidebar"), onclick });
     this.tabs = VIEWS.map((view) => button("fx-tab", { onclick: () => this.show(view) }, say(view)));
     this.text = h("div.fx-body.fx-text", { tabIndex: 0, role: "region", "aria-label": say("instructions") });
+    this.steps = h("div.fx-steps-done");
     this.score = h("div.fx-score");
     this.caption = h("p.fx-caption.fx-muted");
     this.status = h("div.fx-status", { role: "status" });
     this.progress = h("div.fx-progress");
     this.viewSwitch = action("view", "", () => exercise.toggleView());
-    const summary = [this.score, this.caption, this.progress, this.status];
+    const summary = [this.steps, this.score, this.caption, this.progress, this.status];
     this.body = h("div.fx-body", { tabIndex: -1 }, summary, list.node, h("p.fx-view", {}, this.viewSwitch));
-    this.views = [this.body, this.text, this.tests.node];  // in the order of VIEWS
+    this.views = [this.text, this.body, this.tests.node];  // in the order of VIEWS
     const head = h("div.fx-head", {}, this.tabs, this.toggle);
     this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, head, this.views);
     // Before the cells, so that Tab reaches it from the toolbar.
     panel.content.node.before(this.node);
-    const observer = new ResizeObserver(() => requestAnimationFrame(() => this.#layOut()));
+    const observer = new ResizeObserver(() => requestAnimationFrame(() => this.#resize()));
     observer.observe(panel.node, { box: "border-box" });
     panel.disposed.connect(() => observer.disconnect());
   }
 
+  get isOpenBeside() { return this.#isBeside && this.#isOpen !== false; }
+  get hasProblem() { return Boolean(this.status.querySelector(".fx-error, .fx-warning")); }
+  get #isSplit() { return Boolean(this.exercise.focus.editor); }
+  get #view() { return this.#chosenView ?? (this.#isSplit ? "instructions" : "results"); }
+
   show(view = "results", isOpen = true) {
-    this.#view = view;
+    this.#chosenView = view;
     this.#isOpen = isOpen;
-    this.#layOut();
-    this.#drawInstructions();
+    this.#resize();
     this.tests.draw();
   }
 
   // Unlike `show`, this leaves a collapsed sidebar collapsed.
   switchTo(view) {
     if (view !== this.#view) this.show(view, this.#isOpen);
+  }
+
+  uncoverNotebook() {
+    if (this.#isSplit && this.#view !== "instructions") this.show(null, this.#isOpen);
+  }
+
+  // A success message has done its job once the learner moves on.
+  beginPage() {
+    this.#noteFinishedTasks();
+    this.show(null, this.#isOpen);
   }
 
   // Without steps, show the instructions for the last answer cell that the learner has reached, or else for the first.
@@ -88,20 +109,26 @@ export class Sidebar {
   async explain({ name, rule }) {
     this.show("instructions");
     await this.#rendered;
-    const all = (selector) => [...this.text.querySelectorAll(selector)];
+    const texts = this.#isSplit ? this.exercise.focus.page.text.map(({ node }) => node) : [this.text];
+    const all = (selector) => texts.flatMap((text) => [...text.querySelectorAll(selector)]);
     const mentions = all("code").filter((code) => code.textContent.split("(")[0].trim() === name && code.offsetParent);
     const numbered = all(".jp-RenderedMarkdown > ol").map((list) => list.children[rule - list.start]).find(Boolean);
     const passage = numbered ?? (mentions.find((code) => code.closest("li")) ?? mentions[0])?.closest("li, p, tr");
-    this.text.querySelector(".fx-relevant")?.classList.remove("fx-relevant");
+    this.panel.node.querySelector(".fx-relevant")?.classList.remove("fx-relevant");
     if (!passage) return;
     passage.classList.add("fx-relevant");
-    this.text.scrollTop += passage.getBoundingClientRect().top - this.text.getBoundingClientRect().top - 48;
+    const scroller = this.#isSplit ? this.panel.content.outerNode : this.text;
+    scroller.scrollTop += passage.getBoundingClientRect().top - scroller.getBoundingClientRect().top - 48;
+  }
+
+  #noteFinishedTasks() {
+    const isSettled = (task) => isDone(task) && !task.isStale && task.checks.every(({ isGraded }) => isGraded);
+    this.#doneBefore = this.exercise.tasks.filter(isSettled).map(({ title }) => title);
   }
 
   beginJob() {
     this.show();
-    const isSettled = (task) => isDone(task) && !task.isStale && task.checks.every(({ isGraded }) => isGraded);
-    this.#doneBefore = this.exercise.tasks.filter(isSettled).map(({ title }) => title);
+    this.#noteFinishedTasks();
     this.list.resetFolds();
     this.body.scrollTop = 0;
   }
@@ -110,26 +137,45 @@ export class Sidebar {
   showFailure() {
     const { body } = this;
     const failure = body.querySelector(".fx-failure[open]");
-    if (!failure || body.hidden || this.status.querySelector(".fx-error, .fx-warning")) return;
+    if (!failure || body.hidden || this.hasProblem) return;
     const wrongCall = failure.querySelector("details[open] .fx-wrong");
-    const room = body.clientHeight - this.score.offsetHeight;
+    const room = body.clientHeight;
     if (wrongCall) fitCallLog(wrongCall, failure.offsetTop + room - FAILURE_MARGIN_PX);
     const end = (wrongCall ?? failure).getBoundingClientRect().bottom + FAILURE_MARGIN_PX;
     const toEnd = body.scrollTop + end - body.getBoundingClientRect().bottom;
-    body.scrollTop = Math.min(toEnd, failure.offsetTop - this.score.offsetHeight);
+    body.scrollTop = Math.min(toEnd, failure.offsetTop);
   }
 
-  #layOut() {
+  #resize() {
+    const { offsetWidth } = this.panel.node;
+    if (!offsetWidth) return;
+    this.#isBeside = offsetWidth >= BESIDE_MIN_PX;
+    if (this.isOpenBeside !== this.#isSplit) this.exercise.focus.draw();
+    this.layOut();
+    this.#drawInstructions();
+  }
+
+  // The open sidebar's width, or its height if it's below the notebook. A workbench needs more room than code does.
+  #size() {
+    const { offsetWidth, offsetHeight } = this.panel.node;
+    const { editor } = this.exercise.focus;
+    if (!this.#isBeside) return offsetHeight * 0.5;
+    if (editor && !editor.hasClass("fx-design")) return Math.min(offsetWidth * 0.46, 760);
+    return Math.min(Math.max(offsetWidth * 0.34, 320), 560);
+  }
+
+  layOut() {
     const { node } = this.panel;
     if (!node.offsetWidth) return;
-    const isBeside = node.offsetWidth >= BESIDE_MIN_PX;
-    const isOpen = this.#isOpen ?? isBeside;
-    const size = isBeside ? Math.min(Math.max(node.offsetWidth * 0.34, 320), 560) : node.offsetHeight * 0.5;
-    node.dataset.fxPlace = isBeside ? "beside" : "below";
-    node.style.setProperty("--fx-size", `${isOpen ? Math.round(size) : 34}px`);
+    const isOpen = this.#isOpen ?? this.#isBeside;
+    const besidePlace = this.#isSplit ? "split" : "beside";
+    node.dataset.fxPlace = this.#isBeside ? besidePlace : "below";
+    this.node.dataset.view = this.#view;
+    node.style.setProperty("--fx-size", `${isOpen ? Math.round(this.#size()) : COLLAPSED_PX}px`);
     this.views.forEach((view, index) => {
-      view.hidden = !isOpen || this.#view !== VIEWS[index];
-      this.tabs[index].setAttribute("aria-pressed", !view.hidden);
+      const isSelected = isOpen && this.#view === VIEWS[index];
+      view.hidden = !isSelected || (view === this.text && this.#isSplit);
+      this.tabs[index].setAttribute("aria-pressed", isSelected);
     });
     this.toggle.setAttribute("aria-expanded", isOpen);
     this.panel.fit();
@@ -145,8 +191,9 @@ export class Sidebar {
       const score = h("b", {}, headline.score === null ? "–" : this.say.number(headline.score));
       const outOf = this.say(headline.isPartial ? "soFar" : "outOf", headline);
       const change = h("span.fx-muted", {}, headline.change);
-      return [h("p", {}, score, " ", outOf, " ", change), !job && meter(headline.score ?? 0, headline.points)];
+      return [h("p", {}, score, " ", outOf, " ", change)];
     });
+    this.#drawSteps();
     this.caption.textContent = job ? "" : headline.caption;
     this.drawProgress();
     const notes = job ? [] : this.#statusNotes(headline).flat().filter(Boolean);
@@ -154,6 +201,17 @@ export class Sidebar {
     this.list.draw();
     this.exercise.stress.draw();
     this.tests.draw();
+  }
+
+  // The current task's steps, or else the exercise's tasks. A job's partial results would make the count jump.
+  #drawSteps() {
+    const { focus: { page }, tasks, job } = this.exercise;
+    if (job && this.steps.firstChild) return;
+    const hasSteps = page?.task?.steps.length > 0;
+    const parts = hasSteps ? page.task.steps : tasks.filter(({ isOptional }) => !isOptional);
+    const count = this.say(hasSteps ? "stepCount" : "taskCount", { done: parts.filter(isDone).length, n: parts.length });
+    const marks = parts.map(({ state }) => h("span", { "data-state": state }));
+    redraw(this.steps, [count, parts.map(({ state }) => state)], () => [h("h2", {}, count), h("div", {}, marks)]);
   }
 
   drawProgress() {
@@ -289,7 +347,8 @@ export class Sidebar {
     }
     if (failing) return null;
     const underway = unfinished.findLast(({ steps }) => steps.some(isDone));
-    if (underway) return this.#stepDone(underway);
+    const isElsewhere = this.exercise.focus.page && this.exercise.focus.task !== underway;
+    if (underway && !isElsewhere) return this.#stepDone(underway);
     return tasks.some(isDone) && isUntouched(unfinished[0]) && h("p", {}, this.#taskButton(unfinished[0]));
   }
 

@@ -58,13 +58,14 @@ export class TaskList {
   }
 
   showRubric(id) {
+    this.exercise.sidebar.show();
     const task = this.exercise.tasks.find(({ written }) => written.some((answer) => answer.id === id));
     this.#folds.set(task.title, true).set(id, true);
     this.#generation += 1;
     this.draw();
     const head = this.node.querySelector(`[data-key="${CSS.escape(id)}"]`);
     head.focus({ preventScroll: true });
-    this.node.parentNode.scrollTop = head.offsetTop - this.exercise.sidebar.score.offsetHeight;
+    this.node.parentNode.scrollTop = head.offsetTop;
   }
 
   draw() {
