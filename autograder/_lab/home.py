@@ -10,6 +10,7 @@ from autograder.grades.status import Part
 from autograder.reports import progress, syllabus_summary
 from autograder.submissions import files
 from autograder.workflow.course import Course, CourseError
+from faultlab.authoring._thumbnails import PICTURES
 from faultlab.checks.judging.tasks import tasks_in
 from faultlab.i18n import _, language
 
@@ -19,6 +20,9 @@ OPTIONAL_HEADINGS = ("Optional", "Дополнительно")  # for notebooks 
 HEADING = re.compile(r"^(###?) (.+)", re.MULTILINE)
 # A row of the index's table: the link, the question, the chapter's time, and the exercises' times.
 CHAPTER_ROW = re.compile(r"^\| *\[([^|\n]+)\]\(([\w.-]+)\.ipynb\) *\|([^|\n]*)\|([^|\n]*)\|([^|\n]*)\|", re.MULTILINE)
+# The index's numbered list is the short path. Each item starts with a link to a chapter.
+SHORT_PATH = re.compile(r"^\*\*(?P<title>.+)\*\* (?P<introduction>.+)\n\n1\. ", re.MULTILINE)
+PATH_STEP = re.compile(r"^\d+\. \[(?P<link>[^]]+)\]\((?P<chapter>[\w.-]+)\.ipynb\)(?P<rest>.*)", re.MULTILINE)
 
 
 def describe(course: Course) -> Json:
@@ -33,11 +37,14 @@ def describe(course: Course) -> Json:
     chapters = list(_chapters(course, index, exercises))
     optional = [name for name in final_grade._OPTIONAL if not (grades and grades.syllabus.uses(name))]
     has_passed_tour = bool(markers.time_of(course, markers.TOUR_PASSED))
+    is_self_study = course.role == "solo" and (grades is None or grades.syllabus.is_default)
     screen: Json = {
         "title": _title(index, default="Faultlab"),
         "tourPassed": has_passed_tour,
         "chapters": chapters,
         "next": _next_step(chapters, has_passed_tour, optional),
+        # In a class, the instructor decides what to skip.
+        "shortPath": _short_path(index) if is_self_study else None,
         "total": None,
         "notes": [*grades._allowances(), *grades.notes] if grades else [str(report)],
         "syllabus": _syllabus_card(grades) if grades and not grades.syllabus.is_default else None,
@@ -55,6 +62,11 @@ def _markdown(notebook: Json) -> str:
 
 def _title(markdown: str, default: str) -> str:
     return match[1] if (match := TITLE.search(markdown)) else default
+
+
+def _short_path(index: str) -> Json | None:
+    match = SHORT_PATH.search(index)
+    return {**match.groupdict(), "steps": [step.groupdict() for step in PATH_STEP.finditer(index)]} if match else None
 
 
 def _exercises(course: Course, grades: progress.Progress | None) -> Iterator[progress.Exercise]:
@@ -141,6 +153,7 @@ def _chapters(course: Course, index: str, exercises: dict[str, Json]) -> Iterato
             "title": title,
             "question": question.strip(),
             "time": time.strip(),
+            "hasThumbnail": name in PICTURES,
             "opened": markers.time_of(course, markers.opened("chapter", name)),
             "exercises": matching,
         }

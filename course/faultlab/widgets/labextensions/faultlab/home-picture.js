@@ -47,5 +47,5 @@ export function picture(say, isFixed) {
   steps.forEach((step, index) => { step.style.animationDelay = `${index * 0.3}s`; });
   const lifelines = [lifeline(SHOP_X, say("pictureShop")), lifeline(BANK_X, say("pictureBank"))];
   const drawing = shape("svg", { viewBox: "0 0 420 264", "aria-hidden": "true" }, ...lifelines, ...steps);
-  return h("figure", {}, drawing, h("figcaption.fx-muted", {}, say(isFixed ? "pictureFixed" : "pictureBug")));
+  return h("figure.fx-surface", {}, drawing, h("figcaption.fx-muted", {}, say(isFixed ? "pictureFixed" : "pictureBug")));
 }

@@ -1,11 +1,21 @@
 // The home screen. It opens in place of the course's index notebook, so existing links and bookmarks lead to it.
 
+import { recall, remember } from "./_preferences.js";
 import { action, button, h, meter, note, redraw } from "./dom.js";
 import { config, hasTabs, inCourse, jupyter, post, requestedPath, translator } from "./host.js";
-import { CHAPTER, FIRST_TOPIC, HOME, openChapter, openExercise, TOUR } from "./navigation.js";
+import { CHAPTER, FIRST_TOPIC, HOME, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
 import { picture } from "./home-picture.js";
 
 const REFERENCE_PAGES = ["on-call", "grading", "troubleshooting", "glossary", "reading-list"];
+const LANGUAGE_NAMES = { en: "English", ru: "Русский" };
+// A server that's started in another language opens in that one, whatever was chosen before.
+const LANGUAGE_KEY = `faultlab-language ${config.language}`;
+
+// The index in the server's own language is the default page, so it follows the learner's choice.
+function preferred(language) {
+  const chosen = recall(LANGUAGE_KEY);
+  return language === config.language && Object.hasOwn(LANGUAGE_NAMES, chosen) ? chosen : language;
+}
 
 export function install(restorer) {
   if (!hasTabs) return;
@@ -13,7 +23,7 @@ export function install(restorer) {
   const tracker = new jupyter.WidgetTracker({ namespace: "faultlab-home" });
   let tab = null;
 
-  function open(language = config.language) {
+  function open(language = preferred(config.language)) {
     if (!tab || tab.isDisposed) tab = createTab();
     tab.language = language;
     if (!tab.isAttached) app.shell.add(tab, "main");
@@ -31,7 +41,7 @@ export function install(restorer) {
   if (openedEarly) {
     app.restored.then(() => {
       app.shell.collapseLeft();
-      open(languageOfIndex(requestedPath));
+      open(preferred(languageOfIndex(requestedPath)));
     });
   }
   const openOrReveal = documents.openOrReveal.bind(documents);
@@ -76,16 +86,39 @@ function createTab() {
 
 function page(course, say) {
   const links = REFERENCE_PAGES.map((name) => action(name, say(name), () => openChapter(name, say)));
-  const heading = [h("p.fx-brand", {}, "Faultlab"), h("h1", {}, course.title), h("p.fx-pitch", {}, say("pitch"))];
+  const heading = [h("h1", {}, course.title), h("p.fx-pitch", {}, say("pitch"))];
   const isRecommended = ({ name }) => !course.total && !course.syllabus && name === FIRST_TOPIC;
   const chapters = course.chapters.map((entry) => chapterItem(entry, say, isRecommended(entry)));
   return h("div.fx-page", {},
+    h("div.fx-masthead", {}, h("p.fx-brand", {}, "Faultlab"), languageSwitch(say)),
     h("section.fx-hero", {}, h("div", {}, heading, nextStep(course.next, say)), picture(say, course.tourPassed)),
     course.notes.map((text) => note("warning", text)),
+    course.shortPath && shortPath(course.shortPath, say),
     h("div.fx-heading", {}, h("h2", {}, say("chapters")), course.total && totalScore(course.total, say)),
     h("ol.fx-chapters", {}, tourItem(course.tourPassed, say), chapters),
     course.syllabus && syllabusSection(course.syllabus, say),
     h("nav.fx-pages", { "aria-label": say("pages") }, links));
+}
+
+function languageSwitch(say) {
+  const lang = Object.keys(LANGUAGE_NAMES).find((language) => language !== say.language);
+  const onclick = () => {
+    remember(LANGUAGE_KEY, lang);
+    openHome(lang);
+  };
+  return button("fx-tool", { lang, onclick, "data-key": "language" }, LANGUAGE_NAMES[lang]);
+}
+
+function shortPath({ title, introduction, steps }, say) {
+  const item = ({ link, chapter, rest }) => h("li", {}, action(`path/${chapter}`, link, () => openChapter(chapter, say)), rest);
+  return h("section.fx-path.fx-surface", {},
+    h("p", {}, h("b", {}, title), " ", introduction),
+    h("ol", {}, steps.map(item)));
+}
+
+function thumbnail(name, onclick) {
+  const src = new URL(`./_thumbnails/${name}.svg`, import.meta.url).href;
+  return h("img.fx-thumbnail", { src, alt: "", width: 160, height: 100, onclick });
 }
 
 function nextStep(next, say) {
@@ -105,14 +138,18 @@ function totalScore({ score, passMark, passed }, say) {
 }
 
 function tourItem(isPassed, say) {
+  const open = () => openChapter(TOUR, say);
   return h("li", {},
-    h("div", {}, h("h3", {}, action(TOUR, say("tour"), () => openChapter(TOUR, say))), h("p", {}, say("tourQuestion"))),
+    thumbnail(TOUR, open),
+    h("div", {}, h("h3", {}, action(TOUR, say("tour"), open)), h("p", {}, say("tourQuestion"))),
     isPassed && h("p.fx-done", {}, `✓ ${say("done")}`));
 }
 
-function chapterItem({ name, title, question, time, exercises }, say, isRecommended) {
-  const link = name ? action(name, title, () => openChapter(name, say)) : title;
+function chapterItem({ name, title, question, time, hasThumbnail, exercises }, say, isRecommended) {
+  const open = () => openChapter(name, say);
+  const link = name ? action(name, title, open) : title;
   return h("li", {},
+    hasThumbnail ? thumbnail(name, open) : h("div"),
     h("div", {},
       h("h3", {}, link, isRecommended && h("span.fx-badge", {}, say("recommended"))),
       h("p", {}, question, " ", time && h("span.fx-muted", {}, say("reading", { time })))),
