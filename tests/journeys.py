@@ -305,6 +305,10 @@ def open_chapter(page, name):
 
 
 def walk_through_chapter(notebook):
+    """Run each cell by hand, in the plain view. The site's notebooks have no other."""
+    if notebook.panel.evaluate("(panel) => panel.matches('.fx-reading')"):
+        notebook.panel.locator("[data-key=view]").click()
+    notebook.wait_until_idle()
     notebook.run_each_cell()
     assert notebook.errors.all_text_contents() == []
     # A dollar amount that MathJax took for a formula. The course has no real ones.

@@ -6,7 +6,6 @@ Recording a panel takes direct access to the widget, so cells run in an in-proce
 No real servers are started. As in a browser, `faultlab.live` replays recorded sessions, so builds are reproducible.
 """
 
-import ast
 import json
 import time
 from collections.abc import Iterable, Iterator, Mapping
@@ -22,6 +21,7 @@ from IPython.core.displaypub import DisplayPublisher
 from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
+from faultlab.authoring._chapter_cells import defined_and_used, is_figure, is_setup
 from faultlab.authoring.build import ROOT
 from faultlab.widgets.kit.page import Recording, record
 
@@ -72,10 +72,7 @@ class Cell:
     @property
     def setup(self) -> bool:
         """Whether the cell does nothing but import modules and set the language."""
-        if self.kind != "code" or self.outputs:
-            return False
-        statements = [node for node in ast.parse(self.source).body if not isinstance(node, ast.Import | ast.ImportFrom)]
-        return all("use_language(" in ast.unparse(node) for node in statements)
+        return self.kind == "code" and not self.outputs and is_setup(self.source)
 
     @property
     def installed_only(self) -> bool:
@@ -131,21 +128,6 @@ def run(chapter: Chapter) -> Chapter:
             cell.independent = defined.isdisjoint(used_below)
             used_below |= used
     return chapter
-
-
-def is_figure(source: str) -> bool:
-    return "from faultlab.plots import" in source
-
-
-def defined_and_used(source: str) -> tuple[set[str], set[str]]:
-    """Return the names that a cell defines, and those that it uses without importing them itself."""
-    nodes = list(ast.walk(ast.parse(source)))
-    imported = {(node.asname or node.name).partition(".")[0] for node in nodes if isinstance(node, ast.alias)}
-    declared = {node.name for node in nodes if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef)}
-    variables = [node for node in nodes if isinstance(node, ast.Name)]
-    assigned = {node.id for node in variables if not isinstance(node.ctx, ast.Load)}
-    used = {node.id for node in variables if isinstance(node.ctx, ast.Load)}
-    return imported | declared | assigned, used - imported
 
 
 def run_all(chapters: Iterable[Chapter], workers: int | None = None) -> Iterator[Chapter]:

@@ -1,20 +1,18 @@
 """Finds a chapter's predictions, so that the site can count them and avoid giving their answers away."""
 
-import re
 from collections.abc import Iterator
 
+from faultlab.authoring import _chapter_cells
 from faultlab.widgets.kit.page import Recording
 from faultlab.widgets.kit.parts import defaults_of
 from web.chapters import Cell
 
-# Text that ends with a question, or whose last paragraph asks for a prediction.
-QUESTION = re.compile(r"\?[*_)]*:?$|\b(?:[Pp]redict|[Пп]редскажите|[Сс]делайте прогноз)\b(?:(?!\n\n).)*$", re.DOTALL)
 ANY_SEED = {"seed": 0}  # merged into both sides of a comparison, so that the seed is ignored
 
 
 def asks_for_prediction(cell: Cell) -> bool:
     if cell.kind == "markdown":
-        return bool(QUESTION.search(cell.source.rstrip()))
+        return _chapter_cells.asks_for_prediction(cell.source)
     return any(in_cells([cell]))
 
 

@@ -1,5 +1,6 @@
 """The actions that don't need the worker. Each takes the request's `name` and body, and may block in a thread."""
 
+import dataclasses
 import json
 import os
 import subprocess
@@ -13,8 +14,10 @@ from autograder._lab import Json, home, labels, markers, results
 from autograder.submissions import files, student_ids
 from autograder.workflow import downloaded, grading_state, learner, sources
 from autograder.workflow.course import Course, CourseError
+from faultlab.authoring import _chapter_cells
 from faultlab.authoring._markers import SOLUTION_MARKER
 from faultlab.i18n import _, language
+from faultlab.workspace import material
 
 _FETCH_LOCK = threading.Lock()
 
@@ -38,6 +41,13 @@ def adopt(course: Course, _name: str, body: Json) -> Json:
     with _FETCH_LOCK:
         name, _kept = downloaded.take_in(course, path)
     return fetch(course, name, body)
+
+
+def chapter(_course: Course, name: str, _body: Json) -> Json:
+    """Describe a chapter's code as the course published it. The front end runs no other code without a click."""
+    path = material.chapters().get(f"course/{language()}/{name}.ipynb")
+    cells = _chapter_cells.code_cells(files.read_notebook(path)["cells"]) if path else []
+    return {"cells": [dataclasses.asdict(cell) for cell in cells]}
 
 
 def visit(course: Course, name: str, body: Json) -> Json:
@@ -104,6 +114,7 @@ ACTIONS: dict[str, Callable[[Course, str, Json], Json]] = {
     "results": lambda course, name, body: results.describe(course, name, str(body.get("notebook", name))),
     "fetch": fetch,
     "adopt": adopt,
+    "chapter": chapter,
     "visit": visit,
     "tools": tools,
     "assess": assess,

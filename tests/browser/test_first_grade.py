@@ -28,7 +28,8 @@ WATCH_EARLY_RESULTS = """() => new MutationObserver((changes) => {
 @pytest.fixture(scope="module")
 def course(tmp_path_factory, running_lab):
     root = tmp_path_factory.mktemp("clone")
-    shutil.copytree(ROOT / "course/en", root / "course/en")
+    for folder in ("course/en", "course/ru"):
+        shutil.copytree(ROOT / folder, root / folder)
     (root / "solutions").mkdir()
     for name in (NAME, "3.3-backup", "3.4-disaster-recovery", "3.8-operations"):
         shutil.copy(ROOT / f"solutions/{name}.md", root / "solutions")
@@ -79,6 +80,11 @@ def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
     expect(home.locator(".fx-next")).to_have_text("Continue3.2 Resilience patterns")
     assert "Course total" not in home.inner_text()
     photograph(page, "first-home")
+    assert axe.violations(page.main_frame, ".fx-home") == []
+    home.get_by_role("button", name="Русский").click()
+    expect(home.locator(".fx-path")).to_contain_text("Мало времени?")
+    home.get_by_role("button", name="English").click()
+    expect(home.locator(".fx-path li")).to_have_count(3)
 
 
 def test_two_clicks_lead_from_the_home_screen_to_a_grade_of_unsaved_work(page, course, photograph):

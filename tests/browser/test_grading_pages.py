@@ -224,15 +224,11 @@ def feedback(page, lab_ru, formgrader, graded_by_hand, photograph):
 def test_a_chapter_is_opened_from_the_home_screen_and_runs_cell_by_cell(page, notebook):
     chapter = open_chapter(page, NAME)
     assert page.evaluate("jupyterapp.shell.currentWidget.context.path") == f"course/ru/{NAME}.ipynb"
-    # The opening panel runs by itself, and a Run button also runs the cells that were skipped above it.
     option = notebook.panel("stack").locator("button.fl-option").first
     assert page.locator(".fl-explanation[open]").count() == 0
     option.click()
     notebook.panel("stack").locator("[data-step]").last.click()
     page.locator(".fl-explanation[open]").wait_for()
-    chapter.code.nth(3).locator(".fx-footer button").click()
-    chapter.code.nth(2).locator(".jp-OutputArea-output").wait_for()
-    chapter.wait_until_idle()
     walk_through_chapter(chapter)
     assert_chapter_ran(notebook)
     # The exercise has the same file name, and some of the same panels.

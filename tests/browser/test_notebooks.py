@@ -1,4 +1,4 @@
-"""The course as a learner reads it: every notebook runs in JupyterLab, without an error, and draws its panels.
+"""The course as a learner reads it: scrolling runs a chapter, except for its labs, and draws its figures and panels.
 
 Each runs once, in one language and one theme; `make thorough` adds the other two. Code cells are written once for both
 languages, so that the other one can differ in words only, and those are held together without a kernel
@@ -12,10 +12,13 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+import nbformat
 import pytest
 
+from faultlab.authoring._chapter_cells import code_cells
 from faultlab.checks.judging import RIGHT
 from faultlab.i18n import LANGUAGES
+from tests import reading
 from tests._figures import assert_notebook_figures_fit
 from tests.answers import code_of
 from tests.outputs import PATIENCE_S, assert_chapter_ran, assert_first_draft_is_judged, cards, compared, word
@@ -100,7 +103,18 @@ def test_a_chapter_runs_from_top_to_bottom_and_draws_its_panels(lab, open_notebo
     for path in sorted((ROOT / "course" / language).glob("*.ipynb")):
         lab.copy(path, f"course/{language}/{path.name}")
     notebook = open_notebook(f"course/{language}/{name}.ipynb", dark=dark, height=900)
-    notebook.run_all(PATIENCE_S, errors=True)
+    page = notebook.page
+    reading.assert_opens_ready_to_read(page)
+    reading.scroll_to_the_end(page)
+    cells = code_cells(nbformat.read(ROOT / "course" / language / f"{name}.ipynb", 4).cells)
+    assert [state["hasRun"] for state in reading.states(page)] == [cell.lab is None for cell in cells]
+    pictures = {index: cell for index, cell in enumerate(cells) if cell.shows in ("panel", "figure")}
+    reading.assert_pictures_are_displayed(page, [index for index, cell in pictures.items() if not cell.lab])
+    assert name == "start-here" or not page.evaluate("jupyterapp.shell.currentWidget.model.dirty")
+
+    reading.click_every_waiting_cell(page)
+    assert all(state["hasRun"] for state in reading.states(page))
+    reading.assert_pictures_are_displayed(page, [index for index, cell in pictures.items() if cell.lab])
     assert_chapter_ran(notebook)
     assert_notebook_figures_fit(notebook, name, language)
     notebook.whole_page(f"{name}-{language}")

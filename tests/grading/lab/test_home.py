@@ -190,3 +190,18 @@ def test_the_front_end_and_the_labels_agree():
     assert set(re.findall(r'say\("(\w+)"', scripts)) <= labels.LABELS.keys()
     # This one is a phase that only the worker names.
     assert labels.LABELS.keys() - set(re.findall(r'"([\w-]+)"', scripts)) == {"waiting"}
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_the_short_path_links_to_its_chapters(course, language):
+    with speaking(language):
+        path = home.describe(course)["shortPath"]
+    assert [step["chapter"] for step in path["steps"]] == [NAME, "3.3-backup", "capstone-banking"]
+    assert path["title"].endswith("?") and "12" in path["introduction"]
+
+
+def test_a_chapter_is_described_as_published_and_not_as_the_learner_saved_it(course):
+    (course.root / f"course/en/{NAME}.ipynb").write_text('{"cells": []}')
+    cells = actions.chapter(course, NAME, {})["cells"]
+    assert [cell["shows"] for cell in cells[:2]] == ["nothing", "panel"]
+    assert actions.chapter(course, f"../../exercises/en/{NAME}/{NAME}", {}) == {"cells": []}

@@ -1,71 +1,75 @@
-// An open chapter: a Run button on each cell that hasn't run, and the tour's own button.
+// An open chapter: its reading view, the switch to the plain notebook, and the tour's own button.
 
+import { AutoRun } from "./_autorun.js";
+import { ChapterCell } from "./_chapter-cell.js";
+import { recall, remember } from "./_preferences.js";
 import { watchEdits } from "./bookmark.js";
-import { action, addFooter, primary, redraw, tool } from "./dom.js";
-import { config, post } from "./host.js";
-import { CHAPTER, FIRST_TOPIC, onOpen, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
-import { OPENS_PANEL, sourceOf } from "./outline.js";
-import { Runner } from "./runner.js";
+import { action, addFooter, h, holdAtTop, primary, redraw, tool } from "./dom.js";
+import { config, jupyter, post } from "./host.js";
+import { CHAPTER, FIRST_TOPIC, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
+import { sourceOf } from "./outline.js";
 
 const TOUR_ANSWER = /check_payments|def pay\(/;
+const PLAIN_VIEW_KEY = "faultlab-plain-chapters";
 const recordVisit = (body) => post("visit", body).catch(console.warn);
 
+// Without the published code, every cell just waits for a click.
+async function publishedCells(language, name) {
+  const reply = await post("chapter", { language, name }).catch(console.warn);
+  return reply?.cells ?? [];
+}
+
 export class Chapter {
-  #buttons = new WeakMap();
+  #views = new WeakMap();
 
   constructor(panel, path, say) {
-    Object.assign(this, { panel, say, name: CHAPTER.exec(path)[2], runner: new Runner(panel, () => this.#draw()) });
-    this.tourCell = this.name === TOUR && this.runner.cells.find((cell) => TOUR_ANSWER.test(sourceOf(cell)));
-    panel.addClass("fx-chapter");
+    const [, language, name] = CHAPTER.exec(path);
+    const listeners = { onChange: () => this.#draw(), onRunByHand: (cell) => this.#views.get(cell)?.uncover() };
+    Object.assign(this, { panel, say, autoRun: new AutoRun(panel, publishedCells(language, name), listeners) });
+    this.tourCell = name === TOUR && this.autoRun.runner.cells.find((cell) => TOUR_ANSWER.test(sourceOf(cell)));
     if (this.tourCell) this.#adaptTour();
-    if (/^\d/.test(this.name)) panel.title.className += " fx-chapter-tab";
+    if (/^\d/.test(name)) panel.title.className += " fx-chapter-tab";
     document.body.style.setProperty("--fx-chapter", JSON.stringify(`${say("chapter")} `));
-    const record = () => recordVisit({ name: this.name });
+    const record = () => recordVisit({ name });
     panel.node.addEventListener("focusin", ({ relatedTarget }) => panel.node.contains(relatedTarget) || record());
     if (panel.isVisible) record();
-    this.ready = this.#markEarlierRuns().catch(console.warn);
-    onOpen(panel, () => this.#runOpening());
-  }
-
-  // After a reload, the kernel is still running, and repeating a lab's cells could undo the learner's experiment.
-  async #markEarlierRuns() {
-    const kernel = await this.runner.connect();
-    const { content } = await kernel.requestExecute({ code: "", silent: true }).done;
-    for (const cell of this.runner.cells) {
-      const count = cell.model.executionCount;
-      if (count && count <= content.execution_count) this.runner.markAsRun(cell);
+    // JupyterLab's editors have no name for a screen reader to announce.
+    for (const cell of this.autoRun.runner.cells) {
+      cell.ready.then(() => cell.editor?.editor.contentDOM.setAttribute("aria-label", say("code")));
     }
+    this.#addViewSwitch();
     this.#draw();
   }
 
-  // Runs the whole tour, or a chapter's opening panel. Later cells may answer a prediction or start a server.
-  #runOpening() {
-    const { cells } = this.runner;
-    const last = this.tourCell ? cells.at(-1) : cells[1];
-    if (this.tourCell || (last && OPENS_PANEL.test(sourceOf(last)))) this.#runThrough(last);
-  }
-
-  async #runThrough(last, { rerunLast = false } = {}) {
-    const { runner } = this;
-    this.panel.addClass("fx-running");
-    await this.ready;
-    await runner.connect();
-    const needsRun = (cell) => !runner.hasRun(cell) || (rerunLast && cell === last);
-    const running = runner.run([...runner.above(last), last].filter(needsRun));
-    this.#draw();
-    await running;
-    this.panel.removeClass("fx-running");
-    this.#draw();
+  // The plain view is JupyterLab's own, in which nothing runs by itself.
+  #addViewSwitch() {
+    const { panel, say, autoRun } = this;
+    const show = (isReading) => {
+      panel.toggleClass("fx-reading", isReading);
+      autoRun.isEnabled = isReading;
+      viewSwitch.textContent = say(isReading ? "plainChapter" : "readingView");
+    };
+    const viewSwitch = tool("", () => {
+      const { top } = panel.content.node.getBoundingClientRect();
+      const firstOnScreen = panel.content.widgets.find(({ node }) => node.getBoundingClientRect().bottom > top + 40);
+      show(!autoRun.isEnabled);
+      remember(PLAIN_VIEW_KEY, !autoRun.isEnabled);
+      holdAtTop(panel.content, () => firstOnScreen?.node);
+      autoRun.advance();
+    }, { "data-key": "view" });
+    // The tour is for newcomers, and has only one cell to edit.
+    show(Boolean(this.tourCell) || !recall(PLAIN_VIEW_KEY));
+    panel.toolbar.insertAfter("spacer", "faultlab-view", new jupyter.Widget({ node: h("div", {}, viewSwitch) }));
   }
 
   #draw() {
-    if (this.panel.isDisposed) return;
-    for (const cell of this.runner.cells.filter((code) => code !== this.tourCell)) {
-      if (!this.#buttons.has(cell)) {
-        const onclick = () => this.#runThrough(cell).then(() => cell.node?.focus({ preventScroll: true }));
-        this.#buttons.set(cell, addFooter(cell, tool(this.say("run"), onclick, { title: this.say("runHint") })));
-      }
-      this.#buttons.get(cell).hidden = this.runner.hasRun(cell);
+    const { autoRun, panel, say, tourCell } = this;
+    panel.toggleClass("fx-opening", !autoRun.hasOriginals);
+    if (!autoRun.hasOriginals) return;
+    if (tourCell) panel.toggleClass("fx-running", ["pending", "running"].includes(autoRun.statusOf(tourCell)));
+    for (const cell of autoRun.runner.cells.filter((code) => code !== tourCell)) {
+      if (!this.#views.has(cell)) this.#views.set(cell, new ChapterCell(cell, autoRun, say));
+      this.#views.get(cell).draw();
     }
   }
 
@@ -77,7 +81,7 @@ export class Chapter {
     if (!has(/^check_payments\(/m)) insert("\n\n\ncheck_payments(pay)", sharedModel.source.length);
     if (has(/\breceipts\b/) && !has(/^\s*receipts\b[^[\n.]*=/m)) insert("receipts = {}\n\n\n");
     if (!has(/import check_payments/)) insert("from faultlab.widgets._tour import check_payments\n\n");
-    return this.#runThrough(this.tourCell, { rerunLast: true });
+    return this.autoRun.run(this.tourCell);
   }
 
   #adaptTour() {

@@ -3,8 +3,7 @@
 import { addFooter, muted } from "./dom.js";
 import { config, translator } from "./host.js";
 
-const GUIDED = ".fx-tour, .fx-guided";
-const READ_ONLY = ":is(.fx-chapter, .fx-guided)";
+const GUIDED = ".fx-reading, .fx-guided";
 const CODE_ANSWER = ".fx-answer, .fx-first-task";
 const COURSE_TEXT = ".jp-MarkdownCell:not(.fx-written)";
 
@@ -23,7 +22,7 @@ export function guard(panel) {
 
   // A double click on the course's text selects a word instead of showing its Markdown.
   panel.node.addEventListener("dblclick", (event) => {
-    if (event.target.closest(`${READ_ONLY} ${COURSE_TEXT} .jp-RenderedMarkdown`)) event.stopPropagation();
+    if (event.target.closest(`:is(${GUIDED}) ${COURSE_TEXT} .jp-RenderedMarkdown`)) event.stopPropagation();
   }, { capture: true });
 
   // Outside an editor, JupyterLab takes letters as commands, such as "x" to cut the cell.

@@ -16,15 +16,6 @@ const CHAPTER_LINK = /\/course\/(en|ru)\/([\w.-]+)\.ipynb$/;
 export const openFile = (path) => jupyter.app.commands.execute("docmanager:open", { path: config.prefix + path });
 export const openHome = (language) => jupyter.app.commands.execute(HOME, { language });
 
-// The course's own links run a chapter's first cells. Merely opening or restoring its file never runs a cell.
-const listeners = new WeakMap();
-const openedByLink = new WeakSet();
-
-export function onOpen(panel, listener) {
-  listeners.set(panel, listener);
-  if (openedByLink.has(panel)) listener();
-}
-
 // The number of the chapter's section that these cells of an exercise last refer to.
 export const chapterSection = (cells) => cells.map((cell) => structureOf(cell).chapter_section).findLast(Boolean);
 
@@ -40,8 +31,6 @@ async function showSection(panel, number) {
 
 export const openChapter = (name, say, section) => withErrorDialog(say("cantOpen"), say, async () => {
   const panel = await openFile(`course/${say.language}/${name}.ipynb`);
-  openedByLink.add(panel);
-  listeners.get(panel)?.();
   if (section) await showSection(panel, section);
 });
 
