@@ -232,6 +232,8 @@ class ExercisePage(NotebookPage):
         self.page.keyboard.insert_text(text)
 
     def assess(self, points):
+        expect(self.panel.locator(".fx-loading")).to_be_hidden()
+        self.show("Results")
         self.results.get_by_role("button", name="Score it myself").click()
         self.results.get_by_role("combobox").first.select_option(points)
         self.results.get_by_role("button", name="Save my score").click()
@@ -260,8 +262,10 @@ def scroll_through_task(exercise, name, steps):
         expect(skip.or_(exercise.panel.locator(".fx-bar-next")).first).to_be_attached()
         if skip.count():
             skip.click()
-        page.mouse.move(1000, 300)
-        page.mouse.wheel(0, -WHEEL_PX * WHEEL_TURNS_MAX)
+        # The editor and the instructions scroll separately.
+        for x in (300, 1000):
+            page.mouse.move(x, 300)
+            page.mouse.wheel(0, -WHEEL_PX * WHEEL_TURNS_MAX)
         has_seen_answer = has_seen_next = False
         for _ in range(WHEEL_TURNS_MAX):
             has_answer, has_next = page.evaluate(ON_SCREEN, f" {name}")

@@ -11,7 +11,7 @@ from faultlab.models._oncall.responder import good_response
 from faultlab.models._oncall.scenario import choose
 from tests import axe
 from tests.answers import code_of
-from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, expect, replace_text, tune_the_bulkheads
+from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, expect, tune_the_bulkheads
 from tests.waiting import calmed
 
 pytestmark = pytest.mark.sandbox
@@ -157,7 +157,7 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
         exercise.show("Results")
         exercise.results.get_by_role("button", name=link).click()
         expect(exercise.results.get_by_role("button", name="Instructions")).to_have_attribute("aria-pressed", "true")
-        expect(exercise.panel.locator(".jp-Cell li", has_text=rule)).to_be_visible()
+        expect(exercise.panel.locator(".jp-Cell li", has_text=rule).first).to_be_visible()
         page.wait_for_function("getSelection().toString() === 'raise NotImplementedError()'")
         page.keyboard.insert_text(code)
         page.keyboard.press("Shift+Enter")
@@ -330,7 +330,8 @@ def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, 
     page.get_by_role("menuitem", name="Settings").click()
     page.get_by_text("Autosave Documents").click()
     page.wait_for_function("!jupyterapp.commands.isToggled('docmanager:toggle-autosave')")
-    replace_text(ExercisePage(page).cell("time.sleep(300)").locator(".cm-content"), "unsaved = True")
+    exercise = ExercisePage(page)
+    exercise.write(exercise.cell("time.sleep(300)"), "unsaved = True")
     page.get_by_role("menuitem", name="Settings").click()
     page.get_by_text("Show Instructor Tools").click()
     page.get_by_role("menuitem", name="Nbgrader").click()
@@ -373,7 +374,7 @@ def test_a_task_stays_open_until_its_ungraded_work_passes(page):
     go_home(page).locator(".fx-chapters > li", has_text="3.3").get_by_role("button", name="Exercise").click()
     page.locator(".lm-TabBar-tab.jp-mod-current", has_text="3.3").wait_for()
     exercise = ExercisePage(page)
-    exercise.write(exercise.cell("def plan_restore"), code_of("3.3-backup/restore", "recursive"))
+    exercise.write(exercise.cell("def candidates"), code_of("3.3-backup/restore", "recursive"))
     page.keyboard.press("Control+Enter")
     exercise.results.get_by_role("button", name="Next: Step 4.").click()
     exercise.panel.get_by_role("button", name="Skip prediction").click()

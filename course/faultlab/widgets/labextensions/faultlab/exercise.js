@@ -136,7 +136,8 @@ class Exercise {
     if (isLaterPage && (this.focus.editor || !resumesEditing)) await this.cells.reveal(place.start);
     if (resumesEditing) await this.cells.edit(cell, { line });
     else this.scrollToWork();
-    if ((place && isFailing(place)) || this.sidebar.hasProblem) this.sidebar.switchTo("results");
+    const hasNews = this.outcome.end || this.sidebar.hasProblem || (place && isFailing(place));
+    if (hasNews) this.sidebar.switchTo("results");
     this.sidebar.showFailure();
   }
 

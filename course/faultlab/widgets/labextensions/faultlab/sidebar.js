@@ -139,11 +139,11 @@ export class Sidebar {
     const failure = body.querySelector(".fx-failure[open]");
     if (!failure || body.hidden || this.hasProblem) return;
     const wrongCall = failure.querySelector("details[open] .fx-wrong");
-    const room = body.clientHeight;
+    const room = body.clientHeight - this.steps.offsetHeight;
     if (wrongCall) fitCallLog(wrongCall, failure.offsetTop + room - FAILURE_MARGIN_PX);
     const end = (wrongCall ?? failure).getBoundingClientRect().bottom + FAILURE_MARGIN_PX;
     const toEnd = body.scrollTop + end - body.getBoundingClientRect().bottom;
-    body.scrollTop = Math.min(toEnd, failure.offsetTop);
+    body.scrollTop = Math.min(toEnd, failure.offsetTop - this.steps.offsetHeight);
   }
 
   #resize() {

@@ -65,7 +65,7 @@ export class TaskList {
     this.draw();
     const head = this.node.querySelector(`[data-key="${CSS.escape(id)}"]`);
     head.focus({ preventScroll: true });
-    this.node.parentNode.scrollTop = head.offsetTop;
+    this.node.parentNode.scrollTop = head.offsetTop - this.exercise.sidebar.steps.offsetHeight;
   }
 
   draw() {
