@@ -6,11 +6,23 @@ import pytest
 
 from faultlab.sim import Node, simulate
 from faultlab.widgets import trace_panel
-from tests.animation import MANUAL_FRAMES
 from tests.panels import PANELS, act_and_wait, evaluate, press
 from tests.sampling import sampled
 from tests.workshop import Workshop, open_panel, served
 
+# Replaces the browser's animation frames, so that playback moves only when a script calls `advance(ms)`.
+MANUAL_FRAMES = """{
+  const pending = new Map();
+  let [id, now] = [0, 0];
+  window.requestAnimationFrame = (call) => { pending.set(++id, call); return id; };
+  window.cancelAnimationFrame = (id) => pending.delete(id);
+  window.advance = (ms) => {
+    const calls = [...pending.values()];
+    pending.clear();
+    now += ms;
+    for (const call of calls) call(now);
+  };
+}"""
 WATCH = """(panel) => {
   const frames = [];
   while (panel.faultlab.guide.playing && frames.length < 1000) {
