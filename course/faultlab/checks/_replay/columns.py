@@ -22,7 +22,8 @@ if TYPE_CHECKING:
 
 Values = Mapping[str, Any]
 STATES = {breaker.CLOSED: N_("closed"), breaker.OPEN: N_("open"), breaker.HALF_OPEN: N_("half-open")}
-STATE_HUES: dict[str, int | str] = {breaker.CLOSED: "ok", breaker.OPEN: "failed", breaker.HALF_OPEN: 3}
+# Not the breaker panel's green and red, because here an open breaker may be the right answer.
+STATE_HUES = {breaker.CLOSED: 1, breaker.OPEN: 0, breaker.HALF_OPEN: 3}
 NODE_NOTE_CHARS_MAX = 26
 
 
@@ -120,6 +121,8 @@ class BreakerRecorder(Recorder, breaker.Breaker):
             is_probe = self.should_send and self.state_before == breaker.OPEN
             expected_state = breaker.HALF_OPEN if is_probe else self.state_before
         yours, ours = self.cell(state, is_sent), self.cell(expected_state, self.should_send)
+        if is_sent and self.should_send and breaker.OPEN in (state, expected_state):
+            yours["note"] = ours["note"] = _("after this call")
         if self.has_new_violation and is_sent == self.should_send and (self.mismatch or yours == ours):
             yours["note"], ours["note"] = self.mismatch or (outcome_of(result), "")
         reply = ""

@@ -29,11 +29,19 @@ const STRIP = { label: 24, row: 48, gap: 4, callout: 42, columnMin: 62, columnMa
 const STRIP_PX = STRIP.label + 2 * (STRIP.row + STRIP.gap) + STRIP.callout;
 const PLAIN_NODE = { hue: 1, lead: false, down: false };
 const SIDES = /** @type {const} */ (["yours", "ours"]);
+// The learner's row is the lower one, so that the callout points at it.
+const ROWS = SIDES.toReversed();
 
 /** @param {View} view */
 const sceneKind = (view) => Object.keys(SCENE_PX).find((kind) => view.columns_shown.some(({ scene }) => scene[kind]));
 /** @param {View} view */
 const sceneHeight = (view) => SCENE_PX[sceneKind(view) ?? ""] ?? 0;
+
+/**
+ * @param {Column} column
+ * @param {"yours" | "ours"} side
+ */
+const hueOf = (column, side) => (column.violation && side === "yours" ? "failed" : column[side].hue);
 
 /**
  * @param {string} text
@@ -49,13 +57,12 @@ function fitted(text, room) {
  * One breaker between a client and a service, and what becomes of the current call.
  * @param {SVGElement} g
  * @param {number} reach
- * @param {[string, boolean | null]} circuit
+ * @param {[string, boolean | null, Cell["hue"]]} circuit
  * @param {{ reply: string, meter: number[] }} scene
  * @param {boolean} showsCount only the specification's count of failures is known
  */
-function drawCircuit(g, reach, [state, isSent], { reply, meter: [threshold, failures] }, showsCount) {
+function drawCircuit(g, reach, [state, isSent, hue], { reply, meter: [threshold, failures] }, showsCount) {
   const known = /** @type {keyof typeof STATES} */ (Object.hasOwn(STATES, state) ? state : "CLOSED");
-  const hue = known === state ? STATES[known].hue : 0;
   const arrows = [];
   if (isSent !== null) arrows.push({ from: 26 - reach, to: isSent ? reach - 30 : -66, y: -4, hue: 1, lost: !isSent });
   if (reply && isSent !== false)
@@ -83,7 +90,8 @@ function drawCircuits(g, ctx, column) {
     drawRect(card, "ground", { width, height: SCENE_PX.circuits - 10, rx: 12 }, "fl-card");
     centered(card, "title", [width / 2, 24], `${ctx.words[side]}: ${fitted(column[side].text, width / 2)}`, "fl-big");
     const circuit = groupAt(card, "circuit", 0, 0, { transform: `translate(${width / 2} 84) scale(${zoom})` });
-    drawCircuit(circuit, width / 2 / zoom - 36, column.scene.circuits[i], column.scene, side === "ours");
+    const [state, isSent] = column.scene.circuits[i];
+    drawCircuit(circuit, width / 2 / zoom - 36, [state, isSent, hueOf(column, side)], column.scene, side === "ours");
   });
 }
 
@@ -143,7 +151,7 @@ function drawStrip(g, ctx, columns) {
     room -= width + STRIP.gap;
     shown.unshift({ column, width });
   }
-  SIDES.forEach((side, i) => textAt(g, side, [0, rowTop(i) + 29], ctx.words[side], "fl-node-title"));
+  ROWS.forEach((side, i) => textAt(g, side, [0, rowTop(i) + 29], ctx.words[side], "fl-node-title"));
   textAt(g, "earlier", [namesPx - 20, 15], shown.length < columns.length ? "…" : "", "fl-node-title");
   let x = namesPx;
   markEach(
@@ -154,8 +162,11 @@ function drawStrip(g, ctx, columns) {
       setAttributes(group, { transform: `translate(${x} 0)` });
       centered(group, "label", [width / 2, 15], fitted(column.label, width - 4), "fl-node-title");
       const longestS = Math.max(...SIDES.map((side) => column[side].seconds ?? 0));
-      SIDES.forEach((side, i) => drawCell(groupAt(group, side, 0, rowTop(i)), column[side], width, longestS));
-      const outline = { x: -2, y: rowTop(0) - 2, width: width + 4, height: 2 * STRIP.row + STRIP.gap + 4, rx: 10 };
+      ROWS.forEach((side, i) => {
+        const cell = { ...column[side], hue: hueOf(column, side) };
+        drawCell(groupAt(group, side, 0, rowTop(i)), cell, width, longestS);
+      });
+      const outline = { x: -2, y: rowTop(1) - 2, width: width + 4, height: STRIP.row + 4, rx: 10 };
       markIf(group, "wrong", column.violation, (/** @type {SVGElement} */ mark) =>
         drawRect(mark, "outline", outline, "fl-replay-wrong"),
       );
@@ -177,7 +188,6 @@ export const picture = {
     const position = /** @type {{ column?: number }} */ (ctx.step)?.column ?? view.columns_shown.length - 1;
     const column = view.columns_shown[position];
     const height = sceneHeight(view);
-    // Each step gets new arrows, so that the style sheet animates them.
     markScene(ctx.svg, "scene", position, (/** @type {SVGElement} */ g) => {
       if (column.scene.circuits) return drawCircuits(g, ctx, column);
       if (!height) return null;

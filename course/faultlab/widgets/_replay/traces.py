@@ -141,6 +141,8 @@ def raft_failure(trace: Trace, cause: Moment, outcome: int) -> dict[str, Json] |
         moments = [replace(cause, key=True), Moment("outcome", _("This is where it leads."), outcome, len(trace) - 1)]
     ours = guide(trace, moments)
     steps: list[Step] = [step | {"key": False} for step in story["guide"] if step["events"][1] < outcome]
+    # A lost election is routine, so only the violation is marked in red.
+    steps = [step | {"says": step["says"] | {"tone": "plain"}} if step.get("says") else step for step in steps]
     steps = sorted([*steps, ours[0] | {"both_ways": True}], key=lambda step: step["events"][1])
     return story | {"guide": [*steps, *ours[1:]]}
 
