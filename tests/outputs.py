@@ -90,8 +90,9 @@ def compared(notebook) -> list[tuple[str, str]]:
     panel.scroll_into_view_if_needed()
     choose_scenario(panel, "flapping")
     rows = panel.locator(".fl-numbers-table tbody tr").all()
-    assert rows and "CircuitBreaker" in panel.inner_text()
-    return [tuple(row.locator("td").all_inner_texts()[-2:]) for row in rows]
+    # A cell that has scrolled out of view has no `inner_text`.
+    assert rows and "CircuitBreaker" in panel.text_content()
+    return [tuple(row.locator("td").all_text_contents()[-2:]) for row in rows]
 
 
 def assert_first_draft_is_judged(notebook, language: str) -> None:

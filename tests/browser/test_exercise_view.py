@@ -206,49 +206,6 @@ def test_every_step_has_its_instructions_and_its_editor_on_one_screen(page, cour
     assert visited >= {cell.id for cell in cells if re.match(r"### (Step|Шаг) \d", cell.source)} != set()
 
 
-def test_provided_code_is_folded_until_the_learner_or_an_error_needs_it(page, course, photograph):
-    write_copy(course, RESILIENCE)
-    exercise = open_copy(page, RESILIENCE)
-    open_step(exercise, "Task 1.", 1)
-    cell = exercise.cell("class CircuitBreaker")
-    fold, provided = cell.locator(".fx-provided"), cell.get_by_text("ticket = self._let_through()")
-    source = f"{NOTEBOOK}.widgets.find((cell) => cell.model.id === 'breaker').model.sharedModel.source"
-    starter = page.evaluate(source)
-    expect(fold).to_have_text(re.compile("Show 13 lines of provided code.*state, call"))
-    expect(provided).to_have_count(0)
-    for theme in ("Dark", "Light"):
-        page.evaluate(
-            "(theme) => jupyterapp.commands.execute('apputils:change-theme', { theme })", f"JupyterLab {theme}"
-        )
-        page.locator(f'body[data-jp-theme-name="JupyterLab {theme}"]:not(:has(#jupyterlab-splash))').wait_for(
-            state="attached"
-        )
-        photograph(page, f"one-screen-{theme.lower()}")
-        for tab in ("Results", "Instructions"):
-            exercise.show(tab)
-            assert axe.violations(page.main_frame, COURSE_MARKUP) == []
-    fold.click()
-    expect(provided).to_be_visible()
-    assert page.evaluate(source) == starter
-
-    # A replacement covers the folded lines too, and undoing it folds them again.
-    exercise.write(cell, "class CircuitBreaker: pass")
-    expect(exercise.tasks.nth(1)).to_have_attribute("data-state", "started")
-    page.keyboard.press("ControlOrMeta+z")
-    expect(fold).to_be_visible()
-    assert page.evaluate(source) == starter
-
-    # This makes the provided `state` raise an error.
-    cell.locator(".cm-line", has_text='self._state = "CLOSED"').click()
-    page.keyboard.press("End")
-    page.keyboard.insert_text("; del self._state")
-    expect(fold).to_be_visible()
-    exercise.button.click()
-    expect(exercise.results.locator(".fx-failure")).to_contain_text("AttributeError")
-    expect(cell.get_by_text("return self._state")).to_be_visible()
-    expect(exercise.results.locator(".fx-steps-done")).to_have_text("0 of 4 steps done")
-
-
 def test_a_phone_and_a_collapsed_sidebar_keep_the_guided_view(page, course, photograph):
     write_copy(course, RESILIENCE)
     page.set_viewport_size(PHONE)
@@ -392,6 +349,50 @@ def test_a_design_step_is_done_only_while_the_plan_meets_its_goal(page, course, 
     expect_marks(exercise, *"✓" * 6)
 
 
+# From here on, the gradebook has a grade for 3.2, so a new copy opens at the task that's underway.
+def test_provided_code_is_folded_until_the_learner_or_an_error_needs_it(page, course, photograph):
+    write_copy(course, RESILIENCE)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 1)
+    cell = exercise.cell("class CircuitBreaker")
+    fold, provided = cell.locator(".fx-provided"), cell.get_by_text("ticket = self._let_through()")
+    source = f"{NOTEBOOK}.widgets.find((cell) => cell.model.id === 'breaker').model.sharedModel.source"
+    starter = page.evaluate(source)
+    expect(fold).to_have_text(re.compile("Show 13 lines of provided code.*state, call"))
+    expect(provided).to_have_count(0)
+    for theme in ("Dark", "Light"):
+        page.evaluate(
+            "(theme) => jupyterapp.commands.execute('apputils:change-theme', { theme })", f"JupyterLab {theme}"
+        )
+        page.locator(f'body[data-jp-theme-name="JupyterLab {theme}"]:not(:has(#jupyterlab-splash))').wait_for(
+            state="attached"
+        )
+        photograph(page, f"one-screen-{theme.lower()}")
+        for tab in ("Results", "Instructions"):
+            exercise.show(tab)
+            assert axe.violations(page.main_frame, COURSE_MARKUP) == []
+    fold.click()
+    expect(provided).to_be_visible()
+    assert page.evaluate(source) == starter
+
+    # A replacement covers the folded lines too, and undoing it folds them again.
+    exercise.write(cell, "class CircuitBreaker: pass")
+    expect(exercise.tasks.nth(1)).to_have_attribute("data-state", "started")
+    page.keyboard.press("ControlOrMeta+z")
+    expect(fold).to_be_visible()
+    assert page.evaluate(source) == starter
+
+    # This makes the provided `state` raise an error.
+    cell.locator(".cm-line", has_text='self._state = "CLOSED"').click()
+    page.keyboard.press("End")
+    page.keyboard.insert_text("; del self._state")
+    expect(fold).to_be_visible()
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-failure")).to_contain_text("AttributeError")
+    expect(cell.get_by_text("return self._state")).to_be_visible()
+    expect(exercise.results.locator(".fx-steps-done")).to_have_text("0 of 4 steps done")
+
+
 def test_a_failure_shows_its_rule_and_failing_call_and_leads_to_its_function(page, course, photograph):
     source = code_of(f"{RESILIENCE}/breaker", "late_success_closes_half_open")
     write_copy(course, RESILIENCE, breaker=source)
@@ -443,6 +444,21 @@ def test_a_returning_learner_is_told_to_wait_and_then_gets_their_step_without_id
         expect(loading).to_be_hidden()
     finally:
         page.evaluate("window.requestIdleCallback = whenIdle; null")
+
+
+def test_checking_a_step_shows_its_failure_before_its_prediction_and_after_a_reload(page, course):
+    ignores_tickets = code_of(f"{RESILIENCE}/breaker", "unlimited_probes").replace("ticket != self._period", "False")
+    write_copy(course, RESILIENCE, breaker=ignores_tickets)
+    exercise = open_copy(page, RESILIENCE)
+    expect(exercise.panel.locator(".fx-loading")).to_be_hidden()
+    open_step(exercise, "Task 1.", 4)
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
+    last_step = exercise.results.locator(".fx-steps-done span").last
+    expect(last_step).to_have_attribute("data-state", "failing")
+    close(page)
+    open_copy(page, RESILIENCE)
+    expect(last_step).to_have_attribute("data-state", "failing")
 
 
 def test_reloading_from_disk_keeps_the_cells_in_order(page, course):

@@ -107,6 +107,7 @@ declare namespace Faultlab {
       readonly executionCount: number | null;
       readonly executionState: "idle" | "running";
       readonly outputs: { readonly length: number };
+      readonly contentChanged: Signal;
       readonly metadataChanged: Signal;
       readonly stateChanged: Signal;
     };

@@ -19,7 +19,12 @@ export class ChapterCell {
     this.autoRun = autoRun;
     this.say = say;
     this.footer = addFooter(cell);
-    cell.ready.then(() => cell.node?.prepend(this.#header));
+    cell.ready.then(() => {
+      cell.node?.prepend(this.#header);
+      // Below a tall output, the Run button would be a screen away from the code.
+      cell.node?.querySelector(".jp-Cell-outputWrapper")?.before(this.footer);
+    });
+    cell.model.contentChanged.connect(() => this.draw(), cell);
     cell.model.metadataChanged.connect(() => this.draw(), cell);
     cell.model.stateChanged.connect(() => this.draw(), cell);
   }

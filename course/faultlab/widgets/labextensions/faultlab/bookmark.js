@@ -1,5 +1,6 @@
 // Lets a learner leave at any moment: edits are saved promptly if autosave is on, and their place is kept.
 
+import { recall, remember } from "./_preferences.js";
 import { jupyter } from "./host.js";
 import { isAnswer, sourceOf } from "./outline.js";
 
@@ -8,6 +9,7 @@ const PAUSE_MS = 700;
 const addressOf = (panel) => jupyter.app.serviceManager.serverSettings.baseUrl + panel.context.path;
 const storeKey = (panel) => `faultlab-place ${addressOf(panel)}`;
 const pageKey = (panel) => `faultlab-page ${addressOf(panel)}`;
+const checkedKey = (panel) => `faultlab-checked ${addressOf(panel)}`;
 
 // If two saves overlap, JupyterLab takes the first one for someone else's change to the file.
 function queueSaves(context) {
@@ -65,4 +67,11 @@ export function lastEdit(panel) {
   } catch {
     return {};
   }
+}
+
+// The IDs of the first cells of the pages on which the learner has asked for a check.
+export const checkedPages = (panel) => recall(checkedKey(panel)) ?? [];
+
+export function rememberChecked(panel, { start }) {
+  remember(checkedKey(panel), [...new Set([...checkedPages(panel), start.model.id])]);
 }

@@ -30,6 +30,7 @@ export class Chapter {
     if (this.tourCell) this.#adaptTour();
     if (/^\d/.test(name)) panel.title.className += " fx-chapter-tab";
     document.body.style.setProperty("--fx-chapter", JSON.stringify(`${say("chapter")} `));
+    panel.node.style.setProperty("--fx-show-section", JSON.stringify(say("showSection")));
     const record = () => recordVisit({ name });
     panel.node.addEventListener("focusin", ({ relatedTarget }) => panel.node.contains(relatedTarget) || record());
     if (panel.isVisible) record();

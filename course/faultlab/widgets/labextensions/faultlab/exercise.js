@@ -5,8 +5,9 @@ import { Goals } from "./_goals.js";
 import { Replay } from "./_replay.js";
 import { StressTests } from "./_stress.js";
 import { linkAnswers } from "./answer-link.js";
-import { lastEdit, lastPage, rememberPage, watchEdits } from "./bookmark.js";
+import { checkedPages, lastEdit, lastPage, rememberChecked, rememberPage, watchEdits } from "./bookmark.js";
 import { Cells } from "./cells.js";
+import { markSeen } from "./demos.js";
 import { button, h, holdAtTop } from "./dom.js";
 import { Focus } from "./focus.js";
 import { config, inCourse, jupyter, post, translator } from "./host.js";
@@ -90,6 +91,8 @@ class Exercise {
     for (const event of ["focus", "faultlab-reset"]) addEventListener(event, refresh, { signal: listening.signal });
     jupyter.app.shell.currentChanged?.connect((shell) => shell.currentWidget === panel && this.refresh(), panel);
     panel.disposed.connect(() => listening.abort());
+    const checkedIds = checkedPages(panel);
+    panel.content.widgets.filter(({ model }) => checkedIds.includes(model.id)).forEach(markSeen);
     this.draw();
     panel.content.activeCellChanged.connect(() => {
       // This also fires while cells are being replaced, as on a reload from disk. In that case, `tasks` is stale.
@@ -235,9 +238,18 @@ class Exercise {
     return isReady() && !this.job && this.sidebar.list.showRubric(answer().id);
   }
 
+  // Whoever checks a step wants to know why it fails, even if they haven't made its prediction.
+  #beginCheck() {
+    this.replay.close();
+    const { page } = this.focus;
+    if (!page) return;
+    markSeen(page.start);
+    rememberChecked(this.panel, page);
+  }
+
   // Runs check cells, which try only the example cases.
   async runChecks(checks) {
-    this.replay.close();
+    this.#beginCheck();
     for (const { cell } of checks) this.#ranSinceGrade.add(cell);
     await this.cells.run(checks.map(({ cell }) => cell));
     this.draw();
@@ -318,7 +330,7 @@ class Exercise {
   }
 
   async start() {
-    this.replay.close();
+    this.#beginCheck();
     // On the site, a stress test uses the kernel that grading needs.
     if (this.stress.isRunning) await this.stress.stop();
     this.sidebar.show();

@@ -27,7 +27,8 @@ export function install(restorer) {
     if (!tab || tab.isDisposed) tab = createTab();
     tab.language = language;
     if (!tab.isAttached) app.shell.add(tab, "main");
-    if (!tracker.has(tab)) tracker.add(tab);
+    if (tracker.has(tab)) tracker.save(tab);
+    else tracker.add(tab);
     app.shell.activateById(tab.id);
     tab.refresh();
     return tab;

@@ -345,10 +345,11 @@ export class Sidebar {
       if (isGraded) praise.prepend(h("b.fx-win", {}, `✓ ${say("taskScore", finished)}`));
       return praise;
     }
+    const { page, task } = this.exercise.focus;
+    const underway = unfinished.filter(({ steps }) => steps.some(isDone));
+    // A failure in another task shouldn't hide the way forward in this one.
+    if (page && underway.includes(task) && !isFailing(task)) return this.#stepDone(task);
     if (failing) return null;
-    const underway = unfinished.findLast(({ steps }) => steps.some(isDone));
-    const isElsewhere = this.exercise.focus.page && this.exercise.focus.task !== underway;
-    if (underway && !isElsewhere) return this.#stepDone(underway);
     return tasks.some(isDone) && isUntouched(unfinished[0]) && h("p", {}, this.#taskButton(unfinished[0]));
   }
 
