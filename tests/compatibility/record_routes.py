@@ -39,6 +39,7 @@ REQUESTS: list[tuple[str, Json]] = [
     ("learner/start", EXERCISE),
     ("learner/status", {"name": NAME, "job": "$job", "seen": 0}),
     ("learner/cancel", EXERCISE),
+    ("learner/chapter", {"name": "3.1-cap"}),
     ("learner/visit", {"name": "3.1-cap"}),
     ("learner/tools", {"show": True}),
     ("learner/home", {}),

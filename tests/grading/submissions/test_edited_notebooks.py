@@ -305,7 +305,9 @@ def test_whatever_happens_to_the_cells_all_released_text_appears_once_and_no_cod
     cells = notebook.examine().notebook["cells"]
     plain = sanitize.examine(json.dumps(notebook.data).encode(), notebook.trusted).notebook["cells"]
     assert [c["source"] for c in cells if "outputs" in c] == [c["source"] for c in plain if "outputs" in c]
-    released = [c for c in notebook.released[0]["cells"] if c["cell_type"] == "markdown" and not c["metadata"]]
+    released = [
+        c for c in notebook.released[0]["cells"] if c["cell_type"] == "markdown" and "nbgrader" not in c["metadata"]
+    ]
     shown = [c["source"] for c in cells if c["cell_type"] == "markdown" and not c["source"].startswith(">")]
     assert sorted(set(shown) - {"YOUR ANSWER HERE"}) == sorted("".join(c["source"]) for c in released)
     assert len(shown) == len(released) + 1
