@@ -240,8 +240,10 @@ def test_a_new_rule_applies_only_to_new_copies(name, answer):
 
 
 def down(name, at_s):
+    """The lanes whose clients can tell that something is wrong."""
+    noticed = ("Request failed", "Served without a quorum")
     spans = [(lane.label, span) for lane in DESIGN.view(STARTER, name).lanes for span in lane.spans]
-    return {label for label, s in spans if s.kind in ("degraded", "down") and s.start_s <= at_s < s.end_s}
+    return {label for label, s in spans if s.label in noticed and s.start_s <= at_s < s.end_s}
 
 
 def test_the_panels_answer_the_predictions():

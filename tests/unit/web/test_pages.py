@@ -217,4 +217,4 @@ def test_only_cells_that_make_ready_are_folded_as_preparation():
     assert not Cell("code", "import faultlab\n\nfaultlab.widgets", {}).setup
     assert not Cell("markdown", "import", {}).setup
     page = pages.render_code(1, Cell("code", "import faultlab", {}))
-    assert "<summary>" in page and 'data-cell="1"' in page and "faultlab" in page
+    assert ">Setup</summary>" in page and 'data-cell="1"' in page and "faultlab" in page
