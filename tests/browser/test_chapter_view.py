@@ -6,6 +6,7 @@ import pytest
 from faultlab.authoring.build import ROOT
 from tests import axe, reading
 from tests.journeys import LAPTOP, expect, replace_text
+from tests.waiting import until
 
 CHAPTER = "3.6-consistency"
 # The first cell defines a function that the second calls. The third needs neither.
@@ -86,6 +87,7 @@ def test_a_reopened_chapter_keeps_what_its_kernel_has_run(lab, open_notebook):
     path = copy_of_chapter(lab)
     page = open_notebook(path, **LAPTOP).page
     reading.reach(page, reading.index_of(page, CALLS))
+    until(page, "() => !jupyterapp.shell.currentWidget.model.dirty")
     counts = f"{reading.CELLS}.map((cell) => cell.model.executionCount).filter(Boolean).slice(0, 5)"
     before = page.evaluate(counts)
     page.evaluate("async () => { const tab = jupyterapp.shell.currentWidget; await tab.context.save(); tab.dispose() }")

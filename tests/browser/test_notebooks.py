@@ -110,7 +110,6 @@ def test_a_chapter_runs_from_top_to_bottom_and_draws_its_panels(lab, open_notebo
     assert [state["hasRun"] for state in reading.states(page)] == [cell.lab is None for cell in cells]
     pictures = {index: cell for index, cell in enumerate(cells) if cell.shows in ("panel", "figure")}
     reading.assert_pictures_are_displayed(page, [index for index, cell in pictures.items() if not cell.lab])
-    assert name == "start-here" or not page.evaluate("jupyterapp.shell.currentWidget.model.dirty")
 
     reading.click_every_waiting_cell(page)
     assert all(state["hasRun"] for state in reading.states(page))

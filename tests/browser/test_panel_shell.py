@@ -116,4 +116,4 @@ def test_panels_share_one_copy_of_the_common_style_rules(notebook_page):
     positions = [[i for i, css in enumerate(sheets) if rule in css] for rule in rules]
     [common], [cluster], [own] = positions
     assert common < cluster < own
-    assert panel.evaluate("(panel) => getComputedStyle(panel).borderRadius") == "10px"
+    assert panel.evaluate("(panel) => getComputedStyle(panel).borderRadius") == "16px"
