@@ -54,7 +54,7 @@ function fitted(text, room) {
 }
 
 /**
- * One breaker between a client and a service, and what becomes of the current call.
+ * One breaker between a client and a service, and what happens to the current call.
  * @param {SVGElement} g
  * @param {number} reach
  * @param {[string, boolean | null, Cell["hue"]]} circuit

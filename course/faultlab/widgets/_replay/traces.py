@@ -50,7 +50,7 @@ def turn_end(trace: Trace, event: int) -> int:
 
 
 def blame(trace: Trace, event: int, message: str) -> Moment:
-    """Return the step that points at the node where things went wrong, with the messages that it got and sent there."""
+    """Return the step that points at the node where things went wrong, with the messages it received and sent."""
     first, last = event, turn_end(trace, event)
     while first > 0 and trace[first].kind in EFFECT_KINDS:
         first -= 1
@@ -91,7 +91,7 @@ class LeadUpNarrator(Narrator):
         turns = [turn for turn in self.turns if turn[0] <= self.ending.last and self.is_notable(turn)]
         faults = [turn for turn in turns[: -self.turns_max] if turn[0] in self.fault_captions]
         moments = [self.moment(turn, key=False) for turn in [*faults[-EARLIER_FAULTS:], *turns[-self.turns_max :]]]
-        # The last step goes on to the end of the trace, so that the messages sent by mistake are seen to arrive.
+        # The last step plays to the end of the trace, so the learner sees the mistaken messages arrive.
         for moment in [*moments, replace(self.ending, last=len(self.events) - 1)]:
             turn = range(moment.first, min(moment.last, self.ending.last) + 1)
             calls = [self.call(index, silent=False) for index in turn if self.events[index].kind in CALL_HUES]
@@ -148,7 +148,7 @@ def raft_failure(trace: Trace, cause: Moment, outcome: int) -> dict[str, Json] |
 
 
 def failure_panel(trace: Trace, title: str, message: str, at: int | None) -> StoryPanel:
-    """Play a check's trace, with `message` at the event `at`. Raft's goes on to a later violation, if it has one."""
+    """Play a check's trace, with `message` at the event `at`. Raft's continues to a later violation, if it has one."""
     event = len(trace) - 1 if at is None else max(0, min(at, len(trace) - 1))
     violations = [finding for finding in trace.findings if finding.status == "violated" and finding.event >= event]
     fallback = Finding(_("the check"), "always", "violated", message, event)

@@ -160,7 +160,7 @@ export class Replay {
   async #run(kind, check, call) {
     const { cells, say } = this.exercise;
     await cells.prepare(check.cell);
-    // If the cell no longer runs, the kernel still has the class that it defined before.
+    // If the cell no longer runs, the kernel still has its previous class.
     await cells.runner.request("").done;
     const error = check.code?.model.outputs.toJSON().find((/** @type {any} */ { ename }) => ename);
     if (error)
