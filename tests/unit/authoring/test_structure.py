@@ -4,6 +4,7 @@ import pytest
 from nbformat.v4 import new_markdown_cell
 
 from faultlab.authoring import build, notebooks
+from faultlab.checks.judging.tasks import tasks_in
 
 SOURCE = """\
 ```{code-cell} ipython3
@@ -131,3 +132,20 @@ def test_a_notebook_edited_by_hand_keeps_its_structure_until_it_gets_new_cells(t
     assert structures(notebooks.with_current_summary(notebook, "3.9-toy"))[:-1] == structures(notebook)[:-1]
     notebook.cells.insert(3, new_markdown_cell("### Step 2. More (5 min)"))
     assert not any(structures(notebooks.with_current_summary(notebook, "3.9-toy")))
+
+
+def test_a_section_is_its_own_task_whatever_its_heading_says(tmp_path):
+    another_section = """
++++ {"faultlab": {"starts": "section"}}
+
+## Once more
+
+```{code-cell} ipython3
+:nbgrader: {"grade_id": "answer-again", "grade": true, "points": 1}
+
+check("answer.again", answer)
+```
+"""
+    source = read(tmp_path, SOURCE + another_section)
+    _instructor, learner = notebooks.assignment(source, notebooks.generate_config())["en"]
+    assert list(tasks_in(learner.cells)) == ["Any title", "Once more"]
