@@ -12,7 +12,7 @@ from faultlab.authoring.build import ROOT, read_source
 from faultlab.checks.exercises.resilience._design import BULKHEAD
 from faultlab.checks.exercises.resilience._starter import STARTER
 from faultlab.checks.exercises.resilience.breaker_live import finish_together
-from faultlab.checks.judging import cell
+from faultlab.checks.judging._in_kernel import find_check, judge_here
 from faultlab.widgets._workbench.source import changed
 
 CELLS = [one.source for one in read_source(ROOT / "solutions/3.2-resilience.md", ROOT).notebook.cells]
@@ -24,7 +24,7 @@ def source(text):
 
 def judge(name, answer, hidden=False, revision=2):
     scope = {"_CONTRACT_REVISIONS": dict.fromkeys(("breaker", "retry", "bulkhead"), revision)}
-    return cell._judge(cell._find(name), ["answer"], {"answer": answer}, scope, hidden)
+    return judge_here(find_check(name), ["answer"], {"answer": answer}, scope, hidden)
 
 
 def run(code):

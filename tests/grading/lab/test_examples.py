@@ -6,7 +6,8 @@ import pytest
 
 from autograder._lab import examples
 from faultlab.authoring.build import ROOT, read_source
-from faultlab.checks.judging import _sidebar, cell
+from faultlab.checks.judging import _sidebar
+from faultlab.checks.judging._in_kernel import find_check, judge_here
 from tests.answers import tasks
 
 
@@ -22,7 +23,7 @@ def test_every_check_is_listed_without_errors_or_our_data_structures(name):
 def judge(code, rule, hidden=False):
     scope = {}
     exec(code, scope)
-    return cell._judge(cell._find(f"breaker.{rule}"), ["CircuitBreaker"], scope, scope, hidden)
+    return judge_here(find_check(f"breaker.{rule}"), ["CircuitBreaker"], scope, scope, hidden)
 
 
 def breaker_with(gaps_filled):
@@ -57,9 +58,9 @@ def test_a_placeholder_in_a_hidden_case_doesnt_reveal_it():
             raise NotImplementedError
         return prefix in ("LOADING", "BUSY") or isinstance(error, ConnectionError | TimeoutError)
 
-    arguments = cell._find("retry.redis_errors"), ["retryable"], {"retryable": retryable}, {}
-    assert cell._judge(*arguments, hidden=False)
-    verdict = cell._judge(*arguments, hidden=True)
+    arguments = find_check("retry.redis_errors"), ["retryable"], {"retryable": retryable}, {}
+    assert judge_here(*arguments, hidden=False)
+    verdict = judge_here(*arguments, hidden=True)
     assert (verdict.status, verdict.log) == ("not attempted", [])
 
 

@@ -11,7 +11,8 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from faultlab.checks._replay import columns
-from faultlab.checks.judging import _sidebar, cell
+from faultlab.checks.judging import _sidebar
+from faultlab.checks.judging._in_kernel import find_check, judge_here, with_only_case
 from faultlab.checks.judging._pictures import PROGRAMS, picture_of
 from faultlab.checks.judging.card import RIGHT, Verdict
 from faultlab.i18n import _
@@ -51,11 +52,11 @@ def objects_of(call: CheckCall, scope: Scope) -> Scope:
 
 
 def verdict_of(call: CheckCall, scope: Scope) -> Verdict:
-    check = cell._find(call.name)
+    check = find_check(call.name)
     if call.case is not None or call.seed is not None:
-        check = cell._with_only_case(check, call.case)
+        check = with_only_case(check, call.case)
     is_hidden = call.seed is not None
-    return cell._judge(check, call.objects, objects_of(call, scope), scope, hidden=is_hidden, seeds=[call.seed or 0])
+    return judge_here(check, call.objects, objects_of(call, scope), scope, hidden=is_hidden, seeds=[call.seed or 0])
 
 
 def failure(source: str, scope: Scope) -> Showing:
@@ -97,7 +98,7 @@ def showcase(source: str, scope: Scope) -> Showing:
     headline = _("Here's your `{name}` beside ours, in the same scenario.", name=call.objects[0])
     if call.name in showcases.PANELS:
         return Showing("passed", headline, showcases.PANELS[call.name](*objects.values()))
-    check = cell._find(call.name)
+    check = find_check(call.name)
     recorded = columns.record(call.name, max(check.examples[:2], key=len), objects)
     return Showing("passed", headline, [CallsPanel(_(check.title), recorded)])
 

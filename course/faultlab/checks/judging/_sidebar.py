@@ -7,7 +7,9 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Any, TypedDict
 
-from faultlab.checks.judging import _result, _stress, cell
+from faultlab.checks.judging import _result, _stress
+from faultlab.checks.judging._in_kernel import find_check, judge_here
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.checks.judging.card import NOT_HERE, Verdict
 from faultlab.checks.judging.registry import Check
 from faultlab.i18n import _
@@ -55,12 +57,12 @@ def grade(source: str, scope: dict[str, Any], follows_check: bool) -> None:
     if not follows_check:
         _memo.clear()
     try:
-        name, arguments = cell.parse_test(source)
-    except cell.NotATest:
+        name, arguments = parse_test(source)
+    except NotATest:
         verdict = Verdict("", NOT_HERE)
     else:
         objects = {argument: scope[argument] for argument in arguments if argument in scope}
-        verdict = cell._judge(cell._find(name), arguments, objects, scope, hidden=True, memo=_memo)
+        verdict = judge_here(find_check(name), arguments, objects, scope, hidden=True, memo=_memo)
     display({MIME_TYPE: json.dumps(describe(verdict))}, raw=True)
 
 
@@ -101,4 +103,4 @@ class KernelStress:
     def _judge(self, check: Check, names: list[str], round_number: int, tally: Counter[str]) -> Verdict:
         objects = {name: self._scope[name] for name in names if name in self._scope}
         seeds = list(_stress.seeds_of_round(check, round_number))
-        return cell._judge(check, names, objects, self._scope, hidden=True, seeds=seeds, memo=_memo, tally=tally)
+        return judge_here(check, names, objects, self._scope, hidden=True, seeds=seeds, memo=_memo, tally=tally)

@@ -2,30 +2,19 @@
 
 import sys
 import textwrap
-import threading
-from collections import Counter
 from collections.abc import Sequence
-from contextlib import redirect_stderr
 from dataclasses import replace
-from pathlib import Path
 from types import FrameType
 from typing import Any
 
-from faultlab.checks.judging import _leftover_threads, _revisions, custom
+from faultlab.checks.judging._in_kernel import BadArgument, find_check, judge_here, with_only_case  # noqa: F401
 from faultlab.checks.judging._test_cells import SHOWN_CHARS_MAX, NotATest, parse_test  # noqa: F401  # re-exported
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
-from faultlab.checks.judging.play import judge
-from faultlab.checks.judging.registry import Check, find
-from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.i18n import N_, _
-from faultlab.sim import lanes
+from faultlab.checks.judging.registry import Check
+from faultlab.i18n import _
 
 # The result of each check's last run on its examples, for the exercise's summary.
 LATEST: dict[str, Verdict] = {}
-_STILL_RUNNING = N_("Your code is still running and can't be stopped. Restart the kernel (Kernel → Restart Kernel).")
-
-# In a browser, this replaces the lock classes in `threading`, so it must run before the learner's code imports them.
-lanes.use_locks()
 
 
 class CheckFailed(Exception):
@@ -36,41 +25,6 @@ class CheckFailed(Exception):
         return textwrap.wrap(str(self), 90)
 
 
-class BadArgument(ValueError):
-    """A `case` or `seed` that the check can't use. A notebook shows only the message."""
-
-    def _render_traceback_(self) -> list[str]:
-        return [str(self)]
-
-
-def _find(name: str) -> Check:
-    """Find a check, which may be one of the instructor's that came with the notebook."""
-    if not custom.is_built_in(name) and (files := custom.read(Path(custom.BESIDE_NOTEBOOK))):
-        custom.load(files)
-    return find(name)
-
-
-def _with_only_case(definition: Check, case: str | None) -> Check:
-    """Return a check that runs only `case` or, if that's None, only hidden cases."""
-    if case is None:
-        if not definition._has_hidden_cases:
-            raise BadArgument(_("{name} has no hidden test cases, so it doesn't take a seed.", name=definition.name))
-        return replace(definition, examples=[])
-    if definition.parse is None:
-        text = N_("{name} doesn't take a case. To run a hidden test case, pass its seed.")
-        raise BadArgument(_(text, name=definition.name))
-    try:
-        return replace(definition, examples=[definition.parse(str(case))], generate=None)
-    except ValueError as error:
-        raise BadArgument(str(error)) from None
-
-
-def _run_in_other_processes(factory: Any, steps: Sequence[Any]) -> list[list[Any]]:
-    from faultlab.sim.audit import other_processes
-
-    return [answers[0] for answers in other_processes([(factory, steps)])]
-
-
 def _run(definition: Check, objects: Sequence[Any], caller: FrameType, seed: int | None = None) -> Verdict:
     """Judge the objects under the caller's own variable names, so that the card's snippet can use them too."""
     scope = caller.f_globals
@@ -79,7 +33,7 @@ def _run(definition: Check, objects: Sequence[Any], caller: FrameType, seed: int
         variables = [name for name in caller.f_code.co_names if name in scope and scope[name] is argument]
         candidates = [*variables, getattr(argument, "__name__", ""), f"argument_{position}"]
         by_name[next(name for name in candidates if name and name not in by_name)] = argument
-    return _judge(definition, list(by_name), by_name, scope, hidden=seed is not None, seeds=[seed or 0])
+    return judge_here(definition, list(by_name), by_name, scope, hidden=seed is not None, seeds=[seed or 0])
 
 
 def _stale_base_warning(objects: Sequence[Any], scope: dict[str, Any]) -> str:
@@ -100,39 +54,6 @@ def _stale_base_warning(objects: Sequence[Any], scope: dict[str, Any]) -> str:
     return ""
 
 
-def _judge(
-    definition: Check,
-    names: Sequence[str],
-    by_name: dict[str, Any],
-    scope: dict[str, Any],
-    hidden: bool,
-    seeds: list[int] | None = None,
-    memo: dict[Any, Any] | None = None,
-    tally: Counter[str] | None = None,
-) -> Verdict:
-    """Run a check in this process. `by_name` holds the objects for those `names` that the learner has defined."""
-    earlier_threads = set(threading.enumerate())
-    # nbgrader's Validate treats any output on stderr as a failure, even a warning.
-    with redirect_stderr(sys.stdout):
-        subject = Subject(LocalChannel(by_name))
-        if memo is not None:
-            subject.memo = memo
-        if tally is not None:
-            subject._tally = tally
-        subject._revisions = _revisions.highest(scope.get(_revisions.VARIABLE))
-        subject.elsewhere = lambda ref, steps: _run_in_other_processes(by_name[ref.target[1]], steps)
-        try:
-            verdict = judge(definition, subject, [named(name) for name in names], hidden=hidden, seeds=seeds)
-        except KeyboardInterrupt:
-            if not _leftover_threads.stop(earlier_threads):
-                print(_(_STILL_RUNNING))
-            raise
-        lanes.give_up()
-        if not verdict and not _leftover_threads.stop(earlier_threads):
-            verdict.message = f"{verdict.message} {_(_STILL_RUNNING)}".lstrip()
-    return verdict
-
-
 def demo(name: str, *objects: Any) -> None:
     """Show what a check finds in provided code, such as a naive version.
 
@@ -140,7 +61,7 @@ def demo(name: str, *objects: Any) -> None:
     from IPython.display import display
 
     # There's no snippet, because it would only repeat this cell, and no points are at stake.
-    display(replace(_run(_find(name), objects, sys._getframe(1)), snippet="", loses_money=False))
+    display(replace(_run(find_check(name), objects, sys._getframe(1)), snippet="", loses_money=False))
 
 
 def check(name: str, *objects: Any, case: str | None = None, seed: int | None = None) -> None:
@@ -151,13 +72,13 @@ def check(name: str, *objects: Any, case: str | None = None, seed: int | None = 
     from IPython.display import display
 
     caller = sys._getframe(1)
-    definition = _find(name)
+    definition = find_check(name)
     if case is None and seed is None:
         LATEST.pop(name, None)  # in case the learner interrupts this run
         verdict = LATEST[name] = _run(definition, objects, caller)
         success_note = _("The example cases passed. Grading also runs hidden cases.") if definition.hidden else ""
     else:
-        verdict = _run(_with_only_case(definition, case), objects, caller, seed)
+        verdict = _run(with_only_case(definition, case), objects, caller, seed)
         success_note = _("This test case passes.")
     if verdict.status == RIGHT and success_note:
         verdict.message = f"{success_note} {verdict.message}".rstrip()

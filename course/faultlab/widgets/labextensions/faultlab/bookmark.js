@@ -38,10 +38,7 @@ export function watchEdits(panel, isBusy) {
     lastText = notebookText();
     const cell = panel.content.activeCell;
     if (!cell?.model || !isAnswer(cell)) return;
-    try {
-      const line = cell.editor?.getCursorPosition().line;
-      localStorage.setItem(storeKey(panel), JSON.stringify({ id: cell.model.id, line }));
-    } catch { /* Without storage, the exercise opens at its top. */ }
+    remember(storeKey(panel), { id: cell.model.id, line: cell.editor?.getCursorPosition().line });
   }, panel);
 }
 
@@ -61,12 +58,8 @@ export function lastPage(panel, pages) {
 }
 
 export function lastEdit(panel) {
-  try {
-    const { id, line } = JSON.parse(localStorage.getItem(storeKey(panel)));
-    return { cell: panel.content.widgets.find(({ model }) => model.id === id), line };
-  } catch {
-    return {};
-  }
+  const { id, line } = recall(storeKey(panel)) ?? {};
+  return { cell: panel.content.widgets.find(({ model }) => model.id === id), line };
 }
 
 // The IDs of the first cells of the pages on which the learner has asked for a check.
