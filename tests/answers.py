@@ -6,6 +6,20 @@ from autograder.calibration import loading
 from faultlab.checks.exercises import TOPICS
 from tests.touched import ROOT, touches
 
+# A wrong answer for each kind of picture that a failure can be played in.
+REPLAYED_BUGS = {
+    "breaker": "late_failure_prolongs_open",
+    "cap_register": "a_message_raises_the_number",
+    "cart": "adds_at_merge",
+    "failover": "does_not_wait_for_the_fence",
+    "or_set": "last_operation_wins",
+    "paxos": "compares_ballots_as_texts",
+    "quorum_log": "appends_after_a_gap",
+    "raft": "accepts_an_old_leader",
+    "retry": "adds_up_its_waits_only",
+    "takeover": "one_seal_is_enough",
+}
+
 
 @cache
 def tasks() -> dict[str, loading.Task]:

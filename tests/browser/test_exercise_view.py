@@ -1,5 +1,6 @@
 """What an exercise shows in JupyterLab: the current step in any window, and only the check marks that are earned."""
 
+import itertools
 import re
 import shutil
 import sys
@@ -9,9 +10,11 @@ import nbformat
 import pytest
 
 from faultlab.authoring.build import ROOT
+from faultlab.i18n import LANGUAGES
 from tests import axe
-from tests.answers import code_of, tasks
+from tests.answers import REPLAYED_BUGS, answers, code_of, tasks
 from tests.journeys import LAPTOP, PATIENCE_MS, ExercisePage, expect, scroll_through_task
+from tests.panels import flaws
 from tests.sampling import sampled
 from tests.waiting import calmed, until
 from tests.workbench import starter_of
@@ -124,12 +127,12 @@ def close(page):
     }""")
 
 
-def write_copy(course, name, language="en", **answers):
+def write_copy(course, name, language="en", **sources):
     """Replace the learner's copy with a new one that has these answers, by grade ID."""
     notebook = nbformat.read(ROOT / f"exercises/{language}/{name}/{name}.ipynb", 4)
     for cell in notebook.cells:
-        cell.source = answers.pop(cell.metadata.get("nbgrader", {}).get("grade_id"), cell.source)
-    assert answers == {}
+        cell.source = sources.pop(cell.metadata.get("nbgrader", {}).get("grade_id"), cell.source)
+    assert sources == {}
     (course.root / "work" / name).mkdir(parents=True, exist_ok=True)
     nbformat.write(notebook, course.root / f"work/{name}/{name}.ipynb")
 
@@ -516,3 +519,50 @@ def test_one_click_plays_a_failure_and_full_marks_open_the_showcase_once(page, c
     exercise.results.get_by_role("button", name="Watch yours beside ours").click()
     expect(stage.locator(".fl-panel")).to_be_visible()
     assert page.evaluate(f"{NOTEBOOK}.widgets.length") == cell_count
+
+
+@pytest.mark.parametrize(
+    ("topic", "language"),
+    sampled(
+        itertools.product(REPLAYED_BUGS, LANGUAGES),
+        lambda *case: case in {("raft", "en"), ("or_set", "ru")},
+        "{}-{}".format,
+    ),
+)
+def test_a_topics_failure_plays_within_a_laptops_screen(page, course, photograph, topic, language):
+    bug = next(answer for answer in answers(topic) if answer.name == REPLAYED_BUGS[topic])
+    name = tasks()[topic].assignment
+    cells = nbformat.read(ROOT / f"exercises/{language}/{name}/{name}.ipynb", 4).cells
+    grading = [cell.metadata.get("nbgrader", {}) for cell in cells if cell.cell_type == "code"]
+    answer_ids = [meta["grade_id"] for meta in grading if meta.get("solution")]
+    # A reference solution may follow its starter code, whose placeholders would mark the step as not started.
+    code = bug.code.replace("raise NotImplementedError()", "pass")
+    write_copy(course, name, language, **{key: code for key in answer_ids if key.partition("-")[0] == topic})
+    exercise = open_copy(page, name)
+    open_step(exercise, *step_of_check(cells, bug.meant))
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-caption")).to_contain_text(re.compile("Graded|Оценено"))
+    exercise.results.locator(".fx-replay:visible").first.click()
+
+    panel = exercise.panel.locator(".fx-stage .fl-panel")
+    panel.locator("[data-step]").first.wait_for()
+    for step in panel.locator("[data-step]").all():
+        step.dispatch_event("click")
+        until(page, "() => document.querySelector('.fx-stage .fl-panel').faultlab.guide.landed")
+        assert flaws(panel) == []
+    photograph(page, f"replay-{topic}-{language}")
+    for part in (".fl-callout-failed", ".fl-caption", ".fl-guide-play"):
+        expect(panel.locator(part)).to_be_in_viewport(ratio=0.99)
+    callout, caption = (panel.locator(part).bounding_box() for part in (".fl-callout-failed", ".fl-guide"))
+    assert callout["y"] + callout["height"] <= caption["y"]
+
+
+def step_of_check(cells, check):
+    """The heading of a check's task, and the number of its step."""
+    for cell in cells:
+        structure = cell.metadata["faultlab"]
+        if structure.get("starts") == "section":
+            heading = cell.source.removeprefix("## ").partition(" (")[0]
+        if "nbgrader" in cell.metadata and cell.source.startswith(f'check("{check}"'):
+            return heading, structure["of_step"]
+    raise LookupError(check)

@@ -13,23 +13,12 @@ from faultlab.checks.exercises.consensus import _replay as demos
 from faultlab.checks.judging import _result, _revisions, _sidebar, engine, registry
 from faultlab.checks.judging._pictures import PROGRAMS, PROTOCOLS, SHOWCASES, UNDRAWN
 from faultlab.widgets._replay.traces import scenes_panel
-from tests.answers import answers, tasks
+from tests.answers import REPLAYED_BUGS, answers, tasks
 from tests.sampling import sampled
 
 pytestmark = pytest.mark.slow
 TOPICS = (*PROGRAMS, *PROTOCOLS)
-SAMPLE = {
-    ("breaker", "late_failure_prolongs_open"),
-    ("cap_register", "a_message_raises_the_number"),
-    ("cart", "adds_at_merge"),
-    ("failover", "does_not_wait_for_the_fence"),
-    ("or_set", "last_operation_wins"),
-    ("paxos", "compares_ballots_as_texts"),
-    ("quorum_log", "appends_after_a_gap"),
-    ("raft", "accepts_an_old_leader"),
-    ("retry", "adds_up_its_waits_only"),
-    ("takeover", "one_seal_is_enough"),
-}
+SAMPLE = REPLAYED_BUGS.items()
 MUTANTS = [(topic, answer.name) for topic in TOPICS for answer in answers(topic) if answer.meant]
 
 
@@ -73,7 +62,8 @@ def test_a_failure_is_drawn_from_the_wrong_code_and_the_reference_passes_it(topi
     # The message quotes what the wrong code did, so only a run of that code can produce it.
     rerun = _replay.verdict_of(_replay.parse_call(verdict.snippet), scope_of(topic, name))
     assert tone == "failed"
-    assert without_numbers(marked_captions(panel)[-1]) == without_numbers(rerun.message.replace("`", ""))
+    cause = rerun.message.replace("`", "").partition(" Outcome: ")[0]
+    assert without_numbers(marked_captions(panel)[-1]) == without_numbers(cause)
     assert _replay.failure(verdict.snippet, scope_of(topic)) == ("passed", "Your code passes this test case now.", ())
 
 

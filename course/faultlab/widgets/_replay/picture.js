@@ -152,7 +152,7 @@ function drawStrip(g, ctx, columns) {
     shown.unshift({ column, width });
   }
   ROWS.forEach((side, i) => textAt(g, side, [0, rowTop(i) + 29], ctx.words[side], "fl-node-title"));
-  textAt(g, "earlier", [namesPx - 20, 15], shown.length < columns.length ? "…" : "", "fl-node-title");
+  textAt(g, "earlier", [namesPx - 20, 15], shown.length < columns.length ? "⋯" : "", "fl-node-title");
   let x = namesPx;
   markEach(
     g,

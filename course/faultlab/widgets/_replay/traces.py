@@ -11,10 +11,12 @@ from faultlab.sim.trace import Finding, Trace
 from faultlab.widgets.kit._guide import Step
 from faultlab.widgets.kit.panel import Json
 from faultlab.widgets.kit.player import TracePanel, still_view
+from faultlab.widgets.kit.player._looks import ROLE_FIELDS, VALUE_CHARS_MAX
 from faultlab.widgets.kit.player._narrator import CALL_HUES, EFFECT_KINDS, Narrator
 from faultlab.widgets.kit.player._story import Moment, guide
 from faultlab.widgets.kit.player.values import as_json
 from faultlab.widgets.raft._story import raft_story
+from faultlab.wording import said
 
 # A failure gets steps for this many turns before it, and for this many of the earlier faults.
 LEAD_UP_TURNS, EARLIER_FAULTS = 7, 3
@@ -36,7 +38,7 @@ class StoryPanel(TracePanel):
         super().__init__(trace, title=title, reveal=True)
 
     def describe(self) -> dict[str, Json]:
-        return super().describe() | {"autoplay": True}
+        return super().describe() | {"autoplay": True, "compact": True}
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:
         return still_view(self.trace) | as_json(self.story)
@@ -76,6 +78,12 @@ class LeadUpNarrator(Narrator):
             case [str(kind), *contents]:
                 return shorten(f"{kind} {', '.join(map(readable, contents))}".strip(), LABEL_CHARS_MAX)
         return shorten(readable(body), LABEL_CHARS_MAX)
+
+    def changes_in_words(self, index: int) -> list[str]:
+        """Spell values as the learner's code does."""
+        changed = self.trace.changes.get(index, {})
+        fields = [field for field in (*ROLE_FIELDS, *SHOWN_FIELDS) if field in changed]
+        return [f"{field} = {shorten(readable(changed[field]), VALUE_CHARS_MAX)}" for field in fields]
 
     def is_notable(self, turn: range) -> bool:
         cause = self.events[turn[0]]
@@ -131,14 +139,15 @@ def entry_texts(stored: Plain) -> list[str]:
     return [shorten(readable(value), LABEL_CHARS_MAX) for value in stored]
 
 
-def raft_failure(trace: Trace, cause: Moment, outcome: int) -> dict[str, Json] | None:
+def raft_failure(trace: Trace, cause: Moment, outcome: int, symptom: str) -> dict[str, Json] | None:
     """Return Raft's own story, with a step for the cause, and one for the event `outcome` if that comes later."""
     story = raft_story(trace)
     if story is None:
         return None
     moments = [cause]
     if outcome > cause.last:
-        moments = [replace(cause, key=True), Moment("outcome", _("This is where it leads."), outcome, len(trace) - 1)]
+        text = _("Outcome: {symptom}", symptom=symptom.replace("`", ""))
+        moments = [replace(cause, key=True), Moment("outcome", text, outcome, len(trace) - 1)]
     ours = guide(trace, moments)
     steps: list[Step] = [step | {"key": False} for step in story["guide"] if step["events"][1] < outcome]
     # A lost election is routine, so only the violation is marked in red.
@@ -153,10 +162,12 @@ def failure_panel(trace: Trace, title: str, message: str, at: int | None) -> Sto
     violations = [finding for finding in trace.findings if finding.status == "violated" and finding.event >= event]
     fallback = Finding(_("the check"), "always", "violated", message, event)
     latest = max(violations, key=lambda finding: finding.event, default=fallback)
+    if len(violations) > 1 and message.startswith(said(violations[0].because)):
+        message = said(violations[0].because)  # the rest of the message is about the later violation
     trace = trace.with_findings(latest)
     cause, outcome = blame(trace, event, message), min(latest.event, len(trace) - 1)
     head = trace.head(turn_end(trace, outcome) + 1)
-    if story := raft_failure(head, cause, outcome):
+    if story := raft_failure(head, cause, outcome, said(latest.because)):
         return StoryPanel(head, title, story)
     arrivals = [i for i, row in enumerate(trace.rows) if row[1] in ("deliver", "lose") and row[4] in cause.messages]
     head = trace.head(max([cause.last, *(() if trace.untimed else arrivals)]) + 1)

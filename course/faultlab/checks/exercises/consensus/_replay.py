@@ -81,7 +81,8 @@ def replay(node: Factory, fields: str, scenes: dict[str, str], practice: str = "
         lines += _node_lines(states, fields.split(), acknowledged, problems, is_final=number == len(scenes))
         played.append((caption, events_told, problems[-1] if problems else None))
     trace = story(nodes, script, clients)
-    _show(trace, getattr(node, "__name__", "Raft"), played, "\n".join(lines))
+    title = _("Three nodes running {name}", name=getattr(node, "__name__", "Raft"))
+    _show(trace, title, played, "\n".join(lines))
     if practice:
         _print_goal(practice, trace)
 

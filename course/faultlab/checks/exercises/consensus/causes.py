@@ -19,7 +19,7 @@ def blame(t: Trial, trace: Trace, at: int, cause: str, symptom: str = "") -> NoR
     if symptom:
         symptom_at = t.at if t.trace is trace and t.at is not None else len(trace) - 1
         findings.append(Finding(_("Outcome"), ALWAYS, VIOLATED, symptom, symptom_at))
-        cause = _("{cause} The trace opens at this step. Outcome: {symptom}", cause=cause, symptom=symptom)
+        cause = _("{cause} Outcome: {symptom}", cause=cause, symptom=symptom)
     t.keep(trace.with_findings(*findings), at)
     t.fail(cause)
 

@@ -31,7 +31,7 @@ const drawWord = (g, key, text, x, y, className = "fl-pl-word") =>
   mark(g, "text", key, { x, y, "text-anchor": "middle", class: className }, text);
 const textWidth = (ctx, text) => widthOf(text, 600, ctx.narrow ? 12 : 14);
 const noteGap = (ctx) => (ctx.narrow ? 17 : 21);
-export const historyHeight = (ctx) => (ctx.spec.question || !ctx.narrow ? 420 : 494);
+export const historyHeight = (ctx) => (ctx.spec.question || ctx.spec.compact || !ctx.narrow ? 420 : 494);
 
 // Interpolates between rows. Without a time scale, a step's playing time is divided evenly among its rows.
 function rowAtCursor(rows, { player: { mode, pos, panel: { guide } }, step }, goal) {

@@ -299,6 +299,10 @@ class Narrator:
         keys = (f"{name} to {other}", f"{name} from {sender}", f"{name} on {cause}", name)
         return next((self.labels[key] for key in keys if self.labels.get(key)), name)
 
+    def changes_in_words(self, index: int) -> list[str]:
+        fields = [*ROLE_FIELDS, *self.fields.get(self.events[index].node, ())]
+        return phrases(self.trace.changes.get(index, {}), fields)
+
     def sentences(self, turn: range, is_late: bool) -> Iterator[str]:
         # A broadcast gets one sentence, at its first send.
         receivers = defaultdict(list)
@@ -315,7 +319,7 @@ class Narrator:
             elif kind in SENTENCES and (other or kind != "send"):
                 template = SENTENCES["late" if is_late and kind == "deliver" else kind]
                 yield _(template, node=node, other=other, what=subject)
-            changes = phrases(self.trace.changes.get(index, {}), [*ROLE_FIELDS, *self.fields.get(node, ())])
+            changes = self.changes_in_words(index)
             if changes and kind != "start":
                 yield _("Its state is now “{changes}.”", changes=", ".join(changes))
             elif index in self.ignored:
