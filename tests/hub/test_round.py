@@ -45,6 +45,12 @@ assignments."{LATER}".release = "2999-01-01"
 PINNED_PORTS = """
 c.Spawner.pre_spawn_hook = lambda spawner: setattr(spawner, "port", 9000 + spawner.user.id)
 """
+NEVER_COUNTS = """class PNCounter:
+    def __init__(self, name): pass
+    def increment(self, by=1): pass
+    def decrement(self, by=1): pass
+    def value(self): return 0
+"""
 WRITTEN = "Concurrent updates have incomparable vector clocks."
 COMMENT = "Say what the cart does with them."
 
@@ -181,7 +187,14 @@ def submit_in_a_browser(user: User) -> None:
         expect(page.get_by_role("button", name="Not released yet")).to_be_disabled()
         page.locator(".fx-chapters > li", has_text="3.6").get_by_role("button", name="Exercise").click()
         exercise = ExercisePage(page)
-        exercise.write(exercise.cell("class PNCounter"), "unsaved = (")
+        answer = exercise.cell("class PNCounter")
+        exercise.write(answer, NEVER_COUNTS)
+        page.keyboard.press("Control+Enter")
+        exercise.results.get_by_role("button", name="Play this failure").first.click()
+        expect(exercise.panel.locator(".fx-stage .fl-callout")).to_have_text("It goes wrong here")
+        page.keyboard.press("Escape")
+
+        exercise.write(answer, "unsaved = (")
         expect(exercise.results).to_contain_text("Your latest changes aren't submitted yet.")
         page.get_by_role("button", name="Submit", exact=True).click()
         expect(exercise.results).to_contain_text("syntax error on line 1")
@@ -191,7 +204,7 @@ def submit_in_a_browser(user: User) -> None:
 
 
 @pytest.mark.browser
-def test_the_submit_button_saves_warns_and_confirms(server: Machine, ann: User) -> None:
+def test_a_student_plays_a_failure_and_the_submit_button_saves_warns_and_confirms(server: Machine, ann: User) -> None:
     # The browser has to start in the server's network, and this thread may already be running another Playwright.
     with ThreadPoolExecutor(1) as thread:
         thread.submit(submit_in_a_browser, ann).result()
