@@ -38,6 +38,7 @@ class StoryPanel(TracePanel):
         super().__init__(trace, title=title, reveal=True)
 
     def describe(self) -> dict[str, Json]:
+        # "compact" keeps a sequence diagram short enough for its caption to fit on a laptop's screen.
         return super().describe() | {"autoplay": True, "compact": True}
 
     def compute(self, params: Mapping[str, Json]) -> dict[str, Json]:

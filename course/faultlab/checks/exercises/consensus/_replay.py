@@ -124,7 +124,7 @@ def _is_stale(step: Handled, value: Any, acknowledged: list[str]) -> bool:
 
 
 def _step_lines(trace: Trace, step: Handled, acknowledged: list[str], problems: list[Problem]) -> Iterator[str]:
-    """Say what a handler did. Add the writes that it acknowledged to `acknowledged`, and a stale read to `problems`."""
+    """Say what a handler did. Add its acknowledged writes to `acknowledged`, and a stale read to `problems`."""
     if text := _describe(step):
         yield f"   {step.node} {text}"
     for at, _request, value in step.answers:
