@@ -160,11 +160,12 @@ def raft_failure(trace: Trace, cause: Moment, outcome: int, symptom: str) -> dic
 def failure_panel(trace: Trace, title: str, message: str, at: int | None) -> StoryPanel:
     """Play a check's trace, with `message` at the event `at`. Raft's continues to a later violation, if it has one."""
     event = len(trace) - 1 if at is None else max(0, min(at, len(trace) - 1))
-    violations = [finding for finding in trace.findings if finding.status == "violated" and finding.event >= event]
+    violations = [finding for finding in trace.findings if finding.status == "violated"]
+    later = [finding for finding in violations if finding.event >= event]
     fallback = Finding(_("the check"), "always", "violated", message, event)
-    latest = max(violations, key=lambda finding: finding.event, default=fallback)
+    latest = max(later, key=lambda finding: finding.event, default=fallback)
     if len(violations) > 1 and message.startswith(said(violations[0].because)):
-        message = said(violations[0].because)  # the rest of the message is about the later violation
+        message = said(violations[0].because)  # the rest of the message is about the outcome
     trace = trace.with_findings(latest)
     cause, outcome = blame(trace, event, message), min(latest.event, len(trace) - 1)
     head = trace.head(turn_end(trace, outcome) + 1)
