@@ -12,6 +12,7 @@ from faultlab.checks import _replay, judging
 from faultlab.checks.exercises.consensus import _replay as demos
 from faultlab.checks.judging import _result, _revisions, _sidebar, engine, registry
 from faultlab.checks.judging._pictures import PROGRAMS, PROTOCOLS, SHOWCASES, UNDRAWN
+from faultlab.widgets._replay import showcases
 from faultlab.widgets._replay.traces import scenes_panel
 from tests.answers import REPLAYED_BUGS, answers, tasks
 from tests.sampling import sampled
@@ -119,6 +120,18 @@ def test_a_showcase_runs_the_learners_class_and_sends_no_source(check):
     for panel in panels:
         assert not marked_captions(panel) and not panel.view.get("notice")
         assert not re.search(r"\bdef \w+\(|self\.\w+ =", json.dumps([panel.spec, panel.view]))
+
+
+def test_a_crdts_showcase_ends_with_its_replicas_agreeing_unless_the_code_is_wrong():
+    def last_column(check, answer="reference"):
+        (panel,) = _replay.showcase(cell_of(check), scope_of(check.partition(".")[0], answer)).panels
+        return panel.view["columns_shown"][-1]
+
+    for check in showcases.PROGRAMS:
+        column = last_column(check)
+        (_first, one), (_second, other) = column["scene"]["replicas"]
+        assert one == other and "The replicas now agree" in column["caption"]
+    assert "agree" not in last_column("pn_counter.merge", "decrement_counts_up")["caption"]
 
 
 @pytest.mark.parametrize("topic", TOPICS)

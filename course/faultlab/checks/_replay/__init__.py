@@ -98,9 +98,10 @@ def showcase(source: str, scope: Scope) -> Showing:
     headline = _("Here's your `{name}` beside ours, in the same scenario.", name=call.objects[0])
     if call.name in showcases.PANELS:
         return Showing("passed", headline, showcases.PANELS[call.name](*objects.values()))
-    check = find_check(call.name)
-    recorded = columns.record(call.name, max(check.examples[:2], key=len), objects)
-    return Showing("passed", headline, [CallsPanel(_(check.title), recorded)])
+    recorded = columns.record(call.name, showcases.PROGRAMS[call.name].split("; "), objects)
+    if not any(column["violation"] for column in recorded):
+        recorded[-1]["caption"] += " " + _("The replicas now agree, and yours matched ours at every step.")
+    return Showing("passed", headline, [CallsPanel(_("Concurrent changes on two replicas"), recorded)])
 
 
 def show(build: Callable[[str, Scope], Showing], source: str, scope: Scope) -> None:

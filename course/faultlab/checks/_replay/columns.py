@@ -230,7 +230,8 @@ class ReplicaRecorder(Recorder, replicas.Replicated):
         replica, source = str(values.get("replica", "")), str(values.get("source", ""))
         yours = ours = "" if " = " in result.line else outcome_of(result)
         if result.then and replica in self.known:
-            yours = self.shown[replica] = outcome_of(result.then)
+            yours = outcome_of(result.then)
+            self.shown[replica] = self.node_note(result.then)
             ours = self.show_expected(self.expected(self.live(replica)))
         if not self.has_new_violation:
             ours = yours  # the same value may be spelled differently, as a list is for a set
@@ -244,6 +245,12 @@ class ReplicaRecorder(Recorder, replicas.Replicated):
         nodes = [[name, shorten(self.shown.get(name, ""), NODE_NOTE_CHARS_MAX)] for name in dict.fromkeys(self.created)]
         scene = {"replicas": nodes, "actor": replica, "sender": self.senders.get(source, source)}
         self.add_column(label, caption, {"text": yours, "hue": 1}, {"text": ours, "hue": 1}, **scene)
+
+    def node_note(self, read: Result) -> str:
+        match read.value:
+            case ([*siblings], _context) if self.topic == "resolution":  # the context wouldn't fit under a node
+                return show(siblings)
+        return outcome_of(read)
 
     def describe_line(self, operation: str, replica: str, other: str, result: Result) -> tuple[str, str]:
         match operation:

@@ -53,3 +53,23 @@ PANELS: Mapping[str, Callable[..., list[Panel]]] = {
     "retry.jitter": lambda retry: [widgets.backoff_panel(retry, reveal=True)],
     "takeover.replaces": takeover,
 }
+# The CRDTs play a test program instead. In each, two replicas change concurrently and then converge.
+PROGRAMS = {
+    "cart.removal": (
+        "phone = Cart('phone'); tablet = Cart('tablet'); phone.add('milk', 2); tablet.merge(copy(phone.state())); "
+        "tablet.remove('milk'); phone.add('milk', 3); phone.merge(copy(tablet.state())); "
+        "tablet.merge(copy(phone.state()))"
+    ),
+    "or_set.concurrent": (
+        "a = ORSet('A'); b = ORSet('B'); a.add('milk'); b.merge(copy(a.state())); a.remove('milk'); b.add('milk'); "
+        "b.merge(copy(a.state())); a.merge(copy(b.state()))"
+    ),
+    "pn_counter.merge": (
+        "a = PNCounter('A'); b = PNCounter('B'); a.increment(5); b.increment(3); b.decrement(1); "
+        "a.merge(copy(b.state())); b.merge(copy(a.state()))"
+    ),
+    "resolution.concurrent": (
+        "a = Register('A'); b = Register('B'); a.write('red', None); b.write('blue', None); a.merge(copy(b.state())); "
+        "ctx = copy(a.read()[1]); a.write('purple', copy(ctx)); b.merge(copy(a.state()))"
+    ),
+}
