@@ -158,6 +158,8 @@ function drawColumns(svg, ctx, nodes, grid) {
   marks(svg, "columns", columns, keyOf, (g, node) => drawColumn(g, ctx, node, grid, history.hues));
 }
 
+const isSameLoss = (a, b) => a.lost && b?.lost && a.from === b.from && a.to === b.to && a.text === b.text;
+
 // A label rests on its arrow. A slow arrow crosses others, so its label stays at the top.
 function layOutLabel(ctx, { start, end, path, text, hue, preset, lost, slow, late }, taken) {
   const size = { width: textWidth(ctx, text) + (ctx.narrow ? 8 : 16) + (preset ? 20 : 0), height: preset ? 24 : 20 };
@@ -287,7 +289,9 @@ export function drawHistory(svg, view, ctx, { nodes, says }) {
   const taken = annotations.map(({ box }) => box);
   const stuck = routes.filter(({ slow, late }) => slow && !late);  // any that repeat the first one's text get no label
   const isLabeled = (route) => !route.blocked && (stuck.indexOf(route) < 1 || route.text !== stuck[0].text);
-  const labels = begun.filter(isLabeled).map((route) => layOutLabel(ctx, route, taken));
+  // A compact diagram has no room between its rows, so a run of identical losses gets one label, under the last.
+  const distinct = begun.filter((route, i) => !(ctx.spec.compact && isSameLoss(route, begun[i + 1])));
+  const labels = distinct.filter(isLabeled).map((route) => layOutLabel(ctx, route, taken));
   const shownRows = ctx.revealed || finale ? rows : grid.past;
   const lastCutRow = shownRows.findLast((row) => wallsAt(row).length);
 
