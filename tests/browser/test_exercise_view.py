@@ -510,8 +510,11 @@ def test_one_click_plays_a_failure_and_full_marks_open_the_showcase_once(page, c
     answer.locator(".cm-content").click()
     exercise.button.click()
     expect(stage.locator(".fl-panel")).to_contain_text("Your class (CircuitBreaker)")
-    expect(answer.locator(".cm-content")).to_be_focused()
+    expect(stage.get_by_role("status").first).to_contain_text("A is our breaker")
+    expect(stage).to_be_focused()
     photograph(page, "replay-showcase")
+    page.keyboard.press("Escape")
+    expect(answer.locator(".cm-content")).to_be_focused()
     page.keyboard.press("Control+Enter")
     expect(exercise.code.filter(has_text="breaker.http").locator(".fl-card")).to_be_attached()
     exercise.wait_until_idle()
@@ -519,6 +522,17 @@ def test_one_click_plays_a_failure_and_full_marks_open_the_showcase_once(page, c
     exercise.results.get_by_role("button", name="Watch yours beside ours").click()
     expect(stage.locator(".fl-panel")).to_be_visible()
     assert page.evaluate(f"{NOTEBOOK}.widgets.length") == cell_count
+
+
+def test_an_emptied_answer_says_what_is_missing(page, course):
+    write_copy(course, RESILIENCE, breaker=code_of(f"{RESILIENCE}/breaker", "one_too_early"))
+    exercise = open_copy(page, RESILIENCE)
+    answer = exercise.cell("class CircuitBreaker")
+    exercise.unfold(answer)
+    exercise.write(answer, "")
+    exercise.button.click()
+    expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
+    expect(exercise.results.locator(".fx-stubs")).to_contain_text("CircuitBreaker is not defined")
 
 
 @pytest.mark.parametrize(

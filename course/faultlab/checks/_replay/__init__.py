@@ -96,6 +96,8 @@ def showcase(source: str, scope: Scope) -> Showing:
         return Showing("failed", _("`{name}` is not defined.", name=missing[0]))
     objects = objects_of(call, scope)
     headline = _("Here's your `{name}` beside ours, in the same scenario.", name=call.objects[0])
+    if call.name == "breaker.answers":  # its panel names our breaker by its settings
+        headline = _("A is our breaker, and B is your `{name}`, in the same scenario.", name=call.objects[0])
     if call.name in showcases.PANELS:
         return Showing("passed", headline, showcases.PANELS[call.name](*objects.values()))
     recorded = columns.record(call.name, showcases.PROGRAMS[call.name].split("; "), objects)

@@ -24,7 +24,7 @@ function showcaseOf({ checks, isStale }) {
 }
 
 export class Replay {
-  /** @type {{ node: HTMLElement, renderers: any[], opener: Element | null, isUninvited: boolean } | null} */
+  /** @type {{ node: HTMLElement, renderers: any[], opener: Element | null } | null} */
   #sheet = null;
   #typedAt = -Infinity;
 
@@ -32,9 +32,8 @@ export class Replay {
   constructor(exercise) {
     this.exercise = exercise;
     const { panel } = exercise;
-    const onKey = (/** @type {KeyboardEvent} */ { key, target }) => {
-      const isInSheet = this.#sheet?.node.contains(/** @type {Node} */ (target));
-      if (key === "Escape" || (this.#sheet?.isUninvited && !isInSheet && key.length === 1)) this.close();
+    const onKey = (/** @type {KeyboardEvent} */ { key }) => {
+      if (key === "Escape") this.close();
     };
     panel.node.addEventListener("keydown", onKey, true);
     const onClick = (/** @type {Event} */ { target }) => {
@@ -86,7 +85,7 @@ export class Replay {
     } catch {
       return; // without storage, it would open after every grade
     }
-    this.#showcase(task, true);
+    this.#showcase(task);
   }
 
   close() {
@@ -100,9 +99,9 @@ export class Replay {
   }
 
   /** @param {Task} task */
-  #showcase(task, isUninvited = false) {
+  #showcase(task) {
     const check = /** @type {Check} */ (showcaseOf(task));
-    return this.#open("showcase", check, sourceOf(check.cell), `✓ ${task.title}`, isUninvited);
+    return this.#open("showcase", check, sourceOf(check.cell), `✓ ${task.title}`);
   }
 
   /**
@@ -111,7 +110,7 @@ export class Replay {
    * @param {string | undefined} call the source of a call to `check`
    * @param {string} title
    */
-  async #open(kind, check, call, title, isUninvited = false) {
+  async #open(kind, check, call, title) {
     const { say, panel } = this.exercise;
     this.close();
     const status = h("p.fx-stage-status", { role: "status" }, say("runningCode"));
@@ -124,7 +123,7 @@ export class Replay {
       h("div.fx.fx-stage-head", {}, h("div", {}, h("h2", {}, title), status), close),
       panels,
     );
-    const sheet = { node, renderers: /** @type {any[]} */ ([]), opener: document.activeElement, isUninvited };
+    const sheet = { node, renderers: /** @type {any[]} */ ([]), opener: document.activeElement };
     this.#sheet = sheet;
     // A showcase leaves the toolbar in view, and the results too if it has only one panel.
     const results = panel.node.querySelector(".fx-results")?.getBoundingClientRect();
@@ -132,7 +131,8 @@ export class Replay {
     if (kind === "showcase") node.style.top = `${panel.toolbar.node.offsetHeight}px`;
     node.style.setProperty("--fx-results", `${panel.node.offsetWidth - resultsPx < PANEL_MIN_PX ? 0 : resultsPx}px`);
     panel.node.append(node);
-    if (!isUninvited) node.focus({ preventScroll: true });
+    // Otherwise, keys would go on editing the code under the sheet.
+    node.focus({ preventScroll: true });
     const { tone, headline, outputs } = await this.#run(kind, check, call).catch((error) => {
       console.warn(error);
       return { tone: "failed", headline: say("kernelStopped"), outputs: /** @type {object[]} */ ([]) };

@@ -206,7 +206,7 @@ export class Sidebar {
   // The current task's steps, or else the exercise's tasks. A job's partial results would make the count jump.
   #drawSteps() {
     const { focus: { page }, tasks, job } = this.exercise;
-    if (job && this.steps.firstChild) return;
+    if (job && job.phase !== "recording" && this.steps.firstChild) return;
     const hasSteps = page?.task?.steps.length > 0;
     const parts = hasSteps ? page.task.steps : tasks.filter(({ isOptional }) => !isOptional);
     const count = this.say(hasSteps ? "stepCount" : "taskCount", { done: parts.filter(isDone).length, n: parts.length });

@@ -4,7 +4,7 @@ import { assessmentForm } from "./assessment.js";
 import { narrowCard, placeholderCard, ruleText, showSolution } from "./card.js";
 import { action, actionRow, button, h, icon, muted, redraw, span, withCode } from "./dom.js";
 import { config } from "./host.js";
-import { sourceOf } from "./outline.js";
+import { defines, sourceOf } from "./outline.js";
 import { locateCrash, stubsIn } from "./places.js";
 import { STATUS_ICONS, sum } from "./results.js";
 import { currentStep, isDone, isExplored, isRight, ruleNumbers } from "./steps.js";
@@ -236,6 +236,10 @@ export class TaskList {
   #blockingStubs(task, step) {
     // A step with one check is one function, and its own row already leads there.
     if (task.state === "untouched" || task.isStale || (step.stubs.length && step.checks.length === 1)) return null;
+    // A definition that the learner deleted has no placeholder to link to.
+    const isDeleted = ({ code, objects }) => code && !defines(sourceOf(code), objects[0]);
+    const missing = step.checks.find((check) => check.status === "not attempted" && isDeleted(check));
+    if (missing?.message) return h("div.fx-stubs", {}, h("p", {}, withCode(missing.message)));
     const isTested = ({ name }) => step.checks.some(({ objects }) => objects.includes(name.split(".")[0]));
     const hasOwnStep = (stub) => stub.step && task.ownAnswers.includes(stub.cell);
     const isBlocking = (stub) => (hasOwnStep(stub) ? stub.step === step.n : isTested(stub));
