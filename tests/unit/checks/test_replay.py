@@ -122,6 +122,17 @@ def test_a_showcase_runs_the_learners_class_and_sends_no_source(check):
         assert not re.search(r"\bdef \w+\(|self\.\w+ =", json.dumps([panel.spec, panel.view]))
 
 
+def test_a_line_that_shares_data_shows_no_value_that_the_code_never_returned():
+    mutant, check = answer_of("pn_counter", "returns_its_own_totals"), judging.find("pn_counter.repeated")
+    verdict = harness.Bench(tasks()["pn_counter"], mutant).judge(check, range(check.hidden), shorten=True)
+    assert verdict.log[-1][1] == "✗ shares data with its caller"
+
+    (panel,) = _replay.failure(verdict.snippet, scope_of("pn_counter", mutant.name)).panels
+    column = panel.view["columns_shown"][-1]
+    assert (column["yours"]["text"], column["ours"]["text"]) == ("shares data", "copies it")
+    assert "None" not in json.dumps(column)
+
+
 def test_a_crdts_showcase_ends_with_its_replicas_agreeing_unless_the_code_is_wrong():
     def last_column(check, answer="reference"):
         (panel,) = _replay.showcase(cell_of(check), scope_of(check.partition(".")[0], answer)).panels
