@@ -83,6 +83,7 @@ LABELS = {
     "adopt": N_("Use this notebook"),
     # The score
     "results": N_("Results"),
+    "toResults": N_("Go to the results"),
     "sidebar": N_("Sidebar"),
     "loading": N_("Loading your progress…"),
     "plainView": N_("Show the whole notebook"),

@@ -524,12 +524,38 @@ def test_one_click_plays_a_failure_and_full_marks_open_the_showcase_once(page, c
     assert page.evaluate(f"{NOTEBOOK}.widgets.length") == cell_count
 
 
+def test_the_keyboard_reaches_the_toolbar_and_a_failure_without_changing_the_code(page, course):
+    code = code_of(f"{RESILIENCE}/breaker", "one_too_early")
+    write_copy(course, RESILIENCE, breaker=code)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 3)
+    answer = exercise.cell("class CircuitBreaker")
+    expect(answer.locator(".fx-provided").first).to_be_attached()
+
+    def tab_to(target, presses_max, key="Tab"):
+        for _press in range(presses_max):
+            page.keyboard.press(key)
+            if target.evaluate("node => node === document.activeElement"):
+                return
+        pytest.fail(f"{presses_max} presses of {key} didn't reach {target}")
+
+    exercise.results.locator(".fx-tab").first.focus()
+    tab_to(exercise.button, 1, "Shift+Tab")
+    page.keyboard.press("Enter")
+    expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
+    answer.locator(".cm-line").first.click()
+    page.keyboard.press("Escape")
+    tab_to(exercise.panel.get_by_role("button", name="Go to the results"), 6)
+    page.keyboard.press("Enter")
+    tab_to(exercise.results.get_by_role("button", name="Play this failure").first, 1)
+    assert code in page.evaluate(f"{NOTEBOOK}.widgets.map((cell) => cell.model.sharedModel.source)")
+
+
 def test_an_emptied_answer_says_what_is_missing(page, course):
     write_copy(course, RESILIENCE, breaker=code_of(f"{RESILIENCE}/breaker", "one_too_early"))
     exercise = open_copy(page, RESILIENCE)
-    answer = exercise.cell("class CircuitBreaker")
-    exercise.unfold(answer)
-    exercise.write(answer, "")
+    open_step(exercise, "Task 1.", 1)
+    exercise.write(exercise.cell("class CircuitBreaker"), "")
     exercise.button.click()
     expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
     expect(exercise.results.locator(".fx-stubs")).to_contain_text("CircuitBreaker is not defined")

@@ -32,7 +32,9 @@ class Placeholder extends WidgetType {
     // Moving the cursor to the click could open the fold, and remove the button, before the click ends.
     const onmousedown = (/** @type {MouseEvent} */ event) => event.preventDefault();
     const names = h("code", {}, this.names.join(", "));
-    const node = button("fx-provided", { onclick, onmousedown, title: this.names.join(", ") }, this.label, names);
+    // As a tab stop, it would put the focus inside the editor, where the next Tab indents the code.
+    const attributes = { onclick, onmousedown, tabIndex: -1, title: this.names.join(", ") };
+    const node = button("fx-provided", attributes, this.label, names);
     return node;
   }
 }

@@ -143,6 +143,8 @@ export class Focus {
     if (editor === this.editor) return;
     if (!this.editor?.isDisposed) this.editor?.removeClass("fx-editor");
     editor?.addClass("fx-editor");
+    // A browser makes a scrolling box a tab stop. That would start editing, and the next Tab would indent the code.
+    editor?.ready.then(() => editor.editorWidget?.node.setAttribute("tabindex", "-1"));
     this.editor = editor;
     sidebar.layOut();
   }

@@ -3,6 +3,7 @@
 import { skipUnchangedEditorStyles } from "./_editor-styles.js";
 import { openExplanations } from "./_explanations.js";
 import { avoidFullWindowing } from "./_rendering.js";
+import { skipHiddenButtons } from "./_toolbar.js";
 import { h } from "./dom.js";
 import { guard } from "./guard.js";
 import { config, inCourse, jupyter, translator } from "./host.js";
@@ -48,6 +49,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
     });
   });
   const current = () => controllers.get(notebooks.currentWidget);
+  skipHiddenButtons(() => current()?.panel.toolbar.node);
   const bind = (command, key, selector, args) => app.commands.addKeyBinding({ command, keys: [key], selector, args });
   app.commands.addCommand(GRADE, { execute: () => current()?.start() });
   bind(GRADE, "Accel Shift Enter", ".fx-exercise");

@@ -54,6 +54,8 @@ export class Sidebar {
     this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, head, this.views);
     // Before the cells, so that Tab reaches it from the toolbar.
     panel.content.node.before(this.node);
+    // From the editor, the way back there is through the instructions, or around the whole window.
+    panel.content.node.after(button("fx-primary.fx-skip", { onclick: () => this.#focusResults() }, say("toResults")));
     const observer = new ResizeObserver(() => requestAnimationFrame(() => this.#resize()));
     observer.observe(panel.node, { box: "border-box" });
     panel.disposed.connect(() => observer.disconnect());
@@ -69,6 +71,11 @@ export class Sidebar {
     this.#isOpen = isOpen;
     this.#resize();
     this.tests.draw();
+  }
+
+  #focusResults() {
+    this.show();
+    (this.body.querySelector(".fx-failure[open] > summary") ?? this.body).focus();
   }
 
   // Unlike `show`, this leaves a collapsed sidebar collapsed.

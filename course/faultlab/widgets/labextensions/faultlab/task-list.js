@@ -221,7 +221,8 @@ export class TaskList {
       ];
       if (state === "untouched" || isBlocked || (state === "done" && step !== shown)) {
         const row = button("fx-row.fx-step", { "data-key": key, onclick: open }, summary);
-        return [row, step === shown && !crashed && !exercise.focus.gate && this.#blockingStubs(task, step)];
+        if (step !== shown || crashed) return [row];
+        return [row, this.#deletedCode(task, step) || (!exercise.focus.gate && this.#blockingStubs(task, step))];
       }
       return this.#fold(key, step === current && !crashed, summary, () => [
         this.#failures(failuresIn(checks).map((check) => ({ ...check, step })), key),
@@ -233,13 +234,17 @@ export class TaskList {
     return [crashed && this.#failure({ ...crashed, step: current }, true), rows, skipped];
   }
 
+  // A definition that the learner has deleted leaves no placeholder to link to.
+  #deletedCode(task, { checks }) {
+    if (task.state === "untouched" || task.isStale) return null;
+    const isDeleted = ({ code, objects }) => code && !defines(sourceOf(code), objects[0]);
+    const message = checks.find((check) => check.status === "not attempted" && isDeleted(check))?.message;
+    return message && h("div.fx-stubs", {}, h("p", {}, withCode(message)));
+  }
+
   #blockingStubs(task, step) {
     // A step with one check is one function, and its own row already leads there.
     if (task.state === "untouched" || task.isStale || (step.stubs.length && step.checks.length === 1)) return null;
-    // A definition that the learner deleted has no placeholder to link to.
-    const isDeleted = ({ code, objects }) => code && !defines(sourceOf(code), objects[0]);
-    const missing = step.checks.find((check) => check.status === "not attempted" && isDeleted(check));
-    if (missing?.message) return h("div.fx-stubs", {}, h("p", {}, withCode(missing.message)));
     const isTested = ({ name }) => step.checks.some(({ objects }) => objects.includes(name.split(".")[0]));
     const hasOwnStep = (stub) => stub.step && task.ownAnswers.includes(stub.cell);
     const isBlocking = (stub) => (hasOwnStep(stub) ? stub.step === step.n : isTested(stub));
