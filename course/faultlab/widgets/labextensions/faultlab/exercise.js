@@ -13,7 +13,7 @@ import { Focus } from "./focus.js";
 import { config, inCourse, jupyter, post, translator } from "./host.js";
 import { KernelGrader } from "./kernel-grader.js";
 import { openFile } from "./navigation.js";
-import { isCode, nbgrader, sourceOf, tasksOf } from "./outline.js";
+import { changeDetector, isCode, nbgrader, sourceOf, tasksOf } from "./outline.js";
 import { lineOfStep, locateCrash, workingLine } from "./places.js";
 import { evaluate, hasError } from "./results.js";
 import { saveAssignment } from "./saving.js";
@@ -294,9 +294,8 @@ class Exercise {
 
   // Whether the learner has changed any code or answer since these sources were submitted.
   differsFrom(sources) {
-    const submitted = new Set(["", ...sources]);
     const cells = this.panel.content.widgets.filter((cell) => isCode(cell) || cell.model.getMetadata("nbgrader"));
-    return cells.some((cell) => !submitted.has(sourceOf(cell)));
+    return cells.some(changeDetector(["", ...sources]));
   }
 
   get assessed() { return this.panel.model.getMetadata(ASSESSED_KEY) ?? {}; }

@@ -12,6 +12,13 @@ export const isCode = (cell) => cell.model.type === "code";
 export const nbgrader = (cell) => cell.model.getMetadata("nbgrader") ?? {};
 export const isAnswer = (cell) => Boolean(nbgrader(cell).solution);
 export const errorsIn = (cell) => cell.model.outputs?.toJSON().map(({ ename }) => ename).filter(Boolean) ?? [];
+// Returns a test of whether a cell differs from all of `sources`. Like `sanitize.inputs`, it ignores trailing space,
+// because a submission that differs only in that is graded as the earlier one.
+export function changeDetector(sources) {
+  const known = new Set(sources.map((source) => source.trimEnd()));
+  return (cell) => !known.has(sourceOf(cell).trimEnd());
+}
+
 export const defines = (source, name) => new RegExp(`^(class |def )?${name}\\b`, "m").test(source);
 
 const isProse = (cell) => cell.model.type === "markdown" && !isAnswer(cell);

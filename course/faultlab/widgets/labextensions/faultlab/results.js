@@ -2,7 +2,7 @@
 
 import { resultInText } from "./_fallback.js";
 import { isUnsolved, wasRead } from "./demos.js";
-import { errorsIn, sourceOf, stepTitle, withoutBlanks } from "./outline.js";
+import { changeDetector, errorsIn, sourceOf, stepTitle, withoutBlanks } from "./outline.js";
 import { isFailing, isRight, stepsOf } from "./steps.js";
 
 // These are the statuses in `checks/judging/card.py`.
@@ -82,8 +82,8 @@ function taskState({ cells, checks, written, ownAnswers, steps }, starters) {
 
 // `ranSince` has the cells that ran after the grade. `assessed` has the self-assessments stored in the notebook.
 export function evaluate(tasks, { grade, starters }, ranSince, assessed, goals) {
-  const sources = new Set(grade?.sources);
-  const hasChanged = (cell) => Boolean(grade) && !sources.has(sourceOf(cell));
+  const sources = grade?.sources ?? [];
+  const hasChanged = grade ? changeDetector(sources) : () => false;
   const graded = ({ id }) => grade?.results[id];
   const hasSteps = tasks.some(({ cells }) => cells.some(stepTitle));
   return tasks.map((task) => {
@@ -93,7 +93,7 @@ export function evaluate(tasks, { grade, starters }, ranSince, assessed, goals) 
     const totals = { score: sum([...checks, ...written], "score"), points: sum([...checks, ...written], "points") };
     const isStale = isChanged && checks.some(({ isGraded }) => isGraded);
     const hasNewerError = isStale && task.ownAnswers.flatMap(errorsIn).length > 0;
-    const steps = stepsOf({ ...task, written, isStale }, checks, [...sources], starters, goals);
+    const steps = stepsOf({ ...task, written, isStale }, checks, sources, starters, goals);
     let state = taskState({ ...task, checks, written, steps }, starters);
     // An optional task that extends required code would fail from the start, so it's untouched until it's read.
     const isExtension = hasSteps && task.isOptional && !task.ownAnswers.length;
