@@ -543,12 +543,27 @@ def test_the_keyboard_reaches_the_toolbar_and_a_failure_without_changing_the_cod
     tab_to(exercise.button, 1, "Shift+Tab")
     page.keyboard.press("Enter")
     expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
-    answer.locator(".cm-line").first.click()
-    page.keyboard.press("Escape")
+    exercise.show("Instructions")
+    exercise.panel.locator(".fx-bar-next button").first.focus()
+    tab_to(answer, 2)
     tab_to(exercise.panel.get_by_role("button", name="Go to the results"), 6)
     page.keyboard.press("Enter")
     tab_to(exercise.results.get_by_role("button", name="Play this failure").first, 1)
     assert code in page.evaluate(f"{NOTEBOOK}.widgets.map((cell) => cell.model.sharedModel.source)")
+
+
+def test_a_regrade_after_a_blank_line_is_not_called_outdated(page, course):
+    """Such a submission is the same work, so the grade refers to the first one."""
+    code = code_of(f"{RESILIENCE}/breaker", "one_too_early")
+    write_copy(course, RESILIENCE, breaker=code)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 1)
+    for source in (code, f"{code}\n\n"):
+        exercise.write(exercise.panel.locator(".fx-editor"), source)
+        with page.expect_response("**/results*", timeout=120_000):
+            exercise.button.click()
+        expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
+    assert not re.search("Edited since|made changes", exercise.results.inner_text())
 
 
 def test_an_emptied_answer_says_what_is_missing(page, course):

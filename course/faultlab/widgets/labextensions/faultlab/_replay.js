@@ -131,7 +131,7 @@ export class Replay {
     if (kind === "showcase") node.style.top = `${panel.toolbar.node.offsetHeight}px`;
     node.style.setProperty("--fx-results", `${panel.node.offsetWidth - resultsPx < PANEL_MIN_PX ? 0 : resultsPx}px`);
     panel.node.append(node);
-    // Otherwise, keys would go on editing the code under the sheet.
+    // Otherwise, typing would edit the code under the sheet.
     node.focus({ preventScroll: true });
     const { tone, headline, outputs } = await this.#run(kind, check, call).catch((error) => {
       console.warn(error);

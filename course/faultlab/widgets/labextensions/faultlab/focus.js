@@ -40,6 +40,10 @@ export class Focus {
       event.stopPropagation();
       if (heading) this.open(this.#pageToOpen(this.pages.filter(({ section }) => section.start.node === heading)));
     }, { capture: true });
+    // JupyterLab makes only the active cell a tab stop.
+    exercise.panel.node.addEventListener("keydown", ({ key }) => {
+      if (key === "Tab" && this.editor) this.editor.node.tabIndex = 0;
+    }, { capture: true });
     // Otherwise, focusing a control would add its cell to the selection.
     exercise.panel.node.addEventListener("focusin", ({ target, relatedTarget }) => {
       // Without a `relatedTarget`, it's only the window that has got the focus back.

@@ -54,7 +54,7 @@ export class Sidebar {
     this.node = h("aside.fx.fx-results", { lang: say.language, "aria-label": say("results") }, head, this.views);
     // Before the cells, so that Tab reaches it from the toolbar.
     panel.content.node.before(this.node);
-    // From the editor, the way back there is through the instructions, or around the whole window.
+    // Without this, Tab would have to go around the whole window to get from the editor to the results.
     panel.content.node.after(button("fx-primary.fx-skip", { onclick: () => this.#focusResults() }, say("toResults")));
     const observer = new ResizeObserver(() => requestAnimationFrame(() => this.#resize()));
     observer.observe(panel.node, { box: "border-box" });
@@ -213,8 +213,9 @@ export class Sidebar {
   // The current task's steps, or else the exercise's tasks. A job's partial results would make the count jump.
   #drawSteps() {
     const { focus: { page }, tasks, job } = this.exercise;
-    if (job && job.phase !== "recording" && this.steps.firstChild) return;
     const hasSteps = page?.task?.steps.length > 0;
+    const isChecking = (hasSteps ? [page.task] : tasks).some(({ state }) => state === "checking");
+    if (job && isChecking && this.steps.firstChild) return;
     const parts = hasSteps ? page.task.steps : tasks.filter(({ isOptional }) => !isOptional);
     const count = this.say(hasSteps ? "stepCount" : "taskCount", { done: parts.filter(isDone).length, n: parts.length });
     const marks = parts.map(({ state }) => h("span", { "data-state": state }));

@@ -186,6 +186,7 @@ export class TaskList {
     const hasStubs = this.#awaitedStubs(task).length > 0;
     return [
       this.#failures(failures, title),
+      this.#deletedCode(task, task),
       !failures.length && actionRow(
         action(`${title}/read`, say("toRules"), () => exercise.openTask(title)),
         !hasStubs && answer && action(`${title}/code`, say("toCode"), () => exercise.editCode(answer))),
