@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from faultlab._format import seconds, shorten
 from faultlab.checks.exercises.resilience import breaker, retry
 from faultlab.checks.judging import engine, replicas
+from faultlab.checks.judging._hard_cases import SHARES_DATA
 from faultlab.checks.judging.registry import find
 from faultlab.checks.judging.spec import Result, Spec, show
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -228,14 +229,15 @@ class ReplicaRecorder(Recorder, replicas.Replicated):
 
     def add_line(self, operation: str, values: Values, result: Result) -> None:
         replica, source = str(values.get("replica", "")), str(values.get("source", ""))
+        shares_data = result.value is SHARES_DATA
         yours = ours = "" if " = " in result.line else outcome_of(result)
-        if result.then and replica in self.known and not result.shares_data:
+        if result.then and replica in self.known and not shares_data:
             yours = outcome_of(result.then)
             self.shown[replica] = self.node_note(result.then)
             ours = self.show_expected(self.expected(self.live(replica)))
         if not self.has_new_violation:
             ours = yours  # the same value may be spelled differently, as a list is for a set
-        elif result.shares_data:
+        elif shares_data:
             yours, ours = _("shares data"), _("copies it")
         elif operation == "measure":
             yours, ours = _("size {n}", n=replicas.size(result.value)), f"≤ {self.size_max(replica)}"
@@ -246,7 +248,7 @@ class ReplicaRecorder(Recorder, replicas.Replicated):
         label, caption = self.describe_line(operation, replica, source or str(values.get("state", "")), result)
         nodes = [[name, shorten(self.shown.get(name, ""), NODE_NOTE_CHARS_MAX)] for name in dict.fromkeys(self.created)]
         # The shared data may be the sender's or the receiver's, so neither is marked.
-        actor = "" if result.shares_data else replica
+        actor = "" if shares_data else replica
         scene = {"replicas": nodes, "actor": actor, "sender": self.senders.get(source, source) if actor else ""}
         self.add_column(label, caption, {"text": yours, "hue": 1}, {"text": ours, "hue": 1}, **scene)
 

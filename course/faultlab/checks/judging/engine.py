@@ -354,7 +354,7 @@ class Engine:
         error = next(part.error for part in parts if part.error and part.error.type == "SharedData")
         for part in parts:
             part.error = None  # the guard raised it, so the call log mustn't attribute it to the learner's code
-        parts[0].shares_data = True
+        parts[0].value = _hard_cases.SHARES_DATA
         model.require(rule, False, _hard_cases.sharing_explanation(error.attrs))
 
     def _replay(self, t: Trial, case: Schedule) -> list[list[str]]:
@@ -381,7 +381,8 @@ class Engine:
         log, previous_s = [], 0.0
         for result, now_s in results:
             timestamp = f"t = {seconds(now_s)}" if now_s != previous_s else ""
-            outcome = _("shares data with its caller") if result.shares_data else model.describe(result)
+            shares_data = result.value is _hard_cases.SHARES_DATA
+            outcome = _("shares data with its caller") if shares_data else model.describe(result)
             log.append([result.line, "; ".join(filter(None, [outcome, timestamp]))])
             previous_s = now_s
         return log

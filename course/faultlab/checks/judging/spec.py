@@ -45,7 +45,6 @@ class Result:
     error: RemoteError | None = None
     calls: list[Call] = field(default_factory=list)
     then: "Result" = None  # type: ignore[assignment]  # only operations that declare `then` read it
-    shares_data: bool = False  # if so, the check stopped the line, and its values mean nothing
 
     @property
     def is_stuck(self) -> bool:
