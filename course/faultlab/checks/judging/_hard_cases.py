@@ -14,7 +14,7 @@ from faultlab.i18n import N_, _
 Generator = Callable[[random.Random], Iterator[str]]  # yields one or more lines at a time
 NAME_CHARS_MAX = 100
 LIMIT_MARGIN = 10
-SHARES_DATA = object()  # stands in for the value of a line that the guard stopped
+SHARES_DATA = object()  # a sentinel result for a line that the sharing guard interrupted
 EXPLANATIONS = {
     _sharing.CHANGED_ARGUMENT: N_("`{call}` changed an argument that belongs to its caller. Work on a copy."),
     _sharing.CHANGED_EARLIER_ARGUMENT: N_("`{call}` changed an argument that was passed to `{origin}`. Store a copy."),

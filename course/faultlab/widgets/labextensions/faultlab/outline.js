@@ -12,8 +12,9 @@ export const isCode = (cell) => cell.model.type === "code";
 export const nbgrader = (cell) => cell.model.getMetadata("nbgrader") ?? {};
 export const isAnswer = (cell) => Boolean(nbgrader(cell).solution);
 export const errorsIn = (cell) => cell.model.outputs?.toJSON().map(({ ename }) => ename).filter(Boolean) ?? [];
-// Returns a test of whether a cell differs from all of `sources`. Like `sanitize.inputs`, it ignores trailing space,
-// because a submission that differs only in that is graded as the earlier one.
+
+// Returns a predicate: does a cell differ from all of `sources`? Like `sanitize.inputs`, it ignores trailing
+// whitespace, because the server treats such a resubmission as the same work.
 export function changeDetector(sources) {
   const known = new Set(sources.map((source) => source.trimEnd()));
   return (cell) => !known.has(sourceOf(cell).trimEnd());
