@@ -309,6 +309,33 @@ def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sideb
     exercise.expect_score("42", "Graded")
 
 
+def test_a_page_that_finishes_loading_late_leaves_the_learner_where_they_are(page, course):
+    saves = []
+
+    def hold_saves(route):
+        if route.request.method == "PUT":
+            saves.append(route)
+        else:
+            route.continue_()
+
+    # JupyterLab opens the URL's document once it has saved its workspace.
+    page.route("**/api/workspaces/*", hold_saves)
+    page.goto(f"{course.url}/lab/tree/work/{NAME}/{NAME}.ipynb")
+    exercise = ExercisePage(page)
+    exercise.expect_score("42", "Graded")
+    home = go_home(page)
+    expect(home).to_be_visible()
+    expect(page.locator(".jp-mod-restoring")).to_have_count(1)
+    while saves:
+        saves.pop(0).continue_()
+    page.unroute("**/api/workspaces/*", hold_saves)
+    expect(page.locator(".jp-mod-restoring")).to_have_count(0)
+    page.evaluate("async () => { for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame); }")
+    assert home.is_visible()
+    home.get_by_role("button", name="Continue").click()
+    expect(exercise.results).to_be_visible()
+
+
 def test_canceling_keeps_the_grade(page, course):
     exercise, before = ExercisePage(page), submissions(course)
     (course.root / "nbgrader_config.py").write_text("c.JudgeExecute.cell_s = 300.0\n")

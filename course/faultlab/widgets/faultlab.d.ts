@@ -48,6 +48,19 @@ declare namespace Faultlab {
     empty?(view: Data, ctx: Context<Params, Words>): boolean;
   }
 
+  /** The parts of JupyterLab's application and document manager that open the URL's document. */
+  interface Lab {
+    readonly app: {
+      readonly restored: Promise<void>;
+      readonly commands: {
+        readonly commandExecuted: {
+          connect(slot: (sender: unknown, command: { id: string; args: Record<string, unknown> }) => void): void;
+        };
+      };
+    };
+    readonly documents: { openOrReveal(path: string, ...options: unknown[]): unknown };
+  }
+
   /** The part of JupyterLab's cell widget that the extension reads an exercise from. */
   interface Cell {
     readonly model: {

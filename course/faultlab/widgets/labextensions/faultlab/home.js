@@ -1,6 +1,7 @@
 // The home screen. It opens in place of the course's index notebook, so existing links and bookmarks lead to it.
 
 import { recall, remember } from "./_preferences.js";
+import { showRequestedEarly } from "./_requested.js";
 import { action, button, h, meter, note, redraw } from "./dom.js";
 import { config, hasTabs, inCourse, jupyter, post, requestedPath, translator } from "./host.js";
 import { CHAPTER, FIRST_TOPIC, HOME, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
@@ -37,23 +38,20 @@ export function install(restorer) {
   app.commands.addCommand(HOME, { execute: ({ language }) => open(language) });
   restorer?.restore(tracker, { command: HOME, args: ({ language }) => ({ language }), name: () => "home" });
 
-  // JupyterLab opens the URL's document seconds after its layout, which would undo the learner's first click.
-  let openedEarly = Boolean(languageOfIndex(requestedPath));
-  if (openedEarly) {
-    app.restored.then(() => {
-      app.shell.collapseLeft();
-      open(preferred(languageOfIndex(requestedPath)));
-    });
-  }
   const openOrReveal = documents.openOrReveal.bind(documents);
   // Open With → Notebook names its factory, so it still shows the notebook.
   documents.openOrReveal = (path, factory = "default", ...args) => {
     const language = factory === "default" && languageOfIndex(path);
-    if (!language) return openOrReveal(path, factory, ...args);
-    if (!openedEarly) return open(language);
-    openedEarly = false;
-    return tab;
+    return language ? open(language) : openOrReveal(path, factory, ...args);
   };
+
+  showRequestedEarly(() => {
+    const language = languageOfIndex(requestedPath);
+    // After a reload, the document is part of the restored layout.
+    if (!language) return documents.findWidget(requestedPath) && documents.openOrReveal(requestedPath);
+    app.shell.collapseLeft();
+    return open(preferred(language));
+  });
 }
 
 function languageOfIndex(path) {
