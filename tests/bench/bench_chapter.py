@@ -21,7 +21,8 @@ from faultlab.authoring.build import ROOT
 
 PEER = "53385521"
 CHAPTERS = ("3.2-resilience", "3.5-consensus")
-VISITS = 5
+# About half of the peer's visits wait an extra 0.5 s for the kernel connection, so a median of a few jumps around.
+VISITS = 15
 # Repeated runs of one commit differ by about this much.
 SLOWDOWN_MAX = 1.05
 VISIT = """async (name) => {

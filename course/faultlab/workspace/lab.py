@@ -131,10 +131,13 @@ def _jupyter_server_extension_points() -> list[dict[str, str]]:
 def _load_jupyter_server_extension(server: Any) -> None:
     from jupyter_server.services.kernels.websocket import KernelWebsocketHandler
 
+    from faultlab.workspace._kernel_connection import retry_nudges_sooner
+
     send_at_once(KernelWebsocketHandler)
     follow_course_language()
     show_own_copies(server)
     add_labextensions(server)
+    retry_nudges_sooner()
 
 
 def main(arguments: list[str] | None = None) -> int:
