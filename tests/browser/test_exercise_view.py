@@ -13,10 +13,11 @@ from faultlab.authoring.build import ROOT
 from faultlab.i18n import LANGUAGES
 from tests import axe
 from tests.answers import REPLAYED_BUGS, answers, code_of, tasks
+from tests.browser.conftest import dismiss_dialogs
 from tests.journeys import LAPTOP, PATIENCE_MS, ExercisePage, expect, scroll_through_task
 from tests.panels import flaws
 from tests.sampling import sampled
-from tests.waiting import calmed, until
+from tests.waiting import LOOK_MS, calmed, until
 from tests.workbench import starter_of
 
 pytestmark = pytest.mark.sandbox
@@ -103,11 +104,13 @@ def lab_page(course, browser, token):
         page.goto(f"{course.url}/?token={token}")
         page.get_by_role("button", name="Start the course").wait_for()
         yield page
-    assert failures == []
+    # JupyterLab throws this if `close` shuts a kernel down while ipywidgets is still connecting to it.
+    assert [failure for failure in failures if "Canceled future for create_subshell_request" not in failure] == []
 
 
 @pytest.fixture
 def page(lab_page):
+    dismiss_dialogs(lab_page)
     yield lab_page
     lab_page.unroute_all()
     close(lab_page)
@@ -462,6 +465,24 @@ def test_checking_a_step_shows_its_failure_before_its_prediction_and_after_a_rel
     close(page)
     open_copy(page, RESILIENCE)
     expect(last_step).to_have_attribute("data-state", "failing")
+
+
+def test_a_keystroke_during_a_save_is_saved_too(page, course):
+    write_copy(course, RESILIENCE)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 1)
+    held = []
+    address = f"**/api/contents/work/{RESILIENCE}/{RESILIENCE}.ipynb*"
+    page.route(address, lambda route: held.append(route) if route.request.method == "PUT" else route.continue_())
+    exercise.write(exercise.cell("class CircuitBreaker"), "# first")
+    while not held:
+        page.wait_for_timeout(LOOK_MS)
+
+    page.keyboard.insert_text(" and last")
+    held[0].continue_()
+    page.unroute(address)
+    until(page, "() => !jupyterapp.shell.currentWidget.model.dirty")
+    assert "# first and last" in (course.root / f"work/{RESILIENCE}/{RESILIENCE}.ipynb").read_text()
 
 
 def test_reloading_from_disk_keeps_the_cells_in_order(page, course):

@@ -2,7 +2,7 @@
 
 import { recall, remember } from "./_preferences.js";
 import { jupyter } from "./host.js";
-import { isAnswer, sourceOf } from "./outline.js";
+import { isAnswer } from "./outline.js";
 
 const PAUSE_MS = 700;
 
@@ -11,23 +11,45 @@ const storeKey = (panel) => `faultlab-place ${addressOf(panel)}`;
 const pageKey = (panel) => `faultlab-page ${addressOf(panel)}`;
 const checkedKey = (panel) => `faultlab-checked ${addressOf(panel)}`;
 
-// If two saves overlap, JupyterLab takes the first one for someone else's change to the file.
+const textOf = (context) => context.model.sharedModel.cells.map((cell) => cell.source).join("\n");
+
+// If two saves overlap, JupyterLab takes the first one for someone else's change to the file. Returns a function that
+// tells whether a save is under way.
 function queueSaves(context) {
-  const save = context.save.bind(context);
+  const saveNow = context.save.bind(context);
   let lastSave = Promise.resolve();
-  context.save = () => (lastSave = lastSave.then(save, save));
+  let queuedCount = 0;
+
+  async function save() {
+    try {
+      const savedText = textOf(context);
+      await saveNow();
+      // JupyterLab marks the notebook as saved even if it was edited during the request.
+      if (!context.isDisposed && textOf(context) !== savedText) context.model.dirty = true;
+    } finally {
+      queuedCount -= 1;
+    }
+  }
+
+  context.save = () => {
+    queuedCount += 1;
+    lastSave = lastSave.then(save, save);
+    return lastSave;
+  };
+  return () => queuedCount > 0;
 }
 
 // Saving waits while `isBusy()`, because the grader would otherwise submit a half-typed line.
 export function watchEdits(panel, isBusy) {
-  const notebookText = () => panel.content.widgets.map(sourceOf).join("\n");
+  const notebookText = () => textOf(panel.context);
+  const isSaving = queueSaves(panel.context);
   let lastText = notebookText();
   let timer;
-  queueSaves(panel.context);
 
   function save() {
     if (panel.isDisposed) return;
-    if (isBusy()) timer = setTimeout(save, PAUSE_MS);
+    // A save queued behind another would still be running when the tab looks safe to close.
+    if (isBusy() || isSaving()) timer = setTimeout(save, PAUSE_MS);
     else if (jupyter.documents.autosave && panel.model.dirty) panel.context.save().catch(console.warn);
   }
 
