@@ -82,6 +82,13 @@ def test_the_rows_hold_what_the_code_did_and_what_was_expected():
     assert (last["yours"]["text"], last["ours"]["text"]) == ("waits 1 s", "raises TimeoutError")
 
 
+def test_an_expected_row_that_follows_an_earlier_mistake_is_explained():
+    never_opens = answer_of("breaker", "reference").code + "\nCircuitBreaker._should_open = lambda *arguments: False"
+    scope = scope_of("breaker", code=never_opens)
+    assert "the Expected row continues from your state" in _replay.failure(cell_of("breaker.answers"), scope).headline
+    assert _replay.failure(cell_of("breaker.threshold"), scope).headline == ""
+
+
 @pytest.mark.parametrize(
     ("line", "headline"),
     [

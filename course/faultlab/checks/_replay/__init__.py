@@ -71,7 +71,20 @@ def failure(source: str, scope: Scope) -> Showing:
     panels = _failure_panels(verdict, objects) if picture_of(vars(verdict)) == "failure" else []
     if crash:
         return Showing("failed", _("Your code raised {error} at this line: `{code}`", **crash), panels)
-    return Showing("failed", "" if panels else verdict.message, panels)
+    if not panels:
+        return Showing("failed", verdict.message)
+    if _has_earlier_wrong_state(verdict, panels[0]):
+        headline = _("Your breaker goes wrong more than once. Each time, the Expected row continues from your state.")
+        return Showing("failed", headline, panels)
+    return Showing("failed", "", panels)
+
+
+def _has_earlier_wrong_state(verdict: Verdict, panel: "Panel") -> bool:
+    """The breaker's specification adopts a wrong state, so that it can go on judging the other rules."""
+    if not verdict.check.startswith("breaker."):
+        return False
+    *earlier, _last = panel.view["columns_shown"]
+    return any(column["yours"]["text"] != column["ours"]["text"] for column in earlier)
 
 
 def _failure_panels(verdict: Verdict, objects: Scope) -> "list[Panel]":
