@@ -224,6 +224,7 @@ LABELS = {
         "The Jupyter server restarted before it finished. Your notebook is saved, so you can try again."
     ),
     "notSaved": N_("Your notebook wasn't saved, so nothing was submitted. Save it and try again."),
+    "changedOnDisk": N_("This notebook changed on disk, so your edits here aren't saved. Save it to choose a version."),
     "unsavedElsewhere": N_("This assignment has unsaved changes in another browser tab. Save them and submit again."),
     "kernelStopped": N_("Python stopped before the checks finished. Your code is still here, so you can try again."),
     "cellFailed": N_("Your code failed with {error}"),

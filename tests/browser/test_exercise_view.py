@@ -17,7 +17,7 @@ from tests.browser.conftest import dismiss_dialogs
 from tests.journeys import LAPTOP, PATIENCE_MS, ExercisePage, expect, scroll_through_task
 from tests.panels import flaws
 from tests.sampling import sampled
-from tests.waiting import LOOK_MS, calmed, until
+from tests.waiting import calmed, until
 from tests.workbench import starter_of
 
 pytestmark = pytest.mark.sandbox
@@ -27,6 +27,7 @@ PHONE = {"width": 390, "height": 844}
 # Everything but JupyterLab's own cell wrappers and editors.
 COURSE_MARKUP = ".fx-results, .fx-provided, .fx-footer, [data-fx-focus=''] .jp-RenderedMarkdown"
 NOTEBOOK = "jupyterapp.shell.currentWidget.content"
+IS_UNSAVED = "jupyterapp.shell.currentWidget.model.dirty"
 STARTER_PLAN = starter_of("BACKUP_PLAN")
 LOG_ARCHIVE = '{"kind": "log", "location": "other_zone", "interval": "1 min", "retention": "7 days"},'
 SURVIVES_A_DELETION = STARTER_PLAN.replace('"transactions": [', f'"transactions": [{LOG_ARCHIVE}').replace(
@@ -474,15 +475,45 @@ def test_a_keystroke_during_a_save_is_saved_too(page, course):
     held = []
     address = f"**/api/contents/work/{RESILIENCE}/{RESILIENCE}.ipynb*"
     page.route(address, lambda route: held.append(route) if route.request.method == "PUT" else route.continue_())
-    exercise.write(exercise.cell("class CircuitBreaker"), "# first")
-    while not held:
-        page.wait_for_timeout(LOOK_MS)
+    with page.expect_request(lambda request: request.method == "PUT" and "/api/contents/" in request.url):
+        exercise.write(exercise.cell("class CircuitBreaker"), "# first")
 
     page.keyboard.insert_text(" and last")
     held[0].continue_()
     page.unroute(address)
-    until(page, "() => !jupyterapp.shell.currentWidget.model.dirty")
+    until(page, f"() => !{IS_UNSAVED}")
     assert "# first and last" in (course.root / f"work/{RESILIENCE}/{RESILIENCE}.ipynb").read_text()
+
+    save_twice = f"""async () => {{
+      const {{ context }} = jupyterapp.shell.currentWidget;
+      const [first, second] = [context.save(), context.save()];
+      return [await first.then(() => {IS_UNSAVED}), await second.then(() => {IS_UNSAVED})];
+    }}"""
+    assert page.evaluate(save_twice) == [True, False]
+
+
+def test_typing_never_overwrites_another_tabs_work(page, course, photograph):
+    write_copy(course, RESILIENCE)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 1.", 1)
+    page.evaluate("() => jupyterapp.shell.currentWidget.context.save()")
+    page.wait_for_timeout(600)  # JupyterLab treats modification times within half a second as equal
+    write_copy(course, RESILIENCE, breaker="# from another tab")
+    copy = course.root / f"work/{RESILIENCE}/{RESILIENCE}.ipynb"
+    theirs = copy.read_text()
+
+    exercise.write(exercise.cell("class CircuitBreaker"), "# from this")
+    notice = page.get_by_text("This notebook changed on disk")
+    expect(notice).to_be_visible()
+    page.keyboard.type(" tab")
+    expect(exercise.cell("# from this tab")).to_be_visible()
+    photograph(page, "changed-on-disk")
+
+    page.evaluate("() => { window.saving = jupyterapp.shell.currentWidget.context.save() }")
+    page.get_by_role("button", name="Revert").click()
+    assert page.evaluate(f"() => saving.then(() => {IS_UNSAVED})") is False
+    expect(notice).to_be_hidden()
+    assert copy.read_text() == theirs
 
 
 def test_reloading_from_disk_keeps_the_cells_in_order(page, course):

@@ -129,6 +129,7 @@ declare namespace Faultlab {
 
   /** The part of JupyterLab's notebook tab that a chapter uses. */
   interface NotebookPanel {
+    readonly context: DocumentContext;
     readonly isDisposed: boolean;
     readonly disposed: Signal;
     readonly content: { readonly widgets: Cell[]; readonly outerNode: HTMLElement };
@@ -137,6 +138,26 @@ declare namespace Faultlab {
       readonly statusChanged: Signal;
       readonly session: { readonly kernel: { readonly status: string } | null } | null;
     };
+  }
+
+  /** An open notebook's link to its file. */
+  interface DocumentContext {
+    readonly path: string;
+    readonly isDisposed: boolean;
+    readonly contentsModel: FileVersion;
+    readonly fileChanged: Signal;
+    readonly model: {
+      dirty: boolean;
+      readonly contentChanged: Signal;
+      readonly sharedModel: { readonly cells: { readonly source: string }[] };
+    };
+    save(): Promise<void>;
+    revert(): Promise<void>;
+  }
+
+  interface FileVersion {
+    readonly hash?: string | null;
+    readonly last_modified: string;
   }
 
   /** What an exercise shows at one time: a step, or a section that has no steps. */

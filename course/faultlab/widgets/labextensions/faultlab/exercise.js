@@ -1,5 +1,6 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
+import { autosave } from "./_autosave.js";
 import { foldProvided, unfold } from "./_folding.js";
 import { Goals } from "./_goals.js";
 import { Replay } from "./_replay.js";
@@ -106,7 +107,10 @@ class Exercise {
       if (isNewPage && target.closest(".fx-answer .cm-content")) this.sidebar.switchTo("instructions");
     });
     // The site has its own autosave.
-    if (config.role !== "site") watchEdits(panel, () => Boolean(this.job));
+    if (config.role !== "site") {
+      autosave(panel, this.say, () => Boolean(this.job));
+      watchEdits(panel);
+    }
     refresh();
   }
 
