@@ -508,6 +508,10 @@ def test_typing_never_overwrites_another_tabs_work(page, course, photograph):
     page.keyboard.type(" tab")
     expect(exercise.cell("# from this tab")).to_be_visible()
     photograph(page, "changed-on-disk")
+    page.locator(".jp-Notification-Toast-Close").click()
+    expect(notice).to_be_hidden()
+    exercise.write(exercise.cell("# from this tab"), "# still unsaved")
+    expect(notice).to_be_visible()
 
     page.evaluate("() => { window.saving = jupyterapp.shell.currentWidget.context.save() }")
     page.get_by_role("button", name="Revert").click()

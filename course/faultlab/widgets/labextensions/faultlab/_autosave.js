@@ -26,6 +26,7 @@ function queueSaves(context) {
 
   async function save() {
     try {
+      if (context.isDisposed) return;
       textOnDisk = textOf(context);
       await saveNow();
     } finally {
@@ -82,9 +83,14 @@ export function autosave(panel, say, isBusy = () => false) {
   let timer;
   let noticeId = "";
 
+  function showNotice() {
+    // An update brings back a notice that the learner has closed, and fails if there's none.
+    if (Notification.update({ id: noticeId })) return;
+    noticeId = Notification.warning(say("changedOnDisk"), { autoClose: false });
+  }
+
   function hideNotice() {
     if (noticeId) Notification.dismiss(noticeId);
-    noticeId = "";
   }
 
   function saveAfterPause() {
@@ -101,7 +107,7 @@ export function autosave(panel, say, isBusy = () => false) {
       saveAfterPause();
     } else if (hasConflict) {
       // The dialog would take the focus, and the next space that the learner types would press its Overwrite button.
-      noticeId ||= Notification.warning(say("changedOnDisk"), { autoClose: false });
+      showNotice();
     } else {
       await context.save();
     }
