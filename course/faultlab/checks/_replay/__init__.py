@@ -72,7 +72,7 @@ def failure(source: str, scope: Scope) -> Showing:
     if crash:
         return Showing("failed", _("Your code raised {error} at this line: `{code}`", **crash), panels)
     if not panels:
-        return Showing("failed", verdict.message)
+        return Showing("failed", verdict.message, panels)
     if _has_earlier_wrong_state(verdict, panels[0]):
         headline = _("Your breaker goes wrong more than once. Each time, the Expected row continues from your state.")
         return Showing("failed", headline, panels)
