@@ -80,7 +80,7 @@ def failure(source: str, scope: Scope) -> Showing:
 
 
 def _has_earlier_wrong_state(verdict: Verdict, panel: "Panel") -> bool:
-    """The breaker's specification adopts a wrong state, so that it can go on judging the other rules."""
+    """After a mismatch, the breaker's model switches to the learner's state to check the remaining rules."""
     if not verdict.check.startswith("breaker."):
         return False
     *earlier, _last = panel.view["columns_shown"]

@@ -12,8 +12,8 @@ export function textOf(context) {
 }
 
 /**
- * If two saves overlap, JupyterLab takes the first one for someone else's change to the file. Returns a function that
- * tells whether a save is under way.
+ * Serializes saves, because JupyterLab reports overlapping ones as a conflict. Returns a function that tells whether a
+ * save is in progress.
  *
  * @param {Faultlab.DocumentContext} context
  */
@@ -32,8 +32,8 @@ function queueSaves(context) {
     } finally {
       queuedCount -= 1;
     }
-    // JupyterLab marks the notebook as saved even if it was edited during the request. And closing it during the next
-    // save would show an error.
+    // JupyterLab marks the notebook as saved even if it was edited during the request. It also has to stay dirty while
+    // another save is queued, because closing it during that save shows an error.
     if (!context.isDisposed && (textOf(context) !== textOnDisk || queuedCount > 0)) context.model.dirty = true;
   }
 
@@ -42,7 +42,7 @@ function queueSaves(context) {
     lastSave = lastSave.then(save, save);
     return lastSave;
   };
-  // A save ends with this if the learner resolves a conflict in favor of the file.
+  // JupyterLab calls this during a save if the learner chooses Revert in the conflict dialog.
   context.revert = async () => {
     await revert();
     textOnDisk = textOf(context);
@@ -84,7 +84,7 @@ export function autosave(panel, say, isBusy = () => false) {
   let noticeId = "";
 
   function showNotice() {
-    // An update brings back a notice that the learner has closed, and fails if there's none.
+    // An update brings back a notice that the learner has closed, and returns false if there's none.
     if (Notification.update({ id: noticeId })) return;
     noticeId = Notification.warning(say("changedOnDisk"), { autoClose: false });
   }
