@@ -6,8 +6,10 @@ from typing import Any
 
 from faultlab._format import duration, percent_down
 from faultlab.checks.judging.quantities import duration_s
-from faultlab.i18n import number
+from faultlab.i18n import N_, number
 from faultlab.widgets._workbench.view import Option, Path, Requirement, View
+
+ORDINARY_MONTH = N_("An ordinary month")
 
 
 def durations(*texts: str) -> list[Option]:
