@@ -2,17 +2,20 @@
 
 import copy
 import json
+from contextlib import suppress
 
 import pytest
 
 from autograder.manual_grading import rubric
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
+from faultlab.checks.exercises._safeguards.solutions import SOLUTIONS
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
 from faultlab.checks.exercises.disaster_recovery._starter import STARTER
 from faultlab.checks.exercises.disaster_recovery.plan_report import cost, dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
+from faultlab.checks.judging.cell import LATEST
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import dr_plan as model
 from tests.notebooks.predictions import prediction_for
@@ -46,46 +49,20 @@ OLD_PLAN = {
     "runbook": [{"do": "notice"}, {"do": "start", "who": "Me", "after": ["notice"]}],
     "practice": {"failover": "1 week", "restore": "1 week"},
 }
-# For each ungraded step: an edit to its solution, and what the feedback must say.
+# Each ungraded step's answer, and some text that identifies its cell.
+PRACTICE = {
+    "Lease": "LEASE_S =",
+    "may_send": "def may_send",
+    "LagGuard": "class LagGuard",
+    "rescue": "def rescue",
+    "LEAN_PLAN": 'parts["a',
+    "ACCESS": "ACCESS =",
+    "LINK": "LINK =",
+}
+# For each step that checks itself: an edit to its solution, and what the feedback must say.
+# tests/unit/checks/exercises/test_safeguards.py covers the steps that call `check`.
 MISTAKES = {
-    "LEASE_S =": [
-        ("LEASE_S = 5.5", "LEASE_S = 4.97", "healthy east rejected"),
-        ("5.5\nWAIT_S = 8", "5\nWAIT_S = 5.95", "behind: split-brain"),
-        ("5.5\nWAIT_S = 8", "5\nWAIT_S = 6.9", "✗ H"),
-        ("WAIT_S = 8", "WAIT_S = 9", "within 12 s"),
-        ("WAIT_S = 8", "WAIT_S = '8 s'", "must be a number"),
-        ("sent + ", "now + ", "late: split-brain"),
-        ('"-inf"', '"inf"', "failover: split-brain"),
-        ("max(self.expires, ", "(", "✗ G"),
-        ("now < self.expires", "None", "True or False"),
-    ],
-    "def may_send": [
-        ('("cut", "east")', '("promote",)', "after cut"),
-        ('message != ("ping",) or ', "", "never finished"),
-        ('"fenced" not in disk', "True", "split-brain"),
-        ('"fenced" not in disk', "False", "first ping"),
-        ('"fenced" not in disk', 'not disk["fenced"]', "may_send, line"),
-        ("message, disk)", "message, _, disk={})", "disk alone"),
-        ("return ", "", "True or False"),
-    ],
-    "class LagGuard": [
-        ("n > number", "n != number", "rejected an order"),
-        ("min(", "max(", "still selling"),
-        ("< 60", "<= 60", "west 60 s behind"),
-        ("< 60", "< 59", "only 59 s"),
-        ("now - min(self.pending.values(), default=now)", "len(self.pending)", "✗ D"),
-        (", default=now", "", "may_commit, line"),
-    ],
-    "def rescue": [
-        (" or payment in refunds", "", "not ['cat', 'cat']"),
-        ("(payment, site) in merged.values() or ", "", "refunds should be"),
-        ("site in sold", "False", "sold to both"),
-        ("site in sold", "True", "bob should have one"),
-        ("max([*east, *merged])", "len(merged)", "took number"),
-        ("dict(west)", "dict(east)", "changed"),
-        ("return merged, refunds", "pass", "not None"),
-    ],
-    'parts["a': [
+    "LEAN_PLAN": [
         ('["app"]', '["payment"]', "✗ Cost"),
         ('["app"]', '["database"]', "too many"),
         ('"50%"', '"0%"', "too many"),
@@ -94,7 +71,7 @@ MISTAKES = {
         ('"30 days"', '"1 year"', "unusable"),
         ("try_budget(LEAN_PLAN)", "try_budget(None)", "✗ Cost"),
     ],
-    "ACCESS =": [
+    "ACCESS": [
         *((f'"{tool}"', '"wiki"', f"repair_east → {tool}") for tool in ("bastion", "dns", "vault")),
         ('"dns"', '"dns", "ci"', "at most three"),
         ('"dns"', '"DNS"', "not 'DNS'"),
@@ -102,7 +79,7 @@ MISTAKES = {
         ('"lease"', '"power_off"', "power_off → fence"),
         ('"lease"', '"firewall"', "billing job"),
     ],
-    "LINK =": [
+    "LINK": [
         ("25", "20", "muted"),
         ("25", "31", "290 s to react"),
         ("25", "300", "no warning"),
@@ -113,13 +90,9 @@ MISTAKES = {
     ],
 }
 ALTERNATIVES = {
-    "LEASE_S =": ("5.5\nWAIT_S = 8", "5\nWAIT_S = 7"),
-    "def may_send": ('== ("cut", "east")', '!= ("ping",)'),
-    "class LagGuard": ("min(self.pending.values(), default=now)", "next(iter(self.pending.values()), now)"),
-    "def rescue": ("+ 1]", "+ 100]"),
-    'parts["a': ('"backup_restore"', '"pilot_light"'),
-    "ACCESS =": ('["bastion", "dns", "vault"]', '{"vault", "dns", "bastion"}'),
-    "LINK =": ("25", "30"),
+    "LEAN_PLAN": ('"backup_restore"', '"pilot_light"'),
+    "ACCESS": ('["bastion", "dns", "vault"]', '{"vault", "dns", "bastion"}'),
+    "LINK": ("25", "30"),
 }
 
 
@@ -142,13 +115,15 @@ def verdict(check, answer, revision=2):
 
 def drafts(*sources, language="en", **names):
     starts = "def rehearse", "def try_lease", "def sell", "class Watchdog", "class Scripted"
-    return run(*(cell(start, language) for start in starts), *sources, **{"demo": print, **names})
+    return run(
+        *(cell(start, language) for start in starts), *sources, **{"demo": print, "check": judging.check, **names}
+    )
 
 
-def solved(start, language):
-    """An ungraded cell, with the printed solution pasted in above the line that tries it."""
-    solution = cell(f"```python\n{start}", language).split("```python")[1].partition("```")[0]
-    return cell(start, language).replace("\ntry_", solution + "try_")
+def solved(answer, language):
+    """An ungraded cell's definitions with the solution pasted in below them, and the line that tries them."""
+    definitions, _, last_line = cell(PRACTICE[answer], language).rpartition("\n")
+    return f"{definitions}\n{SOLUTIONS[answer].code}", last_line
 
 
 def marks(output):
@@ -161,7 +136,7 @@ def finished(language):
     answers = [part.partition("### END")[0] for part in source.split("### BEGIN SOLUTION")[1:4]]
     helpers = "def try_restart", "def try_budget", "def time_plan", "def game_day"
     demos = "class NaiveLease", "class NaiveGuard", "def send_everything"
-    ungraded = [solved(start, language).partition("\ntry_")[0] for start in MISTAKES]
+    ungraded = [solved(answer, language)[0] for answer in PRACTICE]
     return drafts(*(cell(text, language) for text in helpers + demos), *answers, *ungraded, language=language)
 
 
@@ -228,7 +203,8 @@ def test_each_draft_fails_for_the_reason_given(capsys):
 def output(capsys):
     def printed_by(code, names):
         capsys.readouterr()
-        exec(code, names)
+        with suppress(judging.CheckFailed):
+            exec(code, names)
         return capsys.readouterr().out
 
     return printed_by
@@ -236,7 +212,7 @@ def output(capsys):
 
 @pytest.mark.parametrize("start", MISTAKES)
 def test_each_ungraded_mistake_is_explained_and_another_solution_passes(output, start):
-    names, solution = finished("en"), solved(start, "en")
+    names, solution = finished("en"), "".join(solved(start, "en"))
     for old, new, expected in MISTAKES[start]:
         text = output(solution.replace(old, new), names)
         assert "✗" in text and expected in text, new
@@ -248,10 +224,33 @@ def test_each_ungraded_mistake_is_explained_and_another_solution_passes(output, 
 @pytest.mark.parametrize("language", ["en", "ru"])
 def test_each_ungraded_starter_fails_and_the_game_day_needs_all_but_the_counteroffer(output, language):
     names = finished(language)
-    for start in MISTAKES:
-        assert "✗" in output(cell(start, language), names)
-        assert names["game_day"]() == start.startswith("parts")
-        assert set(marks(output(solved(start, language), names))) == {"✓"}
+    for answer, start in PRACTICE.items():
+        assert {"✗", "○"} & set(output(cell(start, language), names))
+        assert names["game_day"]() == (answer == "LEAN_PLAN")
+        assert set(marks(output("".join(solved(answer, language)), names))) == {"✓"}
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_a_solution_is_not_in_the_notebook_and_appears_only_after_an_attempt(output, language):
+    names = finished(language)
+    LATEST.clear()
+    for answer, start in PRACTICE.items():
+        request = cell(f'show_solution("{answer}"', language)
+        solution = SOLUTIONS[answer].code
+        with pytest.raises(StopIteration):
+            cell(solution.strip(), language)
+        output(cell(start, language), names)
+        assert "text/html" not in output(request, names)
+        output("".join(solved(answer, language)), names)
+        assert "<details>" in output(request, names)
+
+
+def test_a_failed_attempt_unlocks_the_solution_but_an_unchecked_one_does_not(output):
+    names = finished("en")
+    LATEST.clear()
+    assert "Try it first" in output('game_day(); show_solution("may_send")', names)
+    assert "✗ failed" in output(cell("def may_send").replace(STUB, "return True"), names)
+    assert "<details>" in output('show_solution("may_send")', names)
 
 
 @pytest.mark.parametrize("starter", ["def critical_path", "class FailoverController", "DR_PLAN = "])
@@ -265,7 +264,6 @@ def test_the_later_demos_and_the_game_day_print_what_the_text_says(output):
     names = finished("en")
     for demo in ("def send_everything", "try_link({"):
         prediction_for(NAME, demo).check(output(cell(demo), names))
-    assert "back: RPO kept, 32 of" in output("try_guard(LagGuard)", names)
     text = output("game_day()", names)
     prediction_for(NAME, "game_day();").check(text)
     for claim in (" 0 rejected", "37 orders", "36 s today", "controller: 8 min", "hand: 10 min", "a.m.: 13 min"):
@@ -274,8 +272,8 @@ def test_the_later_demos_and_the_game_day_print_what_the_text_says(output):
     outage = names["run_outage"](*map(names.get, ("FailoverController", "Lease", "WAIT_S", "may_send", "LagGuard")))
     assert round(200 - outage["rejected"][0], -1) == 90
     assert names["time_plan"](names["ACCESS"], scale_up=10, decide=6).startswith("14 min")
-    widest_margin = "LEASE_S = 5; try_lease(FailoverController, Lease, 8.4, [('', REPLIES_LOST, {}, -7)])"
-    assert "split-brain" in output(widest_margin, names)
+    latest_takeover, shortest_lease = 8, run(SOLUTIONS["Lease"].code, "LEASE_S = 5")["Lease"]
+    assert max(names["run_lease"](shortest_lease, [0], skew_s=-7)) > latest_takeover
     assert "LagGuard to pass first (task 2, step 5)" in output("del LagGuard; try_link(LINK)", names)
 
 
@@ -397,8 +395,8 @@ def test_each_controller_step_passes_only_its_own_checks_and_the_result_works_wi
     ]:
         assert message in verdict("failover.watches", run(first.replace(old, new))["FailoverController"]).message
     names = finished("en")
-    assert names["try_lease"](run(second)["FailoverController"], names["Lease"], names["WAIT_S"])
-    assert names["try_restart"](run(second)["FailoverController"], names["may_send"])
+    names["FailoverController"] = run(second)["FailoverController"]
+    assert names["game_day"]()
 
 
 def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():

@@ -78,7 +78,8 @@ def test_a_released_assignment_fails_only_where_an_answer_is_missing(path: Path,
             tests += 1
             assert errors, f"{cell.source} passes without an answer"
         else:
-            assert errors <= {"NotImplementedError"}, f"{cell.source[:200]}: {errors}"
+            expected = {"CheckFailed"} if "practice" in cell.metadata.get("tags", []) else set()
+            assert errors <= {"NotImplementedError", *expected}, f"{cell.source[:200]}: {errors}"
     assert tests
     for prediction in predictions_of(path.stem):
         if language == "en" and not prediction.is_deferred:

@@ -8,6 +8,10 @@ in an exercise's folder support those.
 TOPICS = {
     "alert": "_operations._alert",
     "canary": "_operations._canary",
+    "lag_guard": "_safeguards.lag_guard",
+    "lease": "_safeguards.lease",
+    "rescue": "_safeguards.rescue",
+    "restart": "_safeguards.restart",
     "backup_plan": "backup.backup_plan",
     "objectives": "backup.objectives",
     "restore": "backup.restore",

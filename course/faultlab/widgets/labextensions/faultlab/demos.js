@@ -1,12 +1,12 @@
 // An exercise's ungraded code cells: naive versions, experiments, and panels.
 
 import { structureOf } from "./_structure.js";
-import { errorsIn, isCode, nbgrader, sourceOf } from "./outline.js";
+import { errorsIn, isCode, nbgrader, sourceOf, VERDICT_MIME } from "./outline.js";
 
 // Captures the names in an unindented `class`, `def`, assignment, or import.
 const DEFINITION = /^(?:(?:class|def|async def) +(\w+)|(\w[\w, ]*)(?::[^=\n]+)?=(?!=)|(?:from \S+ )?import (.+))/gm;
 // An unindented call that only displays something, with its continuation lines.
-const DISPLAY_CALL = /^(demo|replay|\w+_panel|oncall_drill)\(.*(\n[ \t)}\]].*)*/gm;
+const DISPLAY_CALL = /^(check|demo|replay|\w+_panel|oncall_drill)\(.*(\n[ \t)}\]].*)*/gm;
 const seen = new WeakSet();
 
 const hasTag = (cell, tag) => Boolean(cell.model.getMetadata("tags")?.includes(tag));
@@ -28,14 +28,17 @@ export const isSummary = (cell) => structureOf(cell).role === "summary";
 // Definitions that stay out of sight, and run when another cell needs them.
 export const isHelper = (cell) => hasTag(cell, "helper");
 
-// Ungraded work that checks itself, and prints a ✓ or a ✗ for each goal.
+// Ungraded work that checks itself. It calls `check`, or prints a ✓ or a ✗ for each goal.
 export const isPractice = (cell) => isUngraded(cell) && hasTag(cell, "practice");
 
 export function isUnsolved(cell) {
   if (!isPractice(cell)) return false;
   // The output is about the code as it was before the last edit.
   if (cell.model.isDirty) return true;
-  const printed = cell.model.outputs.toJSON().map(({ ename, text }) => (ename ? "✗" : text)).join("");
+  const outputs = cell.model.outputs.toJSON();
+  const verdicts = outputs.flatMap(({ data }) => data?.[VERDICT_MIME] ?? []);
+  if (verdicts.length) return verdicts.some(({ status }) => status !== "right");
+  const printed = outputs.map(({ ename, text }) => (ename ? "✗" : text)).join("");
   return printed.includes("✗") || !printed.includes("✓");
 }
 

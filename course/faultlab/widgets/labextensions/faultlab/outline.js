@@ -4,6 +4,9 @@ import { readStructure, structureOf } from "./_structure.js";
 
 const CHECK_CALL = /^check\("([^"]+)"([\w\s,]*)/;  // captures the name and the objects in `check("name", A, b)`
 
+// As in `checks/judging/_result.py`.
+export const VERDICT_MIME = "application/vnd.faultlab.verdict+json";
+
 export const OPENS_PANEL = /_(panel|drill)\(|^replay\(\w+, "/m;
 
 export const sourceOf = (cell) => cell.model.sharedModel.getSource();

@@ -2,7 +2,7 @@
 
 import { resultInText } from "./_fallback.js";
 import { isUnsolved, wasRead } from "./demos.js";
-import { changeDetector, errorsIn, sourceOf, stepTitle, withoutBlanks } from "./outline.js";
+import { changeDetector, errorsIn, sourceOf, stepTitle, VERDICT_MIME, withoutBlanks } from "./outline.js";
 import { isFailing, isRight, stepsOf } from "./steps.js";
 
 // These are the statuses in `checks/judging/card.py`.
@@ -10,8 +10,6 @@ export const STATUS_ICONS = {
   right: "✓", wrong: "✗", "partly right": "◐", "not attempted": "○", "grader error": "?", "not checked here": "–",
 };
 const FAILED = ["wrong", "partly right", "grader error"];
-// As in `checks/judging/_result.py`.
-const VERDICT_MIME = "application/vnd.faultlab.verdict+json";
 
 export const sum = (items, key) => items.reduce((total, item) => total + (item[key] ?? 0), 0);
 

@@ -1,0 +1,40 @@
+"""What a check needs when it runs only in the learner's notebook, because its step has no points."""
+
+from dataclasses import replace
+from typing import TypeVar
+
+from faultlab.checks.judging import Result, Spec, find
+from faultlab.checks.judging._in_kernel import judge_here
+from faultlab.checks.judging.registry import CHECKS
+from faultlab.checks.judging.spec import show
+from faultlab.i18n import _
+
+SEEDS = 8
+
+SpecType = TypeVar("SpecType", bound=type[Spec])
+
+
+def ungraded(spec: SpecType) -> SpecType:
+    """Add a registered specification's generated cases to its examples, since no grader will ever run them."""
+    for rule in spec.rules:
+        check = CHECKS[f"{spec.topic}.{rule}"]
+        generated = [case for seed in range(SEEDS) for case in check.hidden_cases(seed)]
+        CHECKS[check.name] = replace(check, examples=[*check.examples, *generated], generate=None, hidden=0)
+    return spec
+
+
+def decision(spec: Spec, rule: str, method: str, result: Result) -> bool:
+    """Return the answer to a yes-or-no question. A forgotten `return` must not pass for a no."""
+    value = spec.value_of(rule, result)
+    message = _("{method} must return True or False, but it returned {value}.", method=method, value=show(value))
+    spec.require(rule, value in (True, False), message)
+    return bool(value)
+
+
+def passes(name: str, *answers: object) -> bool:
+    """Run a check without a card, for a later drill that builds on its answers. Print the reason if it fails."""
+    by_name = {f"answer_{position}": answer for position, answer in enumerate(answers)}
+    verdict = judge_here(find(name), list(by_name), by_name, scope={}, hidden=False)
+    if not verdict:
+        print("✗", verdict.message)
+    return bool(verdict)
