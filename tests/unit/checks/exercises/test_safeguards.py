@@ -46,7 +46,7 @@ MISTAKES = {
         (RENEW, f"if self.expires < 0 or now < self.expires: {RENEW}", "A healthy east rejects"),
         ("sent + LEASE_S", "int(sent) + 5", "ahead"),
         ("max(self.expires, ", "(", "must not shorten"),
-        ("max(self.expires, sent + LEASE_S)", "max(self.expires, sent) + LEASE_S", "Split-brain"),
+        ("max(self.expires, sent + LEASE_S)", "max(self.expires, sent) + LEASE_S", "outlasts WAIT_S"),
         ('"-inf"', '"inf"', "since it booted"),
         (IS_VALID, f"self.expires < 0 or {IS_VALID}", "since it booted"),
         (IS_VALID, "now < self.expires_at", "AttributeError"),

@@ -51,6 +51,7 @@ class LeaseSpec(Spec):
         RULE: [
             example(0, MAY_WRITE, advance(COVERED_S - MOMENT_S), MAY_WRITE),
             example(0, CUT, WAIT, MAY_WRITE),
+            example(0, advance(1), ping(6), advance(1), ping(7), CUT, WAIT, MAY_WRITE),
             example(0, CUT, WAIT, BOOT, MAY_WRITE),
             example(0, advance(1), CUT, WAIT, ping(6), MAY_WRITE),
             example(SKEW_S_MAX, MAY_WRITE, advance(COVERED_S - MOMENT_S), MAY_WRITE),
