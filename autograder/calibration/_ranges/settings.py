@@ -92,7 +92,7 @@ def setting_at(variable: str, plan: object, path: Path, choices: Sequence[Choice
         edits = list_edits(current or [], options, is_ordered="order" in kinds)
         return Setting(name, path, "as is", {}, {"as is": current} | edits | (omitted if current is not None else {}))
     if isinstance(current, dict | list):
-        return Setting(name, path, "as is", {}, {"as is": current} | omitted)
+        return Setting(name, path, "as is", {}, {"as is": current, **omitted})
 
     if path[-1] in FREE_TEXT:
         options = []
