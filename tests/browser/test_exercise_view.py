@@ -10,6 +10,7 @@ import nbformat
 import pytest
 
 from faultlab.authoring.build import ROOT
+from faultlab.checks.exercises._safeguards.solutions import LEASE
 from faultlab.i18n import LANGUAGES
 from tests import axe
 from tests.answers import REPLAYED_BUGS, answers, code_of, tasks
@@ -21,7 +22,7 @@ from tests.waiting import calmed, until
 from tests.workbench import starter_of
 
 pytestmark = pytest.mark.sandbox
-RESILIENCE, BACKUP = "3.2-resilience", "3.3-backup"
+RESILIENCE, BACKUP, RECOVERY = "3.2-resilience", "3.3-backup", "3.4-disaster-recovery"
 EXERCISES = sorted(folder.name for folder in (ROOT / "exercises/en").iterdir())
 PHONE = {"width": 390, "height": 844}
 # Everything but JupyterLab's own cell wrappers and editors.
@@ -292,6 +293,34 @@ def test_practice_loses_its_mark_when_its_code_changes(page, course):
     expect(mark).to_have_text("✓")
     exercise.write(practice, "print('✗')")
     expect(mark).to_have_text("○")
+
+
+def test_practice_follows_its_check_and_offers_its_solution_after_an_attempt(page, course, photograph):
+    write_copy(course, RECOVERY)
+    exercise = open_copy(page, RECOVERY)
+    open_step(exercise, "Task 2.", 3)
+    request = exercise.cell('show_solution("Lease")')
+    expect(request).to_be_hidden()
+    exercise.panel.get_by_role("button", name="Skip prediction").click()
+    practice = exercise.cell("class Lease")
+    mark = exercise.panel.locator(".fx-bar-steps [aria-current=true] .fx-sign")
+    practice.get_by_role("button", name="Run").click()
+    expect(practice).to_contain_text("not attempted")
+    request.get_by_role("button", name="Run").click()
+    expect(request).to_contain_text("Try it first")
+    solution = f'{LEASE}check("lease.fences", Lease, WAIT_S)'
+    exercise.write(practice, solution.replace("sent + ", "now + "))
+    page.keyboard.press("Control+Enter")
+    expect(practice.get_by_text("Split-brain").filter(visible=True)).to_have_count(1)
+    expect(mark).to_have_text("○")
+    photograph(page, "practice-failed")
+    request.get_by_role("button", name="Run").click()
+    request.get_by_text("One solution").click()
+    expect(request.get_by_text("LEASE_S = 5.5")).to_be_visible()
+    photograph(page, "practice-solution")
+    exercise.write(practice, solution)
+    page.keyboard.press("Control+Enter")
+    expect(mark).to_have_text("✓")
 
 
 def test_the_workbench_opens_on_the_first_click_after_an_error_in_another_task(page, course):

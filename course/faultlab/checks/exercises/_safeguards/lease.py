@@ -76,7 +76,7 @@ def wait_for_fence(wait_s):
     def __init__(self) -> None:
         super().__init__()
         self.skew: float = 0
-        self.is_running = False
+        self.has_clock = self.is_running = False
         self.pings: list[tuple[float, float]] = []  # when each was sent and received, since east last booted
         self.cut_at: float | None = None
         self.is_replaced = False
@@ -84,10 +84,11 @@ def wait_for_fence(wait_s):
     @operation("skew = {skew}")
     def set_skew(self, result: Result, skew: float) -> None:
         self.assume(not self.is_running and abs(skew) <= SKEW_S_MAX)
-        self.skew = skew
+        self.skew, self.has_clock = skew, True
 
     @operation(BOOT)
     def boot(self, result: Result) -> None:
+        self.assume(self.has_clock)  # otherwise, shrinking would leave `skew` unexplained
         self.is_running, self.pings = True, []
 
     @operation("lease.on_ping({sent}, clock() + skew)")
@@ -167,6 +168,8 @@ def wait_for_fence(wait_s):
     def describe(self, result: Result) -> str:
         if result.error is None and result.line == WAIT:
             return _("west takes over")
+        if result.line.startswith("skew"):
+            return _("how far ahead the clock on east is")
         if result.line == CUT:
             return _("the controller stops pinging")
         if result.error is None and result.line == BOOT:
