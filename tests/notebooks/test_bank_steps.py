@@ -24,6 +24,7 @@ from tests.compatibility.api.plans import reference_plans
 from tests.unit.checks.exercises.bank.plans import verdict_on
 
 NAME = "capstone-banking"
+HINT_OR_DEBRIEF = re.compile(r"<details><summary>(?:Hint|After you).*?</details>", re.DOTALL)
 CHECKS = {
     "CAP": ["cap.history", "cap.preferences", "cap.balances", "cap.fraud", "cap.audit"],
     "BULKHEADS": ["resilience.channels", "resilience.cascade"],
@@ -77,6 +78,24 @@ def values(choice):
     return offered[::13] if choice.path[0] == "pools" else offered
 
 
+def count_words(text):
+    shown = re.sub(r"(?s)<!--.*?-->|</?(?:details|summary|span)[^>]*>", " ", text)
+    return len(re.findall(r"\S*\w\S*", shown))
+
+
+def test_the_notebook_stays_short():
+    """Folded rules, references, and scoring notes are required reading. Only hints and debriefs aren't."""
+    text = "\n".join(cell.source for cell in cells(False) if cell.cell_type == "markdown")
+    assert 0 < text.count("### Step ") <= 18
+    assert count_words(HINT_OR_DEBRIEF.sub("", text)) <= 5000
+    assert 0 < count_words(" ".join(HINT_OR_DEBRIEF.findall(text))) <= 800
+
+
+def test_the_offline_limit_has_a_floor_and_a_ceiling():
+    plans = {usd: changed(answer("CAP"), ("balances", "writes"), f"${usd}") for usd in (199, 200, 225, 226)}
+    assert [usd for usd, plan in plans.items() if is_met("CAP", plan, "cash")] == [200, 225]
+
+
 @pytest.mark.parametrize("name", PLANS)
 def test_an_inherited_plan_is_unattempted_and_would_score_zero_anyway(name, monkeypatch):
     plan = answer(name, is_solved=False)
@@ -121,7 +140,6 @@ def test_blank_plans_and_old_keys_stay_editable(name):
 @pytest.mark.parametrize(
     ("naive", "failure"),
     [
-        ("ThreeAttempts", "never made"),
         ("AskAfterTimeout", "paid twice"),
         ("SaveThenSend", "paid twice"),
     ],
@@ -137,13 +155,7 @@ def test_each_naive_sender_mishandles_a_payment(naive, failure):
     [
         ("polite_retry", r"twice: [1-9].*\n.*times out\n.*DEBIT\n.*DEBIT"),
         ("FiveInARow", r"t=0.6 .* OPEN\nt=1.0 .* closed"),
-        ("for paid in", r"(?s)(?=.*another bank +recovered).*within the bank +✗ LOST"),
-        ("east -= 900", r"(Bob gets \$100.*\n){4}.*wins: \$600"),
-        ("for dies in", r"rerun: \[\('t1', 'ann', -300\)\]"),
         ("nightly = ", r"passes: True\n.*once: [1-9]"),
-        ("for note in", r"\*{4}\n.*4111 1111 1111 1111"),
-        ("for today in", r"Day 35: .* 1 readable.*: 35 d\n.* 0 readable\nDay 90: 35 backups, 0 readable"),
-        ("card_hash = ", r": 4111111111111111"),
         ("last_edit", r"'value': 500"),
     ],
 )
@@ -153,13 +165,10 @@ def test_each_demo_prints_its_failure(containing, printed, capsys):
 
 
 def test_each_breaker_step_passes_its_own_checks_and_no_later_ones():
-    first = code("class PaymentBreaker")
-    for line in ['if answer != "paid": self.waiting[payment] = "send"', "return self.start(list(self.waiting)[:5])"]:
-        first = first.replace("raise NotImplementedError()", line, 1)
     solved = code("class PaymentBreaker", is_solved=True)
-    later = [re.sub(rf"(?s)# Step [{step + 1}-9].*?END SOLUTION", "", solved) for step in (2, 3, 4)]
-    steps = {"loses_nothing": 1, "doubles_nothing": 2, "restarts": 3, "opens": 4, "recovers": 4}
-    for (done, source), (check, step) in product(enumerate([first, *later], 1), steps.items()):
+    stages = [re.sub(rf"(?s)# Step [{step + 1}-9].*?END SOLUTION", "", solved) for step in (1, 2, 3)]
+    steps = {"loses_nothing": 1, "doubles_nothing": 1, "restarts": 2, "opens": 3, "recovers": 3}
+    for (done, source), (check, step) in product(enumerate(stages, 1), steps.items()):
         verdict = verdict_on(f"resilience.{check}", run(source)["PaymentBreaker"])
         assert (verdict.fraction == 1) == (step <= done), (done, check)
 
@@ -317,26 +326,6 @@ def test_each_failover_metric_names_its_scenario():
     assert [one.label for one in region if not one.is_met] == ["Partition: one primary"]
 
 
-def test_five_weeks_of_wal_meet_the_rpo_but_not_the_rto():
-    stale = changed(answer("STORES"), ("transactions", "backup_interval"), "35 days")
-    message = verdict_on("recovery.stores", stale).message
-    assert "RTO" in message and "RPO" not in message
-
-
-def test_the_board_sees_the_loss_that_the_lease_causes():
-    is_safe, outcome = answer("rehearse_night")(run(model("decide"))["decide"], 0, 0)
-    table = next(cell.source for cell in cells(False) if "| Promote automatically" in cell.source)
-    assert is_safe and "with 20 s" in outcome and "20 s or more" in table
-
-
-@pytest.mark.parametrize(("interval_s", "has_expired"), [(10, True), (1, False)])
-def test_the_lease_runs_during_detection(interval_s, has_expired):
-    def after_three_checks(*silences_s):
-        return "promote" if min(silences_s) >= 2 * interval_s else "wait"
-
-    assert answer("rehearse_night")(after_three_checks, 0, 0)[0] == has_expired
-
-
 def test_only_a_token_per_card_passes_the_review():
     review = answer("review_map")
     for sent in (
@@ -353,79 +342,36 @@ def test_only_a_token_per_card_passes_the_review():
         assert review(draft)[0] == ("✓" if sent == "token per card" else "✗")
 
 
-def test_a_block_outranks_a_much_later_edit(capsys):
-    run(code("blocked = "), merge=run(code("def merge(", is_solved=True))["merge"])
-    assert "'value': 0" in capsys.readouterr().out
-
-
 @pytest.mark.parametrize("revision", [1, 2])
 def test_only_new_copies_must_pace_requests_in_the_first_step(revision):
-    source = re.sub(r"(?s)# Step [34].*?END SOLUTION", "", code("class PaymentBreaker", is_solved=True))
+    source = re.sub(r"(?s)# Step [23].*?END SOLUTION", "", code("class PaymentBreaker", is_solved=True))
     source += "\nfrom faultlab.checks import check\ncheck('resilience.loses_nothing', PaymentBreaker)"
     with pytest.raises(CheckFailed, match="at most 5") if revision == 2 else nullcontext():
         run(source.replace("[:5]", ""), _CONTRACT_REVISIONS={"bank_plans": revision})
 
 
-ALTERNATIVES = {
-    "approve": ("amount <= west and dispensed + amount <= limit", "west - amount >= max(0, before - limit)"),
-    "repost": ("in exported", "in sorted(set(exported), reverse=True)"),
-    "is_correct": ("debits in allowed", "acknowledged <= debits < 2"),
-    "decide": ("< 15", "<= 30"),
-}
-MISTAKES = {
-    ("approve", "try_atm"): [
-        ("amount <= west and ", ""),
-        ("amount <= west", "amount <= before"),
-        ("<= limit", "< limit"),
-        ("return before +", "return east if east == west else before +"),
-        ("before + (east - before) + (west - before)", "max(0, east + west - before)"),
-    ],
-    ("repost", "try_repost"): [
-        ("posted.add(entry)", "pass"),
-        ("post(entry)", "ledger.append(entry)"),
-        ("set(ledger)", "set()"),
-        ("amount)]:", "amount)][::-1]:"),
-        ("entry not in posted", "entry[1:] not in [old[1:] for old in posted]"),
-    ],
-    ("is_correct", "try_invariant"): [
-        ("else 0", "else payouts"),
-        ("(0, 1)", "(0, 1, 2)"),
-        ("(0, 1)", "(0,)"),
-        ("(1,)", "(0, 1)"),
-        ("(1,)", "range(1, 99)"),
-        ("payouts ==", "payouts <="),
-        ("payouts ==", "payouts >="),
-    ],
-    ("decide", "rehearse"): [
-        ("< 15", "< 14"),
-        ("< 15", "< 90"),
-        ("isolated_s < 15", "witness_s < 15 or not west_s"),
-        ("isolated_s < 15", "west_s < 15 or not witness_s"),
-        ("(west_s - isolated_s)", "abs(west_s - witness_s)"),
-        ("5 + ", ""),
-        (" + 15", ""),
-        ('"promote"', '"page"'),
-        ('"wait"', "None"),
-    ],
-}
+INVARIANT_MISTAKES = [
+    ("else 0", "else payouts"),
+    ("(0, 1)", "(0, 1, 2)"),
+    ("(0, 1)", "(0,)"),
+    ("(1,)", "(0, 1)"),
+    ("(1,)", "range(1, 99)"),
+    ("payouts ==", "payouts <="),
+    ("payouts ==", "payouts >="),
+]
 
 
-@pytest.mark.parametrize(("name", "harness"), MISTAKES)
-def test_ungraded_code_passes_only_when_it_is_right(name, harness, capsys):
+def test_the_invariant_passes_only_when_it_is_right(capsys):
     def marks(attempt):
-        source = "\n".join([code(f"def {harness}"), attempt, call])
+        source = "\n".join([code("def try_invariant"), attempt, call])
         run(source, replace=replace, Fault=Fault, NAIVE=NAIVE, SOUND=SOUND, play=play)
         return set(re.findall("[✓✗]", capsys.readouterr().out))
 
-    starter, call = code(f"def {name}").rsplit("\n", 1)
-    assert marks(model(name)) == marks(model(name).replace(*ALTERNATIVES[name])) == {"✓"}
-    for attempt in [starter, *(model(name).replace(*mistake) for mistake in MISTAKES[name, harness])]:
+    starter, call = code("def is_correct").rsplit("\n", 1)
+    solution = model("is_correct")
+    assert marks(solution) == marks(solution.replace("debits in allowed", "acknowledged <= debits < 2")) == {"✓"}
+    for attempt in [starter, *(solution.replace(*mistake) for mistake in INVARIANT_MISTAKES)]:
         assert "✗" in marks(attempt), attempt
-
-
-def test_waiting_out_the_lease_fails_only_when_the_west_is_cut_off_first(capsys):
-    run(code("def rehearse") + "\n" + code("rehearse(lambda"))
-    assert re.findall("[✓✗]", capsys.readouterr().out) == list("✓✓✓✓✓✗✗")
 
 
 def test_deferring_leaves_a_backlog_that_a_breaker_bounds():

@@ -66,9 +66,6 @@ TRIALS = {
     ("DR_PLAN", "deletion"): [{("testing", "restore_tests"): "30 days"}, {}],
     ("DR_PLAN", "outage"): [RUNBOOK],
     ("CAP", "records"): [{("history", "merge"): "union", ("audit", "merge"): "union"}],
-    ("CAP", "cash"): [
-        {("balances", "merge"): "sum", ("balances", "writes"): f"${limit}"} for limit in (199, 200, 225, 226)
-    ],
     ("BULKHEADS", "slow"): [
         {
             ("pools",): {

@@ -46,7 +46,7 @@ def test_resending_a_timed_out_payment_after_a_restart_fails_before_the_breaker_
         ("takeover", "seals_once", "resend seal to A"),
         ("takeover", "waits_after_a_restart", "by 12.215 s"),
         ("resilience", "skips_every_other_tick", "at least one request"),
-        ("resilience", "ignores_late_responses", "Rule 4: p1 was paid twice"),
+        ("resilience", "ignores_late_responses", "Late responses: p1 was paid twice"),
     ],
 )
 def test_only_a_copy_that_states_a_rule_in_a_step_fails_its_check(task: str, mutant: str, message: str) -> None:

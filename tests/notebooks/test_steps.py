@@ -13,6 +13,8 @@ from faultlab.checks._designs import MODULES, design_of
 RELEASED = sorted(ROOT.glob("exercises/*/*/*.ipynb"))
 INNERMOST_DETAILS = re.compile(r"<details>(?:(?!<details>).)*?</details>", re.DOTALL)
 STEP = re.compile(r"### (?:Step|Шаг) (\d+)\. ")
+# The capstone's learners have finished the course, so a step there can cover a whole incident, with its written answer.
+LONGER_STEPS_MIN = {"capstone-banking": 30}
 every_exercise = pytest.mark.parametrize("path", RELEASED, ids=lambda path: f"{path.parts[-3]}-{path.stem}")
 
 
@@ -55,7 +57,7 @@ def test_required_work_comes_in_steps_of_at_most_20_minutes(path):
         is_graded = any("nbgrader" in cell.metadata for cell in cells)
         if STEP.match(title) or (is_graded and not re.search("Optional|Дополнительно", title)):
             minutes = re.search(r"(\d+)\s(?:min|мин)[^()]*\)$", title)
-            assert minutes and int(minutes[1]) <= 20, title
+            assert minutes and int(minutes[1]) <= LONGER_STEPS_MIN.get(path.stem, 20), title
 
 
 @every_exercise

@@ -153,7 +153,7 @@ class Monitor(World):
         payments = [payment for _action, payment in requests]
         for payment in payments:
             if payment in self.in_flight or payments.count(payment) > 1:
-                text = N_("Rule 5: {payment} already has a request in flight, but the breaker made another.")
+                text = N_("Exactly once: {payment} already has a request in flight, but the breaker made another.")
                 self._end(DUPLICATED, _(text, payment=payment))
         return requests
 
@@ -179,7 +179,7 @@ class Monitor(World):
         if self._rules.open_until_s is not None:
             self._require_none(requests)
         elif self._is_state_known and (SEND, payment) not in requests:
-            text = N_("Rule 1: pay must send a new payment immediately. Expected {expected}, got {got}.")
+            text = N_("Pacing: pay must send a new payment immediately. Expected {expected}, got {got}.")
             self._mistimed(_(text, expected=[(SEND, payment)], got=brief(requests)))
 
     def _check_tick(self, now_s: float, requests: Sequence[Request]) -> None:
@@ -192,7 +192,7 @@ class Monitor(World):
         elif rules.open_until_s is not None:
             self._has_probed = self._is_state_known = True
             if len(requests) > 1:
-                self._mistimed(_("Rule 3: Expected one probe on this tick, got {got}.", got=brief(requests)))
+                self._mistimed(_("Half-open: Expected one probe on this tick, got {got}.", got=brief(requests)))
             _action, rules.probe = requests[0]
 
     def _require_none(self, requests: Sequence[Request]) -> None:
@@ -208,10 +208,10 @@ class Monitor(World):
         self._log.append(("tick", (now_s,), []))
         if self._rules.open_until_s is not None:
             self._has_probed = True
-            self._mistimed(_("Rule 3: Expected one probe on this tick, got no requests."))
+            self._mistimed(_("Half-open: Expected one probe on this tick, got no requests."))
         else:
             waiting = [payment for payment in self.unconfirmed if payment not in self.in_flight]
-            text = N_("Rule 1: Expected at least one request on this tick, got none. Waiting payments: {ids}.")
+            text = N_("Pacing: Expected at least one request on this tick, got none. Waiting payments: {ids}.")
             self._mistimed(_(text, ids=brief(waiting)))
 
     def _timing_kind(self) -> str:

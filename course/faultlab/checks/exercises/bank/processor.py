@@ -89,8 +89,8 @@ class Rules:
 
 def _pacing_error(actions: list[tuple[str, str]], is_tick: bool) -> str:
     if is_tick:
-        return _("Rule 1: Expected at most {limit} requests per tick, got {n}.", limit=BATCH, n=len(actions))
-    text = N_("Rule 1: Resends and status queries must wait for a tick, but this call returned {got}.")
+        return _("Pacing: Expected at most {limit} requests per tick, got {n}.", limit=BATCH, n=len(actions))
+    text = N_("Pacing: Resends and status queries must wait for a tick, but this call returned {got}.")
     return _(text, got=brief(actions))
 
 
@@ -99,7 +99,7 @@ class _ProbeDue(Exception):
 
 
 class Processor:
-    """Runs a test case against the learner's breaker. With `strict`, it enforces rules 1 to 4 at every step."""
+    """Runs a test case against the learner's breaker. With `strict`, it enforces the timing rules at every step."""
 
     def __init__(self, t: Trial, strict: bool) -> None:
         self.t, self.strict = t, strict
@@ -117,9 +117,9 @@ class Processor:
         self.desks = 0  # how many instances of the breaker have started
         self.burst = False  # whether responses should all arrive at the same instant
         self.end_at_probe = False  # whether to stop when the first probe is due
-        self._pacing_breach: tuple[str, list[list[str]]] | None = None  # rule 1's first breach: (message, log)
+        self._pacing_breach: tuple[str, list[list[str]]] | None = None  # pacing's first breach: (message, log)
         self._failure_count = 0
-        self._delay_breach: tuple[str, list[list[str]]] | None = None  # the first request that rule 1 wanted sooner
+        self._delay_breach: tuple[str, list[list[str]]] | None = None  # the first request that pacing wanted sooner
         self._late: set[str] = set()  # the payments whose latest response came from before the breaker opened
         self._late_breach: tuple[str, list[list[str]]] | None = None  # the first of those that was then paid again
         self.tell(_("Ticks that returned no requests are omitted."))
@@ -143,7 +143,7 @@ class Processor:
     def play(self, schedule: Schedule, until_probe: bool = False) -> None:
         """Run a test case, then give the breaker time to drain its queue.
 
-        With `until_probe`, stop when the first probe is due, so that a mistake in rule 3 isn't charged to rule 2."""
+        With `until_probe`, stop when the first probe is due, so that a mistake in probing isn't charged to opening."""
         self.end_at_probe = until_probe
         with suppress(_ProbeDue):
             self._run_case(schedule)
@@ -174,7 +174,7 @@ class Processor:
 
     def _drain(self) -> None:
         end_s = self.now_s + QUIET_S
-        # Rules 1 to 4 have nothing left to test once the queue is empty. Rule 5 does, since a resend can come late.
+        # Timing has nothing left to test once the queue is empty. Exactly-once does, since a resend can come late.
         if self.strict:
             while self.now_s < end_s and (self.unpaid or self.out):
                 self.until(min(end_s, self.now_s + QUIET_S / 5))
@@ -235,16 +235,16 @@ class Processor:
         is_closed = self.rules.open_until_s is None
         actions = self.ask("pay", payment)
         if is_closed and (SEND, payment) not in actions:
-            text = N_("Rule 1: pay must send a new payment immediately. Expected {expected}, got {got}.")
+            text = N_("Pacing: pay must send a new payment immediately. Expected {expected}, got {got}.")
             self._delayed(_(text, expected=[(SEND, payment)], got=brief(actions)))
         self.do(actions, room=1 if is_closed else 0)
 
     def _delayed(self, message: str, *calls: list[str]) -> None:
-        """Handle a request that rule 1 required and the breaker didn't make. `calls` are added to the log."""
+        """Handle a request that pacing required and the breaker didn't make. `calls` are added to the log."""
         if self.strict:
             self.t.log += calls
             self.fail(message)
-        # After more failures, the cause could be a breaker that opens too soon, which is rule 2.
+        # After more failures, the cause could be a breaker that opens too soon, which has its own rule.
         if self._failure_count <= _FEW_FAILURES and not self._delay_breach:
             self._delay_breach = message, [*self.t.log, *calls]
 
@@ -272,8 +272,8 @@ class Processor:
             idle_call = [f"breaker.tick({self.now_s!r})", "[]"]
             if self.strict and is_probe_due:
                 self.t.log.append(idle_call)
-                self.fail(_("Rule 3: Expected one probe on this tick, got no requests."))
-            text = N_("Rule 1: Expected at least one request on this tick, got none. Waiting payments: {ids}.")
+                self.fail(_("Half-open: Expected one probe on this tick, got no requests."))
+            text = N_("Pacing: Expected at least one request on this tick, got none. Waiting payments: {ids}.")
             self._delayed(_(text, ids=brief(waiting)), idle_call)
         self.do(actions, requests_max)
         if is_probe_due and actions:
@@ -302,7 +302,7 @@ class Processor:
             self._fail_for_too_many(actions, room)
         for action, payment in actions:
             if payment in self.out:
-                text = N_("Rule 5: {payment} already has a request in flight, but the breaker made another.")
+                text = N_("Exactly once: {payment} already has a request in flight, but the breaker made another.")
                 self.t.fail(_(text, payment=payment))
             self.out[payment] = action
             step = next(self.serial) % APART_STEPS
@@ -315,7 +315,7 @@ class Processor:
         if self.rules.open_until_s is None:
             self.t.fail(_pacing_error(actions, is_tick=room > 1))  # only a tick may make several requests
         if room:
-            self.fail(_("Rule 3: Expected one probe on this tick, got {got}.", got=got))
+            self.fail(_("Half-open: Expected one probe on this tick, got {got}.", got=got))
         rule = 3 if self.rules.probe else 2
         self.fail(_("Rule {rule}: Expected no requests, got {got}.", rule=rule, got=got))
 
@@ -335,10 +335,10 @@ class Processor:
 
     def _make_payment(self, payment: str) -> None:
         self.paid[payment] += 1
-        if self.paid[payment] > 1 and not self.strict:  # rule 5 has checks of its own
+        if self.paid[payment] > 1 and not self.strict:  # exactly-once has checks of its own
             self.tell(_("✗ The processor pays {payment} again.", payment=payment))
             self.t.fail(_("{payment} was paid twice: an earlier send had already gone through.", payment=payment))
         self.tell(_("The processor pays {payment}.", payment=payment))
         if self.paid[payment] > 1 and payment in self._late and not self._late_breach:
-            text = N_("Rule 4: {payment} was paid twice. Its late response didn't show that it was safe to send again.")
+            text = N_("Late responses: {payment} was paid twice. Its late response didn't show that a resend was safe.")
             self._late_breach = _(text, payment=payment), list(self.t.log)

@@ -68,7 +68,7 @@ def _failures_in_a_window(rng: random.Random) -> Schedule:
 
 @register(
     "resilience.opens",
-    title=N_("Rules 1 and 2: The breaker opens on the fifth failure within 30 s"),
+    title=N_("The breaker opens on the fifth failure within 30 s"),
     examples=[
         [[PAY, 4], [WAIT, 5], [PAY, 2]],
         [[REFUSES], [PAY, 5], [WAIT, 3], [PAY, 2], [WAIT, 50]],
@@ -100,7 +100,7 @@ OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]  # the events that open the breaker
 
 @register(
     "resilience.recovers",
-    title=N_("Rules 3 and 4: Only the probe decides whether an open breaker closes"),
+    title=N_("Only the probe decides whether an open breaker closes"),
     examples=[
         [*OPENED, [PAY, 1], [WAIT, 30], [WORKS], [WAIT, 60]],
         [*OPENED, [WAIT, 90], [WORKS], [WAIT, 20], [PAY, 1], [WAIT, 60]],
@@ -157,7 +157,7 @@ def _require_all_paid(t: Trial, schedule: Schedule) -> Processor:
 
 @register(
     "resilience.loses_nothing",
-    title=N_("Rule 5: Every payment is made exactly once, despite errors"),
+    title=N_("Every payment is made exactly once, despite errors"),
     examples=[
         [[REFUSES], [PAY, 1], [WORKS], [WAIT, 5]],
         [[REFUSES], [PAY, 8], [WAIT, 20], [PAY, 3]],
@@ -180,7 +180,7 @@ def loses_nothing(t: Trial, schedule: Schedule) -> None:
 
 @register(
     "resilience.doubles_nothing",
-    title=N_("Rule 5: Every payment is made exactly once, despite timeouts"),
+    title=N_("Every payment is made exactly once, despite timeouts"),
     examples=[
         [[SILENT], [PAY, 1], [WAIT, 3], [WORKS], [WAIT, 15]],
         [[SILENT], [PAY, 2], [WAIT, 3], [WORKS]],
@@ -208,7 +208,7 @@ def _outages_with_restarts(rng: random.Random) -> Schedule:
 
 @register(
     "resilience.restarts",
-    title=N_("Rule 6: A restart never loses or duplicates a payment"),
+    title=N_("A restart never loses or duplicates a payment"),
     examples=[
         [[REFUSES], [PAY, 3], [WAIT, 1], [RESTART], [WORKS]],
         [[PAY, 2], [RESTART], [WAIT, 5]],

@@ -127,7 +127,7 @@ def test_a_mistake_in_the_probe_does_not_fail_the_check_for_opening():
         return PaymentBreaker.tick(self, now_s)
 
     assert verdict_on("resilience.opens", desk(tick=tick))
-    assert verdict_on("resilience.recovers", desk(tick=tick)).message.startswith("Rule 3: Expected one probe")
+    assert verdict_on("resilience.recovers", desk(tick=tick)).message.startswith("Half-open: Expected one probe")
 
 
 def test_a_field_that_merge_drops_is_reported_as_missing():
