@@ -275,9 +275,10 @@ CLICKS = {
     "results": "+ west, + north, merge=set, write_quorum=2",
     "allergies": "read_quorum=2, write_quorum=3, partition_write=accept",
     "dispensing": "partition_write=reject, partition_read=mark_stale",
-    "files": "cache_ttl_s=600",
+    "files": "cache_ttl_s=600, cache_ttl_s=3600, partition_read=serve_stale",
     "pages": "partition_read=serve_stale, cache_ttl_s=30",
-    "takedowns": "− us, − asia, − oce, merge=set, partition_read=serve_stale, cache_ttl_s=20, max_staleness_s=55",
+    "takedowns": "− asia, read_quorum=2, write_quorum=2, merge=set, partition_read=serve_stale, cache_ttl_s=20, "
+    "max_staleness_s=55",
 }
 
 
@@ -289,7 +290,7 @@ def test_the_controls_reach_full_marks_and_agree_with_the_check(name):
         assert all(strategy_in({name: other}, KINDS[name]) for other in offered.values())
         entry = offered[click]
         rows = DESIGN.view({name: entry}, name).requirements
-        assert len(rows) <= 8
+        assert len(rows) <= 10
         assert all(row.is_met for row in rows) == bool(verdict(f"cap_strategy.{name}", {name: entry}))
     assert all(row.is_met for row in rows)
 

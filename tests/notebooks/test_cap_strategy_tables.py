@@ -7,8 +7,12 @@ import re
 import pytest
 
 from faultlab.authoring import build
+from faultlab.checks.exercises.cap import _strategy_review as review
+from faultlab.checks.exercises.cap import _strategy_rules as rules
+from faultlab.checks.exercises.cap._strategy_review import KINDS
 from faultlab.checks.exercises.cap.strategies import strategy_in
-from faultlab.models.cap_strategy import CDN, CLINIC, EXAMPLE, GAME, KINDS, Kind, Needs, System, shortfalls, simulate
+from faultlab.models import _cap_month as month
+from faultlab.models.cap_strategy import CDN, CLINIC, EXAMPLE, GAME, Kind, Needs, System, shortfalls, simulate
 
 LANGUAGES = ("en", "ru")
 HEADINGS = {
@@ -49,8 +53,22 @@ def test_the_needs_of_a_kind_of_data_have_the_numbers_of_the_model(
     cells: dict[str, list[str]], language: str, kind: Kind
 ) -> None:
     (goal,) = re.findall(rf"(?s)\*\*(?:Goal for|Цель для) `{kind.name}`.*?\n\n", "\n\n".join(cells[language]))
-    lengths = {cut.to_s - cut.from_s for cut in kind.system.cuts}
-    assert amounts(goal) == demanded(kind) | {length for length in lengths if length <= (kind.needs.cut_s_max or 0)}
+    beyond_run = {"trade": {rules.TRADE_STALE_S_MAX}, "takedowns": {review.BRIEF_PARTITION_S}}
+    assert amounts(goal) == demanded(kind) | beyond_run.get(kind.name, set())
+
+
+@pytest.mark.parametrize(("language", "title"), [("en", "The ordinary month"), ("ru", "Обычный месяц")])
+def test_the_month_is_described_as_the_model_has_it(cells: dict[str, list[str]], language: str, title: str) -> None:
+    (about,) = re.findall(rf"- \*\*{title}.*", "\n".join(cells[language]))
+    deploys = [month.DEPLOY_S, len(month.DEPLOY_DAYS)]
+    stalls = [len(month.STALL_DAYS), month.STALL_S]
+    assert amounts(about) == {*deploys, month.CRASH_S / 60, *stalls, month.PEAK_DELAY_S, month.PEAK_S / 60}
+
+
+def test_the_read_intervals_are_those_of_the_model(cells: dict[str, list[str]]) -> None:
+    text = "\n".join(cells["en"])
+    for name, noun in (("pages", "page"), ("files", "file"), ("takedowns", "key")):
+        assert f"a given {noun} about every {month.read_interval_s(KINDS[name], 'us'):.0f} s" in text
 
 
 def test_no_need_of_the_model_is_without_words() -> None:

@@ -13,10 +13,10 @@ CAP_STRATEGY = {
     "position": local("eu", "us", "asia", "oce", cache_s=0.5),
     "score": local("eu", "us", "asia", "oce", merge="counter", cache_s=1),
     "trade": three("us", "oce", "asia", merge="none", partition_read="mark"),
-    "allergies": {**three("city", "west", "north"), **local("city", "west", "north", merge="set")},
+    "allergies": local("city", "second", "west", "north", read=3, write=2, merge="set"),
     "results": local("city", "second", "west", "north", write=2, merge="set", cache_s=1),
-    "dispensing": three("second", "west", "north", merge="none", partition_read="mark", stale_s=120),
+    "dispensing": three("second", "west", "north", merge="none", partition_read="mark"),
     "files": local("us", write=1, cache_s=10**7),
     "pages": local("us", write=1, cache_s=20),
-    "takedowns": local("us", merge="set", cache_s=15, stale_s=50),
+    "takedowns": local("us", "asia", "oce", read=2, write=2, merge="set", cache_s=15, stale_s=50),
 }

@@ -1,16 +1,20 @@
-"""Shows `CAP_STRATEGY` in the design workbench, with one scenario for each kind of data."""
+"""Shows `CAP_STRATEGY` in the design workbench, with a scenario for each kind of data and an ordinary month."""
 
 import math
 from collections.abc import Iterator
 from dataclasses import replace
-from functools import lru_cache
+from functools import lru_cache, partial
 from itertools import groupby
 from typing import Any, Literal
 
-from faultlab._format import latency, percent_down
-from faultlab.checks.exercises.cap.cap_strategy import _SINGLE_ORIGIN, _TOO_MANY_REPLICAS, MORE_SEEDS, SEEDS
+from faultlab._format import duration, latency, percent_down
+from faultlab.checks.exercises.cap import _month_view
+from faultlab.checks.exercises.cap import _strategy_review as review
+from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN, TOO_MANY_REPLICAS
+from faultlab.checks.exercises.cap.cap_strategy import MORE_SEEDS, SEEDS
 from faultlab.checks.exercises.cap.strategies import CHOICES, FIELDS, OLD_KEYS, strategy_in
 from faultlab.checks.exercises.cap.strategy_requirements import SAFETY, SUCCESS_RATES, describe, graded
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.i18n import N_, _, language, number
 from faultlab.models import cap_strategy as model
 from faultlab.models.cap_strategy import KINDS, Finding, Kind, Operation, Result, Strategy
@@ -32,7 +36,7 @@ DEFAULT_CONTROLS = {
     **dict.fromkeys(("score", "trade"), (*_QUORUMS, "merge")),
     **dict.fromkeys(("files", "pages"), ("partition_read", "cache_ttl_s")),
     **dict.fromkeys(("allergies", "results", "dispensing"), (*_QUORUMS, "merge", "partition_read", "partition_write")),
-    "takedowns": ("merge", "partition_read", "cache_ttl_s", "max_staleness_s"),
+    "takedowns": (*_QUORUMS, "merge", "partition_read", "cache_ttl_s", "max_staleness_s"),
 }
 NOTES = {  # shown next to each option
     "reject": N_("The client gets an error"),
@@ -60,37 +64,80 @@ REQUIREMENT_LABELS = {
     "regions_min": N_("Replicas per acknowledged write"),
 }
 REQUEST_LABELS = {model.READ: N_("reads"), model.WRITE: N_("writes")}
-DURATIONS_S = (5, 10, 20, 30, 45, 55, 90, 120, 600)  # the options for a TTL or a staleness limit
+DURATIONS_S = (5, 10, 20, 30, 45, 55, 90, 120, 600, 3_600, 86_400)  # the options for a TTL or a staleness limit
+# The month comes after these kinds of data, and leaves out the ones that the learner designs without the panel.
+IN_MONTH = ("position", "score", "trade", "files", "pages", "allergies")
+TOPIC_LABELS = {"partition": N_("Failures, any region isolated"), "settings": N_("Unsound settings")}
 
 
-def _view(plan: Any, name: str) -> ui.View:
-    kind = KINDS[name]
+def _view(plan: Any, name: str, is_revised: bool = True) -> ui.View:
+    if name == "month":
+        return _month(plan)
+    kind = review.KINDS[name] if is_revised else KINDS[name]
     strategy = strategy_in(plan, kind)
-    entry = plan.get(name, {})
-    replicas = strategy.copies if strategy else ()
-    is_at_limit = bool(replicas) and name in _SINGLE_ORIGIN
-    actions = [] if is_at_limit else list(_replica_buttons(kind, entry, replicas))
+    group = _group(kind, strategy, plan.get(name, {}))
     if strategy is None:
         summary = _("{kind}: no strategy yet", kind=name)
         zones = [ui.Zone(region, [ui.Box(_("Replica"), state="absent")]) for region in kind.system.regions]
         missing = ui.Requirement(_("Replicas"), "0", "≥ 1", is_met=False)
-        return ui.View(summary, [ui.Group(name, [], actions=actions)], zones, [missing])
-    if name in _SINGLE_ORIGIN and len(replicas) > 1:
-        raise ValueError(_(_TOO_MANY_REPLICAS, kind=name, n=len(replicas)))
+        return ui.View(summary, [group], zones, [missing])
+    view = replace(_simulate(kind, strategy, is_revised, language()), groups=[group])
+    return _beyond_run(view, kind, strategy) if is_revised else view
+
+
+def _month(plan: Any) -> ui.View:
+    strategies, groups = {}, []
+    for name in IN_MONTH:
+        kind = review.KINDS[name]
+        strategy = strategy_in(plan, kind)
+        if strategy is None:
+            return _view(plan, name)  # which asks for a replica
+        strategies[kind] = strategy
+        groups.append(replace(_group(kind, strategy, plan[name]), note=""))
+    return _month_view.view(strategies, groups)
+
+
+def _beyond_run(view: ui.View, kind: Kind, strategy: Strategy) -> ui.View:
+    """Add the month's downtime. Once the run has no misses to explain, show the first one that's left."""
+    downtime = review.downtime(kind, strategy)
+    row = ui.Requirement(_("Downtime per month"), downtime.actual, f"≤ {downtime.limit}", downtime.requirement.met)
+    rows = [*view.requirements, row]
+    misses = [item for item in review.beyond_run(kind, strategy) if not item.requirement.met]
+    if not misses or not all(row.is_met for row in view.requirements):
+        return replace(view, requirements=rows)
+    miss = misses[0]
+    if miss.topic == "month":
+        zones = [replace(zone, boxes=[replace(box, changes=()) for box in zone.boxes]) for zone in view.zones]
+        view = replace(view, zones=zones, lanes=_month_view.lanes({kind: strategy}), end_s=_month_view.MONTH_S)
+    elif miss.topic == "settings":
+        count = sum(item.topic == "settings" for item in misses)
+        rows.append(ui.Requirement(_(TOPIC_LABELS[miss.topic]), number(count), "0", is_met=False))
+    else:
+        rows.append(ui.Requirement(_(TOPIC_LABELS[miss.topic]), miss.actual, f"≤ {miss.limit}", is_met=False))
+    return replace(view, story=miss.requirement.text, requirements=rows)
+
+
+def _group(kind: Kind, strategy: Strategy | None, entry: dict[str, Any]) -> ui.Group:
+    name = kind.name
+    if strategy is None:
+        return ui.Group(name, [], actions=list(_replica_buttons(kind, entry, ())))
+    replicas = strategy.copies
+    if name in SINGLE_ORIGIN and len(replicas) > 1:
+        raise ValueError(_(TOO_MANY_REPLICAS, kind=name, n=len(replicas)))
+    actions = [] if name in SINGLE_ORIGIN else list(_replica_buttons(kind, entry, replicas))
     keys = [key for key in SETTING_LABELS if key in DEFAULT_CONTROLS[name] or key in entry or FIELDS[key] in entry]
     choices = [_choice(kind, strategy, entry, key) for key in keys]
-    group = ui.Group(name, choices, note=", ".join(replicas), actions=actions)
-    return replace(_simulate(kind, strategy, language()), groups=[group])
+    return ui.Group(name, choices, note=", ".join(replicas), actions=actions)
 
 
 @lru_cache(maxsize=32)
-def _simulate(kind: Kind, strategy: Strategy, _language: str) -> ui.View:
+def _simulate(kind: Kind, strategy: Strategy, is_revised: bool, _language: str) -> ui.View:
     """Show the first run that misses a requirement, or else the last. `_language` is only part of the cache key."""
     # A redraw has time for one run. Runs with a cache are cheaper and vary more, so they get every visible seed.
     seeds = SEEDS + MORE_SEEDS.get(kind.name, []) if strategy.cache_s else SEEDS[:1]
     for seed in seeds:
         result = model.simulate(kind, strategy, seed)
-        findings = graded(result)
+        findings = review.findings(result) if is_revised else graded(result)
         if not all(findings):
             break
     rows: dict[str, Finding] = {}
@@ -132,7 +179,8 @@ def _choice(kind: Kind, strategy: Strategy, entry: dict[str, Any], key: str) -> 
             one_way_s = max(delays_s[size - 1] for delays_s in nearest_first)
             options.append(ui.Option(size, str(size), _("Each round: up to {time}", time=latency(2 * one_way_s))))
         return ui.Choice(path, label, options, default=1)
-    return ui.Choice(path, label, [ui.Option(None, _("Not set")), *(ui.Option(s, latency(s)) for s in DURATIONS_S)])
+    options = [ui.Option(s, latency(s) if s < 3_600 else duration(s)) for s in DURATIONS_S]
+    return ui.Choice(path, label, [ui.Option(None, _("Not set")), *options])
 
 
 def _is_isolated(op: Operation, system: model.System) -> bool:
@@ -247,4 +295,9 @@ def _summary(result: Result, findings: list[Finding]) -> str:
     return describe(result.kind, miss)
 
 
-CAP_STRATEGY = ui.Design({name: name for name in DEFAULT_CONTROLS}, _view)
+_KIND_SCENARIOS = {name: name for name in DEFAULT_CONTROLS}
+CAP_STRATEGY = ui.Design(
+    {**{name: name for name in IN_MONTH}, "month": ORDINARY_MONTH, **_KIND_SCENARIOS},
+    _view,
+    ui.EarlierDesign("cap_strategy", review.REVISION, ui.Design(_KIND_SCENARIOS, partial(_view, is_revised=False))),
+)

@@ -5,6 +5,7 @@ fraction of requests that reached a quorum, and its hollow part the fraction tha
 cross means that some failed. A gray band shows when the region is isolated.
 """
 
+import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
@@ -13,9 +14,13 @@ from markupsafe import Markup
 
 from faultlab import _html
 from faultlab._html import tag
+from faultlab.checks.exercises.cap import _strategy_review as review
+from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN, TOO_MANY_REPLICAS
 from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_requirements import demanded, graded, measured
+from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.schema import ValidationError
+from faultlab.checks.judging.scoring import Requirement
 from faultlab.i18n import N_, _, number
 from faultlab.models import cap_strategy as model
 from faultlab.models.cap_strategy import EXAMPLE, KINDS, Finding, Kind, Operation, Result
@@ -36,9 +41,10 @@ class Entry:
     problem: str = ""
     result: Result | None = None
     found: list[Finding] = field(default_factory=list)
+    _beyond_run: list[Requirement] = field(default_factory=list, repr=False)  # such as the ordinary month
 
     def __bool__(self) -> bool:
-        return self.result is not None and all(self.found)
+        return self.result is not None and all(self.found) and all(other.met for other in self._beyond_run)
 
     @property
     def _status(self) -> _html.Status:
@@ -54,8 +60,8 @@ class Entry:
     def title(self) -> str:
         if self.result is None:
             return self.problem or _("{kind}: no strategy yet", kind=self.kind.name)
-        met = sum(finding.met for finding in self.found)
-        return _("{kind}: {n} of {all} requirements met", kind=self.kind.name, n=met, all=len(self.found))
+        are_met = [finding.met for finding in self.found] + [other.met for other in self._beyond_run]
+        return _("{kind}: {n} of {all} requirements met", kind=self.kind.name, n=sum(are_met), all=len(are_met))
 
 
 @dataclass
@@ -75,6 +81,7 @@ class Report:
             for finding in entry.found:
                 sign = _html.status_of(finding.met).sign
                 lines.append(f"    {sign} {demanded(entry.kind, finding)} [{measured(finding)}]")
+            lines += [f"    {_html.status_of(other.met).sign} {other.text}" for other in entry._beyond_run]
         return "\n".join(lines)
 
     def to_html(self) -> str:
@@ -99,10 +106,13 @@ def strategy_report(strategies: Any, *names: str, seed: int = 1) -> Report:
         # With the worked example, show only the strategies that are filled in.
         filled = tuple(name for name in ALL if isinstance(strategies, dict) and strategies.get(name))
         names = filled if EXAMPLE.name in filled else tuple(KINDS)
-    return Report(seed, [_simulate_entry(strategies, ALL[name], seed) for name in names])
+    # The calling notebook declares its revision of the contract in a global variable.
+    declared = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE))
+    is_revised = declared.get("cap_strategy", 1) >= review.REVISION
+    return Report(seed, [_simulate_entry(strategies, ALL[name], seed, is_revised) for name in names])
 
 
-def _simulate_entry(strategies: Any, kind: Kind, seed: int) -> Entry:
+def _simulate_entry(strategies: Any, kind: Kind, seed: int, is_revised: bool) -> Entry:
     if isinstance(strategies, dict):
         # Drop the other kinds of data, so that their errors appear only in their own entries.
         strategies = {name: entry for name, entry in strategies.items() if name not in ALL or name == kind.name}
@@ -112,8 +122,15 @@ def _simulate_entry(strategies: Any, kind: Kind, seed: int) -> Entry:
         return Entry(kind, problem=str(error))
     if strategy is None:
         return Entry(kind)
+    if not is_revised or kind is EXAMPLE:
+        result = model.simulate(kind, strategy, seed)
+        return Entry(kind, result=result, found=graded(result))
+    if kind.name in SINGLE_ORIGIN and len(strategy.copies) > 1:
+        return Entry(kind, problem=_(TOO_MANY_REPLICAS, kind=kind.name, n=len(strategy.copies)))
+    kind = review.KINDS[kind.name]
     result = model.simulate(kind, strategy, seed)
-    return Entry(kind, result=result, found=graded(result))
+    beyond_run = [item.requirement for item in review.beyond_run(kind, strategy)]
+    return Entry(kind, result=result, found=review.findings(result), _beyond_run=beyond_run)
 
 
 def _card(entry: Entry, is_open: bool) -> Markup:
@@ -129,6 +146,9 @@ def _table(entry: Entry) -> Markup:
     for finding in entry.found:
         cells = [_html.status_of(finding.met).sign, demanded(entry.kind, finding), measured(finding)]
         rows.append(_html.row(cells, style=style if finding.met else f"{style};font-weight:600"))
+    for other in entry._beyond_run:
+        cells = [_html.status_of(other.met).sign, other.text, ""]
+        rows.append(_html.row(cells, style=style if other.met else f"{style};font-weight:600"))
     header = _html.row(["", _("requirement"), _("measured")], "th", style)
     return _html.table(rows, header, style="margin:.4em 0;font-size:13px")
 

@@ -38,7 +38,9 @@ RIGHT = {
     "files": {"replicas": ["eu"], "partition_read": "serve_stale", "cache_ttl_s": 86_400},
     "pages": {"replicas": ["eu"], "partition_read": "serve_stale", "cache_ttl_s": 30},
     "takedowns": {
-        "replicas": ["eu"],
+        "replicas": ["eu", "us", "oce"],
+        "read_quorum": 2,
+        "write_quorum": 2,
         "partition_read": "serve_stale",
         "merge": "set",
         "cache_ttl_s": 20,
@@ -55,7 +57,8 @@ OLD_NAMES = {
     "dispensing": {"copies": CLINICS, "read": 2, "write": 3, "partition_read": "mark", "merge": "none"},
     "files": {"copies": ["eu"], "partition_read": "serve", "cache_s": 86_400},
     "pages": {"copies": ["eu"], "partition_read": "serve", "cache_s": 30},
-    "takedowns": {"copies": ["eu"], "partition_read": "serve", "merge": "set", "cache_s": 20, "stale_s": 58},
+    "takedowns": {"copies": ["eu", "us", "oce"], "read": 2, "write": 2, "partition_read": "serve", "merge": "set",
+                  "cache_s": 20, "stale_s": 58},
 }  # fmt: skip
 
 
@@ -208,8 +211,8 @@ def test_a_safety_violation_leads_the_card_and_the_other_requirements_follow():
     assert 'strategy_report(CAP_STRATEGY, "trade", seed=1)' in verdict.to_text()
 
 
-@pytest.mark.parametrize("ttls_s", [(30, 2, 1, 0), (30, 80, 100, 3600)], ids=["too short", "too long"])
+@pytest.mark.parametrize("ttls_s", [(30, 4, 1), (30, 61, 3600)], ids=["too short", "too long"])
 def test_a_cache_ttl_earns_less_the_further_off_it_is(ttls_s):
     pages = [{"pages": RIGHT["pages"] | {"cache_ttl_s": ttl_s}} for ttl_s in ttls_s]
     credits = [verdict_on(answer, "cap_strategy.pages").fraction for answer in pages]
-    assert 1 == credits[0] > credits[1] > credits[2] > credits[3] == 0
+    assert credits[:2] == [1, 0.75] and credits[2] <= 0.5

@@ -1,0 +1,109 @@
+"""Revision 3 of the replication strategies: the ordinary month, long partitions, and the rules for each setting."""
+
+from dataclasses import replace
+from itertools import pairwise
+
+import pytest
+
+from faultlab.checks import judging
+from faultlab.checks._designs import design_for_copy
+from faultlab.checks.exercises.cap._starter import STARTER
+from faultlab.checks.exercises.cap._strategy_review import KINDS
+from faultlab.checks.exercises.cap.strategies import strategy_in
+from faultlab.checks.exercises.cap.strategy_report import strategy_report
+from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.models import _cap_month as month
+from faultlab.models.cap_strategy import ANSWERED, READ, Cut, simulate
+from tests.unit.checks.exercises.cap.test_cap_strategy import CLINICS, GAME, RIGHT
+
+TWO_OF = {"read_quorum": 2, "write_quorum": 2}
+ANY_ONE = {"read_quorum": 1, "write_quorum": 1}
+
+
+def verdict(name, plan, revision):
+    subject = Subject(LocalChannel({"plan": plan}), answer_timeout_s=30)
+    subject._revisions = {"cap_strategy": revision}
+    check = replace(judging.find(f"cap_strategy.{name}"), examples=[[1]])
+    return judging.judge(check, subject, [named("plan")])
+
+
+def report(name, plan, revision):
+    notebook = {"_CONTRACT_REVISIONS": {"cap_strategy": revision}, "strategy_report": strategy_report}
+    return eval("strategy_report(plan, name)", notebook | {"plan": plan, "name": name})
+
+
+def workbench(name, plan, revision):
+    return design_for_copy("CAP_STRATEGY", {"cap_strategy": revision}).view(plan, name)
+
+
+@pytest.mark.parametrize(
+    ("name", "changes", "fraction", "explanation"),
+    [
+        ("position", {"max_staleness_s": 30}, 0, "max_staleness_s rejects reads"),
+        ("position", {"cache_ttl_s": 0.001}, 0.5, "too short for a response to be reused"),
+        ("score", {"read_quorum": 4, "partition_read": "serve_stale"}, 0.5, "37 min 20 s of downtime"),
+        ("trade", {"cache_ttl_s": 6}, 0.75, "can be 6 s stale, and the limit is 5 s"),
+        ("allergies", {"replicas": ["city", "second", "north"], **TWO_OF}, 0.5, "If west is isolated for 1 d"),
+        ("dispensing", {"replicas": CLINICS[:2], **TWO_OF}, 0, "A quorum needs every replica"),
+        ("dispensing", {"replicas": CLINICS[:3], **TWO_OF, "partition_write": "accept"}, 0, "later discards"),
+        ("files", {"cache_ttl_s": 600}, 0.5, "remote calls per 100 requests"),
+        ("takedowns", {"replicas": ["eu"], **ANY_ONE}, 0, "stored in at least 2 regions"),
+        ("takedowns", {"cache_ttl_s": 60, "max_staleness_s": 60}, 0.5, "isolated for 20 s"),
+    ],
+)
+def test_an_unsound_design_loses_points_only_in_new_copies(name, changes, fraction, explanation):
+    plan = {name: RIGHT[name] | changes}
+    new = verdict(name, plan, 3)
+    assert new.fraction == fraction
+    assert explanation in new.to_text() and explanation in str(report(name, plan, 3))
+    assert not report(name, plan, 3)
+    assert not all(row.is_met for row in workbench(name, plan, 3).requirements)
+
+    assert verdict(name, plan, 2).fraction == 1
+    assert report(name, plan, 2)
+    assert all(row.is_met for row in workbench(name, plan, 2).requirements)
+
+
+@pytest.mark.parametrize("revision", [1, 2, 3])
+def test_a_clinic_without_a_replica_falls_back_on_its_cache_at_a_ttl_of_0(revision):
+    plan = {"dispensing": RIGHT["dispensing"] | {"replicas": CLINICS[:3], **TWO_OF}}
+    assert verdict("dispensing", plan, revision).fraction == 1
+
+
+def test_only_new_copies_have_the_month():
+    assert "month" not in design_for_copy("CAP_STRATEGY", {"cap_strategy": 2}).scenarios
+    assert all(row.is_met for row in workbench("month", RIGHT, 3).requirements)
+    assert "A quorum needs every replica" in workbench("month", STARTER, 3).story
+
+
+def test_the_months_events_do_not_overlap():
+    events = month.events(tuple(GAME))
+    assert all(one.start_s + one.duration_s <= after.start_s for one, after in pairwise(events))
+
+
+@pytest.mark.parametrize(
+    ("name", "changes"),
+    [
+        ("pages", {"partition_read": "reject"}),
+        ("pages", {"max_staleness_s": 45}),
+        ("takedowns", {}),
+        ("takedowns", {"replicas": GAME, "write_quorum": 3, "max_staleness_s": 30}),
+        ("takedowns", {"replicas": GAME, **ANY_ONE, "cache_ttl_s": 0, "max_staleness_s": 30}),
+    ],
+)
+def test_the_closed_form_agrees_with_the_simulator(name, changes):
+    partition = Cut(300, 380, ("asia",))
+    system = replace(KINDS[name].system, cuts=(partition,), duration_s=partition.to_s)
+    kind = replace(KINDS[name], system=system)
+    strategy = strategy_in({name: RIGHT[name] | changes}, kind)
+    runs = [simulate(kind, strategy, seed) for seed in range(4)]
+    reads = [op for run in runs for op in run.operations if op.kind == READ and op.start_s >= partition.from_s]
+    event = month.Event("isolation", "asia", partition.to_s - partition.from_s)
+    for region in ("eu", "asia"):
+        have_failed = [op.outcome != ANSWERED for op in reads if op.region == region]
+        expected = month.read_impact(kind, strategy, event, region).failed_s / event.duration_s
+        assert sum(have_failed) / len(have_failed) == pytest.approx(expected, abs=0.1)
+
+    healthy = simulate(replace(kind, system=replace(system, cuts=())), strategy)
+    calls = 100 * healthy.asked / len(healthy.operations)
+    assert calls == pytest.approx(month.remote_calls_per_100(kind, strategy), rel=0.2)
