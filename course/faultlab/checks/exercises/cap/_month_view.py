@@ -35,7 +35,7 @@ def view(strategies: Mapping[Kind, Strategy], groups: list[ui.Group]) -> ui.View
         box = ui.Box(kind.name, note, "up" if item.requirement.met else "degraded", group=kind.name)
         boxes.setdefault(kind.system.name, []).append(box)
     zones = [ui.Zone(_(CUSTOMERS[system]), kinds) for system, kinds in boxes.items()]
-    story = misses[0] if misses else _("Deploys and crashes only slow requests down. A stall affects just one region.")
+    story = misses[0] if misses else _("Each strategy gets through deploys, crashes, and stalls within its limit.")
     return ui.View(story, groups, zones, rows, lanes=lanes(strategies), end_s=MONTH_S)
 
 
