@@ -36,6 +36,14 @@ _TICKET = N_(
     "A probe paused in {function}, before line {line}, while another probe reopened the breaker. Its late failure "
     "then postponed recovery. Is the ticket taken under the same lock that admits the call?"
 )
+_CLOSING = N_(
+    "A successful probe paused in {function}, before line {line}, while a failed one reopened the breaker. The late "
+    "success wasn't ignored. Are successes recorded under the lock?"
+)
+_OPENING = N_(
+    "A failed call paused in {function}, before line {line}, while the breaker opened and closed again. Its late "
+    "failure then reopened it. Is the lock held in the closed state too?"
+)
 RACES = {
     "start at any line": Race("race_to_start(CircuitBreaker)", _STARTING),
     "finish at any line": Race("race_to_finish(CircuitBreaker)", _FINISHING),
@@ -44,6 +52,8 @@ RACES = {
     "late at any line": Race("race_to_finish(CircuitBreaker, failure_threshold=1)", _FINISHING),
     "count at any line": Race("race_to_count(CircuitBreaker)", _COUNTING, revision=3),
     "ticket at any line": Race("race_for_ticket(CircuitBreaker)", _TICKET, revision=3),
+    "close at any line": Race("race_to_close(CircuitBreaker)", _CLOSING, revision=4),
+    "open at any line": Race("race_to_open(CircuitBreaker)", _OPENING, revision=4),
 }
 
 

@@ -35,7 +35,7 @@ class Call(threading.Thread):
         self.breaker = breaker
         self.lines_until_pause = 0  # counts down, and 0 means no pause
         self.paused_at: Place | None = None
-        self.is_admitted = self.fails = False
+        self.is_admitted = self.fails = self.has_returned = False
         self.state_after = ""
         self.stopped = threading.Event()  # set while the call is paused, inside its request, or over
         self.may_continue, self.may_end = threading.Event(), threading.Event()
@@ -44,6 +44,7 @@ class Call(threading.Thread):
         sys.settrace(self.trace)
         with suppress(Exception):
             self.breaker.call(self.request)
+            self.has_returned = True
         sys.settrace(None)
         with suppress(Exception):
             self.state_after = self.breaker.state
@@ -229,6 +230,58 @@ def race_for_ticket(breaker_class: Callable[..., Breaker]) -> Place | None:
         with suppress(Exception):
             breaker.call(lambda: "ok")
         return late, breaker.state != "CLOSED"
+
+    _late, needs_no_race = try_pause(0)
+    return None if needs_no_race else search(try_pause)
+
+
+def race_to_close(breaker_class: Callable[..., Breaker]) -> Place | None:
+    """Find a pause that lets a successful probe close the breaker, or crash, after a failed one has reopened it."""
+
+    def try_pause(line: int) -> tuple[Call, bool]:
+        breaker = ready_for_probes(breaker_class, probes_max=2)
+        succeeding, failing = start_calls(breaker, 2)
+        succeeding.lines_until_pause = line
+        if line:
+            succeeding.end()
+            overtake(succeeding, lambda: failing.end(fails=True), failing)
+        failing.fails = True
+        end_calls(failing, succeeding)
+        is_ignored = succeeding.has_returned and breaker.state == "OPEN"
+        return succeeding, failing.state_after == "OPEN" and not is_ignored
+
+    _succeeding, needs_no_race = try_pause(0)
+    return None if needs_no_race else search(try_pause)
+
+
+def race_to_open(breaker_class: Callable[..., Breaker]) -> Place | None:
+    """Find a pause after which a failure counts, although the breaker has opened and closed again since."""
+
+    def try_pause(line: int) -> tuple[Call, bool]:
+        now_s = 100.0
+        breaker = breaker_class(lambda: now_s, failure_threshold=1)
+        late, first = start_calls(breaker, 2)
+        late.lines_until_pause = line
+        if line:
+            late.end(fails=True)
+            late.stopped.wait()
+        # Only a paused call can block the others, so without one, the result doesn't depend on timing.
+        patience_s = POLL_S * POLLS_MAX if late.paused_at else None
+        first.end(fails=True)
+        first.join(patience_s)
+        probe = Call(breaker)
+        probe.may_end.set()
+        if first.state_after == "OPEN":  # otherwise, it's waiting for a lock that the paused call holds
+            now_s += 45
+            probe.start()
+            probe.join(patience_s)
+        had_recovered = probe.state_after == "CLOSED"
+        late.fails = True
+        late.resume()
+        end_calls(late, first)
+        if probe.is_alive():
+            probe.join()
+        return late, had_recovered and breaker.state != "CLOSED"
 
     _late, needs_no_race = try_pause(0)
     return None if needs_no_race else search(try_pause)

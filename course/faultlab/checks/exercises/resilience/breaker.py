@@ -448,7 +448,7 @@ register(
     title=N_("Rule 10: Requests that finish at the same moment in different threads are recorded one at a time"),
     examples=[
         *([[race, 1, False]] for race in (2, "probes", "overtaken", "both fail")),
-        *([f"{race} at any line"] for race in ("late", "count", "ticket")),
+        *([f"{race} at any line"] for race in ("late", "count", "ticket", "close", "open")),
     ],
     generate=lambda rng: [[rng.randint(2, 3), rng.choice([1, 1, 2]), rng.random() < 0.5]],
     hidden=4,  # each wait for a blocked call takes real time
