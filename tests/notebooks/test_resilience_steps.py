@@ -12,6 +12,7 @@ from faultlab.authoring.build import ROOT, read_source
 from faultlab.checks.exercises.resilience._design import BULKHEAD
 from faultlab.checks.exercises.resilience._starter import STARTER
 from faultlab.checks.exercises.resilience.breaker_live import finish_together
+from faultlab.checks.exercises.resilience.bulkhead import SCENARIOS
 from faultlab.checks.judging._in_kernel import find_check, judge_here
 from faultlab.widgets._workbench.source import changed
 
@@ -287,24 +288,25 @@ def test_a_step_passes_before_the_next_is_written(name, gaps, unwritten, first_c
 def test_the_starter_design_earns_nothing():
     plan = run(SOLUTION_BLOCK.sub("", source("BULKHEAD = {") + "\n"))["BULKHEAD"]
     assert plan == STARTER
-    for name in ("budget", "idle", *BULKHEAD.scenarios):
+    for name in ("budget", "idle", *SCENARIOS):
         assert judge(f"bulkhead.{name}", plan).status == "not attempted"
         assert judge(f"bulkhead.{name}", plan, revision=1).status != "not attempted"
 
 
 def passes(plan, scenario):
-    view = BULKHEAD.view(plan, scenario)
-    is_met = all(one.is_met for one in view.requirements)
-    assert is_met == all(judge(f"bulkhead.{name}", plan) for name in [scenario] + ["idle"] * (scenario == "day"))
-    return is_met and view.budget.is_met
+    views = [BULKHEAD.view(plan, name) for name in [scenario] + ["month"] * (scenario == "api_surge")]
+    is_met = all(one.is_met for view in views for one in view.requirements)
+    checks = [scenario] + ["idle"] * (scenario == "day")
+    assert is_met == all(judge(f"bulkhead.{name}", plan, revision=3) for name in checks)
+    return is_met and views[0].budget.is_met
 
 
 def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
     steps = {
         "day": [(0, "threads", 18), (0, "memory_mb", 8192)],
-        "reports_hang": ["split", (1, "connections", 6)],
+        "reports_hang": ["split", (1, "connections", 6), (0, "memory_mb", 1024)],
         "report_storm": [(1, "threads", 8)],
-        "api_surge": [(0, "queue", 24), "split", (2, "threads", 2)],
+        "api_surge": [(0, "queue", 24), "split", (2, "threads", 2), (1, "queue", 20), (1, "memory_mb", 5120)],
         "incident": [(2, "connections", 2)],
     }
     plan = STARTER
@@ -320,8 +322,8 @@ def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
             assert value in [option.value for option in choice.options]
             plan = changed(plan, choice.path, value)
         assert passes(plan, scenario)
-    for name in ("budget", "idle", *BULKHEAD.scenarios):
-        assert judge(f"bulkhead.{name}", plan, hidden=True), name
+    for name in ("budget", "idle", *SCENARIOS):
+        assert judge(f"bulkhead.{name}", plan, hidden=True, revision=3), name
 
 
 def test_extreme_settings_are_valid_and_agree_with_the_checks():
@@ -378,3 +380,24 @@ def test_practice_names_the_unfinished_function_and_its_task(language, call, ans
     capsys.readouterr()
     exec(f"{RATE_BREAKER}\n{call}", scope)
     assert re.fullmatch(f"✗ .* {expected}.*\n", capsys.readouterr().out)
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+@pytest.mark.parametrize("name", ["s3_retryable", "CircuitBreaker", "Retry", "BULKHEAD", "RateBreaker"])
+def test_the_sale_names_an_answer_whose_cell_hasnt_run(language, name, capsys):
+    released = nbformat.read(ROOT / f"exercises/{language}/3.2-resilience/3.2-resilience.ipynb", 4).cells
+    scope = run_solved()
+    exec(RATE_BREAKER + next(one.source for one in released if "def sale(" in one.source), scope)
+    del scope[name]
+    scope["sale"]("", CLIENTS["inside"])
+    assert re.fullmatch(rf"✗ .* {name} \(.*\n", capsys.readouterr().out)
+
+
+def test_a_lock_that_skips_the_closed_state_fails_only_current_copies():
+    code = source("class CircuitBreaker").replace(
+        "with self._lock:\n            if ticket",
+        'with threading.Lock() if self._state == "CLOSED" else self._lock:\n            if ticket',
+    )
+    answer = run(code)["CircuitBreaker"]
+    assert "in the closed state too?" in judge("breaker.races", answer, revision=4).message
+    assert judge("breaker.races", answer, revision=3)

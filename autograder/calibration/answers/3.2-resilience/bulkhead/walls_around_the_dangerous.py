@@ -3,8 +3,8 @@
 BULKHEAD = {
     "routes": {"admin": "admin", "reports": "reports", "api": "api"},
     "pools": [
-        {"name": "admin", "threads": 4, "queue": 4, "connections": 2},
-        {"name": "api", "threads": 22, "queue": 12, "connections": 8},
-        {"name": "reports", "threads": 9, "queue": 40, "connections": 6, "cpu_share": 0.3, "memory_mb": 5000},
+        {"name": "admin", "threads": 4, "queue": 6, "connections": 2},
+        {"name": "api", "threads": 21, "queue": 18, "connections": 8},
+        {"name": "reports", "threads": 9, "queue": 40, "connections": 6, "cpu_share": 0.3, "memory_mb": 5500},
     ],
 }

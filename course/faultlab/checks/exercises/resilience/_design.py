@@ -2,17 +2,18 @@
 
 import math
 from collections.abc import Iterator
-from functools import lru_cache
+from functools import lru_cache, partial
 from itertools import chain, count, groupby, takewhile
 from operator import itemgetter
 from typing import Any, NamedTuple
 
 from faultlab._format import latency
+from faultlab.checks.exercises.resilience import _ceilings, _month, _month_picture
 from faultlab.checks.exercises.resilience import bulkhead as checks
 from faultlab.checks.exercises.resilience import bulkhead_schema as schema
 from faultlab.checks.exercises.resilience._starter import STARTER
 from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN, API, CAPACITY, MACHINE, REPORTS
-from faultlab.checks.judging._design_parts import rate
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH, rate
 from faultlab.i18n import N_, _, number, percent
 from faultlab.models import bulkhead as model
 from faultlab.models._bulkhead.simulation import Pool, Simulation
@@ -23,6 +24,7 @@ SCENARIOS = {
     "reports_hang": N_("Hung reports"),
     "report_storm": N_("Report spike"),
     "api_surge": N_("API spike"),
+    "month": ORDINARY_MONTH,
     "incident": N_("Two hung databases"),
 }
 SETTINGS: dict[str, tuple[str, list[Any]]] = {
@@ -183,11 +185,31 @@ def _at_most_half_the_memory(pool: model.PoolSpec) -> ui.Requirement:
     return ui.Requirement(_("This pool (MB)"), number(memory_mb), f"≤ {number(half_mb)}", is_met=memory_mb <= half_mb)
 
 
-def _view(plan: Any, scenario: str) -> ui.View:
+def _ceiling_row(ceiling: _ceilings.Ceiling) -> ui.Requirement:
+    label = f"{ceiling.pool.name}: {_(SETTINGS[ceiling.setting][0])}"
+    actual, limit = number(ceiling.actual, 3), f"≤ {number(ceiling.limit, 3)}"
+    return ui.Requirement(label, actual, limit, is_met=ceiling.actual <= ceiling.limit)
+
+
+def _tightest_ceiling(design: model.Design, scenario: str) -> _ceilings.Ceiling | None:
+    """Return the setting that's the highest multiple of its limit, among those that this scenario's step limits."""
+    if scenario == "day":
+        return _ceilings.largest_reservation(design, checks.TRAFFIC)
+    if scenario == "api_surge":
+        queues = [_ceilings.queue(design, workload, checks.TRAFFIC) for workload in design.routes]
+        return max(queues, key=lambda ceiling: ceiling.ratio)
+    return None
+
+
+def _view(plan: Any, scenario: str, has_ceilings: bool = True) -> ui.View:
     if (unscaled := schema.parse(plan)) is None:
         start = ui.Group(_("Pools"), [], actions=[ui.Action((), _("Start with one pool"), STARTER)])
         return ui.View("", [start], zones=[], requirements=[ui.Requirement(_("Pools"), "0", "≥ 1", is_met=False)])
     design = schema.scaled_to_fit(unscaled)
+    groups = list(_groups(plan, unscaled, scenario))
+    if scenario == "month":
+        failures = {workload: _month.failures(design, workload, checks.TRAFFIC) for workload in design.routes}
+        return _month_picture.view(design, failures, groups, _budget(unscaled))
     targets = checks.TARGETS[scenario]
 
     def failing_in(run: Run) -> list[str]:
@@ -199,13 +221,17 @@ def _view(plan: Any, scenario: str) -> ui.View:
     worst = min(runs, key=lambda run: (-len(failing_in(run)), run.result.classes[API].share(model.SERVED)))
     requirements = list(_requirements(scenario, results))
     text = _("Every workload meets its targets.")
-    if scenario == "day":
+    if has_ceilings and (ceiling := _tightest_ceiling(design, scenario)):
+        requirements.append(_ceiling_row(ceiling))
+        if not requirements[-1].is_met:
+            text = ceiling.requirement().text
+    if scenario == "day" and not has_ceilings:
         utilization = checks._busy_threads(results) / schema.reserved(design, "threads")
         requirements.append(rate(_("Thread utilization"), utilization, checks.USED_SHARE_MIN))
         if utilization < 0.35:  # the margin that the message recommends
             text = _("Too many threads sit idle. Aim for 35% utilization, because grading also uses quieter traffic.")
-        if len(design.pools) == 1:  # the next steps need memory for more pools
-            requirements.append(_at_most_half_the_memory(design.pools[0]))
+    if scenario == "day" and len(design.pools) == 1:  # the next steps need memory for more pools
+        requirements.append(_at_most_half_the_memory(design.pools[0]))
     failing = failing_in(worst)
     if REPORTS not in targets:  # a pool that's already dead holds no resources, but that isn't isolation
         requirements.append(rate(_("reports: before the hang"), worst.early_success_rate, minimum=0.5))
@@ -215,8 +241,8 @@ def _view(plan: Any, scenario: str) -> ui.View:
         text = _("Missed targets: {workloads}.", workloads=", ".join(failing))
         text = f"{text} {_diagnosis(design, scenario, worst, failing)}".rstrip()
     zones, lanes = _diagram(design, worst, failing)
-    groups = list(_groups(plan, unscaled, scenario))
     return ui.View(text, groups, zones, requirements, lanes=lanes, budget=_budget(unscaled))
 
 
-BULKHEAD = ui.Design(SCENARIOS, _view)
+_BEFORE_THE_MONTH = ui.Design({name: SCENARIOS[name] for name in checks.SCENARIOS}, partial(_view, has_ceilings=False))
+BULKHEAD = ui.Design(SCENARIOS, _view, ui.EarlierDesign("bulkhead", 3, _BEFORE_THE_MONTH))

@@ -3,6 +3,8 @@
 A test case is a list of seeds for `faultlab.models.bulkhead`, and the worst run counts (utilization is averaged). Each
 workload earns its share of a scenario's points separately. Only `bulkhead.budget` parses the design strictly and
 charges for overcommitting the machine; the other checks scale the design down to fit.
+
+Revision 3 scores by shares, limits reservations and queues (`_ceilings.py`), and adds `_month.py`.
 """
 
 import math
@@ -16,6 +18,7 @@ from typing import Any
 
 from faultlab._compat import retired_names
 from faultlab._format import latency, percent_down
+from faultlab.checks.exercises.resilience import _ceilings, _month
 from faultlab.checks.exercises.resilience import bulkhead_schema as schema
 from faultlab.checks.exercises.resilience._starter import STARTER
 from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN as ADMIN
@@ -27,6 +30,7 @@ from faultlab.checks.exercises.resilience.bulkhead_schema import REPORTS as REPO
 from faultlab.checks.exercises.resilience.bulkhead_schema import THREADS_MAX as THREADS_MAX
 from faultlab.checks.judging import Schedule, Trial, register, registry
 from faultlab.checks.judging._revisions import applies
+from faultlab.checks.judging._shares import part_earned, score_shares
 from faultlab.checks.judging.evidence import _PURE_RESULTS
 from faultlab.checks.judging.schema import parse_plan, shown
 from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, credit_for, score, target
@@ -46,8 +50,9 @@ API_HANGS_S = (10.0, 20.0)
 USED_SHARE_MIN = 0.3  # the lowest acceptable thread utilization
 SEEDS = [1, 2, 3]
 HIDDEN = 1  # hidden test cases per check, each with as many seeds as SEEDS
-WEIGHTS = {API: 2, REPORTS: 1, ADMIN: 1}
-# The credit falls to nothing at this fraction of a minimum, or at this multiple of a resource's capacity.
+WEIGHTS = {API: 2, REPORTS: 1, ADMIN: 1}  # before revision 3
+_SHARES = {API: 4, REPORTS: 1, ADMIN: 1}  # only the API serves customers
+# Before revision 3, the credit falls to nothing at this fraction of a minimum, or at this multiple of a capacity.
 NO_CREDIT_BELOW, NO_CREDIT_ABOVE = 0.8, 1.25
 
 TRAFFIC = {
@@ -95,9 +100,9 @@ _TITLES = {
     "day": N_("Every workload meets its targets under normal traffic"),
     "reports_hang": N_("The API and admin page are unaffected when the reporting database hangs"),
     "report_storm": N_("A spike in reports is contained, and no pool runs out of memory"),
-    "api_surge": N_("An API spike is shed without timeouts or harm to other workloads"),
+    "api_surge": N_("An API spike is shed without timeouts, but ordinary traffic isn't"),
     "incident": N_("The admin page stays up when both other databases hang"),
-    "idle": N_("Thread utilization is at least 30% under normal traffic"),
+    "idle": N_("Little capacity sits idle under normal traffic"),
 }
 
 
@@ -154,15 +159,25 @@ def _parse_and_fit(t: Trial) -> Design:
     return fitted
 
 
-def _score_workload(design: Design, result: Result, name: str, targets: Targets) -> Requirement:
+def _unrouted(name: str, weight: float) -> Requirement:
+    return target(False, _("{workload} has no valid pool, so all its requests fail.", workload=name), weight)
+
+
+def _score_workload(
+    design: Design, result: Result, name: str, targets: Targets, by_shares: bool = False
+) -> Requirement:
     """Score one workload in one run. Its largest miss decides."""
+    weight = _SHARES[name] if by_shares else WEIGHTS[name]
     if name not in design.routes:
-        return target(False, _("{workload} has no valid pool, so all its requests fail.", workload=name), WEIGHTS[name])
+        return _unrouted(name, weight)
     stats = result.classes[name]
     pool = design.pool_of(name)
     served, goal = stats.share(model.SERVED), targets.success_rate
     text = _("Success rate: {actual} (minimum: {goal}).", actual=percent_down(served), goal=percent(goal, 1))
-    success = at_least(served, goal, text, zero_at=NO_CREDIT_BELOW * goal)
+    if by_shares:
+        success = at_most(1 - served, 1 - goal, text)
+    else:
+        success = at_least(served, goal, text, zero_at=NO_CREDIT_BELOW * goal)
     parts = [success]
     p95_s = stats.percentile_s(95)
     if p95_s is not None and math.isfinite(targets.p95_s):
@@ -172,7 +187,8 @@ def _score_workload(design: Design, result: Result, name: str, targets: Targets)
         timed_out = stats.share(model.TIMED_OUT)
         actual = percent(math.ceil(1000 * timed_out) / 1000, 1)  # rounded up, so that a miss never looks like a match
         text = _("Timeout rate: {actual} (limit: {limit}).", actual=actual, limit=percent(targets.timeout_rate))
-        parts.append(at_most(timed_out, targets.timeout_rate, text, zero_at=1 - NO_CREDIT_BELOW))
+        zero_at = None if by_shares else 1 - NO_CREDIT_BELOW
+        parts.append(at_most(timed_out, targets.timeout_rate, text, zero_at=zero_at))
     kills = result.pools[pool.name].kills
     if kills and not (targets.may_be_killed and success.met):
         text = ngettext(
@@ -188,7 +204,47 @@ def _score_workload(design: Design, result: Result, name: str, targets: Targets)
         counts = {"total": stats.arrived, "rejected": stats.rejected, "timed_out": stats.timed_out, "lost": stats.lost}
         sentences.append(_(text, **{key: number(count) for key, count in counts.items()}))
         sentences += _starvation_notes(design, pool)
-    return all_of(parts, f"{name} · {' '.join(sentences)}", WEIGHTS[name])
+    return all_of(parts, f"{name} · {' '.join(sentences)}", weight)
+
+
+def _with_queue_limit(design: Design, name: str, in_spike: Requirement) -> Requirement:
+    """A spike fills only the API's queue, but any other would be just as full in a long enough overload."""
+    if name not in design.routes:
+        return in_spike
+    queue = _ceilings.queue(design, name, TRAFFIC).requirement()
+    return all_of([in_spike, queue], f"{in_spike.text} {queue.text}", in_spike.weight)
+
+
+def _score_month(design: Design, name: str) -> Requirement:
+    if name not in design.routes:
+        return _unrouted(name, _SHARES[name])
+    failures = _month.failures(design, name, TRAFFIC)
+    failed = sum(failure.failed for failure in failures)
+    text = _("Failed requests in an ordinary month: {n} (limit: 0).", n=number(failed))
+    return at_most(failed, 0, " ".join([f"{name} · {text}", *map(str, failures[:2])]), weight=_SHARES[name])
+
+
+def _shares_of(design: Design, scenario_name: str, result: Result) -> list[Requirement]:
+    """Return a scenario's requirements in one run, as of revision 3."""
+    shares = {}
+    for name, targets in TARGETS[scenario_name].items():
+        shares[name] = _score_workload(design, result, name, targets, by_shares=True)
+    if scenario_name != "api_surge":
+        return list(shares.values())
+    # The spike bounds a queue from above, and the month from below, so one check grades both.
+    in_spike = [_with_queue_limit(design, name, share) for name, share in shares.items()]
+    return in_spike + [_score_month(design, name) for name in FUNCTIONS]
+
+
+def _weight_earned(requirements: list[Requirement]) -> float:
+    return sum(part_earned(requirement) * requirement.weight for requirement in requirements)
+
+
+def _score_as_one(t: Trial, requirements: list[Requirement]) -> float:
+    """Let the largest miss decide the check, since a design that does nothing would meet the other requirements."""
+    misses = [requirement for requirement in requirements if not requirement.met]
+    text = " ".join(requirement.text for requirement in misses or requirements)
+    return score_shares(t, [all_of(requirements, text)])
 
 
 def _starvation_notes(design: Design, pool: PoolSpec) -> list[str]:
@@ -215,9 +271,12 @@ def _random_seeds(rng: random.Random) -> Schedule:
 def _register_scenario(name: str) -> Run:
     def run(t: Trial, schedule: Schedule) -> float:
         design = _parse_and_fit(t)
+        results = _runs(t, design, name, schedule)
+        if applies(t, "bulkhead", 3):
+            return score_shares(t, min((_shares_of(design, name, result) for result in results), key=_weight_earned))
         scored_runs = [
             [_score_workload(design, result, workload, targets) for workload, targets in TARGETS[name].items()]
-            for result in _runs(t, design, name, schedule)
+            for result in results
         ]
         return score(t, min(scored_runs, key=credit_for))
 
@@ -228,12 +287,13 @@ def _register_scenario(name: str) -> Run:
 @register("bulkhead.budget", title=_TITLES["budget"], examples=[SEEDS[:1]])
 def budget(t: Trial, schedule: Schedule) -> float:
     design = _parse_design(t)
+    by_shares = applies(t, "bulkhead", 3)
     requirements = []
     for resource, capacity in CAPACITY.items():
         total = schema.reserved(design, resource)
         template = N_("Total {resource}: {total} (the machine has {capacity}).")
         text = _(template, resource=resource, total=number(total, 9), capacity=number(capacity))
-        requirements.append(at_most(total, capacity, text, zero_at=NO_CREDIT_ABOVE * capacity))
+        requirements.append(at_most(total, capacity, text, zero_at=None if by_shares else NO_CREDIT_ABOVE * capacity))
     # Step 1 says so. Once there are more pools, they may divide the memory in any way.
     if len(design.pools) == 1 and applies(t, "bulkhead", 2):
         memory_mb, half_mb = design.pools[0].memory_mb or MACHINE.memory_mb, MACHINE.memory_mb / 2
@@ -242,21 +302,25 @@ def budget(t: Trial, schedule: Schedule) -> float:
         requirements.append(at_most(memory_mb, half_mb, text, zero_at=MACHINE.memory_mb))
     design = schema.scaled_to_fit(design)
     for result in _runs(t, design, "day", schedule):
-        requirements += [_score_workload(design, result, name, Targets(0.5)) for name in FUNCTIONS]
-    return score(t, requirements, weakest=True)
+        requirements += [_score_workload(design, result, name, Targets(0.5), by_shares) for name in FUNCTIONS]
+    return _score_as_one(t, requirements) if by_shares else score(t, requirements, weakest=True)
 
 
 def idle(t: Trial, schedule: Schedule) -> float:
     design = _parse_and_fit(t)
     runs = _runs(t, design, "day", schedule)
+    by_shares = applies(t, "bulkhead", 3)
+    # A pool that's far too small is always busy, so the API must also serve at least half of its requests.
+    api = min((_score_workload(design, run, API, Targets(0.5), by_shares) for run in runs), key=attrgetter("credit"))
+    if by_shares:
+        reservations = [_ceilings.largest_reservation(design, TRAFFIC).requirement()] if design.pools else []
+        return _score_as_one(t, [*reservations, api])
     threads = sum(pool.threads for pool in design.pools)
     busy = _busy_threads(runs)
     used = busy / max(1, threads)
     template = N_("Thread utilization: {actual} (minimum: {goal}). Threads: {threads}; busy on average: {busy}.")
     text = _(template, actual=percent_down(used), goal=percent(USED_SHARE_MIN), threads=threads, busy=number(busy, 1))
     utilization = at_least(used, USED_SHARE_MIN, text, zero_at=NO_CREDIT_BELOW * USED_SHARE_MIN)
-    # A pool that's far too small is always busy, so the API must also serve at least half of its requests.
-    api = min((_score_workload(design, run, API, Targets(0.5)) for run in runs), key=attrgetter("credit"))
     return score(t, [utilization, api], weakest=True)
 
 

@@ -19,9 +19,9 @@ NAMES = judging.names("bulkhead")
 
 RIGHT = {
     "pools": [
-        {"name": "api", "threads": 16, "queue": 16, "connections": 8, "cpu_share": 0.7, "memory_mb": 600},
-        {"name": "reports", "threads": 8, "queue": 30, "connections": 6, "cpu_share": 0.25, "memory_mb": 4000},
-        {"name": "admin", "threads": 2, "queue": 4, "connections": 2, "cpu_share": 0.05, "memory_mb": 100},
+        {"name": "api", "threads": 16, "queue": 24, "connections": 8, "cpu_share": 0.7, "memory_mb": 600},
+        {"name": "reports", "threads": 8, "queue": 30, "connections": 6, "cpu_share": 0.25, "memory_mb": 4500},
+        {"name": "admin", "threads": 2, "queue": 8, "connections": 2, "cpu_share": 0.05, "memory_mb": 100},
     ],
     "routes": {"api": "api", "reports": "reports", "admin": "admin"},
 }
@@ -98,18 +98,18 @@ def credit(design, name):
 
 def test_an_oversized_design_or_a_typo_is_charged_once():
     oversized, typo = changed(["pools", 0, "connections"], 9), changed(["routes", "admin"], "admn")
-    assert [credit(design, "budget") for design in (oversized, typo)] == [0.75, 0]
+    assert [credit(design, "budget") for design in (oversized, typo)] == [0.5, 0]
     assert [credit(design, "reports_hang") for design in (oversized, typo)] == [1, 1]
 
 
 def test_an_invalid_pool_costs_only_its_own_workload():
-    assert credit(changed(["pools", 2, "threads"], 1.5), "day") == 0.75
+    assert credit(changed(["pools", 2, "threads"], 1.5), "day") == pytest.approx(5 / 6)
     assert credit({**LEAST, "pools": [{"name": "all"}]}, "idle") == 0
 
 
 def test_less_capacity_for_the_api_never_earns_more():
-    credits = [credit(changed(["pools", 0, "cpu_share"], share), "day") for share in (0.7, 0.56, 0.54, 0.4)]
-    assert credits == sorted(credits, reverse=True) and 0.5 < credits[1] < 1 and credits[-1] == 0.5
+    credits = [credit(changed(["pools", 0, "cpu_share"], share), "day") for share in (0.7, 0.59, 0.54, 0.4)]
+    assert credits == pytest.approx([1, 2 / 3, 1 / 3, 1 / 3])
 
 
 def test_any_design_is_scaled_to_fit():

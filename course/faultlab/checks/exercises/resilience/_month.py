@@ -1,0 +1,153 @@
+"""An ordinary month for a `BULKHEAD`: the requests that a design fails when nothing is seriously wrong.
+
+Each event is computed from averages instead of simulated, so the result is exact and costs almost nothing. A long event
+needs enough throughput, a short one needs room in the threads and the queue, and the rest need memory.
+"""
+
+import math
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from faultlab.checks.exercises.resilience import _capacity as capacity
+from faultlab.checks.exercises.resilience._capacity import Traffic
+from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN, API, MACHINE, REPORTS
+from faultlab.checks.judging.schema import shown
+from faultlab.i18n import N_, _, number
+from faultlab.models.bulkhead import Design, PoolSpec
+
+DAYS = 30
+BUSY_MAX = 0.9  # arrivals are random, so a resource that's any busier overflows a short queue
+PEAK_FACTOR = 1.2
+SLOW_FACTORS = {API: 2, REPORTS: 1.5, ADMIN: 2}
+BURST_SIZES = {API: 20, REPORTS: 15, ADMIN: 8}
+STALL_S = 0.3
+DEPLOY_MEMORY_FACTOR = 1.1
+
+
+class Harm(NamedTuple):
+    """What one occurrence of an event does to a workload."""
+
+    failed: float  # requests
+    cause: str
+
+
+class Event(NamedTuple):
+    label: str  # untranslated
+    days: Sequence[int]  # counted from 0
+    duration_s: float
+    harm: Callable[[Design, str, Traffic, float], Harm | None]  # takes a workload's name, and `duration_s` last
+
+
+class Failure(NamedTuple):
+    event: Event
+    failed: int  # requests in the whole month
+    cause: str
+
+    def __str__(self) -> str:
+        return f"{_(self.event.label)}: {self.cause}"
+
+
+def _shortage(pools: list[PoolSpec], setting: str, needed: float, available: float) -> str:
+    if len(pools) == 1:
+        text = N_("pool {pools} needs {setting} of at least {needed}, but has {available}.")
+    else:
+        text = N_("pools {pools} together need {setting} of at least {needed}, but share {available}.")
+    # Rounded up, so that the number in the message is enough.
+    steps_per_unit = 1000 if setting == "cpu_share" else 1
+    needed = math.ceil(round(needed * steps_per_unit, 6)) / steps_per_unit
+    names = ", ".join(shown(pool.name) for pool in pools[:3])
+    return _(text, pools=names, setting=setting, needed=number(needed, 3), available=number(available, 3))
+
+
+def _overload(design: Design, workload: str, traffic: Traffic, duration_s: float, stuck_in: str = "") -> Harm | None:
+    """Fail the traffic that the pool can't keep up with. One request of the workload `stuck_in` never finishes."""
+    pool, harms = design.pool_of(workload), []
+    for resource in capacity.BOTTLENECKS:
+        pools = capacity.sharers(design, pool, resource)
+        workloads = capacity.workloads_in(design, pools, traffic)
+        needed = round(capacity.average_use(workloads, resource) / BUSY_MAX, capacity.DIGITS)
+        available = capacity.supply(design, pool, resource)
+        stuck = 0 if resource == "cpu_share" else sum(other.name == stuck_in for other in workloads)
+        if needed + stuck > available:
+            failure_rate = 1 - max(0, available - stuck) / needed
+            failed = failure_rate * traffic[workload].rate_per_s * duration_s
+            harms.append(Harm(failed, _shortage(pools, resource, needed + stuck, available)))
+    return max(harms, default=None)
+
+
+def _pileup(design: Design, workload: str, traffic: Traffic, extra: dict[str, float]) -> Harm | None:
+    """Reject the `extra` requests that don't fit beside the ones that are normally in flight."""
+    pool = design.pool_of(workload)
+    workloads = capacity.workloads_in(design, [pool], traffic)
+    arrived = sum(extra[other.name] for other in workloads)
+    needed = round(capacity.average_use(workloads, "threads") + arrived, capacity.DIGITS)
+    room = pool.threads + pool.queue
+    if needed <= room:
+        return None
+    rejection_rate = min(1, (needed - room) / arrived)
+    return Harm(rejection_rate * extra[workload], _shortage([pool], "threads + queue", needed, room))
+
+
+def _peak(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
+    busier = {name: replace(kind, rate_per_s=PEAK_FACTOR * kind.rate_per_s) for name, kind in traffic.items()}
+    return _overload(design, workload, busier, duration_s)
+
+
+def _slow_databases(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
+    slower = {name: replace(kind, wait_s=SLOW_FACTORS[name] * kind.wait_s) for name, kind in traffic.items()}
+    return _overload(design, workload, slower, duration_s)
+
+
+def _long_query(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
+    return _overload(design, workload, traffic, duration_s, stuck_in=ADMIN)
+
+
+def _burst(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
+    return _pileup(design, workload, traffic, dict(BURST_SIZES))
+
+
+def _stall(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
+    return _pileup(design, workload, traffic, {name: kind.rate_per_s * duration_s for name, kind in traffic.items()})
+
+
+def _deploy(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
+    pool = design.pool_of(workload)
+    pools = capacity.sharers(design, pool, "memory_mb")
+    peak_mb = sum(capacity.peak_memory_mb(design, other, traffic) for other in pools)
+    needed_mb = round(DEPLOY_MEMORY_FACTOR * peak_mb, capacity.DIGITS)
+    available_mb = capacity.supply(design, pool, "memory_mb")
+    if needed_mb <= available_mb:
+        return None
+    failed = traffic[workload].rate_per_s * MACHINE.restart_s
+    return Harm(failed, _shortage(pools, "memory_mb", needed_mb, available_mb))
+
+
+def _leak(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
+    """No design can save the reports themselves, so only the other workloads count."""
+    pool = design.pool_of(workload)
+    victims = capacity.workloads_in(design, capacity.sharers(design, pool, "memory_mb"), traffic)
+    if workload == REPORTS or all(victim.name != REPORTS for victim in victims):
+        return None
+    text = N_("pool {pool} is killed along with the reports. They need separate pools and separate memory_mb.")
+    return Harm(traffic[workload].rate_per_s * MACHINE.restart_s, _(text, pool=shown(pool.name)))
+
+
+EVENTS = (
+    Event(N_("Daily peak"), range(DAYS), 3600, _peak),
+    Event(N_("Slow databases"), (5, 13, 24), 600, _slow_databases),
+    Event(N_("Long admin query"), (9, 21), 30, _long_query),
+    Event(N_("Burst"), (0, 7, 14, 21, 28), 1, _burst),
+    Event(N_("Brief stall"), (2, 4, 8, 11, 12, 17, 19, 23, 26, 27), STALL_S, _stall),
+    Event(N_("Deploy"), (1, 3, 8, 10, 15, 17, 22, 24), 60, _deploy),
+    Event(N_("Memory leak"), (18,), MACHINE.restart_s, _leak),
+)
+
+
+def failures(design: Design, workload: str, traffic: Traffic) -> list[Failure]:
+    """Return the events that fail any of a workload's requests, worst first. The design must fit on the machine."""
+    found = []
+    for event in EVENTS:
+        if harm := event.harm(design, workload, traffic, event.duration_s):
+            found.append(Failure(event, math.ceil(harm.failed * len(event.days)), harm.cause))
+    return sorted(found, key=lambda failure: -failure.failed)

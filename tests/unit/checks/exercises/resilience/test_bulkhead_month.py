@@ -1,0 +1,96 @@
+"""The rules of revision 3: the ordinary month, and the limits on reservations and queues."""
+
+from dataclasses import replace
+
+import pytest
+
+from faultlab.checks._designs import design_for_copy
+from faultlab.checks.exercises.resilience import _month
+from faultlab.checks.exercises.resilience.bulkhead import MACHINE, TRAFFIC
+from faultlab.checks.judging._in_kernel import find_check, judge_here
+from faultlab.models.bulkhead import Design, PoolSpec, Scenario, simulate
+from faultlab.widgets._workbench.source import changed
+from tests.answers import tasks
+
+API, REPORTS, ADMIN = range(3)  # the reference solution's pools
+
+
+def plan_with(pool, **settings):
+    scope = {}
+    exec(tasks()["bulkhead"].reference, scope)
+    plan = scope["BULKHEAD"]
+    for key, value in settings.items():
+        plan = changed(plan, ("pools", pool, key), value)
+    return plan
+
+
+def judge(name, plan, revision=3):
+    scope = {"_CONTRACT_REVISIONS": {"bulkhead": revision}}
+    return judge_here(find_check(f"bulkhead.{name}"), ["plan"], {"plan": plan}, scope, False)
+
+
+def is_green(plan, scenario, revision=3):
+    view = design_for_copy("BULKHEAD", {"bulkhead": revision}).view(plan, scenario)
+    return all(requirement.is_met for requirement in view.requirements)
+
+
+@pytest.mark.parametrize(
+    ("pool", "setting", "enough", "too_little", "event"),
+    [
+        (API, "cpu_share", 0.667, 0.666, "Daily peak"),
+        (REPORTS, "cpu_share", 0.25, 0.249, "Daily peak"),
+        (API, "connections", 7, 6, "Slow databases"),
+        (REPORTS, "threads", 7, 6, "Slow databases"),
+        (REPORTS, "connections", 5, 4, "Slow databases"),
+        (ADMIN, "connections", 2, 1, "Long admin query"),
+        (ADMIN, "threads", 2, 1, "Long admin query"),
+        (REPORTS, "queue", 10, 9, "Burst"),
+        (API, "queue", 17, 16, "Brief stall"),
+        (REPORTS, "memory_mb", 5500, 5499, "Deploy"),
+    ],
+)
+def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_little, event):
+    assert is_green(plan_with(pool, **{setting: enough}), "month")
+    view = design_for_copy("BULKHEAD", {"bulkhead": 3}).view(plan_with(pool, **{setting: too_little}), "month")
+    assert [lane.label for lane in view.lanes if lane.spans[0].kind == "down"] == [event]
+    assert view.story.startswith(event) and setting in view.story
+
+
+@pytest.mark.parametrize(
+    ("plan", "check", "scenario", "message", "fraction"),
+    [
+        (plan_with(API, queue=0), "api_surge", "month", "needs threads + queue of at least 37, but has 20.", 2 / 3),
+        (plan_with(REPORTS, queue=70), "api_surge", "api_surge", "sets queue to 70 (limit: 64).", 23 / 24),
+        (plan_with(ADMIN, threads=5), "idle", "day", "sets threads to 5 (limit: 4).", 0),
+        (plan_with(API, memory_mb=1200), "idle", "day", "it uses only 200 MB.", 0.5),
+    ],
+)
+def test_a_new_rule_costs_its_share_in_current_copies_only(plan, check, scenario, message, fraction):
+    verdict = judge(check, plan)
+    assert message in verdict.message and verdict.fraction == pytest.approx(fraction)
+    assert not is_green(plan, scenario)
+    assert judge(check, plan, revision=2) and is_green(plan, "day" if check == "idle" else check, revision=2)
+
+
+def test_an_earlier_copy_keeps_its_partial_credit_and_has_no_month():
+    assert judge("budget", plan_with(API, connections=9), revision=2).fraction == 0.75
+    assert "month" not in design_for_copy("BULKHEAD", {"bulkhead": 2}).scenarios
+
+
+def test_a_leak_kills_only_the_pools_that_share_its_memory():
+    plan = plan_with(REPORTS, memory_mb=None)
+    assert is_green(plan, "month")
+    design = Design.from_data(changed(plan, ("pools", ADMIN, "memory_mb"), None))
+    failed = {name: [failure.failed for failure in _month.failures(design, name, TRAFFIC)] for name in TRAFFIC}
+    assert failed == {"api": [], "reports": [], "admin": [5]}
+
+
+@pytest.mark.parametrize("queue", [0, 8, 20])
+def test_the_formula_for_a_stall_is_close_to_the_simulator(queue):
+    design = Design((PoolSpec("api", 20, queue, connections=8),), {"api": "api"})
+    api = replace(TRAFFIC["api"], hangs=((1, 1 + _month.STALL_S),))
+    arrivals = [(n / api.rate_per_s, api, api.wait_s) for n in range(200)]
+    simulated = simulate(design, Scenario((api,), 2, MACHINE), arrivals=arrivals).classes["api"].rejected
+    failures = _month.failures(design, "api", TRAFFIC)
+    computed = sum(one.failed / len(one.event.days) for one in failures if one.event.label == "Brief stall")
+    assert computed == pytest.approx(simulated, abs=2)
