@@ -382,7 +382,7 @@ def test_a_design_step_is_done_only_while_the_plan_meets_its_goal(page, course, 
     # A plan that passes the checks doesn't need the workbench.
     exercise.write(plan, tasks()["backup_plan"].reference)
     exercise.button.click()
-    expect_marks(exercise, *"✓" * 6)
+    expect_marks(exercise, *"✓" * 7)
 
 
 # From here on, the gradebook has a grade for 3.2, so a new copy opens at the task that's underway.

@@ -10,6 +10,7 @@ import pytest
 from autograder.calibration import mutation
 from faultlab.authoring import build
 from faultlab.checks import judging
+from faultlab.checks._designs import design_for_copy
 from faultlab.checks.exercises.backup._design import SCENARIOS, view
 from faultlab.checks.exercises.backup._starter import STARTER
 from faultlab.checks.exercises.backup.plan_report import backup_report
@@ -21,34 +22,41 @@ from tests.answers import answers, tasks
 from tests.compatibility.api.plans import reference_plans
 
 OLD_PLAN = reference_plans(Path(__file__).parents[1] / "compatibility" / "12aa5a4")["BACKUP_PLAN"]
+DATASETS = ("Transactions", "Profiles", "Documents", "Audit log")
+ARCHIVE = ("Interval/30 d", "Retention/7 years", "Storage class/deep")
 # Each move is "group/button" or "group/control/option".
 MOVES = {
     "deletion": ["Runbook/Deletion/Restore a backup", "Add protection/+ Log archive", "Log archive/Interval/5 min"],
     "outage": ["Standby/Location/Second region", "Standby/Synchronous/No", "Backup/Location/Second region",
                 "Log archive/Location/Second region"],
-    "corruption": ["Backup/Retention/9 d", "Log archive/Retention/9 d", "Runbook/Corruption/Restore a backup"],
+    "corruption": ["Backup/Retention/35 d", "Log archive/Retention/35 d", "Runbook/Corruption/Restore a backup"],
     "documents": ["Backup/Storage class/instant", "Backup/Kind/Incremental", "Backup/Interval/3 h"],
     "drill": [
         "Restore tests/Profiles/30 d", "Restore tests/Audit log/30 d",
         "Profiles: backup/Location/Second region", "Profiles: backup/Interval/3 h",
-        "Profiles: backup/Retention/35 d",
+        "Profiles: backup/Retention/35 d", "Profiles: backup/Kind/Incremental",
         "Audit log: backup/Location/Second region", "Audit log: backup/Interval/12 h",
     ],
-    "retention": [
-        "Transactions: backup/Kind/Incremental", "Profiles: backup/Kind/Incremental",
-        *(f"{name}: backup/{move}" for name in ("Transactions", "Profiles", "Documents", "Audit log")
-          for move in ("Retention/7 years", "Storage class/instant")),
-        "Audit log: backup/Storage class/deep", "Documents: backup/Retention/35 d", "Add protection/+ Documents",
-        "Documents: backup 2/Retention/7 years", "Documents: backup 2/Storage class/deep",
-        *(f"Add protection/+ {name}" for name in ("Transactions", "Profiles", "Documents", "Audit log")),
-        *(f"{entry}/{move}" for move in ("Retention/7 years", "Storage class/deep")
-          for entry in ("Transactions: backup 2", "Profiles: backup 2", "Documents: backup 3", "Audit log: backup 2")),
+    "month": [
+        "Transactions: log archive/Interval/1 min", "Add protection/+ Standby",
+        "Transactions: standby 2/Synchronous/Yes", "Alert thresholds/Transactions/5 min",
+        "Alert thresholds/Profiles/4 h", "Alert thresholds/Documents/4 h", "Alert thresholds/Audit log/1 d",
     ],
-    "ransomware": [f"{n}: backup/Immutable/Yes" for n in ("Transactions", "Profiles", "Documents", "Audit log")],
-    "unreadable": ["Add protection/+ Documents", "Documents: backup 4/Storage class/instant",
-                   "Transactions: backup/Retention/35 d", "Transactions: backup 2/Interval/30 d",
-                   "Transactions: backup 2/Kind/Full backup", "Add protection/+ Transactions"],
-    "stalled": [f"Alert thresholds/{name}/1 d" for name in ("Transactions", "Profiles", "Documents", "Audit log")],
+    "retention": [
+        *(f"{name}: backup/Storage class/instant" for name in DATASETS), "Transactions: backup/Kind/Incremental",
+        *(f"Add protection/+ {name}" for name in (*DATASETS, "Documents")),
+        *(f"{name}: backup 2/{move}" for name in DATASETS for move in (*ARCHIVE, "Immutable/Yes")),
+        *(f"{name}: backup 2/Kind/Full backup" for name in DATASETS if name != "Documents"),
+        *(f"Documents: backup 3/{move}" for move in (*ARCHIVE, "Location/Second zone")),
+    ],
+    "stalled": [],
+    "unreadable": [
+        *(f"Add protection/+ {name}" for name in DATASETS[1:]),
+        *(f"{entry}/{move}" for entry in ("Profiles: backup 3", "Documents: backup 4", "Audit log: backup 3")
+          for move in ("Location/Second zone", "Storage class/instant", "Retention/35 d")),
+    ],
+    "ransomware": [*(f"{name}: backup/Immutable/Yes" for name in DATASETS), "Transactions: log archive/Immutable/Yes",
+                   "Runbook/Ransomware/Restore a backup"],
 }  # fmt: skip
 
 
@@ -91,6 +99,10 @@ def met(plan, *scenarios):
     return [row.is_met for scenario in scenarios for row in view(plan, scenario).requirements]
 
 
+def finished():
+    return play(before("ransomware"), "ransomware", MOVES["ransomware"])
+
+
 def passes(plan, scenarios):
     views = (view(plan, scenario) for scenario in scenarios)
     return all(all(row.is_met for row in v.requirements) and (v.defers_budget or v.budget.is_met) for v in views)
@@ -101,11 +113,13 @@ def test_every_scenario_has_its_workbench_in_the_step_that_sets_its_goal(languag
     cells = nbformat.read(build.ROOT / f"exercises/{language}/3.3-backup/3.3-backup.ipynb", 4).cells
     after_goals = [cells[i + 1].source for i, cell in enumerate(cells) if re.search(r"\*(Goal|Цель):", cell.source)]
     assert after_goals == [
-        f'design_panel("BACKUP_PLAN", "{scenario}")' for scenario in [*list(SCENARIOS)[:6], "stalled"]
+        f'design_panel("BACKUP_PLAN", "{scenario}")' for scenario in [*list(SCENARIOS)[:7], "ransomware"]
     ]
 
 
-@pytest.mark.parametrize(("last", "exempt"), [("retention", {"ransom", "unreadable", "stopped"}), ("stalled", set())])
+@pytest.mark.parametrize(
+    ("last", "exempt"), [("retention", {"ransom", "unreadable", "stopped"}), ("ransomware", set())]
+)
 def test_a_plan_passes_every_tab_exactly_when_it_passes_every_check(last, exempt):
     tabs = list(SCENARIOS)[: list(SCENARIOS).index(last) + 1]
     plan, rng, verdicts = play(before(last), last, MOVES[last]), random.Random(0), set()
@@ -162,7 +176,7 @@ def test_the_inherited_plan_earns_nothing_even_after_a_trivial_edit():
 def test_each_step_fails_until_it_is_tuned_and_the_controls_reach_full_marks():
     plan, names = STARTER, list(SCENARIOS)
     for count, scenario in enumerate(names, start=1):
-        assert not all(met(plan, scenario))
+        assert all(met(plan, scenario)) == (scenario == "stalled")  # the ordinary month's alerts cover that one
         plan = play(plan, scenario, MOVES[scenario])
         assert passes(plan, names[:count])
     assert set(plan_scores(plan).values()) == {1}
@@ -182,19 +196,16 @@ def test_the_panel_agrees_with_the_checks():
     for answer in (answer for answer in answers("backup_plan") if answer.name != "misspelled_key"):
         exec(answer.code, names := {})
         plan, score = names["BACKUP_PLAN"], scores("backup_plan", answer.code)
-        shown = {
-            "transactions": met(plan, "deletion", "outage", "corruption"), "documents": met(plan, "documents"),
-            "profiles": met(plan, "drill")[:4], "journal": met(plan, "drill")[4:],
-            "years": met(plan, "retention")[:4] + met(plan, "retention")[5:],
-            "ransom": met(plan, "ransomware"), "unreadable": met(plan, "unreadable"), "stopped": met(plan, "stalled"),
+        tabs = {
+            "transactions": ["deletion", "outage", "corruption"], "documents": ["documents"],
+            "profiles journal": ["drill"], "ransom": ["ransomware"], "unreadable": ["unreadable"],
+            "stopped": ["stalled"],
         }  # fmt: skip
-        if answer.name == "expires_between_tests":
-            shown["profiles"].append(shown["journal"].pop())
-            shown["years"].pop()
-        assert {name: all(rows) for name, rows in shown.items()} == {name: score[name] == 1 for name in shown}
-        assert met(plan, "retention")[4] or not all(score[name] == 1 for name in model.BANK)
-        if all(met(plan, "retention")):
-            assert view(plan, "retention").budget.is_met == (score["budget"] == 1)
+        for checks, scenarios in tabs.items():
+            assert all(met(plan, *scenarios)) == all(score[name] == 1 for name in checks.split()), answer.name
+        if all(score[name] == 1 for name in model.BANK):
+            assert passes(plan, ["month", "retention"]) == (score["years"] == score["budget"] == 1), answer.name
+        assert ("✗" in report_in_revision(4, plan)) == (min(score.values()) < 1), answer.name
 
 
 def test_the_predictions_come_out_as_the_text_says():
@@ -204,7 +215,7 @@ def test_the_predictions_come_out_as_the_text_says():
     for entry in ("Backup", "Log archive"):
         assert not all(met(play(before("documents"), "corruption", [f"{entry}/Retention/8 d"]), "corruption"))
     assert view(STARTER, "documents").requirements[0].actual == "2 d 20 h"
-    assert met(before("unreadable"), "unreadable")[4:6] == [False, True]
+    assert met(before("unreadable"), "unreadable")[2] is False
     assert met(play(STARTER, "drill", MOVES["drill"][:2]), "drill") == [False] * 8
 
 
@@ -214,8 +225,6 @@ def test_the_prices_are_as_the_text_says():
 
     assert documents_usd(play(STARTER, "documents", ["Backup/Location/Second zone"])) < documents_usd(STARTER) / 4
     assert documents_usd(before("drill")) < 400
-    all_instant = play(before("retention"), "retention", MOVES["retention"][:10])
-    assert met(all_instant, "retention") == [True] * 5 + [False] and not view(all_instant, "retention").budget.is_met
     assert round(model.total_usd_month(plan_in(STARTER)), -2) == 6300
     full = model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.FULL, model.ZONE, 24, 2555))
     assert round(full / model.cost_usd_month(model.DOCUMENTS, model.Copy(model.CHANGES, model.REGION, 3, 2555))) == 4
@@ -369,12 +378,22 @@ def test_a_spoiler_is_folded_under_a_label_that_warns_of_it(spoiler, fold):
     assert opened.startswith(fold) and "</details>" not in opened
 
 
-def test_an_archive_in_one_zone_passes_and_saves_only_the_traffic():
-    remote = before("ransomware")
-    nearby = play(remote, "documents", [f"Backup {n}/Location/Second zone" for n in (2, 3)])
-    assert passes(nearby, ["retention"])
-    saved = model.total_usd_month(plan_in(remote)) - model.total_usd_month(plan_in(nearby))
-    assert saved == pytest.approx(2 * 100 * 30 * 0.02, rel=0.02)
+@pytest.mark.parametrize(("threshold", "pages"), [("3 h", 240), ("188 min", 4), ("200 min", 2), ("211 min", 0)])
+def test_a_higher_threshold_pages_for_fewer_late_jobs(threshold, pages):
+    month = view(source.changed(finished(), ("alerts", "profiles"), threshold), "month")
+    assert month.requirements[0].actual == str(pages)
+    assert [span.label for span in month.lanes[1].spans].count("needless page") == min(pages, 6)
+
+
+def test_the_retention_tab_shows_history_and_no_outage():
+    shown = view(before("retention"), "retention")
+    assert not any(zone.is_down or box.changes for zone in shown.zones for box in zone.boxes)
+    assert [[span.label for span in lane.spans] for lane in shown.lanes] == [["retained", "missing history"]] * 4
+
+
+def test_lanes_with_different_targets_name_them():
+    labels = [" ".join(lane.label.split()) for lane in view(STARTER, "documents").lanes]
+    assert labels == ["Region ≤ 1 h", "Deletion", "Corruption"]
 
 
 def test_replay_time_limits_the_inherited_backup_to_five_days():
@@ -401,20 +420,16 @@ def test_the_drill_sends_an_unfinished_plan_back_to_task_3(run):
         assert re.search("✗ Your plan.*task 3", run(f"{SOLVED}BACKUP_PLAN = {plan!r}; {REOPEN}"))
 
 
-def test_both_plans_in_the_comparison_pass_at_the_stated_prices():
-    exec(tasks()["backup_plan"].reference, names := {})
-    chain = {"kind": "incremental", "location": "other_region", "interval": "12 h", "retention": "7 years",
-             "storage_class": "deep"}  # fmt: skip
-    nearby, path = chain | {"location": "other_zone"}, ("backups", "audit_log")
-    a = play(source.changed(names["BACKUP_PLAN"], path, [chain, nearby]), "outage", ["Standby/Remove"])
-    monthly = nearby | {"kind": "full", "interval": "30 d"}
-    b = source.changed(names["BACKUP_PLAN"], path, [chain | {"retention": "35 d"}, monthly])
-    b = play(b, "drill", ["Restore tests/Audit log/30 d"])
-    for plan, usd in ((a, 570), (b, 330)):
-        assert passes(plan, list(SCENARIOS)[:6])
-        assert round(sum(cost for name, _, cost in model.bill(plan_in(plan)) if name == "journal"), -1) == usd
-    assert round(model.cost_usd_month(model.TRANSACTIONS, model.Copy(model.STANDBY, model.ZONE)), -1) == 390
-    assert "intact: 5,110" in repr(view(a, "retention").groups)
+@pytest.mark.parametrize(("kind", "recent_usd", "archive_usd"), [("full", 480, 310), ("incremental", 26, 570)])
+def test_both_plans_in_the_comparison_pass_at_the_stated_prices(kind, recent_usd, archive_usd):
+    plan = source.changed(before("stalled"), ("backups", "transactions", 1, "kind"), kind)
+    recent, archive = plan["backups"]["audit_log"]
+    chains = [archive | {"kind": kind, "location": place} for place in ("other_region", "other_zone")]
+    plan = source.changed(plan, ("backups", "audit_log"), [recent, *([archive] if kind == "full" else chains)])
+    assert passes(plan, list(SCENARIOS)[:7])
+    copies = plan_in(plan).copies
+    assert round(model.cost_usd_month(model.TRANSACTIONS, copies["transactions"][1])) == recent_usd
+    assert round(sum(model.cost_usd_month(model.JOURNAL, copy) for copy in copies["journal"][1:]), -1) == archive_usd
 
 
 def report_in_revision(revision, plan):
@@ -429,8 +444,8 @@ def test_the_report_uses_the_original_budget_unless_the_notebook_declares_a_revi
 
 
 def test_a_missing_unit_fails_only_the_budget_check_in_copies_that_say_so():
-    plan = source.changed(before("stalled"), ("backups", "transactions", 2, "retention"), 9)
-    assert {name for name, score in plan_scores(plan).items() if score < 1} == {"budget", "stopped"}
+    plan = source.changed(finished(), ("backups", "transactions", 2, "retention"), 35)
+    assert {name for name, score in plan_scores(plan).items() if score < 1} == {"budget"}
     assert score_in_revision(1, "transactions", plan) == 0
 
 
@@ -452,7 +467,7 @@ def test_an_old_copy_keeps_its_points_for_a_plan_that_equals_the_starter():
         ("transactions", "corruption", "Runbook/Corruption/Fail over"),
         ("transactions", "deletion", "Log archive/Interval/15 min"),
         ("documents", "documents", "Backup/Retention/9 d"),
-        ("years", "retention", "Profiles: backup 2/Retention/3 d"),
+        ("years", "retention", "Documents: backup 3/Retention/3 d"),
         ("budget", "retention", "Documents: backup 2/Storage class/infrequent"),
     ],
 )
@@ -461,10 +476,30 @@ def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scena
     if check == "documents":
         plan = source.changed(plan, ("restore_tests", check), "30 days")
         assert "expire" in view(plan, scenario).story
-        assert passes(play(plan, scenario, ["Restore tests/Documents/7 d"]), [scenario])
+        assert "expire" not in view(play(plan, scenario, ["Restore tests/Documents/7 d"]), scenario).story
     assert score_in_revision(2, check, plan) < score_in_revision(1, check, plan) == 1
     added = set(report_in_revision(2, plan).splitlines()) - set(report_in_revision(1, plan).splitlines())
     assert any("✗" in line and ("budget" in line) == (check == "budget") for line in added)
+
+
+@pytest.mark.parametrize(
+    ("check", "scenario", "move"),
+    [
+        ("transactions", "corruption", "Log archive/Retention/14 d"),
+        ("years", "retention", "Profiles: backup 2/Location/Second zone"),
+        ("years", "retention", "Documents: backup 2/Interval/1 d"),
+        ("budget", "month", "Alert thresholds/Profiles/3 h"),
+        ("ransom", "ransomware", "Runbook/Ransomware/Fail over"),
+    ],
+)
+def test_revision_4_costs_an_earlier_copy_nothing(check, scenario, move):
+    plan = play(finished(), scenario, [move])
+    assert score_in_revision(4, check, plan) < score_in_revision(3, check, plan) == 1
+    assert not all(met(plan, scenario))
+    earlier = design_for_copy("BACKUP_PLAN", {"backup_plan": 3})
+    assert "month" not in earlier.scenarios
+    if scenario != "month":
+        assert all(row.is_met for row in earlier.view(plan, scenario).requirements)
 
 
 def test_a_near_miss_earns_half_credit_only_in_copies_that_say_so():

@@ -59,6 +59,9 @@ TRIALS = {
     ("BACKUP_PLAN", "outage"): [transactions(backup("full", "1 day", "7 days"), LOG)],
     ("BACKUP_PLAN", "corruption"): [transactions(backup("full", "1 day", f"{days} days"), LOG) for days in (8, 9)],
     ("BACKUP_PLAN", "drill"): [{("restore_tests", name): "7 days" for name in ("profiles", "audit_log")}],
+    ("BACKUP_PLAN", "month"): [
+        {("backups", "profiles"): [backup("incremental", "3 h", "35 days")], ("alerts", "profiles"): "3 h"}
+    ],
     ("BACKUP_PLAN", "retention"): [
         {("backups",): {"transactions": [backup("full", "1 day", "7 years")]}},
         {("backups",): {"documents": [backup("incremental", "1 day", "7 years")]}},

@@ -46,11 +46,14 @@ def verdict(source, check):
 
 def test_the_old_reference_plan_means_the_same_as_the_current_one():
     current = run(TASKS["backup_plan"].reference, "BACKUP_PLAN")
-    # Revision 2 lowered the budget and requires a second seven-year chain.
+    # Later revisions lowered the budget, and added rules for archives and alerts.
     backups = current["backups"]
     backups["documents"] = [backups["documents"][0] | {"retention": "7 years"}, backups["documents"][2]]
     backups["transactions"][2] |= {"interval": "1 day", "storage_class": "standard"}
-    backups["audit_log"][1] |= {"interval": "12 h", "retention": "35 days", "storage_class": "instant"}
+    backups["profiles"][2] |= {"retention": "7 days", "storage_class": "standard"}
+    backups["audit_log"] = [backups["audit_log"][0] | {"retention": "7 years"}, backups["audit_log"][1]]
+    current["restore_tests"]["audit_log"] = "quarterly"
+    current["alerts"] = {"transactions": "15 min", "profiles": "6 h", "documents": "6 h", "audit_log": "1 day"}
     assert not set(current) & set(OLD_PLAN)
     assert plan_in(OLD_PLAN) == plan_in(current)
     assert str(backup_report(OLD_PLAN)) == str(backup_report(current))

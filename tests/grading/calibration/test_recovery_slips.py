@@ -12,7 +12,7 @@ from tests.answers import tasks
     [
         ("dr_plan.runbook", '"owner": "commander", ', "", 1),
         ("dr_plan.mistake", '"owner": "commander", ', "", 1),
-        ("backup_plan.years", '"retention": "7 days"', '"kept": "7 days"', 0.75),
+        ("backup_plan.years", '"3 h", "retention": "35 days", "imm', '"3 h", "kept": "35 days", "imm', 0.75),
         ("failover.slow", "self.unanswered == 3", "self.unanswered == 2", 1),
         ("restore.chain", "min(moment, target)", "target", 1),
         ("critical.path", "while last is not None", "while minutes and last is not None", 5 / 6),

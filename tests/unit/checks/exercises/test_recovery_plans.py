@@ -62,7 +62,7 @@ def credits(topic, plan):
         ("dr_plan", ("components", "database", "backups"), "66 min", {"mistake": 1 - 0.1 / 6}),
         ("dr_plan", ("components", "sessions", "backups"), "1 day", {"mistake": 5 / 6}),
         ("dr_plan", ("runbook", 7, "after"), [], {"runbook": 0.75}),
-        ("backup_plan", ("first_action", "region"), None, {"transactions": 0.75, "documents": 1 - 0.5 / 4}),
+        ("backup_plan", ("first_action", "region"), None, {"transactions": 0.8, "documents": 0.9}),
         # Typos are charged once.
         ("dr_plan", ("components", "database", "strategy"), "warm_stanby", {"promises": 0}),
         ("dr_plan", ("components", "database", "rto"), 15, {"promises": 0}),

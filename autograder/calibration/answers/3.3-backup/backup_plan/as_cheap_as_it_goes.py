@@ -1,103 +1,44 @@
-"""Uses the cheapest storage class that's fast enough for each dataset."""
+"""Uses chains and the cheapest storage class that's fast enough for each dataset."""
 
-NAMES = ["transactions", "profiles", "documents", "audit_log"]
+
+def entry(kind, location, interval, retention, storage_class):
+    settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
+    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+
+
 BACKUP_PLAN = {
     "backups": {
         "transactions": [
+            {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "1 day",
-                "retention": "7 years",
-                "storage_class": "instant",
-                "immutable": True,
-            },
-            {
-                "kind": "incremental",
-                "location": "other_zone",
-                "interval": "1 day",
-                "retention": "30 days",
-                "storage_class": "instant",
-            },
-            {
-                "kind": "log",
-                "location": "other_region",
-                "interval": "1 min",
-                "retention": "30 days",
-                "storage_class": "instant",
-                "immutable": True,
-            },
+            entry("incremental", "other_region", "1 day", "30 days", "instant"),
+            entry("log", "other_region", "2 min", "35 days", "instant"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
         "profiles": [
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "3 h",
-                "retention": "7 years",
-                "storage_class": "instant",
-                "immutable": True,
-            },
-            {
-                "kind": "incremental",
-                "location": "other_zone",
-                "interval": "1 day",
-                "retention": "30 days",
-                "storage_class": "instant",
-            },
+            entry("incremental", "other_region", "3 h", "35 days", "instant"),
+            entry("incremental", "other_zone", "1 day", "35 days", "instant"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
         "documents": [
-            {
-                "kind": "incremental",
-                "location": "other_zone",
-                "interval": "30 days",
-                "retention": "7 years",
-                "storage_class": "deep",
-            },
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "3 h",
-                "retention": "90 days",
-                "storage_class": "instant",
-                "immutable": True,
-            },
-            {
-                "kind": "incremental",
-                "location": "other_zone",
-                "interval": "3 h",
-                "retention": "90 days",
-                "storage_class": "instant",
-            },
+            entry("incremental", "other_region", "3 h", "35 days", "instant"),
+            entry("incremental", "other_zone", "1 day", "35 days", "instant"),
+            entry("incremental", "other_region", "30 days", "7 years", "deep"),
+            entry("incremental", "other_zone", "30 days", "7 years", "deep"),
         ],
         "audit_log": [
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "12 h",
-                "retention": "7 years",
-                "storage_class": "deep",
-                "immutable": True,
-            },
-            {
-                "kind": "incremental",
-                "location": "other_zone",
-                "interval": "12 h",
-                "retention": "90 days",
-                "storage_class": "instant",
-            },
+            entry("incremental", "other_region", "20 h", "100 days", "deep"),
+            entry("incremental", "other_zone", "1 day", "100 days", "deep"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
     },
-    "first_action": {
-        "zone": "failover",
-        "region": "failover",
-        "deletion": "restore",
-        "corruption": "restore",
-        "ransomware": "restore",
+    "first_action": dict.fromkeys(("zone", "region"), "failover")
+    | dict.fromkeys(("deletion", "corruption", "ransomware"), "restore"),
+    "restore_tests": {
+        "transactions": "1 week",
+        "profiles": "1 month",
+        "documents": "1 month",
+        "audit_log": "quarterly",
     },
-    "restore_tests": dict.fromkeys(NAMES, "1 week"),
-    "alerts": {"transactions": "1 h", "profiles": "1.5 days", "documents": "12 h", "audit_log": "1 day"},
+    "alerts": {"transactions": "5 min", "profiles": "4 h", "documents": "4 h", "audit_log": "22 h"},
 }
-SECOND_CHAIN = {"kind": "incremental", "location": "other_zone", "interval": "30 days", "retention": "7 years"}
-for name in NAMES:
-    BACKUP_PLAN["backups"][name].append(SECOND_CHAIN | {"storage_class": "deep"})

@@ -1,100 +1,46 @@
-"""Written in Russian, with a log archive also for the profiles."""
+"""Written in Russian, with backups and logs in both locations for the transactions."""
 
-NAMES = ["transactions", "profiles", "documents", "audit_log"]
+
+def entry(kind, location, interval, retention, storage_class):
+    settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
+    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+
+
 BACKUP_PLAN = {
     "backups": {
         "transactions": [
+            {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "раз в сутки",
-                "retention": "35 дней",
-                "immutable": True,
-            },
-            {
-                "kind": "full",
-                "location": "other_zone",
-                "interval": "1 неделя",
-                "retention": "35 дней",
-                "storage_class": "infrequent",
-                "immutable": True,
-            },
-            {"kind": "log", "location": "other_region", "interval": "30 с", "retention": "35 дней", "immutable": True},
-            {
-                "kind": "full",
-                "location": "other_region",
-                "interval": "ежемесячно",
-                "retention": "7 лет",
-                "storage_class": "deep",
-                "immutable": True,
-            },
+            entry("full", "other_zone", "раз в сутки", "14 дней", "infrequent"),
+            entry("log", "other_zone", "30 с", "14 дней", "standard"),
+            entry("full", "other_region", "1 неделя", "35 дней", "instant"),
+            entry("log", "other_region", "5 мин", "35 дней", "instant"),
+            entry("full", "other_region", "ежемесячно", "7 лет", "deep"),
         ],
         "profiles": [
-            {"kind": "log", "location": "other_region", "interval": "15 мин", "retention": "35 дней"},
-            {"kind": "full", "location": "other_region", "interval": "24 ч", "retention": "16 дней", "immutable": True},
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "1 сут",
-                "retention": "7 лет",
-                "storage_class": "deep",
-                "immutable": True,
-            },
+            entry("incremental", "other_region", "1 сут", "60 дней", "instant"),
+            entry("log", "other_region", "1 ч", "60 дней", "instant"),
+            entry("full", "other_region", "1 неделя", "8 лет", "deep"),
         ],
         "documents": [
-            {
-                "kind": "incremental",
-                "location": "other_zone",
-                "interval": "30 дней",
-                "retention": "7 лет",
-                "storage_class": "deep",
-            },
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "1 ч",
-                "retention": "90 дней",
-                "storage_class": "instant",
-                "immutable": True,
-            },
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "3 ч",
-                "retention": "90 дн",
-                "storage_class": "instant",
-            },
+            entry("incremental", "other_region", "3 ч", "45 дней", "instant"),
+            entry("incremental", "other_zone", "6 ч", "45 дней", "instant"),
+            entry("incremental", "other_region", "30 дней", "7 лет", "deep"),
+            entry("incremental", "other_zone", "30 дней", "7 лет", "deep"),
         ],
         "audit_log": [
-            {
-                "kind": "incremental",
-                "location": "other_region",
-                "interval": "6 ч",
-                "retention": "7 лет",
-                "storage_class": "deep",
-                "immutable": True,
-            },
-            {
-                "kind": "full",
-                "location": "other_zone",
-                "interval": "1 нед",
-                "retention": "3 недели",
-                "storage_class": "infrequent",
-            },
-            {"kind": "log", "location": "other_zone", "interval": "1 ч", "retention": "30 дней"},
+            entry("incremental", "other_region", "8 ч", "90 дней", "flexible"),
+            entry("incremental", "other_zone", "1 сут", "90 дней", "instant"),
+            entry("full", "other_region", "ежемесячно", "7 лет", "deep"),
         ],
     },
-    "first_action": {
-        "zone": "failover",
-        "region": "failover",
-        "deletion": "restore",
-        "corruption": "restore",
-        "ransomware": "restore",
+    "first_action": dict.fromkeys(("zone", "region"), "failover")
+    | dict.fromkeys(("deletion", "corruption", "ransomware"), "restore"),
+    "restore_tests": {
+        "transactions": "1 неделя",
+        "profiles": "2 недели",
+        "documents": "1 месяц",
+        "audit_log": "60 дней",
     },
-    "restore_tests": dict.fromkeys(NAMES, "1 неделя"),
-    "alerts": {"transactions": "10 мин", "profiles": "1 час", "documents": "3 ч", "audit_log": "12 ч"},
+    "alerts": {"transactions": "3 мин", "profiles": "2 ч", "documents": "4 ч", "audit_log": "12 ч"},
 }
-SECOND_CHAIN = {"kind": "incremental", "location": "other_zone", "interval": "30 days", "retention": "7 years"}
-for name in NAMES[1:]:
-    BACKUP_PLAN["backups"][name].append(SECOND_CHAIN | {"storage_class": "deep"})

@@ -3,7 +3,6 @@
 `name` is a dataset, `key` is the model's name for a plan key, and `typed` is a value as the learner wrote it.
 """
 
-import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import lru_cache
@@ -11,6 +10,7 @@ from itertools import product
 from typing import Any
 
 from faultlab._format import duration, price
+from faultlab.checks.exercises.backup import _review
 from faultlab.checks.exercises.backup.plan_schema import BACKUP_FIELDS, LOCATIONS, public_name
 from faultlab.checks.judging._design_parts import durations
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S
@@ -33,8 +33,8 @@ DURATION_CHOICES = {
     "every": ["1 h", "3 h", "4 h", "12 h", "1 day", *(f"{n} days" for n in range(2, 8)), "30 days"],
     "log": ["10 s", "1 min", "5 min", "15 min", "30 min", "1 h"],
     "keep": ["3 days", "7 days", "8 days", "9 days", "14 days", "35 days", "90 days", "1 year", "7 years"],
-    "practice": ["7 days", "30 days", "90 days", "1 year"],
-    "alarm": ["15 min", "1 h", "3 h", "6 h", "12 h", "1 day", "2 days", "7 days"],
+    "practice": ["1 day", "7 days", "30 days", "90 days", "1 year"],
+    "alarm": ["2 min", "5 min", "15 min", "1 h", "3 h", "4 h", "6 h", "12 h", "1 day", "2 days", "7 days"],
 }
 NEW_ENTRIES = {
     "backup": {"kind": "incremental", "location": "other_region", "interval": "1 day", "retention": "3 days"},
@@ -84,8 +84,7 @@ def _option_note(dataset: model.Component, copy: model.Copy, key: str) -> str:
     if key == "kind":
         return _("Each run takes {time}", time=duration(copy.takes_h(dataset) * HOUR_S))
     if key == "keep" and copy.kind == model.CHANGES:
-        links = math.ceil(copy.keep_d * model.DAY_H / copy.every_h)
-        return _("Links that must all be intact: {count}", count=number(links))
+        return _("Links that must all be intact: {count}", count=number(_review.links(copy)))
     if key == "keep":
         return _("{size} GB billed", size=number(model.stored_gb(dataset, copy)))
     if key == "store":
@@ -154,25 +153,29 @@ def _interval_choices(data: Any, key: str, names: list[str]) -> list[Choice]:
 def groups(data: Any, plan: model.Plan, *, names: list[str], disasters: list[str], keys: list[str]) -> list[Group]:
     """Return the controls for a scenario's datasets and disasters. `keys` are the plan keys that it can edit."""
     # With every dataset on screen, the settings from earlier tabs are hidden so that the controls fit.
-    is_crowded = len(names) == len(model.BANK) and "locked" not in keys
+    is_crowded = len(names) == len(model.BANK) and disasters != ["ransom"]
     controls = []
-    if disasters == ["stopped"]:
+    is_month = "alarm" in keys and "practice" in keys
+    if "alarm" in keys:
         controls.append(Group(_("Alert thresholds"), _interval_choices(data, "alarm", names)))
+    if is_month:
+        controls.append(Group(_("Restore tests"), _interval_choices(data, "practice", names)))
     for name in names:
         path, entries = _locate(data, "copies", name)
         standbys_last = sorted(enumerate(plan.copies.get(name, ())), key=lambda item: item[1].kind == model.STANDBY)
         for index, copy in standbys_last:
-            if is_crowded and copy.kind in (model.STANDBY, model.LOG):
+            if is_crowded and not is_month and copy.kind in (model.STANDBY, model.LOG):
                 continue
             label = entry_label(plan, name, index, with_dataset=len(names) > 1)
             controls.append(_entry_group(label, name, copy, path=(*path, index), entry=entries[index], keys=keys))
-    controls.append(Group(_("Add protection"), [], actions=list(_add_entry_buttons(data, names, keys))))
+    buttons = _add_entry_buttons(data, ["transactions"] if is_month else names, keys)
+    controls.append(Group(_("Add protection"), [], actions=list(buttons)))
     if not is_crowded:
         responses = [Option(public_name(response), _(LABELS[response])) for response in model.WAYS]
         planned = [disaster for disaster in disasters if disaster in model.PLANNED]
         choices = [Choice(_locate(data, "first", disaster)[0], _(LABELS[disaster]), responses) for disaster in planned]
         controls.append(Group(_("Runbook"), choices, _("first action")))
     is_tested = all(plan.practice_d.get(name, model.YEAR_D) <= model.PRACTICE_D_MAX for name in names)
-    if "practice" in keys or not is_tested:
+    if not is_month and ("practice" in keys or not is_tested):
         controls.append(Group(_("Restore tests"), _interval_choices(data, "practice", names)))
     return [group for group in controls if group.choices or group.actions]

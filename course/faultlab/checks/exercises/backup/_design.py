@@ -2,21 +2,34 @@
 
 import math
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import product
 from typing import Any, NamedTuple
 
 from faultlab._format import duration, price
-from faultlab.checks.exercises.backup import _rules
+from faultlab.checks.exercises.backup import _month_view, _review, _rules
 from faultlab.checks.exercises.backup import plan_report as report
 from faultlab.checks.exercises.backup._controls import LABELS, PLACES, entry_label, groups
 from faultlab.checks.exercises.backup.backup_plan import ORDINARY
 from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.checks.judging import recovery_targets
-from faultlab.checks.judging._design_parts import limit
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH, limit
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, against, lost
 from faultlab.i18n import N_, _, years
 from faultlab.models import backup_plan as model
-from faultlab.widgets._workbench.view import Box, Design, Lane, Link, Requirement, Span, State, View, Zone
+from faultlab.widgets._workbench.view import (
+    Box,
+    Design,
+    EarlierDesign,
+    Group,
+    Lane,
+    Link,
+    Requirement,
+    Span,
+    State,
+    View,
+    Zone,
+)
 
 ALL_DATASETS = list(model.BANK)
 BACKUP_KEYS = "kind place every keep store"
@@ -27,11 +40,13 @@ SCENARIOS = {
     "corruption": (N_("Corruption"), ["transactions"], ["damage"], "every keep"),
     "documents": (N_("Documents"), ["documents"], ["region", "mistake", "damage"], BACKUP_KEYS),
     "drill": (N_("Game day"), ["profiles", "journal"], ORDINARY, f"{BACKUP_KEYS} practice"),
-    "retention": (N_("Seven years"), ALL_DATASETS, ORDINARY, "kind every keep store"),
+    "month": (ORDINARY_MONTH, ALL_DATASETS, ORDINARY, "place every synchronous practice alarm"),
+    "retention": (N_("Seven years"), ALL_DATASETS, ORDINARY, f"{BACKUP_KEYS} locked"),
+    "stalled": (N_("Stalled jobs"), ALL_DATASETS, ["stopped"], "every keep alarm"),
+    "unreadable": (N_("Bad backup"), ALL_DATASETS, ["unreadable"], BACKUP_KEYS),
     "ransomware": (N_("Ransomware"), ALL_DATASETS, ["ransom"], "locked keep"),
-    "unreadable": (N_("Bad backup"), ALL_DATASETS, ["unreadable"], "kind every keep store"),
-    "stalled": (N_("Stalled jobs"), ALL_DATASETS, ["stopped"], "every keep"),
 }
+EARLIER_SCENARIOS = "deletion outage corruption documents drill retention ransomware unreadable stalled".split()
 DISASTER_SENTENCES = {
     "zone": N_("The primary zone goes down, along with {data}."),
     "region": N_("The whole region goes down, along with {data}."),
@@ -43,7 +58,7 @@ DISASTER_SENTENCES = {
 }
 DATASET_NOUNS = {"transactions": N_("the transactions"), "profiles": N_("the profiles"),
                  "documents": N_("the documents"), "journal": N_("the audit log")}  # fmt: skip
-DETAILED_CASES_MAX = 4  # with more cases than this, each one shows only its tightest objective
+DETAILED_CASES_MAX = 3  # with more cases than this, each one shows only its tightest objective
 
 
 class Case(NamedTuple):
@@ -85,7 +100,13 @@ def _tightest_objective(case: Case) -> Requirement:
     return max(_objectives(case), key=lambda objective: objective.ratio or 0)
 
 
-def _retention_results(plan: model.Plan, cases: Sequence[Case]) -> tuple[list[Requirement], list[str]]:
+def _count(label: str, violations: Sequence[str]) -> Requirement:
+    return Requirement(label, str(len(violations)), "0", is_met=not violations)
+
+
+def _retention_results(
+    plan: model.Plan, cases: Sequence[Case], *, is_current: bool
+) -> tuple[list[Requirement], list[str]]:
     """Return the requirements of the "retention" scenario, and a remark on each retention problem."""
     requirements, remarks = [], []
     for name, dataset in model.BANK.items():
@@ -100,12 +121,51 @@ def _retention_results(plan: model.Plan, cases: Sequence[Case]) -> tuple[list[Re
     requirements.append(
         Requirement(_("Recoveries on target"), str(on_target), str(len(cases)), on_target == len(cases))
     )
-    warnings = [warning for name in model.BANK if (warning := _rules.single_chain_warning(plan, name))]
-    requirements.append(Requirement(_("Histories on one chain"), str(len(warnings)), "0", is_met=not warnings))
-    return requirements, remarks + warnings
+    if not is_current:
+        warnings = [warning for name in model.BANK if (warning := _rules.single_chain_warning(plan, name))]
+        return [*requirements, _count(_("Histories on one chain"), warnings)], remarks + warnings
+    risks = [violation for name in model.BANK for violation in _review.history_violations(plan, name)]
+    waste = [violation for name in model.BANK for violation in _review.waste_violations(plan, name)]
+    requirements.append(_count(_("Rules broken"), risks + waste))
+    return requirements, remarks + risks + waste
 
 
-def _lane(case: Case) -> Lane:
+def _history_lane(plan: model.Plan, name: str) -> Lane:
+    kept_years = model.kept_years(plan, model.BANK[name])
+    kept_s, required_s = kept_years * model.YEAR_D * DAY_S, report.YEARS * model.YEAR_D * DAY_S
+    spans = [Span(_("retained"), 0, kept_s, "up")]
+    if kept_s < required_s:
+        spans.append(Span(_("missing history"), kept_s, required_s, "down"))
+    return Lane(_(LABELS[name]), spans, target_s=required_s)
+
+
+def _storage_zone(plan: model.Plan, place: str) -> Zone:
+    """Draw one location on a normal day, with each dataset's longest retention there and its cost."""
+    boxes = [Box(_("Live data"))] if place == model.HERE else []
+    for name, copies in plan.copies.items():
+        indexes = [index for index, copy in enumerate(copies) if copy.place == place]
+        if not indexes:
+            continue
+        longest = max(indexes, key=lambda index: copies[index].keep_d)
+        note = price(sum(model.cost_usd_month(model.BANK[name], copies[index]) for index in indexes))
+        if copies[longest].keep_d:
+            note = f"{duration(copies[longest].keep_d * DAY_S)} · {note}"
+        group = entry_label(plan, name, longest, with_dataset=True)
+        boxes.append(Box(_(LABELS[name]), note=note, state="standby", group=group))
+    return Zone(_(PLACES[place]), boxes)
+
+
+def _lanes(cases: Sequence[Case]) -> list[Lane]:
+    # The timeline labels only the last lane's target, so each other target is named on the first lane that has it.
+    labeled_s = {cases[-1].recovery.rto_s}
+    lanes = []
+    for case in cases:
+        lanes.append(_lane(case, shows_target=case.recovery.rto_s not in labeled_s))
+        labeled_s.add(case.recovery.rto_s)
+    return lanes
+
+
+def _lane(case: Case, *, shows_target: bool) -> Lane:
     outcome, recovery = case.outcome, case.recovery
     spans = []
     end_h = 0.0
@@ -114,7 +174,9 @@ def _lane(case: Case) -> Lane:
         spans.append(Span(_(report.STEPS[step]), (end_h - hours) * HOUR_S, end_h * HOUR_S))
     if outcome.reason and not spans:
         spans.append(Span(_("no recovery"), 0, math.inf, "down"))
-    return Lane(case.label, spans, target_s=recovery.rto_s, lost_s=recovery.loss_s, lost_target_s=recovery.rpo_s)
+    target = f"≤ {duration(recovery.rto_s)}".replace(" ", "\u00a0")
+    label = f"{case.label} {target}" if shows_target else case.label
+    return Lane(label, spans, target_s=recovery.rto_s, lost_s=recovery.loss_s, lost_target_s=recovery.rpo_s)
 
 
 def _explanation(case: Case) -> str:
@@ -192,41 +254,82 @@ def _results(plan: model.Plan, cases: Sequence[Case], disasters: list[str]) -> t
     return requirements, [rule.consequence for rule in rules if not rule.is_met]
 
 
-def view(data: Any, scenario: str) -> View:
+def _summary(case: Case) -> str:
+    opening = _(DISASTER_SENTENCES[case.disaster.name], data=_(DATASET_NOUNS[case.dataset]))
+    return f"{opening} {_explanation(case)}"
+
+
+def _review_results(plan: model.Plan, names: list[str], disasters: list[str]) -> tuple[list[Requirement], list[str]]:
+    """Return the requirement and the remarks for the rules of revision 4 that a scenario breaks."""
+    violations = []
+    if "damage" in disasters:
+        violations = [violation for name in names for violation in _review.recovery_violations(plan, name)]
+    elif "ransom" in disasters:
+        violations = _review.ransomware_violations(plan, "transactions")
+    return [_count(_("Rules broken"), violations)] if violations else [], violations
+
+
+def _retention_view(
+    plan: model.Plan, cases: Sequence[Case], controls: Sequence[Group], budget: Requirement, *, is_current: bool
+) -> View:
+    requirements, remarks = _retention_results(plan, cases, is_current=is_current)
+    # Cheaper storage or a shorter retention can break an earlier fix.
+    remarks += [_summary(case) for case in cases if not case.recovery.met]
+    if not remarks and (warnings := _expiry_warnings(plan, ALL_DATASETS)):
+        requirements.append(Requirement(_("Tested before expiry"), _("No"), "", is_met=False))
+        remarks += warnings
+    if not budget.is_met:
+        remarks.append(_("Everything recovers, but the plan is over budget."))
+    story = remarks[0] if remarks else _("The auditor can have any month of the last seven years.")
+    zones = [_storage_zone(plan, place) for place in PLACES]
+    lanes = [_history_lane(plan, name) for name in model.BANK]
+    return View(story, controls, zones, requirements, lanes=lanes, budget=budget)
+
+
+def _expiry_warnings(plan: model.Plan, names: list[str]) -> list[str]:
+    return [warning for name in names if (warning := _rules.expiry_warning(plan, name))]
+
+
+def view(data: Any, scenario: str, *, is_current: bool = True) -> View:
     _label, names, disasters, keys = SCENARIOS[scenario]
     plan = plan_in(data) or model.Plan({})
+    budget_usd = _review.BUDGET_USD_MONTH if is_current else _rules.BUDGET_USD_MONTH
+    budget = limit(_("Cost per month"), model.total_usd_month(plan), budget_usd, price)
+    controls = partial(groups, data, plan, names=names, disasters=disasters)
+    if scenario == "month":
+        return _month_view.view(plan, controls(keys=keys.split()), budget)
     cases = list(_cases(plan, names, disasters))
+    if scenario == "retention":
+        return _retention_view(plan, cases, controls(keys=keys.split()), budget, is_current=is_current)
+
     # The diagram and the summary show the first case that misses its objectives, if any does.
     focus = next((case for case in cases if not case.recovery.met), cases[0])
     zones = [_zone(plan, place, [case for case in cases if case.disaster == focus.disaster]) for place in PLACES]
-
-    if scenario == "retention":
-        requirements, remarks = _retention_results(plan, cases)
-        # Cheaper storage can break an earlier fix, so each dataset's closest call stays in view.
-        by_dataset = [[case for case in cases if case.dataset == name] for name in names]
-        cases = [max(group, key=lambda case: _tightest_objective(case).ratio or 0) for group in by_dataset]
-    else:
-        requirements, remarks = _results(plan, cases, disasters)
-    if "damage" in disasters and focus.recovery.met:
-        warnings = [warning for name in names if (warning := _rules.expiry_warning(plan, name))]
-        if warnings:
-            requirements.append(Requirement(_("Tested before expiry"), _("No"), "", is_met=False))
-            remarks += warnings
-            keys += " practice"  # show the control that fixes this
-    budget = limit(_("Cost per month"), model.total_usd_month(plan), _rules.BUDGET_USD_MONTH, price)
+    requirements, remarks = _results(plan, cases, disasters)
+    if "damage" in disasters and focus.recovery.met and (warnings := _expiry_warnings(plan, names)):
+        requirements.append(Requirement(_("Tested before expiry"), _("No"), "", is_met=False))
+        remarks += warnings
+        keys += " practice"  # show the control that fixes this
+    if is_current and focus.recovery.met and not remarks:
+        broken, violations = _review_results(plan, names, disasters)
+        requirements += broken
+        if violations:
+            back = _("Service is back after {time}.", time=duration(focus.recovery.downtime_s))
+            remarks.append(f"{back} {violations[0]}")
     if names == ALL_DATASETS and not budget.is_met:
         remarks.append(_("Everything recovers, but the plan is over budget."))
 
-    lanes = [_lane(case) for case in cases]
+    lanes = _lanes(cases)
     if scenario in ("corruption", "ransomware"):
         lanes.append(Lane(_("To redo"), [], lost_s=focus.disaster.since_h * HOUR_S, lost_target_s=0))
-    if remarks and focus.recovery.met:
-        summary = remarks[0]
-    else:
-        opening = _(DISASTER_SENTENCES[focus.disaster.name], data=_(DATASET_NOUNS[focus.dataset]))
-        summary = f"{opening} {_explanation(focus)}"
-    controls = groups(data, plan, names=names, disasters=disasters, keys=keys.split())
-    return View(summary, controls, zones, requirements, lanes=lanes, budget=budget, defers_budget=names != ALL_DATASETS)
+    summary = remarks[0] if remarks and focus.recovery.met else _summary(focus)
+    defers_budget = names != ALL_DATASETS
+    return View(summary, controls(keys=keys.split()), zones, requirements, lanes, budget, defers_budget=defers_budget)
 
 
-BACKUP_PLAN = Design({name: label for name, (label, *_settings) in SCENARIOS.items()}, view)
+EARLIER = Design({name: SCENARIOS[name][0] for name in EARLIER_SCENARIOS}, partial(view, is_current=False))
+BACKUP_PLAN = Design(
+    {name: label for name, (label, *_settings) in SCENARIOS.items()},
+    view,
+    earlier=EarlierDesign("backup_plan", _review.REVISION, EARLIER),
+)

@@ -3,7 +3,8 @@
 `faultlab.models.backup_plan` computes the worst case of each disaster, so there are no hidden test cases. A test case
 lists disasters or datasets. Only `backup_plan.budget` parses the plan strictly.
 
-Revision 2 of the contract added the rules in `_rules.py`. They cost points only in a notebook that declares it.
+Revision 2 of the contract added the rules in `_rules.py`. Revision 4 added `_review.py`, `_month.py`, and the scoring in
+`_grading.py`. Each applies only to a notebook that declares it.
 """
 
 import math
@@ -12,11 +13,12 @@ from dataclasses import replace
 
 from faultlab._compat import retired_names
 from faultlab._format import price
-from faultlab.checks.exercises.backup import _rules, plan_report
+from faultlab.checks.exercises.backup import _grading, _review, _rules, plan_report
 from faultlab.checks.exercises.backup._starter import STARTER as _STARTER
 from faultlab.checks.exercises.backup.plan_report import DISASTER_NAMES, backup_report, retention, simulate
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, plan_in, public_name
 from faultlab.checks.judging import Schedule, Trial, _revisions, register
+from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, score, target
 from faultlab.i18n import N_, _
@@ -30,6 +32,15 @@ ORDINARY = ["zone", "region", "mistake", "damage"]  # the disasters that each da
 
 def _is_revised(t: Trial) -> bool:
     return _revisions.applies(t, "backup_plan", 2)
+
+
+def _is_current(t: Trial) -> bool:
+    return _revisions.applies(t, "backup_plan", _review.REVISION)
+
+
+def _advise(t: Trial, violations: Sequence[str]) -> None:
+    if violations:
+        _revisions.advise(t, violations[0])
 
 
 def _skip_if_unchanged(t: Trial, plan: Plan, names: Sequence[str] = tuple(BANK)) -> None:
@@ -66,12 +77,27 @@ def _recovery_requirement(t: Trial, plan: Plan, name: str, disaster: str) -> Req
     return recovery.requirement(text, critical_rpo_s=recovery.rpo_s)
 
 
-def _score_datasets(t: Trial, names: Sequence[str], requirement: Callable[[Plan, str], Requirement]) -> float:
-    """Give each dataset an equal share of the points. An invalid dataset loses only its own share."""
+def _score_datasets(
+    t: Trial,
+    names: Sequence[str],
+    requirement: Callable[[Plan, str], Requirement],
+    violations: Callable[[Plan, str], Sequence[str]],
+) -> float:
+    """Score each dataset, given its `violations` of revision 4. An invalid dataset loses only its own share."""
     parsed = parse_plan(t, lambda data: parse(_with_units(t, data)), lenient=True)
     _skip_if_unchanged(t, parsed.plan)
-    invalid = {name: target(False, str(error)) for name, error in parsed.errors.items()}
-    return _capped_score(t, [invalid[name] if name in invalid else requirement(parsed.plan, name) for name in names])
+    results = {}
+    for name in names:
+        if name in parsed.errors:
+            results[name] = target(False, str(parsed.errors[name]))
+        elif _is_current(t):
+            results[name] = _grading.with_rules(requirement(parsed.plan, name), violations(parsed.plan, name))
+        else:
+            results[name] = requirement(parsed.plan, name)
+            _advise(t, violations(parsed.plan, name) if results[name].met else [])
+    if _is_current(t):
+        return score_shares(t, [_grading.weighted(result, name) for name, result in results.items()])
+    return _capped_score(t, list(results.values()))
 
 
 def _register_dataset(name: str, title: str) -> None:
@@ -79,8 +105,12 @@ def _register_dataset(name: str, title: str) -> None:
     def run(t: Trial, disasters: Schedule) -> float:
         plan = parse_plan(t, lambda data: plan_in(_with_units(t, data), [name]), lenient=True)
         _skip_if_unchanged(t, plan, [name])
-        violations = _rules.recovery_violations(plan, name, disasters)
         recoveries = [_recovery_requirement(t, plan, name, disaster) for disaster in disasters]
+        if _is_current(t):
+            return score_shares(t, [*recoveries, _grading.recovery_rules(plan, name)])
+        violations = _rules.recovery_violations(plan, name, disasters)
+        if not violations and all(recovery.met for recovery in recoveries):
+            _advise(t, _review.recovery_violations(plan, name))
         return _capped_score(t, recoveries + _penalties(t, violations))
 
 
@@ -96,19 +126,23 @@ def years(t: Trial, schedule: Schedule) -> float:
         is_legal, evidence = retention(plan, name)
         if not is_legal:
             return safety(False, evidence)
+        if _is_current(t):
+            return target(True, evidence)
         warning = _rules.single_chain_warning(plan, name)
         penalties = _penalties(t, [warning]) if warning else []
         return penalties[0] if penalties else target(True, evidence)
 
-    return _score_datasets(t, schedule, judge_retention)
+    return _score_datasets(t, schedule, judge_retention, _review.history_violations)
 
 
-@register("backup_plan.budget", title=N_("The plan is valid and stays within budget"), examples=[[]])
+@register("backup_plan.budget", title=N_("The plan is valid and affordable to run"), examples=[[]])
 def budget(t: Trial, schedule: Schedule) -> float:
     plan = parse_plan(t, plan_in)
     _skip_if_unchanged(t, plan)
     usd = total_usd_month(plan)
     budget_usd = _rules.BUDGET_USD_MONTH if _is_revised(t) else plan_report.BUDGET_USD_MONTH
+    if _is_current(t):
+        budget_usd = _review.BUDGET_USD_MONTH
     text = plan_report.total_cost(plan, budget_usd)
     if usd > budget_usd:
         items = [
@@ -116,6 +150,9 @@ def budget(t: Trial, schedule: Schedule) -> float:
             for name, copy, cost in bill(plan)[:3]
         ]
         text += " " + _("Largest items: {items}.", items="; ".join(items))
+    if _is_current(t):
+        return score_shares(t, _grading.running_costs(plan, at_most(usd, budget_usd, text)))
+    _advise(t, [violation for name in BANK for violation in _review.waste_violations(plan, name)])
     # Protecting nothing is free, so the budget earns points only for the datasets that the plan protects.
     no_share = N_("{name} is lost in every disaster that hits it, so it earns no share of these points.")
     unprotected = [target(False, _(no_share, name=public_name(name))) for name in BANK if not _is_protected(plan, name)]
@@ -131,7 +168,13 @@ def _is_protected(plan: Plan, name: str) -> bool:
 def _register_disaster(disaster: str, title: str) -> None:
     @register(f"backup_plan.{disaster}", title=title, examples=[list(BANK)])
     def run(t: Trial, names: Schedule) -> float:
-        return _score_datasets(t, names, lambda plan, name: _recovery_requirement(t, plan, name, disaster))
+        def recovery(plan: Plan, name: str) -> Requirement:
+            return _recovery_requirement(t, plan, name, disaster)
+
+        def violations(plan: Plan, name: str) -> list[str]:
+            return _review.ransomware_violations(plan, name) if disaster == "ransom" else []
+
+        return _score_datasets(t, names, recovery, violations)
 
 
 _register_disaster("ransom", N_("Every dataset recovers from a ransomware attack"))

@@ -4,7 +4,7 @@ import sys
 from typing import Any
 
 from faultlab._format import duration, price
-from faultlab.checks.exercises.backup import _rules
+from faultlab.checks.exercises.backup import _month, _review, _rules
 from faultlab.checks.exercises.backup._targets import AFTER, DAY_H, MINUTE_H, NEEDS, YEARS, needs_of, recovery_of  # noqa: F401 (released names)
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
 from faultlab.checks.judging import _revisions
@@ -16,7 +16,7 @@ from faultlab.i18n import N_, _, number, years
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, DISASTERS, Outcome, Plan
 
-BUDGET_USD_MONTH = 10_000  # revision 1's budget; revision 2's is in `_rules.py`
+BUDGET_USD_MONTH = 10_000  # revision 1's budget; the later ones are in `_rules.py` and `_review.py`
 
 DISASTER_NAMES = {
     "zone": N_("zone outage"),
@@ -94,6 +94,7 @@ def backup_report(data: Any) -> Report:
     # The calling notebook declares its revision of the contract in a global variable.
     declared = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE))
     is_revised = declared.get("backup_plan", 1) >= 2
+    is_current = declared.get("backup_plan", 1) >= _review.REVISION
     try:
         parsed = parse(data)
     except ValidationError as error:
@@ -103,7 +104,10 @@ def backup_report(data: Any) -> Report:
     for name in BANK:
         if plan.copies.get(name):
             sheets.append(_dataset_sheet(plan, name, is_revised))
-            if is_revised:
+            if is_current:
+                sheets += [Sheet._problem(why) for why in _violations(plan, name)]
+                sheets.append(_month_sheet(plan, name))
+            elif is_revised:
                 violations = [*_rules.recovery_violations(plan, name), _rules.single_chain_warning(plan, name)]
                 sheets += [Sheet._problem(why) for why in violations if why]
         elif name in errors:
@@ -112,8 +116,25 @@ def backup_report(data: Any) -> Report:
             sheets.append(Sheet._blank(f"{public_name(name)}: " + _("no backups yet")))
     if parsed and not errors:
         budget = _rules.BUDGET_USD_MONTH if is_revised else BUDGET_USD_MONTH
-        sheets.append(_cost_sheet(plan, budget))
+        sheets.append(_cost_sheet(plan, _review.BUDGET_USD_MONTH if is_current else budget))
     return Report(sheets)
+
+
+def _violations(plan: Plan, name: str) -> list[str]:
+    return [
+        *_review.recovery_violations(plan, name),
+        *_review.history_violations(plan, name),
+        *_review.waste_violations(plan, name),
+        *_review.ransomware_violations(plan, name),
+    ]
+
+
+def _month_sheet(plan: Plan, name: str) -> Sheet:
+    rows = []
+    for measure in _month.measures(plan, name):
+        cells = (measure.label, f"{measure.show(measure.actual)} / {measure.show(measure.limit)}")
+        rows.append(Row(cells, measure.is_met, "" if measure.is_met else measure.consequence))
+    return Sheet(_("{name} in an ordinary month", name=public_name(name)), ("", _("result / limit")), rows)
 
 
 def _dataset_sheet(plan: Plan, name: str, is_revised: bool) -> Sheet:

@@ -1,0 +1,39 @@
+"""Gives every database full backups and a log instead of a chain, and tests restores daily where it can."""
+
+
+def entry(kind, location, interval, retention, storage_class):
+    settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
+    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+
+
+BACKUP_PLAN = {
+    "backups": {
+        "transactions": [
+            {"kind": "standby", "location": "other_zone", "synchronous": True},
+            {"kind": "standby", "location": "other_region"},
+            entry("full", "other_region", "1 day", "30 days", "instant"),
+            entry("log", "other_region", "30 s", "30 days", "infrequent"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
+        ],
+        "profiles": [
+            entry("full", "other_region", "7 days", "35 days", "infrequent"),
+            entry("log", "other_region", "15 min", "35 days", "infrequent"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
+        ],
+        "documents": [
+            entry("incremental", "other_region", "2 h", "30 days", "instant"),
+            entry("incremental", "other_zone", "12 h", "30 days", "instant"),
+            entry("incremental", "other_region", "30 days", "7 years", "deep"),
+            entry("incremental", "other_zone", "30 days", "7 years", "deep"),
+        ],
+        "audit_log": [
+            entry("full", "other_region", "14 days", "42 days", "deep"),
+            entry("log", "other_region", "1 h", "42 days", "deep"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
+        ],
+    },
+    "first_action": dict.fromkeys(("zone", "region"), "failover")
+    | dict.fromkeys(("deletion", "corruption", "ransomware"), "restore"),
+    "restore_tests": {"transactions": "1 day", "profiles": "1 day", "documents": "1 day", "audit_log": "1 week"},
+    "alerts": {"transactions": "3 min", "profiles": "30 min", "documents": "3 h", "audit_log": "2 h"},
+}

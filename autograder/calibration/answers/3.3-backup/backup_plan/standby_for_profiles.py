@@ -1,0 +1,42 @@
+"""Fails the profiles over too, and restores recent mistakes from the second zone."""
+
+
+def entry(kind, location, interval, retention, storage_class):
+    settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
+    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+
+
+BACKUP_PLAN = {
+    "backups": {
+        "transactions": [
+            {"kind": "standby", "location": "other_zone", "synchronous": True},
+            {"kind": "standby", "location": "other_region"},
+            entry("incremental", "other_region", "12 h", "28 days", "instant"),
+            entry("log", "other_region", "1 min", "28 days", "instant"),
+            entry("incremental", "other_zone", "1 day", "14 days", "instant"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
+        ],
+        "profiles": [
+            {"kind": "standby", "location": "other_region"},
+            entry("incremental", "other_zone", "2 h", "14 days", "standard"),
+            entry("incremental", "other_region", "12 h", "28 days", "instant"),
+            entry("incremental", "other_region", "30 days", "7 years", "deep"),
+            entry("incremental", "other_zone", "30 days", "7 years", "deep"),
+        ],
+        "documents": [
+            entry("incremental", "other_region", "3 h", "28 days", "instant"),
+            entry("incremental", "other_zone", "1 day", "14 days", "instant"),
+            entry("incremental", "other_region", "30 days", "7 years", "deep"),
+            entry("incremental", "other_zone", "30 days", "7 years", "deep"),
+        ],
+        "audit_log": [
+            entry("incremental", "other_region", "6 h", "28 days", "instant"),
+            entry("incremental", "other_zone", "1 day", "14 days", "instant"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
+        ],
+    },
+    "first_action": dict.fromkeys(("zone", "region"), "failover")
+    | dict.fromkeys(("deletion", "corruption", "ransomware"), "restore"),
+    "restore_tests": {"transactions": "3 days", "profiles": "1 week", "documents": "2 weeks", "audit_log": "2 weeks"},
+    "alerts": {"transactions": "4 min", "profiles": "3 h", "documents": "4 h", "audit_log": "8 h"},
+}

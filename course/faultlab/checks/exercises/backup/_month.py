@@ -1,0 +1,126 @@
+"""The limits on a backup plan's ordinary month (revision 4), shared by the checks, the report, and the workbench."""
+
+import math
+from collections.abc import Callable
+from typing import NamedTuple
+
+from faultlab._format import duration, percent_up
+from faultlab.checks.exercises.backup import _rules
+from faultlab.checks.exercises.backup._targets import NEEDS, recovery_of
+from faultlab.checks.exercises.backup.plan_schema import public_name
+from faultlab.checks.judging.quantities import DAY_S, HOUR_S, against
+from faultlab.i18n import N_, _, number, percent
+from faultlab.models import _backup_month
+from faultlab.models import backup_plan as model
+from faultlab.models._backup_month import Month
+
+LOAD_MAX = 0.1
+BLOCKED_S_MAX = 5 * 60
+TESTING_S_MAX = 24 * HOUR_S
+TEST_INTERVAL_D_MAX = {"transactions": 7, "profiles": 31, "documents": 31, "journal": 92}
+
+
+class Measure(NamedTuple):
+    label: str
+    actual: float
+    limit: float
+    show: Callable[[float], str]
+    consequence: str  # what goes wrong if it's over the limit
+
+    @property
+    def is_met(self) -> bool:
+        return self.actual <= self.limit
+
+
+def seconds(hours: float) -> float:
+    """Convert without the rounding error that would put "5 min" over a limit of 5 minutes."""
+    return round(hours * HOUR_S, 6)
+
+
+def time_or_never(time_s: float) -> str:
+    return duration(time_s, if_infinite=_("never"))
+
+
+def alert_threshold(plan: model.Plan, name: str) -> Measure:
+    threshold_s = seconds(plan.alarm_h.get(name, math.inf))
+    rpo_s = seconds(NEEDS[name]["mistake"][1])
+    if math.isinf(threshold_s):
+        text = _("There's no alert, so backups can stop unnoticed. Set one within the RPO, {rpo}.", rpo=duration(rpo_s))
+    else:
+        message = N_("If backups stop, the alert fires after {time}, when the RPO of {rpo} is already broken.")
+        text = _(message, time=against(threshold_s, rpo_s), rpo=duration(rpo_s))
+    return Measure(_("Time to alert"), threshold_s, rpo_s, time_or_never, text)
+
+
+def needless_pages(month: Month) -> Measure:
+    message = N_(
+        "The alert pages for jobs that need no help (pages: {count}, limit: 0). After a retry, the newest backup or "
+        "log is {age} old, so raise the threshold or shorten the interval."
+    )
+    text = _(message, count=number(month.pages), age=time_or_never(seconds(month.peak_age_h)))
+    return Measure(_("Needless pages"), month.pages, 0, number, text)
+
+
+def misses_after_retry(plan: model.Plan, name: str) -> Measure:
+    """Count only the objectives that the retry breaks, because the dataset's own check charges for the others."""
+    delayed = _backup_month.after_longest_delay(plan, name)
+    misses = 0
+    for disaster, needs in NEEDS[name].items():
+        if not recovery_of(_rules.outcome(delayed, name, disaster), needs).met:
+            misses += recovery_of(_rules.outcome(plan, name, disaster), needs).met
+    message = N_(
+        "An interval has no margin: a retry adds {backup} to a backup or {log} to a log, and a recovery fails."
+    )
+    delay = _backup_month.LONGEST_DELAY
+    text = _(message, backup=duration(seconds(delay.backup_h)), log=duration(seconds(delay.log_h)))
+    return Measure(_("Misses after a retry"), misses, 0, number, text)
+
+
+def production_load(month: Month) -> Measure:
+    message = N_("Backups load production {load} of the time, and the limit is {limit}. Run them less often.")
+    text = _(message, load=percent_up(month.load), limit=percent(LOAD_MAX))
+    return Measure(_("Backup load"), month.load, LOAD_MAX, percent_up, text)
+
+
+def blocked_commits(month: Month) -> Measure:
+    blocked_s = seconds(month.blocked_h)
+    message = N_("Synchronous standbys block commits for {time} a month, and the limit is {limit}.")
+    text = _(message, time=duration(blocked_s), limit=duration(BLOCKED_S_MAX))
+    return Measure(_("Commits blocked"), blocked_s, BLOCKED_S_MAX, duration, text)
+
+
+def lost_payments(month: Month) -> Measure:
+    loss_s = seconds(month.crash_loss_h)
+    text = _("With no synchronous standby, a routine crash loses acknowledged payments.")
+    return Measure(_("Payments lost in a crash"), loss_s, 0, duration, text)
+
+
+def restore_test_interval(plan: model.Plan, name: str) -> Measure:
+    interval_s = seconds(plan.practice_d.get(name, math.inf) * model.DAY_H)
+    limit_s = TEST_INTERVAL_D_MAX[name] * DAY_S
+    message = N_("A broken backup goes unnoticed for too long. Test a restore at least every {limit}.")
+    text = _(message, limit=duration(limit_s))
+    return Measure(_("Time between tests"), interval_s, limit_s, time_or_never, text)
+
+
+def restore_test_time(month: Month) -> Measure:
+    testing_s = seconds(month.testing_h)
+    message = N_("Restore tests tie up the spare server for {time} a month, and the limit is {limit}.")
+    text = _(message, time=against(testing_s, TESTING_S_MAX), limit=duration(TESTING_S_MAX))
+    return Measure(_("Time spent on tests"), testing_s, TESTING_S_MAX, duration, text)
+
+
+def measures(plan: model.Plan, name: str) -> list[Measure]:
+    month = _backup_month.simulate(plan, model.BANK[name])
+    found = [
+        needless_pages(month),
+        alert_threshold(plan, name),
+        misses_after_retry(plan, name),
+        production_load(month),
+        restore_test_interval(plan, name),
+        restore_test_time(month),
+        blocked_commits(month),
+    ]
+    if name == "transactions":
+        found.append(lost_payments(month))
+    return [measure._replace(consequence=f"{public_name(name)}: {measure.consequence}") for measure in found]

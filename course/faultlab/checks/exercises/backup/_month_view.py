@@ -1,0 +1,71 @@
+"""The ordinary month in the workbench: each dataset's events on a timeline, and the tightest result for each limit."""
+
+from collections.abc import Iterator, Sequence
+
+from faultlab._format import percent_up
+from faultlab.checks.exercises.backup import _month
+from faultlab.checks.exercises.backup._controls import LABELS
+from faultlab.checks.judging._design_parts import limit
+from faultlab.checks.judging.quantities import DAY_S, HOUR_S
+from faultlab.i18n import _, number
+from faultlab.models import _backup_month
+from faultlab.models import backup_plan as model
+from faultlab.models._backup_month import Month
+from faultlab.widgets._workbench.view import Box, Group, Lane, Requirement, Span, State, View, Zone
+
+MONTH_S = _backup_month.MONTH_H * HOUR_S
+
+
+def period_of(day: int, hours: float) -> tuple[float, float]:
+    return day * DAY_S, day * DAY_S + hours * HOUR_S
+
+
+def events(name: str, month: Month) -> Iterator[Span]:
+    if month.pages_on_time:
+        yield Span(_("constant pages"), 0, MONTH_S, "degraded")
+    for job in month.late_jobs:
+        period = period_of(job.delay.day, job.hours)
+        if job.pages:
+            yield Span(_("needless page"), *period, "down")
+        elif job.delay.is_failure:
+            yield Span(_("retried job"), *period, "waiting")
+        else:
+            yield Span(_("late job"), *period)
+    for stall in month.stalls:
+        yield Span(_("commits blocked"), *period_of(stall.day, stall.hours), "degraded")
+    if name == "transactions" and month.crash_loss_h:
+        yield Span(_("payments lost"), *period_of(_backup_month.CRASH_DAY, month.crash_loss_h), "down")
+
+
+def severity(measure: _month.Measure) -> float:
+    if measure.limit:
+        return measure.actual / measure.limit
+    return measure.actual
+
+
+def state(is_met: bool) -> State:
+    return "up" if is_met else "degraded"
+
+
+def zones(months: dict[str, Month]) -> list[Zone]:
+    loads, pages = [], []
+    for name, month in months.items():
+        label = _(LABELS[name])
+        loads.append(Box(f"{label}: {percent_up(month.load)}", state=state(month.load <= _month.LOAD_MAX)))
+        pages.append(Box(f"{label}: {number(month.pages)}", state=state(not month.pages), group=_("Alert thresholds")))
+    return [Zone(_("Backup load"), loads), Zone(_("Needless pages"), pages)]
+
+
+def view(plan: model.Plan, controls: Sequence[Group], budget: Requirement) -> View:
+    by_label: dict[str, list[_month.Measure]] = {}
+    for name in model.BANK:
+        for measure in _month.measures(plan, name):
+            by_label.setdefault(measure.label, []).append(measure)
+    tightest = [max(measures, key=severity) for measures in by_label.values()]
+    requirements = [limit(each.label, each.actual, each.limit, each.show) for each in tightest]
+    misses = [measure.consequence for measure in tightest if not measure.is_met]
+    story = misses[0] if misses else _("Jobs run late and fail, but the retries succeed and nobody is paged.")
+
+    months = {name: _backup_month.simulate(plan, dataset) for name, dataset in model.BANK.items()}
+    lanes = [Lane(_(LABELS[name]), list(events(name, month))) for name, month in months.items()]
+    return View(story, controls, zones(months), requirements, lanes, budget, end_s=MONTH_S, defers_budget=True)
