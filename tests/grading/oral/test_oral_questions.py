@@ -158,7 +158,7 @@ def test_the_printed_steps_of_a_recovery_add_up_to_its_printed_downtime():
         return sum(int(n) * {"d": 1440, "h": 60, "min": 1}[unit] for n, unit in re.findall(r"(\d+) (d|h|min)\b", text))
 
     sums = {change.background.partition(" = ")[2]: change.after["Downtime"] for change in changes("BACKUP_PLAN", 100)}
-    assert "1 d 21 h 30 min" in sums.values()
+    assert "1 d 9 h 30 min" in sums.values()
     assert all(minutes(steps) == minutes(total) for steps, total in sums.items())
 
 

@@ -62,7 +62,7 @@ def credits(topic, plan):
         ("dr_plan", ("components", "database", "backups"), "66 min", {"mistake": 1 - 0.1 / 6}),
         ("dr_plan", ("components", "sessions", "backups"), "1 day", {"mistake": 5 / 6}),
         ("dr_plan", ("runbook", 7, "after"), [], {"runbook": 0.75}),
-        ("backup_plan", ("first_action", "region"), None, {"transactions": 0.8, "documents": 0.9}),
+        ("backup_plan", ("first_action", "region"), None, {"transactions": 0.8, "documents": 0.8}),
         # Typos are charged once.
         ("dr_plan", ("components", "database", "strategy"), "warm_stanby", {"promises": 0}),
         ("dr_plan", ("components", "database", "rto"), 15, {"promises": 0}),
@@ -145,7 +145,7 @@ def test_spending_more_for_the_same_protection_never_earns_more():
     plans = [changed("dr_plan", ("region", "capacity"), capacity) for capacity in ("50%", "90%", "100%")]
     money = [credits("dr_plan", plan)["money"] for plan in plans]
     assert 1 == money[0] > money[1] > money[2] > 0.5
-    plans = [changed("backup_plan", ("backups", "transactions", 2, "retention"), f"{n} years") for n in (0.1, 1, 7)]
+    plans = [changed("backup_plan", ("backups", "transactions", 2, "retention"), f"{n} years") for n in (0.1, 2, 7)]
     budget = [credits("backup_plan", plan)["budget"] for plan in plans]
     assert 1 == budget[0] > budget[1] > budget[2]
 

@@ -46,7 +46,9 @@ SCENARIOS = {
     "unreadable": (N_("Bad backup"), ALL_DATASETS, ["unreadable"], BACKUP_KEYS),
     "ransomware": (N_("Ransomware"), ALL_DATASETS, ["ransom"], "locked keep"),
 }
-EARLIER_SCENARIOS = "deletion outage corruption documents drill retention ransomware unreadable stalled".split()
+EARLIER_SCENARIOS = (
+    "deletion", "outage", "corruption", "documents", "drill", "retention", "ransomware", "unreadable", "stalled",
+)  # fmt: skip
 DISASTER_SENTENCES = {
     "zone": N_("The primary zone goes down, along with {data}."),
     "region": N_("The whole region goes down, along with {data}."),
