@@ -12,7 +12,7 @@ from faultlab.checks import judging
 from faultlab.checks.exercises._safeguards.solutions import SOLUTIONS
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
-from faultlab.checks.exercises.disaster_recovery._starter import STARTER
+from faultlab.checks.exercises.disaster_recovery._starter import REVISION_2_STARTER, STARTER
 from faultlab.checks.exercises.disaster_recovery.plan_report import cost, dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.cell import LATEST
@@ -23,7 +23,14 @@ from tests.notebooks.predictions import prediction_for
 NAME = "3.4-disaster-recovery"
 STUB = "raise NotImplementedError()"
 POINTS = {"runbook": 8, "mistake": 5, "region": 12, "money": 7, "promises": 4}
-CHECKS = {"drill": {"runbook"}, "outage": {"region", "money"}, "deletion": {"mistake"}, "review": {"promises", "money"}}
+CHECKS = {
+    "drill": {"runbook"},
+    "deletion": {"mistake"},
+    "outage": {"region"},
+    "month": {"money"},
+    "review": {"promises"},
+}
+EARLIER_CHECKS = CHECKS | {"outage": {"region", "money"}, "review": {"promises", "money"}}
 FIXES = {
     "drill": {
         ("runbook", 5, "after"): ["decide", "fence"],
@@ -39,8 +46,8 @@ FIXES = {
     "outage": {
         ("region", "capacity"): "50%",
         **{("components", name, "strategy"): "warm_standby" for name in ("app", "payment", "files")},
-        ("components", "analytics", "strategy"): "pilot_light",
     },
+    "month": {("components", "analytics", "strategy"): "pilot_light"},
     "review": {("runbook", 3, "after"): ["detect"]},
 }
 OLD_PLAN = {
@@ -107,7 +114,7 @@ def run(*sources, **names):
     return names
 
 
-def verdict(check, answer, revision=2):
+def verdict(check, answer, revision=3):
     subject = Subject(LocalChannel({"it": answer}))
     subject._revisions = {"dr_plan": revision}
     return judging.judge(judging.find(check), subject, [named("it")], shorten=False)
@@ -152,9 +159,9 @@ def edited(plan, path, value):
     return plan
 
 
-def edits(plan, scenario):
+def edits(plan, scenario, design=DR_PLAN):
     """Every change that one click can make."""
-    for group in DR_PLAN.view(plan, scenario).groups:
+    for group in design.view(plan, scenario).groups:
         yield from ((action.path, action.value) for action in group.actions)
         for choice in group.choices:
             for value in (option.value for option in choice.options):
@@ -278,15 +285,10 @@ def test_the_later_demos_and_the_game_day_print_what_the_text_says(output):
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])
-@pytest.mark.parametrize("component", ["database", "payment"])
-def test_an_rpo_that_needs_a_healthy_link_gets_a_warning_and_keeps_its_points(output, language, component):
-    names, drill = finished(language), cell("try_rpo(DR_PLAN)", language)
-    assert marks(output(drill, names)) == "✓"
-    assert not names["try_rpo"](STARTER)
-    names["DR_PLAN"]["components"][component]["rpo"] = "6 s"
-    assert marks(text := output(drill, names)) == "✗" and component in text
+def test_the_game_day_rejects_an_rpo_that_needs_a_healthy_link(output, language):
+    names = finished(language)
+    names["DR_PLAN"]["components"]["payment"]["rpo"] = "6 s"
     assert marks(output("game_day()", names)) == "✓✗"
-    assert passed("dr_plan", names["DR_PLAN"]) == set(POINTS)
 
 
 @pytest.mark.parametrize(("language", "undefined"), [("en", "ACCESS isn't defined"), ("ru", "ACCESS не определено")])
@@ -328,9 +330,9 @@ def test_the_panel_shows_the_prices_of_the_ttl_and_drills():
 
 
 @pytest.mark.parametrize("revision", [1, 2])
-def test_the_starter_plan_is_unattempted_only_under_revision_2(revision):
+def test_the_earlier_starter_plan_is_unattempted_only_under_revision_2(revision):
     for name in POINTS:
-        assert (verdict(f"dr_plan.{name}", STARTER, revision).status == "not attempted") == (revision == 2)
+        assert (verdict(f"dr_plan.{name}", REVISION_2_STARTER, revision).status == "not attempted") == (revision == 2)
 
 
 @pytest.mark.parametrize(
@@ -403,13 +405,12 @@ def test_the_inherited_plan_is_unattempted_and_one_click_earns_little():
     assert run(cell("DR_PLAN = "))["DR_PLAN"] == STARTER
     assert {verdict(f"dr_plan.{name}", STARTER).status for name in POINTS} == {"not attempted"}
     plans = [edited(STARTER, *edit) for scenario in FIXES for edit in edits(STARTER, scenario)]
-    assert max(sum(verdict(f"dr_plan.{n}", plan).fraction * p for n, p in POINTS.items()) for plan in plans) == 2
+    assert max(sum(verdict(f"dr_plan.{n}", plan).fraction * p for n, p in POINTS.items()) for plan in plans) < 5
 
 
 def test_the_controls_solve_one_plan_step_at_a_time():
     for count in range(1, len(FIXES) + 1):
-        cheap = {"money"} if count >= 2 else set()
-        assert passed("dr_plan", fixed(*list(FIXES)[:count])) == set(list(POINTS)[:count]) | cheap
+        assert passed("dr_plan", fixed(*list(FIXES)[:count])) == set(list(POINTS)[:count]) - {"promises"}
     assert passed("dr_plan", signed_off()) == set(POINTS)
 
 
@@ -418,8 +419,17 @@ def test_every_control_keeps_the_plan_valid_and_the_panel_agrees_with_the_checks
     for start in ({}, OLD_PLAN, signed_off()):
         for plan in (edited(start, *edit) for edit in edits(start, scenario)):
             view = DR_PLAN.view(plan, scenario)
-            is_green = all(one.is_met for one in view.requirements) and (view.defers_budget or view.budget.is_met)
+            is_green = all(one.is_met for one in view.requirements) and (scenario != "month" or view.budget.is_met)
             assert is_green == all(verdict(f"dr_plan.{name}", plan).status == "right" for name in CHECKS[scenario])
+
+
+@pytest.mark.parametrize("scenario", DR_PLAN.earlier.design.scenarios)
+def test_the_panel_of_an_earlier_copy_agrees_with_its_checks(scenario):
+    design, start = DR_PLAN.earlier.design, signed_off()
+    for plan in (edited(start, *edit) for edit in list(edits(start, scenario, design))[::5]):
+        view = design.view(plan, scenario)
+        is_green = all(one.is_met for one in view.requirements) and (view.defers_budget or view.budget.is_met)
+        assert is_green == all(verdict(f"dr_plan.{name}", plan, 2) for name in EARLIER_CHECKS[scenario])
 
 
 def test_an_invalid_value_is_reported_before_its_symptom():

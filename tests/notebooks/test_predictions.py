@@ -68,6 +68,7 @@ TRIALS = {
     ],
     ("DR_PLAN", "deletion"): [{("testing", "restore_tests"): "30 days"}, {}],
     ("DR_PLAN", "outage"): [RUNBOOK],
+    ("DR_PLAN", "month"): [{("components", "app", "strategy"): "active_active"}],
     ("CAP", "records"): [{("history", "merge"): "union", ("audit", "merge"): "union"}],
     ("BULKHEADS", "slow"): [
         {

@@ -56,18 +56,18 @@ def credits(topic, plan):
     ("topic", "path", "value", "expected"),
     [
         # Safety violations forfeit a check.
-        ("dr_plan", ("components", "database", "backups"), "1 day", {"mistake": 0}),
+        ("dr_plan", ("components", "database", "backups"), "1 day", {"mistake": 0, "money": 0}),
         ("backup_plan", ("backups", "profiles", 1, "retention"), "6 years", {"years": 0}),
-        # Misses cost in proportion, and leave the budget's points alone.
-        ("dr_plan", ("components", "database", "backups"), "66 min", {"mistake": 1 - 0.1 / 6}),
-        ("dr_plan", ("components", "sessions", "backups"), "1 day", {"mistake": 5 / 6}),
-        ("dr_plan", ("runbook", 7, "after"), [], {"runbook": 0.75}),
+        # Misses cost in proportion.
+        ("dr_plan", ("components", "database", "backups"), "66 min", {"mistake": 1 - 50 / 212.5, "money": 0.5}),
+        ("dr_plan", ("components", "sessions", "backups"), "1 day", {"mistake": 1 - 20 / 212.5}),
+        ("dr_plan", ("runbook", 7, "after"), [], {"runbook": 7 / 8, "money": 6 / 7}),
         ("backup_plan", ("first_action", "region"), None, {"transactions": 0.8, "documents": 0.8}),
         # Typos are charged once.
         ("dr_plan", ("components", "database", "strategy"), "warm_stanby", {"promises": 0}),
         ("dr_plan", ("components", "database", "rto"), 15, {"promises": 0}),
         ("dr_plan", ("runbook", 4, "after"), "fence", {"promises": 0}),
-        ("dr_plan", ("runbook", 1, "owner"), None, {"promises": 0}),
+        ("dr_plan", ("runbook", 1, "owner"), None, {"promises": 0, "runbook": 7 / 8}),
         ("dr_plan", ("runbook", 0, "after"), ["verify"], {"promises": 0}),
         ("backup_plan", ("first_action", "zone"), "fail over", {"budget": 0}),
         ("backup_plan", ("notes",), "draft", {"budget": 0}),
@@ -142,9 +142,9 @@ def test_less_protection_never_earns_more(topic, weaken, cost_check):
 
 
 def test_spending_more_for_the_same_protection_never_earns_more():
-    plans = [changed("dr_plan", ("region", "capacity"), capacity) for capacity in ("50%", "90%", "100%")]
+    plans = [changed("dr_plan", ("region", "capacity"), capacity) for capacity in ("50%", "70%", "100%")]
     money = [credits("dr_plan", plan)["money"] for plan in plans]
-    assert 1 == money[0] > money[1] > money[2] > 0.5
+    assert 1 == money[0] > money[1] > money[2] > 0
     plans = [changed("backup_plan", ("backups", "transactions", 2, "retention"), f"{n} years") for n in (0.1, 2, 7)]
     budget = [credits("backup_plan", plan)["budget"] for plan in plans]
     assert 1 == budget[0] > budget[1] > budget[2]

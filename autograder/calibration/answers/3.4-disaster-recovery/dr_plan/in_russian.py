@@ -1,12 +1,12 @@
-"""Filled in in Russian; the application works in both regions."""
+"""Written in Russian, with a short TTL and file storage that serves from both regions."""
 
 DR_PLAN = {
     "components": {
-        "app": {"strategy": "active_active", "rto": "13 мин"},
-        "database": {"strategy": "warm_standby", "rto": "15 минут", "rpo": "10 с", "backups": "30 мин"},
-        "payment": {"strategy": "warm_standby", "rto": "15 минут", "rpo": "10 с", "backups": "30 мин"},
+        "app": {"strategy": "warm_standby", "rto": "15 мин"},
+        "database": {"strategy": "warm_standby", "rto": "15 минут", "rpo": "60 с", "backups": "30 мин"},
+        "payment": {"strategy": "warm_standby", "rto": "15 минут", "rpo": "60 с", "backups": "30 мин"},
         "sessions": {"strategy": "warm_standby", "rto": "полчаса", "backups": "1 ч"},
-        "files": {"strategy": "warm_standby", "rto": "полчаса", "rpo": "1 мин", "backups": "1 ч"},
+        "files": {"strategy": "active_active", "rto": "полчаса", "rpo": "1 мин", "backups": "1 ч"},
         "notification": {"strategy": "pilot_light", "rto": "1 час", "rpo": "1 мин", "backups": "1 ч"},
         "analytics": {"strategy": "backup_restore", "rto": "1 сут", "rpo": "1 сут", "backups": "6 ч"},
     },

@@ -1,6 +1,7 @@
 """`DR_PLAN` in the design workbench. Throughout, `typed` is part of the plan as the learner wrote it, unparsed."""
 
 import math
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -8,11 +9,23 @@ from typing import Any
 from faultlab._format import duration, price
 from faultlab.checks.exercises.disaster_recovery import plan_report as report
 from faultlab.checks.exercises.disaster_recovery._delays import at_night, delays_redirect
+from faultlab.checks.exercises.disaster_recovery._month_rules import bill
+from faultlab.checks.exercises.disaster_recovery._month_view import month_view
+from faultlab.checks.exercises.disaster_recovery._owners import lacks_owner
+from faultlab.checks.exercises.disaster_recovery._recovery_rules import (
+    Disaster,
+    acceptable_objectives,
+    outage,
+    slow_link,
+)
+from faultlab.checks.exercises.disaster_recovery._runbook_rules import order_flaws, runbook_rules
+from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
 from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, minutes
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
-from faultlab.checks.judging._design_parts import as_typed, durations, limit
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH, as_typed, durations, limit
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, duration_s
 from faultlab.checks.judging.recovery_targets import Recovery
+from faultlab.checks.judging.scoring import Requirement
 from faultlab.i18n import N_, _, percent
 from faultlab.models import dr_plan as model
 from faultlab.models.dr_plan import PLATFORM, STEP_NAMES, STRATEGY_NAMES, Plan
@@ -20,7 +33,13 @@ from faultlab.models.failover import critical_path
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM
 from faultlab.widgets._workbench import view as ui
 
-SCENARIOS = {"drill": N_("Drill"), "deletion": N_("Deletion"), "outage": N_("Region outage"), "review": N_("Sign-off")}
+SCENARIOS = {
+    "drill": N_("Drill"),
+    "deletion": N_("Deletion"),
+    "outage": N_("Region outage"),
+    "month": ORDINARY_MONTH,
+    "review": N_("Sign-off"),
+}
 LABELS = {BACKUP: N_("Backup only"), PILOT: N_("Pilot light"), WARM: N_("Warm standby"), ACTIVE: N_("Active-active")}
 STANDBY_STATES: dict[str, ui.State] = {BACKUP: "absent", PILOT: "standby", WARM: "standby", ACTIVE: "up"}
 OLD_KEYS = {"way": "strategy", "copies": "backups", "ready": "capacity", "practice": "testing", "failover": "drills",
@@ -30,7 +49,8 @@ TTLS = ("1 h", "15 min", "5 min", "1 min", "5 s")
 BACKUP_INTERVALS = ("1 day", "12 h", "4 h", "1 h", "15 min", "5 min")
 OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
 PEOPLE = ("Ana", "Ben", "Chen")
-_outage = partial(report.region_outage, app_waits=True)
+Objectives = Callable[[Plan, str], Requirement]  # judges what a plan commits a component to
+_earlier_outage = partial(report.region_outage, app_waits=True)
 _time = partial(duration, if_infinite="∞")
 
 
@@ -45,7 +65,7 @@ def _priced(field: str, unit_s: float, values: tuple[str, ...]) -> list[ui.Optio
 
     def note(value: str) -> str:
         fields: dict[str, Any] = {"ttl_min": math.inf, field: duration_s(value) / unit_s}
-        return _("{usd} a month", usd=price(report._upkeep_usd_month(Plan({}, **fields))))
+        return _("{usd} a month", usd=price(upkeep_usd_month(Plan({}, **fields))))
 
     return [replace(option, note=note(option.value)) for option in durations(*values)]
 
@@ -79,11 +99,13 @@ def _backups(plan: Plan) -> ui.Group:
 
 def _readiness(plan: Plan, scenario: str) -> ui.Group:
     ttl = ui.Choice(("region", "ttl"), _("DNS TTL"), _priced("ttl_min", MINUTE_S, TTLS), default="1 h")
+    drills = ui.Choice(("testing", "drills"), _("Drill interval"), _priced("drill_d", DAY_S, TESTS))
     if scenario == "drill":
-        drills = ui.Choice(("testing", "drills"), _("Drill interval"), _priced("drill_d", DAY_S, TESTS))
         return ui.Group(_("DNS and drills"), [ttl, drills])
     sizes = [ui.Option(f"{size}%", percent(size / 100)) for size in (0, 10, 25, 50, 75, 100)]
     capacity = ui.Choice(("region", "capacity"), _("Capacity in west"), sizes, "slider", default="0%")
+    if scenario == "month":
+        return ui.Group(_("Capacity, DNS, and drills"), [capacity, ttl, drills])
     return ui.Group(_("Capacity and DNS"), [capacity, ttl], f"{percent(plan.ready)}, TTL {minutes(plan.ttl_min)}")
 
 
@@ -131,10 +153,13 @@ def _commitments(key: str, results_min: dict[str, float], typed: Any) -> ui.Grou
     return ui.Group(_("Committed {objective}", objective=key.upper()), choices, actions=[action])
 
 
-def _objectives(plan: Plan, typed: Any) -> list[ui.Group]:
-    outcomes = model.lose_region(plan)
-    downtimes_min = {name: _outage(plan, name)[0].downtime_s / MINUTE_S for name in outcomes}
-    losses_min = {name: outcomes[name].loss_min for name in outcomes if PLATFORM[name].rpo_min_max < math.inf}
+def _objectives(plan: Plan, typed: Any, disaster: Disaster) -> list[ui.Group]:
+    downtimes_min, losses_min = {}, {}
+    for name in plan.choices:
+        recovery, _why = disaster(plan, name)
+        downtimes_min[name] = recovery.downtime_s / MINUTE_S
+        if PLATFORM[name].rpo_min_max < math.inf:
+            losses_min[name] = recovery.loss_s / MINUTE_S
     return [_commitments("rto", downtimes_min, typed), _commitments("rpo", losses_min, typed)]
 
 
@@ -143,7 +168,7 @@ def _transition(box: ui.Box, before: ui.State, after: ui.State, at_s: float) -> 
     return replace(box, state=before, changes=changes)
 
 
-def _regions(plan: Plan, scenario: str) -> list[ui.Zone]:
+def _regions(plan: Plan, scenario: str, disaster: Disaster) -> list[ui.Zone]:
     is_outage = scenario != "deletion"
     outcomes = model.lose_region(plan) if is_outage else model.mistake(plan)
     group = _("DR strategies") if is_outage else _("Backup intervals")
@@ -153,7 +178,7 @@ def _regions(plan: Plan, scenario: str) -> list[ui.Zone]:
         primary = ui.Box(name, state="down", group=group)
         standby = ui.Box(name, _(LABELS[strategy]), STANDBY_STATES[strategy], group=group)
         if is_outage:
-            recovery, _why = _outage(plan, name)
+            recovery, _why = disaster(plan, name)
             final: ui.State = "up" if recovery.met else "degraded"
             standby = _transition(standby, standby.state, final, at_s=recovery.downtime_s)
         else:
@@ -263,6 +288,24 @@ def _drill_view(plan: Plan, typed: Any) -> ui.View:
     return ui.View(summary, groups, _drill_zones(run), requirements, lanes=_drill_lanes(plan, run, path))
 
 
+def _strict_drill_view(plan: Plan, typed: Any) -> ui.View:
+    """Return the drill with the rules of revision 3."""
+    view, rules = _drill_view(plan, typed), runbook_rules(plan)
+    primaries, order, speed, drills = view.requirements
+    requirements = [
+        replace(primaries, actual="1" if rules.fencing.met else "2", is_met=rules.fencing.met),
+        replace(order, actual=str(len(order_flaws(plan))), is_met=rules.order.met),
+        speed,
+        ui.Requirement(
+            _("Notice follows the decision"), _("Yes") if rules.notice.met else _("No"), "", rules.notice.met
+        ),
+        limit(_("Steps without an owner"), sum(map(lacks_owner, plan.runbook))),
+        drills,
+    ]
+    misses = [rule.text for rule in (rules.fencing, rules.order, rules.notice, rules.owners) if not rule.met]
+    return replace(view, story=misses[0] if misses else view.story, requirements=requirements)
+
+
 def _requirement(name: str, recovery: Recovery) -> ui.Requirement:
     if recovery.meets_rto and not recovery.meets_rpo:
         actual = _("loses {time}", time=_time(recovery.loss_s))
@@ -271,7 +314,7 @@ def _requirement(name: str, recovery: Recovery) -> ui.Requirement:
     return ui.Requirement(name, actual, f"RTO {_time(recovery.rto_s)}", is_met=recovery.met)
 
 
-def _disaster_view(parsed: Read, scenario: str) -> ui.View:
+def _disaster_view(parsed: Read, scenario: str, disaster: Disaster) -> ui.View:
     plan = parsed.plan
     is_deletion = scenario == "deletion"
     components = MISTAKE_MIN if is_deletion else PLATFORM
@@ -281,7 +324,7 @@ def _disaster_view(parsed: Read, scenario: str) -> ui.View:
             requirements.append(ui.Requirement(name, _("not set"), "", is_met=False))
             misses.append(parsed.problems[name])
             continue
-        recovery, why = report.deletion(plan, name) if is_deletion else _outage(plan, name)
+        recovery, why = disaster(plan, name)
         requirements.append(_requirement(name, recovery))
         lanes.append(_lane(plan, name, recovery, scenario))
         if not recovery.meets_rto:
@@ -291,44 +334,69 @@ def _disaster_view(parsed: Read, scenario: str) -> ui.View:
     groups = [] if is_deletion else [_strategies(plan), _readiness(plan, scenario)]
     groups.append(_backups(plan))
     summary = misses[0] if misses else _("Every component recovers within its limits.")
-    if scenario == "outage" and not misses:
-        summary += " " + report.cost(parsed, has_upkeep=True).text
     # Analytics can take hours, which would squeeze the minutes that matter into a few pixels.
-    return ui.View(summary, groups, _regions(plan, scenario), requirements, lanes=lanes, end_s=80 * MINUTE_S)
+    return ui.View(summary, groups, _regions(plan, scenario, disaster), requirements, lanes=lanes, end_s=80 * MINUTE_S)
 
 
-def _review_view(parsed: Read, typed: Any) -> ui.View:
+def _review_view(parsed: Read, typed: Any, disaster: Disaster, objectives: Objectives) -> ui.View:
     plan = at_night(parsed.plan)
-    night = _disaster_view(replace(parsed, plan=plan), "review")
-    count = sum(report.objectives(plan, name).met for name in plan.choices)
+    night = _disaster_view(replace(parsed, plan=plan), "review", disaster)
+    declared = [objectives(plan, name) for name in plan.choices]
+    count = sum(requirement.met for requirement in declared)
     committed = ui.Requirement(_("Objectives committed"), str(count), str(len(PLATFORM)), is_met=count == len(PLATFORM))
     runbook = _runbook(plan, typed.get("runbook") or [])
-    groups = [_readiness(plan, "drill"), *runbook, *_objectives(plan, typed.get("components") or {})]
+    groups = [_readiness(plan, "drill"), *runbook, *_objectives(plan, typed.get("components") or {}, disaster)]
     summary = _("At night, decide takes twice as long.") + " " + night.story
+    if all(requirement.is_met for requirement in night.requirements):
+        summary = next((requirement.text for requirement in declared if not requirement.met), summary)
     return replace(night, story=summary, groups=groups, requirements=[committed, *night.requirements])
 
 
-def _budget(parsed: Read) -> ui.Requirement:
+def _earlier_budget(parsed: Read) -> ui.Requirement:
     usd = sum(model.cost_usd_month(parsed.plan).values()) + report.downtime_usd_month(parsed)
-    usd += report._upkeep_usd_month(parsed.plan)
+    usd += upkeep_usd_month(parsed.plan)
     row = limit(_("Monthly cost with downtime"), usd, report.BUDGET_USD_MONTH, price)
     return replace(row, is_met=report.cost(parsed, has_upkeep=True).met)  # so that it agrees with the grade
 
 
-def _view(data: Any, scenario: str) -> ui.View:
+def _parse(data: Any) -> Read:
     blank = {name: _("{name} has no recovery strategy yet.", name=name) for name in PLATFORM}
     parsed = plan_in(data) or Read(Plan({}), problems=blank, blank=tuple(PLATFORM))
     for name, problem in parsed.problems.items():
         if name not in parsed.blank:
             raise ValueError(problem)
+    return parsed
+
+
+def _view(data: Any, scenario: str) -> ui.View:
+    parsed = _parse(data)
+    plan, runbook = parsed.plan, data.get("runbook") or []
+    if scenario == "drill":
+        view = _strict_drill_view(plan, runbook)
+    elif scenario == "month":
+        groups = [_strategies(plan), _readiness(plan, scenario), _backups(plan), *_runbook(plan, runbook)]
+        view = month_view(parsed, groups)
+    elif scenario == "review":
+        view = _review_view(parsed, data, slow_link, acceptable_objectives)
+    else:
+        view = _disaster_view(parsed, scenario, report.deletion if scenario == "deletion" else outage)
+    budget = limit(_("Monthly cost with downtime"), sum(bill(parsed).values()), report.BUDGET_USD_MONTH, price)
+    return replace(as_typed(view, data, OLD_KEYS), budget=budget, defers_budget=scenario not in ("month", "review"))
+
+
+def _earlier_view(data: Any, scenario: str) -> ui.View:
+    parsed = _parse(data)
     if scenario == "drill":
         view = _drill_view(parsed.plan, data.get("runbook") or [])
     elif scenario == "review":
-        view = _review_view(parsed, data)
+        view = _review_view(parsed, data, _earlier_outage, report.objectives)
     else:
-        view = _disaster_view(parsed, scenario)
+        view = _disaster_view(parsed, scenario, report.deletion if scenario == "deletion" else _earlier_outage)
+    if scenario == "outage" and all(requirement.is_met for requirement in view.requirements):
+        view = replace(view, story=f"{view.story} {report.cost(parsed, has_upkeep=True).text}")
     view = as_typed(view, data, OLD_KEYS)
-    return replace(view, budget=_budget(parsed), defers_budget=scenario in ("drill", "deletion"))
+    return replace(view, budget=_earlier_budget(parsed), defers_budget=scenario in ("drill", "deletion"))
 
 
-DR_PLAN = ui.Design(SCENARIOS, _view)
+EARLIER = ui.Design({name: label for name, label in SCENARIOS.items() if name != "month"}, _earlier_view)
+DR_PLAN = ui.Design(SCENARIOS, _view, ui.EarlierDesign("dr_plan", 3, EARLIER))

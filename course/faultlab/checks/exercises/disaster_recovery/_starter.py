@@ -2,7 +2,7 @@
 
 from typing import Any
 
-STARTER: dict[str, Any] = {
+REVISION_2_STARTER: dict[str, Any] = {
     "components": {
         "app": {"strategy": "pilot_light"},
         "database": {"strategy": "warm_standby", "backups": "1 day"},
@@ -24,4 +24,18 @@ STARTER: dict[str, Any] = {
         {"step": "verify", "owner": "Ana", "after": ["redirect"]},
     ],
     "testing": {"drills": "1 year", "restore_tests": "1 year"},
+}
+
+# The inherited objectives. Some are sound, and others come from the best drill on a healthy link.
+OBJECTIVES = {
+    "app": {"rto": "10 min"},
+    "database": {"rto": "10 min", "rpo": "6 s"},
+    "payment": {"rto": "15 min", "rpo": "6 s"},
+    "sessions": {"rto": "1 h"},
+    "files": {"rto": "1 h", "rpo": "1 h"},
+    "notification": {"rto": "4 h", "rpo": "1 h"},
+    "analytics": {"rto": "4 h", "rpo": "1 day"},
+}
+STARTER = REVISION_2_STARTER | {
+    "components": {name: entry | OBJECTIVES[name] for name, entry in REVISION_2_STARTER["components"].items()}
 }

@@ -7,6 +7,9 @@ from typing import Any
 
 from faultlab._format import duration, price
 from faultlab.checks.exercises.disaster_recovery._delays import at_night, delayed
+from faultlab.checks.exercises.disaster_recovery._upkeep import (
+    upkeep_usd_month as _upkeep_usd_month,
+)  # earlier copies call it
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
 from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, against
@@ -20,10 +23,6 @@ from faultlab.models.failover import critical_path
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT
 
 BUDGET_USD_MONTH = 15_000
-_DRILL_USD = 2400  # per drill
-_RESTORE_TEST_USD = 100  # per test
-_DNS_USD_AT_1_MIN = 300  # a month of DNS queries with a TTL of one minute
-_DAYS_PER_MONTH = 30
 RUNBOOK_MIN = model.FAILOVER_MIN_MAX  # the most minutes that a failover may take, including the DNS TTL
 # Each data component's (RTO, RPO) after an accidental deletion, in minutes.
 MISTAKE_MIN = {name: (240.0, 60.0) for name, component in PLATFORM.items() if component.data_gb}
@@ -199,12 +198,6 @@ def downtime_usd_month(read: Read) -> float:
     return model.REGIONS_LOST_YEAR * model.loss_usd(outcomes) / model.MONTHS
 
 
-def _upkeep_usd_month(plan: Plan) -> float:
-    """Return the cost of DNS queries, drills, and restore tests. A TTL below a second is priced as one second."""
-    dns_usd = _DNS_USD_AT_1_MIN / max(plan.ttl_min, 1 / MINUTE_S)
-    return dns_usd + _DAYS_PER_MONTH * (_DRILL_USD / plan.drill_d + _RESTORE_TEST_USD / plan.restore_d)
-
-
 def cost(read: Read, *, has_upkeep: bool = False) -> Requirement:
     upkeep_usd = _upkeep_usd_month(read.plan) if has_upkeep else 0
     region_usd = sum(model.cost_usd_month(read.plan).values()) + upkeep_usd
@@ -226,7 +219,12 @@ def dr_report(data: Any) -> Report:
     """Show how each component recovers, how the failover runs, and what the plan costs."""
     # The calling notebook declares its revision of the contract in a global variable.
     revisions = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE))
-    return report_of(data, plan_in, lambda parsed: _sheets(parsed, is_revised=revisions.get("dr_plan", 1) >= 2))
+    revision = revisions.get("dr_plan", 1)
+    if revision < 3:
+        return report_of(data, plan_in, lambda parsed: _sheets(parsed, is_revised=revision == 2))
+    from faultlab.checks.exercises.disaster_recovery._plan_sheets import sheets  # which imports this module
+
+    return report_of(data, plan_in, lambda parsed: sheets(parsed, _timeline(parsed.plan)))
 
 
 def _sheets(parsed: Read, is_revised: bool) -> list[Sheet]:
