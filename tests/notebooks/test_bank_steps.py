@@ -185,7 +185,7 @@ def test_the_tempting_fixes_fail_as_predicted():
 def test_drills_must_beat_retention_and_stay_midweek():
     drills = answer("drills")
     for restore, failover in product((0, 17.5, 35, 36, 90), (90, 91, 98, 105)):
-        calendar = drills("restore", "2027-01-04", restore) + drills("failover", "2027-01-11", failover)
+        calendar = drills("restore", "2027-01-04", restore) + drills("failover", "2027-01-18", failover)
         verdict = verdict_on("recovery.calendar", calendar + drills("disaster", "2027-05-12", 365))
         assert (verdict.fraction == 1) == (0 < restore <= 35 and failover in (91, 98))
 
@@ -213,11 +213,6 @@ def test_friday_needs_each_component_for_the_reason_given():
     assert bank_panel(bank, faults=friday).spec["question"] is None
 
 
-def test_a_tight_timeout_can_replace_the_fraud_breaker():
-    guard = {"timeout": "50 ms", "breaker": False, "fallback": "defer"}
-    assert is_met("BULKHEADS", changed(answer("BULKHEADS"), ("services", "fraud"), guard), "slow")
-
-
 @pytest.mark.parametrize("revision", [1, 2])
 def test_only_new_copies_must_break_ties(revision):
     source = code("def merge(", is_solved=True).replace(', repr(entry["value"])', "")
@@ -226,11 +221,11 @@ def test_only_new_copies_must_break_ties(revision):
         run(source, _CONTRACT_REVISIONS={"consistency": revision})
 
 
-@pytest.mark.parametrize("revision", [1, 2])
-def test_a_near_miss_costs_half_only_in_new_copies(revision, monkeypatch):
+@pytest.mark.parametrize(("revision", "credit"), [(1, 0.99), (2, 0.495), (3, 17 / 18)])
+def test_a_near_miss_costs_half_of_the_check_only_in_revision_2(revision, credit, monkeypatch):
     monkeypatch.setattr("faultlab.checks.judging._revisions.applies", lambda t, task, since: revision >= since)
     daily = changed(answer("STORES"), ("analytics", "backup_interval"), "1 day")
-    assert verdict_on("recovery.stores", daily).fraction == pytest.approx(0.99 / revision, abs=0.01)
+    assert verdict_on("recovery.stores", daily).fraction == pytest.approx(credit, abs=0.01)
 
 
 @pytest.mark.parametrize("name", ["ARCHITECTURE", "RUNBOOK", "TESTS"])

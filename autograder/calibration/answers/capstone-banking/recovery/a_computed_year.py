@@ -1,4 +1,4 @@
-"""A calendar that is computed, and takeovers as slow as they may be."""
+"""A calendar that is computed, and patient failure detection."""
 
 import datetime
 
@@ -13,7 +13,7 @@ RECOVERY = {
     "server": {"check": "10 s", "misses": 4, "decides": "person", "fence": True, "clients": "proxy"},
     "region": {
         "check": "20 s",
-        "misses": 5,
+        "misses": 4,
         "decides": "controller",
         "fence": True,
         "clients": "restart",
@@ -33,5 +33,5 @@ def days(first, apart):
 
 
 CALENDAR = [("restore", day) for day in days("2027-01-04", 28)]
-CALENDAR += [("region", day) for day in days("2027-01-12", 91)]
+CALENDAR += [("region", day) for day in days("2027-01-26", 91)]
 CALENDAR.append(["disaster", "2027-09-07"])

@@ -5,15 +5,15 @@ from datetime import date, timedelta
 STORES = {
     "accounts": {"standby": True, "copies": "2 days", "log": True},
     "transactions": {"standby": True, "copies": "36 h", "log": True},
-    "sessions": {"copies": "14 min"},
-    "configuration": {"copies": "45 min"},
-    "analytics": {"copies": "22 h"},
+    "sessions": {"copies": "7 min"},
+    "configuration": {"copies": "40 min"},
+    "analytics": {"copies": "20 h"},
 }
 
 RECOVERY = {
     "server": {"check": "4 s", "misses": 5, "decides": "person", "fence": True, "clients": "proxy"},
     "region": {
-        "check": "7 s",
+        "check": "15 s",
         "misses": 4,
         "decides": "controller",
         "fence": True,

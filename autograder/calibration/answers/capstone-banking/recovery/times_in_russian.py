@@ -1,9 +1,9 @@
-"""Times in Russian, the same plan for a server and a region, and tests on the first of each month."""
+"""Times in Russian, a proxy for both failovers, and restores on the first of each month."""
 
 STORES = {
     "accounts": {"standby": True, "copies": "1 день", "log": True},
     "transactions": {"standby": True, "copies": "1 день", "log": True},
-    "sessions": {"copies": "10 мин"},
+    "sessions": {"copies": "6 мин"},
     "configuration": {"copies": "полчаса"},
     "analytics": {"copies": "12 ч"},
 }
@@ -12,7 +12,7 @@ RECOVERY = {
     "server": {"check": "10 с", "misses": 3, "decides": "controller", "fence": True, "clients": "proxy"},
     "region": {
         "check": "10 с",
-        "misses": 3,
+        "misses": 5,
         "decides": "controller",
         "fence": True,
         "clients": "proxy",
@@ -24,5 +24,5 @@ RECOVERY = {
 
 FAILBACK = ["save", "follow", "stop", "compare", "promote", "send"]
 CALENDAR = [("restore", f"2027-{month:02}-01") for month in range(1, 13)]
-CALENDAR += [("region", day) for day in ("2027-01-12", "2027-04-13", "2027-07-13", "2027-10-12")]
+CALENDAR += [("region", day) for day in ("2027-02-02", "2027-05-04", "2027-08-03", "2027-11-02")]
 CALENDAR += [("disaster", "2027-05-18")]

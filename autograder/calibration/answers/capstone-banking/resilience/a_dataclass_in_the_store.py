@@ -79,9 +79,9 @@ def database_retry(write, error, attempt, chance):
 
 
 BULKHEADS = {
-    "pools": {"web": 40, "mobile": 60, "cash": 10, "calls": 10, "payments": 150, "credit": 40, "reports": 90},
+    "pools": {"web": 70, "mobile": 95, "cash": 20, "calls": 10, "payments": 100, "credit": 25, "reports": 80},
     "services": {
-        "fraud": {"timeout": "100 ms", "breaker": True, "without": "later"},
-        "bureau": {"timeout": "1 s", "breaker": True, "without": "later"},
+        "fraud": {"timeout": "1 s", "breaker": True, "without": "later"},
+        "bureau": {"timeout": "3 s", "breaker": True, "without": "later"},
     },
 }

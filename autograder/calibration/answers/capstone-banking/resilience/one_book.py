@@ -83,10 +83,11 @@ SECONDS = {
     "credit": 0.312,
     "reports": 3,
 }
+PAYDAY = dict.fromkeys(PER_S, 2) | dict.fromkeys(["payments", "credit", "reports"], 1.25)
 BULKHEADS = {
-    "pools": {line: round(1.3 * PER_S[line] * SECONDS[line]) + 3 for line in PER_S},
+    "pools": {line: round(PAYDAY[line] * PER_S[line] * SECONDS[line]) + 5 for line in PER_S},
     "services": {
-        "fraud": {"timeout": "0.2 s", "breaker": True, "without": "later"},
+        "fraud": {"timeout": "0.4 s", "breaker": True, "without": "later"},
         "bureau": {"timeout": "900 ms", "breaker": True, "without": "later"},
     },
 }

@@ -71,9 +71,9 @@ def database_retry(write, error, attempt, chance):
 
 
 BULKHEADS = {
-    "pools": {"web": 40, "mobile": 60, "cash": 10, "calls": 10, "payments": 150, "credit": 40, "reports": 90},
+    "pools": {"web": 55, "mobile": 75, "cash": 10, "calls": 10, "payments": 130, "credit": 30, "reports": 90},
     "services": {
-        "fraud": {"timeout": "100 мс", "breaker": True, "without": "later"},
+        "fraud": {"timeout": "300 мс", "breaker": True, "without": "later"},
         "bureau": {"timeout": "1 с", "breaker": True, "without": "later"},
     },
 }

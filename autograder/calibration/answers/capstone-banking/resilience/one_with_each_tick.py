@@ -82,9 +82,9 @@ def database_retry(write, error, attempt, chance):
 
 
 BULKHEADS = {
-    "pools": {"web": 35, "mobile": 45, "cash": 10, "calls": 10, "payments": 180, "credit": 40, "reports": 80},
+    "pools": {"web": 55, "mobile": 75, "cash": 10, "calls": 5, "payments": 160, "credit": 20, "reports": 75},
     "services": {
-        "fraud": {"timeout": "0.1 s", "breaker": True, "without": "later"},
-        "bureau": {"timeout": "700 ms", "breaker": True, "without": "later"},
+        "fraud": {"timeout": "0.25 s", "breaker": True, "without": "later"},
+        "bureau": {"timeout": "800 ms", "breaker": True, "without": "later"},
     },
 }

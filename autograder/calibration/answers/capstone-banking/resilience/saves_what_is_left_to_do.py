@@ -63,8 +63,8 @@ def connections(per_s, held_ms, spare):
 
 BULKHEADS = {
     "pools": {
-        "web": connections(3300, 8, 1.5),
-        "mobile": connections(4600, 8, 1.5),
+        "web": connections(3300, 8, 2.2),
+        "mobile": connections(4600, 8, 2.2),
         "cash": connections(500, 8, 3),
         "calls": connections(100, 20, 4),
         "payments": connections(1450, 52, 1.7),
@@ -72,7 +72,7 @@ BULKHEADS = {
         "reports": connections(20, 3000, 1.3),
     },
     "services": {
-        "fraud": {"timeout": "150 ms", "breaker": True, "without": "later"},
+        "fraud": {"timeout": "600 ms", "breaker": True, "without": "later"},
         "bureau": {"timeout": "0.9 s", "breaker": True, "without": "later"},
     },
 }

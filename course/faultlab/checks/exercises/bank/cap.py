@@ -6,12 +6,12 @@ from typing import Any
 from faultlab._compat import retired_names
 from faultlab._format import percent_down
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
-from faultlab.checks.exercises.bank._scoring import score
+from faultlab.checks.exercises.bank._scoring import has_month, score
 from faultlab.checks.exercises.bank.bank_plans import choice_in
 from faultlab.checks.exercises.bank.requirements import combined, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.schema import parse_plan
-from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
+from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _, number
 from faultlab.models.bank.cut import AUDIT, BALANCES, FRAUD, HISTORY, KINDS, PREFERENCES, Choice, Outcome, cut
@@ -78,7 +78,14 @@ def _register(kind: str) -> None:
     @register(f"cap.{kind}", title=TITLES[kind], examples=[[]])
     def run(t: Trial, schedule: Schedule) -> float:
         skip_if_untouched(t, "CAP", kind)
-        return score(t, partition_requirements(kind, parse_plan(t, lambda data: choice_in(data, kind))))
+        policy = parse_plan(t, lambda data: choice_in(data, kind))
+        requirements = partition_requirements(kind, policy)
+        if kind == BALANCES and has_month(t):
+            # A near miss is measured on the withdrawals that fail, not on those that succeed.
+            withdrawals = requirements[0]
+            failures = at_most(1 - _worst_outcome(kind, policy).served, 1 - SERVED, withdrawals.text)
+            requirements[0] = all_of([withdrawals, failures], withdrawals.text, WRITES_WEIGHT)
+        return score(t, requirements)
 
 
 for _kind in KINDS:

@@ -3,6 +3,7 @@
 import datetime
 from calendar import FRIDAY
 from dataclasses import replace
+from functools import partial
 from itertools import pairwise
 from math import ceil, inf
 from typing import Any
@@ -10,10 +11,14 @@ from typing import Any
 from faultlab._compat import retired_names
 from faultlab._format import duration
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
-from faultlab.checks.exercises.bank._scoring import score
+from faultlab.checks.exercises.bank._rules.drills import drill_limits
+from faultlab.checks.exercises.bank._rules.failover import alerting, lossless_crash, server_takeover
+from faultlab.checks.exercises.bank._rules.stores import no_waste, often_enough, worst_in_month
+from faultlab.checks.exercises.bank._scoring import advise_on, caller_has_month, has_month, score
 from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.checks.judging.quantities import MINUTE_S, against
 from faultlab.checks.judging.schema import ValidationError, at, invalid, list_of, parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
@@ -24,7 +29,7 @@ from faultlab.models.bank.demand import CUT, DATABASE, REGION, STUTTER, Fault
 from faultlab.models.bank.failback import COMPARE, FOLLOW, MINUTES, PROMOTE, SAVE, SEND, STOP, fail_back
 from faultlab.models.bank.money import FORGOTTEN
 from faultlab.models.bank.play import RPO_S, RTO_S, SOUND, Run, play
-from faultlab.models.bank.recovery import CLIENTS, NOTICE, Recovery, roles
+from faultlab.models.bank.recovery import CLIENTS, NOTICE, Recovery, Takeover, roles
 
 
 def _downtime(down_s: float, rto_s: float, weight: float = 1.0) -> Requirement:
@@ -41,6 +46,7 @@ def _data_loss(loss_s: float, rpo_s: float) -> Requirement:
 
 LEDGER = ("accounts", "transactions")
 LEDGER_WEIGHT = 2
+_LEDGER_SHARES = 3  # replaces the weight from revision 3
 LEDGER_LOSS_MAX_MIN = 60  # beyond this, a missed RPO becomes a safety violation
 
 
@@ -72,20 +78,26 @@ def kept(t: Trial, schedule: Schedule) -> float:
     """Score each store's protection. `schedule` can limit the check to the stores that it names."""
     skip_if_untouched(t, "STORES")
     data = t.value(t.objects[0])
+    ledger_weight = _LEDGER_SHARES if has_month(t) else LEDGER_WEIGHT
     requirements = []
     for name in schedule or stores.STORES:
         try:
             protection = store_in(data, name)
             if protection is None:
                 t.not_attempted()
-            risks = store_requirements(name, protection)
+            if has_month(t):
+                risks = [worst_in_month(name, protection, store_requirements)]
+            else:
+                risks = store_requirements(name, protection)
+                if all(risk.met for risk in risks):
+                    advise_on(t, [worst_in_month(name, protection, store_requirements)])
         except ValidationError as error:
             # Counts as no protection at all. Otherwise, leaving a store out would beat protecting it badly.
             risks = [_unprotected(name, f"{error} " + _("That leaves {name} without a backup.", name=name))]
         if violations := [risk for risk in risks if risk.is_safety]:
             requirements.append(violations[0])
         else:
-            weight = LEDGER_WEIGHT if name in LEDGER else 1
+            weight = ledger_weight if name in LEDGER else 1
             requirements.append(weakest(risks, weight, summary=_("{name} meets its objectives.", name=name)))
     return score(t, requirements)
 
@@ -106,17 +118,30 @@ def money(t: Trial, schedule: Schedule) -> float:
         if not protection.standby and protection.copies_min == inf:
             text = N_("{path} has no standby or backup. The budget counts only if every store has one or the other.")
             t.fail(_(text, path=at("STORES", name)))
-    return score(t, [_budget(protections)])
+    waste = [no_waste(name, protection) for name, protection in protections.items()]
+    if not has_month(t):
+        advise_on(t, waste)
+        return score(t, [_budget(protections)])
+    # Backups that expire before the next one is taken are cheap, but they protect nothing.
+    schedules = [often_enough(name, protection) for name, protection in protections.items()]
+    return score(t, [weakest([_budget(protections), *waste, *schedules], summary=_budget(protections).text)])
 
 
 def store_report(data: Any) -> Report:
     """Show each store's downtime and data loss under `STORES`, and the total cost."""
+    shows_month = caller_has_month()
 
     def sheets(protections: dict[str, stores.Keeping]) -> list[Sheet]:
         requirements = []
         for name in stores.STORES:
             requirements += store_requirements(name, protections.get(name, stores.Keeping()))
-        return [sheet_of(_("Recovery objectives and cost"), [*requirements, _budget(protections)])]
+        objectives = sheet_of(_("Recovery objectives and cost"), [*requirements, _budget(protections)])
+        if not shows_month:
+            return [objectives]
+        month = []
+        for name, protection in protections.items():
+            month += [worst_in_month(name, protection, store_requirements), no_waste(name, protection)]
+        return [objectives, sheet_of(_(ORDINARY_MONTH), month)]
 
     return report_of(data, keeping_in, sheets)
 
@@ -188,7 +213,14 @@ def region_requirements(recovery: Recovery) -> list[Requirement]:
 @register("recovery.server", title=N_("The bank fails over after a crash, but not after a brief stall"), examples=[[]])
 def server(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "RECOVERY", "server")
-    return score(t, server_requirements(parse_plan(t, lambda data: recovery_in(data, "server"))))
+    recovery = parse_plan(t, lambda data: recovery_in(data, "server"))
+    requirements = server_requirements(recovery)
+    month = alerting(recovery.server, "server")
+    if not has_month(t):
+        advise_on(t, [lossless_crash(recovery), *month])
+        return score(t, requirements)
+    *crash, _stall = requirements  # the month includes that stall
+    return score(t, [*crash, lossless_crash(recovery), weakest(month, RTO_WEIGHT)])
 
 
 @register(
@@ -196,24 +228,37 @@ def server(t: Trial, schedule: Schedule) -> float:
 )
 def region(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "RECOVERY", "region")
-    return score(t, region_requirements(parse_plan(t, lambda data: recovery_in(data, "region"))))
+    recovery = parse_plan(t, lambda data: recovery_in(data, "region"))
+    month = alerting(recovery.region, "region", server_takeover(t.value(t.objects[0])))
+    if not has_month(t):
+        advise_on(t, month)
+        return score(t, region_requirements(recovery))
+    return score(t, [*region_requirements(recovery), weakest(month, RTO_WEIGHT)])
 
 
 def recovery_report(data: Any) -> Report:
     """Show the results of both failover checks for `RECOVERY`, and a timeline of each failover."""
-    return report_of(data, recovery_in, _failover_sheets)
+    sheets = partial(_failover_sheets, shows_month=caller_has_month(), server=server_takeover(data))
+    return report_of(data, recovery_in, sheets)
 
 
-def _failover_sheets(recovery: Recovery) -> list[Sheet]:
+def _failover_sheets(recovery: Recovery, shows_month: bool, server: Takeover | None) -> list[Sheet]:
     def timeline(title: str, fault: str) -> Sheet:
         names = {NOTICE: "detect", CLIENTS: "redirect"}
         phases = roles(recovery, [Fault(fault, 0)]).phases
         rows = [Row((names.get(name, name), duration(start_s), duration(end_s))) for name, start_s, end_s in phases]
         return Sheet(title, (_("Phase"), _("Starts at"), _("Ends at")), rows)
 
+    crash = server_requirements(recovery)
+    month_sheets = []
+    if shows_month:
+        crash.append(lossless_crash(recovery))
+        month = [*alerting(recovery.server, "server"), *alerting(recovery.region, "region", server)]
+        month_sheets.append(sheet_of(_(ORDINARY_MONTH), month))
     return [
-        sheet_of(_("Primary crash and stall"), server_requirements(recovery)),
+        sheet_of(_("Primary crash and stall"), crash),
         sheet_of(_("Regional outage and partition"), region_requirements(recovery)),
+        *month_sheets,
         timeline(_("Timeline of the server failover"), DATABASE),
         timeline(_("Timeline of the regional failover"), REGION),
     ]
@@ -229,6 +274,7 @@ FAILBACK_STEPS = {
     "stop_writes": STOP,
     "verify": COMPARE,
 }
+_FAILBACK_DOWNTIME_SHARES = 3  # from revision 3. An early redirect has one share.
 
 
 def order_in(data: Any) -> list[str] | None:
@@ -251,7 +297,8 @@ def order_in(data: Any) -> list[str] | None:
 )
 def failback(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "FAILBACK")
-    return score(t, _failback_requirements(parse_plan(t, order_in)))
+    *requirements, downtime = _failback_requirements(parse_plan(t, order_in))
+    return score(t, [*requirements, replace(downtime, weight=_FAILBACK_DOWNTIME_SHARES) if has_month(t) else downtime])
 
 
 def _cutover_s(order: list[str]) -> tuple[float, float]:
@@ -353,7 +400,13 @@ def calendar(t: Trial, schedule: Schedule) -> float:
         targets = [_frequency(name, days)]
         if kind != RESTORE and (problems := _bad_dates(name, days, taken)):
             targets.append(at_most(len(problems), 0, " ".join(problems[:BAD_DATES_MAX]), zero_at=BAD_DATES_MAX))
-        requirements.append(weakest(targets, DRILL_WEIGHTS[kind]))
+        other_risky_days = [day for drill_kind, day in drills if drill_kind not in (kind, RESTORE)]
+        limits = drill_limits(name, days, other_risky_days)
+        if has_month(t):
+            requirements.append(weakest([*targets, *limits]))
+        else:
+            advise_on(t, limits)
+            requirements.append(weakest(targets, DRILL_WEIGHTS[kind]))
     return score(t, requirements)
 
 

@@ -14,13 +14,15 @@ from faultlab._compat import retired_names
 from faultlab._format import brief, duration, percent_down, percent_up
 from faultlab.checks.exercises.bank._breaker_swarm import register_schedules
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
-from faultlab.checks.exercises.bank._scoring import score
+from faultlab.checks.exercises.bank._rules.bulkheads import month_requirements, short_queues
+from faultlab.checks.exercises.bank._scoring import advise_on, caller_has_month, has_month, score
 from faultlab.checks.exercises.bank.bank_design import my_bank
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
 from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, Sheet, report_of
@@ -384,20 +386,21 @@ def normal_load(run: Run) -> list[Requirement]:
     return [*requirements, at_most(utilization, FULL, text, zero_at=1.0)]
 
 
-def _connections(bulkheads: Bulkheads) -> Requirement:
+def _connections(bulkheads: Bulkheads, zero_at: float | None = None) -> Requirement:
     total = sum(bulkheads.pools.values())
     text = _("Total connections: {actual} (limit: {limit}).", actual=number(total), limit=CONNECTIONS)
     if total > CONNECTIONS:
         text += " " + _("The simulation shrinks every pool in proportion to fit.")
-    return at_most(total, CONNECTIONS, text, zero_at=NO_CREDIT_CONNECTIONS)
+    return at_most(total, CONNECTIONS, text, zero_at=zero_at)
 
 
 def cascade_requirements(bulkheads: Bulkheads) -> list[Requirement]:
     """Simulate normal load, followed by a slow fraud check and a slow credit bureau."""
     run = run_bulkheads(bulkheads, CASCADE)
     others = success_rates(run, [name for name in LINES if name != "payments"], GOOD, NO_CREDIT_SUCCESS)
+    connections = _connections(bulkheads, NO_CREDIT_CONNECTIONS)
     return [
-        weakest([_connections(bulkheads), *normal_load(run)], summary=_("Normal load stays within every limit.")),
+        weakest([connections, *normal_load(run)], summary=_("Normal load stays within every limit.")),
         weakest(success_rates(run, ["payments"], GOOD, NO_CREDIT_SUCCESS), PAYMENTS_WEIGHT),
         weakest(others, summary=_("The other workloads meet their targets.")),
         all_checked(run),
@@ -410,9 +413,46 @@ def surge_requirements(bulkheads: Bulkheads) -> list[Requirement]:
     return success_rates(run_bulkheads(bulkheads, MOBILE_SURGE), others, GOOD, NO_CREDIT_SUCCESS)
 
 
+def _worst_failure_rate(run: Run, workloads: Iterable[str], goal: float) -> Requirement:
+    rate, name = max((1 - served(run, name), name) for name in workloads)
+    text = N_("Highest failure rate: {actual}, in {workload} (limit: {limit}).")
+    text = _(text, workload=pool_key(name), actual=percent_up(max(0.0, rate)), limit=percent_up(1 - goal))
+    return at_most(rate, 1 - goal, text)
+
+
+def _surge_share(bulkheads: Bulkheads) -> Requirement:
+    """Pools that exceed the database's limit isolate nothing, so every share depends on that limit."""
+    others = [name for name in LINES if name != "mobile"]
+    return weakest([_connections(bulkheads), _worst_failure_rate(run_bulkheads(bulkheads, MOBILE_SURGE), others, GOOD)])
+
+
+def _cascade_shares(bulkheads: Bulkheads) -> list[Requirement]:
+    run = run_bulkheads(bulkheads, CASCADE)
+    connections = _connections(bulkheads)
+    # A timeout that never waits for a response would survive any slowdown, so that doesn't count.
+    *timeouts, _busiest_pool = normal_load(run)
+    slowdown = [connections, *timeouts, _worst_failure_rate(run, LINES, GOOD), short_queues(run)]
+    return [
+        weakest(slowdown, summary=_("Every workload survives the slowdown, and the slow services can recover.")),
+        weakest(
+            [connections, *month_requirements(bulkheads)], summary=_("The pools and timeouts suit a normal month.")
+        ),
+        all_checked(run),
+    ]
+
+
 def bulkhead_report(data: Any) -> Report:
     """Show how `BULKHEADS` handles normal load, slow dependencies, and a traffic surge."""
-    return report_of(data, bulkheads_in, _bulkhead_sheets)
+    return report_of(data, bulkheads_in, _sheets_with_month if caller_has_month() else _bulkhead_sheets)
+
+
+def _sheets_with_month(bulkheads: Bulkheads) -> list[Sheet]:
+    run = run_bulkheads(bulkheads, CASCADE)
+    return [
+        sheet_of(_("Mobile traffic surge"), [_connections(bulkheads), *surge_requirements(bulkheads)]),
+        sheet_of(_("Slow dependencies"), [*success_rates(run, LINES, GOOD), short_queues(run), all_checked(run)]),
+        sheet_of(_(ORDINARY_MONTH), month_requirements(bulkheads)),
+    ]
 
 
 def _bulkhead_sheets(bulkheads: Bulkheads) -> list[Sheet]:
@@ -427,13 +467,20 @@ def _bulkhead_sheets(bulkheads: Bulkheads) -> list[Sheet]:
 @register("resilience.cascade", title=N_("A slow dependency doesn't cause a cascading failure"), examples=[[]])
 def cascade(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "BULKHEADS")
-    return score(t, cascade_requirements(parse_plan(t, bulkheads_in)))
+    bulkheads = parse_plan(t, bulkheads_in)
+    if has_month(t):
+        return score(t, _cascade_shares(bulkheads))
+    advise_on(t, month_requirements(bulkheads))
+    return score(t, cascade_requirements(bulkheads))
 
 
 @register("resilience.channels", title=N_("A traffic surge in one workload doesn't affect the others"), examples=[[]])
 def channels(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "BULKHEADS")
-    return score(t, surge_requirements(parse_plan(t, bulkheads_in, lenient=True)), weakest=True)
+    bulkheads = parse_plan(t, bulkheads_in, lenient=True)
+    if has_month(t):
+        return score(t, [_surge_share(bulkheads)])
+    return score(t, surge_requirements(bulkheads), weakest=True)
 
 
 # All three together
@@ -467,6 +514,8 @@ def bank(t: Trial, schedule: Schedule) -> float:
             "Sampled payments abandoned after a single failure to connect, which is safe to retry: {n} (allowed: 0)."
         )
         t.fail(_(text, n=number(abandoned)))
+    if has_month(t):
+        return score(t, [_worst_failure_rate(run, LINES, goal=0.5)])
     return score(t, success_rates(run, LINES, goal=0.5), weakest=True)
 
 

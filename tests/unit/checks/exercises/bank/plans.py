@@ -5,17 +5,18 @@ from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models.bank.play import POOLS
 
 GUARD = {"timeout": "500 ms", "breaker": True, "fallback": "defer"}
-BULKHEADS = {"pools": POOLS, "services": {"fraud": GUARD, "bureau": GUARD}}
+BULKHEADS = {"pools": POOLS, "services": {"fraud": GUARD, "bureau": GUARD | {"timeout": "1 s"}}}
 LEDGER = {"standby": True, "backup_interval": "1 day", "wal_archive": True}
 STORES = {
     "accounts": LEDGER,
     "transactions": LEDGER,
-    "sessions": {"backup_interval": "10 min"},
+    "sessions": {"backup_interval": "5 min"},
     "configuration": {"backup_interval": "30 min"},
     "analytics": {"backup_interval": "12 h"},
 }
 TAKEOVER = {"check_interval": "5 s", "failure_threshold": 4, "trigger": "automatic", "fence": True, "redirect": "proxy"}
-RECOVERY = {"server": TAKEOVER, "region": {**TAKEOVER, "witness": True}, "sync_standby": "either", "reconcile": True}
+REGION = TAKEOVER | {"check_interval": "10 s", "witness": True}
+RECOVERY = {"server": TAKEOVER, "region": REGION, "sync_standby": "either", "reconcile": True}
 CONSISTENCY = {
     "withdrawal": "primary",
     "credit limit": "primary",
@@ -26,7 +27,10 @@ CONSISTENCY = {
 }
 
 
-def verdict_on(check, *answers):
+def verdict_on(check, *answers, revision=None):
+    """`revision` is that of `bank_plans` in the learner's copy, and defaults to the latest."""
     objects = {f"answer_{n}": answer for n, answer in enumerate(answers)}
     subject = Subject(LocalChannel(objects), answer_timeout_s=10.0)
+    if revision:
+        subject._revisions = {"bank_plans": revision}
     return judging.judge(judging.find(check), subject, list(map(named, objects)), shorten=False)

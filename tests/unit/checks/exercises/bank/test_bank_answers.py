@@ -81,7 +81,7 @@ def test_a_number_without_end_is_only_a_wrong_one(name, answer):
     [
         ("cap.history", {"history": {"changes": "accept", "answers": True, "merge": "all"}, "preference": 1}, 1),
         ("recovery.region", RECOVERY | {"server": {"misses": 0}}, 1),
-        ("recovery.stores", STORES | {"sessions": {"copies": "often"}}, 6 / 7 / 2),
+        ("recovery.stores", STORES | {"sessions": {"copies": "often"}}, 8 / 9),
         ("consistency.reads", CONSISTENCY | {"offers": "replica"}, 3 / 4),
     ],
 )

@@ -125,9 +125,9 @@ SWEEPS = {
     "resilience.cascade, smaller pool": [changed(BULKHEADS, "pools", reports=n) for n in (80, 64, 58, 45)],
     "resilience.cascade, more connections": [changed(BULKHEADS, "pools", web=n) for n in (60, 61, 120, 300)],
     "resilience.channels, smaller pool": [changed(BULKHEADS, "pools", payments=n) for n in (80, 72, 66, 40)],
-    "recovery.server, slower": [changed(RECOVERY, "server", check_interval=f"{s} s") for s in (41, 60, 200)],
+    "recovery.server, slower": [changed(RECOVERY, "server", check_interval=f"{s} s") for s in (22, 26, 41, 60, 200)],
     "recovery.stores, older backups": [
-        *(changed(STORES, "accounts", backup_interval=f"{m} min", wal_archive=False) for m in (4, 5, 8, 30, 61)),
+        *(changed(STORES, "accounts", backup_interval=f"{m} min", wal_archive=False) for m in (2, 4, 5, 8, 30, 61)),
         STORES | {"accounts": {"standby": True}},
         STORES | {"accounts": {}},
     ],
@@ -149,6 +149,7 @@ def test_a_worse_plan_never_scores_higher(name):
     assert all(better >= worse for better, worse in pairwise(credits)), credits
 
 
+@pytest.mark.usefixtures("first_revision")
 def test_more_correct_routes_never_score_lower():
     rng = random.Random(0)
     by_count = {}

@@ -1,15 +1,27 @@
 """`BULKHEADS` in the design workbench."""
 
+from dataclasses import replace
 from itertools import groupby
 from typing import Any, Literal
 
-from faultlab._format import percent_up
+from faultlab._format import duration, percent_up
 from faultlab.checks.exercises.bank import resilience
-from faultlab.checks.exercises.bank._design.common import design, toggle, yes_or_no
+from faultlab.checks.exercises.bank._design.common import (
+    MONTH_S,
+    design,
+    event_on,
+    harm_on,
+    toggle,
+    with_month,
+    yes_or_no,
+)
+from faultlab.checks.exercises.bank._rules import bulkheads as rules
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.judging._design_parts import durations, limit, rate
 from faultlab.i18n import N_, _, number
+from faultlab.models.bank._month import PAYDAYS, SPIKES_S, timeout_days
 from faultlab.models.bank.demand import CHANNELS, CONNECTIONS, LINES, SERVICES
+from faultlab.models.bank.flow import OPEN_S, Bulkheads
 from faultlab.models.bank.play import NAIVE, Run
 from faultlab.widgets._workbench import view as ui
 
@@ -30,6 +42,11 @@ def _service_controls(name: str) -> ui.Group:
     return ui.Group(name, choices)
 
 
+def _pool_controls() -> ui.Group:
+    sizes = [ui.Option(size, str(size)) for size in range(5, 201, 5)]
+    return ui.Group(_("Pool sizes"), [ui.Choice(("pools", key), key, sizes, "slider") for key in map(pool_key, LINES)])
+
+
 def _box_and_lane(run: Run, name: str, utilization: float) -> tuple[ui.Box, ui.Lane]:
     """Draw the workload `name`. Both its box and its lane show when its requests succeed."""
     spans, changes = [], []
@@ -46,7 +63,7 @@ def _box_and_lane(run: Run, name: str, utilization: float) -> tuple[ui.Box, ui.L
     return box, ui.Lane(pool_key(name), spans)
 
 
-def _view(plan: Any, scenario: str) -> ui.View:
+def _view(plan: Any, scenario: str, has_month: bool = False) -> ui.View:
     bulkheads = bulkheads_in(plan) or NAIVE.bulkheads
     is_surge = scenario == "surge"
     faults = resilience.MOBILE_SURGE if is_surge else resilience.CASCADE
@@ -57,8 +74,7 @@ def _view(plan: Any, scenario: str) -> ui.View:
     def success_rate(name: str) -> ui.Requirement:
         return rate(_("{name}: success rate", name=pool_key(name)), resilience.served(run, name), resilience.GOOD)
 
-    sizes = [ui.Option(size, str(size)) for size in range(5, 201, 5)]
-    pools = ui.Group(_("Pool sizes"), [ui.Choice(("pools", key), key, sizes, "slider") for key in map(pool_key, LINES)])
+    pools = _pool_controls()
     if is_surge:
         groups = [pools]
         summary = _("The surge can fill only the mobile pool.")
@@ -69,10 +85,16 @@ def _view(plan: Any, scenario: str) -> ui.View:
         if on_hold := max(second.later for second in run.seconds):
             summary += " " + _("Payments on hold for a fraud verdict: up to {n}.", n=number(on_hold))
         worst_first = sorted(LINES, key=lambda name: resilience.served(run, name))
+        if has_month:  # payday asks more of the pools than a limit on their normal utilization does
+            headroom = limit(_("Work queued at a service"), rules.longest_queue(run)[0], rules.QUEUE_MAX_S, duration)
+        else:
+            headroom = limit(
+                _("Busiest pool under normal load"), max(utilization.values()), resilience.FULL, percent_up
+            )
         requirements = [
             *map(success_rate, worst_first[:3]),
             limit(_("Unchecked requests"), sum(second.unchecked for second in run.seconds)),
-            limit(_("Busiest pool under normal load"), max(utilization.values()), resilience.FULL, percent_up),
+            headroom,
             yes_or_no(_("Timeouts allow for normal latency"), not any(calm_second.unheard.values())),
         ]
     if full_pools := [pool_key(name) for name in LINES if utilization[name] >= 1]:
@@ -89,4 +111,49 @@ def _view(plan: Any, scenario: str) -> ui.View:
     return ui.View(summary, groups, zones, requirements, lanes=lanes, budget=budget)
 
 
-BULKHEADS = design("BULKHEADS", {"surge": N_("Mobile traffic surge"), "slow": N_("Slow dependencies")}, _view)
+def _service_lane(bulkheads: Bulkheads, name: str) -> ui.Lane:
+    guard = bulkheads.guards[name]
+    spikes = [event_on(day, _("Latency spike")) for day in SPIKES_S[name]]
+    label, length_s = (_("Needless trip"), OPEN_S) if guard.breaker else (_("Timeouts"), guard.timeout_s)
+    return ui.Lane(name, [*spikes, *(harm_on(day, label, length_s) for day in timeout_days(name, guard.timeout_s))])
+
+
+def _month_view(plan: Any) -> ui.View:
+    bulkheads = bulkheads_in(plan) or NAIVE.bulkheads
+    fitted = bulkheads.fitted()
+    rejected = {name: rules.rejected_share(fitted, name) for name in LINES}
+    requirements = []
+    for name in SERVICES:
+        allowed = "–".join(map(duration, rules.timeout_range_s(name)))
+        timeout, is_met = duration(fitted.guards[name].timeout_s), rules.sensible_timeout(fitted, name).met
+        requirements.append(ui.Requirement(_("{name}: timeout", name=name), timeout, allowed, is_met))
+    requirements.append(limit(_("Payday: requests rejected"), max(rejected.values()), show=percent_up))
+    idle, workload = rules.most_idle(fitted)
+    requirements.append(limit(_("{name}: idle connections", name=pool_key(workload)), idle, rules.IDLE_MAX))
+
+    boxes = []
+    for name in LINES:
+        note = _("{share} rejected", share=percent_up(rejected[name])) if rejected[name] else ""
+        boxes.append(ui.Box(pool_key(name), note, "degraded" if rejected[name] else "up", group=_("Pool sizes")))
+    zones = [
+        ui.Zone(_("Channel pools"), boxes[: len(CHANNELS)]),
+        ui.Zone(_("Other pools"), boxes[len(CHANNELS) :], [ui.Link()]),
+        ui.Zone(_("Services"), [ui.Box(name, group=name) for name in SERVICES]),
+    ]
+    paydays = [event_on(day, _("Payday")) for day in PAYDAYS]
+    if any(rejected.values()):
+        paydays = [replace(payday, label=_("Rejected requests"), kind="down") for payday in paydays]
+    lanes = [ui.Lane(_("Pools"), paydays), *(_service_lane(fitted, name) for name in SERVICES)]
+    misses = [verdict.text for verdict in rules.month_requirements(bulkheads) if not verdict.met]
+    summary = misses[0] if misses else _("The pools and timeouts suit a normal month.")
+    groups = [_pool_controls(), *map(_service_controls, SERVICES)]
+    budget = limit(_("Connections"), sum(bulkheads.pools.values()), CONNECTIONS)
+    return ui.View(summary, groups, zones, requirements, lanes=lanes, budget=budget, end_s=MONTH_S)
+
+
+def _current_view(plan: Any, scenario: str) -> ui.View:
+    return _month_view(plan) if scenario == "month" else _view(plan, scenario, has_month=True)
+
+
+SCENARIOS = {"surge": N_("Mobile traffic surge"), "slow": N_("Slow dependencies")}
+BULKHEADS = with_month("BULKHEADS", design("BULKHEADS", SCENARIOS, _view), _current_view)

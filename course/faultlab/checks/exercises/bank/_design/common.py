@@ -8,10 +8,26 @@ from typing import Any
 
 from faultlab._format import price
 from faultlab.checks.exercises.bank._inherited import PLANS
+from faultlab.checks.exercises.bank._scoring import MONTH_REVISION, TASK
 from faultlab.checks.exercises.bank.bank_plans import _OLD_KEYS
-from faultlab.checks.judging._design_parts import as_typed
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH, as_typed
+from faultlab.checks.judging.quantities import DAY_S
 from faultlab.i18n import _
-from faultlab.widgets._workbench.view import Action, Choice, Design, Group, Option, Path, Requirement, View
+from faultlab.models.bank._month import DAYS
+from faultlab.widgets._workbench.view import (
+    Action,
+    Choice,
+    Design,
+    EarlierDesign,
+    Group,
+    Option,
+    Path,
+    Requirement,
+    Span,
+    View,
+)
+
+MONTH_S = DAYS * DAY_S
 
 
 def usd(amount: float) -> str:
@@ -39,6 +55,23 @@ def design(name: str, scenarios: Mapping[str, str], draw: Callable[[Any, str], V
         return as_typed(rendered, plan, _OLD_KEYS)
 
     return Design(scenarios, view)
+
+
+def with_month(name: str, earlier: Design, draw: Callable[[Any, str], View]) -> Design:
+    """Return the design for current copies, which adds "month" first, so that a panel on any scenario offers it."""
+    current = design(name, {"month": ORDINARY_MONTH, **earlier.scenarios}, draw)
+    return replace(current, earlier=EarlierDesign(TASK, MONTH_REVISION, earlier))
+
+
+def event_on(day: int, label: str) -> Span:
+    """Draw an ordinary event as a whole day, since a few seconds would be hard to see. Its label has no duration."""
+    return Span(label, day * DAY_S, (day + 1) * DAY_S, "up")
+
+
+def harm_on(day: int, label: str, length_s: float) -> Span:
+    """Draw what an event cost, to scale, on top of the event."""
+    noon_s = (day + 0.5) * DAY_S
+    return Span(label, noon_s, noon_s + length_s, "down")
 
 
 def _fill_blanks(plan: Any, inherited: Any) -> Any:

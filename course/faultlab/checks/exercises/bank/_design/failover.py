@@ -6,12 +6,22 @@ from typing import Any
 
 from faultlab._format import duration
 from faultlab.checks.exercises.bank import recovery as checks
-from faultlab.checks.exercises.bank._design.common import design, toggle, yes_or_no
+from faultlab.checks.exercises.bank._design.common import (
+    MONTH_S,
+    design,
+    event_on,
+    harm_on,
+    toggle,
+    with_month,
+    yes_or_no,
+)
+from faultlab.checks.exercises.bank._rules import failover as rules
 from faultlab.checks.exercises.bank.bank_plans import REDIRECTS, recovery_in
 from faultlab.checks.judging._design_parts import durations, limit
 from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.i18n import N_, _
 from faultlab.models.bank import recovery as model
+from faultlab.models.bank._month import GLITCHES, false_alarms
 from faultlab.models.bank.demand import DATABASE, REGION, Fault
 from faultlab.models.bank.failback import MINUTES, fail_back
 from faultlab.models.bank.play import RPO_S, RTO_S
@@ -33,7 +43,7 @@ def _controls(part: str) -> list[Group]:
         Option("automatic", _("A controller"), duration(0)),
     ]
     redirects = [Option(word, word, duration(model.CLIENTS_S[name])) for word, name in REDIRECTS.items()]
-    intervals = durations("1 s", "2 s", "5 s", "10 s", "30 s", "60 s")
+    intervals = durations("1 s", "2 s", "5 s", "10 s", "15 s", "30 s", "60 s")
     thresholds = [Option(count, str(count)) for count in range(1, 11)]
     failover = [
         Choice((part, "check_interval"), _("Health check interval"), intervals, "slider"),
@@ -70,7 +80,8 @@ def _zones(recovery: model.Recovery, roles: model.Roles, part: str) -> list[Zone
     return zones
 
 
-def _failover_view(plan: Any, part: str) -> View:
+def _failover_view(plan: Any, part: str, is_lossless: bool = False) -> View:
+    """With `is_lossless`, the failure may lose no data at all."""
     recovery = recovery_in(plan, part) or model.Recovery()
     if part == "server":
         roles = model.roles(recovery, [Fault(DATABASE, 0)])
@@ -84,9 +95,10 @@ def _failover_view(plan: Any, part: str) -> View:
         extra_labels = [_("Partition: one primary"), _("Partition: payments work")]
     _downtime, fenced, _loss, ledger, *extras = verdicts
     lost_s = sum(span.to_s - span.from_s for span in roles.forgotten + roles.astray)  # unreplicated or split-brain
+    rpo_s = 0 if is_lossless else RPO_S
     rows = [
         limit(_("Downtime"), roles.down[0].to_s, RTO_S, duration),
-        limit(_("Data loss"), lost_s, RPO_S, duration),
+        limit(_("Data loss"), lost_s, rpo_s, duration),
         yes_or_no(_("Old primary can't write"), fenced.met),
         yes_or_no(_("Ledger matches the processor"), ledger.met),
     ]
@@ -95,11 +107,52 @@ def _failover_view(plan: Any, part: str) -> View:
 
     phases = [Span(_(PHASES[name]), start_s, end_s) for name, start_s, end_s in roles.phases]
     unreplicated_s = sum(-span.from_s for span in roles.forgotten)  # the fault strikes at time 0
-    lanes = [Lane(_("Failover"), phases, target_s=RTO_S, lost_s=unreplicated_s, lost_target_s=RPO_S)]
+    lanes = [Lane(_("Failover"), phases, target_s=RTO_S, lost_s=unreplicated_s, lost_target_s=rpo_s)]
     lanes += [Lane(_("Old primary"), [Span(_("Split-brain"), span.from_s, span.to_s, "down")]) for span in roles.astray]
+    if is_lossless:
+        verdicts.append(rules.lossless_crash(recovery))
     misses = [verdict.text for verdict in verdicts if not verdict.met]
     summary = " ".join(misses[:2]) or _("The standby takes over safely and in time.")
     return View(summary, _controls(part), _zones(recovery, roles, part), requirements, lanes=lanes)
+
+
+def _alarm_lane(takeover: model.Takeover, part: str) -> Lane:
+    phases_s = takeover.phases_s(model.PERSON_S if part == "server" else model.PERSON_REGION_S)
+    if takeover.decides == model.PERSON:
+        label, length_s = _("Needless page"), phases_s[model.DECIDE]
+    else:
+        label, length_s = _("False failover"), sum(phases_s.values()) - takeover.notice_s
+    events = [event_on(glitch.day, _("Lost checks") if glitch.lost_checks else _("Stall")) for glitch in GLITCHES[part]]
+    alarms = [harm_on(glitch.day, label, length_s) for glitch in false_alarms(takeover, part)]
+    return Lane(part, [*events, *alarms])
+
+
+def _month_view(plan: Any) -> View:
+    recovery = recovery_in(plan) or model.Recovery()
+    server = rules.server_takeover(plan)
+    groups, boxes, requirements, lanes = [], [], [], []
+    for part, takeover in (("server", recovery.server), ("region", recovery.region)):
+        failover, _replication = _controls(part)
+        groups.append(Group(part, failover.choices[:3]))  # the health check, and who decides
+        alarms = len(false_alarms(takeover, part))
+        boxes.append(Box(part, state="degraded" if alarms else "up", group=part))
+        requirements += [
+            limit(_("{part}: false alarms", part=part), alarms),
+            limit(_("{part}: time to detect", part=part), takeover.notice_s, rules.DETECTION_MAX_S, duration),
+        ]
+        lanes.append(_alarm_lane(takeover, part))
+    is_in_order = server is None or rules.server_first(server, recovery.region).met
+    requirements.append(yes_or_no(_("Region no sooner than server"), is_in_order))
+    verdicts = [*rules.alerting(recovery.server, "server"), *rules.alerting(recovery.region, "region", server)]
+    misses = [verdict.text for verdict in verdicts if not verdict.met]
+    summary = misses[0] if misses else _("Lost checks and stalls came and went without a failover or a page.")
+    return View(summary, groups, [Zone(_("Health checks"), boxes)], requirements, lanes=lanes, end_s=MONTH_S)
+
+
+def _current_view(plan: Any, scenario: str) -> View:
+    if scenario == "month":
+        return _month_view(plan)
+    return _failover_view(plan, scenario, is_lossless=scenario == "server")
 
 
 def _failback_view(plan: Any, scenario: str) -> View:
@@ -133,5 +186,5 @@ def _failback_view(plan: Any, scenario: str) -> View:
 
 
 SCENARIOS = {"server": N_("Server failure"), "region": N_("Regional outage and partition")}
-RECOVERY = design("RECOVERY", SCENARIOS, _failover_view)
+RECOVERY = with_month("RECOVERY", design("RECOVERY", SCENARIOS, _failover_view), _current_view)
 FAILBACK = design("FAILBACK", {"failback": N_("Failback")}, _failback_view)

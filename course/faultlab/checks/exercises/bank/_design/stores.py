@@ -4,16 +4,18 @@ from math import inf
 from typing import Any
 
 from faultlab._format import duration
-from faultlab.checks.exercises.bank._design.common import design, toggle, usd
+from faultlab.checks.exercises.bank._design.common import MONTH_S, design, event_on, harm_on, toggle, usd, with_month
+from faultlab.checks.exercises.bank._rules import stores as rules
 from faultlab.checks.exercises.bank.bank_plans import keeping_in
-from faultlab.checks.exercises.bank.recovery import store_requirements
+from faultlab.checks.exercises.bank.recovery import LEDGER, store_requirements
 from faultlab.checks.judging._design_parts import durations, limit
 from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.i18n import N_, _
 from faultlab.models.bank import stores
+from faultlab.models.bank._month import FAILED_BACKUP_DAY, after_failed_backup
 from faultlab.widgets._workbench import view as ui
 
-INTERVALS = ("7 days", "1 day", "12 h", "6 h", "1 h", "30 min", "15 min", "10 min", "1 min")
+INTERVALS = ("7 days", "1 day", "12 h", "6 h", "1 h", "30 min", "15 min", "10 min", "5 min", "1 min")
 
 
 def _controls(name: str, protection: stores.Keeping) -> ui.Group:
@@ -87,4 +89,43 @@ def _view(plan: Any, scenario: str) -> ui.View:
     return ui.View(summary, [analytics, *groups], zones, requirements, lanes=lanes, budget=budget, end_s=1.2 * axis_s)
 
 
-STORES = design("STORES", {"server": N_("Server failure"), "deletion": N_("Accidental deletion")}, _view)
+def _backup_lane(name: str, protection: stores.Keeping, is_met: bool) -> ui.Lane:
+    if protection.copies_min == inf:
+        return ui.Lane(name, [ui.Span(_("No backups"), 0, MONTH_S, "up" if is_met else "down")])
+    spans = [event_on(FAILED_BACKUP_DAY, _("Failed job"))]
+    if not is_met:
+        gap_min = after_failed_backup(stores.STORES[name], protection).copies_min
+        spans.append(harm_on(FAILED_BACKUP_DAY, _("Gap between backups"), gap_min * MINUTE_S))
+    return ui.Lane(name, spans)
+
+
+def _month_view(plan: Any) -> ui.View:
+    protections = dict.fromkeys(stores.STORES, stores.Keeping()) | (keeping_in(plan) or {})
+    results = {
+        name: rules.worst_in_month(name, protection, store_requirements) for name, protection in protections.items()
+    }
+    waste = [rules.no_waste(name, protection) for name, protection in protections.items()]
+    boxes, lanes = [], []
+    for name, protection in protections.items():
+        is_met = results[name].met
+        jobs = _("Backups: {n}", n=rules.jobs_in_month(protection.copies_min))
+        boxes.append(ui.Box(name, jobs, "up" if is_met else "degraded", group=name))
+        lanes.append(_backup_lane(name, protection, is_met))
+    requirements = [
+        limit(_("Stores that miss an objective"), sum(not result.met for result in results.values())),
+        limit(_("Stores with needless work"), sum(not result.met for result in waste)),
+    ]
+    misses = [verdict.text for verdict in [*results.values(), *waste] if not verdict.met]
+    summary = misses[0] if misses else _("A backup job failed, and every store still met its objectives.")
+    groups = [_controls(name, protection) for name, protection in protections.items()]
+    zones = [ui.Zone(_("Ledger"), boxes[: len(LEDGER)]), ui.Zone(_("Other stores"), boxes[len(LEDGER) :])]
+    budget = limit(_("Monthly cost"), stores.cost_usd_month(protections), stores.BUDGET_USD_MONTH, usd)
+    return ui.View(summary, groups, zones, requirements, lanes=lanes, budget=budget, end_s=MONTH_S)
+
+
+def _current_view(plan: Any, scenario: str) -> ui.View:
+    return _month_view(plan) if scenario == "month" else _view(plan, scenario)
+
+
+SCENARIOS = {"server": N_("Server failure"), "deletion": N_("Accidental deletion")}
+STORES = with_month("STORES", design("STORES", SCENARIOS, _view), _current_view)

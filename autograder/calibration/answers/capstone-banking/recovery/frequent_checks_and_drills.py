@@ -1,0 +1,42 @@
+"""Health checks every second or two, frequent backups of the ledger, weekly restores, and quarterly disasters."""
+
+from datetime import date, timedelta
+
+STORES = {
+    "accounts": {"standby": True, "backup_interval": "4 h", "wal_archive": True},
+    "transactions": {"standby": True, "backup_interval": "6 h", "wal_archive": True},
+    "sessions": {"backup_interval": "6 h", "wal_archive": True},
+    "configuration": {"standby": True, "backup_interval": "15 min"},
+    "analytics": {"backup_interval": "18 h"},
+}
+RECOVERY = {
+    "server": {
+        "check_interval": "1 s",
+        "failure_threshold": 25,
+        "trigger": "automatic",
+        "fence": True,
+        "redirect": "dns",
+    },
+    "region": {
+        "check_interval": "2 s",
+        "failure_threshold": 30,
+        "trigger": "automatic",
+        "fence": True,
+        "redirect": "proxy",
+        "witness": True,
+    },
+    "sync_standby": "either",
+    "reconcile": True,
+}
+FAILBACK = ["export", "resync", "stop_writes", "verify", "promote", "redirect"]
+
+
+def every(weeks, kind, first, count):
+    return [(kind, str(first + timedelta(weeks=weeks * n))) for n in range(count)]
+
+
+CALENDAR = [
+    *every(1, "restore", date(2027, 1, 4), 52),
+    *every(8, "failover", date(2027, 1, 26), 6),
+    *every(12, "disaster", date(2027, 2, 9), 4),
+]

@@ -1,0 +1,75 @@
+"""What `RECOVERY` must do in an ordinary month, and how soon it must notice a real failure."""
+
+from faultlab._format import duration
+from faultlab.checks.exercises.bank._inherited import PLANS
+from faultlab.checks.exercises.bank.bank_plans import recovery_in
+from faultlab.checks.judging.quantities import against
+from faultlab.checks.judging.schema import ValidationError
+from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
+from faultlab.i18n import N_, _
+from faultlab.models.bank._month import Glitch, false_alarms
+from faultlab.models.bank.recovery import HERE, LAG_S, PERSON, ZONE, Recovery, Takeover
+
+DETECTION_MAX_S = 90
+
+
+def describe(glitch: Glitch) -> str:
+    if glitch.lost_checks:
+        return _("Health checks lost in a row: {n}", n=glitch.lost_checks)
+    return _("Unresponsive for {time}", time=duration(glitch.silent_s))
+
+
+def no_false_alarms(takeover: Takeover, part: str) -> Requirement:
+    alarms = false_alarms(takeover, part)
+    if takeover.decides == PERSON:
+        text = N_("{part}: Needless pages in an ordinary month: {n} (allowed: 0).")
+    else:
+        text = N_("{part}: False failovers in an ordinary month: {n} (allowed: 0).")
+    message = _(text, part=part, n=len(alarms))
+    if not alarms:
+        return target(True, message)
+    worst = max(alarms, key=lambda glitch: (glitch.silent_s, glitch.lost_checks))
+    text = N_('{glitch}. That reaches a "failure_threshold" of {n} with a "check_interval" of {interval}.')
+    cause = _(text, glitch=describe(worst), n=takeover.misses, interval=duration(takeover.every_s))
+    return target(False, f"{message} {cause}")
+
+
+def timely_detection(takeover: Takeover, part: str) -> Requirement:
+    text = N_('{part}: Time to detect a real failure, "check_interval" × "failure_threshold": {time} (limit: {limit}).')
+    text = _(text, part=part, time=against(takeover.notice_s, DETECTION_MAX_S), limit=duration(DETECTION_MAX_S))
+    return at_most(takeover.notice_s, DETECTION_MAX_S, text)
+
+
+def server_takeover(plan: object) -> Takeover | None:
+    """Return the server's failover, or None if it's blank, inherited, or invalid. Its own check charges for that."""
+    if not isinstance(plan, dict) or plan.get("server") == PLANS["RECOVERY"]["server"]:
+        return None
+    try:
+        recovery = recovery_in(plan, "server")
+    except ValidationError:
+        return None
+    return recovery.server if recovery else None
+
+
+def server_first(server: Takeover, region: Takeover) -> Requirement:
+    """A regional failover loses writes, so it must not have the more sensitive trigger."""
+    text = N_("A region is declared dead after {region}, which must be no sooner than a server ({server}).")
+    text = _(text, region=duration(region.notice_s), server=duration(server.notice_s))
+    return target(region.notice_s >= server.notice_s, text)
+
+
+def alerting(takeover: Takeover, part: str, server: Takeover | None = None) -> list[Requirement]:
+    """Return the bounds on a failure detector. For a region, pass the `server`'s too, if the plan has one."""
+    requirements = [no_false_alarms(takeover, part), timely_detection(takeover, part)]
+    if server:
+        requirements.append(server_first(server, takeover))
+    return requirements
+
+
+def lossless_crash(recovery: Recovery) -> Requirement:
+    if recovery.confirmed != HERE:
+        return safety(True, _("A crash loses no acknowledged payments."))
+    text = N_(
+        'With a "sync_standby" of "none", every crash loses the last {time} of acknowledged transfers (allowed: 0).'
+    )
+    return safety(False, _(text, time=duration(LAG_S[ZONE])))

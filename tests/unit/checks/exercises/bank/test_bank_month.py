@@ -1,0 +1,160 @@
+"""Revision 3 of the bank's plans: designs that fail in an ordinary month lose points, but only in current copies."""
+
+from datetime import date, timedelta
+
+import pytest
+
+from faultlab.checks._designs import design_for_copy, design_of
+from faultlab.checks.exercises.bank.recovery import recovery_report, store_report
+from faultlab.checks.exercises.bank.resilience import bulkhead_report
+from tests.unit.checks.exercises.bank.plans import BULKHEADS, CONSISTENCY, GUARD, RECOVERY, STORES, verdict_on
+
+
+def changed(plan, key, **values):
+    return plan | {key: plan[key] | values}
+
+
+def detector(part, interval_s, threshold, **values):
+    return changed(RECOVERY, part, check_interval=f"{interval_s} s", failure_threshold=threshold, **values)
+
+
+def service(name, timeout, **values):
+    return changed(BULKHEADS, "services", **{name: GUARD | {"timeout": timeout, **values}})
+
+
+def pools(**sizes):
+    return changed(BULKHEADS, "pools", **sizes)
+
+
+def backups(name, interval, **values):
+    return changed(STORES, name, backup_interval=interval, **values)
+
+
+def drills(kind, first, every_days, count):
+    return [(kind, str(date.fromisoformat(first) + timedelta(every_days * n))) for n in range(count)]
+
+
+RESTORES = drills("restore", "2027-01-05", 28, 13)
+CALENDAR = [*RESTORES, *drills("failover", "2027-01-19", 91, 4), ("disaster", "2027-05-12")]
+NO_BUREAU_BREAKER = changed(service("bureau", "750 ms", breaker=False), "pools", credit=40, mobile=75, web=55)
+
+# The check, a plan that earned full marks in revision 2, its credit in revision 3, and part of the message.
+REJECTED = [
+    ("recovery.region", detector("region", 1, 1), 0.6, "False failovers in an ordinary month: 6"),
+    ("recovery.region", detector("region", 160, 1), 0.6, "False failovers"),
+    ("recovery.region", detector("region", 40, 2), 0.6, "lost in a row: 2"),
+    ("recovery.region", detector("region", 10, 3), 0.6, "Unresponsive for 30 s"),
+    ("recovery.region", detector("region", 40, 4), 0.6, "Time to detect"),
+    ("recovery.region", detector("server", 30, 3), 0.6, "no sooner than a server"),
+    ("recovery.server", detector("server", 1, 1, trigger="manual"), 0.5, "Needless pages in an ordinary month: 7"),
+    ("recovery.server", detector("server", 1, 13), 0.5, "Unresponsive for 15 s"),
+    ("recovery.server", detector("server", 50, 3), 0.5, "Time to detect"),
+    ("recovery.server", detector("server", 25, 4), 0.75, "Time to detect"),
+    ("recovery.server", RECOVERY | {"sync_standby": "none"}, 0, "every crash loses"),
+    ("recovery.stores", backups("accounts", "75 days"), 0, "expire after 35"),
+    ("recovery.stores", backups("accounts", "30 days"), 2 / 3, "backup_interval"),
+    ("recovery.stores", backups("sessions", "14 min"), 8 / 9, "failed backup job"),
+    ("recovery.stores", backups("analytics", "22 h"), 17 / 18, "failed backup job"),
+    ("recovery.money", backups("configuration", "1 min"), 0, "43,200"),
+    ("recovery.money", backups("accounts", "20 min"), 0, "Backup jobs"),
+    (
+        "recovery.money",
+        backups("analytics", "20 h") | {"sessions": {"standby": True, "wal_archive": True}},
+        0,
+        "useless",
+    ),
+    ("resilience.cascade", service("fraud", "41 ms"), 0.5, "times out: 4"),
+    ("resilience.cascade", service("bureau", "601 ms"), 0.5, "margin"),
+    ("resilience.cascade", service("fraud", "2 s"), 0.5, "holds its connection"),
+    ("resilience.cascade", service("fraud", "50 ms", breaker=False), 0, "fraud"),
+    ("resilience.cascade", NO_BUREAU_BREAKER, 0.5, 'Without a "breaker"'),
+    ("resilience.cascade", pools(cash=5), 0.5, "atm pool rejects 37.5%"),
+    ("resilience.cascade", pools(payments=95, mobile=75, reports=120), 0.5, "idle all month: 45"),
+    ("recovery.calendar", [*CALENDAR, *drills("failover", "2027-06-02", 7, 16)], 2 / 3, "risks an outage: 20"),
+    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-01-11")], 2 / 3, "week after the freeze"),
+    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-06-30")], 2 / 3, "last day of a month"),
+    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-04-21")], 1 / 3, "less than a week"),
+    ("recovery.calendar", CALENDAR + RESTORES, 2 / 3, "less than a week"),
+]
+
+
+@pytest.mark.parametrize(("check", "plan", "credit", "message"), REJECTED)
+def test_an_unsound_design_loses_points_only_in_current_copies(check, plan, credit, message):
+    verdict = verdict_on(check, plan, revision=3)
+    assert verdict.fraction == pytest.approx(credit) and message in verdict.message
+    assert verdict_on(check, plan, revision=2).fraction == 1
+
+
+def balances(limit):
+    return {"balances": {"writes": limit, "stale_reads": True, "merge": "sum"}}
+
+
+@pytest.mark.parametrize(
+    ("check", "plan", "credit"),
+    [
+        ("resilience.cascade", pools(web=70), 0.5),  # 410 connections
+        ("resilience.channels", pools(web=70), 0.5),
+        ("resilience.cascade", pools(**{name: 10 * size for name, size in BULKHEADS["pools"].items()}), 0),
+        ("resilience.channels", pools(**{name: 10 * size for name, size in BULKHEADS["pools"].items()}), 0),
+        ("resilience.cascade", service("fraud", "1 ms"), 0),
+        ("recovery.failback", ["export", "stop_writes", "resync", "verify", "promote", "redirect"], 0.25),
+        ("cap.balances", balances("$250"), 0.6),
+        ("cap.balances", balances("$100"), 0.2),
+        ("consistency.reads", CONSISTENCY | {"withdrawal": "any"}, 0),
+        ("consistency.reads", CONSISTENCY | {"credit limit": "session"}, 0),
+        ("consistency.reads", CONSISTENCY | {"withdrawal": ""}, 0),
+        ("consistency.reads", CONSISTENCY | {"profile": "any"}, 0.75),
+    ],
+)
+def test_a_miss_costs_its_share(check, plan, credit):
+    assert verdict_on(check, plan).fraction == pytest.approx(credit)
+
+
+@pytest.mark.parametrize(
+    ("check", "plan"),
+    [
+        ("recovery.server", detector("server", 1, 16)),
+        ("recovery.server", detector("server", 10, 3, trigger="manual")),
+        ("recovery.region", detector("region", 30, 3, redirect="dns")),
+        ("recovery.stores", backups("accounts", "7 days")),
+        ("recovery.money", backups("configuration", "10 min")),
+        ("recovery.money", STORES | {"sessions": {"standby": True}}),
+        ("resilience.cascade", changed(service("fraud", "250 ms"), "pools", payments=95, reports=100)),
+        ("resilience.cascade", changed(service("fraud", "1 s"), "pools", payments=95)),
+        ("resilience.cascade", service("bureau", "3 s")),
+        ("recovery.calendar", [*drills("restore", "2027-01-01", 7, 53), *CALENDAR[len(RESTORES) :]]),
+    ],
+)
+def test_a_design_at_a_stated_limit_earns_full_marks(check, plan):
+    assert verdict_on(check, plan).fraction == 1
+
+
+PLANS = {
+    "recovery.server": ("RECOVERY", recovery_report),
+    "recovery.region": ("RECOVERY", recovery_report),
+    "recovery.stores": ("STORES", store_report),
+    "recovery.money": ("STORES", store_report),
+    "resilience.cascade": ("BULKHEADS", bulkhead_report),
+}
+
+
+def is_met_in_workbench(design, plan):
+    views = [design.view(plan, scenario) for scenario in design.scenarios]
+    return all(row.is_met for view in views for row in [*view.requirements, view.budget] if row)
+
+
+@pytest.mark.parametrize(("check", "plan"), [case[:2] for case in REJECTED if case[0] in PLANS])
+def test_the_workbench_and_the_report_follow_the_copys_rules(check, plan):
+    variable, report = PLANS[check]
+    for revision in (2, 3):
+        revisions = {"bank_plans": revision}
+        is_met = all(verdict_on(name, plan, revision=revision) for name in PLANS if PLANS[name][0] == variable)
+        notebook = {"_CONTRACT_REVISIONS": revisions, "report": report, "plan": plan}
+        assert bool(eval("report(plan)", notebook)) == is_met
+        assert is_met_in_workbench(design_for_copy(variable, revisions), plan) == is_met
+
+
+@pytest.mark.parametrize("variable", ["BULKHEADS", "STORES", "RECOVERY"])
+def test_only_current_copies_have_the_month(variable):
+    assert "month" in design_of(variable).scenarios
+    assert "month" not in design_for_copy(variable, {"bank_plans": 2}).scenarios
