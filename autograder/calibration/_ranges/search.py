@@ -60,10 +60,12 @@ class Search:
         """Return the values that earn full marks, such as "2 s to 30 s, omitted"."""
         scale = list(setting.scale)
         parts = [label for label in setting.others if label == setting.current or self.passes(setting, label, partner)]
-        lowest = next((label for label in scale if self.passes(setting, label)), None)
+        # A numeric partner multiplies the cost, so it only extends the range until a value can't be rescued.
+        cheap_partner = None if partner and partner.scale else partner
+        lowest = next((label for label in scale if self.passes(setting, label, cheap_partner)), None)
         if lowest is not None:
-            highest = next(label for label in reversed(scale) if self.passes(setting, label))
-            if partner:  # a partner multiplies the cost, so stop at the first value that it can't rescue
+            highest = next(label for label in reversed(scale) if self.passes(setting, label, cheap_partner))
+            if partner and partner.scale:
                 lowest = self.extend(setting, partner, scale[scale.index(lowest) :: -1])
                 highest = self.extend(setting, partner, scale[scale.index(highest) :])
             parts.insert(0, lowest if lowest == highest else f"{lowest}{TO}{highest}")

@@ -49,8 +49,11 @@ def score_shares(t: Trial, requirements: Iterable[Requirement]) -> float:
         return 1.0
     if worst.is_safety:
         t.fail(_("Safety violation, so this check earns no points. {what}", what=worst.text))
-    t.remark = describe(worst)
     earned = 1 - sum(share_lost(miss) for miss in misses)
+    t.remark = describe(worst)
+    if len(misses) > 1:  # the sidebar and the feedback show only this message
+        rest = as_percent(1 - earned - share_lost(worst))
+        t.remark += " " + _("Other unmet requirements cost {share} more.", share=rest)
     if earned < ROUNDING:
         t.fail(t.remark)
     return min(earned, BEST_MISS)

@@ -34,7 +34,7 @@ def test_a_group_is_scored_by_its_worst_result():
 def test_the_card_leads_with_the_miss_that_costs_the_most():
     t = trial()
     score_shares(t, [target(False, "Reports."), at_most(16, 15, "Payments.", weight=8), target(True, "Cost.")])
-    assert t.remark == "Payments. This costs 40% of the check."
+    assert t.remark == "Payments. This costs 40% of the check. Other unmet requirements cost 10% more."
     assert t.notes == ["✗ Reports. This costs 10% of the check.", "✓ Cost."]
 
 
