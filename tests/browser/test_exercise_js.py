@@ -70,3 +70,23 @@ def test_only_an_earlier_copy_sees_the_notes_on_replaced_criteria(page, name, po
         rows = [rendering.markdown(one.text) for one in rubric.parse(source, total)]
         assert any(note in page.evaluate(WORDING, [html, "An earlier rubric"]) for html in rows)
         assert not any(note in page.evaluate(WORDING, [html, source]) for html in rows)
+
+
+def test_a_placeholder_is_named_after_the_function_that_contains_it(page):
+    source = """
+def outer(event):
+    def helper(text):
+        return text
+
+    raise NotImplementedError()
+
+
+class Queue:
+    def push(
+        self,
+    ):
+# a comment
+        raise NotImplementedError()
+"""
+    stubs = page.evaluate("async (source) => (await import('/places.js')).stubsInSource(source)", source)
+    assert [stub["name"] for stub in stubs] == ["outer", "Queue.push"]

@@ -115,7 +115,9 @@ export class Timeline {
     return el("div.track", { role: "img", "aria-label": description }, marks, target, note);
   }
 
-  #targetText({ target_s }) { return `${this.bench.labels.deadline} ${this.#duration(target_s)}`; }
+  #targetText({ target_s, target_from_s }) {
+    return `${this.bench.labels.deadline} ${this.#duration(target_s - target_from_s)}`;
+  }
 
   #callouts(callouts) {
     return stacked(callouts, this.#trackPx).flatMap(({ text, x, left, row }) => [

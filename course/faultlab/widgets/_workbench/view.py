@@ -98,13 +98,16 @@ class Span:
 
 @dataclass(frozen=True)
 class Lane:
-    """A row of the timeline. `target_s` marks a deadline, and `lost_s` is the data lost before time zero."""
+    """A row of the timeline. `target_s` marks a deadline, and `lost_s` is the data lost before time zero.
+
+    The deadline's label counts from `target_from_s`."""
 
     label: str
     spans: Sequence[Span]
     target_s: float | None = None
     lost_s: float | None = None
     lost_target_s: float | None = None
+    target_from_s: float = 0.0
 
 
 @dataclass(frozen=True)

@@ -5,15 +5,19 @@ import { structureOf } from "./_structure.js";
 import { linesOf, sourceOf } from "./outline.js";
 
 const hasCode = (text) => /^\s*[^#\s]/.test(text);
+const startsStatement = (text) => /^\s*\w/.test(text);  // unlike the ")" that ends a long signature
 
 // The function or variable that each line belongs to, such as "CircuitBreaker.call".
 function namesByLine(lines) {
   let topLevelName = "";
   let name = "";
+  let nameIndent = 0;
   return lines.map((text) => {
     const [, indent, defined] = /^( *)(?:async def|def|class) (\w+)/.exec(text) ?? /^()(\w+) = /.exec(text) ?? [];
     if (defined && !indent) topLevelName = name = defined;
     else if (defined) name = `${topLevelName}.${defined}`;
+    else if (startsStatement(text) && text.search(/\S/) <= nameIndent) name = topLevelName;
+    if (defined) nameIndent = indent.length;
     return name;
   });
 }
