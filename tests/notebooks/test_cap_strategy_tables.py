@@ -53,7 +53,7 @@ def test_the_needs_of_a_kind_of_data_have_the_numbers_of_the_model(
     cells: dict[str, list[str]], language: str, kind: Kind
 ) -> None:
     (goal,) = re.findall(rf"(?s)\*\*(?:Goal for|Цель для) `{kind.name}`.*?\n\n", "\n\n".join(cells[language]))
-    beyond_run = {"trade": {rules.TRADE_STALE_S_MAX}, "takedowns": {review.BRIEF_PARTITION_S}}
+    beyond_run = {"trade": {rules.TRADE_STALE_S_MAX}, "takedowns": {review.BRIEF_PARTITION_S, rules.HEADROOM_S}}
     assert amounts(goal) == demanded(kind) | beyond_run.get(kind.name, set())
 
 
@@ -63,6 +63,12 @@ def test_the_month_is_described_as_the_model_has_it(cells: dict[str, list[str]],
     deploys = [month.DEPLOY_S, len(month.DEPLOY_DAYS)]
     stalls = [len(month.STALL_DAYS), month.STALL_S]
     assert amounts(about) == {*deploys, month.CRASH_S / 60, *stalls, month.PEAK_DELAY_S, month.PEAK_S / 60}
+
+
+@pytest.mark.parametrize(("language", "title"), [("en", "Headroom"), ("ru", "Запас")])
+def test_the_headroom_is_that_of_the_rules(cells: dict[str, list[str]], language: str, title: str) -> None:
+    (about,) = re.findall(rf"- \*\*{title}\..*", "\n".join(cells[language]))
+    assert amounts(about) == {100 * rules.BUDGET_HEADROOM, rules.HEADROOM_S}
 
 
 def test_the_read_intervals_are_those_of_the_model(cells: dict[str, list[str]]) -> None:

@@ -16,8 +16,9 @@ CAP_STRATEGY = {
         "merge": "set",
     },
     "results": STRICT | {"copies": [*NORTH, "west"], "write": 2, "partition_write": "accept", "merge": "set"},
-    "dispensing": STRICT | {"copies": NORTH, "read": 2, "write": 2, "partition_read": "mark", "merge": "none"},
-    "files": STRICT | {"copies": ["eu"], "read": 1, "write": 1, "cache_s": 365 * 86_400},
+    "dispensing": STRICT
+    | {"copies": [*NORTH, "west"], "read": 3, "write": 3, "partition_read": "mark", "merge": "none"},
+    "files": STRICT | {"copies": ["eu"], "read": 1, "write": 1, "cache_s": float("inf")},
     "pages": {"copies": ["eu"], "partition_read": "mark", "cache_s": 55},
     "takedowns": {
         "copies": GAME[:3],
@@ -25,7 +26,7 @@ CAP_STRATEGY = {
         "write": 2,
         "partition_read": "mark",
         "merge": "none",
-        "cache_s": 35,
-        "stale_s": 60,
+        "cache_s": 30,
+        "stale_s": 55,
     },
 }

@@ -3,8 +3,8 @@
 WORLD, CLINICS = ("eu", "us", "asia", "oce"), ("city", "second", "west", "north")
 CAP_STRATEGY = {
     "position": {"copies": WORLD},
-    "score": {"copies": WORLD, "read": 2, "partition_read": "mark", "merge": "counter"},
-    "trade": {"copies": WORLD, "read": 3, "write": 3, "merge": "none", "partition_read": "mark"},
+    "score": {"copies": WORLD, "partition_read": "mark", "merge": "counter"},
+    "trade": {"copies": WORLD, "read": 3, "write": 2, "merge": "none", "partition_read": "mark"},
     "allergies": {
         "copies": CLINICS,
         "read": 3,

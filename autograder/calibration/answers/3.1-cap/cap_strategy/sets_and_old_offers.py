@@ -6,7 +6,7 @@ AGREED = {"read": 2, "write": 3, "merge": "none"}
 CAP_STRATEGY = {
     "position": {"copies": GAME},
     "score": {"copies": GAME, "merge": "counter"},
-    "trade": {"copies": GAME, **AGREED, "partition_read": "serve", "cache_s": 2, "stale_s": 5},
+    "trade": {"copies": GAME, **AGREED, "partition_read": "serve", "stale_s": 5},
     "allergies": {"copies": CLINICS, **AGREED, "merge": "set", "partition_read": "mark", "partition_write": "accept"},
     "results": {"copies": CLINICS, "write": 2, "merge": "set", "partition_write": "accept"},
     "dispensing": {"copies": CLINICS, **AGREED, "partition_read": "mark"},

@@ -1,4 +1,4 @@
-"""As few copies as will do, and caches elsewhere."""
+"""As few copies as will do, and caches for the video service."""
 
 
 def three(*copies, **more):
@@ -10,12 +10,12 @@ def local(*copies, **more):
 
 
 CAP_STRATEGY = {
-    "position": local("eu", "us", "asia", "oce", cache_s=0.5),
-    "score": local("eu", "us", "asia", "oce", merge="counter", cache_s=1),
+    "position": local("eu", "us", "asia", "oce"),
+    "score": local("eu", "us", "asia", "oce", merge="counter"),
     "trade": three("us", "oce", "asia", merge="none", partition_read="mark"),
     "allergies": local("city", "second", "west", "north", read=3, write=2, merge="set"),
-    "results": local("city", "second", "west", "north", write=2, merge="set", cache_s=1),
-    "dispensing": three("second", "west", "north", merge="none", partition_read="mark"),
+    "results": local("city", "second", "west", "north", write=2, merge="set"),
+    "dispensing": local("city", "second", "west", "north", read=3, write=2, merge="none", partition_write="refuse"),
     "files": local("us", write=1, cache_s=10**7),
     "pages": local("us", write=1, cache_s=20),
     "takedowns": local("us", "asia", "oce", read=2, write=2, merge="set", cache_s=15, stale_s=50),

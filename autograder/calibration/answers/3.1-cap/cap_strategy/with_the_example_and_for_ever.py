@@ -15,5 +15,5 @@ CAP_STRATEGY = {
     "dispensing": {"copies": CLINICS, **AGREED, "partition_read": "mark"},
     "files": {"copies": ("us",), "partition_read": "serve", "cache_s": inf},
     "pages": {"copies": ("eu",), "partition_read": "serve", "cache_s": 30},
-    "takedowns": {"copies": GAME, **AGREED, "partition_read": "serve", "merge": "set", "cache_s": 20, "stale_s": 58},
+    "takedowns": {"copies": GAME, **AGREED, "partition_read": "serve", "merge": "set", "cache_s": 20, "stale_s": 52},
 }

@@ -1,16 +1,17 @@
 """Grades a strategy by revision 3 of the contract. The checks, the workbench, and `strategy_report` all use this.
 
-A check has two equal shares, partitions and normal operation. Each earns as much as its weakest requirement, because
+A check has two shares, partitions and normal operation. Each earns as much as its weakest requirement, because
 even a single replica meets most of them.
 """
 
+import math
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
 from faultlab._format import duration, percent_up
 from faultlab.checks.exercises.cap import _strategy_rules
-from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN
+from faultlab.checks.exercises.cap._strategy_rules import HEADROOM_S, SINGLE_ORIGIN
 from faultlab.checks.exercises.cap.strategy_requirements import SUCCESS_RATES, graded, requirement
 from faultlab.checks.judging.scoring import Requirement, all_of, at_most, safety
 from faultlab.i18n import N_, _
@@ -20,7 +21,7 @@ from faultlab.models.cap_strategy import Finding, Kind, Result, Strategy
 
 REVISION = 3
 DOWNTIME_S_MAX = 60.0
-LONG_PARTITION_S = month.DAY_S
+CLINIC_PARTITION_WEIGHT = 3  # a clinic that turns patients away is far worse than a slow one
 BRIEF_PARTITION_S = 20.0  # every region must be able to read `takedowns` for this long
 
 Topic = Literal["partition", "month", "latency and cost", "settings"]
@@ -86,21 +87,21 @@ def beyond_run(kind: Kind, strategy: Strategy) -> list[Item]:
     return items
 
 
-def shares(items: list[Item]) -> list[Requirement]:
+def shares(kind: Kind, items: list[Item]) -> list[Requirement]:
     """Return the safety requirements, followed by the two shares. A share's text includes its largest miss."""
     goals = [item for item in items if not item.requirement.is_safety]
     partitions = [item.requirement for item in goals if item.topic == "partition"]
     normal = [item.requirement for item in goals if item.topic != "partition"]
     return [
         *(item.requirement for item in items if item.requirement.is_safety),
-        _share(_("Partitions."), partitions),
+        _share(_("Partitions."), partitions, CLINIC_PARTITION_WEIGHT if kind.system is model.CLINIC else 1),
         _share(_("Normal operation."), normal),
     ]
 
 
-def _share(title: str, parts: list[Requirement]) -> Requirement:
+def _share(title: str, parts: list[Requirement], weight: float = 1) -> Requirement:
     weakest = min(parts, key=lambda part: part.credit)
-    return all_of(parts, f"{title} {_('Every requirement is met.') if weakest.met else weakest.text}")
+    return all_of(parts, f"{title} {_('Every requirement is met.') if weakest.met else weakest.text}", weight)
 
 
 def downtime(kind: Kind, strategy: Strategy) -> Item:
@@ -138,9 +139,13 @@ class Failure(NamedTuple):
 
 def _long_partition(kind: Kind, strategy: Strategy) -> Item:
     needs, regions = kind.needs, kind.system.regions
+    duration_s = _outlasting_s(strategy)
     failures = []
     for isolated in regions:
-        event = month.Event("isolation", isolated, LONG_PARTITION_S)
+        if kind.system is model.CLINIC and isolated not in strategy.copies:
+            reason = N_("It has no replica, and its cache lacks any record that it hasn't opened before.")
+            failures.append(Failure(1.0, isolated, isolated, reason))
+        event = month.Event("isolation", isolated, duration_s)
         for region in regions:
             reads = month.read_impact(kind, strategy, event, region)
             writes = month.write_impact(kind, strategy, event, region)
@@ -154,16 +159,25 @@ def _long_partition(kind: Kind, strategy: Strategy) -> Item:
                     costs_s.append((impact.failed_s, reason))
                 if needs_quorum and region != isolated:
                     costs_s.append((month.downtime_s(impact), N_("Too few replicas are left for a quorum.")))
-            failures += [Failure(cost_s / LONG_PARTITION_S, region, isolated, reason) for cost_s, reason in costs_s]
-    return _availability(kind, failures, LONG_PARTITION_S)
+            failures += [Failure(cost_s / duration_s, region, isolated, reason) for cost_s, reason in costs_s]
+    text = N_("If {isolated} stays isolated, up to {actual} of requests in {region} fail, and the limit is {max}.")
+    return _availability(kind, failures, text)
+
+
+def _outlasting_s(strategy: Strategy) -> float:
+    """Return a duration that dwarfs every timer in the strategy, so that it stands for a partition of any length."""
+    timers_s = [timer_s for timer_s in (strategy.cache_s, month.staleness_limit_s(strategy)) if math.isfinite(timer_s)]
+    return 10_000 * max([month.DAY_S, *timers_s])
 
 
 def _brief_partition(kind: Kind, strategy: Strategy) -> Item:
+    duration_s = BRIEF_PARTITION_S + HEADROOM_S
     failures = []
     for region in kind.system.regions:
-        reads = month.read_impact(kind, strategy, month.Event("isolation", region, BRIEF_PARTITION_S), region)
-        failures.append(Failure(reads.failed_s / BRIEF_PARTITION_S, region, region, _why_reads_fail(strategy)))
-    return _availability(kind, failures, BRIEF_PARTITION_S)
+        reads = month.read_impact(kind, strategy, month.Event("isolation", region, duration_s), region)
+        failures.append(Failure(reads.failed_s / duration_s, region, region, _why_reads_fail(strategy)))
+    text = N_("If {isolated} is isolated for {time}, {actual} of requests in {region} fail, and the limit is {max}.")
+    return _availability(kind, failures, text, time=duration(duration_s))
 
 
 def _why_reads_fail(strategy: Strategy) -> str:
@@ -178,18 +192,11 @@ def _why_writes_fail(strategy: Strategy) -> str:
     return N_("It can't reach any replica to store a write on.")
 
 
-def _availability(kind: Kind, failures: list[Failure], duration_s: float) -> Item:
+def _availability(kind: Kind, failures: list[Failure], message: str, **values: str) -> Item:
     worst = max(failures, key=lambda failure: failure.rate)
     rate_max = 1 - kind.needs.share_min
-    actual, limit = percent_up(worst.rate), percent_up(rate_max)
-    text = _(
-        "If {isolated} is isolated for {time}, {actual} of requests in {region} fail, and the limit is {max}.",
-        isolated=worst.isolated,
-        time=duration(duration_s),
-        actual=actual,
-        region=worst.region,
-        max=limit,
-    )
+    actual, limit = percent_up(min(worst.rate, 1.0)), percent_up(rate_max)
+    text = _(message, isolated=worst.isolated, actual=actual, region=worst.region, max=limit, **values)
     if worst.rate > rate_max:
         text += " " + _(worst.reason)
     return Item("partition", at_most(worst.rate, rate_max, text), actual, limit)

@@ -55,15 +55,15 @@ def _score_by_shares(t: Trial, kind: Kind, strategy: Strategy, seeds: Schedule) 
     runs = []
     for seed in seeds:
         items = [*review.in_run(simulate(kind, strategy, seed)), *beyond_run]
-        shares = review.shares(items)
+        shares = review.shares(kind, items)
         is_safe = all(share.met for share in shares if share.is_safety)
-        earned = sum(part_earned(share) for share in shares if not share.is_safety) if is_safe else 0
+        earned = sum(share.weight * part_earned(share) for share in shares if not share.is_safety) if is_safe else 0
         runs.append((earned, seed, items))
         if earned == 0:
             break
     _earned, seed, items = min(runs, key=lambda run: run[0])
     _note_run(t, kind, seed)
-    shares = review.shares(items)
+    shares = review.shares(kind, items)
     for item in items:
         if not any(item.requirement.text in share.text for share in shares):  # `score_shares` notes those
             t.note(f"{(PASSED if item.requirement.met else FAILED).sign} {item.requirement.text}")

@@ -44,7 +44,7 @@ RIGHT = {
         "partition_read": "serve_stale",
         "merge": "set",
         "cache_ttl_s": 20,
-        "max_staleness_s": 58,
+        "max_staleness_s": 55,
     },
 }
 OLD_NAMES = {
@@ -58,7 +58,7 @@ OLD_NAMES = {
     "files": {"copies": ["eu"], "partition_read": "serve", "cache_s": 86_400},
     "pages": {"copies": ["eu"], "partition_read": "serve", "cache_s": 30},
     "takedowns": {"copies": ["eu", "us", "oce"], "read": 2, "write": 2, "partition_read": "serve", "merge": "set",
-                  "cache_s": 20, "stale_s": 58},
+                  "cache_s": 20, "stale_s": 55},
 }  # fmt: skip
 
 

@@ -40,15 +40,21 @@ def workbench(name, plan, revision):
     ("name", "changes", "fraction", "explanation"),
     [
         ("position", {"max_staleness_s": 30}, 0, "max_staleness_s rejects reads"),
-        ("position", {"cache_ttl_s": 0.001}, 0.5, "too short for a response to be reused"),
+        ("position", {"cache_ttl_s": 0.5}, 0.5, "hides clients' own writes"),
+        ("score", {"read_quorum": 2, "partition_read": "serve_stale"}, 0.5, "can still miss a write"),
+        ("trade", {"replicas": GAME, "read_quorum": 3, "write_quorum": 3}, 0.5, "already overlap"),
+        ("results", {"max_staleness_s": 1e9}, 0.25, "stays isolated, up to 100% of requests"),
+        ("files", {"cache_ttl_s": 1e9, "partition_read": "reject"}, 0.5, "stays isolated"),
+        ("files", {"cache_ttl_s": 1300}, 0.75, "less than 10% of the budget"),
+        ("takedowns", {"max_staleness_s": 60}, 0.75, "5 s of headroom"),
         ("score", {"read_quorum": 4, "partition_read": "serve_stale"}, 0.5, "37 min 20 s of downtime"),
-        ("trade", {"cache_ttl_s": 6}, 0.75, "can be 6 s stale, and the limit is 5 s"),
-        ("allergies", {"replicas": ["city", "second", "north"], **TWO_OF}, 0.5, "If west is isolated for 1 d"),
+        ("trade", {"partition_read": "serve_stale", "max_staleness_s": 6}, 0.75, "sold items for over 5 s"),
+        ("allergies", {"replicas": ["city", "second", "north"], **TWO_OF}, 0.25, "If west stays isolated"),
         ("dispensing", {"replicas": CLINICS[:2], **TWO_OF}, 0, "A quorum needs every replica"),
         ("dispensing", {"replicas": CLINICS[:3], **TWO_OF, "partition_write": "accept"}, 0, "later discards"),
         ("files", {"cache_ttl_s": 600}, 0.5, "remote calls per 100 requests"),
         ("takedowns", {"replicas": ["eu"], **ANY_ONE}, 0, "stored in at least 2 regions"),
-        ("takedowns", {"cache_ttl_s": 60, "max_staleness_s": 60}, 0.5, "isolated for 20 s"),
+        ("takedowns", {"cache_ttl_s": 60, "max_staleness_s": 60}, 0.25, "isolated for 25 s"),
     ],
 )
 def test_an_unsound_design_loses_points_only_in_new_copies(name, changes, fraction, explanation):
@@ -64,10 +70,10 @@ def test_an_unsound_design_loses_points_only_in_new_copies(name, changes, fracti
     assert all(row.is_met for row in workbench(name, plan, 2).requirements)
 
 
-@pytest.mark.parametrize("revision", [1, 2, 3])
-def test_a_clinic_without_a_replica_falls_back_on_its_cache_at_a_ttl_of_0(revision):
+@pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 1), (3, 0.25)])
+def test_a_clinic_may_rely_on_its_cache_only_in_copies_whose_text_allows_it(revision, fraction):
     plan = {"dispensing": RIGHT["dispensing"] | {"replicas": CLINICS[:3], **TWO_OF}}
-    assert verdict("dispensing", plan, revision).fraction == 1
+    assert verdict("dispensing", plan, revision).fraction == fraction
 
 
 def test_only_new_copies_have_the_month():
