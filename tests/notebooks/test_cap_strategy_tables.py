@@ -62,7 +62,7 @@ def test_the_month_is_described_as_the_model_has_it(cells: dict[str, list[str]],
     (about,) = re.findall(rf"- \*\*{title}.*", "\n".join(cells[language]))
     deploys = [month.DEPLOY_S, len(month.DEPLOY_DAYS)]
     stalls = [len(month.STALL_DAYS), month.STALL_S]
-    assert amounts(about) == {*deploys, month.CRASH_S / 60, *stalls, month.PEAK_DELAY_S, month.PEAK_S / 60}
+    assert amounts(about) == {*deploys, month.CRASH_S / 60, *stalls}
 
 
 @pytest.mark.parametrize(("language", "title"), [("en", "Headroom"), ("ru", "Запас")])

@@ -18,9 +18,8 @@ MONTH_DAYS = 30
 DEPLOY_DAYS, DEPLOY_S = (1, 8, 15, 22), 60.0  # A rolling deploy restarts each replica in turn.
 CRASH_DAYS, CRASH_S = (5, 12, 19, 26), 300.0  # One region's replica on each day.
 STALL_DAYS, STALL_S = (3, 10, 17, 24), 5.0  # Every region's link, one at a time.
-PEAK_S, PEAK_DELAY_S = 600.0, 0.1  # Every day, with this much added to each round trip between regions.
 
-Cause = Literal["deploy", "crash", "isolation", "peak"]
+Cause = Literal["deploy", "crash", "isolation"]
 
 
 @dataclass(frozen=True)
@@ -36,7 +35,6 @@ class Event:
 class Impact(NamedTuple):
     failed_s: float = 0.0
     degraded_s: float = 0.0  # Served, but without a quorum.
-    slow_s: float = 0.0  # Served with a quorum, but over the latency limit.
 
 
 class Downtime(NamedTuple):
@@ -50,7 +48,7 @@ class Downtime(NamedTuple):
 @cache
 def events(regions: tuple[str, ...]) -> tuple[Event, ...]:
     """Return the month's events in time order. No two overlap."""
-    month = [Event("peak", "", PEAK_S, (day + 0.8) * DAY_S) for day in range(MONTH_DAYS)]
+    month: list[Event] = []
     for turn, region in enumerate(regions):
         month += [Event("deploy", region, DEPLOY_S, (day + 0.3) * DAY_S + turn * DEPLOY_S) for day in DEPLOY_DAYS]
         month += [Event("isolation", region, STALL_S, (day + 0.3) * DAY_S + turn * 60) for day in STALL_DAYS]
@@ -73,12 +71,11 @@ def read_impact(kind: Kind, strategy: Strategy, event: Event, region: str) -> Im
     too_stale_s = max(0.0, min(duration_s, duration_s + BATCH_S - limit_s))
     if len(round_trips_s) >= strategy.read:
         round_trip_s = round_trips_s[strategy.read - 1]
-        missed_s = duration_s * _miss_rate(kind, strategy, region)
         if round_trip_s > limit_s:
             return Impact(failed_s=duration_s)
         if too_stale_s and not quorums_overlap(strategy) and len(round_trips_s) < len(strategy.copies):
             return Impact(failed_s=too_stale_s)
-        return Impact(slow_s=missed_s if round_trip_s > (kind.needs.read_s_max or math.inf) else 0.0)
+        return Impact()
 
     missed_s = _time_older_than(_lifetime_s(strategy), duration_s, _refresh_s(kind, strategy, region))
     if strategy.partition_read == REFUSE:
@@ -97,10 +94,8 @@ def write_impact(kind: Kind, strategy: Strategy, event: Event, region: str) -> I
     if region not in kind.writes_per_s:
         return Impact()
     round_trips_s = _round_trips_s(kind.system, strategy, event, region)
-    rounds = _write_rounds(strategy)
-    if len(round_trips_s) >= max(rounds):
-        latency_s = sum(round_trips_s[quorum - 1] for quorum in rounds)
-        return Impact(slow_s=event.duration_s if latency_s > (kind.needs.write_s_max or math.inf) else 0.0)
+    if len(round_trips_s) >= max(_write_rounds(strategy)):
+        return Impact()
     if strategy.partition_write == REFUSE or not round_trips_s:
         return Impact(failed_s=event.duration_s)
     return Impact(degraded_s=event.duration_s)
@@ -164,8 +159,7 @@ def _round_trips_s(system: System, strategy: Strategy, event: Event, region: str
         is_down = event.cause in ("deploy", "crash") and replica == event.region
         is_cut_off = event.cause == "isolation" and (replica == event.region) != (region == event.region)
         if not is_down and not is_cut_off:
-            congestion_s = PEAK_DELAY_S if event.cause == "peak" and replica != region else 0.0
-            round_trips_s.append(2 * system.delay_s(region, replica) + congestion_s)
+            round_trips_s.append(2 * system.delay_s(region, replica))
     return sorted(round_trips_s)
 
 

@@ -1,9 +1,7 @@
 """Draws an ordinary month of `CAP_STRATEGY` in the design workbench."""
 
 from collections.abc import Mapping
-from dataclasses import replace
 
-from faultlab._format import duration
 from faultlab.checks.exercises.cap import _strategy_review as review
 from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN
 from faultlab.i18n import N_, _
@@ -18,7 +16,6 @@ EVENT_LABELS: dict[month.Cause, str] = {
     "deploy": N_("Rolling deploy"),
     "crash": N_("Replica crash"),
     "isolation": N_("Link stall"),
-    "peak": N_("Daily peak"),
 }
 
 
@@ -31,7 +28,7 @@ def view(strategies: Mapping[Kind, Strategy], groups: list[ui.Group]) -> ui.View
         rows.append(ui.Requirement(label, item.actual, f"≤ {item.limit}", item.requirement.met))
         if not item.requirement.met:
             misses.append(f"{kind.name}. {item.requirement.text}")
-        note = _("slow for {time}", time=duration(_slow_s(kind, strategy)))
+        note = _("downtime: {time}", time=item.actual)
         box = ui.Box(kind.name, note, "up" if item.requirement.met else "degraded", group=kind.name)
         boxes.setdefault(kind.system.name, []).append(box)
     zones = [ui.Zone(_(CUSTOMERS[system]), kinds) for system, kinds in boxes.items()]
@@ -40,27 +37,17 @@ def view(strategies: Mapping[Kind, Strategy], groups: list[ui.Group]) -> ui.View
 
 
 def lanes(strategies: Mapping[Kind, Strategy]) -> list[ui.Lane]:
-    """Return a lane of the month's events, and one of their effects on each kind of data in its worst region."""
+    """Return a lane of the month's events, and one of the downtime for each kind of data in its worst region."""
     regions = next(iter(strategies)).system.regions  # every system has its events at the same times
     events = []
     for event in month.events(regions):
-        span = ui.Span(_(EVENT_LABELS[event.cause]), event.start_s, event.start_s + event.duration_s)
-        events.append(replace(span, kind="waiting") if event.cause == "peak" else span)
+        events.append(ui.Span(_(EVENT_LABELS[event.cause]), event.start_s, event.start_s + event.duration_s))
     drawn = [ui.Lane(_("Events"), events)]
     for kind, strategy in strategies.items():
         effects = []
         for event, by_region in month.impacts(kind, strategy, kind.name in SINGLE_ORIGIN).items():
             down_s = max(map(month.downtime_s, by_region.values()))
-            slow_s = max(impact.slow_s for impact in by_region.values())
             if down_s >= SHOWN_S_MIN:
                 effects.append(ui.Span(_("Downtime"), event.start_s, event.start_s + down_s, "down"))
-            elif slow_s >= SHOWN_S_MIN:
-                effects.append(ui.Span(_("Slow response"), event.start_s, event.start_s + slow_s, "waiting"))
         drawn.append(ui.Lane(kind.name, effects))
     return drawn
-
-
-def _slow_s(kind: Kind, strategy: Strategy) -> float:
-    """Return how long the worst region's requests are over their latency limit."""
-    impacts = month.impacts(kind, strategy, kind.name in SINGLE_ORIGIN).values()
-    return max(sum(by_region[region].slow_s for by_region in impacts) for region in kind.system.regions)

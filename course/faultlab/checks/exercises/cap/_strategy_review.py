@@ -29,7 +29,6 @@ CAUSES: dict[month.Cause, str] = {
     "deploy": N_("deploys"),
     "crash": N_("crashes"),
     "isolation": N_("link stalls"),
-    "peak": N_("daily peaks"),
 }
 
 
