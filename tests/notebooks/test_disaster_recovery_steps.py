@@ -41,13 +41,14 @@ FIXES = {
     },
     "deletion": {
         ("testing", "restore_tests"): "30 days",
-        **{("components", name, "backups"): "1 h" for name in list(model.PLATFORM)[1:]},
+        **{("components", name, "backups"): "30 min" for name in list(model.PLATFORM)[1:-1]},
+        ("components", "analytics", "backups"): "12 h",
     },
     "outage": {
         ("region", "capacity"): "50%",
         **{("components", name, "strategy"): "warm_standby" for name in ("app", "payment", "files")},
     },
-    "month": {("components", "analytics", "strategy"): "pilot_light"},
+    "month": {("components", name, "strategy"): "pilot_light" for name in ("notification", "analytics")},
     "review": {("runbook", 3, "after"): ["detect"]},
 }
 OLD_PLAN = {

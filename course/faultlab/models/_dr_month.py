@@ -1,7 +1,7 @@
 """What a disaster recovery plan does in a month without a disaster.
 
 1. Monitoring raises a few false alarms. `decide` dismisses each one, but every step that doesn't wait for it runs.
-2. A backup job takes a while, and one that's due before the previous one has finished competes with it.
+2. A backup job takes a while, and now and then it fails and is retried. If the next one is due by then, they compete.
 3. An active-active component serves half of its requests from the second region. If the database is passive, those
    requests have to cross to the first region and back.
 
@@ -17,7 +17,7 @@ FALSE_ALARM_DAYS = (4, 13, 26)
 DISRUPTIVE_STEPS = (FENCE, PROMOTE, REDIRECT)
 UNDO_MIN = 10.0  # how long the platform is down after a needless disruptive step
 SCALE_UP_USD = 25.0
-BACKUP_JOB_MIN = dict.fromkeys(PLATFORM, 5.0) | {FILES: 15.0, "analytics": 60.0}
+BACKUP_JOB_MIN = dict.fromkeys(PLATFORM, 5.0) | {FILES: 10.0, "analytics": 60.0}
 
 
 @dataclass(frozen=True)
@@ -44,6 +44,11 @@ class Month:
         return scale_ups * SCALE_UP_USD + self.downtime_min / 60 * PLATFORM["app"].usd_hour
 
 
+def retried_job_min(name: str) -> float:
+    """Return how long a backup takes if the job fails at the very end and is run again."""
+    return 2 * BACKUP_JOB_MIN[name]
+
+
 def prerequisites(plan: Plan, name: str) -> set[str]:
     """Return the steps that `name` waits for, directly or not. No other step is sure to come first if it runs late."""
     after = {step.name: step.after for step in plan.runbook}
@@ -62,7 +67,7 @@ def ordinary_month(plan: Plan) -> Month:
     for step in plan.runbook:
         if step.name in (*DISRUPTIVE_STEPS, START, TELL) and DECIDE not in prerequisites(plan, step.name):
             needless.append(step.name)
-    overlapping = [name for name, choice in plan.choices.items() if choice.copies_min < BACKUP_JOB_MIN[name]]
+    overlapping = [name for name, choice in plan.choices.items() if choice.copies_min < retried_job_min(name)]
     active = [name for name, choice in plan.choices.items() if choice.way == ACTIVE]
     # Object storage is the one component that works without the database.
     cross_region = [] if DATABASE in active else [name for name in active if name != FILES]

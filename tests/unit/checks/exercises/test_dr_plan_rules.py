@@ -1,22 +1,23 @@
 """Revision 3 of the disaster recovery plan (3.4): its rules, its proportions, and the copies that predate it."""
 
 import copy
+import re
 from dataclasses import replace
 from itertools import permutations
 
 import pytest
 
+from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
 from faultlab.checks._designs import design_for_copy
 from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.exercises.disaster_recovery._delays import delayed
-from faultlab.checks.exercises.disaster_recovery._owners import lacks_owner
+from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, lacks_owner, staffed
 from faultlab.checks.exercises.disaster_recovery._runbook_rules import CONSEQUENCES
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models._dr_month import ordinary_month, prerequisites
 from faultlab.models.dr_plan import ACTIONS, STEP_NAMES, run_book
-from faultlab.models.failover import Step
 from tests.answers import tasks
 
 STEPS = ["detect", "decide", "scale_up", "fence", "promote", "redirect", "verify", "notify"]  # the reference's order
@@ -58,20 +59,29 @@ def report(plan, revision):
 @pytest.mark.parametrize(
     ("changes", "check", "message"),
     [
-        ({"fence": {"owner": "commander", "after": ["detect"]}}, "runbook", "makes fence wait for decide"),
-        ({"fence": {"owner": "commander", "after": ["detect"]}}, "money", "largest item is false alarms"),
+        ({"fence": {"owner": "incident commander", "after": ["detect"]}}, "runbook", "makes fence wait for decide"),
+        ({"fence": {"owner": "incident commander", "after": ["detect"]}}, "money", "largest item is false alarms"),
         ({"promote": {"after": ["decide"]}}, "runbook", "Safety violation"),
         ({"verify": {"owner": "network admin", "after": ["promote", "scale_up"]}}, "runbook", "verify wait for"),
         ({"notify": {"after": ["detect"]}}, "runbook", "makes notify wait for decide"),
         ({"notify": {"after": ["detect"]}}, "money", "hear about every false alarm"),
         ({"notify": {"after": ["verify"]}}, "runbook", "notify waits for verify"),
-        ({"notify": {"owner": "operator"}}, "runbook", "notify waits for scale_up or for its owner"),
+        ({"notify": {"owner": "platform engineer"}}, "runbook", "notify waits for scale_up or for its owner"),
         ({"verify": {"after": ["redirect", "notify"]}}, "runbook", "verify waits for notify"),
-        ({"redirect": {"owner": "TBD"}}, "runbook", "no one to page for redirect"),
+        ({"redirect": {"owner": "TBD"}}, "runbook", "gets paged for redirect"),
+        ({"notify": {"owner": "Бен"}}, "runbook", "notify waits for scale_up or for its owner"),
+        ({"database": {"backups": "1 h"}}, "mistake", "a retry takes another 10 min"),
+        ({"analytics": {"backups": "1 day"}}, "region", "a retry takes another 2 h"),
+        ({"region": {"ttl": "2 min"}}, "promises", "10% margin"),
+        ({"region": {"ttl": "15 s"}}, "money", "Changing ttl to 1 min would save $796"),
+        ({"region": {"capacity": "55%"}}, "money", "Changing capacity to 50% would save $750"),
+        ({"testing": {"restore_tests": "2 days"}}, "money", "Changing restore_tests"),
+        ({"notification": {"strategy": "warm_standby"}}, "money", "Changing notification to pilot_light"),
+        ({"app": {"backups": "1 h"}}, "money", "app stores no data"),
         ({"payment": {"rpo": "6 s"}}, "promises", "60 s behind"),
-        ({"app": {"rto": "13 min"}}, "promises", "its RTO (13 min) can't be shorter than 15 min"),
+        ({"app": {"rto": "14.5 min"}}, "promises", "its RTO (14 min 30 s) can't be shorter than 15 min"),
         ({"app": {"strategy": "active_active"}}, "money", "half of its requests cross regions"),
-        ({"sessions": {"backups": "1 s"}}, "money", "The interval must be at least 5 min"),
+        ({"sessions": {"backups": "1 s"}}, "money", "The interval must be at least 10 min"),
     ],
 )
 def test_a_new_rule_applies_only_to_new_copies_in_the_checks_the_report_and_the_workbench(changes, check, message):
@@ -90,8 +100,8 @@ def test_the_reference_passes_everywhere():
 @pytest.mark.parametrize(
     ("changes", "before", "after"),
     [
-        ({"app": {"strategy": "backup_restore"}}, 32.9, 23.9),
-        ({"payment": {"strategy": "backup_restore", "backups": "1 min"}}, 31.8, 24.9),
+        ({"app": {"strategy": "backup_restore"}}, 32.8, 23.9),
+        ({"payment": {"strategy": "backup_restore", "backups": "1 min"}}, 31.7, 16.0),
         ({"testing": {"restore_tests": "100 years"}}, 28.7, 23.8),
         ({"analytics": {"backups": "2 days"}}, 32.9, 35.8),
     ],
@@ -123,12 +133,37 @@ def test_only_the_steps_that_skip_the_decision_cost_money_on_a_false_alarm():
 
 
 @pytest.mark.parametrize(
-    "owner", ["?", "-", "7", "nobody", "No one", "TBD2", "n/a", "the team", "whoever is awake", "кто-нибудь", "script"]
+    ("changes", "lost"),
+    [
+        ({"region": {"ttl": "7 min"}}, {"runbook", "region", "promises"}),
+        ({"region": {"capacity": "49%"}}, {"region", "promises"}),
+        ({"database": {"backups": "1 h"}}, {"mistake"}),
+    ],
 )
-def test_a_placeholder_is_not_an_owner(owner):
-    assert lacks_owner(Step("decide", 3, owner=owner))
+def test_a_near_miss_keeps_the_points_for_the_month(changes, lost):
+    missed = {name for name, verdict in verdicts(changed(**changes)).items() if verdict.fraction < 1}
+    assert missed == {f"dr_plan.{name}" for name in lost}
 
 
-@pytest.mark.parametrize("owner", ["A", "Ana", "team lead", "DBA 2", "on-call SRE", "automation lead", "Никита", "李"])
-def test_a_name_or_a_role_is_an_owner(owner):
-    assert not lacks_owner(Step("decide", 3, owner=owner))
+def decider(owner):
+    return staffed(plan_in(changed(decide={"owner": owner}))).plan.runbook[1]
+
+
+@pytest.mark.parametrize("owner", ["?", "x", "the team", "Jenkins", "Ana's script", "Ana or Ben", "Ana 2", "Ben"])
+def test_no_one_but_the_commander_may_decide(owner):
+    assert lacks_owner(decider(owner))
+
+
+@pytest.mark.parametrize("owner", ["ANA.", "Ана", "the Incident Commander", "Ана (руководитель инцидента)"])
+def test_a_name_and_a_role_are_the_same_person_in_either_language(owner):
+    assert decider(owner).owner == "Ana"
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_the_notebook_lists_the_whole_roster_in_words_that_a_plan_can_use(language):
+    notebook = (ROOT / "exercises" / language / "3.4-disaster-recovery" / "3.4-disaster-recovery.ipynb").read_text(
+        "utf-8"
+    )
+    rule = re.search(r"4\. \*\*(?:Owners|Исполнители).*", notebook)[0]
+    listed = re.findall(r"(\w+) \(([^)]+)\)", rule)
+    assert [(decider(name).owner, decider(role).owner) for name, role in listed] == [(one.name,) * 2 for one in ROSTER]

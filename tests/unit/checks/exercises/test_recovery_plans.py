@@ -59,7 +59,7 @@ def credits(topic, plan):
         ("dr_plan", ("components", "database", "backups"), "1 day", {"mistake": 0, "money": 0}),
         ("backup_plan", ("backups", "profiles", 1, "retention"), "6 years", {"years": 0}),
         # Misses cost in proportion.
-        ("dr_plan", ("components", "database", "backups"), "66 min", {"mistake": 1 - 50 / 212.5, "money": 0.5}),
+        ("dr_plan", ("components", "database", "backups"), "1 h", {"mistake": 1 - 50 / 212.5}),
         ("dr_plan", ("components", "sessions", "backups"), "1 day", {"mistake": 1 - 20 / 212.5}),
         ("dr_plan", ("runbook", 7, "after"), [], {"runbook": 7 / 8, "money": 6 / 7}),
         ("backup_plan", ("first_action", "region"), None, {"transactions": 0.8, "documents": 0.8}),

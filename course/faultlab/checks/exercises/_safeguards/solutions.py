@@ -85,7 +85,9 @@ parts["app"]["strategy"] = "pilot_light"
 parts["sessions"]["strategy"] = "pilot_light"
 parts["notification"]["strategy"] = "pilot_light"
 parts["files"]["strategy"] = "pilot_light"
-parts["analytics"].update(strategy="backup_restore", backups="1 day")
+parts["analytics"].update(strategy="backup_restore", backups="12 h")
+for name in ("database", "payment", "files"):
+    parts[name]["backups"] = "30 min"
 LEAN_PLAN["region"] = {"capacity": "50%", "ttl": "1 min"}
 LEAN_PLAN["testing"] = {"drills": "92 days", "restore_tests": "30 days"}
 """

@@ -1,7 +1,6 @@
 """`DR_PLAN` in the design workbench. Throughout, `typed` is part of the plan as the learner wrote it, unparsed."""
 
 import math
-from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -11,12 +10,14 @@ from faultlab.checks.exercises.disaster_recovery import plan_report as report
 from faultlab.checks.exercises.disaster_recovery._delays import at_night, delays_redirect
 from faultlab.checks.exercises.disaster_recovery._month_rules import bill
 from faultlab.checks.exercises.disaster_recovery._month_view import month_view
-from faultlab.checks.exercises.disaster_recovery._owners import lacks_owner
+from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, lacks_owner, staffed
 from faultlab.checks.exercises.disaster_recovery._recovery_rules import (
+    RTO_USED_MAX,
     Disaster,
-    acceptable_objectives,
+    deletion,
     outage,
     slow_link,
+    sound_objectives,
 )
 from faultlab.checks.exercises.disaster_recovery._runbook_rules import order_flaws, runbook_rules
 from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
@@ -25,7 +26,6 @@ from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_i
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH, as_typed, durations, limit
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, duration_s
 from faultlab.checks.judging.recovery_targets import Recovery
-from faultlab.checks.judging.scoring import Requirement
 from faultlab.i18n import N_, _, percent
 from faultlab.models import dr_plan as model
 from faultlab.models.dr_plan import PLATFORM, STEP_NAMES, STRATEGY_NAMES, Plan
@@ -46,10 +46,9 @@ OLD_KEYS = {"way": "strategy", "copies": "backups", "ready": "capacity", "practi
             "restore": "restore_tests", "who": "owner"}  # fmt: skip
 TESTS = ("1 year", "180 days", "92 days", "30 days", "7 days")  # intervals between drills or restore tests
 TTLS = ("1 h", "15 min", "5 min", "1 min", "5 s")
-BACKUP_INTERVALS = ("1 day", "12 h", "4 h", "1 h", "15 min", "5 min")
+BACKUP_INTERVALS = ("1 day", "12 h", "4 h", "1 h", "30 min", "15 min", "5 min")
 OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
-PEOPLE = ("Ana", "Ben", "Chen")
-Objectives = Callable[[Plan, str], Requirement]  # judges what a plan commits a component to
+EARLIER_PEOPLE = [ui.Option(name, name) for name in ("Ana", "Ben", "Chen")]
 _earlier_outage = partial(report.region_outage, app_waits=True)
 _time = partial(duration, if_infinite="∞")
 
@@ -109,14 +108,20 @@ def _readiness(plan: Plan, scenario: str) -> ui.Group:
     return ui.Group(_("Capacity and DNS"), [capacity, ttl], f"{percent(plan.ready)}, TTL {minutes(plan.ttl_min)}")
 
 
-def _runbook(plan: Plan, typed: Any) -> list[ui.Group]:
+def _roster() -> list[ui.Option]:
+    return [ui.Option(person.name, person.name, _(person.role)) for person in ROSTER]
+
+
+def _runbook(plan: Plan, typed: Any, team: list[ui.Option]) -> list[ui.Group]:
     graph = {step.name: step.after for step in plan.runbook}  # each step's prerequisites
 
     def depends_on(step: str, ancestor: str) -> bool:
         return step == ancestor or any(depends_on(before, ancestor) for before in graph[step])
 
     owners = [entry.get("owner", entry.get("who")) for entry in typed]
-    people = [ui.Option(name, name) for name in dict.fromkeys([*PEOPLE, *owners]) if name and name.strip()]
+    listed = [option.value for option in team]
+    others = [name for name in dict.fromkeys(owners) if name and name.strip() and name not in listed]
+    people = [*team, *(ui.Option(name, name) for name in others)]
     groups = []
     for index, step in enumerate(plan.runbook):
         if step.name in model.ALONE:
@@ -132,13 +137,13 @@ def _runbook(plan: Plan, typed: Any) -> list[ui.Group]:
             note = _("{owner}, after {steps}", owner=note, steps=", ".join(STEP_NAMES[name] for name in step.after))
         groups.append(ui.Group(STEP_NAMES[step.name], choices, note))
     missing = [name for step, name in STEP_NAMES.items() if step not in graph]
-    actions = [ui.Action(("runbook",), f"+ {name}", [*typed, {"step": name, "owner": PEOPLE[0]}]) for name in missing]
+    actions = [ui.Action(("runbook",), f"+ {name}", [*typed, {"step": name, "owner": listed[0]}]) for name in missing]
     if actions:
         groups.append(ui.Group(_("Missing steps"), [], actions=actions))
     return groups
 
 
-def _commitments(key: str, results_min: dict[str, float], typed: Any) -> ui.Group:
+def _commitments(key: str, results_min: dict[str, float], typed: Any, used_max: float = 1.0) -> ui.Group:
     """Return the controls for each component's "rto" or "rpo", and a button that fills them in from the results."""
     choices = []
     filled = dict(typed)
@@ -146,21 +151,21 @@ def _commitments(key: str, results_min: dict[str, float], typed: Any) -> ui.Grou
         maximum = minutes(getattr(PLATFORM[name], f"{key}_min_max"))
         note = _("gets {result}; the business allows {most}", result=_time(result_min * MINUTE_S), most=maximum)
         choices.append(ui.Choice(("components", name, key), name, durations(*OBJECTIVES), note=note))
-        achievable = [value for value in OBJECTIVES if duration_s(value) >= result_min * MINUTE_S]
+        achievable = [value for value in OBJECTIVES if used_max * duration_s(value) >= result_min * MINUTE_S]
         if achievable:
             filled[name] = {**typed[name], key: achievable[0]}
     action = ui.Action(("components",), _("Use the results, rounded up"), filled)
     return ui.Group(_("Committed {objective}", objective=key.upper()), choices, actions=[action])
 
 
-def _objectives(plan: Plan, typed: Any, disaster: Disaster) -> list[ui.Group]:
+def _objectives(plan: Plan, typed: Any, disaster: Disaster, rto_used_max: float) -> list[ui.Group]:
     downtimes_min, losses_min = {}, {}
     for name in plan.choices:
         recovery, _why = disaster(plan, name)
         downtimes_min[name] = recovery.downtime_s / MINUTE_S
         if PLATFORM[name].rpo_min_max < math.inf:
             losses_min[name] = recovery.loss_s / MINUTE_S
-    return [_commitments("rto", downtimes_min, typed), _commitments("rpo", losses_min, typed)]
+    return [_commitments("rto", downtimes_min, typed, rto_used_max), _commitments("rpo", losses_min, typed)]
 
 
 def _transition(box: ui.Box, before: ui.State, after: ui.State, at_s: float) -> ui.Box:
@@ -259,7 +264,7 @@ def _drill_zones(run: model.Failover) -> list[ui.Zone]:
     return [ui.Zone("east", east, [ui.Link(_("replication"), is_cut=True)]), ui.Zone("west", west)]
 
 
-def _drill_view(plan: Plan, typed: Any) -> ui.View:
+def _drill_view(plan: Plan, typed: Any, team: list[ui.Option]) -> ui.View:
     run = model.run_book(plan)
     fencing, order, speed, drills = report.runbook_requirements(plan)
     path = critical_path(run.timed, model.REDIRECT) if model.REDIRECT in run.timed else []
@@ -284,13 +289,13 @@ def _drill_view(plan: Plan, typed: Any) -> ui.View:
     else:
         text = N_("Clients reach west in {time}. The critical path is {path}, and the DNS TTL adds {ttl}.")
         summary = _(text, time=total, path=" → ".join(STEP_NAMES[name] for name in path), ttl=minutes(plan.ttl_min))
-    groups = [_readiness(plan, "drill"), *_runbook(plan, typed)]
+    groups = [_readiness(plan, "drill"), *_runbook(plan, typed, team)]
     return ui.View(summary, groups, _drill_zones(run), requirements, lanes=_drill_lanes(plan, run, path))
 
 
 def _strict_drill_view(plan: Plan, typed: Any) -> ui.View:
     """Return the drill with the rules of revision 3."""
-    view, rules = _drill_view(plan, typed), runbook_rules(plan)
+    view, rules = _drill_view(plan, typed, _roster()), runbook_rules(plan)
     primaries, order, speed, drills = view.requirements
     requirements = [
         replace(primaries, actual="1" if rules.fencing.met else "2", is_met=rules.fencing.met),
@@ -299,7 +304,7 @@ def _strict_drill_view(plan: Plan, typed: Any) -> ui.View:
         ui.Requirement(
             _("Notice follows the decision"), _("Yes") if rules.notice.met else _("No"), "", rules.notice.met
         ),
-        limit(_("Steps without an owner"), sum(map(lacks_owner, plan.runbook))),
+        limit(_("Steps with the wrong owner"), sum(map(lacks_owner, plan.runbook))),
         drills,
     ]
     misses = [rule.text for rule in (rules.fencing, rules.order, rules.notice, rules.owners) if not rule.met]
@@ -338,14 +343,17 @@ def _disaster_view(parsed: Read, scenario: str, disaster: Disaster) -> ui.View:
     return ui.View(summary, groups, _regions(plan, scenario, disaster), requirements, lanes=lanes, end_s=80 * MINUTE_S)
 
 
-def _review_view(parsed: Read, typed: Any, disaster: Disaster, objectives: Objectives) -> ui.View:
+def _review_view(parsed: Read, typed: Any, *, is_earlier: bool) -> ui.View:
+    disaster: Disaster = _earlier_outage if is_earlier else slow_link
+    objectives = report.objectives if is_earlier else sound_objectives
     plan = at_night(parsed.plan)
     night = _disaster_view(replace(parsed, plan=plan), "review", disaster)
     declared = [objectives(plan, name) for name in plan.choices]
     count = sum(requirement.met for requirement in declared)
     committed = ui.Requirement(_("Objectives committed"), str(count), str(len(PLATFORM)), is_met=count == len(PLATFORM))
-    runbook = _runbook(plan, typed.get("runbook") or [])
-    groups = [_readiness(plan, "drill"), *runbook, *_objectives(plan, typed.get("components") or {}, disaster)]
+    runbook = _runbook(plan, typed.get("runbook") or [], EARLIER_PEOPLE if is_earlier else _roster())
+    commitments = _objectives(plan, typed.get("components") or {}, disaster, 1.0 if is_earlier else RTO_USED_MAX)
+    groups = [_readiness(plan, "drill"), *runbook, *commitments]
     summary = _("At night, decide takes twice as long.") + " " + night.story
     if all(requirement.is_met for requirement in night.requirements):
         summary = next((requirement.text for requirement in declared if not requirement.met), summary)
@@ -369,17 +377,17 @@ def _parse(data: Any) -> Read:
 
 
 def _view(data: Any, scenario: str) -> ui.View:
-    parsed = _parse(data)
+    parsed = staffed(_parse(data))
     plan, runbook = parsed.plan, data.get("runbook") or []
     if scenario == "drill":
         view = _strict_drill_view(plan, runbook)
     elif scenario == "month":
-        groups = [_strategies(plan), _readiness(plan, scenario), _backups(plan), *_runbook(plan, runbook)]
+        groups = [_strategies(plan), _readiness(plan, scenario), _backups(plan), *_runbook(plan, runbook, _roster())]
         view = month_view(parsed, groups)
     elif scenario == "review":
-        view = _review_view(parsed, data, slow_link, acceptable_objectives)
+        view = _review_view(parsed, data, is_earlier=False)
     else:
-        view = _disaster_view(parsed, scenario, report.deletion if scenario == "deletion" else outage)
+        view = _disaster_view(parsed, scenario, deletion if scenario == "deletion" else outage)
     budget = limit(_("Monthly cost with downtime"), sum(bill(parsed).values()), report.BUDGET_USD_MONTH, price)
     return replace(as_typed(view, data, OLD_KEYS), budget=budget, defers_budget=scenario not in ("month", "review"))
 
@@ -387,9 +395,9 @@ def _view(data: Any, scenario: str) -> ui.View:
 def _earlier_view(data: Any, scenario: str) -> ui.View:
     parsed = _parse(data)
     if scenario == "drill":
-        view = _drill_view(parsed.plan, data.get("runbook") or [])
+        view = _drill_view(parsed.plan, data.get("runbook") or [], EARLIER_PEOPLE)
     elif scenario == "review":
-        view = _review_view(parsed, data, _earlier_outage, report.objectives)
+        view = _review_view(parsed, data, is_earlier=True)
     else:
         view = _disaster_view(parsed, scenario, report.deletion if scenario == "deletion" else _earlier_outage)
     if scenario == "outage" and all(requirement.is_met for requirement in view.requirements):

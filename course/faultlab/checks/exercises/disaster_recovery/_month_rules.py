@@ -1,19 +1,22 @@
 """The requirements for an ordinary month, from revision 3: the bill, and no trouble that the plan itself causes."""
 
+import math
+from dataclasses import replace
 from typing import NamedTuple
 
-from faultlab.checks.exercises.disaster_recovery._recovery_rules import survives_deletion, survives_outage
-from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
-from faultlab.checks.exercises.disaster_recovery.plan_report import (
+from faultlab.checks.exercises.disaster_recovery._explanations import (
     BUDGET_USD_MONTH,
     MISTAKE_MIN,
     downtime_usd_month,
     minutes,
 )
+from faultlab.checks.exercises.disaster_recovery._recovery_rules import deletion, outage
+from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
+from faultlab.checks.exercises.disaster_recovery._waste import WASTE_USD_MAX, largest_saving
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
-from faultlab.checks.judging.scoring import Requirement, all_of, at_most, target
+from faultlab.checks.judging.scoring import Requirement, at_most, target
 from faultlab.i18n import N_, _, number
-from faultlab.models._dr_month import BACKUP_JOB_MIN, FALSE_ALARM_DAYS, Month, ordinary_month
+from faultlab.models._dr_month import FALSE_ALARM_DAYS, Month, ordinary_month, retried_job_min
 from faultlab.models.dr_plan import DATABASE, STEP_NAMES, Plan, cost_usd_month
 
 CORE = ("app", DATABASE, "payment")  # the components without which there's no product
@@ -23,6 +26,7 @@ class MonthRules(NamedTuple):
     false_alarms: Requirement
     backups: Requirement
     locality: Requirement
+    waste: Requirement
     budget: Requirement
 
 
@@ -38,31 +42,29 @@ def bill(parsed: Read) -> dict[str, float]:
 def month_rules(parsed: Read) -> MonthRules:
     """Return the requirements. Their weights are the check's points."""
     month = ordinary_month(parsed.plan)
-    return MonthRules(_false_alarms(month), _backups(parsed.plan, month), _locality(month), _budget(parsed))
+    backups = _backups(parsed.plan, month)
+    return MonthRules(_false_alarms(month), backups, _locality(month), _waste(parsed.plan), _budget(parsed))
 
 
 def protection(parsed: Read) -> Requirement:
-    """Require that the core components survive both disasters, since doing nothing is always cheap and quiet."""
-    parts = [target(False, problem) for problem in parsed.problems.values()]
-    parts += [survives_outage(parsed, name) for name in CORE]
-    parts += [survives_deletion(parsed, name) for name in CORE if name in MISTAKE_MIN]
-    worst = min(parts, key=lambda part: part.credit)
-    if worst.met:
-        return target(True, _("app, database, and payment recover from both disasters."))
-    text = _("A cheap, quiet month counts only if app, database, and payment recover from both disasters.")
-    return all_of(parts, f"{text} {worst.text}")
+    """Require that the core components survive both disasters, since doing nothing is always cheap and quiet.
+
+    Other checks charge for a miss, so this one asks only that no miss is more than twice its limit."""
+    text = _("The month counts only if app, database, and payment stay within twice their limits in both disasters.")
+    if parsed.problems:
+        return target(False, " ".join([text, *parsed.problems.values()]))
+    for name in CORE:
+        for disaster in (outage, deletion) if name in MISTAKE_MIN else (outage,):
+            recovery, why = disaster(parsed.plan, name)
+            if not replace(recovery, rto_s=2 * recovery.rto_s, rpo_s=2 * recovery.rpo_s).met:
+                return target(False, f"{text} {recovery.describe(name)} {why}")
+    return target(True, text)
 
 
 def protected_month(parsed: Read) -> list[Requirement]:
-    """Return the month's requirements, none of which earns more than the plan's protection does."""
+    """Return the month's requirements, or only the reason why they don't count."""
     protected = protection(parsed)
-    if protected.credit == 0:
-        return [protected]
-    tied = []
-    for rule in month_rules(parsed):
-        text = protected.text if protected.credit < rule.credit else rule.text
-        tied.append(all_of([rule, protected], text, weight=rule.weight))
-    return tied
+    return list(month_rules(parsed)) if protected.met else [protected]
 
 
 def _false_alarms(month: Month) -> Requirement:
@@ -82,15 +84,17 @@ def _false_alarms(month: Month) -> Requirement:
 
 
 def _backups(plan: Plan, month: Month) -> Requirement:
+    if "app" in plan.choices and plan.choices["app"].copies_min < math.inf:
+        return target(False, _('app stores no data, so its backup jobs have nothing to save. Remove its "backups".'))
     if not month.overlapping_backups:
         return target(True, _("Each backup job finishes before the next one starts."))
     name = month.overlapping_backups[0]
     text = _(
-        "{name} is backed up every {interval}, but a job takes {job}, so jobs pile up and slow it down. "
+        "{name} is backed up every {interval}, but a job with a retry takes {job}, so jobs pile up and slow it down. "
         "The interval must be at least {job}.",
         name=name,
         interval=minutes(plan.choices[name].copies_min),
-        job=minutes(BACKUP_JOB_MIN[name]),
+        job=minutes(retried_job_min(name)),
     )
     return target(False, text)
 
@@ -105,6 +109,21 @@ def _locality(month: Month) -> Requirement:
     return target(False, _(text, name=month.cross_region[0]))
 
 
+def _waste(plan: Plan) -> Requirement:
+    saving = largest_saving(plan)
+    if saving.usd <= WASTE_USD_MAX:
+        return target(True, _("No setting wastes more than ${most} a month.", most=number(WASTE_USD_MAX)))
+    text = _(
+        "Changing {setting} to {value} would save ${usd} a month without breaking a limit. "
+        "No setting may waste more than ${most}.",
+        setting=saving.setting,
+        value=saving.value,
+        usd=number(math.ceil(saving.usd)),
+        most=number(WASTE_USD_MAX),
+    )
+    return at_most(saving.usd, WASTE_USD_MAX, text)
+
+
 def _budget(parsed: Read) -> Requirement:
     items = bill(parsed)
     total_usd = sum(items.values())
@@ -116,4 +135,4 @@ def _budget(parsed: Read) -> Requirement:
         item=largest,
         item_usd=number(items[largest]),
     )
-    return at_most(total_usd, BUDGET_USD_MONTH, text, weight=4)
+    return at_most(total_usd, BUDGET_USD_MONTH, text, weight=3)

@@ -4,8 +4,9 @@ import math
 from collections.abc import Sequence
 
 from faultlab._format import price
+from faultlab.checks.exercises.disaster_recovery._explanations import minutes
 from faultlab.checks.exercises.disaster_recovery._month_rules import bill, month_rules, protection
-from faultlab.checks.exercises.disaster_recovery.plan_report import minutes
+from faultlab.checks.exercises.disaster_recovery._waste import WASTE_USD_MAX, largest_saving
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
 from faultlab.checks.judging._design_parts import limit
 from faultlab.checks.judging.quantities import MINUTE_S
@@ -25,10 +26,12 @@ def month_view(parsed: Read, groups: Sequence[ui.Group]) -> ui.View:
         limit(_("Downtime from false alarms"), month.downtime_min, show=minutes),
         limit(_("False disaster notices"), month.false_notices),
         limit(_("Requests that cross regions"), 0.5 if month.cross_region else 0, show=percent),
-        limit(_("Overlapping backups"), len(month.overlapping_backups)),
+        ui.Requirement(_("Backup schedule works"), _("Yes") if rules.backups.met else _("No"), "", rules.backups.met),
+        limit(_("Largest waste"), largest_saving(parsed.plan).usd, WASTE_USD_MAX, price),
         ui.Requirement(_("Core components recover"), _("Yes") if protected.met else _("No"), "", protected.met),
     ]
-    misses = [rule.text for rule in (rules.false_alarms, rules.locality, rules.backups, protected) if not rule.met]
+    shown = (rules.false_alarms, rules.locality, rules.backups, protected, rules.waste)
+    misses = [rule.text for rule in shown if not rule.met]
     items = list(bill(parsed).items())[len(parsed.plan.choices) :]
     shared = ", ".join(f"{item} {price(usd)}" for item, usd in items)
     story = misses[0] if misses else _("Customers notice nothing. Besides west, you pay for: {items}.", items=shared)

@@ -1,31 +1,52 @@
-"""Recognizes owners that name no one. Owners are free text, so only the obvious cases can be caught."""
+"""The on-call roster, from which a runbook's owners have to come from revision 3."""
 
 import re
+from dataclasses import replace
+from typing import NamedTuple
 
+from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
+from faultlab.i18n import N_
 from faultlab.models.dr_plan import ALONE, DECIDE
 from faultlab.models.failover import Step
 
-# A placeholder even as part of a longer text, such as "TBD 2" or "whoever is awake".
-PLACEHOLDER_WORDS = re.compile(
-    r"\b(tb[acd]|to ?do|fixme|to be \w+|placeholder|unassigned|unknown|vacant|none|null|n a|xxx+|whoever"
-    r"|(no|some|any|every) ?(one|body)"
-    r"|никто|некто|кто (то|нибудь|либо|угодно)|любой|неизвестно|не ?назначен\w*|уточнить|вакансия)\b"
+
+class Person(NamedTuple):
+    name: str
+    role: str
+    aliases: tuple[str, ...]  # a plan is graded the same way in either language, so these aren't translations
+
+
+COMMANDER = Person("Ana", N_("incident commander"), ("Ана", "руководитель инцидента", "commander"))
+ROSTER = (
+    COMMANDER,
+    Person("Ben", N_("platform engineer"), ("Бен", "инженер платформы")),
+    Person("Chen", N_("on-call SRE"), ("Чен", "дежурный SRE", "SRE")),
+    Person("Dina", N_("database admin"), ("Дина", "администратор баз данных", "database administrator", "DBA")),
+    Person("Emil", N_("network admin"), ("Эмиль", "сетевой администратор", "network administrator")),
 )
-# A placeholder only on its own, since "team lead" is a person.
-PLACEHOLDER_NAMES = re.compile(r"(the )?(team|all|any|na|owner|name|later|все|команда|нет|имя|потом)( \d+)?")
-AUTOMATION = re.compile(
-    r"(the |an? )?(auto|automatic|automation|bot|controller|cron|monitoring|robot|script"
-    r"|автомат|автоматика|бот|контроллер|мониторинг|робот|скрипт)"
-)
+
+
+def staffed(parsed: Read) -> Read:
+    """Call everyone on the roster by name, so that a second label doesn't let a person do two steps at once."""
+    runbook = tuple(replace(step, owner=_name_of(step.owner)) for step in parsed.plan.runbook)
+    return replace(parsed, plan=replace(parsed.plan, runbook=runbook))
 
 
 def lacks_owner(step: Step) -> bool:
-    """Whether a manual step's owner is a placeholder, or a program is left to declare the disaster."""
-    if step.name in ALONE:
-        return False
-    owner = " ".join(re.findall(r"[^\W\d_]+|\d+", step.owner.lower()))
-    if not any(character.isalpha() for character in owner):
-        return True
-    if PLACEHOLDER_WORDS.search(owner) or PLACEHOLDER_NAMES.fullmatch(owner):
-        return True
-    return step.name == DECIDE and AUTOMATION.fullmatch(owner) is not None
+    """Whether a manual step of a `staffed` plan belongs to no one who may do it."""
+    allowed = [COMMANDER] if step.name == DECIDE else ROSTER
+    return step.name not in ALONE and step.owner not in [person.name for person in allowed]
+
+
+def _name_of(owner: str) -> str:
+    """Recognize a name, a role, or both, as in "Ana (incident commander)". Return anything else unchanged."""
+    for person in ROSTER:
+        labels = [_words(label) for label in (person.name, person.role, *person.aliases)]
+        pairs = [first + second for first in labels for second in labels]
+        if _words(owner) in labels + pairs:
+            return person.name
+    return owner
+
+
+def _words(text: str) -> list[str]:
+    return [word for word in re.findall(r"\w+", text.lower()) if word != "the"]

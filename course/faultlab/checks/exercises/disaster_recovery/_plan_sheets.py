@@ -4,10 +4,10 @@ from collections.abc import Iterable
 
 from faultlab._format import price
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
+from faultlab.checks.exercises.disaster_recovery._explanations import MISTAKE_MIN
 from faultlab.checks.exercises.disaster_recovery._month_rules import bill, month_rules
-from faultlab.checks.exercises.disaster_recovery._recovery_rules import acceptable_objectives, outage, slow_link
+from faultlab.checks.exercises.disaster_recovery._recovery_rules import deletion, outage, slow_link, sound_objectives
 from faultlab.checks.exercises.disaster_recovery._runbook_rules import runbook_rules
-from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, deletion
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.checks.judging.scoring import Requirement
@@ -19,7 +19,7 @@ from faultlab.models.dr_plan import Plan
 def sheets(parsed: Read, timeline: Sheet) -> list[Sheet]:
     plan = parsed.plan
     objectives = [Row((problem,), met=False) for problem in parsed.problems.values()]
-    objectives += _rows(acceptable_objectives(plan, name) for name in plan.choices)
+    objectives += _rows(sound_objectives(at_night(plan), name) for name in plan.choices)
     costs = [Row((item, price(usd))) for item, usd in bill(parsed).items()]
     return [
         Sheet(_("Objectives committed"), ("",), objectives),

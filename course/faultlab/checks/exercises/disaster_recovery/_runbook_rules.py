@@ -3,9 +3,9 @@
 from dataclasses import replace
 from typing import NamedTuple
 
-from faultlab.checks.exercises.disaster_recovery import plan_report
+from faultlab.checks.exercises.disaster_recovery import _explanations
 from faultlab.checks.exercises.disaster_recovery._delays import delayed
-from faultlab.checks.exercises.disaster_recovery._owners import lacks_owner
+from faultlab.checks.exercises.disaster_recovery._owners import COMMANDER, ROSTER, lacks_owner
 from faultlab.checks.judging.scoring import Requirement, safety, target
 from faultlab.i18n import N_, _
 from faultlab.models._dr_month import prerequisites
@@ -49,7 +49,7 @@ class RunbookRules(NamedTuple):
 
 def runbook_rules(plan: Plan) -> RunbookRules:
     """Return the requirements. Their weights are the check's points."""
-    on_time_fencing, on_time_order, speed, drills = plan_report.runbook_requirements(plan, allows_race=True)
+    on_time_fencing, on_time_order, speed, drills = _explanations.runbook_requirements(plan, allows_race=True)
     fencing = on_time_fencing
     if fencing.met and (flaw := _order_flaw(plan, FENCE, PROMOTE)):
         fencing = safety(False, flaw)
@@ -106,5 +106,11 @@ def _owners(plan: Plan) -> Requirement:
     unowned = [STEP_NAMES[step.name] for step in plan.runbook if lacks_owner(step)]
     if not unowned:
         return target(True, _("Every manual step has an owner."))
-    text = N_("There's no one to page for {steps}. Set \"owner\" to a person's name or role.")
-    return target(False, _(text, steps=", ".join(unowned)))
+    text = _(
+        'The wrong "owner" gets paged for {steps}. Use a name or a role from the roster: {roster}. '
+        "Only {commander} may decide.",
+        steps=", ".join(unowned),
+        roster=", ".join(f"{person.name} ({_(person.role)})" for person in ROSTER),
+        commander=COMMANDER.name,
+    )
+    return target(False, text)

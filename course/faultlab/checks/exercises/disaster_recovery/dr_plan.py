@@ -7,12 +7,12 @@
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery import plan_report
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._month_rules import month_rules, protected_month
+from faultlab.checks.exercises.disaster_recovery._owners import staffed
 from faultlab.checks.exercises.disaster_recovery._recovery_rules import CRITICAL as CRITICAL
 from faultlab.checks.exercises.disaster_recovery._recovery_rules import (
     keeps_commitment,
@@ -31,19 +31,18 @@ from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement, score, target
 from faultlab.i18n import N_, _
-from faultlab.models.dr_plan import PLATFORM, Plan
+from faultlab.models.dr_plan import PLATFORM
 
 __all__ = ["System", "contradictions", "dr_report"]
 __getattr__ = retired_names(__name__)
 
-_Parsed = TypeVar("_Parsed")
 
-
-def _parse_unless_starter(t: Trial, parse: Callable[[object], _Parsed | None], *, lenient: bool) -> _Parsed:
+def _parse_unless_starter(t: Trial, parse: Callable[[object], Read | None], *, lenient: bool) -> Read:
     starter = STARTER if applies(t, "dr_plan", 3) else REVISION_2_STARTER
     if applies(t, "dr_plan", 2) and t.value(t.objects[0]) == starter:
         t.not_attempted()
-    return parse_plan(t, parse, lenient=lenient)
+    parsed = parse_plan(t, parse, lenient=lenient)
+    return staffed(parsed) if applies(t, "dr_plan", 3) else parsed
 
 
 def _score(t: Trial, requirements: Iterable[Requirement]) -> float:
@@ -114,7 +113,7 @@ def deleted(t: Trial, schedule: Schedule) -> float:
 
 @register("dr_plan.runbook", title=N_("The runbook fails over safely within 15 minutes"), examples=[[]])
 def runbook(t: Trial, schedule: Schedule) -> float:
-    plan = _parse_unless_starter(t, _with_runbook, lenient=True)
+    plan = _parse_unless_starter(t, _with_runbook, lenient=True).plan
     if applies(t, "dr_plan", 3):
         return _score(t, runbook_rules(plan))
     allows_race = not applies(t, "dr_plan", 2)  # under revision 1, a race with fencing gets advice but no penalty
@@ -122,13 +121,14 @@ def runbook(t: Trial, schedule: Schedule) -> float:
     strict_fencing = plan_report.runbook_requirements(plan)[0]
     if fencing.met and not strict_fencing.met:
         advise(t, strict_fencing.text)
-    _advise_on_new_rules(t, [fencing, *others], runbook_rules(plan))
+    rules = runbook_rules(plan)  # earlier copies have no roster, so their owners get no advice
+    _advise_on_new_rules(t, [fencing, *others], [rules.fencing, rules.order, rules.notice])
     return _score(t, [fencing, *others])
 
 
-def _with_runbook(data: object) -> Plan | None:
+def _with_runbook(data: object) -> Read | None:
     parsed = plan_in(data)
-    return parsed.plan if parsed and parsed.plan.runbook else None
+    return parsed if parsed and parsed.plan.runbook else None
 
 
 @register("dr_plan.money", title=N_("The plan costs at most $15,000 a month, including downtime"), examples=[[]])
