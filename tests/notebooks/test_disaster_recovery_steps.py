@@ -98,7 +98,7 @@ MISTAKES = {
     ],
 }
 ALTERNATIVES = {
-    "LEAN_PLAN": ('"backup_restore"', '"pilot_light"'),
+    "LEAN_PLAN": ('"notification"]["strategy"] = "pilot_light"', '"notification"]["strategy"] = "backup_restore"'),
     "ACCESS": ('["bastion", "dns", "vault"]', '{"vault", "dns", "bastion"}'),
     "LINK": ("25", "30"),
 }

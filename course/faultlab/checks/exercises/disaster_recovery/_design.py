@@ -73,8 +73,10 @@ def _strategies(plan: Plan) -> ui.Group:
     def option(name: str, strategy: str) -> ui.Option:
         changed = _with_only(plan, name, way=strategy)
         usd = price(model.cost_usd_month(changed)[name])
-        downtime = _time(model.lose_region(changed)[name].down_min * MINUTE_S)
-        note = _("{usd} a month, down for {time}", usd=usd, time=downtime)
+        down_s = model.lose_region(changed)[name].down_min * MINUTE_S
+        note = _("{usd} a month, down for {time}", usd=usd, time=_time(down_s))
+        if math.isinf(down_s):
+            note = _("{usd} a month, never recovers", usd=usd)
         return ui.Option(STRATEGY_NAMES[strategy], _(LABELS[strategy]), note)
 
     choices = []

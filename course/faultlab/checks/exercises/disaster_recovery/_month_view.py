@@ -35,9 +35,9 @@ def month_view(parsed: Read, groups: Sequence[ui.Group]) -> ui.View:
     items = list(bill(parsed).items())[len(parsed.plan.choices) :]
     shared = ", ".join(f"{item} {price(usd)}" for item, usd in items)
     story = misses[0] if misses else _("Customers notice nothing. Besides west, you pay for: {items}.", items=shared)
-    lanes = [ui.Lane(_("False alarm, day {day}", day=day), _false_alarm(month)) for day in FALSE_ALARM_DAYS]
-    lanes.append(_daily(_("Everyday requests"), month.cross_region, _("Cross regions"), _("Stay in one region")))
-    lanes.append(_daily(_("Backup jobs"), month.overlapping_backups, _("Jobs pile up"), _("Finish in time")))
+    lanes = [ui.Lane(_("Each of {n} false alarms", n=len(FALSE_ALARM_DAYS)), _false_alarm(month))]
+    lanes.append(_daily(_("Requests, every day"), month.cross_region, _("Cross regions"), _("Stay in one region")))
+    lanes.append(_daily(_("Backups, every day"), month.overlapping_backups, _("Jobs pile up"), _("Finish in time")))
     return ui.View(story, groups, _zones(parsed, month), requirements, lanes=lanes, end_s=END_S)
 
 

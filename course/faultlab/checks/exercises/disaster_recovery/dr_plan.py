@@ -131,7 +131,9 @@ def _with_runbook(data: object) -> Read | None:
     return parsed if parsed and parsed.plan.runbook else None
 
 
-@register("dr_plan.money", title=N_("The plan costs at most $15,000 a month, including downtime"), examples=[[]])
+@register(
+    "dr_plan.money", title=N_("The plan is sound and costs at most $15,000 a month, including downtime"), examples=[[]]
+)
 def money(t: Trial, schedule: Schedule) -> float:
     parsed = _parse_unless_starter(t, plan_in, lenient=True)
     if applies(t, "dr_plan", 3):
