@@ -92,8 +92,8 @@ def test_the_notebook_stays_short():
 
 
 def test_the_offline_limit_has_a_floor_and_a_ceiling():
-    plans = {usd: changed(answer("CAP"), ("balances", "writes"), f"${usd}") for usd in (199, 200, 225, 226)}
-    assert [usd for usd, plan in plans.items() if is_met("CAP", plan, "cash")] == [200, 225]
+    plans = {usd: changed(answer("CAP"), ("balances", "writes"), f"${usd}") for usd in (199, 200, 212, 213)}
+    assert [usd for usd, plan in plans.items() if is_met("CAP", plan, "cash")] == [200, 212]
 
 
 @pytest.mark.parametrize("name", PLANS)
@@ -184,10 +184,10 @@ def test_the_tempting_fixes_fail_as_predicted():
 
 def test_drills_must_beat_retention_and_stay_midweek():
     drills = answer("drills")
-    for restore, failover in product((0, 17.5, 35, 36, 90), (90, 91, 98, 105)):
+    for restore, failover in product((0, 17.5, 28, 35, 90), (90, 91, 98, 105)):
         calendar = drills("restore", "2027-01-04", restore) + drills("failover", "2027-01-18", failover)
         verdict = verdict_on("recovery.calendar", calendar + drills("disaster", "2027-05-12", 365))
-        assert (verdict.fraction == 1) == (0 < restore <= 35 and failover in (91, 98))
+        assert (verdict.fraction == 1) == (0 < restore <= 31 and failover in (91, 98))
 
 
 def test_only_the_finished_bank_survives_a_slowdown_and_an_outage():

@@ -58,12 +58,16 @@ CHANNEL_BURST, OTHER_BURST = 2.0, 1.25  # payday's traffic, as a multiple of the
 SPIKES_S = {FRAUD: {3: 0.06, 9: 0.12, 17: 0.2, 23: 0.09}, BUREAU: {5: 0.4, 11: 0.6, 20: 0.45}}
 
 
-def payday_connections(workload: str) -> float:
-    """Return the connections that a workload needs on payday, by Little's law."""
+def usual_connections(workload: str) -> float:
+    """Return the connections that a workload needs at its daily peak, by Little's law."""
     line = LINES[workload]
     wait_s = sum(service.answer_s for service in SERVICES.values() if service.line == workload)
+    return round(line.per_s * (line.database_s + wait_s), 6)
+
+
+def payday_connections(workload: str) -> float:
     burst = CHANNEL_BURST if workload in CHANNELS else OTHER_BURST
-    return round(burst * line.per_s * (line.database_s + wait_s), 6)
+    return round(burst * usual_connections(workload), 6)
 
 
 def timeout_days(service: str, timeout_s: float) -> list[int]:

@@ -1,7 +1,7 @@
 """A limit need not be whole dollars."""
 
 CAP = {
-    "balances": {"changes": "$212.50", "answers": True, "merge": "add"},
+    "balances": {"changes": "$202.50", "answers": True, "merge": "add"},
     "history": {"changes": "accept", "answers": True, "merge": "all"},
     "preferences": {"changes": "accept", "answers": True, "merge": "last"},
     "fraud": {"changes": "accept", "answers": True, "merge": "add"},

@@ -3,20 +3,20 @@
 import datetime
 
 STORES = {
-    "accounts": {"standby": True, "copies": "weekly", "log": True},
-    "transactions": {"standby": True, "copies": "2 days", "log": True},
-    "sessions": {"standby": True},
+    "accounts": {"standby": True, "copies": "daily", "log": True},
+    "transactions": {"standby": True, "copies": "12 h", "log": True},
+    "sessions": {"log": True, "copies": "1 day"},
     "configuration": {"log": True, "copies": "1 day"},
-    "analytics": {"copies": "720 min"},
+    "analytics": {"copies": "960 min"},
 }
 RECOVERY = {
-    "server": {"check": "10 s", "misses": 4, "decides": "person", "fence": True, "clients": "proxy"},
+    "server": {"check": "10 s", "misses": 4, "decides": "controller", "fence": True, "clients": "proxy"},
     "region": {
         "check": "20 s",
         "misses": 4,
         "decides": "controller",
         "fence": True,
-        "clients": "restart",
+        "clients": "proxy",
         "witness": True,
     },
     "confirmed": "zone",

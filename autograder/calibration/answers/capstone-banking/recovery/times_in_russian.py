@@ -9,10 +9,10 @@ STORES = {
 }
 
 RECOVERY = {
-    "server": {"check": "10 с", "misses": 3, "decides": "controller", "fence": True, "clients": "proxy"},
+    "server": {"check": "10 с", "misses": 4, "decides": "controller", "fence": True, "clients": "proxy"},
     "region": {
         "check": "10 с",
-        "misses": 5,
+        "misses": 6,
         "decides": "controller",
         "fence": True,
         "clients": "proxy",

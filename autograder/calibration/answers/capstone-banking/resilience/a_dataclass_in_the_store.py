@@ -79,7 +79,7 @@ def database_retry(write, error, attempt, chance):
 
 
 BULKHEADS = {
-    "pools": {"web": 70, "mobile": 95, "cash": 20, "calls": 10, "payments": 100, "credit": 25, "reports": 80},
+    "pools": {"web": 66, "mobile": 92, "cash": 15, "calls": 10, "payments": 105, "credit": 25, "reports": 87},
     "services": {
         "fraud": {"timeout": "1 s", "breaker": True, "without": "later"},
         "bureau": {"timeout": "3 s", "breaker": True, "without": "later"},

@@ -82,7 +82,7 @@ def database_retry(write, error, attempt, chance):
 
 
 BULKHEADS = {
-    "pools": {"web": 55, "mobile": 75, "cash": 10, "calls": 5, "payments": 160, "credit": 20, "reports": 75},
+    "pools": {"web": 59, "mobile": 82, "cash": 9, "calls": 5, "payments": 139, "credit": 22, "reports": 84},
     "services": {
         "fraud": {"timeout": "0.25 s", "breaker": True, "without": "later"},
         "bureau": {"timeout": "800 ms", "breaker": True, "without": "later"},

@@ -63,13 +63,13 @@ def connections(per_s, held_ms, spare):
 
 BULKHEADS = {
     "pools": {
-        "web": connections(3300, 8, 2.2),
-        "mobile": connections(4600, 8, 2.2),
+        "web": connections(3300, 8, 2.3),
+        "mobile": connections(4600, 8, 2.3),
         "cash": connections(500, 8, 3),
         "calls": connections(100, 20, 4),
-        "payments": connections(1450, 52, 1.7),
+        "payments": connections(1450, 52, 1.5),
         "credit": connections(50, 312, 2),
-        "reports": connections(20, 3000, 1.3),
+        "reports": connections(20, 3000, 1.45),
     },
     "services": {
         "fraud": {"timeout": "600 ms", "breaker": True, "without": "later"},

@@ -6,7 +6,8 @@ from typing import Any
 from faultlab._compat import retired_names
 from faultlab._format import percent_down
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
-from faultlab.checks.exercises.bank._scoring import has_month, score
+from faultlab.checks.exercises.bank._rules.overdrafts import OVERDRAFT_BUDGET_USD
+from faultlab.checks.exercises.bank._scoring import caller_has_month, has_month, score
 from faultlab.checks.exercises.bank.bank_plans import choice_in
 from faultlab.checks.exercises.bank.requirements import combined, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
@@ -42,6 +43,10 @@ def _worst_outcome(kind: str, policy: Choice) -> Outcome:
 
 
 def partition_requirements(kind: str, policy: Choice) -> list[Requirement]:
+    return _requirements(kind, policy, OVERDRAWN_USD_MAX)
+
+
+def _requirements(kind: str, policy: Choice, budget_usd: int) -> list[Requirement]:
     result = _worst_outcome(kind, policy)
     intact = not result.missing
     missing = number(result.missing)
@@ -53,7 +58,7 @@ def partition_requirements(kind: str, policy: Choice) -> list[Requirement]:
 
     if kind == BALANCES:
         balances = _("Balances that are wrong after the merge: {n} (allowed: 0).", n=missing)
-        return [_withdrawals(result), target(readable, reads), safety(intact, balances)]
+        return [_withdrawals(result, budget_usd), target(readable, reads), safety(intact, balances)]
     if kind == HISTORY:
         return [target(writable, writes, WRITES_WEIGHT), target(readable, reads), safety(intact, entries)]
     if kind == PREFERENCES:
@@ -66,12 +71,12 @@ def partition_requirements(kind: str, policy: Choice) -> list[Requirement]:
     return [safety(writable, writes), safety(not result.incomplete, misled), safety(intact, entries)]
 
 
-def _withdrawals(result: Outcome) -> Requirement:
+def _withdrawals(result: Outcome, budget_usd: int) -> Requirement:
     text = N_("Withdrawals that succeed in us-west-2: {actual} (required: at least {goal}).")
     served = at_least(result.served, SERVED, _(text, actual=percent_down(result.served), goal=percent_down(SERVED)))
     text = N_("Total overdrafts: ${actual} (budget: ${limit}).")
-    text = _(text, actual=number(result.overdrawn_usd), limit=number(OVERDRAWN_USD_MAX))
-    return weakest([served, at_most(result.overdrawn_usd, OVERDRAWN_USD_MAX, text)], WRITES_WEIGHT)
+    text = _(text, actual=number(result.overdrawn_usd), limit=number(budget_usd))
+    return weakest([served, at_most(result.overdrawn_usd, budget_usd, text)], WRITES_WEIGHT)
 
 
 def _register(kind: str) -> None:
@@ -79,7 +84,7 @@ def _register(kind: str) -> None:
     def run(t: Trial, schedule: Schedule) -> float:
         skip_if_untouched(t, "CAP", kind)
         policy = parse_plan(t, lambda data: choice_in(data, kind))
-        requirements = partition_requirements(kind, policy)
+        requirements = _requirements(kind, policy, OVERDRAFT_BUDGET_USD if has_month(t) else OVERDRAWN_USD_MAX)
         if kind == BALANCES and has_month(t):
             # A near miss is measured on the withdrawals that fail, not on those that succeed.
             withdrawals = requirements[0]
@@ -94,10 +99,11 @@ for _kind in KINDS:
 
 def cap_report(data: Any) -> Report:
     """Simulate a ten-minute partition with the policies in `CAP`."""
+    budget_usd = OVERDRAFT_BUDGET_USD if caller_has_month() else OVERDRAWN_USD_MAX
 
     def report(kind: str) -> Report:
         parse = partial(choice_in, kind=kind)
-        return report_of(data, parse, lambda policy: [sheet_of(kind, partition_requirements(kind, policy))])
+        return report_of(data, parse, lambda policy: [sheet_of(kind, _requirements(kind, policy, budget_usd))])
 
     return combined(map(report, KINDS))
 

@@ -97,6 +97,8 @@ def reads(t: Trial, schedule: Schedule) -> float:
     results = parse_plan(t, _verdicts)
     names = schedule or list(NEEDS)
     if has_month(t):
+        if len(set(results.values())) == 1 and not results[names[0]].met:
+            t.fail(results[names[0]].text)  # the plan as a whole is invalid, so every read has the same error
         return score_shares(t, [replace(results[name], is_safety=NEEDS[name] is MONEY) for name in names])
     misrouted = [name for name in names if not results[name].met]
     penalty = sum(MONEY_PENALTY if NEEDS[name] is MONEY else OTHER_PENALTY for name in misrouted)

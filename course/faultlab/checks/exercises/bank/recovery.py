@@ -11,9 +11,14 @@ from typing import Any
 from faultlab._compat import retired_names
 from faultlab._format import duration
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
-from faultlab.checks.exercises.bank._rules.drills import drill_limits
-from faultlab.checks.exercises.bank._rules.failover import alerting, lossless_crash, server_takeover
-from faultlab.checks.exercises.bank._rules.stores import no_waste, often_enough, worst_in_month
+from faultlab.checks.exercises.bank._rules.drills import RESTORE_GAP_MAX_D, drill_limits
+from faultlab.checks.exercises.bank._rules.failover import (
+    alerting,
+    downtime_with_margin,
+    lossless_crash,
+    server_takeover,
+)
+from faultlab.checks.exercises.bank._rules.stores import BUDGET_USD, no_waste, often_enough, worst_in_month
 from faultlab.checks.exercises.bank._scoring import advise_on, caller_has_month, has_month, score
 from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
@@ -102,11 +107,11 @@ def kept(t: Trial, schedule: Schedule) -> float:
     return score(t, requirements)
 
 
-def _budget(protections: dict[str, stores.Keeping]) -> Requirement:
+def _budget(protections: dict[str, stores.Keeping], budget_usd: float) -> Requirement:
     cost_usd = stores.cost_usd_month(protections)
-    actual, limit = number(ceil(cost_usd)), number(stores.BUDGET_USD_MONTH)
+    actual, limit = number(ceil(cost_usd)), number(budget_usd)
     text = _("Monthly cost: ${actual} (budget: ${limit}).", actual=actual, limit=limit)
-    return at_most(cost_usd, stores.BUDGET_USD_MONTH, text)
+    return at_most(cost_usd, budget_usd, text)
 
 
 @register("recovery.money", title=N_("Backups and standbys stay within the monthly budget"), examples=[[]])
@@ -121,10 +126,11 @@ def money(t: Trial, schedule: Schedule) -> float:
     waste = [no_waste(name, protection) for name, protection in protections.items()]
     if not has_month(t):
         advise_on(t, waste)
-        return score(t, [_budget(protections)])
-    # Backups that expire before the next one is taken are cheap, but they protect nothing.
+        return score(t, [_budget(protections, stores.BUDGET_USD_MONTH)])
+    # Rare backups are cheap, but they protect too little to count.
     schedules = [often_enough(name, protection) for name, protection in protections.items()]
-    return score(t, [weakest([_budget(protections), *waste, *schedules], summary=_budget(protections).text)])
+    budget = _budget(protections, BUDGET_USD)
+    return score(t, [weakest([budget, *waste, *schedules], summary=budget.text)])
 
 
 def store_report(data: Any) -> Report:
@@ -135,7 +141,8 @@ def store_report(data: Any) -> Report:
         requirements = []
         for name in stores.STORES:
             requirements += store_requirements(name, protections.get(name, stores.Keeping()))
-        objectives = sheet_of(_("Recovery objectives and cost"), [*requirements, _budget(protections)])
+        budget = _budget(protections, BUDGET_USD if shows_month else stores.BUDGET_USD_MONTH)
+        objectives = sheet_of(_("Recovery objectives and cost"), [*requirements, budget])
         if not shows_month:
             return [objectives]
         month = []
@@ -219,8 +226,9 @@ def server(t: Trial, schedule: Schedule) -> float:
     if not has_month(t):
         advise_on(t, [lossless_crash(recovery), *month])
         return score(t, requirements)
-    *crash, _stall = requirements  # the month includes that stall
-    return score(t, [*crash, lossless_crash(recovery), weakest(month, RTO_WEIGHT)])
+    _rto, *crash, _stall = requirements  # the month includes that stall
+    downtime = downtime_with_margin(recovery.server, "server", RTO_WEIGHT)
+    return score(t, [downtime, *crash, lossless_crash(recovery), weakest(month, RTO_WEIGHT)])
 
 
 @register(
@@ -233,7 +241,9 @@ def region(t: Trial, schedule: Schedule) -> float:
     if not has_month(t):
         advise_on(t, month)
         return score(t, region_requirements(recovery))
-    return score(t, [*region_requirements(recovery), weakest(month, RTO_WEIGHT)])
+    _rto, *outage = region_requirements(recovery)
+    downtime = downtime_with_margin(recovery.region, "region", RTO_WEIGHT)
+    return score(t, [downtime, *outage, weakest(month, RTO_WEIGHT)])
 
 
 def recovery_report(data: Any) -> Report:
@@ -249,15 +259,17 @@ def _failover_sheets(recovery: Recovery, shows_month: bool, server: Takeover | N
         rows = [Row((names.get(name, name), duration(start_s), duration(end_s))) for name, start_s, end_s in phases]
         return Sheet(title, (_("Phase"), _("Starts at"), _("Ends at")), rows)
 
-    crash = server_requirements(recovery)
+    crash, outage = server_requirements(recovery), region_requirements(recovery)
     month_sheets = []
     if shows_month:
+        crash[0] = downtime_with_margin(recovery.server, "server")
+        outage[0] = downtime_with_margin(recovery.region, "region")
         crash.append(lossless_crash(recovery))
         month = [*alerting(recovery.server, "server"), *alerting(recovery.region, "region", server)]
         month_sheets.append(sheet_of(_(ORDINARY_MONTH), month))
     return [
         sheet_of(_("Primary crash and stall"), crash),
-        sheet_of(_("Regional outage and partition"), region_requirements(recovery)),
+        sheet_of(_("Regional outage and partition"), outage),
         *month_sheets,
         timeline(_("Timeline of the server failover"), DATABASE),
         timeline(_("Timeline of the regional failover"), REGION),
@@ -356,13 +368,12 @@ def tests_in(data: Any) -> list[Drill] | None:
     return list(list_of(_drill)(data, "CALENDAR")) or None
 
 
-def _frequency(name: str, days: list[datetime.date]) -> Requirement:
+def _frequency(name: str, days: list[datetime.date], limit_d: int) -> Requirement:
     if not days:
         return target(False, _('There\'s no "{name}" drill in {year}.', name=name, year=YEAR))
     # The schedule repeats, so the last gap ends with next year's first drill.
     repeating = [*days, days[0].replace(year=YEAR + 1)]
     gap_d, start = max(((later - earlier).days, earlier) for earlier, later in pairwise(repeating))
-    limit_d = APART_D[DRILLS[name]]
     text = ngettext(
         'Longest gap between "{name}" drills: {n} day, starting {start} (limit: {limit}).',
         'Longest gap between "{name}" drills: {n} days, starting {start} (limit: {limit}).',
@@ -397,7 +408,8 @@ def calendar(t: Trial, schedule: Schedule) -> float:
     requirements = []
     for name, kind in DRILLS.items():
         days = sorted(day for drill_kind, day in drills if drill_kind == kind)
-        targets = [_frequency(name, days)]
+        gap_max_d = RESTORE_GAP_MAX_D if kind == RESTORE and has_month(t) else APART_D[kind]
+        targets = [_frequency(name, days, gap_max_d)]
         if kind != RESTORE and (problems := _bad_dates(name, days, taken)):
             targets.append(at_most(len(problems), 0, " ".join(problems[:BAD_DATES_MAX]), zero_at=BAD_DATES_MAX))
         other_risky_days = [day for drill_kind, day in drills if drill_kind not in (kind, RESTORE)]

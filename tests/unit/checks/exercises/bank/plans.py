@@ -2,8 +2,8 @@
 
 from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.models.bank.play import POOLS
 
+POOLS = {"web": 60, "mobile": 85, "cash": 15, "calls": 10, "payments": 120, "credit": 25, "reports": 85}
 GUARD = {"timeout": "500 ms", "breaker": True, "fallback": "defer"}
 BULKHEADS = {"pools": POOLS, "services": {"fraud": GUARD, "bureau": GUARD | {"timeout": "1 s"}}}
 LEDGER = {"standby": True, "backup_interval": "1 day", "wal_archive": True}
@@ -14,7 +14,7 @@ STORES = {
     "configuration": {"backup_interval": "30 min"},
     "analytics": {"backup_interval": "12 h"},
 }
-TAKEOVER = {"check_interval": "5 s", "failure_threshold": 4, "trigger": "automatic", "fence": True, "redirect": "proxy"}
+TAKEOVER = {"check_interval": "5 s", "failure_threshold": 6, "trigger": "automatic", "fence": True, "redirect": "proxy"}
 REGION = TAKEOVER | {"check_interval": "10 s", "witness": True}
 RECOVERY = {"server": TAKEOVER, "region": REGION, "sync_standby": "either", "reconcile": True}
 CONSISTENCY = {

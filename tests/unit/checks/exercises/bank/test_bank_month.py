@@ -5,6 +5,7 @@ from datetime import date, timedelta
 import pytest
 
 from faultlab.checks._designs import design_for_copy, design_of
+from faultlab.checks.exercises.bank.cap import cap_report
 from faultlab.checks.exercises.bank.recovery import recovery_report, store_report
 from faultlab.checks.exercises.bank.resilience import bulkhead_report
 from tests.unit.checks.exercises.bank.plans import BULKHEADS, CONSISTENCY, GUARD, RECOVERY, STORES, verdict_on
@@ -30,25 +31,30 @@ def backups(name, interval, **values):
     return changed(STORES, name, backup_interval=interval, **values)
 
 
+def balances(limit):
+    return {"balances": {"writes": limit, "stale_reads": True, "merge": "sum"}}
+
+
 def drills(kind, first, every_days, count):
     return [(kind, str(date.fromisoformat(first) + timedelta(every_days * n))) for n in range(count)]
 
 
 RESTORES = drills("restore", "2027-01-05", 28, 13)
-CALENDAR = [*RESTORES, *drills("failover", "2027-01-19", 91, 4), ("disaster", "2027-05-12")]
-NO_BUREAU_BREAKER = changed(service("bureau", "750 ms", breaker=False), "pools", credit=40, mobile=75, web=55)
+RISKY = [*drills("failover", "2027-01-19", 91, 4), ("disaster", "2027-05-12")]
+CALENDAR = RESTORES + RISKY
+NO_BUREAU_BREAKER = changed(service("bureau", "750 ms", breaker=False), "pools", credit=40, payments=105)
 
 # The check, a plan that earned full marks in revision 2, its credit in revision 3, and part of the message.
 REJECTED = [
     ("recovery.region", detector("region", 1, 1), 0.6, "False failovers in an ordinary month: 6"),
-    ("recovery.region", detector("region", 160, 1), 0.6, "False failovers"),
+    ("recovery.region", detector("region", 80, 1), 0.6, "False failovers"),
     ("recovery.region", detector("region", 40, 2), 0.6, "lost in a row: 2"),
     ("recovery.region", detector("region", 10, 3), 0.6, "Unresponsive for 30 s"),
-    ("recovery.region", detector("region", 40, 4), 0.6, "Time to detect"),
-    ("recovery.region", detector("server", 30, 3), 0.6, "no sooner than a server"),
+    ("recovery.region", detector("region", 30, 4), 0.6, "Time to detect"),
+    ("recovery.region", detector("server", 20, 4), 0.6, "no sooner than a server"),
     ("recovery.server", detector("server", 1, 1, trigger="manual"), 0.5, "Needless pages in an ordinary month: 7"),
     ("recovery.server", detector("server", 1, 13), 0.5, "Unresponsive for 15 s"),
-    ("recovery.server", detector("server", 50, 3), 0.5, "Time to detect"),
+    ("recovery.server", detector("server", 30, 4), 0.5, "Time to detect"),
     ("recovery.server", detector("server", 25, 4), 0.75, "Time to detect"),
     ("recovery.server", RECOVERY | {"sync_standby": "none"}, 0, "every crash loses"),
     ("recovery.stores", backups("accounts", "75 days"), 0, "expire after 35"),
@@ -56,7 +62,7 @@ REJECTED = [
     ("recovery.stores", backups("sessions", "14 min"), 8 / 9, "failed backup job"),
     ("recovery.stores", backups("analytics", "22 h"), 17 / 18, "failed backup job"),
     ("recovery.money", backups("configuration", "1 min"), 0, "43,200"),
-    ("recovery.money", backups("accounts", "20 min"), 0, "Backup jobs"),
+    ("recovery.money", backups("accounts", "3 h"), 0, "Backup jobs"),
     (
         "recovery.money",
         backups("analytics", "20 h") | {"sessions": {"standby": True, "wal_archive": True}},
@@ -69,12 +75,23 @@ REJECTED = [
     ("resilience.cascade", service("fraud", "50 ms", breaker=False), 0, "fraud"),
     ("resilience.cascade", NO_BUREAU_BREAKER, 0.5, 'Without a "breaker"'),
     ("resilience.cascade", pools(cash=5), 0.5, "atm pool rejects 37.5%"),
-    ("resilience.cascade", pools(payments=95, mobile=75, reports=120), 0.5, "idle all month: 45"),
-    ("recovery.calendar", [*CALENDAR, *drills("failover", "2027-06-02", 7, 16)], 2 / 3, "risks an outage: 20"),
+    ("resilience.cascade", pools(payments=105, calls=5, reports=105), 0.5, "idle all month: 30"),
+    ("resilience.cascade", pools(payments=104), 0.75, "payments pool is 90.7% full"),
+    ("recovery.region", detector("region", 1, 45), 0.6, "at least 45 s"),
+    ("recovery.region", detector("region", 30, 3), 0.6, "Lost checks in a row"),
+    ("recovery.region", detector("region", 15, 6, redirect="dns"), 0.8, "margin under the RTO"),
+    ("recovery.server", detector("server", 1, 24, trigger="manual"), 0.75, "margin under the RTO"),
+    ("recovery.stores", backups("accounts", "7 days"), 2 / 3, "WAL segment"),
+    ("recovery.money", backups("analytics", "9 h"), 0.5, "$11,350"),
+    ("cap.balances", balances("$225"), 0.6, "$9,500"),
+    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-05-19")], 2 / 3, "at least 80"),
+    ("recovery.calendar", [*drills("restore", "2027-01-01", 7, 53), *RISKY], 2 / 3, "2027-12-31 and 2028-01-01"),
+    ("recovery.calendar", [*drills("restore", "2027-01-02", 35, 11), *RISKY], 5 / 6, "limit: 31"),
+    ("recovery.calendar", [*CALENDAR, *drills("failover", "2027-06-02", 7, 4)], 2 / 3, "at least 28"),
     ("recovery.calendar", [*CALENDAR, ("disaster", "2027-01-11")], 2 / 3, "week after the freeze"),
     ("recovery.calendar", [*CALENDAR, ("disaster", "2027-06-30")], 2 / 3, "last day of a month"),
-    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-04-21")], 1 / 3, "less than a week"),
-    ("recovery.calendar", CALENDAR + RESTORES, 2 / 3, "less than a week"),
+    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-04-21")], 1 / 3, "at least 7"),
+    ("recovery.calendar", CALENDAR + RESTORES, 2 / 3, "at least 7"),
 ]
 
 
@@ -83,10 +100,6 @@ def test_an_unsound_design_loses_points_only_in_current_copies(check, plan, cred
     verdict = verdict_on(check, plan, revision=3)
     assert verdict.fraction == pytest.approx(credit) and message in verdict.message
     assert verdict_on(check, plan, revision=2).fraction == 1
-
-
-def balances(limit):
-    return {"balances": {"writes": limit, "stale_reads": True, "merge": "sum"}}
 
 
 @pytest.mark.parametrize(
@@ -113,20 +126,32 @@ def test_a_miss_costs_its_share(check, plan, credit):
 @pytest.mark.parametrize(
     ("check", "plan"),
     [
-        ("recovery.server", detector("server", 1, 16)),
-        ("recovery.server", detector("server", 10, 3, trigger="manual")),
-        ("recovery.region", detector("region", 30, 3, redirect="dns")),
-        ("recovery.stores", backups("accounts", "7 days")),
+        ("recovery.server", detector("server", 7.5, 4)),
+        ("recovery.region", detector("region", 1, 46)),
+        ("recovery.region", detector("region", 20, 4, redirect="dns")),
+        ("recovery.money", backups("accounts", "4 h")),
         ("recovery.money", backups("configuration", "10 min")),
-        ("recovery.money", STORES | {"sessions": {"standby": True}}),
-        ("resilience.cascade", changed(service("fraud", "250 ms"), "pools", payments=95, reports=100)),
-        ("resilience.cascade", changed(service("fraud", "1 s"), "pools", payments=95)),
+        ("resilience.cascade", changed(service("fraud", "250 ms"), "pools", payments=105, reports=95)),
+        ("resilience.cascade", changed(service("fraud", "1 s"), "pools", payments=105)),
         ("resilience.cascade", service("bureau", "3 s")),
-        ("recovery.calendar", [*drills("restore", "2027-01-01", 7, 53), *CALENDAR[len(RESTORES) :]]),
+        ("recovery.calendar", [*drills("restore", "2027-01-01", 7, 52), *RISKY]),
     ],
 )
 def test_a_design_at_a_stated_limit_earns_full_marks(check, plan):
     assert verdict_on(check, plan).fraction == 1
+
+
+def test_a_malformed_plan_is_not_called_a_safety_violation():
+    verdict = verdict_on("consistency.reads", {"primary"})
+    assert verdict.fraction == 0 and verdict.message.startswith("CONSISTENCY")
+
+
+@pytest.mark.parametrize(("revision", "is_met"), [(2, True), (3, False)])
+def test_the_overdraft_budget_follows_the_copys_rules(revision, is_met):
+    revisions, plan = {"bank_plans": revision}, balances("$225")
+    assert design_for_copy("CAP", revisions).view(plan, "cash").budget.is_met == is_met
+    report = eval("report(plan)", {"_CONTRACT_REVISIONS": revisions, "report": cap_report, "plan": plan})
+    assert ("$10,000" in str(report.sheets)) == is_met
 
 
 PLANS = {

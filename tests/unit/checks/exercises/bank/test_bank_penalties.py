@@ -86,7 +86,7 @@ def test_a_safety_violation_forfeits_the_check(check, plan):
         ("resilience.cascade", changed(BULKHEADS, "pools", web=70), 0.95),  # 410 connections
         ("resilience.channels", changed(BULKHEADS, "pools", web=70), 1),
         ("cap.balances", balances("$199"), 0.9),
-        ("recovery.server", changed(RECOVERY, "server", check_interval="42 s"), 0.95),  # 303 s
+        ("recovery.server", changed(RECOVERY, "server", check_interval="28 s"), 0.95),  # 303 s
         ("recovery.money", changed(STORES, "analytics", backup_interval="7 h"), 0.95),
         ("consistency.reads", CONSISTENCY | {"offers": "primary", "profile": "any"}, 0.5),
     ],
@@ -121,11 +121,13 @@ def test_a_thoughtless_plan_earns_little_or_nothing(check, plan, most):
 # Each list runs from the best plan to the worst.
 SWEEPS = {
     "cap.balances, lower limits": [balances(usd) for usd in (200, 150, 50, 0)],
-    "cap.balances, higher limits": [balances(usd) for usd in (225, 250, 400, "accept")],
-    "resilience.cascade, smaller pool": [changed(BULKHEADS, "pools", reports=n) for n in (80, 64, 58, 45)],
+    "cap.balances, higher limits": [balances(usd) for usd in (200, 225, 250, 400, "accept")],
+    "resilience.cascade, smaller pool": [changed(BULKHEADS, "pools", reports=n) for n in (85, 80, 64, 58, 45)],
     "resilience.cascade, more connections": [changed(BULKHEADS, "pools", web=n) for n in (60, 61, 120, 300)],
     "resilience.channels, smaller pool": [changed(BULKHEADS, "pools", payments=n) for n in (80, 72, 66, 40)],
-    "recovery.server, slower": [changed(RECOVERY, "server", check_interval=f"{s} s") for s in (22, 26, 41, 60, 200)],
+    "recovery.server, slower": [
+        changed(RECOVERY, "server", check_interval=f"{s} s") for s in (15, 17, 26, 41, 60, 200)
+    ],
     "recovery.stores, older backups": [
         *(changed(STORES, "accounts", backup_interval=f"{m} min", wal_archive=False) for m in (2, 4, 5, 8, 30, 61)),
         STORES | {"accounts": {"standby": True}},

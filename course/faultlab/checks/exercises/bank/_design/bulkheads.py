@@ -19,7 +19,7 @@ from faultlab.checks.exercises.bank._rules import bulkheads as rules
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.judging._design_parts import durations, limit, rate
 from faultlab.i18n import N_, _, number
-from faultlab.models.bank._month import PAYDAYS, SPIKES_S, timeout_days
+from faultlab.models.bank._month import PAYDAYS, SPIKES_S, timeout_days, usual_connections
 from faultlab.models.bank.demand import CHANNELS, CONNECTIONS, LINES, SERVICES
 from faultlab.models.bank.flow import OPEN_S, Bulkheads
 from faultlab.models.bank.play import NAIVE, Run
@@ -84,7 +84,8 @@ def _view(plan: Any, scenario: str, has_month: bool = False) -> ui.View:
         summary = _("Both services slow down, and a request holds its connection while it waits for one.")
         if on_hold := max(second.later for second in run.seconds):
             summary += " " + _("Payments on hold for a fraud verdict: up to {n}.", n=number(on_hold))
-        worst_first = sorted(LINES, key=lambda name: resilience.served(run, name))
+        callers = {service.line for service in SERVICES.values()}  # on a tie, these are the ones to watch
+        worst_first = sorted(LINES, key=lambda name: (resilience.served(run, name), name not in callers))
         if has_month:  # payday asks more of the pools than a limit on their normal utilization does
             headroom = limit(_("Work queued at a service"), rules.longest_queue(run)[0], rules.QUEUE_MAX_S, duration)
         else:
@@ -127,7 +128,9 @@ def _month_view(plan: Any) -> ui.View:
         allowed = "–".join(map(duration, rules.timeout_range_s(name)))
         timeout, is_met = duration(fitted.guards[name].timeout_s), rules.sensible_timeout(fitted, name).met
         requirements.append(ui.Requirement(_("{name}: timeout", name=name), timeout, allowed, is_met))
-    requirements.append(limit(_("Payday: requests rejected"), max(rejected.values()), show=percent_up))
+    utilization, busiest = rules.busiest_on_payday(fitted)
+    label = _("{name}: payday load", name=pool_key(busiest))
+    requirements.append(limit(label, utilization, rules.PAYDAY_UTILIZATION_MAX, percent_up))
     idle, workload = rules.most_idle(fitted)
     requirements.append(limit(_("{name}: idle connections", name=pool_key(workload)), idle, rules.IDLE_MAX))
 
@@ -140,10 +143,12 @@ def _month_view(plan: Any) -> ui.View:
         ui.Zone(_("Other pools"), boxes[len(CHANNELS) :], [ui.Link()]),
         ui.Zone(_("Services"), [ui.Box(name, group=name) for name in SERVICES]),
     ]
-    paydays = [event_on(day, _("Payday")) for day in PAYDAYS]
-    if any(rejected.values()):
-        paydays = [replace(payday, label=_("Rejected requests"), kind="down") for payday in paydays]
-    lanes = [ui.Lane(_("Pools"), paydays), *(_service_lane(fitted, name) for name in SERVICES)]
+    pool_spans = [event_on(day, _("Payday")) for day in PAYDAYS]
+    if any(usual_connections(name) > fitted.pools[name] for name in LINES):
+        pool_spans = [ui.Span(_("Rejected requests"), 0, MONTH_S, "down")]
+    elif any(rejected.values()):
+        pool_spans = [replace(payday, label=_("Rejected requests"), kind="down") for payday in pool_spans]
+    lanes = [ui.Lane(_("Pools"), pool_spans), *(_service_lane(fitted, name) for name in SERVICES)]
     misses = [verdict.text for verdict in rules.month_requirements(bulkheads) if not verdict.met]
     summary = misses[0] if misses else _("The pools and timeouts suit a normal month.")
     groups = [_pool_controls(), *map(_service_controls, SERVICES)]

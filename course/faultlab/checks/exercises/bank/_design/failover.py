@@ -43,7 +43,7 @@ def _controls(part: str) -> list[Group]:
         Option("automatic", _("A controller"), duration(0)),
     ]
     redirects = [Option(word, word, duration(model.CLIENTS_S[name])) for word, name in REDIRECTS.items()]
-    intervals = durations("1 s", "2 s", "5 s", "10 s", "15 s", "30 s", "60 s")
+    intervals = durations("1 s", "2 s", "5 s", "10 s", "15 s", "20 s", "30 s", "60 s")
     thresholds = [Option(count, str(count)) for count in range(1, 11)]
     failover = [
         Choice((part, "check_interval"), _("Health check interval"), intervals, "slider"),
@@ -80,8 +80,8 @@ def _zones(recovery: model.Recovery, roles: model.Roles, part: str) -> list[Zone
     return zones
 
 
-def _failover_view(plan: Any, part: str, is_lossless: bool = False) -> View:
-    """With `is_lossless`, the failure may lose no data at all."""
+def _failover_view(plan: Any, part: str, has_month: bool = False) -> View:
+    is_lossless = has_month and part == "server"
     recovery = recovery_in(plan, part) or model.Recovery()
     if part == "server":
         roles = model.roles(recovery, [Fault(DATABASE, 0)])
@@ -95,9 +95,10 @@ def _failover_view(plan: Any, part: str, is_lossless: bool = False) -> View:
         extra_labels = [_("Partition: one primary"), _("Partition: payments work")]
     _downtime, fenced, _loss, ledger, *extras = verdicts
     lost_s = sum(span.to_s - span.from_s for span in roles.forgotten + roles.astray)  # unreplicated or split-brain
+    downtime_max_s = rules.DOWNTIME_MAX_S if has_month else RTO_S
     rpo_s = 0 if is_lossless else RPO_S
     rows = [
-        limit(_("Downtime"), roles.down[0].to_s, RTO_S, duration),
+        limit(_("Downtime"), roles.down[0].to_s, downtime_max_s, duration),
         limit(_("Data loss"), lost_s, rpo_s, duration),
         yes_or_no(_("Old primary can't write"), fenced.met),
         yes_or_no(_("Ledger matches the processor"), ledger.met),
@@ -107,8 +108,10 @@ def _failover_view(plan: Any, part: str, is_lossless: bool = False) -> View:
 
     phases = [Span(_(PHASES[name]), start_s, end_s) for name, start_s, end_s in roles.phases]
     unreplicated_s = sum(-span.from_s for span in roles.forgotten)  # the fault strikes at time 0
-    lanes = [Lane(_("Failover"), phases, target_s=RTO_S, lost_s=unreplicated_s, lost_target_s=rpo_s)]
+    lanes = [Lane(_("Failover"), phases, target_s=downtime_max_s, lost_s=unreplicated_s, lost_target_s=rpo_s)]
     lanes += [Lane(_("Old primary"), [Span(_("Split-brain"), span.from_s, span.to_s, "down")]) for span in roles.astray]
+    if has_month:
+        verdicts[0] = rules.downtime_with_margin(recovery.server if part == "server" else recovery.region, part)
     if is_lossless:
         verdicts.append(rules.lossless_crash(recovery))
     misses = [verdict.text for verdict in verdicts if not verdict.met]
@@ -141,6 +144,8 @@ def _month_view(plan: Any) -> View:
             limit(_("{part}: time to detect", part=part), takeover.notice_s, rules.DETECTION_MAX_S, duration),
         ]
         lanes.append(_alarm_lane(takeover, part))
+    margins = [rules.glitch_margin(recovery.server, "server"), rules.glitch_margin(recovery.region, "region")]
+    requirements.append(yes_or_no(_("Margin for longer glitches"), all(margin.met for margin in margins)))
     is_in_order = server is None or rules.server_first(server, recovery.region).met
     requirements.append(yes_or_no(_("Region no sooner than server"), is_in_order))
     verdicts = [*rules.alerting(recovery.server, "server"), *rules.alerting(recovery.region, "region", server)]
@@ -152,7 +157,7 @@ def _month_view(plan: Any) -> View:
 def _current_view(plan: Any, scenario: str) -> View:
     if scenario == "month":
         return _month_view(plan)
-    return _failover_view(plan, scenario, is_lossless=scenario == "server")
+    return _failover_view(plan, scenario, has_month=True)
 
 
 def _failback_view(plan: Any, scenario: str) -> View:
@@ -163,7 +168,7 @@ def _failback_view(plan: Any, scenario: str) -> View:
     periods = pairwise(accumulate((step_s[step] for step in order), initial=0.0))
     spans = {names[step]: Span(names[step], *period) for step, period in zip(order, periods, strict=True)}
     start_s, end_s = checks._cutover_s(order)
-    outage = Lane(_("Downtime"), [Span(_("Downtime"), start_s, end_s, "down")], target_s=start_s + RTO_S)
+    outage = Lane(_("Downtime"), [Span(_("Downtime"), start_s, end_s, "down")])
     options = [Option(typed, names[step], duration(step_s[step])) for typed, step in zip(plan, order, strict=True)]
     requirements = [
         yes_or_no(_("The east's last payments are saved"), not result.unsaved),

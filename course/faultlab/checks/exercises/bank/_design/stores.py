@@ -15,7 +15,7 @@ from faultlab.models.bank import stores
 from faultlab.models.bank._month import FAILED_BACKUP_DAY, after_failed_backup
 from faultlab.widgets._workbench import view as ui
 
-INTERVALS = ("7 days", "1 day", "12 h", "6 h", "1 h", "30 min", "15 min", "10 min", "5 min", "1 min")
+INTERVALS = ("7 days", "1 day", "18 h", "12 h", "6 h", "1 h", "30 min", "15 min", "10 min", "5 min", "1 min")
 
 
 def _controls(name: str, protection: stores.Keeping) -> ui.Group:
@@ -66,7 +66,7 @@ def _zones(protections: dict[str, stores.Keeping], is_deletion: bool) -> list[ui
     ]
 
 
-def _view(plan: Any, scenario: str) -> ui.View:
+def _view(plan: Any, scenario: str, budget_usd: float = stores.BUDGET_USD_MONTH) -> ui.View:
     protections = dict.fromkeys(stores.STORES, stores.Keeping()) | (keeping_in(plan) or {})
     is_deletion = scenario == "deletion"
     # Only the stores with durable data have objectives for a deletion.
@@ -80,7 +80,7 @@ def _view(plan: Any, scenario: str) -> ui.View:
             misses.append(message)
     summary = misses[0] if misses else _("Every store recovers within its objectives.")
     *groups, analytics = [_controls(name, protection) for name, protection in shown.items()]
-    budget = limit(_("Monthly cost"), stores.cost_usd_month(protections), stores.BUDGET_USD_MONTH, usd)
+    budget = limit(_("Monthly cost"), stores.cost_usd_month(protections), budget_usd, usd)
     # The last store, analytics, has an RTO that would dwarf the others, so the axis reaches it only once they're met.
     rtos_s = sorted(lane.target_s or 0 for lane in lanes)
     others_met = all(requirement.is_met for requirement in requirements[:-1])
@@ -119,12 +119,12 @@ def _month_view(plan: Any) -> ui.View:
     summary = misses[0] if misses else _("A backup job failed, and every store still met its objectives.")
     groups = [_controls(name, protection) for name, protection in protections.items()]
     zones = [ui.Zone(_("Ledger"), boxes[: len(LEDGER)]), ui.Zone(_("Other stores"), boxes[len(LEDGER) :])]
-    budget = limit(_("Monthly cost"), stores.cost_usd_month(protections), stores.BUDGET_USD_MONTH, usd)
+    budget = limit(_("Monthly cost"), stores.cost_usd_month(protections), rules.BUDGET_USD, usd)
     return ui.View(summary, groups, zones, requirements, lanes=lanes, budget=budget, end_s=MONTH_S)
 
 
 def _current_view(plan: Any, scenario: str) -> ui.View:
-    return _month_view(plan) if scenario == "month" else _view(plan, scenario)
+    return _month_view(plan) if scenario == "month" else _view(plan, scenario, rules.BUDGET_USD)
 
 
 SCENARIOS = {"server": N_("Server failure"), "deletion": N_("Accidental deletion")}

@@ -12,7 +12,8 @@ from faultlab.models.bank.demand import LINES, SERVICES, SLOW
 from faultlab.models.bank.flow import Bulkheads
 from faultlab.models.bank.play import Run
 
-IDLE_MAX = 25  # connections that a pool never uses. Payments are exempt, because spare ones do the most good there.
+PAYDAY_UTILIZATION_MAX = 0.9
+IDLE_MAX = 20  # connections that a pool never uses. Payments are exempt, because spare ones do the most good there.
 TIMEOUT_FACTORS = (1.25, 5)  # the range of a timeout, as multiples of the month's slowest response
 QUEUE_MAX_S = 30
 
@@ -22,13 +23,22 @@ def rejected_share(bulkheads: Bulkheads, workload: str) -> float:
     return max(0.0, 1 - bulkheads.pools[workload] / payday_connections(workload))
 
 
+def busiest_on_payday(bulkheads: Bulkheads) -> tuple[float, str]:
+    """Return the highest ratio of demand to pool size on payday, and its workload."""
+    return max((payday_connections(name) / bulkheads.pools[name], name) for name in LINES)
+
+
 def payday(bulkheads: Bulkheads) -> Requirement:
-    """Judge the pool that's busiest on payday."""
-    workload = max(LINES, key=lambda name: payday_connections(name) / bulkheads.pools[name])
-    needed, size = ceil(payday_connections(workload)), bulkheads.pools[workload]
-    text = N_("On payday, the {pool} pool rejects {share} of its requests. Connections needed: {n} (yours: {size}).")
-    text = _(text, pool=pool_key(workload), share=percent_up(rejected_share(bulkheads, workload)), n=needed, size=size)
-    return at_most(needed, size, text)
+    utilization, workload = busiest_on_payday(bulkheads)
+    if rejected := rejected_share(bulkheads, workload):
+        text = N_("On payday, the {pool} pool rejects {share} of its requests.")
+        text = _(text, pool=pool_key(workload), share=percent_up(rejected))
+    else:
+        text = N_("On payday, the {pool} pool is {share} full (limit: {limit}).")
+        text = _(text, pool=pool_key(workload), share=percent_up(utilization), limit=percent_up(PAYDAY_UTILIZATION_MAX))
+    needed = ceil(payday_connections(workload) / PAYDAY_UTILIZATION_MAX)
+    sizes = _("Connections needed, with headroom: {n} (yours: {size}).", n=needed, size=bulkheads.pools[workload])
+    return at_most(utilization, PAYDAY_UTILIZATION_MAX, f"{text} {sizes}")
 
 
 def most_idle(bulkheads: Bulkheads) -> tuple[int, str]:

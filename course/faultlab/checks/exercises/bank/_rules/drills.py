@@ -1,14 +1,15 @@
-"""The limits on how many drills `CALENDAR` books, and the busy days that a risky one must avoid."""
+"""The limits on how often `CALENDAR` books drills, and the busy days that a risky one must avoid."""
 
 from collections.abc import Sequence
 from datetime import date, timedelta
-from itertools import pairwise
+from itertools import pairwise, product
 
-from faultlab.checks.judging.scoring import Requirement, at_most, target
+from faultlab.checks.judging.scoring import Requirement, target
 from faultlab.i18n import N_, _
 
-SPACING = timedelta(days=7)  # the time that it takes to fix what a drill finds
-RISKY_DRILLS_MAX = {"failover": 12, "disaster": 4}
+GAP_MIN_D = {"restore": 7, "failover": 28, "disaster": 80}  # the time that it takes to fix what each drill finds
+RISKY_GAP_MIN_D = 7  # between a failover and a disaster
+RESTORE_GAP_MAX_D = 31  # leaves a few days to repeat a failed drill before the last tested backup expires
 RELEASE_WEEK = ((1, 11), (1, 17))  # the week after the change freeze, as (month, day)
 
 
@@ -24,20 +25,23 @@ def busy_day(name: str, day: date) -> str:
     return _(text, name=name, day=day)
 
 
-def drill_limits(name: str, days: Sequence[date], other_risky_days: Sequence[date]) -> list[Requirement]:
-    """Return the limits that one kind of drill breaks. A restore doesn't have to keep away from the other kinds."""
-    is_risky = name in RISKY_DRILLS_MAX
-    misses = []
-    if is_risky and len(days) > RISKY_DRILLS_MAX[name]:
-        text = N_('"{name}" drills, each of which risks an outage: {n} (limit: {limit}).')
-        limit = RISKY_DRILLS_MAX[name]
-        misses.append(at_most(len(days), limit, _(text, name=name, n=len(days), limit=limit)))
+def too_close(earlier: date, later: date, gap_min_d: int) -> str:
+    """Explain why two drills are too close together, or return an empty string."""
+    gap_d = (later - earlier).days
+    if gap_d >= gap_min_d:
+        return ""
+    text = N_("Days between the drills on {earlier} and {later}: {n} (at least {limit} to fix what the first finds).")
+    return _(text, earlier=earlier, later=later, n=gap_d, limit=gap_min_d)
 
-    problems = [busy_day(name, day) for day in days] if is_risky else []
-    for earlier, later in pairwise(sorted([*days, *other_risky_days] if is_risky else days)):
-        if later - earlier < SPACING and (earlier in days or later in days):
-            text = N_("The drills on {earlier} and {later} leave less than a week to fix what the first one finds.")
-            problems.append(_(text, earlier=earlier, later=later))
-    if first_problem := next(filter(None, problems), ""):
-        misses.append(target(False, first_problem))
-    return misses
+
+def drill_limits(name: str, days: Sequence[date], other_risky_days: Sequence[date]) -> list[Requirement]:
+    """Return the first limit, if any, that one kind of drill breaks. `days` must be sorted."""
+    problems = []
+    if name != "restore":
+        problems += [busy_day(name, day) for day in days]
+        for day, other_day in product(days, other_risky_days):
+            problems.append(too_close(min(day, other_day), max(day, other_day), RISKY_GAP_MIN_D))
+    next_years_first = [day.replace(year=day.year + 1) for day in days[:1]]  # the calendar repeats
+    problems += [too_close(earlier, later, GAP_MIN_D[name]) for earlier, later in pairwise([*days, *next_years_first])]
+    first_problem = next(filter(None, problems), "")
+    return [target(False, first_problem)] if first_problem else []

@@ -1,5 +1,7 @@
 """What `RECOVERY` must do in an ordinary month, and how soon it must notice a real failure."""
 
+from math import ceil
+
 from faultlab._format import duration
 from faultlab.checks.exercises.bank._inherited import PLANS
 from faultlab.checks.exercises.bank.bank_plans import recovery_in
@@ -7,10 +9,13 @@ from faultlab.checks.judging.quantities import against
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
 from faultlab.i18n import N_, _
-from faultlab.models.bank._month import Glitch, false_alarms
-from faultlab.models.bank.recovery import HERE, LAG_S, PERSON, ZONE, Recovery, Takeover
+from faultlab.models.bank._month import GLITCHES, Glitch, false_alarms
+from faultlab.models.bank.play import RTO_S
+from faultlab.models.bank.recovery import HERE, LAG_S, PERSON, PERSON_REGION_S, PERSON_S, ZONE, Recovery, Takeover
 
 DETECTION_MAX_S = 90
+GLITCH_MARGIN = 1.5  # next month's worst glitch may be this many times as long as this month's
+DOWNTIME_MAX_S = 270  # a real failover is slower than a planned one, so a tenth of the RTO stays in reserve
 
 
 def describe(glitch: Glitch) -> str:
@@ -32,6 +37,28 @@ def no_false_alarms(takeover: Takeover, part: str) -> Requirement:
     text = N_('{glitch}. That reaches a "failure_threshold" of {n} with a "check_interval" of {interval}.')
     cause = _(text, glitch=describe(worst), n=takeover.misses, interval=duration(takeover.every_s))
     return target(False, f"{message} {cause}")
+
+
+def glitch_margin(takeover: Takeover, part: str) -> Requirement:
+    tolerated_s, tolerated_checks = takeover.every_s * (takeover.misses - 1), takeover.misses - 1
+    needed_s = GLITCH_MARGIN * max(glitch.silent_s for glitch in GLITCHES[part])
+    needed_checks = ceil(GLITCH_MARGIN * max(glitch.lost_checks for glitch in GLITCHES[part]))
+    if tolerated_checks < needed_checks:
+        text = N_('{part}: Lost checks in a row that the "failure_threshold" rides out: {n} (with a margin: {needed}).')
+        return target(False, _(text, part=part, n=tolerated_checks, needed=needed_checks))
+    text = N_(
+        '{part}: The longest silence that "check_interval" and "failure_threshold" ride out is {time} (with a margin, '
+        "it must be at least {needed})."
+    )
+    text = _(text, part=part, time=against(tolerated_s, needed_s), needed=duration(ceil(needed_s)))
+    return target(tolerated_s >= needed_s, text)
+
+
+def downtime_with_margin(takeover: Takeover, part: str, weight: float = 1.0) -> Requirement:
+    down_s = sum(takeover.phases_s(PERSON_S if part == "server" else PERSON_REGION_S).values())
+    text = N_("Downtime: {actual} (limit: {limit}, which leaves a margin under the RTO of {rto}).")
+    text = _(text, actual=against(down_s, DOWNTIME_MAX_S), limit=duration(DOWNTIME_MAX_S), rto=duration(RTO_S))
+    return at_most(down_s, DOWNTIME_MAX_S, text, weight=weight)
 
 
 def timely_detection(takeover: Takeover, part: str) -> Requirement:
@@ -60,7 +87,8 @@ def server_first(server: Takeover, region: Takeover) -> Requirement:
 
 def alerting(takeover: Takeover, part: str, server: Takeover | None = None) -> list[Requirement]:
     """Return the bounds on a failure detector. For a region, pass the `server`'s too, if the plan has one."""
-    requirements = [no_false_alarms(takeover, part), timely_detection(takeover, part)]
+    alarms = no_false_alarms(takeover, part)
+    requirements = [glitch_margin(takeover, part) if alarms.met else alarms, timely_detection(takeover, part)]
     if server:
         requirements.append(server_first(server, takeover))
     return requirements

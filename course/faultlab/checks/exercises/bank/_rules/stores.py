@@ -12,9 +12,10 @@ from faultlab.i18n import N_, _, number
 from faultlab.models.bank._month import DAYS, RETENTION_MIN, after_failed_backup
 from faultlab.models.bank.stores import DAY_MIN, STORES, Keeping
 
-INTERVAL_MAX_MIN = 7 * DAY_MIN
+BUDGET_USD = 11_350  # a month. It leaves room for safety margins, but not for a large item that no objective needs.
+INTERVAL_MAX_MIN = DAY_MIN
 BACKUPS_PER_RPO_MAX = 6
-WAL_INTERVAL_MIN = 60  # with a WAL archive, the RPO doesn't depend on the backup interval
+WAL_INTERVAL_MIN = 240  # with a WAL archive, the RPO doesn't depend on the backup interval
 
 
 def often_enough(name: str, keeping: Keeping) -> Requirement:
@@ -22,12 +23,14 @@ def often_enough(name: str, keeping: Keeping) -> Requirement:
     if keeping.copies_min == inf:
         return target(True, _("{name} has no backups.", name=name))
     interval_s, limit_s = keeping.copies_min * MINUTE_S, INTERVAL_MAX_MIN * MINUTE_S
-    text = N_(
-        '{name}: The "backup_interval" is {time} (limit: {limit}). Backups expire after {retention}, so at times the '
-        "number left to restore from is {n}."
-    )
-    left, retention = int(RETENTION_MIN // keeping.copies_min), duration(RETENTION_MIN * MINUTE_S)
-    text = _(text, name=name, time=against(interval_s, limit_s), limit=duration(limit_s), retention=retention, n=left)
+    text = N_('{name}: The "backup_interval" is {time} (limit: {limit}).')
+    text = _(text, name=name, time=against(interval_s, limit_s), limit=duration(limit_s))
+    if keeping.copies_min > RETENTION_MIN:
+        text += " " + _(
+            "Backups expire after {time}, so at times there's none.", time=duration(RETENTION_MIN * MINUTE_S)
+        )
+    elif interval_s > limit_s:
+        text += " " + _("One damaged backup or WAL segment could lose that much data.")
     return at_most(interval_s, limit_s, text)
 
 

@@ -1,17 +1,17 @@
-"""A person decides when a server dies: that is quick enough if applications find the new primary through a proxy."""
+"""As few backups as the objectives allow, and applications that restart to find the new primary."""
 
 from datetime import date, timedelta
 
 STORES = {
-    "accounts": {"standby": True, "copies": "2 days", "log": True},
-    "transactions": {"standby": True, "copies": "36 h", "log": True},
+    "accounts": {"standby": True, "copies": "24 h", "log": True},
+    "transactions": {"standby": True, "copies": "24 h", "log": True},
     "sessions": {"copies": "7 min"},
     "configuration": {"copies": "40 min"},
     "analytics": {"copies": "20 h"},
 }
 
 RECOVERY = {
-    "server": {"check": "4 s", "misses": 5, "decides": "person", "fence": True, "clients": "proxy"},
+    "server": {"check": "4 s", "misses": 8, "decides": "controller", "fence": True, "clients": "restart"},
     "region": {
         "check": "15 s",
         "misses": 4,
