@@ -5,6 +5,6 @@ BULKHEAD = {
     "pools": [
         {"name": "admin", "threads": 4, "queue": 6, "connections": 2},
         {"name": "api", "threads": 21, "queue": 18, "connections": 8},
-        {"name": "reports", "threads": 9, "queue": 40, "connections": 6, "cpu_share": 0.3, "memory_mb": 5500},
+        {"name": "reports", "threads": 9, "queue": 40, "connections": 6, "cpu_share": 0.3, "memory_mb": 6144},
     ],
 }

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from faultlab.checks.exercises.resilience import _capacity as capacity
 from faultlab.checks.exercises.resilience._capacity import Traffic
+from faultlab.checks.exercises.resilience.bulkhead_schema import MACHINE
 from faultlab.checks.judging.schema import shown
 from faultlab.checks.judging.scoring import Requirement, at_most
 from faultlab.i18n import N_, _, number
@@ -21,6 +22,7 @@ IDLE = N_("Its workloads use {use} on average, so anything more sits idle.")
 UNUSED = N_("No workload is routed to it, so remove it.")
 NO_THREAD = N_("Each connection needs a thread, so anything more is never used.")
 SPARE_MEMORY = N_("Even with every thread busy, it uses only {use} MB.")
+HOARDED_MEMORY = N_("No pool may reserve more than half of the machine's memory.")
 SLOW_QUEUE = N_("It can finish {use} requests per second, and a full queue must drain within half the client timeout.")
 
 
@@ -68,6 +70,8 @@ def _reservations(design: Design, pool: PoolSpec, traffic: Traffic) -> Iterator[
     yield Ceiling(pool, "connections", pool.threads, NO_THREAD)
     peak_mb = capacity.peak_memory_mb(design, pool, traffic)
     yield Ceiling(pool, "memory_mb", max(TIMES_PEAK_MEMORY * peak_mb, ALLOWANCE["memory_mb"]), SPARE_MEMORY, peak_mb)
+    if len(design.pools) > 1:  # `bulkhead.budget` already charges a single pool for this
+        yield Ceiling(pool, "memory_mb", MACHINE.memory_mb / 2, HOARDED_MEMORY)
 
 
 def largest_reservation(design: Design, traffic: Traffic) -> Ceiling:

@@ -1,7 +1,8 @@
 """An ordinary month for a `BULKHEAD`: the requests that a design fails when nothing is seriously wrong.
 
 Each event is computed from averages instead of simulated, so the result is exact and costs almost nothing. A long event
-needs enough throughput, a short one needs room in the threads and the queue, and the rest need memory.
+needs enough throughput, a short one needs room in the threads and the queue, and the rest need memory or
+isolation.
 """
 
 import math
@@ -19,10 +20,11 @@ from faultlab.models.bulkhead import Design, PoolSpec
 DAYS = 30
 BUSY_MAX = 0.9  # arrivals are random, so a resource that's any busier overflows a short queue
 PEAK_FACTOR = 1.2
-SLOW_FACTORS = {API: 2, REPORTS: 1.5, ADMIN: 2}
+SLOW_FACTORS = {API: 2, REPORTS: 1.6, ADMIN: 2}
 BURST_SIZES = {API: 20, REPORTS: 15, ADMIN: 8}
+ADMIN_BURST_S = 0.5  # the admin page must answer its whole burst within this time
 STALL_S = 0.3
-DEPLOY_MEMORY_FACTOR = 1.1
+LARGE_FACTORS = {API: 3, REPORTS: 1.25, ADMIN: 3}  # on memory, which varies the most for small requests
 
 
 class Harm(NamedTuple):
@@ -103,19 +105,38 @@ def _long_query(design: Design, workload: str, traffic: Traffic, duration_s: flo
     return _overload(design, workload, traffic, duration_s, stuck_in=ADMIN)
 
 
+def _slow_admin_page(design: Design, traffic: Traffic) -> Harm | None:
+    """Fail the requests of the admin page's burst that aren't answered in time."""
+    pool = design.pool_of(ADMIN)
+    throughput_per_s = capacity.throughput_per_s(design, pool, traffic)
+    late = round(BURST_SIZES[ADMIN] - throughput_per_s * ADMIN_BURST_S, capacity.DIGITS)
+    if late <= 0:
+        return None
+    cause = _(
+        "pool {pool} must finish {needed} requests per second, but its cpu_share, threads, and connections allow {n}.",
+        pool=shown(pool.name),
+        needed=number(BURST_SIZES[ADMIN] / ADMIN_BURST_S),
+        n=number(math.floor(throughput_per_s)),
+    )
+    return Harm(late, cause)
+
+
 def _burst(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
-    return _pileup(design, workload, traffic, dict(BURST_SIZES))
+    rejected = _pileup(design, workload, traffic, dict(BURST_SIZES))
+    if rejected or workload != ADMIN:
+        return rejected
+    return _slow_admin_page(design, traffic)
 
 
 def _stall(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
     return _pileup(design, workload, traffic, {name: kind.rate_per_s * duration_s for name, kind in traffic.items()})
 
 
-def _deploy(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
+def _large_results(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
+    larger = {name: replace(kind, memory_mb=LARGE_FACTORS[name] * kind.memory_mb) for name, kind in traffic.items()}
     pool = design.pool_of(workload)
     pools = capacity.sharers(design, pool, "memory_mb")
-    peak_mb = sum(capacity.peak_memory_mb(design, other, traffic) for other in pools)
-    needed_mb = round(DEPLOY_MEMORY_FACTOR * peak_mb, capacity.DIGITS)
+    needed_mb = sum(capacity.peak_memory_mb(design, other, larger) for other in pools)
     available_mb = capacity.supply(design, pool, "memory_mb")
     if needed_mb <= available_mb:
         return None
@@ -123,14 +144,20 @@ def _deploy(design: Design, workload: str, traffic: Traffic, _duration_s: float)
     return Harm(failed, _shortage(pools, "memory_mb", needed_mb, available_mb))
 
 
-def _leak(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
+def _runaway_report(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
     """No design can save the reports themselves, so only the other workloads count."""
-    pool = design.pool_of(workload)
-    victims = capacity.workloads_in(design, capacity.sharers(design, pool, "memory_mb"), traffic)
-    if workload == REPORTS or all(victim.name != REPORTS for victim in victims):
+    if workload == REPORTS or REPORTS not in design.routes:
         return None
-    text = N_("pool {pool} is killed along with the reports. They need separate pools and separate memory_mb.")
-    return Harm(traffic[workload].rate_per_s * MACHINE.restart_s, _(text, pool=shown(pool.name)))
+    pool, reports_pool = design.pool_of(workload), design.pool_of(REPORTS)
+    rate_per_s = traffic[workload].rate_per_s
+    for resource in capacity.BOTTLENECKS:
+        if reports_pool in capacity.sharers(design, pool, resource):
+            text = N_("the reports take all the {setting} that they share with {workload}, so give them their own.")
+            return Harm(rate_per_s * duration_s, _(text, setting=resource, workload=workload))
+    if reports_pool.memory_mb is None:
+        text = N_("pool {pool} has no memory_mb, so the leak also takes the operating system's memory.")
+        return Harm(rate_per_s * MACHINE.restart_s, _(text, pool=shown(reports_pool.name)))
+    return None
 
 
 EVENTS = (
@@ -139,8 +166,8 @@ EVENTS = (
     Event(N_("Long admin query"), (9, 21), 30, _long_query),
     Event(N_("Burst"), (0, 7, 14, 21, 28), 1, _burst),
     Event(N_("Brief stall"), (2, 4, 8, 11, 12, 17, 19, 23, 26, 27), STALL_S, _stall),
-    Event(N_("Deploy"), (1, 3, 8, 10, 15, 17, 22, 24), 60, _deploy),
-    Event(N_("Memory leak"), (18,), MACHINE.restart_s, _leak),
+    Event(N_("Large results"), (1, 3, 8, 10, 15, 17, 22, 24), 60, _large_results),
+    Event(N_("Runaway report"), (18,), 60, _runaway_report),
 )
 
 

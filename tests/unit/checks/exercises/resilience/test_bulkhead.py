@@ -20,8 +20,8 @@ NAMES = judging.names("bulkhead")
 RIGHT = {
     "pools": [
         {"name": "api", "threads": 16, "queue": 24, "connections": 8, "cpu_share": 0.7, "memory_mb": 600},
-        {"name": "reports", "threads": 8, "queue": 30, "connections": 6, "cpu_share": 0.25, "memory_mb": 4500},
-        {"name": "admin", "threads": 2, "queue": 8, "connections": 2, "cpu_share": 0.05, "memory_mb": 100},
+        {"name": "reports", "threads": 8, "queue": 30, "connections": 6, "cpu_share": 0.25, "memory_mb": 5000},
+        {"name": "admin", "threads": 2, "queue": 8, "connections": 2, "cpu_share": 0.05, "memory_mb": 128},
     ],
     "routes": {"api": "api", "reports": "reports", "admin": "admin"},
 }

@@ -41,18 +41,24 @@ def is_green(plan, scenario, revision=3):
         (REPORTS, "cpu_share", 0.25, 0.249, "Daily peak"),
         (API, "connections", 7, 6, "Slow databases"),
         (REPORTS, "threads", 7, 6, "Slow databases"),
-        (REPORTS, "connections", 5, 4, "Slow databases"),
+        (REPORTS, "connections", 6, 5, "Slow databases"),
         (ADMIN, "connections", 2, 1, "Long admin query"),
         (ADMIN, "threads", 2, 1, "Long admin query"),
         (REPORTS, "queue", 10, 9, "Burst"),
         (API, "queue", 17, 16, "Brief stall"),
-        (REPORTS, "memory_mb", 5500, 5499, "Deploy"),
+        (ADMIN, "cpu_share", 0.04, 0.039, "Burst"),
+        (API, "memory_mb", 600, 599, "Large results"),
+        (REPORTS, "memory_mb", 6250, 6249, "Large results"),
+        (ADMIN, "memory_mb", 180, 179, "Large results"),
+        (REPORTS, "memory_mb", 7000, None, "Runaway report"),
     ],
 )
 def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_little, event):
     assert is_green(plan_with(pool, **{setting: enough}), "month")
     view = design_for_copy("BULKHEAD", {"bulkhead": 3}).view(plan_with(pool, **{setting: too_little}), "month")
-    assert [lane.label for lane in view.lanes if lane.spans[0].kind == "down"] == [event]
+    harmful = [lane.label for lane in view.lanes if lane.spans[0].kind == "down"]
+    # With a single thread or connection, the admin page is also too slow for its burst.
+    assert harmful == ([event, "Burst"] if event == "Long admin query" else [event])
     assert view.story.startswith(event) and setting in view.story
 
 
@@ -63,6 +69,7 @@ def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_litt
         (plan_with(REPORTS, queue=70), "api_surge", "api_surge", "sets queue to 70 (limit: 64).", 23 / 24),
         (plan_with(ADMIN, threads=5), "idle", "day", "sets threads to 5 (limit: 4).", 0),
         (plan_with(API, memory_mb=1200), "idle", "day", "it uses only 200 MB.", 0.5),
+        (plan_with(REPORTS, memory_mb=9000), "idle", "day", "half of the machine's memory.", 0.5),
     ],
 )
 def test_a_new_rule_costs_its_share_in_current_copies_only(plan, check, scenario, message, fraction):
@@ -77,12 +84,12 @@ def test_an_earlier_copy_keeps_its_partial_credit_and_has_no_month():
     assert "month" not in design_for_copy("BULKHEAD", {"bulkhead": 2}).scenarios
 
 
-def test_a_leak_kills_only_the_pools_that_share_its_memory():
-    plan = plan_with(REPORTS, memory_mb=None)
+def test_a_runaway_report_starves_only_the_pools_that_share_its_cpu():
+    plan = plan_with(REPORTS, cpu_share=None)
     assert is_green(plan, "month")
-    design = Design.from_data(changed(plan, ("pools", ADMIN, "memory_mb"), None))
+    design = Design.from_data(changed(plan, ("pools", ADMIN, "cpu_share"), None))
     failed = {name: [failure.failed for failure in _month.failures(design, name, TRAFFIC)] for name in TRAFFIC}
-    assert failed == {"api": [], "reports": [], "admin": [5]}
+    assert failed == {"api": [], "reports": [], "admin": [60]}
 
 
 @pytest.mark.parametrize("queue", [0, 8, 20])
