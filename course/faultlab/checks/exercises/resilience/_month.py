@@ -26,6 +26,14 @@ ADMIN_BURST_S = 0.5  # the admin page must answer its whole burst within this ti
 STALL_S = 0.3
 LARGE_FACTORS = {API: 3, REPORTS: 1.25, ADMIN: 3}  # on memory, which varies the most for small requests
 
+SHORTAGES = {
+    "threads": N_("too few threads"),
+    "queue": N_("too little room in threads + queue"),
+    "connections": N_("too few connections"),
+    "cpu_share": N_("too small a CPU share"),
+    "memory_mb": N_("too little memory (MB)"),
+}
+
 
 class Harm(NamedTuple):
     """What one occurrence of an event does to a workload."""
@@ -52,14 +60,15 @@ class Failure(NamedTuple):
 
 def _shortage(pools: list[PoolSpec], setting: str, needed: float, available: float) -> str:
     if len(pools) == 1:
-        text = N_("pool {pools} needs {setting} of at least {needed}, but has {available}.")
+        text = N_("pool {pools} has {shortage}. It needs {needed} and has {available}.")
     else:
-        text = N_("pools {pools} together need {setting} of at least {needed}, but share {available}.")
+        text = N_("pools {pools} have {shortage}. Together they need {needed} and share {available}.")
     # Rounded up, so that the number in the message is enough.
     steps_per_unit = 1000 if setting == "cpu_share" else 1
     needed = math.ceil(round(needed * steps_per_unit, 6)) / steps_per_unit
     names = ", ".join(shown(pool.name) for pool in pools[:3])
-    return _(text, pools=names, setting=setting, needed=number(needed, 3), available=number(available, 3))
+    shortage = _(SHORTAGES[setting])
+    return _(text, pools=names, shortage=shortage, needed=number(needed, 3), available=number(available, 3))
 
 
 def _overload(design: Design, workload: str, traffic: Traffic, duration_s: float, stuck_in: str = "") -> Harm | None:
@@ -88,7 +97,7 @@ def _pileup(design: Design, workload: str, traffic: Traffic, extra: dict[str, fl
     if needed <= room:
         return None
     rejection_rate = min(1, (needed - room) / arrived)
-    return Harm(rejection_rate * extra[workload], _shortage([pool], "threads + queue", needed, room))
+    return Harm(rejection_rate * extra[workload], _shortage([pool], "queue", needed, room))
 
 
 def _peak(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
@@ -113,7 +122,7 @@ def _slow_admin_page(design: Design, traffic: Traffic) -> Harm | None:
     if late <= 0:
         return None
     cause = _(
-        "pool {pool} must finish {needed} requests per second, but its cpu_share, threads, and connections allow {n}.",
+        "pool {pool} must finish {needed} requests per second, but its CPU share, threads, and connections allow {n}.",
         pool=shown(pool.name),
         needed=number(BURST_SIZES[ADMIN] / ADMIN_BURST_S),
         n=number(math.floor(throughput_per_s)),
@@ -152,10 +161,10 @@ def _runaway_report(design: Design, workload: str, traffic: Traffic, duration_s:
     rate_per_s = traffic[workload].rate_per_s
     for resource in capacity.BOTTLENECKS:
         if reports_pool in capacity.sharers(design, pool, resource):
-            text = N_("the reports take all the {setting} that they share with {workload}, so give them their own.")
-            return Harm(rate_per_s * duration_s, _(text, setting=resource, workload=workload))
+            text = N_("{workload} has {shortage}, because the reports use up what the two share.")
+            return Harm(rate_per_s * duration_s, _(text, shortage=_(SHORTAGES[resource]), workload=workload))
     if reports_pool.memory_mb is None:
-        text = N_("pool {pool} has no memory_mb, so the leak also takes the operating system's memory.")
+        text = N_("pool {pool} has no memory limit, so the leak also takes the operating system's memory.")
         return Harm(rate_per_s * MACHINE.restart_s, _(text, pool=shown(reports_pool.name)))
     return None
 

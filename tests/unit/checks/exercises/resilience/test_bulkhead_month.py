@@ -59,13 +59,14 @@ def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_litt
     harmful = [lane.label for lane in view.lanes if lane.spans[0].kind == "down"]
     # With a single thread or connection, the admin page is also too slow for its burst.
     assert harmful == ([event, "Burst"] if event == "Long admin query" else [event])
-    assert view.story.startswith(event) and setting in view.story
+    words = {"cpu_share": "CPU share", "memory_mb": "memory"}.get(setting, setting)
+    assert view.story.startswith(event) and words in view.story
 
 
 @pytest.mark.parametrize(
     ("plan", "check", "scenario", "message", "fraction"),
     [
-        (plan_with(API, queue=0), "api_surge", "month", "needs threads + queue of at least 37, but has 20.", 2 / 3),
+        (plan_with(API, queue=0), "api_surge", "month", "threads + queue. It needs 37 and has 20.", 2 / 3),
         (plan_with(REPORTS, queue=70), "api_surge", "api_surge", "sets queue to 70 (limit: 64).", 23 / 24),
         (plan_with(ADMIN, threads=5), "idle", "day", "sets threads to 5 (limit: 4).", 0),
         (plan_with(API, memory_mb=1200), "idle", "day", "it uses only 200 MB.", 0.5),
