@@ -51,8 +51,9 @@ MOVES = {
     ],
     "stalled": [],
     "unreadable": [
-        *(f"Add protection/+ {name}" for name in DATASETS[1:]),
-        *(f"{entry}/{move}" for entry in ("Profiles: backup 3", "Documents: backup 4", "Audit log: backup 3")
+        *(f"Add protection/+ {name}" for name in DATASETS),
+        *(f"{entry}/{move}"
+          for entry in ("Transactions: backup 3", "Profiles: backup 3", "Documents: backup 4", "Audit log: backup 3")
           for move in ("Location/Second zone", "Storage class/instant", "Retention/35 d")),
     ],
     "ransomware": [*(f"{name}: backup/Immutable/Yes" for name in DATASETS), "Transactions: log archive/Immutable/Yes",
@@ -382,7 +383,13 @@ def test_a_spoiler_is_folded_under_a_label_that_warns_of_it(spoiler, fold):
 def test_a_higher_threshold_pages_for_fewer_late_jobs(threshold, pages):
     month = view(source.changed(finished(), ("alerts", "profiles"), threshold), "month")
     assert month.requirements[0].actual == str(pages)
-    assert [span.label for span in month.lanes[1].spans].count("needless page") == min(pages, 6)
+    labels = [span.label for span in month.lanes[1].spans]
+    assert labels == ["constant pages"] if pages > 6 else labels.count("needless page") == pages
+
+
+def test_the_month_stays_red_while_a_recovery_fails():
+    plan = play(finished(), "deletion", ["Runbook/Deletion/Fail over"])
+    assert [row.label for row in view(plan, "month").requirements if not row.is_met] == ["Misses after a retry"]
 
 
 def test_the_retention_tab_shows_history_and_no_outage():
@@ -490,6 +497,7 @@ def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scena
         ("years", "retention", "Documents: backup 2/Interval/1 d"),
         ("budget", "month", "Alert thresholds/Profiles/3 h"),
         ("ransom", "ransomware", "Runbook/Ransomware/Fail over"),
+        ("unreadable", "unreadable", "Profiles: backup 3/Storage class/deep"),
     ],
 )
 def test_revision_4_costs_an_earlier_copy_nothing(check, scenario, move):
@@ -500,6 +508,18 @@ def test_revision_4_costs_an_earlier_copy_nothing(check, scenario, move):
     assert "month" not in earlier.scenarios
     if scenario != "month":
         assert all(row.is_met for row in earlier.view(plan, scenario).requirements)
+
+
+def test_a_spare_standby_is_waste_within_the_budget_but_a_spare_local_backup_is_not():
+    def story_with(name, entry):
+        plan = finished()
+        plan = source.changed(plan, ("backups", name), [*plan["backups"][name], entry | {"location": "other_zone"}])
+        assert view(plan, "retention").budget.is_met
+        return view(plan, "retention").story
+
+    assert "(standby, other_zone): Removing it saves $352" in story_with("profiles", {"kind": "standby"})
+    nightly = {"kind": "full", "interval": "1 day", "retention": "14 days"}
+    assert story_with("transactions", nightly) == view(finished(), "retention").story
 
 
 def test_a_near_miss_earns_half_credit_only_in_copies_that_say_so():

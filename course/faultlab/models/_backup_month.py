@@ -3,7 +3,8 @@
 Every dataset sees the same events, each at the worst point in its schedule:
 
 1. Four times, the jobs start late. Twice, they fail and are retried. Neither needs a person.
-2. The alert watches the age of a dataset's newest backup or log, so it pages whenever that exceeds its threshold.
+2. The alert watches the age of a dataset's newest backup or log in the second region, so that a fresh local copy
+   can't hide a stale remote one. It pages whenever that age exceeds its threshold.
 3. Every standby restarts once for a patch, and the link to the second region stalls three times. A commit waits for
    every synchronous standby.
 4. The primary crashes once, which loses the replication lag unless a standby is synchronous.
@@ -25,6 +26,7 @@ MONTH_H = MONTH_D * DAY_H
 ROUNDING_H = 1e-9
 BACKUP_SETUP_H = 2 * MINUTE_H  # taking the snapshot and finding what changed
 SEGMENT_SWITCH_H = 0.5 / 3600
+TEST_H_MIN = 45 * MINUTE_H  # even a quick restore needs the spare server to be set up and wiped
 
 
 class Delay(NamedTuple):
@@ -90,7 +92,7 @@ def after_longest_delay(plan: Plan, name: str) -> Plan:
 
 def restore_test_h(dataset: Component) -> float:
     loading_h = model.OPEN_H if dataset.files else dataset.size_gb / model.LOAD_GB_H
-    return loading_h + model.CHECK_H
+    return max(TEST_H_MIN, loading_h + model.CHECK_H)
 
 
 def load_of(dataset: Component, job: Copy) -> float:
@@ -115,17 +117,18 @@ def blocking_stalls(standbys: list[Copy]) -> tuple[Stall, ...]:
 def simulate(plan: Plan, dataset: Component) -> Month:
     copies = plan.copies.get(dataset.name, ())
     jobs = [copy for copy in copies if copy.kind != model.STANDBY]
+    watched = [job for job in jobs if job.place == model.REGION] or jobs
     synchronous = [copy for copy in copies if copy.kind == model.STANDBY and copy.synchronous]
     threshold_h = plan.alarm_h.get(dataset.name, math.inf)
 
-    late_jobs = tuple(late_job(dataset, jobs, delay, threshold_h) for delay in DELAYS) if jobs else ()
+    late_jobs = tuple(late_job(dataset, watched, delay, threshold_h) for delay in DELAYS) if jobs else ()
     pages = sum(job.pages for job in late_jobs)
-    newest = min(jobs, key=lambda job: job.age_h(dataset), default=None)
+    newest = min(watched, key=lambda job: job.age_h(dataset), default=None)
     pages_on_time = False
     if newest and threshold_h <= newest.age_h(dataset):
         pages_on_time = True
         pages = max(pages, round(MONTH_H / newest.every_h))
-    peak_ages_h = [job.age_h(dataset) + delay_h(job, LONGEST_DELAY) for job in jobs]
+    peak_ages_h = [job.age_h(dataset) + delay_h(job, LONGEST_DELAY) for job in watched]
     return Month(
         late_jobs=late_jobs,
         peak_age_h=min(peak_ages_h, default=math.inf),

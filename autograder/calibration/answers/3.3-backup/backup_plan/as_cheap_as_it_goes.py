@@ -12,6 +12,7 @@ BACKUP_PLAN = {
             {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
             entry("incremental", "other_region", "1 day", "30 days", "instant"),
+            entry("incremental", "other_zone", "1 day", "14 days", "instant"),
             entry("log", "other_region", "2 min", "35 days", "instant"),
             entry("full", "other_region", "30 days", "7 years", "deep"),
         ],

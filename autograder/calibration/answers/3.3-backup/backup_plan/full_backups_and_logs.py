@@ -27,7 +27,7 @@ BACKUP_PLAN = {
             entry("incremental", "other_zone", "30 days", "7 years", "deep"),
         ],
         "audit_log": [
-            entry("full", "other_region", "14 days", "42 days", "deep"),
+            entry("full", "other_region", "10 days", "42 days", "deep"),
             entry("log", "other_region", "1 h", "42 days", "deep"),
             entry("full", "other_region", "30 days", "7 years", "deep"),
         ],

@@ -11,14 +11,14 @@ BACKUP_PLAN = {
         "transactions": [
             {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
-            entry("full", "other_zone", "раз в сутки", "14 дней", "infrequent"),
+            entry("full", "other_zone", "раз в сутки", "12 дней", "standard"),
             entry("log", "other_zone", "30 с", "14 дней", "standard"),
-            entry("full", "other_region", "1 неделя", "35 дней", "instant"),
-            entry("log", "other_region", "5 мин", "35 дней", "instant"),
+            entry("full", "other_region", "3 дня", "35 дней", "instant"),
+            entry("log", "other_region", "2 мин", "35 дней", "instant"),
             entry("full", "other_region", "ежемесячно", "7 лет", "deep"),
         ],
         "profiles": [
-            entry("incremental", "other_region", "1 сут", "60 дней", "instant"),
+            entry("full", "other_region", "3 дня", "60 дней", "instant"),
             entry("log", "other_region", "1 ч", "60 дней", "instant"),
             entry("full", "other_region", "1 неделя", "8 лет", "deep"),
         ],
@@ -42,5 +42,5 @@ BACKUP_PLAN = {
         "documents": "1 месяц",
         "audit_log": "60 дней",
     },
-    "alerts": {"transactions": "3 мин", "profiles": "2 ч", "documents": "4 ч", "audit_log": "12 ч"},
+    "alerts": {"transactions": "5 мин", "profiles": "2 ч", "documents": "4 ч", "audit_log": "12 ч"},
 }

@@ -7,7 +7,7 @@ from itertools import product
 from typing import Any, NamedTuple
 
 from faultlab._format import duration, price
-from faultlab.checks.exercises.backup import _month_view, _review, _rules
+from faultlab.checks.exercises.backup import _month_view, _review, _rules, _waste
 from faultlab.checks.exercises.backup import plan_report as report
 from faultlab.checks.exercises.backup._controls import LABELS, PLACES, entry_label, groups
 from faultlab.checks.exercises.backup.backup_plan import ORDINARY
@@ -40,7 +40,7 @@ SCENARIOS = {
     "corruption": (N_("Corruption"), ["transactions"], ["damage"], "every keep"),
     "documents": (N_("Documents"), ["documents"], ["region", "mistake", "damage"], BACKUP_KEYS),
     "drill": (N_("Game day"), ["profiles", "journal"], ORDINARY, f"{BACKUP_KEYS} practice"),
-    "month": (ORDINARY_MONTH, ALL_DATASETS, ORDINARY, "place every synchronous practice alarm"),
+    "month": (ORDINARY_MONTH, ALL_DATASETS, ORDINARY, "kind place every synchronous practice alarm"),
     "retention": (N_("Seven years"), ALL_DATASETS, ORDINARY, f"{BACKUP_KEYS} locked"),
     "stalled": (N_("Stalled jobs"), ALL_DATASETS, ["stopped"], "every keep alarm"),
     "unreadable": (N_("Bad backup"), ALL_DATASETS, ["unreadable"], BACKUP_KEYS),
@@ -84,22 +84,24 @@ def _cases(plan: model.Plan, names: list[str], disasters: list[str]) -> Iterator
         yield Case(label.capitalize(), name, model.DISASTERS[disaster], outcome, recovery)
 
 
-def _objectives(case: Case) -> Iterator[Requirement]:
+def _objectives(case: Case, *, is_brief: bool = False) -> Iterator[Requirement]:
     recovery = case.recovery
     downtime_s, loss_s = recovery.downtime_s, recovery.loss_s
-    label = f"{case.label}: {_('downtime')}"
+    label = f"{case.label}: {'RTO' if is_brief else _('downtime')}"
     actual = _("no recovery") if math.isinf(downtime_s) else against(downtime_s, recovery.rto_s)
     rto = f"≤ {duration(recovery.rto_s)}"
     yield Requirement(label, actual, rto, is_met=recovery.meets_rto, ratio=downtime_s / recovery.rto_s)
 
     metric = _("prior writes lost") if case.disaster.since_h else _("loss")
+    if is_brief:
+        metric = "RPO"
     actual = lost(loss_s, recovery.rpo_s)
     rpo = f"≤ {duration(recovery.rpo_s)}"
     yield Requirement(f"{case.label}: {metric}", actual, rpo, is_met=recovery.meets_rpo, ratio=loss_s / recovery.rpo_s)
 
 
-def _tightest_objective(case: Case) -> Requirement:
-    return max(_objectives(case), key=lambda objective: objective.ratio or 0)
+def _tightest_objective(case: Case, *, is_brief: bool) -> Requirement:
+    return max(_objectives(case, is_brief=is_brief), key=lambda objective: objective.ratio or 0)
 
 
 def _count(label: str, violations: Sequence[str]) -> Requirement:
@@ -127,7 +129,7 @@ def _retention_results(
         warnings = [warning for name in model.BANK if (warning := _rules.single_chain_warning(plan, name))]
         return [*requirements, _count(_("Histories on one chain"), warnings)], remarks + warnings
     risks = [violation for name in model.BANK for violation in _review.history_violations(plan, name)]
-    waste = [violation for name in model.BANK for violation in _review.waste_violations(plan, name)]
+    waste = _waste.violations(plan)
     requirements.append(_count(_("Rules broken"), risks + waste))
     return requirements, remarks + risks + waste
 
@@ -249,7 +251,8 @@ def _results(plan: model.Plan, cases: Sequence[Case], disasters: list[str]) -> t
     if len(cases) <= DETAILED_CASES_MAX:
         requirements = [objective for case in cases for objective in _objectives(case)]
     else:
-        requirements = [_tightest_objective(case) for case in cases]
+        is_brief = len(disasters) > 1  # each label also names the disaster, and has to fit on one line
+        requirements = [_tightest_objective(case, is_brief=is_brief) for case in cases]
     is_transactions_only = all(case.dataset == "transactions" for case in cases)
     rules = list(_rules.transaction_rules(plan, disasters)) if is_transactions_only else []
     requirements += [Requirement(rule.label, _("Yes") if rule.is_met else _("No"), "", rule.is_met) for rule in rules]
@@ -263,11 +266,12 @@ def _summary(case: Case) -> str:
 
 def _review_results(plan: model.Plan, names: list[str], disasters: list[str]) -> tuple[list[Requirement], list[str]]:
     """Return the requirement and the remarks for the rules of revision 4 that a scenario breaks."""
-    violations = []
     if "damage" in disasters:
         violations = [violation for name in names for violation in _review.recovery_violations(plan, name)]
-    elif "ransom" in disasters:
-        violations = _review.ransomware_violations(plan, "transactions")
+    else:
+        violations = [
+            violation for name in names for violation in _review.optional_violations(plan, name, disasters[0])
+        ]
     return [_count(_("Rules broken"), violations)] if violations else [], violations
 
 

@@ -4,7 +4,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import replace
 
-from faultlab.checks.exercises.backup import _month, _review, _rules
+from faultlab.checks.exercises.backup import _month, _review, _rules, _waste
 from faultlab.checks.exercises.backup._targets import NEEDS
 from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.checks.judging.scoring import Requirement, all_of, at_most, target
@@ -47,10 +47,9 @@ def combined(parts: Sequence[Requirement], if_met: str, weight: float) -> Requir
 
 
 def running_costs(plan: Plan, cost: Requirement) -> list[Requirement]:
-    """Return the budget check's requirements: the bill, no useless entries, and each dataset's ordinary month."""
+    """Return the budget check's requirements: the bill, no waste, and each dataset's ordinary month."""
     protected = {name: protection(plan, name) for name in BANK}
-    violations = [violation for name in BANK for violation in _review.waste_violations(plan, name)]
-    waste = without_violations(violations, _("Every entry is useful."))
+    waste = without_violations(_waste.violations(plan), _("Every entry is useful."))
     requirements = [
         combined([*protected.values(), cost], cost.text, COST_SHARE),
         combined([*protected.values(), waste], waste.text, WASTE_SHARE),

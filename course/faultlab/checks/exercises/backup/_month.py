@@ -5,8 +5,8 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from faultlab._format import duration, percent_up
-from faultlab.checks.exercises.backup import _rules
-from faultlab.checks.exercises.backup._targets import NEEDS, recovery_of
+from faultlab.checks.exercises.backup import _review, _rules
+from faultlab.checks.exercises.backup._targets import NEEDS
 from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, against
 from faultlab.i18n import N_, _, number, percent
@@ -15,6 +15,7 @@ from faultlab.models import backup_plan as model
 from faultlab.models._backup_month import Month
 
 LOAD_MAX = 0.1
+RTO_USED_MAX = 0.8
 BLOCKED_S_MAX = 5 * 60
 TESTING_S_MAX = 24 * HOUR_S
 TEST_INTERVAL_D_MAX = {"transactions": 7, "profiles": 31, "documents": 31, "journal": 92}
@@ -55,25 +56,23 @@ def alert_threshold(plan: model.Plan, name: str) -> Measure:
 def needless_pages(month: Month) -> Measure:
     message = N_(
         "The alert pages for jobs that need no help (pages: {count}, limit: 0). After a retry, the newest backup or "
-        "log is {age} old, so raise the threshold or shorten the interval."
+        "log in the second region is {age} old, so raise the threshold or shorten the interval."
     )
     text = _(message, count=number(month.pages), age=time_or_never(seconds(month.peak_age_h)))
     return Measure(_("Needless pages"), month.pages, 0, number, text)
 
 
 def misses_after_retry(plan: model.Plan, name: str) -> Measure:
-    """Count only the objectives that the retry breaks, because the dataset's own check charges for the others."""
-    delayed = _backup_month.after_longest_delay(plan, name)
+    delayed = _backup_month.after_longest_delay(_review.off_site(plan, name), name)
     misses = 0
-    for disaster, needs in NEEDS[name].items():
-        if not recovery_of(_rules.outcome(delayed, name, disaster), needs).met:
-            misses += recovery_of(_rules.outcome(plan, name, disaster), needs).met
+    for disaster, (rto_h, rpo_h) in NEEDS[name].items():
+        if not _review.meets(delayed, name, _rules.DISASTERS[disaster], (RTO_USED_MAX * rto_h, rpo_h)):
+            misses += 1
     message = N_(
-        "An interval has no margin: a retry adds {backup} to a backup or {log} to a log, and a recovery fails."
+        "After a retry, a recovery misses its RPO or takes over {share} of its RTO. Fix the earlier tabs, then "
+        "shorten an interval or use faster storage in the second region."
     )
-    delay = _backup_month.LONGEST_DELAY
-    text = _(message, backup=duration(seconds(delay.backup_h)), log=duration(seconds(delay.log_h)))
-    return Measure(_("Misses after a retry"), misses, 0, number, text)
+    return Measure(_("Misses after a retry"), misses, 0, number, _(message, share=percent(RTO_USED_MAX)))
 
 
 def production_load(month: Month) -> Measure:

@@ -14,6 +14,7 @@ from faultlab.models._backup_month import Month
 from faultlab.widgets._workbench.view import Box, Group, Lane, Requirement, Span, State, View, Zone
 
 MONTH_S = _backup_month.MONTH_H * HOUR_S
+FAILOVER_H = model.NOTICE_H + model.DECIDE_H + model.PROMOTE_H + model.CLIENTS_H
 
 
 def period_of(day: int, hours: float) -> tuple[float, float]:
@@ -23,6 +24,7 @@ def period_of(day: int, hours: float) -> tuple[float, float]:
 def events(name: str, month: Month) -> Iterator[Span]:
     if month.pages_on_time:
         yield Span(_("constant pages"), 0, MONTH_S, "degraded")
+        return  # any other event would be drawn across this label
     for job in month.late_jobs:
         period = period_of(job.delay.day, job.hours)
         if job.pages:
@@ -35,6 +37,8 @@ def events(name: str, month: Month) -> Iterator[Span]:
         yield Span(_("commits blocked"), *period_of(stall.day, stall.hours), "degraded")
     if name == "transactions" and month.crash_loss_h:
         yield Span(_("payments lost"), *period_of(_backup_month.CRASH_DAY, month.crash_loss_h), "down")
+    elif name == "transactions":
+        yield Span(_("primary crashes"), *period_of(_backup_month.CRASH_DAY, FAILOVER_H))
 
 
 def severity(measure: _month.Measure) -> float:

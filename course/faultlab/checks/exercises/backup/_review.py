@@ -1,17 +1,17 @@
 """The design-review rules of revision 4, shared by the checks, the report, and the workbench.
 
 Each function returns a message for every rule that a dataset breaks. The limits that come from simulating normal
-operation are in `_month.py`.
+operation are in `_month.py`, and the limit on overspending is in `_waste.py`.
 """
 
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from itertools import combinations
 
 from faultlab._format import duration
 from faultlab.checks.exercises.backup import _rules
-from faultlab.checks.exercises.backup._targets import NEEDS, YEARS, recovery_of
+from faultlab.checks.exercises.backup._targets import AFTER, NEEDS, YEARS, recovery_of
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, public_name
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S
 from faultlab.i18n import N_, _, number, years
@@ -21,16 +21,21 @@ from faultlab.models.backup_plan import BANK, DAY_H, Copy, Plan
 REVISION = 4
 BUDGET_USD_MONTH = 3_300  # has room for the synchronous standby that the ordinary month calls for
 LATE_DISCOVERY_D = 21
+TEST_MARGIN_D = 4  # the time to act on a failed restore test, even over a long weekend
 RECENT_D_MAX = 180  # anything that's kept longer is an archive
 ARCHIVE_YEARS_MAX = 8
 ARCHIVE_INTERVAL_D_MIN = 7
 LINKS_MAX = 400
 ARCHIVE_LINKS_MAX = 100
 RETENTION_D_MIN = 7
-BACKUP_INTERVAL_D_MAX = 31
+BACKUP_INTERVAL_D_MAX = 30.5  # admits "1 month", but not 31 days, which yields fewer than 12 backups a year
 LOG_INTERVAL_H_MAX = 1
 JOBS_MAX = 6
-STANDBYS_MAX = {"transactions": 2, "profiles": 1, "documents": 0, "journal": 0}
+# The disasters that the second region's copies must recover from on their own.
+OFF_SITE_DISASTERS = {
+    "mistake": _rules.DISASTERS["mistake"],
+    "damage": replace(model.DAMAGE, since_h=LATE_DISCOVERY_D * DAY_H),
+}
 
 
 def links(chain: Copy) -> int:
@@ -49,18 +54,46 @@ def about(name: str, copy: Copy, problem: str) -> str:
     return f"{public_name(name)} ({', '.join(settings)}): {problem}"
 
 
-def late_discovery_violations(plan: Plan, name: str) -> list[str]:
-    remote = tuple(copy for copy in plan.copies.get(name, ()) if copy.place == model.REGION)
-    disaster = replace(model.DAMAGE, since_h=LATE_DISCOVERY_D * DAY_H)
-    needs = NEEDS[name]["damage"]
-    outcome = model.suffer(replace(plan, copies={name: remote}), BANK[name], disaster, needs)
-    if recovery_of(outcome, needs).met:
+def only(plan: Plan, name: str, condition: Callable[[Copy], bool]) -> Plan:
+    return replace(plan, copies={name: tuple(filter(condition, plan.copies.get(name, ())))})
+
+
+def off_site(plan: Plan, name: str) -> Plan:
+    return only(plan, name, lambda copy: copy.place == model.REGION)
+
+
+def outlasting_tests(plan: Plan, name: str) -> Plan:
+    retention_d_min = plan.practice_d.get(name, 0) + TEST_MARGIN_D
+    return only(plan, name, lambda copy: copy.kind == model.STANDBY or copy.keep_d >= retention_d_min)
+
+
+def meets(plan: Plan, name: str, disaster: model.Disaster, needs: tuple[float, float]) -> bool:
+    return recovery_of(model.suffer(plan, BANK[name], disaster, needs), needs).met
+
+
+def stands_alone(plan: Plan, name: str) -> bool:
+    return all(meets(plan, name, disaster, NEEDS[name][key]) for key, disaster in OFF_SITE_DISASTERS.items())
+
+
+def expiry_violation(name: str) -> str:
+    message = N_("{name}: a failed test leaves no time to act. Keep copies {time} longer than the test interval.")
+    return _(message, name=public_name(name), time=duration(TEST_MARGIN_D * DAY_S))
+
+
+def off_site_violations(plan: Plan, name: str) -> list[str]:
+    remote = off_site(plan, name)
+    if stands_alone(outlasting_tests(remote, name), name):
         return []
-    message = N_(
-        "{name}: the second region's copies can't meet the objectives if corruption is found after {time}. Check "
-        "their retention."
-    )
-    return [_(message, name=public_name(name), time=duration(LATE_DISCOVERY_D * DAY_S))]
+    if stands_alone(remote, name):
+        return [expiry_violation(name)]
+    if meets(remote, name, OFF_SITE_DISASTERS["mistake"], NEEDS[name]["mistake"]):
+        message = N_(
+            "{name}: the second region's copies can't meet the objectives if corruption is found after {time}. Check "
+            "their retention."
+        )
+        return [_(message, name=public_name(name), time=duration(LATE_DISCOVERY_D * DAY_S))]
+    message = N_("{name}: on their own, the second region's copies are too stale or too slow to undo a deletion.")
+    return [_(message, name=public_name(name))]
 
 
 def runbook_violations(plan: Plan, disaster: str) -> list[str]:
@@ -71,21 +104,36 @@ def runbook_violations(plan: Plan, disaster: str) -> list[str]:
 
 
 def recovery_violations(plan: Plan, name: str) -> list[str]:
-    violations = [*_rules.recovery_violations(plan, name), *late_discovery_violations(plan, name)]
+    violations = [*_rules.recovery_violations(plan, name), *off_site_violations(plan, name)]
     if name == "transactions" and "damage" not in plan.first:  # revision 2's rule covers a failover
         violations += runbook_violations(plan, "damage")
     return violations
 
 
 def ransomware_violations(plan: Plan, name: str) -> list[str]:
-    if name != "transactions":
-        return []
-    violations = runbook_violations(plan, "ransom")
-    if not any(copy.kind == model.LOG and copy.locked for copy in plan.copies.get(name, ())):
-        violations.append(_("No log of the transactions is immutable, so the attacker can erase hours of payments."))
-    elif _rules.outcome(plan, name, "ransom").loss_h > NEEDS[name]["damage"][1]:
-        violations.append(_("The immutable log of the transactions can't be replayed up to the break-in."))
+    violations = runbook_violations(plan, "ransom") if name == "transactions" else []
+    immutable = only(off_site(plan, name), name, lambda copy: copy.locked)
+    if not stands_alone(outlasting_tests(immutable, name), name):
+        message = N_("{name}: the immutable copies in the second region don't provide step 3's margin on their own.")
+        violations.append(_(message, name=public_name(name)))
     return violations
+
+
+def bad_backup_violations(plan: Plan, name: str) -> list[str]:
+    disaster = replace(model.DAMAGE, unreadable=True)
+    rto_h, rpo_h = NEEDS[name]["damage"][0], AFTER["unreadable"][1]
+    if meets(outlasting_tests(plan, name), name, disaster, (rto_h, rpo_h)):
+        return []
+    if meets(plan, name, disaster, (rto_h, rpo_h)):
+        return [expiry_violation(name)]
+    message = N_("{name}: if the best backup is bad, no other one can undo week-old corruption within {time}.")
+    return [_(message, name=public_name(name), time=duration(rto_h * HOUR_S))]
+
+
+def optional_violations(plan: Plan, name: str, disaster: str) -> list[str]:
+    if disaster == "ransom":
+        return ransomware_violations(plan, name)
+    return bad_backup_violations(plan, name) if disaster == "unreadable" else []
 
 
 def retention_problems(copy: Copy) -> Iterator[str]:
@@ -93,6 +141,8 @@ def retention_problems(copy: Copy) -> Iterator[str]:
     if copy.kind == model.CHANGES and links(copy) > links_max:
         message = N_("A restore depends on up to {count} links, and the limit is {limit}.")
         yield _(message, count=number(links(copy)), limit=number(links_max))
+    if copy.kind != model.LOG and copy.every_h > BACKUP_INTERVAL_D_MAX * DAY_H:
+        yield _("It skips some months. Run it at least every 30 days.")
     if not is_archive(copy):
         return
     recent = duration(RECENT_D_MAX * DAY_S)
@@ -129,9 +179,8 @@ def usefulness_problems(name: str, copy: Copy) -> Iterator[str]:
         return
     is_log = copy.kind == model.LOG
     retention_d_min = max(RETENTION_D_MIN, 2 * copy.every_h / DAY_H)
-    interval_h_max = LOG_INTERVAL_H_MAX if is_log else BACKUP_INTERVAL_D_MAX * DAY_H
-    if copy.every_h > interval_h_max:
-        yield _("It runs too rarely to help. Run it at least every {time}.", time=duration(interval_h_max * HOUR_S))
+    if is_log and copy.every_h > LOG_INTERVAL_H_MAX:
+        yield _("It runs too rarely to help. Run it at least every {time}.", time=duration(LOG_INTERVAL_H_MAX * HOUR_S))
     elif copy.keep_d < retention_d_min:
         yield _("It expires too soon to help. Keep it for at least {time}.", time=duration(retention_d_min * DAY_S))
     needs_fast_storage = name != "journal" if is_log else BANK[name].files and not is_archive(copy)
@@ -154,9 +203,6 @@ def waste_violations(plan: Plan, name: str) -> list[str]:
     if len(copies) - standbys > JOBS_MAX:
         message = N_("{name}: the team can't maintain this many backups and logs. The limit is {limit}.")
         return [_(message, name=public_name(name), limit=JOBS_MAX)]
-    if standbys > STANDBYS_MAX[name]:
-        message = N_("{name}: the RTO doesn't justify its standbys. The limit is {limit}.")
-        return [_(message, name=public_name(name), limit=STANDBYS_MAX[name])]
     violations = [about(name, copy, problem) for copy in copies for problem in usefulness_problems(name, copy)]
     for first, second in combinations(copies, 2):
         if are_duplicates(first, second):

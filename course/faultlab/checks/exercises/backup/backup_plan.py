@@ -3,8 +3,8 @@
 `faultlab.models.backup_plan` computes the worst case of each disaster, so there are no hidden test cases. A test case
 lists disasters or datasets. Only `backup_plan.budget` parses the plan strictly.
 
-Revision 2 of the contract added the rules in `_rules.py`. Revision 4 added `_review.py`, `_month.py`, and the scoring
-in `_grading.py`. Each applies only to a notebook that declares it.
+Revision 2 of the contract added the rules in `_rules.py`. Revision 4 added `_review.py`, `_month.py`, `_waste.py`, and
+the scoring in `_grading.py`. Each applies only to a notebook that declares it.
 """
 
 import math
@@ -172,7 +172,7 @@ def _register_disaster(disaster: str, title: str) -> None:
             return _recovery_requirement(t, plan, name, disaster)
 
         def violations(plan: Plan, name: str) -> list[str]:
-            return _review.ransomware_violations(plan, name) if disaster == "ransom" else []
+            return _review.optional_violations(plan, name, disaster)
 
         return _score_datasets(t, names, recovery, violations)
 

@@ -4,7 +4,7 @@ import sys
 from typing import Any
 
 from faultlab._format import duration, price
-from faultlab.checks.exercises.backup import _month, _review, _rules
+from faultlab.checks.exercises.backup import _month, _review, _rules, _waste
 from faultlab.checks.exercises.backup._targets import AFTER, DAY_H, MINUTE_H, NEEDS, YEARS, needs_of, recovery_of  # noqa: F401 (released names)
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
 from faultlab.checks.judging import _revisions
@@ -117,6 +117,8 @@ def backup_report(data: Any) -> Report:
     if parsed and not errors:
         budget = _rules.BUDGET_USD_MONTH if is_revised else BUDGET_USD_MONTH
         sheets.append(_cost_sheet(plan, _review.BUDGET_USD_MONTH if is_current else budget))
+        if is_current:
+            sheets += [Sheet._problem(why) for why in _waste.overspending(plan)]
     return Report(sheets)
 
 
@@ -126,6 +128,7 @@ def _violations(plan: Plan, name: str) -> list[str]:
         *_review.history_violations(plan, name),
         *_review.waste_violations(plan, name),
         *_review.ransomware_violations(plan, name),
+        *_review.bad_backup_violations(plan, name),
     ]
 
 

@@ -1,4 +1,4 @@
-"""Fails the profiles over too, and restores recent mistakes from the second zone."""
+"""Backs up every dataset to a chain in the second region and a shorter one in the second zone."""
 
 
 def entry(kind, location, interval, retention, storage_class):
@@ -17,9 +17,8 @@ BACKUP_PLAN = {
             entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
         "profiles": [
-            {"kind": "standby", "location": "other_region"},
             entry("incremental", "other_zone", "2 h", "14 days", "standard"),
-            entry("incremental", "other_region", "12 h", "28 days", "instant"),
+            entry("incremental", "other_region", "2 h", "28 days", "instant"),
             entry("incremental", "other_region", "30 days", "7 years", "deep"),
             entry("incremental", "other_zone", "30 days", "7 years", "deep"),
         ],
@@ -37,6 +36,6 @@ BACKUP_PLAN = {
     },
     "first_action": dict.fromkeys(("zone", "region"), "failover")
     | dict.fromkeys(("deletion", "corruption", "ransomware"), "restore"),
-    "restore_tests": {"transactions": "3 days", "profiles": "1 week", "documents": "2 weeks", "audit_log": "2 weeks"},
+    "restore_tests": {"transactions": "3 days", "profiles": "1 week", "documents": "1 week", "audit_log": "10 days"},
     "alerts": {"transactions": "4 min", "profiles": "3 h", "documents": "4 h", "audit_log": "8 h"},
 }
