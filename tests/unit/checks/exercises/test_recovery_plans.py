@@ -62,7 +62,7 @@ def credits(topic, plan):
         ("dr_plan", ("components", "database", "backups"), "1 h", {"mistake": 1 - 50 / 212.5}),
         ("dr_plan", ("components", "sessions", "backups"), "1 day", {"mistake": 1 - 20 / 212.5}),
         ("dr_plan", ("runbook", 7, "after"), [], {"runbook": 7 / 8, "money": 6 / 7}),
-        ("backup_plan", ("first_action", "region"), None, {"transactions": 0.8, "documents": 0.8}),
+        ("backup_plan", ("first_action", "region"), None, {"transactions": 0.8, "documents": 0.8, "budget": 0.675}),
         # Typos are charged once.
         ("dr_plan", ("components", "database", "strategy"), "warm_stanby", {"promises": 0}),
         ("dr_plan", ("components", "database", "rto"), 15, {"promises": 0}),
