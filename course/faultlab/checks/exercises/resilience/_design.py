@@ -23,8 +23,8 @@ SCENARIOS = {
     "day": N_("Normal traffic"),
     "reports_hang": N_("Hung reports"),
     "report_storm": N_("Report spike"),
-    "month": ORDINARY_MONTH,  # step 4 grades it too, and that step's panel offers only the tabs up to "api_surge"
     "api_surge": N_("API spike"),
+    "month": ORDINARY_MONTH,
     "incident": N_("Two hung databases"),
 }
 SETTINGS: dict[str, tuple[str, list[Any]]] = {
