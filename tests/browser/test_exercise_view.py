@@ -321,6 +321,7 @@ def test_practice_follows_its_check_and_offers_its_solution_after_an_attempt(pag
     exercise.write(practice, solution)
     page.keyboard.press("Control+Enter")
     expect(mark).to_have_text("✓")
+    expect(exercise.tasks.nth(1)).to_have_attribute("data-state", "started")
 
 
 def test_the_workbench_opens_on_the_first_click_after_an_error_in_another_task(page, course):

@@ -70,6 +70,13 @@ def test_headings_start_their_cells_and_steps_count_from_one(path):
 
 
 @every_exercise
+def test_a_step_opens_one_scenario(path):
+    """The guided view has room for one workbench, and takes the step's goal from it."""
+    for title, cells in pages_of(path):
+        assert sum(cell.source.startswith("design_panel(") for cell in cells) <= 1, title
+
+
+@every_exercise
 def test_a_plans_scenarios_are_introduced_in_order(path):
     calls = re.findall(r'^design_panel\("(\w+)", "(.+)"\)', "\n".join(cell.source for cell in cells_of(path)), re.M)
     for variable in MODULES.keys() & dict(calls):

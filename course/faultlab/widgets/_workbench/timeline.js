@@ -6,6 +6,7 @@ import { calloutsFor, indentPast, insideText, labelWidth, stacked } from "./labe
 
 const FOREVER_S = 1e15;  // JSON has no infinity. panel.py has the same constant.
 const REPLAY_MS = 5000;
+const TICK_PX = 6;  // a narrower bar needs a stronger color to be visible
 const UNITS = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
 
 // No phase stands out on a timeline of states, which has "up" periods, or on one that marks its own waits.
@@ -103,7 +104,8 @@ export class Timeline {
       const text = insideText(bar);
       const indent = text && this.#showsTarget(lane) ? indentPast(this.#x(lane.target_s), bar, text) : 0;
       const style = `left: ${bar.left}px; width: ${bar.width}px; padding-left: ${indent}px`;
-      const attributes = { title: bar.text, "data-kind": isLongest ? "waiting" : bar.kind, style };
+      const kind = isLongest ? "waiting" : bar.kind;
+      const attributes = { title: bar.text, "data-kind": kind, "data-tick": String(bar.width < TICK_PX), style };
       return el("i", attributes, text && el("span", {}, text));
     });
     const target = this.#showsTarget(lane) && el("b", {

@@ -1,7 +1,7 @@
 // Combines the two sources of results, the last grade and the check cells' outputs, into one result for each check.
 
 import { resultInText } from "./_fallback.js";
-import { isUnsolved, wasRead } from "./demos.js";
+import { isPractice, isUnsolved, wasRead } from "./demos.js";
 import { changeDetector, errorsIn, sourceOf, stepTitle, VERDICT_MIME, withoutBlanks } from "./outline.js";
 import { isFailing, isRight, stepsOf } from "./steps.js";
 
@@ -74,6 +74,7 @@ function taskState({ cells, checks, written, ownAnswers, steps }, starters) {
   const hasWorkLeft = cells.some(isUnsolved) || steps.some(({ design }) => design?.isMet === false);
   if (isPassing && written.every(({ isScored }) => isScored) && !hasWorkLeft) return "done";
   if (passed.length || written.some(({ isBlank }) => !isBlank)) return "started";
+  if (steps.some((step) => step.state === "done" && step.cells.some(isPractice))) return "started";
   const isEdited = (cell) => !Object.values(starters).flat().includes(sourceOf(cell));
   return starters && ownAnswers.some(isEdited) ? "started" : "untouched";
 }
