@@ -85,7 +85,7 @@ REJECTED = [
     ("recovery.money", backups("analytics", "9 h"), 0.5, "$11,350"),
     ("cap.balances", balances("$225"), 0.6, "$9,500"),
     ("recovery.calendar", [*CALENDAR, ("disaster", "2027-05-19")], 2 / 3, "at least 80"),
-    ("recovery.calendar", [*drills("restore", "2027-01-01", 7, 53), *RISKY], 2 / 3, "2027-12-31 and 2028-01-01"),
+    ("recovery.calendar", [*drills("restore", "2027-01-01", 6, 61), *RISKY], 2 / 3, "2027-01-01 and 2027-01-07"),
     ("recovery.calendar", [*drills("restore", "2027-01-02", 35, 11), *RISKY], 5 / 6, "limit: 31"),
     ("recovery.calendar", [*CALENDAR, *drills("failover", "2027-06-02", 7, 4)], 2 / 3, "at least 28"),
     ("recovery.calendar", [*CALENDAR, ("disaster", "2027-01-11")], 2 / 3, "week after the freeze"),
@@ -128,6 +128,7 @@ def test_a_miss_costs_its_share(check, plan, credit):
     [
         ("recovery.server", detector("server", 7.5, 4)),
         ("recovery.region", detector("region", 1, 46)),
+        ("recovery.calendar", [*drills("restore", "2027-01-04", 30, 13), *RISKY]),  # only 5 days across New Year
         ("recovery.region", detector("region", 20, 4, redirect="dns")),
         ("recovery.money", backups("accounts", "4 h")),
         ("recovery.money", backups("configuration", "10 min")),

@@ -168,7 +168,8 @@ def _failback_view(plan: Any, scenario: str) -> View:
     periods = pairwise(accumulate((step_s[step] for step in order), initial=0.0))
     spans = {names[step]: Span(names[step], *period) for step, period in zip(order, periods, strict=True)}
     start_s, end_s = checks._cutover_s(order)
-    outage = Lane(_("Downtime"), [Span(_("Downtime"), start_s, end_s, "down")])
+    downtime = Span(_("Downtime"), start_s, end_s, "down")
+    outage = Lane(_("Downtime"), [downtime], target_s=start_s + RTO_S, target_from_s=start_s)
     options = [Option(typed, names[step], duration(step_s[step])) for typed, step in zip(plan, order, strict=True)]
     requirements = [
         yes_or_no(_("The east's last payments are saved"), not result.unsaved),

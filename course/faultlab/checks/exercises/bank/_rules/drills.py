@@ -37,11 +37,12 @@ def too_close(earlier: date, later: date, gap_min_d: int) -> str:
 def drill_limits(name: str, days: Sequence[date], other_risky_days: Sequence[date]) -> list[Requirement]:
     """Return the first limit, if any, that one kind of drill breaks. `days` must be sorted."""
     problems = []
-    if name != "restore":
+    repeating = list(days)
+    if name != "restore":  # a short gap at New Year is harmless for a restore, and most fixed intervals leave one
+        repeating += [day.replace(year=day.year + 1) for day in days[:1]]
         problems += [busy_day(name, day) for day in days]
         for day, other_day in product(days, other_risky_days):
             problems.append(too_close(min(day, other_day), max(day, other_day), RISKY_GAP_MIN_D))
-    next_years_first = [day.replace(year=day.year + 1) for day in days[:1]]  # the calendar repeats
-    problems += [too_close(earlier, later, GAP_MIN_D[name]) for earlier, later in pairwise([*days, *next_years_first])]
+    problems += [too_close(earlier, later, GAP_MIN_D[name]) for earlier, later in pairwise(repeating)]
     first_problem = next(filter(None, problems), "")
     return [target(False, first_problem)] if first_problem else []
