@@ -11,6 +11,7 @@ GAP_MIN_D = {"restore": 7, "failover": 28, "disaster": 80}  # the time that it t
 RISKY_GAP_MIN_D = 7  # between a failover and a disaster
 RESTORE_GAP_MAX_D = 31  # leaves a few days to repeat a failed drill before the last tested backup expires
 RELEASE_WEEK = ((1, 11), (1, 17))  # the week after the change freeze, as (month, day)
+HOLIDAYS = ((1, 18), (2, 15), (7, 5), (9, 6), (10, 11), (11, 11))  # only those that no other rule excludes
 
 
 def busy_day(name: str, day: date) -> str:
@@ -20,6 +21,8 @@ def busy_day(name: str, day: date) -> str:
         text = N_('The "{name}" drill on {day} falls in the week after the freeze, when the held-back changes ship.')
     elif 1 in (day.day, (day + timedelta(days=1)).day):
         text = N_('The "{name}" drill on {day} falls on the first or last day of a month, when the books are closed.')
+    elif (day.month, day.day) in HOLIDAYS:
+        text = N_('The "{name}" drill on {day} falls on a holiday, when few people are at work.')
     else:
         return ""
     return _(text, name=name, day=day)
