@@ -17,6 +17,6 @@ CAP_STRATEGY = {
     "results": local("city", "second", "west", "north", write=2, merge="set"),
     "dispensing": local("city", "second", "west", "north", read=3, write=2, merge="none", partition_write="refuse"),
     "files": local("us", write=1, cache_s=10**7),
-    "pages": local("us", write=1, cache_s=20),
-    "takedowns": local("us", "asia", "oce", read=2, write=2, merge="set", cache_s=15, stale_s=50),
+    "pages": local("eu", write=1, cache_s=20),
+    "takedowns": three("us", "asia", "oce", partition_read="mark", merge="set", cache_s=15, stale_s=50),
 }

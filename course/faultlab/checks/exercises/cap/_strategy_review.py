@@ -47,7 +47,7 @@ def _with_needs(name: str, **needs: float | tuple[str, ...] | None) -> Kind:
 
 
 KINDS = model.KINDS | {
-    "pages": _with_needs("pages", write_s_max=0.1),
+    "pages": _with_needs("pages", writes_answered_in=("eu",)),
     # The brief partition is graded in closed form: in a run, the result depends on when the caches were last refreshed.
     "takedowns": _with_needs("takedowns", regions_min=2, reads_answered_in=model.PEERS, cut_s_max=None),
 }

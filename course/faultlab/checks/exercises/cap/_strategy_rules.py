@@ -67,6 +67,8 @@ def _misfits(kind: Kind, strategy: Strategy) -> Iterator[str]:
         )
     if kind.name == "results" and strategy.partition_read == model.SERVE:
         yield _('With partition_read="serve_stale", a doctor can get a stale response with no warning.')
+    if kind.name == "takedowns" and strategy.partition_write == model.ACCEPT:
+        yield _('With partition_write="accept", an isolated replica accepts takedowns that other regions miss.')
     if kind.name in SINGLE_ORIGIN:
         (origin, *_others) = strategy.copies
         if any(origin in cut.away for cut in kind.system.cuts):
