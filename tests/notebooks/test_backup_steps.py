@@ -291,7 +291,7 @@ def test_ungraded_starters_fail_and_their_solutions_pass(run):
     assert all("✗" in run(call) for call in calls)
     for call, count in calls.items():
         assert re.findall("[✓✗]", run(SOLVED + call)) == ["✓"] * count
-    assert re.search(r" 108\.\d .* 60\.2:", run(REOPEN))
+    assert re.search(r" 92\.\d .* 51\.9:", run(REOPEN))
 
 
 @in_english
@@ -493,6 +493,7 @@ def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scena
     ("check", "scenario", "move"),
     [
         ("transactions", "corruption", "Log archive/Retention/14 d"),
+        ("transactions", "corruption", "Backup/Interval/2 d"),
         ("years", "retention", "Profiles: backup 2/Location/Second zone"),
         ("years", "retention", "Documents: backup 2/Interval/1 d"),
         ("budget", "month", "Alert thresholds/Profiles/3 h"),
@@ -508,6 +509,21 @@ def test_revision_4_costs_an_earlier_copy_nothing(check, scenario, move):
     assert "month" not in earlier.scenarios
     if scenario != "month":
         assert all(row.is_met for row in earlier.view(plan, scenario).requirements)
+
+
+@pytest.mark.parametrize(
+    ("scenario", "move", "pattern"),
+    [
+        ("outage", "Runbook/Zone/Restore a backup", r'zone outage.*52 min.* is 4 min. Set .* "zone" to "failover".$'),
+        ("deletion", "Backup/Interval/5 d", r"deletion.*1 h 2\d min.* is 1 h 12 min.*shorten an interval"),
+    ],
+)
+def test_a_miss_after_a_retry_names_the_disaster_the_values_and_the_cause(scenario, move, pattern):
+    assert re.search(pattern, view(play(finished(), scenario, [move]), "month").story)
+
+
+def test_a_healthy_log_does_not_hide_stalled_backups():
+    assert "stalled backups would page you within 1 d" in view(finished(), "month").story
 
 
 def test_a_spare_standby_is_waste_within_the_budget_but_a_spare_local_backup_is_not():

@@ -4,7 +4,8 @@ Every dataset sees the same events, each at the worst point in its schedule:
 
 1. Four times, the jobs start late. Twice, they fail and are retried. Neither needs a person.
 2. The alert watches the age of a dataset's newest backup or log in the second region, so that a fresh local copy
-   can't hide a stale remote one. It pages whenever that age exceeds its threshold.
+   can't hide a stale remote one. It pages whenever that age exceeds its threshold. Setting it also alerts on each
+   backup whose retry fails, so that a healthy log can't hide stalled backups.
 3. Every standby restarts once for a patch, and the link to the second region stalls three times. A commit waits for
    every synchronous standby.
 4. The primary crashes once, which loses the replication lag unless a standby is synchronous.
@@ -72,7 +73,6 @@ class Month:
     stalls: tuple[Stall, ...]  # the ones that block commits
     crash_loss_h: float
     load: float  # the fraction of the month in which production is serving backups
-    testing_h: float
 
     @property
     def blocked_h(self) -> float:
@@ -93,6 +93,19 @@ def after_longest_delay(plan: Plan, name: str) -> Plan:
 def restore_test_h(dataset: Component) -> float:
     loading_h = model.OPEN_H if dataset.files else dataset.size_gb / model.LOAD_GB_H
     return max(TEST_H_MIN, loading_h + model.CHECK_H)
+
+
+def testing_h(plan: Plan) -> float:
+    return sum(restore_test_h(model.BANK[name]) * MONTH_D / interval_d for name, interval_d in plan.practice_d.items())
+
+
+def missed_backup_alert_h(plan: Plan, dataset: Component) -> float:
+    """Return how old the second region's newest backup gets before a page, if backups stop but the log doesn't."""
+    if dataset.name not in plan.alarm_h:
+        return math.inf
+    remote = [copy for copy in plan.copies.get(dataset.name, ()) if copy.place == model.REGION]
+    ages_h = [copy.age_h(dataset) for copy in remote if copy.kind in (model.FULL, model.CHANGES)]
+    return min(ages_h, default=math.inf) + LONGEST_DELAY.backup_h
 
 
 def load_of(dataset: Component, job: Copy) -> float:
@@ -137,5 +150,4 @@ def simulate(plan: Plan, dataset: Component) -> Month:
         stalls=blocking_stalls(synchronous),
         crash_loss_h=0.0 if synchronous else model.LAG_H,
         load=sum(load_of(dataset, job) for job in jobs),
-        testing_h=restore_test_h(dataset) * MONTH_D / plan.practice_d.get(dataset.name, math.inf),
     )

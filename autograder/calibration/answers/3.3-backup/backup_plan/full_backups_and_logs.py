@@ -1,4 +1,4 @@
-"""Gives every database full backups and a log instead of a chain, and tests restores daily where it can."""
+"""Gives the two small databases full backups and a log instead of a chain, and tests the transactions daily."""
 
 
 def entry(kind, location, interval, retention, storage_class):
@@ -16,8 +16,8 @@ BACKUP_PLAN = {
             entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
         "profiles": [
-            entry("full", "other_region", "7 days", "35 days", "infrequent"),
-            entry("log", "other_region", "15 min", "35 days", "infrequent"),
+            entry("full", "other_region", "1 day", "30 days", "instant"),
+            entry("log", "other_region", "15 min", "30 days", "infrequent"),
             entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
         "documents": [
@@ -27,13 +27,13 @@ BACKUP_PLAN = {
             entry("incremental", "other_zone", "30 days", "7 years", "deep"),
         ],
         "audit_log": [
-            entry("full", "other_region", "10 days", "42 days", "deep"),
-            entry("log", "other_region", "1 h", "42 days", "deep"),
+            entry("incremental", "other_region", "12 h", "42 days", "deep"),
+            entry("incremental", "other_zone", "1 day", "42 days", "deep"),
             entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
     },
     "first_action": dict.fromkeys(("zone", "region"), "failover")
     | dict.fromkeys(("deletion", "corruption", "ransomware"), "restore"),
-    "restore_tests": {"transactions": "1 day", "profiles": "1 day", "documents": "1 day", "audit_log": "1 week"},
-    "alerts": {"transactions": "3 min", "profiles": "30 min", "documents": "3 h", "audit_log": "2 h"},
+    "restore_tests": {"transactions": "1 day", "profiles": "1 week", "documents": "1 week", "audit_log": "1 week"},
+    "alerts": {"transactions": "3 min", "profiles": "30 min", "documents": "3 h", "audit_log": "14 h"},
 }

@@ -7,7 +7,7 @@ from dataclasses import replace
 from faultlab.checks.exercises.backup import _month, _review, _rules, _waste
 from faultlab.checks.exercises.backup._targets import NEEDS
 from faultlab.checks.exercises.backup.plan_schema import public_name
-from faultlab.checks.judging.scoring import Requirement, all_of, at_most, target
+from faultlab.checks.judging.scoring import Requirement, all_of, at_most, safety, target
 from faultlab.i18n import N_, _
 from faultlab.models.backup_plan import BANK, Plan
 
@@ -50,12 +50,16 @@ def running_costs(plan: Plan, cost: Requirement) -> list[Requirement]:
     """Return the budget check's requirements: the bill, no waste, and each dataset's ordinary month."""
     protected = {name: protection(plan, name) for name in BANK}
     waste = without_violations(_waste.violations(plan), _("Every entry is useful."))
+    testing = _month.restore_test_time(plan)
+    test_time = at_most(testing.actual, testing.limit, testing.consequence)
     requirements = [
         combined([*protected.values(), cost], cost.text, COST_SHARE),
-        combined([*protected.values(), waste], waste.text, WASTE_SHARE),
+        combined([*protected.values(), waste, test_time], waste.text, WASTE_SHARE),
     ]
     for name in BANK:
-        limits = [at_most(each.actual, each.limit, each.consequence) for each in _month.measures(plan, name)]
+        measures = _month.measures(plan, name)
+        requirements += [safety(False, each.consequence) for each in measures if each.is_safety and not each.is_met]
+        limits = [at_most(each.actual, each.limit, each.consequence) for each in measures if not each.is_safety]
         if_met = _("{name} stays within every limit in an ordinary month.", name=public_name(name))
         requirements.append(combined([protected[name], *limits], if_met, MONTH_SHARE * DATASET_SHARES[name]))
     return requirements

@@ -2,11 +2,12 @@
 
 import math
 from collections.abc import Callable
+from dataclasses import replace
 from typing import NamedTuple
 
 from faultlab._format import duration, percent_up
 from faultlab.checks.exercises.backup import _review, _rules
-from faultlab.checks.exercises.backup._targets import NEEDS
+from faultlab.checks.exercises.backup._targets import DISASTER_NAMES, NEEDS, recovery_of
 from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, against
 from faultlab.i18n import N_, _, number, percent
@@ -17,7 +18,7 @@ from faultlab.models._backup_month import Month
 LOAD_MAX = 0.1
 RTO_USED_MAX = 0.8
 BLOCKED_S_MAX = 5 * 60
-TESTING_S_MAX = 24 * HOUR_S
+TESTING_S_MAX = 48 * HOUR_S  # enough to test the transactions daily and the other datasets weekly
 TEST_INTERVAL_D_MAX = {"transactions": 7, "profiles": 31, "documents": 31, "journal": 92}
 
 
@@ -27,6 +28,7 @@ class Measure(NamedTuple):
     limit: float
     show: Callable[[float], str]
     consequence: str  # what goes wrong if it's over the limit
+    is_safety: bool = False
 
     @property
     def is_met(self) -> bool:
@@ -62,17 +64,43 @@ def needless_pages(month: Month) -> Measure:
     return Measure(_("Needless pages"), month.pages, 0, number, text)
 
 
+def needs_with_margin(name: str, disaster: str) -> tuple[float, float]:
+    rto_h, rpo_h = NEEDS[name][disaster]
+    return RTO_USED_MAX * rto_h, rpo_h
+
+
+def has_margin(plan: model.Plan, name: str, disaster: str) -> bool:
+    return _review.meets(plan, name, _rules.DISASTERS[disaster], needs_with_margin(name, disaster))
+
+
+def explain_miss(delayed: model.Plan, name: str, disaster: str) -> str:
+    needs = needs_with_margin(name, disaster)
+    recovery = recovery_of(model.suffer(delayed, model.BANK[name], _rules.DISASTERS[disaster], needs), needs)
+    label = _(DISASTER_NAMES[disaster])
+    if math.isinf(recovery.downtime_s):
+        return _("After a retry ({disaster}), the second region has no usable backup.", disaster=label)
+    if recovery.meets_rto:
+        message = N_("After a retry ({disaster}), data loss is {time}, and the RPO is {limit}.")
+        text = _(message, disaster=label, time=against(recovery.loss_s, recovery.rpo_s), limit=duration(recovery.rpo_s))
+    else:
+        message = N_("After a retry ({disaster}), downtime is {time}, and {share} of the RTO is {limit}.")
+        downtime = against(recovery.downtime_s, recovery.rto_s)
+        text = _(message, disaster=label, time=downtime, share=percent(RTO_USED_MAX), limit=duration(recovery.rto_s))
+
+    action = model.SWITCH if _rules.DISASTERS[disaster].lost else model.RESTORE
+    if has_margin(replace(delayed, first={disaster: action}), name, disaster):
+        message = N_('Set the first action for "{disaster}" to "{action}".')
+        advice = _(message, disaster=public_name(disaster), action=public_name(action))
+    else:
+        advice = _("Fix the earlier tabs, then shorten an interval or use faster storage in the second region.")
+    return f"{text} {advice}"
+
+
 def misses_after_retry(plan: model.Plan, name: str) -> Measure:
     delayed = _backup_month.after_longest_delay(_review.off_site(plan, name), name)
-    misses = 0
-    for disaster, (rto_h, rpo_h) in NEEDS[name].items():
-        if not _review.meets(delayed, name, _rules.DISASTERS[disaster], (RTO_USED_MAX * rto_h, rpo_h)):
-            misses += 1
-    message = N_(
-        "After a retry, a recovery misses its RPO or takes over {share} of its RTO. Fix the earlier tabs, then "
-        "shorten an interval or use faster storage in the second region."
-    )
-    return Measure(_("Misses after a retry"), misses, 0, number, _(message, share=percent(RTO_USED_MAX)))
+    missed = [disaster for disaster in NEEDS[name] if not has_margin(delayed, name, disaster)]
+    text = explain_miss(delayed, name, missed[0]) if missed else ""
+    return Measure(_("Misses after a retry"), len(missed), 0, number, text)
 
 
 def production_load(month: Month) -> Measure:
@@ -91,7 +119,7 @@ def blocked_commits(month: Month) -> Measure:
 def lost_payments(month: Month) -> Measure:
     loss_s = seconds(month.crash_loss_h)
     text = _("With no synchronous standby, a routine crash loses acknowledged payments.")
-    return Measure(_("Payments lost in a crash"), loss_s, 0, duration, text)
+    return Measure(_("Payments lost in a crash"), loss_s, 0, duration, text, is_safety=True)
 
 
 def restore_test_interval(plan: model.Plan, name: str) -> Measure:
@@ -102,8 +130,9 @@ def restore_test_interval(plan: model.Plan, name: str) -> Measure:
     return Measure(_("Time between tests"), interval_s, limit_s, time_or_never, text)
 
 
-def restore_test_time(month: Month) -> Measure:
-    testing_s = seconds(month.testing_h)
+def restore_test_time(plan: model.Plan) -> Measure:
+    """The datasets share one spare server, so this limit is for the whole plan."""
+    testing_s = seconds(_backup_month.testing_h(plan))
     message = N_("Restore tests tie up the spare server for {time} a month, and the limit is {limit}.")
     text = _(message, time=against(testing_s, TESTING_S_MAX), limit=duration(TESTING_S_MAX))
     return Measure(_("Time spent on tests"), testing_s, TESTING_S_MAX, duration, text)
@@ -117,7 +146,6 @@ def measures(plan: model.Plan, name: str) -> list[Measure]:
         misses_after_retry(plan, name),
         production_load(month),
         restore_test_interval(plan, name),
-        restore_test_time(month),
         blocked_commits(month),
     ]
     if name == "transactions":

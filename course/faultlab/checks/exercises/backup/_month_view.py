@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from faultlab._format import percent_up
+from faultlab._format import duration, percent_up
 from faultlab.checks.exercises.backup import _month
 from faultlab.checks.exercises.backup._controls import LABELS
 from faultlab.checks.judging._design_parts import limit
@@ -60,15 +60,23 @@ def zones(months: dict[str, Month]) -> list[Zone]:
     return [Zone(_("Backup load"), loads), Zone(_("Needless pages"), pages)]
 
 
+def quiet_story(plan: model.Plan) -> str:
+    age_h = max(_backup_month.missed_backup_alert_h(plan, dataset) for dataset in model.BANK.values())
+    text = _("Jobs run late and fail, but the retries succeed and nobody is paged.")
+    alert = _("Even with a healthy log, stalled backups would page you within {time}.", time=duration(age_h * HOUR_S))
+    return f"{text} {alert}"
+
+
 def view(plan: model.Plan, controls: Sequence[Group], budget: Requirement) -> View:
     by_label: dict[str, list[_month.Measure]] = {}
     for name in model.BANK:
         for measure in _month.measures(plan, name):
             by_label.setdefault(measure.label, []).append(measure)
     tightest = [max(measures, key=severity) for measures in by_label.values()]
+    tightest.append(_month.restore_test_time(plan))
     requirements = [limit(each.label, each.actual, each.limit, each.show) for each in tightest]
     misses = [measure.consequence for measure in tightest if not measure.is_met]
-    story = misses[0] if misses else _("Jobs run late and fail, but the retries succeed and nobody is paged.")
+    story = misses[0] if misses else quiet_story(plan)
 
     months = {name: _backup_month.simulate(plan, dataset) for name, dataset in model.BANK.items()}
     lanes = [Lane(_(LABELS[name]), list(events(name, month))) for name, month in months.items()]

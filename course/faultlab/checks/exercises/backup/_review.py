@@ -21,6 +21,7 @@ from faultlab.models.backup_plan import BANK, DAY_H, Copy, Plan
 REVISION = 4
 BUDGET_USD_MONTH = 3_300  # has room for the synchronous standby that the ordinary month calls for
 LATE_DISCOVERY_D = 21
+RECENT_INTERVAL_H_MAX = DAY_H  # one bad log segment loses everything back to the last backup, at worst
 TEST_MARGIN_D = 4  # the time to act on a failed restore test, even over a long weekend
 RECENT_D_MAX = 180  # anything that's kept longer is an archive
 ARCHIVE_YEARS_MAX = 8
@@ -46,6 +47,10 @@ def is_archive(copy: Copy) -> bool:
     return copy.keep_d > RECENT_D_MAX
 
 
+def is_daily(copy: Copy) -> bool:
+    return copy.every_h <= RECENT_INTERVAL_H_MAX
+
+
 def about(name: str, copy: Copy, problem: str) -> str:
     """Identify the entry that has a problem."""
     settings = [public_name(copy.kind), LOCATIONS[copy.place]]
@@ -67,6 +72,10 @@ def outlasting_tests(plan: Plan, name: str) -> Plan:
     return only(plan, name, lambda copy: copy.kind == model.STANDBY or copy.keep_d >= retention_d_min)
 
 
+def without_rare_backups(plan: Plan, name: str) -> Plan:
+    return only(plan, name, lambda copy: copy.kind in (model.STANDBY, model.LOG) or is_daily(copy))
+
+
 def meets(plan: Plan, name: str, disaster: model.Disaster, needs: tuple[float, float]) -> bool:
     return recovery_of(model.suffer(plan, BANK[name], disaster, needs), needs).met
 
@@ -82,10 +91,17 @@ def expiry_violation(name: str) -> str:
 
 def off_site_violations(plan: Plan, name: str) -> list[str]:
     remote = off_site(plan, name)
-    if stands_alone(outlasting_tests(remote, name), name):
+    daily = without_rare_backups(remote, name)
+    if stands_alone(outlasting_tests(daily, name), name):
         return []
-    if stands_alone(remote, name):
+    if stands_alone(daily, name):
         return [expiry_violation(name)]
+    if stands_alone(remote, name):
+        message = N_(
+            "{name}: one bad log segment can lose over a day of writes. The second region's backup that recoveries "
+            "rely on must run at least daily."
+        )
+        return [_(message, name=public_name(name))]
     if meets(remote, name, OFF_SITE_DISASTERS["mistake"], NEEDS[name]["mistake"]):
         message = N_(
             "{name}: the second region's copies can't meet the objectives if corruption is found after {time}. Check "
@@ -112,7 +128,7 @@ def recovery_violations(plan: Plan, name: str) -> list[str]:
 
 def ransomware_violations(plan: Plan, name: str) -> list[str]:
     violations = runbook_violations(plan, "ransom") if name == "transactions" else []
-    immutable = only(off_site(plan, name), name, lambda copy: copy.locked)
+    immutable = only(without_rare_backups(off_site(plan, name), name), name, lambda copy: copy.locked)
     if not stands_alone(outlasting_tests(immutable, name), name):
         message = N_("{name}: the immutable copies in the second region don't provide step 3's margin on their own.")
         violations.append(_(message, name=public_name(name)))

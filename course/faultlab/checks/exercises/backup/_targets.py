@@ -2,6 +2,7 @@
 
 from faultlab.checks.judging.quantities import HOUR_S
 from faultlab.checks.judging.recovery_targets import Recovery
+from faultlab.i18n import N_
 from faultlab.models.backup_plan import Outcome
 
 YEARS = 7  # how long the law requires monthly backups to be kept
@@ -18,6 +19,15 @@ NEEDS: dict[str, dict[str, tuple[float, float]]] = {
 }  # fmt: skip
 # (RTO, RPO) after ransomware, an unreadable backup, and stalled backups. These are the same for every dataset.
 AFTER = {"ransom": (DAY_H, 2 * DAY_H), "unreadable": (DAY_H, 2 * DAY_H), "stopped": (DAY_H, 2 * DAY_H)}
+DISASTER_NAMES = {
+    "zone": N_("zone outage"),
+    "region": N_("region outage"),
+    "mistake": N_("accidental data deletion"),
+    "damage": N_("corruption, found after 7 days"),
+    "ransom": N_("ransomware, found after 14 days"),
+    "unreadable": N_("unreadable backup"),
+    "stopped": N_("stalled backups"),
+}
 
 
 def needs_of(name: str, disaster: str) -> tuple[float, float]:

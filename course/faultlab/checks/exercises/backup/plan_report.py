@@ -5,7 +5,16 @@ from typing import Any
 
 from faultlab._format import duration, price
 from faultlab.checks.exercises.backup import _month, _review, _rules, _waste
-from faultlab.checks.exercises.backup._targets import AFTER, DAY_H, MINUTE_H, NEEDS, YEARS, needs_of, recovery_of  # noqa: F401 (released names)
+from faultlab.checks.exercises.backup._targets import (  # noqa: F401 (released names)
+    AFTER,
+    DAY_H,
+    DISASTER_NAMES,
+    MINUTE_H,
+    NEEDS,
+    YEARS,
+    needs_of,
+    recovery_of,
+)
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
 from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.quantities import HOUR_S, lost
@@ -18,15 +27,6 @@ from faultlab.models.backup_plan import BANK, DISASTERS, Outcome, Plan
 
 BUDGET_USD_MONTH = 10_000  # revision 1's budget; the later ones are in `_rules.py` and `_review.py`
 
-DISASTER_NAMES = {
-    "zone": N_("zone outage"),
-    "region": N_("region outage"),
-    "mistake": N_("accidental data deletion"),
-    "damage": N_("corruption, found after 7 days"),
-    "ransom": N_("ransomware, found after 14 days"),
-    "unreadable": N_("unreadable backup"),
-    "stopped": N_("stalled backups"),
-}
 STEPS = {
     "notice": N_("detection"), "work out what to do": N_("improvising without a first_action"),
     "decide": N_("decision"), "promote": N_("promotion"), "clients follow": N_("client reconnection"),
@@ -119,6 +119,9 @@ def backup_report(data: Any) -> Report:
         sheets.append(_cost_sheet(plan, _review.BUDGET_USD_MONTH if is_current else budget))
         if is_current:
             sheets += [Sheet._problem(why) for why in _waste.overspending(plan)]
+            testing = _month.restore_test_time(plan)
+            if not testing.is_met:
+                sheets.append(Sheet._problem(testing.consequence))
     return Report(sheets)
 
 
