@@ -34,8 +34,8 @@ EARLIER_CHECKS = CHECKS | {"outage": {"region", "money"}, "review": {"promises",
 FIXES = {
     "drill": {
         ("runbook", 5, "after"): ["decide", "fence"],
-        ("runbook", 4, "owner"): "Ana",
-        ("runbook", 2, "owner"): "Chen",
+        **{("runbook", step, "owner"): "Chen" for step in (4, 5, 7)},
+        ("runbook", 2, "owner"): "Ana",
         ("region", "ttl"): "1 min",
         ("testing", "drills"): "92 days",
     },
@@ -48,7 +48,7 @@ FIXES = {
         ("region", "capacity"): "50%",
         **{("components", name, "strategy"): "warm_standby" for name in ("app", "payment", "files")},
     },
-    "month": {("components", name, "strategy"): "pilot_light" for name in ("notification", "analytics")},
+    "month": {("components", name, "strategy"): "pilot_light" for name in ("sessions", "notification", "analytics")},
     "review": {("runbook", 3, "after"): ["detect"]},
 }
 OLD_PLAN = {
@@ -361,7 +361,7 @@ def test_the_released_cost_function_charges_no_upkeep():
 
 @pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 0)])
 def test_fencing_first_by_luck_costs_points_only_in_copies_that_forbid_it(revision, fraction):
-    plan = edited(fixed("drill"), ("runbook", 5), {"step": "promote", "owner": "Chen", "after": ["decide"]})
+    plan = edited(fixed("drill"), ("runbook", 5), {"step": "promote", "owner": "Ana", "after": ["decide"]})
     assert verdict("dr_plan.runbook", plan, revision).fraction == fraction
 
 

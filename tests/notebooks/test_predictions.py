@@ -44,8 +44,8 @@ def api_queue(length):
 LOG = backup("log", "10 s", "35 days")
 RUNBOOK = {
     ("runbook", 5, "after"): ["decide", "fence"],
-    ("runbook", 4, "owner"): "Ana",
-    ("runbook", 2, "owner"): "Chen",
+    **{("runbook", step, "owner"): "Chen" for step in (4, 5, 7)},
+    ("runbook", 2, "owner"): "Ana",
     ("region", "ttl"): "1 min",
     ("testing", "drills"): "92 days",
 }

@@ -1,7 +1,7 @@
 """What a disaster recovery plan does in a month without a disaster.
 
 1. Monitoring raises a few false alarms. `decide` dismisses each one, but every step that doesn't wait for it runs.
-2. A backup job takes a while, and now and then it fails and is retried. If the next one is due by then, they compete.
+2. A backup job takes a while, and slows its component down. Now and then it fails and is retried.
 3. An active-active component serves half of its requests from the second region. If the database is passive, those
    requests have to cross to the first region and back.
 
@@ -18,12 +18,13 @@ DISRUPTIVE_STEPS = (FENCE, PROMOTE, REDIRECT)
 UNDO_MIN = 10.0  # how long the platform is down after a needless disruptive step
 SCALE_UP_USD = 25.0
 BACKUP_JOB_MIN = dict.fromkeys(PLATFORM, 5.0) | {FILES: 10.0, "analytics": 60.0}
+INTERVAL_IN_JOBS = 3  # jobs may run a third of the time, which also leaves room for a retry
 
 
 @dataclass(frozen=True)
 class Month:
     needless_steps: tuple[str, ...]  # the steps that run on every false alarm
-    overlapping_backups: tuple[str, ...]  # component names, like the next field
+    heavy_backups: tuple[str, ...]  # component names, like the next field
     cross_region: tuple[str, ...]
 
     @property
@@ -49,6 +50,10 @@ def retried_job_min(name: str) -> float:
     return 2 * BACKUP_JOB_MIN[name]
 
 
+def shortest_interval_min(name: str) -> float:
+    return INTERVAL_IN_JOBS * BACKUP_JOB_MIN[name]
+
+
 def prerequisites(plan: Plan, name: str) -> set[str]:
     """Return the steps that `name` waits for, directly or not. No other step is sure to come first if it runs late."""
     after = {step.name: step.after for step in plan.runbook}
@@ -67,8 +72,8 @@ def ordinary_month(plan: Plan) -> Month:
     for step in plan.runbook:
         if step.name in (*DISRUPTIVE_STEPS, START, TELL) and DECIDE not in prerequisites(plan, step.name):
             needless.append(step.name)
-    overlapping = [name for name, choice in plan.choices.items() if choice.copies_min < retried_job_min(name)]
+    heavy = [name for name, choice in plan.choices.items() if choice.copies_min < shortest_interval_min(name)]
     active = [name for name, choice in plan.choices.items() if choice.way == ACTIVE]
     # Object storage is the one component that works without the database.
     cross_region = [] if DATABASE in active else [name for name in active if name != FILES]
-    return Month(tuple(needless), tuple(overlapping), tuple(cross_region))
+    return Month(tuple(needless), tuple(heavy), tuple(cross_region))

@@ -23,6 +23,7 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from faultlab.models._dr_steps import HarmlessStep
 from faultlab.models.failover import Step, Timed, critical_path, schedule
 from faultlab.models.region_loss import ACTIVE, BACKUP, LOAD_GB_MIN, PILOT, WARM
 
@@ -131,7 +132,8 @@ def run_book(plan: Plan) -> Failover:
         return timed[name].end if name in timed else 0.0
 
     def begins(name: str) -> float:
-        return timed[name].begin if name in timed else math.inf
+        can_be_early = name in timed and not isinstance(timed[name].step, HarmlessStep)
+        return timed[name].begin if can_be_early else math.inf
 
     flaws = []  # Each check below looks for a step that's missing or out of order.
     recovery_steps = timed.keys() - {NOTICE, TELL}

@@ -74,14 +74,16 @@ def report(plan, revision):
         ({"analytics": {"backups": "1 day"}}, "region", "a retry takes another 2 h"),
         ({"region": {"ttl": "2 min"}}, "promises", "10% margin"),
         ({"region": {"ttl": "15 s"}}, "money", "Changing ttl to 1 min would save $796"),
-        ({"region": {"capacity": "55%"}}, "money", "Changing capacity to 50% would save $750"),
+        ({"region": {"ttl": "30 s"}, "analytics": {"strategy": "pilot_light"}}, "money", "Waste totals $525"),
+        ({"database": {"backups": "10 min"}}, "money", "more than a third of the time"),
+        ({"redirect": {"owner": "Ana"}}, "runbook", "no other step but notify"),
         ({"testing": {"restore_tests": "2 days"}}, "money", "Changing restore_tests"),
         ({"notification": {"strategy": "warm_standby"}}, "money", "Changing notification to pilot_light"),
         ({"app": {"backups": "1 h"}}, "money", "app stores no data"),
         ({"payment": {"rpo": "6 s"}}, "promises", "60 s behind"),
         ({"app": {"rto": "14.5 min"}}, "promises", "its RTO (14 min 30 s) can't be shorter than 15 min"),
         ({"app": {"strategy": "active_active"}}, "money", "half of its requests cross regions"),
-        ({"sessions": {"backups": "1 s"}}, "money", "The interval must be at least 10 min"),
+        ({"sessions": {"backups": "1 s"}}, "money", "The interval must be at least 15 min"),
     ],
 )
 def test_a_new_rule_applies_only_to_new_copies_in_the_checks_the_report_and_the_workbench(changes, check, message):
@@ -90,6 +92,24 @@ def test_a_new_rule_applies_only_to_new_copies_in_the_checks_the_report_and_the_
     assert not report(plan, 3) and not is_green(plan, 3)
     assert points(plan, 2) == 36
     assert report(plan, 2) and is_green(plan, 2)
+
+
+@pytest.mark.parametrize("step", ["decide", "scale_up", "verify"])
+def test_a_harmless_step_that_starts_early_loses_only_the_order_share(step):
+    plan = changed(**{step: {"after": [], "owner": "Ana" if step == "decide" else "Emil"}})
+    missed = {name: verdict.fraction for name, verdict in verdicts(plan).items() if verdict.fraction < 1}
+    assert missed == {"dr_plan.runbook": 0.75}
+    assert points(plan, 2) < 30
+
+
+@pytest.mark.parametrize("check", ["runbook", "region", "promises"])
+def test_a_penalty_names_its_step(check):
+    plan = changed(scale_up={"after": []}, fence={"after": []})
+    assert "fence starts at minute 0, but detect" in verdicts(plan)[f"dr_plan.{check}"].message
+
+
+def test_a_modest_capacity_margin_is_not_waste():
+    assert points(changed(region={"capacity": "60%"})) == 36
 
 
 def test_the_reference_passes_everywhere():

@@ -4,7 +4,7 @@ DR_PLAN = {
     "components": {
         "app": {"strategy": "warm_standby", "rto": "15 min"},
         "database": {"strategy": "warm_standby", "rto": "15 min", "rpo": "1 min", "backups": "15 min"},
-        "payment": {"strategy": "warm_standby", "rto": "15 min", "rpo": "1 min", "backups": "10 min"},
+        "payment": {"strategy": "warm_standby", "rto": "15 min", "rpo": "1 min", "backups": "15 min"},
         "sessions": {"strategy": "pilot_light", "rto": "30 min", "backups": "30 min"},
         "files": {"strategy": "warm_standby", "rto": "20 min", "rpo": "5 min", "backups": "30 min"},
         "notification": {"strategy": "backup_restore", "rto": "2 h", "rpo": "1 h", "backups": "30 min"},
@@ -19,7 +19,7 @@ DR_PLAN = {
         {"step": "fence", "owner": "Chen", "after": ["decide", "scale_up"]},
         {"step": "promote", "owner": "Chen", "after": ["fence"]},
         {"step": "redirect", "owner": "Chen", "after": ["promote"]},
-        {"step": "verify", "owner": "Ana (incident commander)", "after": ["redirect"]},
+        {"step": "verify", "owner": "Chen", "after": ["redirect"]},
     ],
     "testing": {"drills": "quarterly", "restore_tests": "monthly"},
 }

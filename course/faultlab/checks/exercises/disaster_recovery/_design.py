@@ -103,7 +103,7 @@ def _readiness(plan: Plan, scenario: str) -> ui.Group:
     drills = ui.Choice(("testing", "drills"), _("Drill interval"), _priced("drill_d", DAY_S, TESTS))
     if scenario == "drill":
         return ui.Group(_("DNS and drills"), [ttl, drills])
-    sizes = [ui.Option(f"{size}%", percent(size / 100)) for size in (0, 10, 25, 50, 75, 100)]
+    sizes = [ui.Option(f"{size}%", percent(size / 100)) for size in (0, 10, 25, 50, 55, 60, 75, 100)]
     capacity = ui.Choice(("region", "capacity"), _("Capacity in west"), sizes, "slider", default="0%")
     if scenario == "month":
         return ui.Group(_("Capacity, DNS, and drills"), [capacity, ttl, drills])

@@ -12,6 +12,7 @@ from faultlab.checks.judging.recovery_targets import Recovery, limit
 from faultlab.checks.judging.scoring import Requirement, all_of, at_most, safety, target
 from faultlab.i18n import N_, _, number, percent
 from faultlab.models import dr_plan as model
+from faultlab.models._dr_steps import HarmlessStep
 from faultlab.models.dr_plan import DECIDE, FENCE, PLATFORM, PROMOTE, REDIRECT, STEP_NAMES, Failover, Outcome, Plan
 from faultlab.models.failover import critical_path
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT
@@ -88,9 +89,27 @@ def _explain_downtime(plan: Plan, name: str, outcome: Outcome) -> str:
         return _(text, detection=minutes(model.ACTIVE_MIN), ttl=minutes(plan.ttl_min))
     if strategy == BACKUP and plan.restore_d > model.RESTORE_D_MAX:
         return _(UNTESTED)
-    failover_min = model.run_book(plan).switched_min + plan.ttl_min
-    if math.isinf(failover_min):
+    failover = model.run_book(plan)
+    if math.isinf(failover.switched_min):
         return _("The runbook has no redirect step, so clients never reach the second region.")
+    stages = _explain_stages(plan, strategy, outcome, failover.switched_min + plan.ttl_min)
+    return " ".join([stages, *_explain_penalties(failover)])
+
+
+def _explain_penalties(failover: Failover) -> list[str]:
+    return [_explain_flaw(failover, rule, penalty_min) for rule, penalty_min in failover.trouble if penalty_min]
+
+
+def _explain_flaw(failover: Failover, rule: str, penalty_min: float) -> str:
+    pairs = ORDER[rule]
+    if penalty_min:  # blame a harmless step only if it's missing
+        harmless = [name for name, timed in failover.timed.items() if isinstance(timed.step, HarmlessStep)]
+        pairs = [(earlier, later) for earlier, later in pairs if later not in harmless]
+    text = _explain_order(failover, rule, pairs)
+    return text + " " + _("This adds {penalty}.", penalty=minutes(penalty_min)) if penalty_min else text
+
+
+def _explain_stages(plan: Plan, strategy: str, outcome: Outcome, failover_min: float) -> str:
     values = {"failover": minutes(failover_min), "rest": minutes(outcome.down_min - failover_min)}
     if strategy == BACKUP:
         return _("The failover takes {failover}, and rebuilding from a backup takes another {rest}.", **values)
@@ -139,11 +158,7 @@ def runbook_requirements(plan: Plan, *, allows_race: bool = False) -> list[Requi
 
     Fencing is a safety requirement, which `allows_race` lets a runbook meet by lucky timing. Speed counts double."""
     failover = model.run_book(plan)
-    flaws = []
-    for rule, penalty_min in failover.trouble:
-        flaws.append(_explain_order(failover, rule, ORDER[rule]))
-        if penalty_min:
-            flaws.append(_("This adds {penalty}.", penalty=minutes(penalty_min)))
+    flaws = [_explain_flaw(failover, rule, penalty_min) for rule, penalty_min in failover.trouble]
     order = target(not flaws, " ".join(flaws) or _("No ordering penalties apply."))
     return [_fencing(plan, failover, allows_race), order, _speed(plan, failover), _drills(plan)]
 
@@ -175,7 +190,7 @@ def _speed(plan: Plan, failover: Failover) -> Requirement:
         penalties=minutes(failover.switched_min - steps_min),
         ttl=minutes(plan.ttl_min),
     )
-    return at_most(total_min, RUNBOOK_MIN, text, weight=2)
+    return at_most(total_min, RUNBOOK_MIN, " ".join([text, *_explain_penalties(failover)]), weight=2)
 
 
 def _drills(plan: Plan) -> Requirement:

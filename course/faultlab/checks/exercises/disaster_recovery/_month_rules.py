@@ -12,11 +12,11 @@ from faultlab.checks.exercises.disaster_recovery._explanations import (
 )
 from faultlab.checks.exercises.disaster_recovery._recovery_rules import deletion, outage
 from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
-from faultlab.checks.exercises.disaster_recovery._waste import WASTE_USD_MAX, largest_saving
+from faultlab.checks.exercises.disaster_recovery._waste import WASTE_USD_MAX, savings, total_usd
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
 from faultlab.checks.judging.scoring import Requirement, at_most, target
 from faultlab.i18n import N_, _, number
-from faultlab.models._dr_month import FALSE_ALARM_DAYS, Month, ordinary_month, retried_job_min
+from faultlab.models._dr_month import FALSE_ALARM_DAYS, Month, ordinary_month, shortest_interval_min
 from faultlab.models.dr_plan import DATABASE, STEP_NAMES, Plan, cost_usd_month
 
 CORE = ("app", DATABASE, "payment")  # the components without which there's no product
@@ -86,15 +86,15 @@ def _false_alarms(month: Month) -> Requirement:
 def _backups(plan: Plan, month: Month) -> Requirement:
     if "app" in plan.choices and plan.choices["app"].copies_min < math.inf:
         return target(False, _('app stores no data, so its backup jobs have nothing to save. Remove its "backups".'))
-    if not month.overlapping_backups:
-        return target(True, _("Each backup job finishes before the next one starts."))
-    name = month.overlapping_backups[0]
+    if not month.heavy_backups:
+        return target(True, _("Backup jobs run at most a third of the time."))
+    name = month.heavy_backups[0]
     text = _(
-        "{name} is backed up every {interval}, but a job with a retry takes {job}, so jobs pile up and slow it down. "
-        "The interval must be at least {job}.",
+        "{name} is backed up every {interval}, so jobs slow it down more than a third of the time. "
+        "The interval must be at least {shortest}.",
         name=name,
         interval=minutes(plan.choices[name].copies_min),
-        job=minutes(retried_job_min(name)),
+        shortest=minutes(shortest_interval_min(name)),
     )
     return target(False, text)
 
@@ -110,29 +110,25 @@ def _locality(month: Month) -> Requirement:
 
 
 def _waste(plan: Plan) -> Requirement:
-    saving = largest_saving(plan)
-    if saving.usd <= WASTE_USD_MAX:
-        return target(True, _("No setting wastes more than ${most} a month.", most=number(WASTE_USD_MAX)))
-    text = _(
-        "Changing {setting} to {value} would save ${usd} a month without breaking a limit. "
-        "No setting may waste more than ${most}.",
-        setting=saving.setting,
-        value=saving.value,
-        usd=number(math.ceil(saving.usd)),
-        most=number(WASTE_USD_MAX),
-    )
-    return at_most(saving.usd, WASTE_USD_MAX, text)
+    found = savings(plan)
+    usd = total_usd(found)
+    text = _("Waste totals ${usd} a month, and the limit is ${most}.", usd=number(usd), most=number(WASTE_USD_MAX))
+    if usd > WASTE_USD_MAX:
+        change = N_("Changing {setting} to {value} would save ${usd}.")
+        for saving in found:
+            text += " " + _(change, setting=saving.setting, value=saving.value, usd=number(saving.usd))
+    return at_most(usd, WASTE_USD_MAX, text)
 
 
 def _budget(parsed: Read) -> Requirement:
     items = bill(parsed)
-    total_usd = sum(items.values())
+    bill_usd = sum(items.values())
     largest = max(items, key=items.__getitem__)
     text = _(
         "The plan costs ${usd} a month, and the budget is ${budget}. The largest item is {item} (${item_usd}).",
-        usd=number(total_usd),
+        usd=number(bill_usd),
         budget=number(BUDGET_USD_MONTH),
         item=largest,
         item_usd=number(items[largest]),
     )
-    return at_most(total_usd, BUDGET_USD_MONTH, text, weight=3)
+    return at_most(bill_usd, BUDGET_USD_MONTH, text, weight=3)

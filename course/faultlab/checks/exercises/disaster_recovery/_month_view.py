@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from faultlab._format import price
 from faultlab.checks.exercises.disaster_recovery._explanations import minutes
 from faultlab.checks.exercises.disaster_recovery._month_rules import bill, month_rules, protection
-from faultlab.checks.exercises.disaster_recovery._waste import WASTE_USD_MAX, largest_saving
+from faultlab.checks.exercises.disaster_recovery._waste import WASTE_USD_MAX, savings, total_usd
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
 from faultlab.checks.judging._design_parts import limit
 from faultlab.checks.judging.quantities import MINUTE_S
@@ -27,7 +27,7 @@ def month_view(parsed: Read, groups: Sequence[ui.Group]) -> ui.View:
         limit(_("False disaster notices"), month.false_notices),
         limit(_("Requests that cross regions"), 0.5 if month.cross_region else 0, show=percent),
         ui.Requirement(_("Backup schedule works"), _("Yes") if rules.backups.met else _("No"), "", rules.backups.met),
-        limit(_("Largest waste"), largest_saving(parsed.plan).usd, WASTE_USD_MAX, price),
+        limit(_("Total waste"), total_usd(savings(parsed.plan)), WASTE_USD_MAX, price),
         ui.Requirement(_("Core components recover"), _("Yes") if protected.met else _("No"), "", protected.met),
     ]
     shown = (rules.false_alarms, rules.locality, rules.backups, protected, rules.waste)
@@ -37,7 +37,7 @@ def month_view(parsed: Read, groups: Sequence[ui.Group]) -> ui.View:
     story = misses[0] if misses else _("Customers notice nothing. Besides west, you pay for: {items}.", items=shared)
     lanes = [ui.Lane(_("Each of {n} false alarms", n=len(FALSE_ALARM_DAYS)), _false_alarm(month))]
     lanes.append(_daily(_("Requests, every day"), month.cross_region, _("Cross regions"), _("Stay in one region")))
-    lanes.append(_daily(_("Backups, every day"), month.overlapping_backups, _("Jobs pile up"), _("Finish in time")))
+    lanes.append(_daily(_("Backups, every day"), month.heavy_backups, _("Run too often"), _("Light load")))
     return ui.View(story, groups, _zones(parsed, month), requirements, lanes=lanes, end_s=END_S)
 
 
@@ -69,7 +69,7 @@ def _zones(parsed: Read, month: Month) -> list[ui.Zone]:
     plan = parsed.plan
     east, west = [], []
     for name, usd in cost_usd_month(plan).items():
-        is_slow = name in month.overlapping_backups
+        is_slow = name in month.heavy_backups
         east.append(ui.Box(name, state="degraded" if is_slow else "up", group=_("Backup intervals")))
         state: ui.State = "standby"
         if plan.choices[name].way == BACKUP:

@@ -1,12 +1,14 @@
 """The on-call roster, from which a runbook's owners have to come from revision 3."""
 
 import re
-from dataclasses import replace
+from dataclasses import asdict, replace
 from typing import NamedTuple
 
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
 from faultlab.i18n import N_
-from faultlab.models.dr_plan import ALONE, DECIDE
+from faultlab.models._dr_month import DISRUPTIVE_STEPS
+from faultlab.models._dr_steps import HarmlessStep
+from faultlab.models.dr_plan import ALONE, DECIDE, TELL
 from faultlab.models.failover import Step
 
 
@@ -27,14 +29,23 @@ ROSTER = (
 
 
 def staffed(parsed: Read) -> Read:
-    """Call everyone on the roster by name, so that a second label doesn't let a person do two steps at once."""
-    runbook = tuple(replace(step, owner=_name_of(step.owner)) for step in parsed.plan.runbook)
-    return replace(parsed, plan=replace(parsed.plan, runbook=runbook))
+    """Read the runbook as revision 3 does: mark its harmless steps, and call everyone on the roster by name.
+
+    Otherwise, a second label would let a person do two steps at once."""
+    runbook = []
+    for step in parsed.plan.runbook:
+        kind = Step if step.name in DISRUPTIVE_STEPS else HarmlessStep
+        runbook.append(replace(kind(**asdict(step)), owner=_name_of(step.owner)))
+    return replace(parsed, plan=replace(parsed.plan, runbook=tuple(runbook)))
 
 
 def lacks_owner(step: Step) -> bool:
     """Whether a manual step of a `staffed` plan belongs to no one who may do it."""
-    allowed = [COMMANDER] if step.name == DECIDE else ROSTER
+    allowed = [person for person in ROSTER if person != COMMANDER]  # someone has to keep the overview
+    if step.name == DECIDE:
+        allowed = [COMMANDER]
+    elif step.name == TELL:
+        allowed.append(COMMANDER)
     return step.name not in ALONE and step.owner not in [person.name for person in allowed]
 
 

@@ -108,7 +108,7 @@ def _owners(plan: Plan) -> Requirement:
         return target(True, _("Every manual step has an owner."))
     text = _(
         'The wrong "owner" gets paged for {steps}. Use a name or a role from the roster: {roster}. '
-        "Only {commander} may decide.",
+        "Only {commander} may decide, and she may take no other step but notify.",
         steps=", ".join(unowned),
         roster=", ".join(f"{person.name} ({_(person.role)})" for person in ROSTER),
         commander=COMMANDER.name,

@@ -1,4 +1,4 @@
-"""Finds the setting of a plan that costs the most money without meeting any more of the business's limits."""
+"""Finds the settings of a plan that cost money without meeting any more of the business's limits."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -10,11 +10,12 @@ from faultlab.checks.exercises.disaster_recovery._recovery_rules import outage
 from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
 from faultlab.checks.judging.quantities import DAY_S
 from faultlab.i18n import percent
-from faultlab.models.dr_plan import READY_MIN, STRATEGY_NAMES, Plan, expected_usd_month
+from faultlab.models.dr_plan import STRATEGY_NAMES, Plan, expected_usd_month
 
-WASTE_USD_MAX = 400
+WASTE_USD_MAX = 490  # for all settings together
 # Going this far is ordinary caution, so only what a plan spends beyond these values counts.
 CAUTIOUS_TTL_MIN, CAUTIOUS_DRILL_D, CAUTIOUS_RESTORE_D = 1.0, 30.0, 7.0
+CAUTIOUS_CAPACITY = 0.65
 
 
 class Alternative(NamedTuple):
@@ -25,20 +26,26 @@ class Alternative(NamedTuple):
 
 
 class Saving(NamedTuple):
-    usd: float
-    setting: str = ""
-    value: str = ""
+    usd: int
+    setting: str
+    value: str
 
 
-def largest_saving(plan: Plan) -> Saving:
-    """Return the most that one change takes off the bill, downtime included, without breaking a limit."""
-    best = Saving(0)
+def savings(plan: Plan) -> list[Saving]:
+    """Return the most that changing each setting alone takes off the bill without breaking a limit, largest first."""
+    best: dict[str, Saving] = {}
     current_usd = _usd_month(plan)
     for alternative in _alternatives(plan):
-        usd = current_usd - _usd_month(alternative.plan)
-        if usd > best.usd and _keeps_limits(plan, alternative):
-            best = Saving(usd, alternative.setting, alternative.value)
-    return best
+        setting = alternative.setting
+        usd = round(current_usd - _usd_month(alternative.plan))
+        to_beat_usd = best[setting].usd if setting in best else 0
+        if usd > to_beat_usd and _keeps_limits(plan, alternative):
+            best[setting] = Saving(usd, setting, alternative.value)
+    return sorted(best.values(), reverse=True)
+
+
+def total_usd(found: list[Saving]) -> int:
+    return sum(saving.usd for saving in found)
 
 
 def _alternatives(plan: Plan) -> Iterator[Alternative]:
@@ -47,8 +54,8 @@ def _alternatives(plan: Plan) -> Iterator[Alternative]:
             choices = {**plan.choices, name: replace(choice, way=way)}
             if way != choice.way:
                 yield Alternative(name, strategy, replace(plan, choices=choices), name)
-    if plan.ready > READY_MIN:
-        yield Alternative("capacity", percent(READY_MIN), replace(plan, ready=READY_MIN))
+    if plan.ready > CAUTIOUS_CAPACITY:
+        yield Alternative("capacity", percent(CAUTIOUS_CAPACITY), replace(plan, ready=CAUTIOUS_CAPACITY))
     if plan.ttl_min < CAUTIOUS_TTL_MIN:
         yield Alternative("ttl", minutes(CAUTIOUS_TTL_MIN), replace(plan, ttl_min=CAUTIOUS_TTL_MIN))
     if plan.drill_d < CAUTIOUS_DRILL_D:
