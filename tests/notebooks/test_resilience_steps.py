@@ -306,7 +306,14 @@ def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
         "day": [(0, "threads", 18), (0, "memory_mb", 8192)],
         "reports_hang": ["split", (1, "connections", 6), (0, "memory_mb", 1024)],
         "report_storm": [(1, "threads", 8), (1, "cpu_share", 0.27)],
-        "api_surge": [(0, "queue", 24), "split", (2, "threads", 2), (1, "queue", 20), (1, "memory_mb", 5120)],
+        "api_surge": [
+            (0, "queue", 24),
+            "split",
+            (2, "threads", 2),
+            (1, "queue", 20),
+            (1, "memory_mb", 5120),
+            (2, "memory_mb", 256),
+        ],
         "incident": [(2, "connections", 2)],
     }
     plan = STARTER

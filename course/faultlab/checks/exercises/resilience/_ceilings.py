@@ -15,7 +15,7 @@ from faultlab.models.bulkhead import Design, PoolSpec
 TIMES_AVERAGE_USE = 3
 TIMES_PEAK_MEMORY = 2
 # Any pool that's in use may have this much, because a multiple of a tiny average would leave it nothing.
-ALLOWANCE = {"threads": 4, "connections": 3, "cpu_share": 0.1, "memory_mb": 1024}
+ALLOWANCE = {"threads": 4, "connections": 3, "cpu_share": 0.1, "memory_mb": 2500}
 DRAIN_SHARE_OF_TIMEOUT = 0.5
 
 IDLE = N_("Its workloads use {use} on average, so anything more sits idle.")

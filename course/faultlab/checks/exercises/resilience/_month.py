@@ -163,9 +163,22 @@ def _runaway_report(design: Design, workload: str, traffic: Traffic, duration_s:
         if reports_pool in capacity.sharers(design, pool, resource):
             text = N_("{workload} has {shortage}, because the reports use up what the two share.")
             return Harm(rate_per_s * duration_s, _(text, shortage=_(SHORTAGES[resource]), workload=workload))
-    if reports_pool.memory_mb is None:
-        text = N_("pool {pool} has no memory limit, so the leak also takes the operating system's memory.")
-        return Harm(rate_per_s * MACHINE.restart_s, _(text, pool=shown(reports_pool.name)))
+    return None
+
+
+def _memory_leak(design: Design, workload: str, traffic: Traffic, _duration_s: float) -> Harm | None:
+    """Any workload may leak. No design can save the one that does, so only the others' leaks count."""
+    failed = traffic[workload].rate_per_s * MACHINE.restart_s
+    for leaking in design.routes:
+        if leaking == workload:
+            continue
+        pool = design.pool_of(leaking)
+        if pool == design.pool_of(workload):
+            text = N_("a leak in {leaking} kills pool {pool}, which also serves {workload}.")
+            return Harm(failed, _(text, leaking=leaking, pool=shown(pool.name), workload=workload))
+        if pool.memory_mb is None:
+            text = N_("pool {pool} has no memory limit, so the leak also takes the operating system's memory.")
+            return Harm(failed, _(text, pool=shown(pool.name)))
     return None
 
 
@@ -177,6 +190,7 @@ EVENTS = (
     Event(N_("Brief stall"), (2, 4, 8, 11, 12, 17, 19, 23, 26, 27), STALL_S, _stall),
     Event(N_("Large results"), (1, 3, 8, 10, 15, 17, 22, 24), 60, _large_results),
     Event(N_("Runaway report"), (18,), 60, _runaway_report),
+    Event(N_("Memory leak"), (25,), MACHINE.restart_s, _memory_leak),
 )
 
 

@@ -207,21 +207,23 @@ def _score_workload(
     return all_of(parts, f"{name} · {' '.join(sentences)}", weight)
 
 
-def _with_queue_limit(design: Design, name: str, in_spike: Requirement) -> Requirement:
-    """A spike fills only the API's queue, but any other would be just as full in a long enough overload."""
-    if name not in design.routes:
-        return in_spike
-    queue = _ceilings.queue(design, name, TRAFFIC).requirement()
-    return all_of([in_spike, queue], f"{in_spike.text} {queue.text}", in_spike.weight)
-
-
 def _score_month(design: Design, name: str) -> Requirement:
-    if name not in design.routes:
-        return _unrouted(name, _SHARES[name])
     failures = _month.failures(design, name, TRAFFIC)
     failed = sum(failure.failed for failure in failures)
     text = _("Failed requests in an ordinary month: {n} (limit: 0).", n=number(failed))
-    return at_most(failed, 0, " ".join([f"{name} · {text}", *map(str, failures[:2])]), weight=_SHARES[name])
+    return at_most(failed, 0, " ".join([text, *map(str, failures[:2])]))
+
+
+def _with_queue_and_month(design: Design, name: str, in_spike: Requirement) -> Requirement:
+    """The spike bounds a queue from above, and the month from below, so a workload earns its share only with both."""
+    if name not in design.routes:
+        return in_spike
+    # A spike fills only the API's queue, but any other would be just as full in a long enough overload.
+    queue = _ceilings.queue(design, name, TRAFFIC).requirement()
+    in_spike = replace(in_spike, text=in_spike.text.removeprefix(f"{name} · "))
+    parts = [in_spike, queue, _score_month(design, name)]
+    misses = [part for part in parts if not part.met]
+    return all_of(parts, f"{name} · {' '.join(part.text for part in misses or parts)}", in_spike.weight)
 
 
 def _shares_of(design: Design, scenario_name: str, result: Result) -> list[Requirement]:
@@ -231,9 +233,7 @@ def _shares_of(design: Design, scenario_name: str, result: Result) -> list[Requi
         shares[name] = _score_workload(design, result, name, targets, by_shares=True)
     if scenario_name != "api_surge":
         return list(shares.values())
-    # The spike bounds a queue from above, and the month from below, so one check grades both.
-    in_spike = [_with_queue_limit(design, name, share) for name, share in shares.items()]
-    return in_spike + [_score_month(design, name) for name in FUNCTIONS]
+    return [_with_queue_and_month(design, name, share) for name, share in shares.items()]
 
 
 def _weight_earned(requirements: list[Requirement]) -> float:

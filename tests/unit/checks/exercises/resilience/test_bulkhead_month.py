@@ -50,7 +50,9 @@ def is_green(plan, scenario, revision=3):
         (API, "memory_mb", 600, 599, "Large results"),
         (REPORTS, "memory_mb", 6250, 6249, "Large results"),
         (ADMIN, "memory_mb", 180, 179, "Large results"),
-        (REPORTS, "memory_mb", 7000, None, "Runaway report"),
+        (REPORTS, "memory_mb", 7000, None, "Memory leak"),
+        (API, "memory_mb", 2048, None, "Memory leak"),
+        (ADMIN, "memory_mb", 256, None, "Memory leak"),
     ],
 )
 def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_little, event):
@@ -66,10 +68,12 @@ def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_litt
 @pytest.mark.parametrize(
     ("plan", "check", "scenario", "message", "fraction"),
     [
-        (plan_with(API, queue=0), "api_surge", "month", "threads + queue. It needs 37 and has 20.", 2 / 3),
-        (plan_with(REPORTS, queue=70), "api_surge", "api_surge", "sets queue to 70 (limit: 64).", 23 / 24),
+        (plan_with(API, queue=0), "api_surge", "month", "threads + queue. It needs 37 and has 20.", 1 / 3),
+        (plan_with(API, memory_mb=None), "api_surge", "month", "has no memory limit", 2 / 3),
+        (plan_with(ADMIN, cpu_share=0.03), "api_surge", "month", "must finish 16 requests", 5 / 6),
+        (plan_with(REPORTS, queue=70), "api_surge", "api_surge", "sets queue to 70 (limit: 64).", 11 / 12),
         (plan_with(ADMIN, threads=5), "idle", "day", "sets threads to 5 (limit: 4).", 0),
-        (plan_with(API, memory_mb=1200), "idle", "day", "it uses only 200 MB.", 0.5),
+        (plan_with(API, memory_mb=2800), "idle", "day", "it uses only 200 MB.", 0.5),
         (plan_with(REPORTS, memory_mb=9000), "idle", "day", "half of the machine's memory.", 0.5),
     ],
 )
@@ -91,6 +95,12 @@ def test_a_runaway_report_starves_only_the_pools_that_share_its_cpu():
     design = Design.from_data(changed(plan, ("pools", ADMIN, "cpu_share"), None))
     failed = {name: [failure.failed for failure in _month.failures(design, name, TRAFFIC)] for name in TRAFFIC}
     assert failed == {"api": [], "reports": [], "admin": [60]}
+
+
+def test_a_leak_kills_every_workload_in_its_pool():
+    design = Design.from_data(changed(plan_with(API), ("routes", "admin"), "api"))
+    causes = [str(failure) for failure in _month.failures(design, "admin", TRAFFIC)]
+    assert 'Memory leak: a leak in api kills pool "api", which also serves admin.' in causes
 
 
 @pytest.mark.parametrize("queue", [0, 8, 20])
