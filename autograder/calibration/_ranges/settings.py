@@ -144,6 +144,6 @@ def scale_for(known: Sequence[object], current: object) -> dict[str, object]:
     elif str(example).startswith("$"):
         steps = [f"${count}" for count in COUNTS]
     elif str(example).endswith("%"):
-        steps = [f"{count}%" for count in COUNTS if count <= 200]
+        steps = [f"{percent}%" for percent in range(0, 101, 10)]
     by_size = {size: value for value in [*steps, current] if (size := magnitude(value)) is not None}
     return {str(by_size[size]): by_size[size] for size in sorted(by_size)}
