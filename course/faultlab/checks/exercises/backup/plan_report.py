@@ -5,7 +5,7 @@ from typing import Any
 
 from faultlab._format import duration, price
 from faultlab.checks.exercises.backup import _month, _review, _rules, _waste
-from faultlab.checks.exercises.backup._targets import (  # noqa: F401 (released names)
+from faultlab.checks.exercises.backup._targets import (  # noqa: F401 - releases offered these names here
     AFTER,
     DAY_H,
     DISASTER_NAMES,
