@@ -2,6 +2,7 @@
 
 import random
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import nbformat
@@ -43,17 +44,17 @@ MOVES = {
         "Alert thresholds/Profiles/4 h", "Alert thresholds/Documents/4 h", "Alert thresholds/Audit log/1 d",
     ],
     "retention": [
-        *(f"{name}: backup/Storage class/instant" for name in DATASETS), "Transactions: backup/Kind/Incremental",
+        *(f"{name}: backup/Storage class/instant" for name in DATASETS),
         *(f"Add protection/+ {name}" for name in (*DATASETS, "Documents")),
         *(f"{name}: backup 2/{move}" for name in DATASETS for move in (*ARCHIVE, "Immutable/Yes")),
         *(f"{name}: backup 2/Kind/Full backup" for name in DATASETS if name != "Documents"),
-        *(f"Documents: backup 3/{move}" for move in (*ARCHIVE, "Location/Second zone")),
+        *(f"Documents: backup 3/{move}" for move in (*ARCHIVE, "Location/Second zone", "Immutable/Yes")),
     ],
     "stalled": [],
     "unreadable": [
-        *(f"Add protection/+ {name}" for name in DATASETS),
+        *(f"Add protection/+ {name}" for name in DATASETS[1:]),
         *(f"{entry}/{move}"
-          for entry in ("Transactions: backup 3", "Profiles: backup 3", "Documents: backup 4", "Audit log: backup 3")
+          for entry in ("Profiles: backup 3", "Documents: backup 4", "Audit log: backup 3")
           for move in ("Location/Second zone", "Storage class/instant", "Retention/35 d")),
     ],
     "ransomware": [*(f"{name}: backup/Immutable/Yes" for name in DATASETS), "Transactions: log archive/Immutable/Yes",
@@ -427,16 +428,24 @@ def test_the_drill_sends_an_unfinished_plan_back_to_task_3(run):
         assert re.search("✗ Your plan.*task 3", run(f"{SOLVED}BACKUP_PLAN = {plan!r}; {REOPEN}"))
 
 
-@pytest.mark.parametrize(("kind", "recent_usd", "archive_usd"), [("full", 480, 310), ("incremental", 26, 570)])
-def test_both_plans_in_the_comparison_pass_at_the_stated_prices(kind, recent_usd, archive_usd):
-    plan = source.changed(before("stalled"), ("backups", "transactions", 1, "kind"), kind)
-    recent, archive = plan["backups"]["audit_log"]
-    chains = [archive | {"kind": kind, "location": place} for place in ("other_region", "other_zone")]
-    plan = source.changed(plan, ("backups", "audit_log"), [recent, *([archive] if kind == "full" else chains)])
-    assert passes(plan, list(SCENARIOS)[:7])
-    copies = plan_in(plan).copies
-    assert round(model.cost_usd_month(model.TRANSACTIONS, copies["transactions"][1])) == recent_usd
-    assert round(sum(model.cost_usd_month(model.JOURNAL, copy) for copy in copies["journal"][1:]), -1) == archive_usd
+@pytest.mark.parametrize(
+    ("entries", "alert", "usd", "survives"),
+    [
+        ([("full", "other_region", "1 day"), ("log", "other_region", "1 h")], "2 h", 211, True),
+        ([("incremental", "other_region", "3 h"), ("incremental", "other_zone", "1 day")], "4 h", 28, False),
+    ],
+)
+def test_both_plans_in_the_comparison_pass_at_the_stated_prices(entries, alert, usd, survives):
+    shared = {"retention": "35 days", "storage_class": "instant", "immutable": True}
+    recent = [shared | {"kind": kind, "location": place, "interval": interval} for kind, place, interval in entries]
+    archive = finished()["backups"]["profiles"][1]
+    plan = source.changed(finished(), ("backups", "profiles"), [*recent, archive])
+    plan = source.changed(plan, ("alerts", "profiles"), alert)
+    assert passes(plan, SCENARIOS)
+    parsed = plan_in(plan)
+    assert round(sum(model.cost_usd_month(model.PROFILES, copy) for copy in parsed.copies["profiles"][:2])) == usd
+    outcome = model.suffer(parsed, model.PROFILES, replace(model.REGION_LOST, unreadable=True))
+    assert outcome.loss_h == pytest.approx(1 if survives else 30 * 24, rel=0.01)
 
 
 def report_in_revision(revision, plan):
@@ -496,7 +505,9 @@ def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scena
         ("transactions", "corruption", "Backup/Interval/2 d"),
         ("years", "retention", "Profiles: backup 2/Location/Second zone"),
         ("years", "retention", "Documents: backup 2/Interval/1 d"),
-        ("budget", "month", "Alert thresholds/Profiles/3 h"),
+        ("transactions", "retention", "Transactions: backup/Kind/Incremental"),
+        ("years", "retention", "Documents: backup 3/Immutable/No"),
+        ("years", "retention", "Profiles: backup 3/Interval/30 d"),
         ("ransom", "ransomware", "Runbook/Ransomware/Fail over"),
         ("unreadable", "unreadable", "Profiles: backup 3/Storage class/deep"),
     ],
@@ -504,17 +515,24 @@ def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scena
 def test_revision_4_costs_an_earlier_copy_nothing(check, scenario, move):
     plan = play(finished(), scenario, [move])
     assert score_in_revision(4, check, plan) < score_in_revision(3, check, plan) == 1
-    assert not all(met(plan, scenario))
+    assert not passes(plan, SCENARIOS)
     earlier = design_for_copy("BACKUP_PLAN", {"backup_plan": 3})
-    assert "month" not in earlier.scenarios
-    if scenario != "month":
-        assert all(row.is_met for row in earlier.view(plan, scenario).requirements)
+    assert all(row.is_met for row in earlier.view(plan, scenario).requirements)
+
+
+def test_an_earlier_copy_has_no_ordinary_month():
+    # A chain keeps the plan within revision 3's smaller budget.
+    affordable = play(finished(), "retention", ["Transactions: backup/Kind/Incremental"])
+    plan = play(affordable, "month", ["Alert thresholds/Profiles/3 h"])
+    assert score_in_revision(4, "budget", plan) < score_in_revision(4, "budget", affordable)
+    assert score_in_revision(3, "budget", plan) == 1
+    assert "month" not in design_for_copy("BACKUP_PLAN", {"backup_plan": 3}).scenarios
 
 
 @pytest.mark.parametrize(
     ("scenario", "move", "pattern"),
     [
-        ("outage", "Runbook/Zone/Restore a backup", r'zone outage.*52 min.* is 4 min. Set .* "zone" to "failover".$'),
+        ("outage", "Runbook/Zone/Restore a backup", r'zone outage.*53 min.* is 4 min. Set .* "zone" to "failover".$'),
         ("deletion", "Backup/Interval/5 d", r"deletion.*1 h 2\d min.* is 1 h 12 min.*shorten an interval"),
     ],
 )

@@ -1,9 +1,10 @@
-"""Uses chains and the cheapest storage class that's fast enough for each dataset."""
+"""Uses chains wherever they're allowed, and the cheapest storage class that's fast enough for each dataset."""
 
 
 def entry(kind, location, interval, retention, storage_class):
     settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
-    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+    is_immutable = location == "other_region" or storage_class == "deep"
+    return {"kind": kind, "location": location, "immutable": is_immutable, **settings}
 
 
 BACKUP_PLAN = {
@@ -11,8 +12,7 @@ BACKUP_PLAN = {
         "transactions": [
             {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
-            entry("incremental", "other_region", "1 day", "30 days", "instant"),
-            entry("incremental", "other_zone", "1 day", "14 days", "instant"),
+            entry("full", "other_region", "1 day", "30 days", "instant"),
             entry("log", "other_region", "2 min", "35 days", "instant"),
             entry("full", "other_region", "30 days", "7 years", "deep"),
         ],

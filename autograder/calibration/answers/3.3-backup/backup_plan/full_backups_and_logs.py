@@ -3,7 +3,8 @@
 
 def entry(kind, location, interval, retention, storage_class):
     settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
-    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+    is_immutable = location == "other_region" or storage_class == "deep"
+    return {"kind": kind, "location": location, "immutable": is_immutable, **settings}
 
 
 BACKUP_PLAN = {

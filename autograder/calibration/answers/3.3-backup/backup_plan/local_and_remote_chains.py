@@ -1,9 +1,10 @@
-"""Backs up every dataset to a chain in the second region and a shorter one in the second zone."""
+"""Backs up every dataset to the second region, and keeps a shorter chain in the second zone."""
 
 
 def entry(kind, location, interval, retention, storage_class):
     settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
-    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+    is_immutable = location == "other_region" or storage_class == "deep"
+    return {"kind": kind, "location": location, "immutable": is_immutable, **settings}
 
 
 BACKUP_PLAN = {
@@ -11,7 +12,7 @@ BACKUP_PLAN = {
         "transactions": [
             {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
-            entry("incremental", "other_region", "12 h", "28 days", "instant"),
+            entry("full", "other_region", "1 day", "28 days", "instant"),
             entry("log", "other_region", "1 min", "28 days", "instant"),
             entry("incremental", "other_zone", "1 day", "14 days", "instant"),
             entry("full", "other_region", "30 days", "7 years", "deep"),
@@ -19,8 +20,7 @@ BACKUP_PLAN = {
         "profiles": [
             entry("incremental", "other_zone", "2 h", "14 days", "standard"),
             entry("incremental", "other_region", "2 h", "28 days", "instant"),
-            entry("incremental", "other_region", "30 days", "7 years", "deep"),
-            entry("incremental", "other_zone", "30 days", "7 years", "deep"),
+            entry("full", "other_region", "30 days", "7 years", "deep"),
         ],
         "documents": [
             entry("incremental", "other_region", "3 h", "28 days", "instant"),

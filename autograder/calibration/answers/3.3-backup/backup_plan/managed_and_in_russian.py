@@ -3,7 +3,8 @@
 
 def entry(kind, location, interval, retention, storage_class):
     settings = {"interval": interval, "retention": retention, "storage_class": storage_class}
-    return {"kind": kind, "location": location, "immutable": location == "other_region", **settings}
+    is_immutable = location == "other_region" or storage_class == "deep"
+    return {"kind": kind, "location": location, "immutable": is_immutable, **settings}
 
 
 BACKUP_PLAN = {
@@ -11,9 +12,9 @@ BACKUP_PLAN = {
         "transactions": [
             {"kind": "standby", "location": "other_zone", "synchronous": True},
             {"kind": "standby", "location": "other_region"},
-            entry("full", "other_zone", "раз в сутки", "12 дней", "standard"),
+            entry("incremental", "other_zone", "раз в сутки", "12 дней", "standard"),
             entry("log", "other_zone", "30 с", "14 дней", "standard"),
-            entry("incremental", "other_region", "1 сут", "35 дней", "instant"),
+            entry("full", "other_region", "1 сут", "35 дней", "instant"),
             entry("log", "other_region", "2 мин", "35 дней", "instant"),
             entry("full", "other_region", "ежемесячно", "7 лет", "deep"),
         ],

@@ -62,7 +62,7 @@ def zones(months: dict[str, Month]) -> list[Zone]:
 
 def quiet_story(plan: model.Plan) -> str:
     age_h = max(_backup_month.missed_backup_alert_h(plan, dataset) for dataset in model.BANK.values())
-    text = _("Jobs run late and fail, but the retries succeed and nobody is paged.")
+    text = _("Jobs run late and fail, but the retries succeed and no one is paged.")
     alert = _("Even with a healthy log, stalled backups would page you within {time}.", time=duration(age_h * HOUR_S))
     return f"{text} {alert}"
 

@@ -19,13 +19,13 @@ from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, DAY_H, Copy, Plan
 
 REVISION = 4
-BUDGET_USD_MONTH = 3_300  # has room for the synchronous standby that the ordinary month calls for
+BUDGET_USD_MONTH = 3_500  # has room for a synchronous standby and nightly full backups of the transactions
 LATE_DISCOVERY_D = 21
 RECENT_INTERVAL_H_MAX = DAY_H  # one bad log segment loses everything back to the last backup, at worst
 TEST_MARGIN_D = 4  # the time to act on a failed restore test, even over a long weekend
 RECENT_D_MAX = 180  # anything that's kept longer is an archive
 ARCHIVE_YEARS_MAX = 8
-ARCHIVE_INTERVAL_D_MIN = 7
+WEEK_H = 7 * DAY_H  # an archive runs at most this often, and any other backup at least this often
 LINKS_MAX = 400
 ARCHIVE_LINKS_MAX = 100
 RETENTION_D_MIN = 7
@@ -80,8 +80,20 @@ def meets(plan: Plan, name: str, disaster: model.Disaster, needs: tuple[float, f
     return recovery_of(model.suffer(plan, BANK[name], disaster, needs), needs).met
 
 
-def stands_alone(plan: Plan, name: str) -> bool:
-    return all(meets(plan, name, disaster, NEEDS[name][key]) for key, disaster in OFF_SITE_DISASTERS.items())
+def stands_alone(plan: Plan, name: str, *, has_bad_backup: bool = False) -> bool:
+    disasters = {key: replace(disaster, unreadable=has_bad_backup) for key, disaster in OFF_SITE_DISASTERS.items()}
+    return all(meets(plan, name, disaster, NEEDS[name][key]) for key, disaster in disasters.items())
+
+
+def ledger_violations(dependable: Plan, name: str) -> list[str]:
+    """Payments can't be entered again, so their margin must not rest on one file."""
+    if name != "transactions" or stands_alone(dependable, name, has_bad_backup=True):
+        return []
+    message = N_(
+        "{name}: if one backup in the second region is bad, no other one there meets the objectives. Use full backups, "
+        "and keep both them and the log long enough to fall back on the previous one."
+    )
+    return [_(message, name=public_name(name))]
 
 
 def expiry_violation(name: str) -> str:
@@ -92,8 +104,9 @@ def expiry_violation(name: str) -> str:
 def off_site_violations(plan: Plan, name: str) -> list[str]:
     remote = off_site(plan, name)
     daily = without_rare_backups(remote, name)
-    if stands_alone(outlasting_tests(daily, name), name):
-        return []
+    dependable = outlasting_tests(daily, name)
+    if stands_alone(dependable, name):
+        return ledger_violations(dependable, name)
     if stands_alone(daily, name):
         return [expiry_violation(name)]
     if stands_alone(remote, name):
@@ -129,7 +142,7 @@ def recovery_violations(plan: Plan, name: str) -> list[str]:
 def ransomware_violations(plan: Plan, name: str) -> list[str]:
     violations = runbook_violations(plan, "ransom") if name == "transactions" else []
     immutable = only(without_rare_backups(off_site(plan, name), name), name, lambda copy: copy.locked)
-    if not stands_alone(outlasting_tests(immutable, name), name):
+    if not stands_alone(outlasting_tests(immutable, name), name, has_bad_backup=name == "transactions"):
         message = N_("{name}: the immutable copies in the second region don't provide step 3's margin on their own.")
         violations.append(_(message, name=public_name(name)))
     return violations
@@ -138,11 +151,12 @@ def ransomware_violations(plan: Plan, name: str) -> list[str]:
 def bad_backup_violations(plan: Plan, name: str) -> list[str]:
     disaster = replace(model.DAMAGE, unreadable=True)
     rto_h, rpo_h = NEEDS[name]["damage"][0], AFTER["unreadable"][1]
-    if meets(outlasting_tests(plan, name), name, disaster, (rto_h, rpo_h)):
+    recent = only(plan, name, lambda copy: not is_archive(copy) and copy.every_h <= WEEK_H)
+    if meets(outlasting_tests(recent, name), name, disaster, (rto_h, rpo_h)):
         return []
-    if meets(plan, name, disaster, (rto_h, rpo_h)):
+    if meets(recent, name, disaster, (rto_h, rpo_h)):
         return [expiry_violation(name)]
-    message = N_("{name}: if the best backup is bad, no other one can undo week-old corruption within {time}.")
+    message = N_("{name}: if the best backup is bad, no other recent one can undo week-old corruption within {time}.")
     return [_(message, name=public_name(name), time=duration(rto_h * HOUR_S))]
 
 
@@ -157,19 +171,23 @@ def retention_problems(copy: Copy) -> Iterator[str]:
     if copy.kind == model.CHANGES and links(copy) > links_max:
         message = N_("A restore depends on up to {count} links, and the limit is {limit}.")
         yield _(message, count=number(links(copy)), limit=number(links_max))
+    if not is_archive(copy):
+        if copy.kind != model.LOG and copy.every_h > WEEK_H:
+            yield _("It's too stale for a recovery, and expires too soon for the auditor. Run it at least weekly.")
+        return
     if copy.kind != model.LOG and copy.every_h > BACKUP_INTERVAL_D_MAX * DAY_H:
         yield _("It skips some months. Run it at least every 30 days.")
-    if not is_archive(copy):
-        return
     recent = duration(RECENT_D_MAX * DAY_S)
     if copy.kind == model.LOG:
         yield _("The auditor has no use for a log, so keep it for at most {time}.", time=recent)
     elif not copy.store.wait_s:
         yield _("You pay for fast access to old data. Beyond {time}, use flexible or deep storage.", time=recent)
-    if copy.kind != model.LOG and copy.every_h < ARCHIVE_INTERVAL_D_MIN * DAY_H:
+    if copy.kind != model.LOG and copy.every_h < WEEK_H:
         yield _("The auditor needs one backup a month, so run an archive at most once a week.")
     if copy.keep_d > ARCHIVE_YEARS_MAX * model.YEAR_D:
         yield _("Customer data must be deleted within {time}.", time=years(ARCHIVE_YEARS_MAX))
+    if not copy.locked:
+        yield _("An administrator can delete this archive. Make it immutable.")
 
 
 def history_violations(plan: Plan, name: str) -> list[str]:
@@ -180,10 +198,10 @@ def history_violations(plan: Plan, name: str) -> list[str]:
     if archives and not remote:
         message = N_("{name}: one fire can erase all seven years. Keep an archive in the second region.")
         violations.append(_(message, name=public_name(name)))
-    elif remote and not any(copy.locked for copy in remote):
-        message = N_("{name}: an administrator can delete the second region's archive. Make it immutable.")
+    if remote and not BANK[name].files and all(copy.kind == model.CHANGES for copy in remote):
+        message = N_("{name}: one bad base can erase the second region's archive. Keep it as full backups.")
         violations.append(_(message, name=public_name(name)))
-    if warning := _rules.single_chain_warning(plan, name):
+    elif warning := _rules.single_chain_warning(plan, name):
         violations.append(warning)
     return violations + [about(name, copy, problem) for copy in copies for problem in retention_problems(copy)]
 

@@ -1,24 +1,26 @@
 """Finds the part of a backup plan's bill that no goal needs (revision 4).
 
 The search goes through a dataset's entries once, most expensive first, and replaces each with the cheapest alternative
-that keeps every goal. It never changes an entry's kind, location, or retention, because those are design choices.
+that keeps every goal. It never changes an entry's kind or location, because those are design choices.
 """
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import lru_cache, partial
+from itertools import product
 from typing import NamedTuple
 
 from faultlab._format import duration, price
 from faultlab.checks.exercises.backup import _month, _review, _rules
 from faultlab.checks.exercises.backup._targets import AFTER, NEEDS, YEARS, needs_of, recovery_of
-from faultlab.checks.judging.quantities import HOUR_S
+from faultlab.checks.judging.quantities import DAY_S, HOUR_S
 from faultlab.i18n import N_, _
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, DAY_H, Copy, Plan
 from faultlab.models.prices import CLASSES, MONTH_D
 
 WASTE_USD_MAX = 300  # leaves room for a spare local copy or faster storage, but not for a spare server
+TRIMMED_RETENTION_D = 100  # outlasts a quarterly restore test, so only what's kept beyond this counts as waste
 
 Goal = Callable[[Plan, str], bool]
 
@@ -52,18 +54,20 @@ OPTIONAL_GOALS: tuple[Goal, ...] = (
 
 
 def alternatives(name: str, copy: Copy) -> Iterator[Copy]:
-    """Yield the entry in each storage class, both as it is and thinned out to daily, or to monthly for an archive."""
+    """Yield the entry in each storage class, with or without a thinner schedule and a shorter retention."""
     if copy.kind == model.STANDBY:
         return
     intervals_h = [copy.every_h]
     thinned_h = MONTH_D * DAY_H if _review.is_archive(copy) else DAY_H
     if copy.kind == model.FULL and copy.every_h < thinned_h:
         intervals_h.append(thinned_h)
-    for every_h in intervals_h:
-        for store in CLASSES.values():
-            alternative = replace(copy, every_h=every_h, store=store)
-            if not any(_review.usefulness_problems(name, alternative)):
-                yield alternative
+    retentions_d = [copy.keep_d]
+    if not _review.is_archive(copy) and copy.keep_d > TRIMMED_RETENTION_D:
+        retentions_d.append(TRIMMED_RETENTION_D)
+    for every_h, keep_d, store in product(intervals_h, retentions_d, CLASSES.values()):
+        alternative = replace(copy, every_h=every_h, keep_d=keep_d, store=store)
+        if not any(_review.usefulness_problems(name, alternative)):
+            yield alternative
 
 
 @lru_cache(maxsize=256)
@@ -99,9 +103,13 @@ def advice(saving: Saving) -> str:
     if saving.replacement is None:
         text = _("Removing it saves {cost}.", cost=price(saving.usd))
     else:
-        message = N_("Running it every {time} in {storage} storage saves {cost}.")
-        interval = duration(saving.replacement.every_h * HOUR_S)
-        text = _(message, time=interval, storage=saving.replacement.store.name, cost=price(saving.usd))
+        text = _(
+            "Running it every {time} and keeping it for {retention} in {storage} storage saves {cost}.",
+            time=duration(saving.replacement.every_h * HOUR_S),
+            retention=duration(saving.replacement.keep_d * DAY_S),
+            storage=saving.replacement.store.name,
+            cost=price(saving.usd),
+        )
     return _review.about(saving.name, saving.copy, text)
 
 
