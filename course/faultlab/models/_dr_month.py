@@ -17,8 +17,8 @@ FALSE_ALARM_DAYS = (4, 13, 26)
 DISRUPTIVE_STEPS = (FENCE, PROMOTE, REDIRECT)
 UNDO_MIN = 10.0  # how long the platform is down after a needless disruptive step
 SCALE_UP_USD = 25.0
-BACKUP_JOB_MIN = dict.fromkeys(PLATFORM, 5.0) | {FILES: 10.0, "analytics": 60.0}
-INTERVAL_IN_JOBS = 3  # jobs may run a third of the time, which also leaves room for a retry
+BACKUP_JOB_MIN = dict.fromkeys(PLATFORM, 3.0) | {"analytics": 60.0}
+INTERVAL_IN_JOBS = 10  # jobs may run a tenth of the time, as in the backup exercise
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ from faultlab.checks import judging
 from faultlab.checks._designs import design_for_copy
 from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.exercises.disaster_recovery._delays import delayed
-from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, lacks_owner, staffed
+from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, owner_problems, staffed
 from faultlab.checks.exercises.disaster_recovery._runbook_rules import CONSEQUENCES
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -65,25 +65,31 @@ def report(plan, revision):
         ({"verify": {"owner": "network admin", "after": ["promote", "scale_up"]}}, "runbook", "verify wait for"),
         ({"notify": {"after": ["detect"]}}, "runbook", "makes notify wait for decide"),
         ({"notify": {"after": ["detect"]}}, "money", "hear about every false alarm"),
-        ({"notify": {"after": ["verify"]}}, "runbook", "notify waits for verify"),
-        ({"notify": {"owner": "platform engineer"}}, "runbook", "notify waits for scale_up or for its owner"),
+        ({"notify": {"after": ["verify"]}}, "runbook", "notify can be held up by verify"),
+        ({"notify": {"owner": "platform engineer"}}, "runbook", "notify can be held up by scale_up"),
+        ({"fence": {"after": ["decide", "scale_up"]}}, "runbook", "fence can be held up by scale_up"),
+        ({"fence": {"owner": "Ben"}}, "runbook", "fence can be held up by scale_up or its owner"),
+        ({"promote": {"after": ["fence", "scale_up"]}}, "runbook", "promote can be held up by scale_up"),
+        ({"verify": {"owner": "Chen"}}, "runbook", "verify waits for notify or its owner"),
+        ({"promote": {"owner": "Emil"}}, "runbook", "It needs one of: Dina (database admin), Chen (on-call SRE)."),
+        ({"verify": {"owner": "Dina"}}, "runbook", "someone else must verify"),
         ({"verify": {"after": ["redirect", "notify"]}}, "runbook", "verify waits for notify"),
-        ({"redirect": {"owner": "TBD"}}, "runbook", "gets paged for redirect"),
-        ({"notify": {"owner": "Бен"}}, "runbook", "notify waits for scale_up or for its owner"),
-        ({"database": {"backups": "1 h"}}, "mistake", "a retry takes another 10 min"),
+        ({"redirect": {"owner": "TBD"}}, "runbook", 'redirect has the wrong "owner"'),
+        ({"notify": {"owner": "Бен"}}, "runbook", "notify can be held up by scale_up"),
+        ({"database": {"backups": "1 h"}}, "mistake", "a retry takes another 6 min"),
         ({"analytics": {"backups": "1 day"}}, "region", "a retry takes another 2 h"),
         ({"region": {"ttl": "2 min"}}, "promises", "10% margin"),
         ({"region": {"ttl": "15 s"}}, "money", "Changing ttl to 1 min would save $796"),
         ({"region": {"ttl": "30 s"}, "analytics": {"strategy": "pilot_light"}}, "money", "Waste totals $525"),
-        ({"database": {"backups": "10 min"}}, "money", "more than a third of the time"),
-        ({"redirect": {"owner": "Ana"}}, "runbook", "no other step but notify"),
+        ({"database": {"backups": "29 min"}}, "money", "more than 10% of the time"),
+        ({"redirect": {"owner": "Ana"}}, "runbook", 'redirect has the wrong "owner"'),
         ({"testing": {"restore_tests": "2 days"}}, "money", "Changing restore_tests"),
         ({"notification": {"strategy": "warm_standby"}}, "money", "Changing notification to pilot_light"),
         ({"app": {"backups": "1 h"}}, "money", "app stores no data"),
         ({"payment": {"rpo": "6 s"}}, "promises", "60 s behind"),
         ({"app": {"rto": "14.5 min"}}, "promises", "its RTO (14 min 30 s) can't be shorter than 15 min"),
         ({"app": {"strategy": "active_active"}}, "money", "half of its requests cross regions"),
-        ({"sessions": {"backups": "1 s"}}, "money", "The interval must be at least 15 min"),
+        ({"sessions": {"backups": "1 s"}}, "money", "The interval must be at least 30 min"),
     ],
 )
 def test_a_new_rule_applies_only_to_new_copies_in_the_checks_the_report_and_the_workbench(changes, check, message):
@@ -96,7 +102,7 @@ def test_a_new_rule_applies_only_to_new_copies_in_the_checks_the_report_and_the_
 
 @pytest.mark.parametrize("step", ["decide", "scale_up", "verify"])
 def test_a_harmless_step_that_starts_early_loses_only_the_order_share(step):
-    plan = changed(**{step: {"after": [], "owner": "Ana" if step == "decide" else "Emil"}})
+    plan = changed(**{step: {"after": [], "owner": "Ana" if step == "decide" else "Ben"}})
     missed = {name: verdict.fraction for name, verdict in verdicts(plan).items() if verdict.fraction < 1}
     assert missed == {"dr_plan.runbook": 0.75}
     assert points(plan, 2) < 30
@@ -171,7 +177,8 @@ def decider(owner):
 
 @pytest.mark.parametrize("owner", ["?", "x", "the team", "Jenkins", "Ana's script", "Ana or Ben", "Ana 2", "Ben"])
 def test_no_one_but_the_commander_may_decide(owner):
-    assert lacks_owner(decider(owner))
+    (problem,) = owner_problems(staffed(plan_in(changed(decide={"owner": owner}))).plan)
+    assert problem.startswith('decide has the wrong "owner"')
 
 
 @pytest.mark.parametrize("owner", ["ANA.", "Ана", "the Incident Commander", "Ана (руководитель инцидента)"])
@@ -186,4 +193,5 @@ def test_the_notebook_lists_the_whole_roster_in_words_that_a_plan_can_use(langua
     )
     rule = re.search(r"4\. \*\*(?:Owners|Исполнители).*", notebook)[0]
     listed = re.findall(r"(\w+) \(([^)]+)\)", rule)
-    assert [(decider(name).owner, decider(role).owner) for name, role in listed] == [(one.name,) * 2 for one in ROSTER]
+    recognized = sorted((decider(name).owner, decider(role).owner) for name, role in listed)
+    assert recognized == [(person.name, person.name) for person in ROSTER]

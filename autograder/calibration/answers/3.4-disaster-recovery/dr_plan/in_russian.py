@@ -8,7 +8,7 @@ DR_PLAN = {
         "sessions": {"strategy": "warm_standby", "rto": "полчаса", "backups": "40 мин"},
         "files": {"strategy": "active_active", "rto": "полчаса", "rpo": "1 мин", "backups": "40 мин"},
         "notification": {"strategy": "pilot_light", "rto": "1 час", "rpo": "1 мин", "backups": "40 мин"},
-        "analytics": {"strategy": "backup_restore", "rto": "1 сут", "rpo": "1 сут", "backups": "6 ч"},
+        "analytics": {"strategy": "backup_restore", "rto": "1 сут", "rpo": "1 сут", "backups": "10 ч"},
     },
     "region": {"capacity": "50 %", "ttl": "30 с"},
     "runbook": [

@@ -3,8 +3,8 @@
 DR_PLAN = {
     "components": {
         "app": {"strategy": "warm_standby", "rto": "15 min"},
-        "database": {"strategy": "warm_standby", "rto": "15 min", "rpo": "1 min", "backups": "15 min"},
-        "payment": {"strategy": "warm_standby", "rto": "15 min", "rpo": "1 min", "backups": "15 min"},
+        "database": {"strategy": "warm_standby", "rto": "15 min", "rpo": "1 min", "backups": "30 min"},
+        "payment": {"strategy": "warm_standby", "rto": "15 min", "rpo": "1 min", "backups": "30 min"},
         "sessions": {"strategy": "pilot_light", "rto": "45 min", "backups": "30 min"},
         "files": {"strategy": "pilot_light", "rto": "1 h", "rpo": "1 h", "backups": "30 min"},
         "notification": {"strategy": "pilot_light", "rto": "45 min", "rpo": "5 min", "backups": "30 min"},
@@ -15,9 +15,9 @@ DR_PLAN = {
         {"step": "detect"},
         {"step": "decide", "owner": "Ana", "after": ["detect"]},
         {"step": "scale_up", "owner": "Ben", "after": ["detect"]},
-        {"step": "fence", "owner": "Dina", "after": ["decide"]},
-        {"step": "promote", "owner": "Dina", "after": ["fence"]},
-        {"step": "redirect", "owner": "Dina", "after": ["promote", "scale_up"]},
+        {"step": "fence", "owner": "Chen", "after": ["decide"]},
+        {"step": "promote", "owner": "Chen", "after": ["fence"]},
+        {"step": "redirect", "owner": "Chen", "after": ["promote", "scale_up"]},
         {"step": "verify", "owner": "Ben", "after": ["redirect"]},
         {"step": "notify", "owner": "Ana", "after": ["decide"]},
     ],

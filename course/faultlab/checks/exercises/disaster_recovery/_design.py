@@ -10,7 +10,7 @@ from faultlab.checks.exercises.disaster_recovery import plan_report as report
 from faultlab.checks.exercises.disaster_recovery._delays import at_night, delays_redirect
 from faultlab.checks.exercises.disaster_recovery._month_rules import bill
 from faultlab.checks.exercises.disaster_recovery._month_view import month_view
-from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, lacks_owner, staffed
+from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, owner_problems, staffed
 from faultlab.checks.exercises.disaster_recovery._recovery_rules import (
     RTO_USED_MAX,
     Disaster,
@@ -299,17 +299,16 @@ def _strict_drill_view(plan: Plan, typed: Any) -> ui.View:
     """Return the drill with the rules of revision 3."""
     view, rules = _drill_view(plan, typed, _roster()), runbook_rules(plan)
     primaries, order, speed, drills = view.requirements
+    is_independent = rules.independence.met
     requirements = [
         replace(primaries, actual="1" if rules.fencing.met else "2", is_met=rules.fencing.met),
         replace(order, actual=str(len(order_flaws(plan))), is_met=rules.order.met),
         speed,
-        ui.Requirement(
-            _("Notice follows the decision"), _("Yes") if rules.notice.met else _("No"), "", rules.notice.met
-        ),
-        limit(_("Steps with the wrong owner"), sum(map(lacks_owner, plan.runbook))),
+        ui.Requirement(_("No needless waiting"), _("Yes") if is_independent else _("No"), "", is_independent),
+        limit(_("Steps with the wrong owner"), len(owner_problems(plan))),
         drills,
     ]
-    misses = [rule.text for rule in (rules.fencing, rules.order, rules.notice, rules.owners) if not rule.met]
+    misses = [rule.text for rule in (rules.fencing, rules.order, rules.independence, rules.owners) if not rule.met]
     return replace(view, story=misses[0] if misses else view.story, requirements=requirements)
 
 

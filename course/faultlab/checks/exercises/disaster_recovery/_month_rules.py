@@ -87,10 +87,10 @@ def _backups(plan: Plan, month: Month) -> Requirement:
     if "app" in plan.choices and plan.choices["app"].copies_min < math.inf:
         return target(False, _('app stores no data, so its backup jobs have nothing to save. Remove its "backups".'))
     if not month.heavy_backups:
-        return target(True, _("Backup jobs run at most a third of the time."))
+        return target(True, _("Backup jobs run at most 10% of the time."))
     name = month.heavy_backups[0]
     text = _(
-        "{name} is backed up every {interval}, so jobs slow it down more than a third of the time. "
+        "{name} is backed up every {interval}, so jobs slow it down more than 10% of the time. "
         "The interval must be at least {shortest}.",
         name=name,
         interval=minutes(plan.choices[name].copies_min),

@@ -5,10 +5,10 @@ from dataclasses import asdict, replace
 from typing import NamedTuple
 
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
-from faultlab.i18n import N_
+from faultlab.i18n import N_, _
 from faultlab.models._dr_month import DISRUPTIVE_STEPS
 from faultlab.models._dr_steps import HarmlessStep
-from faultlab.models.dr_plan import ALONE, DECIDE, TELL
+from faultlab.models.dr_plan import ALONE, CHECK, DECIDE, PROMOTE, REDIRECT, START, STEP_NAMES, TELL, Plan
 from faultlab.models.failover import Step
 
 
@@ -19,19 +19,26 @@ class Person(NamedTuple):
 
 
 COMMANDER = Person("Ana", N_("incident commander"), ("Ана", "руководитель инцидента", "commander"))
-ROSTER = (
-    COMMANDER,
-    Person("Ben", N_("platform engineer"), ("Бен", "инженер платформы")),
-    Person("Chen", N_("on-call SRE"), ("Чен", "дежурный SRE", "SRE")),
-    Person("Dina", N_("database admin"), ("Дина", "администратор баз данных", "database administrator", "DBA")),
-    Person("Emil", N_("network admin"), ("Эмиль", "сетевой администратор", "network administrator")),
-)
+PLATFORM_ENGINEER = Person("Ben", N_("platform engineer"), ("Бен", "инженер платформы"))
+SRE = Person("Chen", N_("on-call SRE"), ("Чен", "дежурный SRE", "SRE"))
+DBA = Person("Dina", N_("database admin"), ("Дина", "администратор баз данных", "database administrator", "DBA"))
+NETWORK_ADMIN = Person("Emil", N_("network admin"), ("Эмиль", "сетевой администратор", "network administrator"))
+ENGINEERS = (PLATFORM_ENGINEER, SRE, DBA, NETWORK_ADMIN)
+ROSTER = (COMMANDER, *ENGINEERS)
+# Who may own a step. Any engineer may own one that isn't listed.
+QUALIFIED = {
+    DECIDE: (COMMANDER,),
+    TELL: ROSTER,
+    START: (PLATFORM_ENGINEER, SRE),
+    PROMOTE: (DBA, SRE),
+    REDIRECT: (NETWORK_ADMIN, SRE),
+}
 
 
 def staffed(parsed: Read) -> Read:
     """Read the runbook as revision 3 does: mark its harmless steps, and call everyone on the roster by name.
 
-    Otherwise, a second label would let a person do two steps at once."""
+    Otherwise, a second label would let a person do two steps in parallel."""
     runbook = []
     for step in parsed.plan.runbook:
         kind = Step if step.name in DISRUPTIVE_STEPS else HarmlessStep
@@ -39,14 +46,22 @@ def staffed(parsed: Read) -> Read:
     return replace(parsed, plan=replace(parsed.plan, runbook=tuple(runbook)))
 
 
-def lacks_owner(step: Step) -> bool:
-    """Whether a manual step of a `staffed` plan belongs to no one who may do it."""
-    allowed = [person for person in ROSTER if person != COMMANDER]  # someone has to keep the overview
-    if step.name == DECIDE:
-        allowed = [COMMANDER]
-    elif step.name == TELL:
-        allowed.append(COMMANDER)
-    return step.name not in ALONE and step.owner not in [person.name for person in allowed]
+def owner_problems(plan: Plan) -> list[str]:
+    """Return a message for each manual step of a `staffed` plan that has the wrong owner."""
+    implementers = [step.owner for step in plan.runbook if step.name in (PROMOTE, REDIRECT)]
+    problems = []
+    for step in plan.runbook:
+        if step.name in ALONE:
+            continue
+        qualified = QUALIFIED.get(step.name, ENGINEERS)
+        if step.owner not in [person.name for person in qualified]:
+            people = ", ".join(f"{person.name} ({_(person.role)})" for person in qualified)
+            text = N_('{step} has the wrong "owner". It needs one of: {people}.')
+            problems.append(_(text, step=STEP_NAMES[step.name], people=people))
+        elif step.name == CHECK and step.owner in implementers:
+            text = N_("{name} also runs promote or redirect, so someone else must verify the result.")
+            problems.append(_(text, name=step.owner))
+    return problems
 
 
 def _name_of(owner: str) -> str:

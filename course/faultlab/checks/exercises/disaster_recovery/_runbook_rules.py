@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from faultlab.checks.exercises.disaster_recovery import _explanations
 from faultlab.checks.exercises.disaster_recovery._delays import delayed
-from faultlab.checks.exercises.disaster_recovery._owners import COMMANDER, ROSTER, lacks_owner
+from faultlab.checks.exercises.disaster_recovery._owners import owner_problems
 from faultlab.checks.judging.scoring import Requirement, safety, target
 from faultlab.i18n import N_, _
 from faultlab.models._dr_month import prerequisites
@@ -36,13 +36,15 @@ CONSEQUENCES = {
     (DECIDE, TELL): N_("customers hear about a disaster that no one has declared"),
 }
 OTHER_PAIRS = [pair for pair in CONSEQUENCES if pair not in ((FENCE, PROMOTE), (DECIDE, TELL))]
+# The steps that can't wait, each with the only step that may hold it up.
+URGENT = {TELL: DECIDE, FENCE: DECIDE, PROMOTE: FENCE}
 
 
 class RunbookRules(NamedTuple):
     fencing: Requirement
     order: Requirement
     speed: Requirement
-    notice: Requirement
+    independence: Requirement
     owners: Requirement
     drills: Requirement
 
@@ -59,7 +61,7 @@ def runbook_rules(plan: Plan) -> RunbookRules:
     if has_penalty:  # what went wrong in the drill is more concrete than what could go wrong
         flaws = [on_time_order.text]
     order = target(not flaws, " ".join(flaws) or _("The other steps stay in order even if one runs late."), weight=2)
-    return RunbookRules(fencing, order, replace(speed, weight=3), _notice(plan), _owners(plan), drills)
+    return RunbookRules(fencing, order, replace(speed, weight=3), _independence(plan), _owners(plan), drills)
 
 
 def order_flaws(plan: Plan) -> list[str]:
@@ -83,34 +85,24 @@ def _order_flaw(plan: Plan, earlier: str, later: str) -> str:
     )
 
 
-def _notice(plan: Plan) -> Requirement:
-    """Require that notifying customers and recovering don't hold each other up."""
+def _independence(plan: Plan) -> Requirement:
+    """Require that a late step holds up only the steps that need its result."""
     if flaw := _order_flaw(plan, DECIDE, TELL):
         return target(False, flaw)
     for step in plan.runbook:
-        if TELL in step.after:
-            text = N_("{step} waits for notify, so a slow announcement holds up the recovery. No step may wait for it.")
-            return target(False, _(text, step=STEP_NAMES[step.name]))
-    for step in plan.runbook:
         timed = run_book(delayed(plan, step.name, by_min=DAY_MIN)).timed
-        if timed[TELL].begin > timed[DECIDE].end:
-            text = N_(
-                "notify waits for {step} or for its owner, so customers hear nothing while that step drags on. "
-                "It must start as soon as decide ends."
-            )
-            return target(False, _(text, step=STEP_NAMES[timed[TELL].waited_for]))
-    return target(True, _("Customers are notified as soon as the disaster is declared."))
+        for name, trigger in URGENT.items():
+            if name in timed and trigger in timed and timed[name].begin > timed[trigger].end:
+                text = N_("{step} can be held up by {other} or its owner. It must start as soon as {trigger} ends.")
+                other = STEP_NAMES[timed[name].waited_for]
+                return target(False, _(text, step=STEP_NAMES[name], other=other, trigger=STEP_NAMES[trigger]))
+        for name, timing in timed.items():
+            if timing.waited_for == TELL:
+                text = N_("{step} waits for notify or its owner, so a slow announcement holds up the recovery.")
+                return target(False, _(text, step=STEP_NAMES[name]))
+    return target(True, _("A late step holds up only the steps that need it."))
 
 
 def _owners(plan: Plan) -> Requirement:
-    unowned = [STEP_NAMES[step.name] for step in plan.runbook if lacks_owner(step)]
-    if not unowned:
-        return target(True, _("Every manual step has an owner."))
-    text = _(
-        'The wrong "owner" gets paged for {steps}. Use a name or a role from the roster: {roster}. '
-        "Only {commander} may decide, and she may take no other step but notify.",
-        steps=", ".join(unowned),
-        roster=", ".join(f"{person.name} ({_(person.role)})" for person in ROSTER),
-        commander=COMMANDER.name,
-    )
-    return target(False, text)
+    problems = owner_problems(plan)
+    return target(not problems, " ".join(problems) or _("Every manual step has a qualified owner."))

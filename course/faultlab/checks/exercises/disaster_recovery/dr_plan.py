@@ -122,7 +122,7 @@ def runbook(t: Trial, schedule: Schedule) -> float:
     if fencing.met and not strict_fencing.met:
         advise(t, strict_fencing.text)
     rules = runbook_rules(plan)  # earlier copies have no roster, so their owners get no advice
-    _advise_on_new_rules(t, [fencing, *others], [rules.fencing, rules.order, rules.notice])
+    _advise_on_new_rules(t, [fencing, *others], [rules.fencing, rules.order, rules.independence])
     return _score(t, [fencing, *others])
 
 
