@@ -184,10 +184,10 @@ def test_the_tempting_fixes_fail_as_predicted():
 
 def test_drills_must_beat_retention_and_stay_midweek():
     drills = answer("drills")
-    for restore, failover in product((0, 17.5, 28, 35, 90), (90, 91, 98, 105)):
-        calendar = drills("restore", "2027-01-04", restore) + drills("failover", "2027-01-19", failover)
+    for restore, failover in product((0, 17.5, 14, 28, 30, 35, 90), (90, 91, 98, 105)):
+        calendar = drills("restore", "2027-01-05", restore) + drills("failover", "2027-01-19", failover)
         verdict = verdict_on("recovery.calendar", calendar + drills("disaster", "2027-05-12", 365))
-        assert (verdict.fraction == 1) == (0 < restore <= 31 and failover in (91, 98))
+        assert (verdict.fraction == 1) == (restore in (14, 28) and failover in (91, 98))
 
 
 def test_only_the_finished_bank_survives_a_slowdown_and_an_outage():

@@ -32,6 +32,6 @@ def days(first, apart):
         day += datetime.timedelta(apart)
 
 
-CALENDAR = [("restore", day) for day in days("2027-01-04", 28)]
+CALENDAR = [("restore", day) for day in days("2027-01-05", 28)]
 CALENDAR += [("region", day) for day in days("2027-01-26", 91)]
-CALENDAR.append(["disaster", "2027-09-07"])
+CALENDAR.append(["disaster", "2027-03-09"])

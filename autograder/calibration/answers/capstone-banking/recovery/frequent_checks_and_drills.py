@@ -36,7 +36,8 @@ def every(weeks, kind, first, count):
 
 
 CALENDAR = [
-    *every(1, "restore", date(2027, 1, 4), 52),
-    *every(8, "failover", date(2027, 1, 26), 6),
+    *every(1, "restore", date(2027, 1, 5), 52),
+    *every(12, "failover", date(2027, 1, 19), 3),
+    ("failover", "2027-10-12"),
     *every(12, "disaster", date(2027, 2, 9), 4),
 ]

@@ -1,4 +1,6 @@
-"""Times in Russian, a proxy for both failovers, and restores on the first of each month."""
+"""Times in Russian, a proxy for both failovers, and restores on Thursdays."""
+
+from datetime import date, timedelta
 
 STORES = {
     "accounts": {"standby": True, "copies": "1 день", "log": True},
@@ -23,6 +25,6 @@ RECOVERY = {
 }
 
 FAILBACK = ["save", "follow", "stop", "compare", "promote", "send"]
-CALENDAR = [("restore", f"2027-{month:02}-01") for month in range(1, 13)]
+CALENDAR = [("restore", str(date(2027, 1, 14) + timedelta(weeks=4 * n))) for n in range(13)]
 CALENDAR += [("region", day) for day in ("2027-02-02", "2027-05-04", "2027-08-03", "2027-11-02")]
 CALENDAR += [("disaster", "2027-05-18")]

@@ -81,7 +81,7 @@ def database_retry(write, error, attempt, chance):
 BULKHEADS = {
     "pools": {"web": 66, "mobile": 92, "cash": 15, "calls": 10, "payments": 105, "credit": 25, "reports": 87},
     "services": {
-        "fraud": {"timeout": "1 s", "breaker": True, "without": "later"},
-        "bureau": {"timeout": "3 s", "breaker": True, "without": "later"},
+        "fraud": {"timeout": "0.5 s", "breaker": True, "without": "later"},
+        "bureau": {"timeout": "1.8 s", "breaker": True, "without": "later"},
     },
 }

@@ -85,11 +85,16 @@ REJECTED = [
     ("recovery.money", backups("analytics", "9 h"), 0.5, "$11,350"),
     ("cap.balances", balances("$225"), 0.6, "$9,500"),
     ("recovery.calendar", [*CALENDAR, ("disaster", "2027-05-19")], 2 / 3, "at least 80"),
-    ("recovery.calendar", [*drills("restore", "2027-01-01", 6, 61), *RISKY], 2 / 3, "2027-01-01 and 2027-01-07"),
-    ("recovery.calendar", [*drills("restore", "2027-01-02", 35, 11), *RISKY], 5 / 6, "limit: 31"),
+    ("recovery.calendar", [*RESTORES, ("restore", "2027-01-11"), *RISKY], 2 / 3, "2027-01-05 and 2027-01-11"),
+    ("recovery.calendar", [*drills("restore", "2027-01-05", 35, 11), *RISKY], 5 / 6, "limit: 31"),
     ("recovery.calendar", [*CALENDAR, *drills("failover", "2027-06-02", 7, 4)], 2 / 3, "at least 28"),
     ("recovery.calendar", [*CALENDAR, ("disaster", "2027-01-11")], 2 / 3, "week after the freeze"),
-    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-06-30")], 2 / 3, "last day of a month"),
+    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-09-30")], 2 / 3, "last day of a month"),
+    ("recovery.calendar", [*CALENDAR, ("disaster", "2027-09-15")], 2 / 3, "15th"),
+    ("recovery.calendar", [*CALENDAR[:-1], ("disaster", "2027-07-07")], 2 / 3, "by June 30"),
+    ("recovery.calendar", [*drills("restore", "2027-01-02", 28, 13), *RISKY], 2 / 3, "a weekend"),
+    ("recovery.calendar", [*drills("restore", "2027-01-04", 28, 13), *RISKY], 2 / 3, "2027-10-11 falls on a holiday"),
+    ("recovery.calendar", [*RESTORES, *drills("failover", "2027-01-27", 28, 11), RISKY[-1]], 2 / 3, "12 (limit: 8)"),
     ("recovery.calendar", [*CALENDAR, ("disaster", "2027-04-21")], 1 / 3, "at least 7"),
     ("recovery.calendar", CALENDAR + RESTORES, 2 / 3, "at least 7"),
 ]
@@ -128,14 +133,14 @@ def test_a_miss_costs_its_share(check, plan, credit):
     [
         ("recovery.server", detector("server", 7.5, 4)),
         ("recovery.region", detector("region", 1, 46)),
-        ("recovery.calendar", [*drills("restore", "2027-01-04", 30, 13), *RISKY]),  # only 5 days across New Year
+        ("recovery.calendar", [*RESTORES, ("restore", "2027-12-30"), *RISKY]),  # only 6 days across New Year
         ("recovery.region", detector("region", 20, 4, redirect="dns")),
         ("recovery.money", backups("accounts", "4 h")),
         ("recovery.money", backups("configuration", "10 min")),
         ("resilience.cascade", changed(service("fraud", "250 ms"), "pools", payments=105, reports=95)),
-        ("resilience.cascade", changed(service("fraud", "1 s"), "pools", payments=105)),
-        ("resilience.cascade", service("bureau", "3 s")),
-        ("recovery.calendar", [*drills("restore", "2027-01-01", 7, 52), *RISKY]),
+        ("resilience.cascade", changed(service("fraud", "600 ms"), "pools", payments=105)),
+        ("resilience.cascade", service("bureau", "1.8 s")),
+        ("recovery.calendar", [*drills("restore", "2027-01-05", 7, 52), *RISKY]),
     ],
 )
 def test_a_design_at_a_stated_limit_earns_full_marks(check, plan):

@@ -1,6 +1,7 @@
 """Safety violations forfeit their check, missed targets cost in proportion, and a better plan never scores less."""
 
 import random
+from datetime import date, timedelta
 from itertools import pairwise
 
 import pytest
@@ -11,7 +12,7 @@ from tests.unit.checks.exercises.bank.plans import BULKHEADS, CONSISTENCY, GUARD
 TODAY = {"check_interval": "60 s", "failure_threshold": 1, "trigger": "manual", "redirect": "restart"}
 DEFAULTS = {"timeout": "30 s", "breaker": False, "fallback": "reject"}
 UNSIZED = {"pools": dict.fromkeys(POOLS, 57), "services": {"fraud": DEFAULTS, "bureau": DEFAULTS}}
-RESTORES = [("restore", f"2027-{month:02}-05") for month in range(1, 13)]
+RESTORES = [("restore", str(date(2027, 1, 5) + timedelta(weeks=4 * n))) for n in range(13)]
 FAILOVERS = [("failover", f"2027-{day}") for day in ("01-19", "04-20", "07-20", "10-19")]
 CALENDAR = [*RESTORES, *FAILOVERS, ("disaster", "2027-06-08")]
 

@@ -1,6 +1,7 @@
 """The capstone's plans mean the same with their old keys and choices, and messages quote the current ones."""
 
 import ast
+from datetime import date, timedelta
 from pathlib import Path
 
 import pytest
@@ -39,6 +40,7 @@ CHOICES = [
     ("RECOVERY", ("confirmed",), {"here": "none"}),
     ("CALENDAR", (12, 0), {"region": "failover"}),
 ]
+RESTORES = [("restore", str(date(2027, 1, 5) + timedelta(weeks=4 * n))) for n in range(13)]
 
 
 def renamed(plan, keys):
@@ -93,7 +95,7 @@ def test_the_check_and_the_panel_both_read_the_old_name_for_the_displayed_balanc
         ("cap.history", {"history": {"changes": "accept", "writes": "accept"}}, 'Remove "changes"'),
         ("recovery.server", OLD["RECOVERY"] | {"confirmed": "there"}, '"none", "zone", "region", "either"'),
         ("recovery.failback", OLD["FAILBACK"][1:], "export"),
-        ("recovery.calendar", [entry for entry in OLD["CALENDAR"] if entry[0] != "region"], "failover"),
+        ("recovery.calendar", [*RESTORES, ("region", "2027-01-19")], "failover"),
         ("documents.runbook", OLD["RUNBOOK"] | {"rollback": []}, "failback"),
     ],
 )

@@ -14,7 +14,7 @@ from faultlab.models.bank.play import Run
 
 PAYDAY_UTILIZATION_MAX = 0.9
 IDLE_MAX = 20  # connections that a pool never uses. Payments are exempt, because spare ones do the most good there.
-TIMEOUT_FACTORS = (1.25, 5)  # the range of a timeout, as multiples of the month's slowest response
+TIMEOUT_FACTORS = (1.25, 3)  # the range of a timeout, as multiples of the month's slowest response
 QUEUE_MAX_S = 30
 
 

@@ -30,7 +30,7 @@ def often_enough(name: str, keeping: Keeping) -> Requirement:
             "Backups expire after {time}, so at times there's none.", time=duration(RETENTION_MIN * MINUTE_S)
         )
     elif interval_s > limit_s:
-        text += " " + _("One damaged backup or WAL segment could lose that much data.")
+        text += " " + _("One corrupt backup or WAL segment could lose that much data.")
     return at_most(interval_s, limit_s, text)
 
 
