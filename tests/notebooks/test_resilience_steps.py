@@ -313,6 +313,7 @@ def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
             (1, "queue", 20),
             (1, "memory_mb", 5120),
             (2, "memory_mb", 256),
+            (2, "cpu_share", 0.05),
         ],
         "incident": [(2, "connections", 2)],
     }

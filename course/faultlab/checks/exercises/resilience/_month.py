@@ -158,11 +158,19 @@ def _runaway_report(design: Design, workload: str, traffic: Traffic, duration_s:
     if workload == REPORTS or REPORTS not in design.routes:
         return None
     pool, reports_pool = design.pool_of(workload), design.pool_of(REPORTS)
-    rate_per_s = traffic[workload].rate_per_s
-    for resource in capacity.BOTTLENECKS:
-        if reports_pool in capacity.sharers(design, pool, resource):
-            text = N_("{workload} has {shortage}, because the reports use up what the two share.")
-            return Harm(rate_per_s * duration_s, _(text, shortage=_(SHORTAGES[resource]), workload=workload))
+    if reports_pool not in capacity.sharers(design, pool, "connections"):
+        return None
+    text = N_("the reports take every connection that they share with {workload}.")
+    return Harm(traffic[workload].rate_per_s * duration_s, _(text, workload=workload))
+
+
+def _infinite_loop(design: Design, workload: str, traffic: Traffic, duration_s: float) -> Harm | None:
+    """Any workload may spin. No design can save the one that does, so only the others' loops count."""
+    sharers = capacity.sharers(design, design.pool_of(workload), "cpu_share")
+    for spinning in design.routes:
+        if spinning != workload and design.pool_of(spinning) in sharers:
+            text = N_("{spinning} takes the CPU that it shares with {workload}. One of them needs its own CPU share.")
+            return Harm(traffic[workload].rate_per_s * duration_s, _(text, spinning=spinning, workload=workload))
     return None
 
 
@@ -190,6 +198,7 @@ EVENTS = (
     Event(N_("Brief stall"), (2, 4, 8, 11, 12, 17, 19, 23, 26, 27), STALL_S, _stall),
     Event(N_("Large results"), (1, 3, 8, 10, 15, 17, 22, 24), 60, _large_results),
     Event(N_("Runaway report"), (18,), 60, _runaway_report),
+    Event(N_("Infinite loop"), (20,), 60, _infinite_loop),
     Event(N_("Memory leak"), (25,), MACHINE.restart_s, _memory_leak),
 )
 

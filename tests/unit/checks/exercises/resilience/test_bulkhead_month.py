@@ -89,12 +89,12 @@ def test_an_earlier_copy_keeps_its_partial_credit_and_has_no_month():
     assert "month" not in design_for_copy("BULKHEAD", {"bulkhead": 2}).scenarios
 
 
-def test_a_runaway_report_starves_only_the_pools_that_share_its_cpu():
+def test_an_infinite_loop_starves_only_the_pools_that_share_its_cpu():
     plan = plan_with(REPORTS, cpu_share=None)
     assert is_green(plan, "month")
     design = Design.from_data(changed(plan, ("pools", ADMIN, "cpu_share"), None))
     failed = {name: [failure.failed for failure in _month.failures(design, name, TRAFFIC)] for name in TRAFFIC}
-    assert failed == {"api": [], "reports": [], "admin": [60]}
+    assert failed == {"api": [], "reports": [90], "admin": [60]}
 
 
 def test_a_leak_kills_every_workload_in_its_pool():
