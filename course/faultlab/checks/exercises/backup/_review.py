@@ -80,20 +80,16 @@ def meets(plan: Plan, name: str, disaster: model.Disaster, needs: tuple[float, f
     return recovery_of(model.suffer(plan, BANK[name], disaster, needs), needs).met
 
 
-def stands_alone(plan: Plan, name: str, *, has_bad_backup: bool = False) -> bool:
-    disasters = {key: replace(disaster, unreadable=has_bad_backup) for key, disaster in OFF_SITE_DISASTERS.items()}
-    return all(meets(plan, name, disaster, NEEDS[name][key]) for key, disaster in disasters.items())
+def stands_alone(plan: Plan, name: str) -> bool:
+    return all(meets(plan, name, disaster, NEEDS[name][key]) for key, disaster in OFF_SITE_DISASTERS.items())
 
 
-def ledger_violations(dependable: Plan, name: str) -> list[str]:
-    """Payments can't be entered again, so their margin must not rest on one file."""
-    if name != "transactions" or stands_alone(dependable, name, has_bad_backup=True):
-        return []
-    message = N_(
-        "{name}: if one backup in the second region is bad, no other one there meets the objectives. Use full backups, "
-        "and keep both them and the log long enough to fall back on the previous one."
-    )
-    return [_(message, name=public_name(name))]
+def dependable(plan: Plan, name: str) -> Plan:
+    """Return the plan with only the copies that count toward the margin."""
+    kept = outlasting_tests(without_rare_backups(off_site(plan, name), name), name)
+    if name == "transactions":  # payments can't be entered again, so they must not depend on a chain's base
+        return only(kept, name, lambda copy: copy.kind != model.CHANGES)
+    return kept
 
 
 def expiry_violation(name: str) -> str:
@@ -102,11 +98,16 @@ def expiry_violation(name: str) -> str:
 
 
 def off_site_violations(plan: Plan, name: str) -> list[str]:
+    if stands_alone(dependable(plan, name), name):
+        return []
     remote = off_site(plan, name)
     daily = without_rare_backups(remote, name)
-    dependable = outlasting_tests(daily, name)
-    if stands_alone(dependable, name):
-        return ledger_violations(dependable, name)
+    if stands_alone(outlasting_tests(daily, name), name):
+        message = N_(
+            "{name}: one bad file can break the chain that recoveries rely on. The second region needs a full backup "
+            "that runs at least daily and meets the objectives."
+        )
+        return [_(message, name=public_name(name))]
     if stands_alone(daily, name):
         return [expiry_violation(name)]
     if stands_alone(remote, name):
@@ -141,11 +142,14 @@ def recovery_violations(plan: Plan, name: str) -> list[str]:
 
 def ransomware_violations(plan: Plan, name: str) -> list[str]:
     violations = runbook_violations(plan, "ransom") if name == "transactions" else []
-    immutable = only(without_rare_backups(off_site(plan, name), name), name, lambda copy: copy.locked)
-    if not stands_alone(outlasting_tests(immutable, name), name, has_bad_backup=name == "transactions"):
-        message = N_("{name}: the immutable copies in the second region don't provide step 3's margin on their own.")
-        violations.append(_(message, name=public_name(name)))
-    return violations
+    margin = dependable(plan, name)
+    if stands_alone(only(margin, name, lambda copy: copy.locked), name):
+        return violations
+    deletable = [copy for copy in margin.copies[name] if copy.kind != model.STANDBY and not copy.locked]
+    if deletable:
+        return [*violations, about(name, deletable[0], _("The attacker can delete it, which breaks step 3's margin."))]
+    message = N_("{name}: the immutable copies in the second region don't provide step 3's margin on their own.")
+    return [*violations, _(message, name=public_name(name))]
 
 
 def bad_backup_violations(plan: Plan, name: str) -> list[str]:
