@@ -28,7 +28,7 @@ DAY_MIN = 24 * 60
 CONSEQUENCES = {
     (NOTICE, DECIDE): N_("the team acts before there's an alert"),
     (NOTICE, START): N_("the team acts before there's an alert"),
-    (DECIDE, FENCE): N_("east is shut down before anyone has declared a disaster"),
+    (DECIDE, FENCE): N_("east is shut down without a decision, even on a false alarm"),
     (FENCE, PROMOTE): N_("both regions accept writes"),
     (PROMOTE, REDIRECT): N_("clients reach a region that can't serve them"),
     (START, REDIRECT): N_("clients reach a region that can't serve them"),
@@ -58,8 +58,8 @@ def runbook_rules(plan: Plan) -> RunbookRules:
 
     flaws = order_flaws(plan)
     has_penalty = any(penalty_min for _step, penalty_min in run_book(plan).trouble)
-    if has_penalty:  # what went wrong in the drill is more concrete than what could go wrong
-        flaws = [on_time_order.text]
+    if has_penalty:  # what went wrong in the drill comes first, because it's more concrete than what could go wrong
+        flaws = [on_time_order.text, *flaws[:1]]
     order = target(not flaws, " ".join(flaws) or _("The other steps stay in order even if one runs late."), weight=2)
     return RunbookRules(fencing, order, replace(speed, weight=3), _independence(plan), _owners(plan), drills)
 
