@@ -1,4 +1,4 @@
-"""Health checks every second or two, frequent backups of the ledger, weekly restores, and quarterly disasters."""
+"""Health checks every few seconds, frequent backups of the ledger, weekly restores, and quarterly disasters."""
 
 from datetime import date, timedelta
 
@@ -11,15 +11,15 @@ STORES = {
 }
 RECOVERY = {
     "server": {
-        "check_interval": "1 s",
-        "failure_threshold": 25,
+        "check_interval": "2.5 s",
+        "failure_threshold": 10,
         "trigger": "automatic",
         "fence": True,
         "redirect": "dns",
     },
     "region": {
-        "check_interval": "2 s",
-        "failure_threshold": 30,
+        "check_interval": "5 s",
+        "failure_threshold": 10,
         "trigger": "automatic",
         "fence": True,
         "redirect": "proxy",

@@ -85,7 +85,7 @@ SECONDS = {
 }
 PAYDAY = dict.fromkeys(PER_S, 2) | dict.fromkeys(["payments", "credit", "reports"], 1.25)
 BULKHEADS = {
-    "pools": {line: round(PAYDAY[line] * PER_S[line] * SECONDS[line] / 0.9) + 2 for line in PER_S},
+    "pools": {line: round(PAYDAY[line] * PER_S[line] * SECONDS[line] / 0.9) + 3 for line in PER_S},
     "services": {
         "fraud": {"timeout": "0.4 s", "breaker": True, "without": "later"},
         "bureau": {"timeout": "900 ms", "breaker": True, "without": "later"},

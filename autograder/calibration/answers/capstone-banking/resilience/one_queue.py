@@ -71,7 +71,7 @@ def database_retry(write, error, attempt, chance):
 
 
 BULKHEADS = {
-    "pools": {"web": 60, "mobile": 85, "cash": 10, "calls": 10, "payments": 110, "credit": 35, "reports": 90},
+    "pools": {"web": 60, "mobile": 85, "cash": 12, "calls": 8, "payments": 110, "credit": 35, "reports": 90},
     "services": {
         "fraud": {"timeout": "300 мс", "breaker": True, "without": "later"},
         "bureau": {"timeout": "1 с", "breaker": True, "without": "later"},

@@ -82,7 +82,7 @@ def database_retry(write, error, attempt, chance):
 
 
 BULKHEADS = {
-    "pools": {"web": 59, "mobile": 82, "cash": 9, "calls": 5, "payments": 139, "credit": 22, "reports": 84},
+    "pools": {"web": 59, "mobile": 82, "cash": 11, "calls": 7, "payments": 134, "credit": 23, "reports": 84},
     "services": {
         "fraud": {"timeout": "0.25 s", "breaker": True, "without": "later"},
         "bureau": {"timeout": "800 ms", "breaker": True, "without": "later"},

@@ -51,7 +51,9 @@ REJECTED = [
     ("recovery.region", detector("region", 40, 2), 0.6, "lost in a row: 2"),
     ("recovery.region", detector("region", 10, 3), 0.6, "Unresponsive for 30 s"),
     ("recovery.region", detector("region", 30, 4), 0.6, "Time to detect"),
-    ("recovery.region", detector("server", 20, 4), 0.6, "no sooner than a server"),
+    ("recovery.region", detector("server", 20, 4), 0.6, "10 s later than a server"),
+    ("recovery.region", detector("server", 15, 4), 0.6, "10 s later than a server"),
+    ("recovery.region", detector("region", 5, 11), 0.6, "flapping primary"),
     ("recovery.server", detector("server", 1, 1, trigger="manual"), 0.5, "Needless pages in an ordinary month: 7"),
     ("recovery.server", detector("server", 1, 13), 0.5, "Unresponsive for 15 s"),
     ("recovery.server", detector("server", 30, 4), 0.5, "Time to detect"),
@@ -80,7 +82,7 @@ REJECTED = [
     ("recovery.region", detector("region", 1, 45), 0.6, "at least 45 s"),
     ("recovery.region", detector("region", 30, 3), 0.6, "Lost checks in a row"),
     ("recovery.region", detector("region", 15, 6, redirect="dns"), 0.8, "margin under the RTO"),
-    ("recovery.server", detector("server", 1, 24, trigger="manual"), 0.75, "margin under the RTO"),
+    ("recovery.server", detector("server", 2.5, 10, trigger="manual"), 0.75, "margin under the RTO"),
     ("recovery.stores", backups("accounts", "7 days"), 2 / 3, "WAL segment"),
     ("recovery.money", backups("analytics", "9 h"), 0.5, "$11,350"),
     ("cap.balances", balances("$225"), 0.6, "$9,500"),
@@ -132,7 +134,7 @@ def test_a_miss_costs_its_share(check, plan, credit):
     ("check", "plan"),
     [
         ("recovery.server", detector("server", 7.5, 4)),
-        ("recovery.region", detector("region", 1, 46)),
+        ("recovery.region", detector("region", 5, 10)),
         ("recovery.calendar", [*RESTORES, ("restore", "2027-12-30"), *RISKY]),  # only 6 days across New Year
         ("recovery.region", detector("region", 20, 4, redirect="dns")),
         ("recovery.money", backups("accounts", "4 h")),

@@ -128,9 +128,9 @@ def _month_view(plan: Any) -> ui.View:
         allowed = "–".join(map(duration, rules.timeout_range_s(name)))
         timeout, is_met = duration(fitted.guards[name].timeout_s), rules.sensible_timeout(fitted, name).met
         requirements.append(ui.Requirement(_("{name}: timeout", name=name), timeout, allowed, is_met))
-    utilization, busiest = rules.busiest_on_payday(fitted)
-    label = _("{name}: payday load", name=pool_key(busiest))
-    requirements.append(limit(label, utilization, rules.PAYDAY_UTILIZATION_MAX, percent_up))
+    tightest = rules.tightest_pool(fitted)
+    label = _("{name}: connections needed", name=pool_key(tightest))
+    requirements.append(limit(label, rules.size_needed(tightest), fitted.pools[tightest]))
     idle, workload = rules.most_idle(fitted)
     requirements.append(limit(_("{name}: idle connections", name=pool_key(workload)), idle, rules.IDLE_MAX))
 

@@ -139,15 +139,15 @@ def _month_view(plan: Any) -> View:
         groups.append(Group(part, failover.choices[:3]))  # the health check, and who decides
         alarms = len(false_alarms(takeover, part))
         boxes.append(Box(part, state="degraded" if alarms else "up", group=part))
-        requirements += [
-            limit(_("{part}: false alarms", part=part), alarms),
-            limit(_("{part}: time to detect", part=part), takeover.notice_s, rules.DETECTION_MAX_S, duration),
-        ]
+        detection = limit(_("{part}: time to detect", part=part), takeover.notice_s, rules.DETECTION_MAX_S, duration)
+        if takeover.misses > rules.THRESHOLD_MAX:
+            detection = limit(_("{part}: failure threshold", part=part), takeover.misses, rules.THRESHOLD_MAX)
+        requirements += [limit(_("{part}: false alarms", part=part), alarms), detection]
         lanes.append(_alarm_lane(takeover, part))
     margins = [rules.glitch_margin(recovery.server, "server"), rules.glitch_margin(recovery.region, "region")]
     requirements.append(yes_or_no(_("Margin for longer glitches"), all(margin.met for margin in margins)))
     is_in_order = server is None or rules.server_first(server, recovery.region).met
-    requirements.append(yes_or_no(_("Region no sooner than server"), is_in_order))
+    requirements.append(yes_or_no(_("Server fails over first"), is_in_order))
     verdicts = [*rules.alerting(recovery.server, "server"), *rules.alerting(recovery.region, "region", server)]
     misses = [verdict.text for verdict in verdicts if not verdict.met]
     summary = misses[0] if misses else _("Lost checks and stalls came and went without a failover or a page.")

@@ -13,6 +13,7 @@ from faultlab.models.bank.flow import Bulkheads
 from faultlab.models.bank.play import Run
 
 PAYDAY_UTILIZATION_MAX = 0.9
+SPARE_MIN = 3  # arrivals are random, so a small pool needs more than a tenth to spare
 IDLE_MAX = 20  # connections that a pool never uses. Payments are exempt, because spare ones do the most good there.
 TIMEOUT_FACTORS = (1.25, 3)  # the range of a timeout, as multiples of the month's slowest response
 QUEUE_MAX_S = 30
@@ -23,22 +24,26 @@ def rejected_share(bulkheads: Bulkheads, workload: str) -> float:
     return max(0.0, 1 - bulkheads.pools[workload] / payday_connections(workload))
 
 
-def busiest_on_payday(bulkheads: Bulkheads) -> tuple[float, str]:
-    """Return the highest ratio of demand to pool size on payday, and its workload."""
-    return max((payday_connections(name) / bulkheads.pools[name], name) for name in LINES)
+def size_needed(workload: str) -> int:
+    demand = payday_connections(workload)
+    return ceil(max(demand / PAYDAY_UTILIZATION_MAX, demand + SPARE_MIN))
+
+
+def tightest_pool(bulkheads: Bulkheads) -> str:
+    return max(LINES, key=lambda name: size_needed(name) / bulkheads.pools[name])
 
 
 def payday(bulkheads: Bulkheads) -> Requirement:
-    utilization, workload = busiest_on_payday(bulkheads)
+    workload = tightest_pool(bulkheads)
+    size, needed = bulkheads.pools[workload], size_needed(workload)
     if rejected := rejected_share(bulkheads, workload):
         text = N_("On payday, the {pool} pool rejects {share} of its requests.")
         text = _(text, pool=pool_key(workload), share=percent_up(rejected))
     else:
-        text = N_("On payday, the {pool} pool is {share} full (limit: {limit}).")
-        text = _(text, pool=pool_key(workload), share=percent_up(utilization), limit=percent_up(PAYDAY_UTILIZATION_MAX))
-    needed = ceil(payday_connections(workload) / PAYDAY_UTILIZATION_MAX)
-    sizes = _("Connections needed, with headroom: {n} (yours: {size}).", n=needed, size=bulkheads.pools[workload])
-    return at_most(utilization, PAYDAY_UTILIZATION_MAX, f"{text} {sizes}")
+        text = N_("On payday, the {pool} pool is {share} full.")
+        text = _(text, pool=pool_key(workload), share=percent_up(payday_connections(workload) / size))
+    sizes = _("Connections needed, with headroom: {n} (yours: {size}).", n=needed, size=size)
+    return at_most(needed, size, f"{text} {sizes}")
 
 
 def most_idle(bulkheads: Bulkheads) -> tuple[int, str]:

@@ -14,6 +14,8 @@ from faultlab.models.bank.play import RTO_S
 from faultlab.models.bank.recovery import HERE, LAG_S, PERSON, PERSON_REGION_S, PERSON_S, ZONE, Recovery, Takeover
 
 DETECTION_MAX_S = 90
+THRESHOLD_MAX = 10  # a failing server still passes the odd check, which restarts the count
+HEAD_START_S = 10  # how much sooner a server is declared dead than a region
 GLITCH_MARGIN = 1.5  # next month's worst glitch may be this many times as long as this month's
 DOWNTIME_MAX_S = 270  # a real failover is slower than a planned one, so a tenth of the RTO stays in reserve
 
@@ -62,6 +64,9 @@ def downtime_with_margin(takeover: Takeover, part: str, weight: float = 1.0) -> 
 
 
 def timely_detection(takeover: Takeover, part: str) -> Requirement:
+    if takeover.misses > THRESHOLD_MAX:
+        text = N_('{part}: A flapping primary may never fail {n} checks in a row ("failure_threshold" limit: {limit}).')
+        return target(False, _(text, part=part, n=takeover.misses, limit=THRESHOLD_MAX))
     text = N_('{part}: Time to detect a real failure, "check_interval" × "failure_threshold": {time} (limit: {limit}).')
     text = _(text, part=part, time=against(takeover.notice_s, DETECTION_MAX_S), limit=duration(DETECTION_MAX_S))
     return at_most(takeover.notice_s, DETECTION_MAX_S, text)
@@ -79,10 +84,10 @@ def server_takeover(plan: object) -> Takeover | None:
 
 
 def server_first(server: Takeover, region: Takeover) -> Requirement:
-    """A regional failover loses writes, so it must not have the more sensitive trigger."""
-    text = N_("A region is declared dead after {region}, which must be no sooner than a server ({server}).")
-    text = _(text, region=duration(region.notice_s), server=duration(server.notice_s))
-    return target(region.notice_s >= server.notice_s, text)
+    """A regional failover loses writes, so the local one must get the first try."""
+    text = N_("A region is declared dead after {region}, which must be at least {lead} later than a server ({server}).")
+    text = _(text, region=duration(region.notice_s), server=duration(server.notice_s), lead=duration(HEAD_START_S))
+    return target(region.notice_s >= server.notice_s + HEAD_START_S, text)
 
 
 def alerting(takeover: Takeover, part: str, server: Takeover | None = None) -> list[Requirement]:
