@@ -12,6 +12,7 @@ from autograder.calibration import mutation
 from faultlab.authoring import build
 from faultlab.checks import judging
 from faultlab.checks._designs import design_for_copy
+from faultlab.checks.exercises.backup import _review
 from faultlab.checks.exercises.backup._design import SCENARIOS, view
 from faultlab.checks.exercises.backup._starter import STARTER
 from faultlab.checks.exercises.backup.plan_report import backup_report
@@ -538,6 +539,22 @@ def test_an_earlier_copy_has_no_ordinary_month():
 )
 def test_a_miss_after_a_retry_names_the_disaster_the_values_and_the_cause(scenario, move, pattern):
     assert re.search(pattern, view(play(finished(), scenario, [move]), "month").story)
+
+
+def test_a_broken_ransomware_margin_names_the_entry_that_it_needs():
+    plan = play(finished(), "ransomware", ["Transactions: log archive/Immutable/No"])
+    spare = {"kind": "full", "location": "other_region", "interval": "1 day", "retention": "90 days"}
+    plan = source.changed(plan, ("backups", "transactions"), [spare, *plan["backups"]["transactions"]])
+    (violation,) = _review.ransomware_violations(plan_in(plan), "transactions")
+    assert violation.startswith("transactions (log, other_region, 35 d): The attacker can delete it")
+
+
+def test_retention_that_no_goal_needs_is_waste():
+    plan = finished()
+    for name, index in (("transactions", 1), ("profiles", 2)):
+        plan = source.changed(plan, ("backups", name, index, "kind"), "full")
+        plan = source.changed(plan, ("backups", name, index, "retention"), "180 days")
+    assert "keeping it for 100 d in instant storage saves $160" in view(plan, "retention").story
 
 
 def test_a_healthy_log_does_not_hide_stalled_backups():

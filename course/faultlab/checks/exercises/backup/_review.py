@@ -140,14 +140,18 @@ def recovery_violations(plan: Plan, name: str) -> list[str]:
     return violations
 
 
+def is_essential(plan: Plan, name: str, copy: Copy) -> bool:
+    return stands_alone(plan, name) and not stands_alone(only(plan, name, lambda other: other != copy), name)
+
+
 def ransomware_violations(plan: Plan, name: str) -> list[str]:
     violations = runbook_violations(plan, "ransom") if name == "transactions" else []
     margin = dependable(plan, name)
     if stands_alone(only(margin, name, lambda copy: copy.locked), name):
         return violations
-    deletable = [copy for copy in margin.copies[name] if copy.kind != model.STANDBY and not copy.locked]
-    if deletable:
-        return [*violations, about(name, deletable[0], _("The attacker can delete it, which breaks step 3's margin."))]
+    for copy in margin.copies[name]:
+        if not copy.locked and is_essential(margin, name, copy):
+            return [*violations, about(name, copy, _("The attacker can delete it, which breaks step 3's margin."))]
     message = N_("{name}: the immutable copies in the second region don't provide step 3's margin on their own.")
     return [*violations, _(message, name=public_name(name))]
 
