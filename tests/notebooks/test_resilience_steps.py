@@ -311,7 +311,7 @@ def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
             "split",
             (2, "threads", 2),
             (1, "queue", 20),
-            (1, "memory_mb", 5120),
+            (1, "memory_mb", 6144),
             (2, "memory_mb", 256),
             (2, "cpu_share", 0.05),
         ],

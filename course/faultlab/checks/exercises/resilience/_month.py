@@ -145,7 +145,8 @@ def _large_results(design: Design, workload: str, traffic: Traffic, _duration_s:
     larger = {name: replace(kind, memory_mb=LARGE_FACTORS[name] * kind.memory_mb) for name, kind in traffic.items()}
     pool = design.pool_of(workload)
     pools = capacity.sharers(design, pool, "memory_mb")
-    needed_mb = sum(capacity.peak_memory_mb(design, other, larger) for other in pools)
+    peak_mb = sum(capacity.peak_memory_mb(design, other, larger) for other in pools)
+    needed_mb = round(peak_mb / BUSY_MAX, capacity.DIGITS)
     available_mb = capacity.supply(design, pool, "memory_mb")
     if needed_mb <= available_mb:
         return None
