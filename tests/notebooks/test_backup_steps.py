@@ -41,8 +41,9 @@ MOVES = {
     ],
     "month": [
         "Transactions: log archive/Interval/1 min", "Add protection/+ Standby",
-        "Transactions: standby 2/Synchronous/Yes", "Alert thresholds/Transactions/5 min",
-        "Alert thresholds/Profiles/4 h", "Alert thresholds/Documents/4 h", "Alert thresholds/Audit log/1 d",
+        "Transactions: standby 2/Synchronous/Yes", "Alert thresholds/Transactions/4 min",
+        "Alert thresholds/Profiles/3 h 45 min", "Alert thresholds/Documents/3 h 45 min",
+        "Alert thresholds/Audit log/18 h",
     ],
     "retention": [
         *(f"{name}: backup/Storage class/instant" for name in DATASETS),
@@ -433,7 +434,7 @@ def test_the_drill_sends_an_unfinished_plan_back_to_task_3(run):
     ("entries", "alert", "usd", "survives"),
     [
         ([("full", "other_region", "1 day"), ("log", "other_region", "1 h")], "2 h", 211, True),
-        ([("incremental", "other_region", "3 h"), ("incremental", "other_zone", "1 day")], "4 h", 28, False),
+        ([("incremental", "other_region", "3 h"), ("incremental", "other_zone", "1 day")], "3.75 h", 28, False),
     ],
 )
 def test_both_plans_in_the_comparison_pass_at_the_stated_prices(entries, alert, usd, survives):

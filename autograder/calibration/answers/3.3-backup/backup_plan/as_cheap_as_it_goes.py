@@ -41,5 +41,5 @@ BACKUP_PLAN = {
         "documents": "1 month",
         "audit_log": "quarterly",
     },
-    "alerts": {"transactions": "5 min", "profiles": "4 h", "documents": "4 h", "audit_log": "22 h"},
+    "alerts": {"transactions": "4.5 min", "profiles": "3.8 h", "documents": "3.8 h", "audit_log": "22 h"},
 }

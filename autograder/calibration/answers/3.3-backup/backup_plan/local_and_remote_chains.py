@@ -37,5 +37,5 @@ BACKUP_PLAN = {
     "first_action": dict.fromkeys(("zone", "region"), "failover")
     | dict.fromkeys(("deletion", "corruption", "ransomware"), "restore"),
     "restore_tests": {"transactions": "3 days", "profiles": "1 week", "documents": "1 week", "audit_log": "10 days"},
-    "alerts": {"transactions": "4 min", "profiles": "3 h", "documents": "4 h", "audit_log": "8 h"},
+    "alerts": {"transactions": "4 min", "profiles": "3 h", "documents": "3.6 h", "audit_log": "8 h"},
 }

@@ -43,5 +43,5 @@ BACKUP_PLAN = {
         "documents": "1 месяц",
         "audit_log": "60 дней",
     },
-    "alerts": {"transactions": "5 мин", "profiles": "2 ч", "documents": "4 ч", "audit_log": "12 ч"},
+    "alerts": {"transactions": "4,5 мин", "profiles": "2 ч", "documents": "225 мин", "audit_log": "12 ч"},
 }

@@ -32,9 +32,9 @@ LABELS = {
 DURATION_CHOICES = {
     "every": ["1 h", "3 h", "4 h", "12 h", "1 day", *(f"{n} days" for n in range(2, 8)), "30 days"],
     "log": ["10 s", "1 min", "5 min", "15 min", "30 min", "1 h"],
-    "keep": ["3 days", "7 days", "8 days", "9 days", "14 days", "35 days", "90 days", "1 year", "7 years"],
+    "keep": ["3 days", "7 days", "8 days", "9 days", "14 days", "35 days", "90 days", "100 days", "1 year", "7 years"],
     "practice": ["1 day", "7 days", "30 days", "90 days", "1 year"],
-    "alarm": ["2 min", "5 min", "15 min", "1 h", "3 h", "4 h", "6 h", "12 h", "1 day", "2 days", "7 days"],
+    "alarm": ["2 min", "4 min", "15 min", "1 h", "3 h", "225 min", "4 h", "12 h", "18 h", "1 day", "7 days"],
 }
 NEW_ENTRIES = {
     "backup": {"kind": "incremental", "location": "other_region", "interval": "1 day", "retention": "3 days"},

@@ -17,6 +17,7 @@ from faultlab.models._backup_month import Month
 
 LOAD_MAX = 0.1
 RTO_USED_MAX = 0.8
+ALERT_RPO_MAX = 0.95  # an alert at the RPO itself could only report a breach
 BLOCKED_S_MAX = 5 * 60
 TESTING_S_MAX = 48 * HOUR_S  # enough to test the transactions daily and the other datasets weekly
 TEST_INTERVAL_D_MAX = {"transactions": 7, "profiles": 31, "documents": 31, "journal": 92}
@@ -44,15 +45,21 @@ def time_or_never(time_s: float) -> str:
     return duration(time_s, if_infinite=_("never"))
 
 
+def latest_alert_h(name: str) -> float:
+    return ALERT_RPO_MAX * NEEDS[name]["mistake"][1]
+
+
 def alert_threshold(plan: model.Plan, name: str) -> Measure:
     threshold_s = seconds(plan.alarm_h.get(name, math.inf))
-    rpo_s = seconds(NEEDS[name]["mistake"][1])
+    limit_s = seconds(latest_alert_h(name))
     if math.isinf(threshold_s):
-        text = _("There's no alert, so backups can stop unnoticed. Set one within the RPO, {rpo}.", rpo=duration(rpo_s))
+        text = _(
+            "There's no alert, so backups can stop unnoticed. Set one of at most {limit}.", limit=duration(limit_s)
+        )
     else:
-        message = N_("If backups stop, the alert fires after {time}, when the RPO of {rpo} is already broken.")
-        text = _(message, time=against(threshold_s, rpo_s), rpo=duration(rpo_s))
-    return Measure(_("Time to alert"), threshold_s, rpo_s, time_or_never, text)
+        message = N_("If backups stop, the alert fires after {time}, too late to save the RPO. The limit is {limit}.")
+        text = _(message, time=against(threshold_s, limit_s), limit=duration(limit_s))
+    return Measure(_("Time to alert"), threshold_s, limit_s, time_or_never, text)
 
 
 def needless_pages(month: Month) -> Measure:
@@ -119,7 +126,7 @@ def blocked_commits(month: Month) -> Measure:
 def lost_payments(month: Month) -> Measure:
     loss_s = seconds(month.crash_loss_h)
     text = _("With no synchronous standby, a routine crash loses acknowledged payments.")
-    return Measure(_("Payments lost in a crash"), loss_s, 0, duration, text, is_safety=True)
+    return Measure(_("Data lost in a crash"), loss_s, 0, duration, text, is_safety=True)
 
 
 def restore_test_interval(plan: model.Plan, name: str) -> Measure:

@@ -77,7 +77,7 @@ def savings_of(
     def plan_with(entries: list[Copy | None]) -> Plan:
         # With the loosest alert that's allowed, a tight threshold can't justify an entry.
         kept = tuple(entry for entry in entries if entry)
-        return Plan({name: kept}, dict(first), {name: test_interval_d}, {name: NEEDS[name]["mistake"][1]})
+        return Plan({name: kept}, dict(first), {name: test_interval_d}, {name: _month.latest_alert_h(name)})
 
     def cost(entry: Copy | None) -> float:
         return model.cost_usd_month(BANK[name], entry) if entry else 0.0
