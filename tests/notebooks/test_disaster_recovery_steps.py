@@ -34,7 +34,8 @@ EARLIER_CHECKS = CHECKS | {"outage": {"region", "money"}, "review": {"promises",
 FIXES = {
     "drill": {
         ("runbook", 5, "after"): ["decide", "fence"],
-        **{("runbook", step, "owner"): "Chen" for step in (4, 5, 6)},
+        **{("runbook", step, "owner"): "Chen" for step in (4, 5)},
+        ("runbook", 6, "owner"): "Emil",
         ("runbook", 7, "owner"): "Ben",
         ("runbook", 2, "owner"): "Ana",
         ("region", "ttl"): "1 min",

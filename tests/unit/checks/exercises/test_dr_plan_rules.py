@@ -72,8 +72,18 @@ def report(plan, revision):
         ({"promote": {"after": ["fence", "scale_up"]}}, "runbook", "promote can be held up by scale_up"),
         ({"verify": {"owner": "Chen"}}, "runbook", "verify waits for notify or its owner"),
         ({"promote": {"owner": "Emil"}}, "runbook", "It needs one of: Dina (database admin), Chen (on-call SRE)."),
+        (
+            {
+                "redirect": {"owner": "Chen"},
+                "promote": {"owner": "Chen"},
+                "fence": {"owner": "Chen"},
+                "notify": {"owner": "Ana"},
+            },
+            "runbook",
+            "Too much rests on Chen",
+        ),
         ({"verify": {"owner": "Dina"}}, "runbook", "someone else must verify"),
-        ({"verify": {"after": ["redirect", "notify"]}}, "runbook", "verify waits for notify"),
+        ({"verify": {"after": ["redirect", "notify"]}}, "runbook", "verify is listed above notify"),
         ({"redirect": {"owner": "TBD"}}, "runbook", 'redirect has the wrong "owner"'),
         ({"notify": {"owner": "Бен"}}, "runbook", "notify can be held up by scale_up"),
         ({"database": {"backups": "1 h"}}, "mistake", "a retry takes another 6 min"),
@@ -177,7 +187,7 @@ def decider(owner):
 
 @pytest.mark.parametrize("owner", ["?", "x", "the team", "Jenkins", "Ana's script", "Ana or Ben", "Ana 2", "Ben"])
 def test_no_one_but_the_commander_may_decide(owner):
-    (problem,) = owner_problems(staffed(plan_in(changed(decide={"owner": owner}))).plan)
+    problem = owner_problems(staffed(plan_in(changed(decide={"owner": owner}))).plan)[0]
     assert problem.startswith('decide has the wrong "owner"')
 
 

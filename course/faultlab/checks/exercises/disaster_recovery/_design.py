@@ -305,7 +305,7 @@ def _strict_drill_view(plan: Plan, typed: Any) -> ui.View:
         replace(order, actual=str(len(order_flaws(plan))), is_met=rules.order.met),
         speed,
         ui.Requirement(_("No needless waiting"), _("Yes") if is_independent else _("No"), "", is_independent),
-        limit(_("Steps with the wrong owner"), len(owner_problems(plan))),
+        limit(_("Problems with owners"), len(owner_problems(plan))),
         drills,
     ]
     misses = [rule.text for rule in (rules.fencing, rules.order, rules.independence, rules.owners) if not rule.met]

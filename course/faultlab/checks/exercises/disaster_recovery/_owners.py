@@ -25,6 +25,7 @@ DBA = Person("Dina", N_("database admin"), ("Дина", "администрат�
 NETWORK_ADMIN = Person("Emil", N_("network admin"), ("Эмиль", "сетевой администратор", "network administrator"))
 ENGINEERS = (PLATFORM_ENGINEER, SRE, DBA, NETWORK_ADMIN)
 ROSTER = (COMMANDER, *ENGINEERS)
+STEPS_MAX = 2  # for one person, so that the failover doesn't rest on a single engineer
 # Who may own a step. Any engineer may own one that isn't listed.
 QUALIFIED = {
     DECIDE: (COMMANDER,),
@@ -47,7 +48,7 @@ def staffed(parsed: Read) -> Read:
 
 
 def owner_problems(plan: Plan) -> list[str]:
-    """Return a message for each manual step of a `staffed` plan that has the wrong owner."""
+    """Return a message for each wrong or overloaded owner in a `staffed` plan."""
     implementers = [step.owner for step in plan.runbook if step.name in (PROMOTE, REDIRECT)]
     problems = []
     for step in plan.runbook:
@@ -61,6 +62,11 @@ def owner_problems(plan: Plan) -> list[str]:
         elif step.name == CHECK and step.owner in implementers:
             text = N_("{name} also runs promote or redirect, so someone else must verify the result.")
             problems.append(_(text, name=step.owner))
+    for person in ROSTER:
+        count = sum(step.owner == person.name for step in plan.runbook)
+        if count > STEPS_MAX:
+            text = N_("Too much rests on {name}. Steps: {n} (limit: {limit}).")
+            problems.append(_(text, name=person.name, n=count, limit=STEPS_MAX))
     return problems
 
 

@@ -67,7 +67,19 @@ def runbook_rules(plan: Plan) -> RunbookRules:
 def order_flaws(plan: Plan) -> list[str]:
     """Explain each broken ordering rule, except those for fencing and notification, which are scored separately."""
     flaws = [_order_flaw(plan, earlier, later) for earlier, later in OTHER_PAIRS]
+    flaws.append(_listing_flaw(plan))
     return list(dict.fromkeys(flaw for flaw in flaws if flaw))
+
+
+def _listing_flaw(plan: Plan) -> str:
+    listed: set[str] = set()
+    for step in plan.runbook:
+        for before in step.after:
+            if before not in listed:
+                text = N_("{step} is listed above {before}, so someone who reads from the top runs it too early.")
+                return _(text, step=STEP_NAMES[step.name], before=STEP_NAMES[before])
+        listed.add(step.name)
+    return ""
 
 
 def _order_flaw(plan: Plan, earlier: str, later: str) -> str:

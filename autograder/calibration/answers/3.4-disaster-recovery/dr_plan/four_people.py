@@ -1,4 +1,4 @@
-"""Three people who drill every month. The commander notifies customers herself."""
+"""Four people who drill every month. The commander notifies customers herself."""
 
 DR_PLAN = {
     "components": {
@@ -15,7 +15,7 @@ DR_PLAN = {
         {"step": "detect"},
         {"step": "decide", "owner": "Ana", "after": ["detect"]},
         {"step": "scale_up", "owner": "Ben", "after": ["detect"]},
-        {"step": "fence", "owner": "Chen", "after": ["decide"]},
+        {"step": "fence", "owner": "Dina", "after": ["decide"]},
         {"step": "promote", "owner": "Chen", "after": ["fence"]},
         {"step": "redirect", "owner": "Chen", "after": ["promote", "scale_up"]},
         {"step": "verify", "owner": "Ben", "after": ["redirect"]},
