@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from faultlab.models.bank import stores
 from faultlab.models.bank.demand import BUREAU, CHANNELS, FRAUD, LINES, SERVICES
-from faultlab.models.bank.recovery import Takeover
+from faultlab.models.bank.recovery import FAR, ZONE, Recovery, Takeover
 
 DAYS = 30
 
@@ -50,6 +50,15 @@ def false_alarms(takeover: Takeover, part: str) -> list[Glitch]:
     tolerated_s = takeover.every_s * (takeover.misses - 1)
     glitches = GLITCHES[part]
     return [glitch for glitch in glitches if glitch.lost_checks >= takeover.misses or glitch.silent_s > tolerated_s]
+
+
+PATCH_DAYS = {ZONE: 7, FAR: 21}  # when each standby restarts for a patch
+PATCH_S = 600.0
+
+
+def blocked_days(recovery: Recovery) -> list[int]:
+    """Return the days on which commits wait for a standby that's being patched."""
+    return [day for standby, day in PATCH_DAYS.items() if standby == recovery.confirmed]
 
 
 PAYDAYS = (14, 28)

@@ -19,7 +19,7 @@ RECOVERY = {
         "clients": "proxy",
         "witness": True,
     },
-    "confirmed": "zone",
+    "confirmed": "either",
     "reconcile": True,
 }
 FAILBACK = ("save", "follow", "stop", "compare", "promote", "send")

@@ -20,7 +20,7 @@ RECOVERY = {
         "clients": "address",
         "witness": True,
     },
-    "confirmed": "zone",
+    "confirmed": "either",
     "reconcile": True,
 }
 

@@ -44,7 +44,7 @@ NEEDS = {
     "statistics": OLD,
 }
 BROKEN = {
-    linearizable: N_("{name}: The bank can move money based on a stale read."),
+    linearizable: N_("{name}: The bank can move or lend money based on a stale read."),
     read_your_writes: N_("{name}: Customers can miss their own writes."),
     monotonic_reads: N_("{name}: Customers can see their data go back in time."),
 }

@@ -16,6 +16,7 @@ from faultlab.checks.exercises.bank._rules.failover import (
     alerting,
     downtime_with_margin,
     lossless_crash,
+    patching,
     server_takeover,
 )
 from faultlab.checks.exercises.bank._rules.stores import BUDGET_USD, no_waste, often_enough, worst_in_month
@@ -222,7 +223,7 @@ def server(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "RECOVERY", "server")
     recovery = parse_plan(t, lambda data: recovery_in(data, "server"))
     requirements = server_requirements(recovery)
-    month = alerting(recovery.server, "server")
+    month = [*alerting(recovery.server, "server"), patching(recovery)]
     if not has_month(t):
         advise_on(t, [lossless_crash(recovery), *month])
         return score(t, requirements)
@@ -265,7 +266,7 @@ def _failover_sheets(recovery: Recovery, shows_month: bool, server: Takeover | N
         crash[0] = downtime_with_margin(recovery.server, "server")
         outage[0] = downtime_with_margin(recovery.region, "region")
         crash.append(lossless_crash(recovery))
-        month = [*alerting(recovery.server, "server"), *alerting(recovery.region, "region", server)]
+        month = [*alerting(recovery.server, "server"), *alerting(recovery.region, "region", server), patching(recovery)]
         month_sheets.append(sheet_of(_(ORDINARY_MONTH), month))
     return [
         sheet_of(_("Primary crash and stall"), crash),

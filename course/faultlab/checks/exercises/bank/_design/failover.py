@@ -21,7 +21,7 @@ from faultlab.checks.judging._design_parts import durations, limit
 from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.i18n import N_, _
 from faultlab.models.bank import recovery as model
-from faultlab.models.bank._month import GLITCHES, false_alarms
+from faultlab.models.bank._month import GLITCHES, PATCH_DAYS, PATCH_S, blocked_days, false_alarms
 from faultlab.models.bank.demand import DATABASE, REGION, Fault
 from faultlab.models.bank.failback import MINUTES, fail_back
 from faultlab.models.bank.play import RPO_S, RTO_S
@@ -130,12 +130,18 @@ def _alarm_lane(takeover: model.Takeover, part: str) -> Lane:
     return Lane(part, [*events, *alarms])
 
 
+def _patch_lane(recovery: model.Recovery) -> Lane:
+    patches = [event_on(day, _("Patch")) for day in PATCH_DAYS.values()]
+    stalls = [harm_on(day, _("Commits blocked"), PATCH_S) for day in blocked_days(recovery)]
+    return Lane(_("Standby server"), [*patches, *stalls])
+
+
 def _month_view(plan: Any) -> View:
     recovery = recovery_in(plan) or model.Recovery()
     server = rules.server_takeover(plan)
     groups, boxes, requirements, lanes = [], [], [], []
     for part, takeover in (("server", recovery.server), ("region", recovery.region)):
-        failover, _replication = _controls(part)
+        failover, replication = _controls(part)
         groups.append(Group(part, failover.choices[:3]))  # the health check, and who decides
         alarms = len(false_alarms(takeover, part))
         boxes.append(Box(part, state="degraded" if alarms else "up", group=part))
@@ -149,6 +155,10 @@ def _month_view(plan: Any) -> View:
     is_in_order = server is None or rules.server_first(server, recovery.region).met
     requirements.append(yes_or_no(_("Server fails over first"), is_in_order))
     verdicts = [*rules.alerting(recovery.server, "server"), *rules.alerting(recovery.region, "region", server)]
+    verdicts.append(rules.patching(recovery))
+    requirements.append(limit(_("Commits blocked"), PATCH_S * len(blocked_days(recovery)), show=duration))
+    groups.append(replace(replication, choices=replication.choices[:1]))
+    lanes.append(_patch_lane(recovery))
     misses = [verdict.text for verdict in verdicts if not verdict.met]
     summary = misses[0] if misses else _("Lost checks and stalls came and went without a failover or a page.")
     return View(summary, groups, [Zone(_("Health checks"), boxes)], requirements, lanes=lanes, end_s=MONTH_S)

@@ -9,13 +9,12 @@ from faultlab.checks.judging.quantities import against
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
 from faultlab.i18n import N_, _
-from faultlab.models.bank._month import GLITCHES, Glitch, false_alarms
+from faultlab.models.bank._month import GLITCHES, PATCH_S, Glitch, blocked_days, false_alarms
 from faultlab.models.bank.play import RTO_S
 from faultlab.models.bank.recovery import HERE, LAG_S, PERSON, PERSON_REGION_S, PERSON_S, ZONE, Recovery, Takeover
 
 DETECTION_MAX_S = 90
 THRESHOLD_MAX = 10  # a failing server still passes the odd check, which restarts the count
-HEAD_START_S = 10  # how much sooner a server is declared dead than a region
 GLITCH_MARGIN = 1.5  # next month's worst glitch may be this many times as long as this month's
 DOWNTIME_MAX_S = 270  # a real failover is slower than a planned one, so a tenth of the RTO stays in reserve
 
@@ -85,9 +84,10 @@ def server_takeover(plan: object) -> Takeover | None:
 
 def server_first(server: Takeover, region: Takeover) -> Requirement:
     """A regional failover loses writes, so the local one must get the first try."""
-    text = N_("A region is declared dead after {region}, which must be at least {lead} later than a server ({server}).")
-    text = _(text, region=duration(region.notice_s), server=duration(server.notice_s), lead=duration(HEAD_START_S))
-    return target(region.notice_s >= server.notice_s + HEAD_START_S, text)
+    earliest_s = region.notice_s - region.every_s  # if the failure comes just before a check
+    text = N_("A region can be declared dead after {region}. A server can take {server}, and must come first.")
+    text = _(text, region=duration(earliest_s), server=duration(server.notice_s))
+    return target(earliest_s > server.notice_s, text)
 
 
 def alerting(takeover: Takeover, part: str, server: Takeover | None = None) -> list[Requirement]:
@@ -97,6 +97,13 @@ def alerting(takeover: Takeover, part: str, server: Takeover | None = None) -> l
     if server:
         requirements.append(server_first(server, takeover))
     return requirements
+
+
+def patching(recovery: Recovery) -> Requirement:
+    if not blocked_days(recovery):
+        return target(True, _("Payments continue while each standby is patched."))
+    text = N_('Commits wait for a single "sync_standby", so payments stop for {time} whenever it restarts for a patch.')
+    return target(False, _(text, time=duration(PATCH_S)))
 
 
 def lossless_crash(recovery: Recovery) -> Requirement:
