@@ -304,11 +304,11 @@ def _strict_drill_view(plan: Plan, typed: Any) -> ui.View:
         replace(primaries, actual="1" if rules.fencing.met else "2", is_met=rules.fencing.met),
         replace(order, actual=str(len(order_flaws(plan))), is_met=rules.order.met),
         speed,
-        ui.Requirement(_("No needless waiting"), _("Yes") if is_independent else _("No"), "", is_independent),
+        ui.Requirement(_("Steps start on time"), _("Yes") if is_independent else _("No"), "", is_independent),
         limit(_("Problems with owners"), len(owner_problems(plan))),
         drills,
     ]
-    misses = [rule.text for rule in (rules.fencing, rules.order, rules.independence, rules.owners) if not rule.met]
+    misses = [rule.text for rule in (rules.fencing, rules.order, rules.owners, rules.independence) if not rule.met]
     return replace(view, story=misses[0] if misses else view.story, requirements=requirements)
 
 
@@ -351,7 +351,9 @@ def _review_view(parsed: Read, typed: Any, *, is_earlier: bool) -> ui.View:
     night = _disaster_view(replace(parsed, plan=plan), "review", disaster)
     declared = [objectives(plan, name) for name in plan.choices]
     count = sum(requirement.met for requirement in declared)
-    committed = ui.Requirement(_("Objectives committed"), str(count), str(len(PLATFORM)), is_met=count == len(PLATFORM))
+    committed = ui.Requirement(
+        _("Acceptable objectives"), str(count), str(len(PLATFORM)), is_met=count == len(PLATFORM)
+    )
     runbook = _runbook(plan, typed.get("runbook") or [], EARLIER_PEOPLE if is_earlier else _roster())
     commitments = _objectives(plan, typed.get("components") or {}, disaster, 1.0 if is_earlier else RTO_USED_MAX)
     groups = [_readiness(plan, "drill"), *runbook, *commitments]

@@ -22,6 +22,7 @@ from faultlab.models.dr_plan import (
     Plan,
     run_book,
 )
+from faultlab.models.failover import Step
 
 DAY_MIN = 24 * 60
 # For each (earlier, later) pair, what happens if the later step overtakes the earlier one.
@@ -36,8 +37,8 @@ CONSEQUENCES = {
     (DECIDE, TELL): N_("customers hear about a disaster that no one has declared"),
 }
 OTHER_PAIRS = [pair for pair in CONSEQUENCES if pair not in ((FENCE, PROMOTE), (DECIDE, TELL))]
-# The steps that can't wait, each with the only step that may hold it up.
-URGENT = {TELL: DECIDE, FENCE: DECIDE, PROMOTE: FENCE}
+# The steps that can't wait, each with the only steps that may hold it up.
+URGENT = {TELL: (NOTICE, DECIDE), FENCE: (NOTICE, DECIDE), PROMOTE: (NOTICE, DECIDE, FENCE)}
 
 
 class RunbookRules(NamedTuple):
@@ -103,16 +104,22 @@ def _independence(plan: Plan) -> Requirement:
         return target(False, flaw)
     for step in plan.runbook:
         timed = run_book(delayed(plan, step.name, by_min=DAY_MIN)).timed
-        for name, trigger in URGENT.items():
-            if name in timed and trigger in timed and timed[name].begin > timed[trigger].end:
-                text = N_("{step} can be held up by {other} or its owner. It must start as soon as {trigger} ends.")
-                other = STEP_NAMES[timed[name].waited_for]
-                return target(False, _(text, step=STEP_NAMES[name], other=other, trigger=STEP_NAMES[trigger]))
         for name, timing in timed.items():
-            if timing.waited_for == TELL:
-                text = N_("{step} waits for notify or its owner, so a slow announcement holds up the recovery.")
-                return target(False, _(text, step=STEP_NAMES[name]))
+            if timing.waited_for and _is_needless(name, timing.waited_for):
+                return target(False, _explain_wait(timing.step, timing.waited_for))
     return target(True, _("A late step holds up only the steps that need it."))
+
+
+def _is_needless(name: str, waited_for: str) -> bool:
+    return waited_for == TELL or (name in URGENT and waited_for not in URGENT[name])
+
+
+def _explain_wait(step: Step, waited_for: str) -> str:
+    if waited_for in step.after:
+        text = N_('A late {other} holds up {step}, which doesn\'t need it. Remove it from the "after" list.')
+    else:
+        text = N_("A late {other} holds up {step}, because they have the same owner. Give one to someone else.")
+    return _(text, step=STEP_NAMES[step.name], other=STEP_NAMES[waited_for])
 
 
 def _owners(plan: Plan) -> Requirement:
