@@ -4,7 +4,7 @@ from dataclasses import replace
 from itertools import groupby
 from typing import Any, Literal
 
-from faultlab._format import duration, percent_up
+from faultlab._format import duration, latency, percent_up
 from faultlab.checks.exercises.bank import resilience
 from faultlab.checks.exercises.bank._design.common import (
     MONTH_S,
@@ -17,7 +17,8 @@ from faultlab.checks.exercises.bank._design.common import (
 )
 from faultlab.checks.exercises.bank._rules import bulkheads as rules
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
-from faultlab.checks.judging._design_parts import durations, limit, rate
+from faultlab.checks.judging._design_parts import limit, rate
+from faultlab.checks.judging.quantities import duration_s
 from faultlab.i18n import N_, _, number
 from faultlab.models.bank._month import PAYDAYS, SPIKES_S, timeout_days, usual_connections
 from faultlab.models.bank.demand import CHANNELS, CONNECTIONS, LINES, SERVICES
@@ -25,7 +26,7 @@ from faultlab.models.bank.flow import OPEN_S, Bulkheads
 from faultlab.models.bank.play import NAIVE, Run
 from faultlab.widgets._workbench import view as ui
 
-TIMEOUTS = ("20 ms", "50 ms", "100 ms", "250 ms", "500 ms", "1 s", "2 s", "5 s", "30 s")
+TIMEOUTS = ("20 ms", "50 ms", "100 ms", "250 ms", "500 ms", "1 s", "1.5 s", "2 s", "5 s", "30 s")
 
 
 def _service_controls(name: str) -> ui.Group:
@@ -34,8 +35,9 @@ def _service_controls(name: str) -> ui.Group:
         ui.Option("skip", "skip", _("Lets it through unchecked")),
         ui.Option("defer", "defer", _("Accepts it, and checks before paying")),
     ]
+    timeouts = [ui.Option(text, latency(duration_s(text))) for text in TIMEOUTS]
     choices = [
-        ui.Choice(("services", name, "timeout"), _("Timeout"), durations(*TIMEOUTS), "slider"),
+        ui.Choice(("services", name, "timeout"), _("Timeout"), timeouts, "slider"),
         toggle(("services", name, "breaker"), _("Circuit breaker")),
         ui.Choice(("services", name, "fallback"), _("Fallback"), fallbacks),
     ]
@@ -125,12 +127,13 @@ def _month_view(plan: Any) -> ui.View:
     rejected = {name: rules.rejected_share(fitted, name) for name in LINES}
     requirements = []
     for name in SERVICES:
-        allowed = "–".join(map(duration, rules.timeout_range_s(name)))
-        timeout, is_met = duration(fitted.guards[name].timeout_s), rules.sensible_timeout(fitted, name).met
+        allowed = "–".join(map(latency, rules.timeout_range_s(name)))
+        timeout, is_met = latency(fitted.guards[name].timeout_s), rules.sensible_timeout(fitted, name).met
         requirements.append(ui.Requirement(_("{name}: timeout", name=name), timeout, allowed, is_met))
     tightest = rules.tightest_pool(fitted)
-    label = _("{name}: connections needed", name=pool_key(tightest))
-    requirements.append(limit(label, rules.size_needed(tightest), fitted.pools[tightest]))
+    size, needed = fitted.pools[tightest], rules.size_needed(tightest)
+    label = _("{name}: size for payday", name=pool_key(tightest))
+    requirements.append(ui.Requirement(label, str(size), f"≥ {needed}", is_met=size >= needed))
     idle, workload = rules.most_idle(fitted)
     requirements.append(limit(_("{name}: idle connections", name=pool_key(workload)), idle, rules.IDLE_MAX))
 
@@ -150,7 +153,7 @@ def _month_view(plan: Any) -> ui.View:
         pool_spans = [replace(payday, label=_("Rejected requests"), kind="down") for payday in pool_spans]
     lanes = [ui.Lane(_("Pools"), pool_spans), *(_service_lane(fitted, name) for name in SERVICES)]
     misses = [verdict.text for verdict in rules.month_requirements(bulkheads) if not verdict.met]
-    summary = misses[0] if misses else _("The pools and timeouts suit a normal month.")
+    summary = misses[0] if misses else _("The pools and timeouts suit an ordinary month.")
     groups = [_pool_controls(), *map(_service_controls, SERVICES)]
     budget = limit(_("Connections"), sum(bulkheads.pools.values()), CONNECTIONS)
     return ui.View(summary, groups, zones, requirements, lanes=lanes, budget=budget, end_s=MONTH_S)

@@ -2,7 +2,7 @@
 
 from math import ceil
 
-from faultlab._format import duration, percent_up
+from faultlab._format import duration, latency, percent_up
 from faultlab.checks.exercises.bank.bank_plans import pool_key
 from faultlab.checks.judging.quantities import against
 from faultlab.checks.judging.scoring import Requirement, at_most, target
@@ -68,7 +68,7 @@ def sensible_timeout(bulkheads: Bulkheads, service: str) -> Requirement:
     timeout_s = bulkheads.guards[service].timeout_s
     low_s, high_s = timeout_range_s(service)
     text = N_("The {service} timeout is {timeout} (required: {low} to {high}).")
-    text = _(text, service=service, timeout=against(timeout_s, high_s), low=duration(low_s), high=duration(high_s))
+    text = _(text, service=service, timeout=latency(timeout_s), low=latency(low_s), high=latency(high_s))
     if days := timeout_days(service, timeout_s):
         return target(False, text + " " + _("Days on which the healthy service times out: {n}.", n=len(days)))
     if timeout_s < low_s:

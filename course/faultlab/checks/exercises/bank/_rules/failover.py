@@ -45,8 +45,8 @@ def glitch_margin(takeover: Takeover, part: str) -> Requirement:
     needed_s = GLITCH_MARGIN * max(glitch.silent_s for glitch in GLITCHES[part])
     needed_checks = ceil(GLITCH_MARGIN * max(glitch.lost_checks for glitch in GLITCHES[part]))
     if tolerated_checks < needed_checks:
-        text = N_('{part}: Lost checks in a row that the "failure_threshold" rides out: {n} (with a margin: {needed}).')
-        return target(False, _(text, part=part, n=tolerated_checks, needed=needed_checks))
+        text = N_('{part}: To ride out lost health checks with a margin, raise "failure_threshold" to at least {n}.')
+        return target(False, _(text, part=part, n=needed_checks + 1))
     text = N_(
         '{part}: The longest silence that "check_interval" and "failure_threshold" ride out is {time} (with a margin, '
         "it must be at least {needed})."
