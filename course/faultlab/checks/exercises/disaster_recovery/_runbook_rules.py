@@ -25,6 +25,7 @@ from faultlab.models.dr_plan import (
 from faultlab.models.failover import Step
 
 DAY_MIN = 24 * 60
+MESSAGES_MAX = 2  # as many as fit in the workbench
 # For each (earlier, later) pair, what happens if the later step overtakes the earlier one.
 CONSEQUENCES = {
     (NOTICE, DECIDE): N_("the team acts before there's an alert"),
@@ -124,4 +125,4 @@ def _explain_wait(step: Step, waited_for: str) -> str:
 
 def _owners(plan: Plan) -> Requirement:
     problems = owner_problems(plan)
-    return target(not problems, " ".join(problems) or _("Every manual step has a qualified owner."))
+    return target(not problems, " ".join(problems[:MESSAGES_MAX]) or _("Every manual step has a qualified owner."))

@@ -20,7 +20,7 @@ NAMES = judging.names("bulkhead")
 RIGHT = {
     "pools": [
         {"name": "api", "threads": 16, "queue": 24, "connections": 8, "cpu_share": 0.7, "memory_mb": 600},
-        {"name": "reports", "threads": 8, "queue": 30, "connections": 6, "cpu_share": 0.25, "memory_mb": 5000},
+        {"name": "reports", "threads": 8, "queue": 30, "connections": 6, "cpu_share": 0.25, "memory_mb": 5600},
         {"name": "admin", "threads": 2, "queue": 8, "connections": 2, "cpu_share": 0.05, "memory_mb": 160},
     ],
     "routes": {"api": "api", "reports": "reports", "admin": "admin"},
