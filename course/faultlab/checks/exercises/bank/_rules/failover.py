@@ -85,7 +85,7 @@ def server_takeover(plan: object) -> Takeover | None:
 def server_first(server: Takeover, region: Takeover) -> Requirement:
     """A regional failover loses writes, so the local one must get the first try."""
     earliest_s = region.notice_s - region.every_s  # if the failure comes just before a check
-    text = N_("A region can be declared dead after {region}. A server can take {server}, and must come first.")
+    text = N_("The server's detector must fire first. It can take {server}, and the region's as little as {region}.")
     text = _(text, region=duration(earliest_s), server=duration(server.notice_s))
     return target(earliest_s > server.notice_s, text)
 
