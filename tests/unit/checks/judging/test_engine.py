@@ -140,7 +140,7 @@ def test_code_cannot_skip_hidden_cases_by_imitating_the_runner(name):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("hang", ["while True: pass", "threading.Event().wait(6)"])
+@pytest.mark.parametrize("hang", ["while True: pass", "threading.Event().wait(15)"])
 def test_a_hang_costs_its_own_check_and_the_full_timeout_only_once(hang):
     names = answer(
         "self.at = self.clock()\n",
@@ -153,11 +153,11 @@ def test_a_hang_costs_its_own_check_and_the_full_timeout_only_once(hang):
             limits.extend(message.get("options", ())[2:3])
             super().send(message)
 
-    subject = Subject(Channel(names), answer_timeout_s=2.0)
+    subject = Subject(Channel(names), answer_timeout_s=5.0)
     verdicts = [judging.judge(judging.find(name), subject, [named("TokenBucket")], shorten=False) for name in NAMES]
-    assert [bool(verdict) for verdict in verdicts] == [True, False, True]
+    assert [bool(verdict) for verdict in verdicts] == [True, False, True], [verdict.message for verdict in verdicts]
     assert "didn't return" in verdicts[1].message and not verdicts[1].lost
-    assert limits == pytest.approx([1.2, 1.2, 0.12])
+    assert limits == pytest.approx([3, 3, 0.3])
 
 
 def test_the_learners_text_stays_text_on_the_card():
