@@ -232,7 +232,6 @@ class ExercisePage(NotebookPage):
         self.page.keyboard.insert_text(text)
 
     def assess(self, points):
-        expect(self.panel.locator(".fx-loading")).to_be_hidden()
         self.show("Results")
         self.results.get_by_role("button", name="Score it myself").click()
         self.results.get_by_role("combobox").first.select_option(points)

@@ -483,6 +483,40 @@ def test_a_returning_learner_is_told_to_wait_and_then_gets_their_step_without_id
         page.evaluate("window.requestIdleCallback = whenIdle; null")
 
 
+def test_the_tab_picked_while_the_results_load_stays_open(page, course):
+    write_copy(course, RESILIENCE)
+    exercise = open_copy(page, RESILIENCE)
+    exercise.write_text("Each workload has its own pool.")
+    close(page)
+
+    held = []
+    page.route("**/faultlab/learner/results*", lambda route: held.append(route))
+    with page.expect_request("**/faultlab/learner/results*"):
+        start_opening(page, f"work/{RESILIENCE}/{RESILIENCE}.ipynb")
+    exercise.show("Tests")
+    while held:
+        held.pop().continue_()
+    page.unroute_all()
+    expect(exercise.panel.locator(".fx-written .cm-content:focus")).to_have_count(1)
+    expect(exercise.results).to_have_attribute("data-view", "tests")
+
+
+def test_the_first_page_is_remembered_if_the_results_arrive_after_the_kernel(page, course):
+    write_copy(course, RESILIENCE)
+    held = []
+    page.route("**/faultlab/learner/results*", lambda route: held.append(route))
+    with page.expect_request("**/faultlab/learner/results*"):
+        start_opening(page, f"work/{RESILIENCE}/{RESILIENCE}.ipynb")
+    exercise = ExercisePage(page)
+    # A change in the kernel's status redraws the exercise a moment later, which would hide the bug.
+    page.wait_for_timeout(1000)
+    while held:
+        held.pop().continue_()
+    page.unroute_all()
+    expect(exercise.panel.locator(".fx-loading")).to_be_hidden()
+    assert page.evaluate(CURRENT_PAGE)
+
+
 def test_checking_a_step_shows_its_failure_before_its_prediction_and_after_a_reload(page, course):
     ignores_tickets = code_of(f"{RESILIENCE}/breaker", "unlimited_probes").replace("ticket != self._period", "False")
     write_copy(course, RESILIENCE, breaker=ignores_tickets)

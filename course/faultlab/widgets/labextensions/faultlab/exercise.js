@@ -132,10 +132,11 @@ class Exercise {
     this.#hasResumed = true;
     if (this.focus.page && this.panel.node.offsetWidth < ROOMY_PX) jupyter.app.shell.collapseLeft?.();
     const hasMoved = this.panel.content.activeCellIndex > 0 || this.focus.page !== this.focus.pages[0];
-    if (hasMoved) return;
     const { cell, line } = lastEdit(this.panel);
-    const place = this.#placeToResume(cell);
+    const place = hasMoved ? undefined : this.#placeToResume(cell);
     if (place && this.focus.page) this.focus.turnTo(place);
+    if (this.focus.page) rememberPage(this.panel, this.focus.page);
+    if (hasMoved) return;
     this.sidebar.draw();
     const isEditedHere = place?.answers.includes(cell) || place?.cells.includes(cell);
     const resumesEditing = isEditedHere && !place.design && !this.focus.gate;
@@ -144,7 +145,9 @@ class Exercise {
     if (resumesEditing) await this.cells.edit(cell, { line });
     else this.scrollToWork();
     const hasNews = this.outcome.end || this.sidebar.hasProblem || (place && isFailing(place));
-    if (hasNews) this.sidebar.switchTo("results");
+    // Turning the page uncovers the instructions, even if the learner picked another tab while they were waiting.
+    if (this.sidebar.clickedView) this.sidebar.switchTo(this.sidebar.clickedView);
+    else if (hasNews) this.sidebar.switchTo("results");
     this.sidebar.showFailure();
   }
 

@@ -29,6 +29,8 @@ export class Sidebar {
   #isBeside = false;
   // While this is null, a split panel shows the instructions, and any other shows the results.
   #chosenView = null;
+  // The last tab that the learner clicked.
+  clickedView = null;
   #rendered = null;
   // The titles of the tasks that were finished before the last job, so that each gets only one success message.
   #doneBefore = [];
@@ -39,7 +41,7 @@ export class Sidebar {
     Object.assign(this, { exercise, panel, say, list, tests: new TestList(exercise) });
     const onclick = () => this.show(this.#chosenView, this.toggle.ariaExpanded !== "true");
     this.toggle = button("fx-toggle", { "aria-label": say("sidebar"), onclick });
-    this.tabs = VIEWS.map((view) => button("fx-tab", { onclick: () => this.show(view) }, say(view)));
+    this.tabs = VIEWS.map((view) => button("fx-tab", { onclick: () => this.#clickTab(view) }, say(view)));
     this.text = h("div.fx-body.fx-text", { tabIndex: 0, role: "region", "aria-label": say("instructions") });
     this.steps = h("div.fx-steps-done");
     this.score = h("div.fx-score");
@@ -71,6 +73,11 @@ export class Sidebar {
     this.#isOpen = isOpen;
     this.#resize();
     this.tests.draw();
+  }
+
+  #clickTab(view) {
+    this.clickedView = view;
+    this.show(view);
   }
 
   #focusResults() {

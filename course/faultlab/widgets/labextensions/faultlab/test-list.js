@@ -28,6 +28,7 @@ export class TestList {
       redraw(this.node, error.message, () => [note("error", say.error(error))]);
       return;
     }
+    if (exercise.panel.isDisposed) return;
     const { task } = exercise.focus;
     const results = task.checks.map(({ message, status }) => [message, status]);
     redraw(this.node, [task.title, results], () => this.#taskNodes(task));
