@@ -483,7 +483,8 @@ def test_a_returning_learner_is_told_to_wait_and_then_gets_their_step_without_id
         page.evaluate("window.requestIdleCallback = whenIdle; null")
 
 
-def test_the_tab_picked_while_the_results_load_stays_open(page, course):
+@pytest.mark.parametrize(("then_checks", "view"), [(False, "tests"), (True, "results")])
+def test_the_tab_picked_while_the_results_load_stays_open_until_a_check(page, course, then_checks, view):
     write_copy(course, RESILIENCE)
     exercise = open_copy(page, RESILIENCE)
     exercise.write_text("Each workload has its own pool.")
@@ -494,11 +495,14 @@ def test_the_tab_picked_while_the_results_load_stays_open(page, course):
     with page.expect_request("**/faultlab/learner/results*"):
         start_opening(page, f"work/{RESILIENCE}/{RESILIENCE}.ipynb")
     exercise.show("Tests")
+    if then_checks:
+        exercise.button.click()
     while held:
         held.pop().continue_()
     page.unroute_all()
     expect(exercise.panel.locator(".fx-written .cm-content:focus")).to_have_count(1)
-    expect(exercise.results).to_have_attribute("data-view", "tests")
+    expect(exercise.button).to_have_attribute("aria-disabled", "false")
+    expect(exercise.results).to_have_attribute("data-view", view)
 
 
 def test_the_first_page_is_remembered_if_the_results_arrive_after_the_kernel(page, course):

@@ -146,7 +146,7 @@ class Exercise {
     else this.scrollToWork();
     const hasNews = this.outcome.end || this.sidebar.hasProblem || (place && isFailing(place));
     // Turning the page uncovers the instructions, even if the learner picked another tab while they were waiting.
-    if (this.sidebar.clickedView) this.sidebar.switchTo(this.sidebar.clickedView);
+    if (this.sidebar.requestedView) this.sidebar.switchTo(this.sidebar.requestedView);
     else if (hasNews) this.sidebar.switchTo("results");
     this.sidebar.showFailure();
   }
@@ -248,6 +248,7 @@ class Exercise {
   // Whoever checks a step wants to know why it fails, even if they haven't made its prediction.
   #beginCheck() {
     this.replay.close();
+    this.sidebar.requestedView = "results";
     const { page } = this.focus;
     if (!page) return;
     markSeen(page.start);

@@ -29,8 +29,8 @@ export class Sidebar {
   #isBeside = false;
   // While this is null, a split panel shows the instructions, and any other shows the results.
   #chosenView = null;
-  // The last tab that the learner clicked.
-  clickedView = null;
+  // The last tab that the learner asked for, by clicking it or by starting a check.
+  requestedView = null;
   #rendered = null;
   // The titles of the tasks that were finished before the last job, so that each gets only one success message.
   #doneBefore = [];
@@ -76,7 +76,7 @@ export class Sidebar {
   }
 
   #clickTab(view) {
-    this.clickedView = view;
+    this.requestedView = view;
     this.show(view);
   }
 
