@@ -57,7 +57,7 @@ def alert_threshold(plan: model.Plan, name: str) -> Measure:
             "There's no alert, so backups can stop unnoticed. Set one of at most {limit}.", limit=duration(limit_s)
         )
     else:
-        message = N_("If backups stop, the alert fires after {time}, too late to save the RPO. The limit is {limit}.")
+        message = N_("If backups stop, the alert fires after {time}, too late to meet the RPO. The limit is {limit}.")
         text = _(message, time=against(threshold_s, limit_s), limit=duration(limit_s))
     return Measure(_("Time to alert"), threshold_s, limit_s, time_or_never, text)
 

@@ -161,7 +161,7 @@ def _runaway_report(design: Design, workload: str, traffic: Traffic, duration_s:
     pool, reports_pool = design.pool_of(workload), design.pool_of(REPORTS)
     if reports_pool not in capacity.sharers(design, pool, "connections"):
         return None
-    text = N_("the reports take every connection that they share with {workload}.")
+    text = N_("the reports take every connection shared with {workload}.")
     return Harm(traffic[workload].rate_per_s * duration_s, _(text, workload=workload))
 
 
@@ -170,7 +170,7 @@ def _infinite_loop(design: Design, workload: str, traffic: Traffic, duration_s: 
     sharers = capacity.sharers(design, design.pool_of(workload), "cpu_share")
     for spinning in design.routes:
         if spinning != workload and design.pool_of(spinning) in sharers:
-            text = N_("{spinning} takes the CPU that it shares with {workload}. One of them needs its own CPU share.")
+            text = N_("{spinning} takes all the CPU shared with {workload}. One of them needs its own CPU share.")
             return Harm(traffic[workload].rate_per_s * duration_s, _(text, spinning=spinning, workload=workload))
     return None
 
