@@ -631,6 +631,8 @@ def test_one_click_plays_a_failure_and_full_marks_open_the_showcase_once(page, c
         expect(stage.locator(".fl-panel")).to_have_count(0)
         stage.get_by_role("button", name="Close").click()
 
+    # Nothing opens by itself within three seconds of typing, and grading can take less than that.
+    page.wait_for_timeout(3000)
     answer.locator(".cm-content").click()
     exercise.button.click()
     expect(stage.locator(".fl-panel")).to_contain_text("Your class (CircuitBreaker)")
