@@ -25,6 +25,7 @@ STORE_FILES = """([site, files]) => new Promise((resolve) => {
   request.onsuccess = () => resolve(request.result.close());
 })"""
 LOAD_GRADE = "async (path) => (await import('../assets/grades.js')).loadGrade(path)"
+STALL_FRONT_PAGE = "if (location.pathname === '/ru/index.html') indexedDB.databases = () => new Promise(() => {})"
 # Leaves room for about 100 characters.
 FILL = """() => {
   localStorage.room = "x".repeat(100);
@@ -96,6 +97,8 @@ def test_each_site_inherits_old_entries_once_and_a_grade_stays_with_its_notebook
     old = shared | {PASSED: "1", OLD_GRADE: grade()}
     store(page, old)
     page.evaluate(STORE_FILES, ["/course/", [notebook("mine")]])
+    # The learner leaves the first page before it has found out whose notebook that is.
+    page.add_init_script(STALL_FRONT_PAGE)
     page.goto("/")
     page.wait_for_url("/ru/index.html")
     assert download(page, "/")["entries"] == shared

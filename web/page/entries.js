@@ -16,6 +16,8 @@ export const GRADES = "faultlab/results/";
 const SCOPE = `faultlab ${SITE_PATH} `;
 // Set once the old entries have been copied, so that one that the learner later removes doesn't come back.
 const MIGRATED = `${SCOPE}migrated`;
+// Its value until grades.js has dropped the neighbors' results. The learner may leave the page before that's done.
+const UNREVIEWED = "unreviewed";
 const OLD_GRADES = "faultlab-results/";
 
 // Where the site's entries are. Until there's room to copy the old ones, it goes on using them.
@@ -40,22 +42,22 @@ export function allEntries() {
   return Object.fromEntries(names.map((name) => [name, readEntry(name)]).filter(([, value]) => value !== null));
 }
 
-// Copies all of the old entries or none of them, and returns the names of those that it copied.
+// Copies all of the old entries or none of them.
 function migrate() {
   const copied = [];
   try {
-    if (localStorage.getItem(MIGRATED)) return [];
+    if (localStorage.getItem(MIGRATED)) return;
     for (const [name, value] of Object.entries(allEntries())) {
       localStorage.setItem(SCOPE + name, value);
       copied.push(name);
     }
-    localStorage.setItem(MIGRATED, "1");
-    return copied;
+    localStorage.setItem(MIGRATED, copied.length ? UNREVIEWED : "1");
   } catch {
     for (const name of copied) localStorage.removeItem(SCOPE + name);
-    return [];
   }
 }
 
-// Empty, except on the first page that the learner opens after the update.
-export const inheritedNames = migrate();
+migrate();
+
+export const hasUnreviewedEntries = () => localStorage.getItem(MIGRATED) === UNREVIEWED;
+export const markEntriesReviewed = () => localStorage.setItem(MIGRATED, "1");

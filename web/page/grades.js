@@ -2,7 +2,7 @@
 //
 //   { time, sources: [the text of each cell], results: { cell ID: the fields below, and maybe a `crash` } }
 
-import { GRADES, inheritedNames, readEntry, removeEntry, writeEntry } from "./entries.js";
+import { GRADES, hasUnreviewedEntries, markEntriesReviewed, readEntry, removeEntry, writeEntry } from "./entries.js";
 import { exerciseOf, forgetChecks } from "./progress.js";
 import { neighborsFiles, withFiles } from "./storage.js";
 
@@ -53,7 +53,6 @@ export const forgetGrade = (path) => removeEntry(GRADES + path);
 // Notebooks have always been stored per site. So if only a neighbor has the notebook, the grade and the passed checks
 // that this site has just inherited (entries.js) are the neighbor's.
 async function dropNeighborsResults() {
-  if (!inheritedNames.length) return;
   const theirs = await neighborsFiles();
   if (!theirs.length) return;
   const ours = [...(await withFiles()).keys()];
@@ -63,5 +62,11 @@ async function dropNeighborsResults() {
   }
 }
 
+async function reviewInheritedEntries() {
+  if (!hasUnreviewedEntries()) return;
+  await dropNeighborsResults();
+  markEntriesReviewed();
+}
+
 // Wait for this before reading grades or passed checks.
-export const resultsReady = dropNeighborsResults().catch(console.warn);
+export const resultsReady = reviewInheritedEntries().catch(console.warn);
