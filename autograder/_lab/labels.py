@@ -56,7 +56,7 @@ LABELS = {
     "startOver": N_("Start over"),
     "startOverHint": N_("Stops this lab's servers and starts new ones"),
     "outdatedOutput": N_("This output is out of date."),
-    "edited": N_("Edited"),
+    "cellEdited": N_("Edited"),
     "revertCell": N_("Revert changes"),
     "undoRevert": N_("Bring back my changes"),
     "predictFirst": N_("Make your prediction, then click to see the output"),
