@@ -162,17 +162,7 @@ def ui_strings() -> dict[str, str]:
         "startOverFailed": _("Couldn't start over, so nothing was changed. Check your connection and try again."),
         "cancel": _("Cancel"),
         "close": _("Close"),
-        "notSaved": _(
-            "Your changes to {name} aren't saved, because this browser's storage is full or blocked. Download the "
-            "file before you close this tab."
-        ),
-        "conflict": _(
-            "{name} was changed in another tab or restored from a backup, so your latest edits here aren't saved. "
-            "Choose which version to keep."
-        ),
-        "downloadThis": _("Download this version"),
-        "keepThis": _("Keep this version"),
-        "loadOther": _("Load the other version"),
+        "storageFailed": _("This browser's storage is full or blocked."),
         "stillRunning": _("A cell is still running. If it's stuck in a loop, you can stop it."),
         "stop": _("Stop"),
         "stopTitle": _("Restart Python to stop this cell?"),

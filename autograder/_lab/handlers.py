@@ -14,11 +14,12 @@ from tornado import web
 from traitlets.config import Config
 
 from autograder import errors
-from autograder._lab import Json, actions, markers
+from autograder._lab import Json, actions, markers, saving
 from autograder._lab.jobs import Jobs
 from autograder.grades.enrollment import EnrollmentError
 from autograder.grades.syllabus import SyllabusError
 from autograder.nbgrader_ext import activation, settings
+from autograder.workflow import learner
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import LANGUAGES, language, speaking
 
@@ -37,6 +38,7 @@ def install(server: Any) -> None:
         return
     server.web_app.settings.setdefault("page_config_data", {})["faultlabLearner"] = {
         "prefix": "".join(f"{part}/" for part in course_root.resolve().relative_to(server_root).parts),
+        "folder": str(course_root),
         "role": settings.role(config),
         "language": language(),
     }
@@ -44,6 +46,7 @@ def install(server: Any) -> None:
     route = url_path_join(server.base_url, f"faultlab/learner/({any_action})")
     state = {"root": course_root, "jobs": Jobs(course_root), "stress_jobs": Jobs(course_root)}
     server.web_app.add_handlers(".*$", [(route, LearnerHandler, state)])
+    saving.install(server, course_root)
 
 
 class LearnerHandler(APIHandler):
@@ -72,7 +75,7 @@ class LearnerHandler(APIHandler):
                 errors.keep(error, self.course.log)
                 self.set_status(500)
                 result = {"message": errors.of(error, self.course.gradebook)}
-        await self.finish(result)
+        self.finish(result)
 
     async def _respond(self, action: str, name: str, body: Json) -> Json:
         # Stress tests have their own queue, so that one can't delay a submission or be mistaken for a grade.
@@ -103,8 +106,9 @@ class LearnerHandler(APIHandler):
             self.stress_jobs.start("stress", name, checks=body["stress"] if isinstance(body["stress"], list) else [])
         elif action == "start" and is_solo:
             first = body.get("first")  # the grade IDs of the step that the learner is on
-            self.jobs.start("grade", name, first=first if isinstance(first, list) else [])
+            as_clicked = learner.notebook_texts(self.course, name)
+            self.jobs.start("grade", name, as_clicked=as_clicked, first=first if isinstance(first, list) else [])
         elif action == "start":
-            self.jobs.start("submit", name)
+            self.jobs.start("submit", name, as_clicked=learner.notebook_texts(self.course, name))
         elif is_solo:
             self.jobs.prepare(name)

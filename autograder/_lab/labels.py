@@ -230,11 +230,23 @@ LABELS = {
         "The Jupyter server restarted before it finished. Your notebook is saved, so you can try again."
     ),
     "notSaved": N_("Your notebook wasn't saved, so nothing was submitted. Save it and try again."),
-    "changedOnDisk": N_("This notebook changed on disk, so your edits here aren't saved. Save it to choose a version."),
     "unsavedElsewhere": N_("This assignment has unsaved changes in another browser tab. Save them and submit again."),
     "kernelStopped": N_("Python stopped before the checks finished. Your code is still here, so you can try again."),
     "cellFailed": N_("Your code failed with {error}"),
     "needsServer": N_("This exercise needs PostgreSQL, so it can't be graded in a browser."),
+    # Saving
+    "offline": N_(
+        "Can't reach the Jupyter server. Start it or log in again. Until then, this browser keeps your edits."
+    ),
+    "keptInBrowser": N_("Couldn't save {name}, so this browser is keeping your edits for now. {reason}"),
+    "onlyOnScreen": N_("Couldn't save {name}. Download it before you close this tab. {reason}"),
+    "keepsChanging": N_("Another program keeps changing the file."),
+    "keptOther": N_("The same cell of {name} was edited in two places. The other version is in {copy}."),
+    "keptReplaced": N_("Another program replaced {name}. Your previous version is in {copy}."),
+    "openCopy": N_("Open the copy"),
+    "download": N_("Download"),
+    "close": N_("Close"),
+    "details": N_("Details"),
 }
 
 

@@ -5,7 +5,7 @@ the submission makes exactly the same job, so they can't change a grade.
 """
 
 import contextlib
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 
 from autograder import sandbox
@@ -51,7 +51,7 @@ class OwnRun(Run):
         POOL.warm_up(settings, sources)
         _warm_up.run_setups(sources)
 
-    def judge_working_copy(self, first: Collection[str] = ()) -> None:
+    def judge_working_copy(self, as_clicked: Mapping[str, str], first: Collection[str] = ()) -> None:
         """Judge the notebooks in `work/`. Any that can't be judged are skipped, because grading will say why."""
         self._judge.first = first
         if postgres.is_needed(self._test_sources()) and (problem := postgres.problem()):
@@ -62,7 +62,9 @@ class OwnRun(Run):
         notebook_files = [f"{name}.ipynb" for name in self._trusted]
         for name, trusted in self._trusted.items():
             if path := files.notebook_named(self.course.work / self.assignment, name):
-                notebook, _files = pipeline.read_submitted(path, trusted, list(self._trusted), released_files=released)
+                notebook, _files = pipeline.read_submitted(
+                    path, trusted, list(self._trusted), released_files=released, text=as_clicked.get(path.name)
+                )
                 # Submitting replaces each symlink with its target.
                 supporting = released.merge(path.parent, notebook_files, sanitize.language_of(notebook), links=True)
                 if not notebook.metadata.faultlab.doctor.ungradable:

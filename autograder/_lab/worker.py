@@ -11,7 +11,7 @@ with these events:
 
 import contextlib
 import gc
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 
 from autograder import errors
 from autograder._lab.channel import Channel
@@ -28,8 +28,8 @@ from faultlab.checks.judging import Verdict, _sidebar
 from faultlab.i18n import _, use_language
 
 
-def submit(course: Course, name: str, _channel: Channel) -> list[str]:
-    return [*learner.submit(course, name, _just_saved=True), *learner._late_warnings(course, name, student=None)]
+def submit(course: Course, name: str, _channel: Channel, as_clicked: Mapping[str, str]) -> list[str]:
+    return [*learner.submit(course, name, as_clicked=as_clicked), *learner._late_warnings(course, name, student=None)]
 
 
 def prepare(course: Course, name: str, channel: Channel) -> list[str]:
@@ -44,7 +44,9 @@ def prepare(course: Course, name: str, channel: Channel) -> list[str]:
     return []
 
 
-def grade(course: Course, name: str, channel: Channel, first: Collection[str] = ()) -> list[str]:
+def grade(
+    course: Course, name: str, channel: Channel, as_clicked: Mapping[str, str], first: Collection[str] = ()
+) -> list[str]:
     """Do what `faultlab submit` and `faultlab grade --again` do, checking the grade IDs in `first` first."""
     from autograder._lab.own_run import OwnRun
 
@@ -62,9 +64,9 @@ def grade(course: Course, name: str, channel: Channel, first: Collection[str] = 
         run = OwnRun(course, name, say=lambda _line: None)
         channel.send(phase="checking")
         with channel.interruptible(), _progress.reporting(report):
-            run.judge_working_copy(first)
+            run.judge_working_copy(as_clicked, first)
         channel.send(phase="recording")
-        warnings = submit(course, name, channel)
+        warnings = submit(course, name, channel, as_clicked)
         instructor.collect(course, name)
         run.grade([student], again=True, whole_class=False)
     # These don't apply here: the sidebar shows the learner's own instructions, and says where to start.

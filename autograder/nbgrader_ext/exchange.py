@@ -58,6 +58,8 @@ def known_students(course: Any) -> list[str]:
 class Submit(ExchangeSubmit):
     """nbgrader's submit; it copies what may count for the grade, whole or not at all."""
 
+    notebook_texts: Mapping[str, str] = MappingProxyType({})  # by file name, to submit instead of what's on disk
+
     def set_timestamp(self) -> None:
         """In UTC, whatever zone is configured: names such as MSK or EDT mean nothing on another machine."""
         self.timestamp = _format_time(datetime.datetime.now(datetime.UTC))
@@ -107,6 +109,9 @@ class Submit(ExchangeSubmit):
                 target = temporary / path.relative_to(folder)
                 target.parent.mkdir(parents=True, exist_ok=True)
                 shutil.copyfile(path, target)
+            for name, text in self.notebook_texts.items():
+                if (temporary / name).exists():
+                    (temporary / name).write_bytes(text.encode())
             # nbgrader writes this afterward, but work without it would never be late.
             (temporary / submission_files.TIMESTAMP).write_text(self.timestamp, encoding="utf-8")
 

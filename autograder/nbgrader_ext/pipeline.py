@@ -136,10 +136,15 @@ def read_submitted(
     expected: list[str],
     released: Sequence[dict[str, Any]] = (),
     released_files: _released_files.ReleasedFiles | None = None,
+    text: str | None = None,
 ) -> tuple[Any, _released_files.Merged]:
-    """Return the sanitized notebook, with the findings in its metadata, and every file for its sandbox."""
+    """Return the sanitized notebook, with the findings in its metadata, and every file for its sandbox.
+
+    `text` is the file's content, if the caller has read it already."""
     size = path.stat().st_size
-    data = path.read_bytes() if size <= sanitize.BYTES_MAX else b""
+    data = b""
+    if size <= sanitize.BYTES_MAX:
+        data = path.read_bytes() if text is None else text.encode()
     notebooks, written_in = [f"{name}.ipynb" for name in expected], _language_in(data)
     released_files = released_files or _released_files.ReleasedFiles()
     beside = released_files.merge(path.parent, notebooks, written_in)

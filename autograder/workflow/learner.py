@@ -1,9 +1,10 @@
 """The learner's steps: set up the course, fetch an assignment, find its notebook, submit it, and fetch the feedback."""
 
+import contextlib
 import datetime
 import os
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -62,17 +63,21 @@ def fetch(
     return target, kept
 
 
-def move_to_kept(course: Course, path: Path, suffix: str = "") -> Path:
-    """Move a file or folder to `work/kept/` and return its new path, which has a timestamp before `suffix`."""
-    stem = f"{path.name.removesuffix(suffix)}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
+def kept_path(course: Course, name: str, suffix: str = "") -> Path:
+    """Return an unused path in `work/kept/`, which is `name` with a timestamp before `suffix`."""
+    stem = f"{name.removesuffix(suffix)}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
     kept = course.work / "kept" / f"{stem}{suffix}"
     number = 1
     while kept.exists():
         number += 1
         kept = kept.with_name(f"{stem}-{number}{suffix}")
     kept.parent.mkdir(parents=True, exist_ok=True)
-    path.rename(kept)
     return kept
+
+
+def move_to_kept(course: Course, path: Path, suffix: str = "") -> Path:
+    """Move a file or folder to `work/kept/` and return its new path."""
+    return path.rename(kept_path(course, path.name, suffix))
 
 
 def find_notebook(course: Course, path: str | None) -> Path:
@@ -118,9 +123,14 @@ def _require_released(course: Course, path: Path) -> None:
 
 
 def submit(
-    course: Course, assignment: str, student: str | None = None, anyway: bool = False, *, _just_saved: bool = False
+    course: Course,
+    assignment: str,
+    student: str | None = None,
+    anyway: bool = False,
+    *,
+    as_clicked: Mapping[str, str] | None = None,
 ) -> list[str]:
-    """Submit `work/<assignment>` and return any warnings.
+    """Submit `work/<assignment>` and return any warnings. `as_clicked` is from `notebook_texts`.
 
     Raises CourseError if the work can't be autograded, unless `anyway` is set."""
     releasing.require_used(course, assignment)
@@ -132,7 +142,7 @@ def submit(
     student = grading_state.id_or_username(student) if student or course.role == "solo" else course.user
     originals = files.notebooks(released_folder)
     supporting = _released_files.load(course.config, assignment, course.role == "student")
-    findings = _other_copies.warnings(course, assignment, _just_saved)
+    findings = _other_copies.warnings(course, assignment, just_saved=as_clicked is not None)
     findings += supporting.merge(folder, {original.name for original in originals}, None, links=True).warnings()
     for original in originals:
         path = files.notebook_named(folder, original.stem) or folder / original.name
@@ -145,8 +155,19 @@ def submit(
         releasing.release(course, assignment)
     else:
         _check_exchange(course, assignment)
-    run_step(course, course.api.exchange.Submit, assignment, student)
+    run_step(course, course.api.exchange.Submit, assignment, student, notebook_texts=as_clicked or {})
     return findings
+
+
+def notebook_texts(course: Course, assignment: str) -> dict[str, str]:
+    """Return the notebooks in `work/<assignment>` by file name, for a job that runs while the learner keeps typing."""
+    texts = {}
+    for path in files.notebooks(course.work / assignment):
+        # The job reads a file like that itself, and says what's wrong with it.
+        with contextlib.suppress(OSError, UnicodeDecodeError):
+            if path.stat().st_size <= sanitize.BYTES_MAX:
+                texts[path.name] = path.read_bytes().decode()
+    return texts
 
 
 def _late_warnings(course: Course, assignment: str, student: str | None) -> list[str]:

@@ -147,12 +147,12 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
 
 
 @contextmanager
-def running(command: list[str], root: Path, home: Path, patience_s: float = 180) -> Iterator[Lab]:
+def running(command: list[str], root: Path, home: Path, patience_s: float = 180, port: int = 0) -> Iterator[Lab]:
     """JupyterLab, started by `command` with a port and a token of ours, for as long as the block lasts.
 
     `root` is also where nbgrader's folders and its gradebook go: nothing of the repository's own is touched.
     """
-    port = free_port()
+    port = port or free_port()
     environment = {k: v for k, v in os.environ.items() if not k.startswith(("JUPYTER", "IPYTHON"))}
     environment |= {"HOME": str(home), "PATH": f"{Path(sys.executable).parent}{os.pathsep}{environment['PATH']}"}
     environment |= {"FAULTLAB_ROOT": str(root)}
@@ -461,7 +461,7 @@ def in_lab(page, path: str, dark: bool) -> Notebook:
 
 
 def dismiss_dialogs(page) -> None:
-    """A dialog keeps the focus from every later test. Closing a notebook during an autosave leaves one, for example."""
+    """A dialog keeps the focus from every later test."""
     while dialog := page.query_selector(DIALOG):
         warnings.warn(f"Dismissed a dialog from an earlier test: {dialog.inner_text()!r}", stacklevel=2)
         dialog.query_selector(".jp-Dialog-footer button").dispatch_event("click")

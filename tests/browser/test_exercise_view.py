@@ -28,7 +28,6 @@ PHONE = {"width": 390, "height": 844}
 # Everything but JupyterLab's own cell wrappers and editors.
 COURSE_MARKUP = ".fx-results, .fx-provided, .fx-footer, [data-fx-focus=''] .jp-RenderedMarkdown"
 NOTEBOOK = "jupyterapp.shell.currentWidget.content"
-IS_UNSAVED = "jupyterapp.shell.currentWidget.model.dirty"
 STARTER_PLAN = starter_of("BACKUP_PLAN")
 LOG_ARCHIVE = '{"kind": "log", "location": "other_zone", "interval": "1 min", "retention": "7 days"},'
 SURVIVES_A_DELETION = STARTER_PLAN.replace('"transactions": [', f'"transactions": [{LOG_ARCHIVE}').replace(
@@ -536,58 +535,6 @@ def test_checking_a_step_shows_its_failure_before_its_prediction_and_after_a_rel
     expect(last_step).to_have_attribute("data-state", "failing")
 
 
-def test_a_keystroke_during_a_save_is_saved_too(page, course):
-    write_copy(course, RESILIENCE)
-    exercise = open_copy(page, RESILIENCE)
-    open_step(exercise, "Task 1.", 1)
-    held = []
-    address = f"**/api/contents/work/{RESILIENCE}/{RESILIENCE}.ipynb*"
-    page.route(address, lambda route: held.append(route) if route.request.method == "PUT" else route.continue_())
-    with page.expect_request(lambda request: request.method == "PUT" and "/api/contents/" in request.url):
-        exercise.write(exercise.cell("class CircuitBreaker"), "# first")
-
-    page.keyboard.insert_text(" and last")
-    held[0].continue_()
-    page.unroute(address)
-    until(page, f"() => !{IS_UNSAVED}")
-    assert "# first and last" in (course.root / f"work/{RESILIENCE}/{RESILIENCE}.ipynb").read_text()
-
-    save_twice = f"""async () => {{
-      const {{ context }} = jupyterapp.shell.currentWidget;
-      const [first, second] = [context.save(), context.save()];
-      return [await first.then(() => {IS_UNSAVED}), await second.then(() => {IS_UNSAVED})];
-    }}"""
-    assert page.evaluate(save_twice) == [True, False]
-
-
-def test_typing_never_overwrites_another_tabs_work(page, course, photograph):
-    write_copy(course, RESILIENCE)
-    exercise = open_copy(page, RESILIENCE)
-    open_step(exercise, "Task 1.", 1)
-    page.evaluate("() => jupyterapp.shell.currentWidget.context.save()")
-    page.wait_for_timeout(600)  # JupyterLab treats modification times within half a second as equal
-    write_copy(course, RESILIENCE, breaker="# from another tab")
-    copy = course.root / f"work/{RESILIENCE}/{RESILIENCE}.ipynb"
-    theirs = copy.read_text()
-
-    exercise.write(exercise.cell("class CircuitBreaker"), "# from this")
-    notice = page.get_by_text("This notebook changed on disk")
-    expect(notice).to_be_visible()
-    page.keyboard.type(" tab")
-    expect(exercise.cell("# from this tab")).to_be_visible()
-    photograph(page, "changed-on-disk")
-    page.locator(".jp-Notification-Toast-Close").click()
-    expect(notice).to_be_hidden()
-    exercise.write(exercise.cell("# from this tab"), "# still unsaved")
-    expect(notice).to_be_visible()
-
-    page.evaluate("() => { window.saving = jupyterapp.shell.currentWidget.context.save() }")
-    page.get_by_role("button", name="Revert").click()
-    assert page.evaluate(f"() => saving.then(() => {IS_UNSAVED})") is False
-    expect(notice).to_be_hidden()
-    assert copy.read_text() == theirs
-
-
 def test_reloading_from_disk_keeps_the_cells_in_order(page, course):
     write_copy(course, BACKUP)
     exercise = open_copy(page, BACKUP)
@@ -699,7 +646,7 @@ def test_an_emptied_answer_says_what_is_missing(page, course):
     exercise.write(exercise.cell("class CircuitBreaker"), "")
     exercise.button.click()
     expect(exercise.results.locator(".fx-caption")).to_contain_text("Graded")
-    expect(exercise.results.locator(".fx-stubs")).to_contain_text("CircuitBreaker is not defined")
+    expect(exercise.results.locator(".fx-warning", has_text="CircuitBreaker is not defined")).to_contain_text("Restore")
 
 
 @pytest.mark.parametrize(

@@ -13,6 +13,7 @@ from faultlab.models._oncall.responder import good_response
 from faultlab.models._oncall.scenario import choose
 from tests import axe
 from tests.answers import code_of
+from tests.browser.typist import wait_for
 from tests.journeys import PATIENCE_MS, ExercisePage, NotebookPage, expect, tune_the_bulkheads
 from tests.waiting import calmed
 
@@ -273,9 +274,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("raise NotImplementedError")
     copy = course.root / f"work/{NAME}/{NAME}.ipynb"
     page.keyboard.insert_text("raise NotImplementedError('autosaved')")
-    while "autosaved" not in copy.read_text():
-        # JupyterLab's own autosave takes two minutes.
-        page.wait_for_event("response", lambda response: f"{NAME}.ipynb" in response.url, timeout=60_000)
+    assert wait_for(page, lambda: "autosaved" in copy.read_text())
 
 
 def test_the_chapter_opens_at_the_section_for_the_current_task(page):
@@ -311,6 +310,17 @@ def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sideb
     expect(home).to_contain_text("Finished: Task 1")
     assert axe.violations(page.main_frame, ".fx-home") == []
     home.get_by_role("button", name="Continue").click()
+    exercise.expect_score("42", "Graded")
+
+
+def test_a_score_that_an_edit_removes_is_explained(page):
+    exercise = ExercisePage(page)
+    exercise.panel.locator(".fx-written .cm-content", has_text="Little's law").press("End")
+    page.keyboard.insert_text(" Then I checked them.")
+    exercise.button.click()
+    exercise.expect_score("40", "Graded")
+    expect(exercise.results).to_contain_text("Edited since you gave it 2 of")
+    exercise.assess("2")
     exercise.expect_score("42", "Graded")
 
 
@@ -358,6 +368,12 @@ def test_canceling_keeps_the_grade(page, course):
     assert submissions(course) == before
 
 
+OTHER_TABS_DRAFT = f"""async (method) => {{
+  const {{ ownKey }} = await import("/lab/extensions/faultlab/saving/drafts.js");
+  localStorage[method](ownKey("work/{NAME}/notes.txt").replace(/\\w+ work/, "other work"), "");
+}}"""
+
+
 def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, course):
     page.get_by_role("menuitem", name="Settings").click()
     page.get_by_text("Autosave Documents").click()
@@ -370,21 +386,15 @@ def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, 
     page.get_by_role("menuitem", name="Assignment List").click()
     submit = page.locator("#fetched_assignments_list").get_by_text("Submit", exact=True)
 
-    # A second tab would take ten seconds to open, so take a lock like this tab's under another tab's name.
-    page.evaluate(
-        """async (exercise) => {
-          const { name } = (await navigator.locks.query()).held.find((lock) => lock.name.includes(exercise));
-          navigator.locks.request(`${name}-other`, () => new Promise((resolve) => { window.saveOtherTab = resolve; }));
-        }""",
-        f"work/{NAME}",
-    )
+    # A second tab would take ten seconds to open, so store a draft under another tab's name.
+    page.evaluate(OTHER_TABS_DRAFT, "setItem")
     before = submissions(course)
     submit.click()
     dialog = page.locator(".jp-Dialog", has_text="unsaved changes in another browser tab")
     dialog.get_by_role("button", name="Ok").click()
     assert submissions(course) == before
 
-    page.evaluate("saveOtherTab()")
+    page.evaluate(OTHER_TABS_DRAFT, "removeItem")
     with page.expect_response("**/assignments/submit*"):
         submit.click()
     assert "unsaved = True" in submissions(course)[-1].read_text()

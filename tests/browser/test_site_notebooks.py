@@ -274,15 +274,12 @@ def check_that_no_version_is_lost_silently(page, folder: Path) -> None:
     page.evaluate("dispatchEvent(new Event('focus'))")
     until(page, f"{TASK}.source === 'restored'")
 
-    for button, kept in (("Load the other version", "theirs"), ("Keep this version", "ours")):
-        write_and_wait_for_autosave(page, COPY, "shared")
-        page.evaluate(STORE, [COPY, "theirs"])
-        page.evaluate(WRITE, "ours")
-        notice.get_by_text("changed in another tab").wait_for()
-        assert page.evaluate(STORED, COPY) == "theirs"
-        notice.get_by_role("button", name=button).click()
-        expect(notice).to_be_empty(timeout=60_000)
-        assert page.evaluate(STORED, COPY) == page.evaluate(f"{TASK}.source") == kept
+    write_and_wait_for_autosave(page, COPY, "shared")
+    page.evaluate(f"async (theirs) => {{ ({WRITE})('ours'); await ({STORE})(theirs) }}", [COPY, "theirs"])
+    notice.get_by_text("edited in two places").wait_for()
+    until(page, "!jupyterapp.status.isDirty")
+    assert [page.evaluate(STORED, path) for path in (COPY, COPY.replace(".ipynb", " (1).ipynb"))] == ["ours", "theirs"]
+    notice.get_by_role("button", name="Close").click()
 
     page.evaluate(FILL_STORAGE)
     page.evaluate(WRITE, "only on the screen")

@@ -90,7 +90,7 @@ export function mergeFiles(existing, incoming, now) {
   return { records, copies: [...moved.values()], moved };
 }
 
-function unusedName(path, usedPaths) {
+export function unusedName(path, usedPaths) {
   const [, stem, extension = ""] = /^(.*?)(\.[^./]+)?$/s.exec(path);
   for (let number = 1; ; number += 1) {
     const name = `${stem} (${number})${extension}`;

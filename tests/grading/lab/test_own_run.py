@@ -7,7 +7,7 @@ import pytest
 
 from autograder._lab import worker
 from autograder.judge.job import Job
-from autograder.workflow import grading_state
+from autograder.workflow import grading_state, learner
 from autograder.workflow.course import CourseError
 
 pytestmark = [pytest.mark.slow, pytest.mark.sandbox, pytest.mark.essential]
@@ -29,7 +29,8 @@ def judged(monkeypatch):
 
 def click(tiny, notebook, send=lambda **_event: None):
     tiny.write(tiny.root / "work/counter/counter.ipynb", notebook)
-    worker.grade(tiny.course(), "counter", SimpleNamespace(send=send, interruptible=contextlib.nullcontext))
+    channel = SimpleNamespace(send=send, interruptible=contextlib.nullcontext)
+    worker.grade(tiny.course(), "counter", channel, learner.notebook_texts(tiny.course(), "counter"))
     return tiny.grades()[ME]["score"]
 
 
@@ -38,12 +39,11 @@ def test_a_notebook_with_a_module_beside_it_is_judged_once(tiny, judged):
     assert click(tiny, tiny.filled("from mine import Counter")) == 5 and len(judged) == 1
 
 
-def test_an_autosave_during_judging_is_judged_as_submitted(tiny, judged):
-    def autosave(**event):
-        if "check" in event:
-            tiny.write(tiny.root / "work/counter/counter.ipynb", tiny.filled(tiny.WRONG))
+def test_the_grade_is_for_the_notebook_as_it_was_at_the_click(tiny, judged):
+    def autosave(**_event):
+        tiny.write(tiny.root / "work/counter/counter.ipynb", tiny.filled(tiny.WRONG))
 
-    assert click(tiny, tiny.filled(), autosave) == 1 and len(judged) == 2
+    assert click(tiny, tiny.filled(), autosave) == 5 and len(judged) == 1
 
 
 def test_without_a_sandbox_only_someone_studying_alone_is_graded(tiny, judged, no_sandbox, monkeypatch):

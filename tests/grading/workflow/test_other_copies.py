@@ -87,9 +87,9 @@ def test_checking_a_copy_suggests_submitting_that_copy(tiny, course):
 def test_the_button_warns_although_it_has_just_saved_the_notebook(tiny, course):
     save(tiny, "counter/counter-Copy1.ipynb", tiny.filled(why=tiny.WRITTEN), age_s=50)
     save(tiny, "counter/counter.ipynb", tiny.filled(tiny.WRONG, why=tiny.WRITTEN))
-    assert len(about_copies(worker.submit(course, "counter", None))) == 1
+    assert len(about_copies(worker.submit(course, "counter", None, {}))) == 1
     save(tiny, "counter/counter.ipynb", tiny.filled(f"{tiny.RIGHT}\n# Rewritten", why=tiny.WRITTEN))
-    assert about_copies(worker.submit(course, "counter", None)) == []
+    assert about_copies(worker.submit(course, "counter", None, {})) == []
 
 
 @pytest.mark.slow

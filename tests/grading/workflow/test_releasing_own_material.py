@@ -93,7 +93,7 @@ def test_every_submission_runs_with_exactly_the_released_files(root, monkeypatch
 
     solve(root, "work")
     assert run_notebook(Course(root), root / "work/sums/sums.ipynb").judgement.verdicts["works"]
-    OwnRun(Course(root), "sums", print).judge_working_copy()
+    OwnRun(Course(root), "sums", print).judge_working_copy({})
     assert jobs[-1].files == jobs[0].files
 
 

@@ -1,21 +1,9 @@
 // Downloads the open document. JupyterLite's command names the file after its whole path, and fails if it can't save.
 
-import { element, words } from "./notice.js";
+import { download } from "../../faultlab/saving/document.js";
+import { words } from "./settings.js";
 
 const COMMAND = "docmanager:download";
-
-export function contentOf({ model }) {
-  if (model.cells) return { type: "notebook", format: "json", content: model.toJSON() };
-  return { type: "file", format: "text", content: model.toString() };
-}
-
-export function downloadDocument(context) {
-  const { format, content } = contentOf(context);
-  const text = format === "json" ? JSON.stringify(content, null, 1) : content;
-  // With a more specific type, a browser may append that type's extension to the name.
-  const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
-  element("a", { href, download: context.path.split("/").at(-1) }).click();
-}
 
 // A command can't be replaced without losing its menu entries, so intercept it instead.
 export function replaceDownload({ commands, shell }) {
@@ -25,6 +13,6 @@ export function replaceDownload({ commands, shell }) {
   commands.execute = (id, args) => {
     const context = shell.currentWidget?.context;
     const isOurs = id === COMMAND && context?.isReady && context.contentsModel.format !== "base64";
-    return isOurs ? Promise.resolve(downloadDocument(context)) : execute(id, args);
+    return isOurs ? Promise.resolve(download(context)) : execute(id, args);
   };
 }

@@ -3,7 +3,8 @@
 // Pyodide takes interrupts through a SharedArrayBuffer, which needs HTTP headers that a static host may not send.
 // Without one, Interrupt only cancels the waiting cells, and the only way to stop the running one is to end its worker.
 
-import { hideNotice, showNotice, words } from "./notice.js";
+import { hideNotice, showNotice } from "../../faultlab/notices.js";
+import { words } from "./settings.js";
 
 const LONG_RUN_MS = 10_000;
 

@@ -2,8 +2,8 @@
 
 import { exerciseOf } from "../../../assets/progress.js";
 import { canStartOver } from "../../../assets/start-over.js";
-import { downloadDocument } from "./download.js";
-import { element, pageLanguage, settings, words } from "./notice.js";
+import { download } from "../../faultlab/saving/document.js";
+import { element, pageLanguage, settings, words } from "./settings.js";
 import { offerStartOver } from "./reset.js";
 
 const PAGE_LINK = /^\.\.\/(en|ru)\/[\w.-]+\.html(#|$)/;
@@ -45,7 +45,7 @@ export function addNavigation(shell, { Dialog, Widget }) {
       chapter && link(chapter, words.chapter),
       element("span", { className: "fl-spacer" }),
       link("work", words.work),
-      exerciseOf(path) && button(words.download, () => downloadDocument(context)),
+      exerciseOf(path) && button(words.download, () => download(context)),
       canStartOver(path) && button(words.startOver, () => offerStartOver(context, Dialog)),
       canStartOver(path) && languageLink(path, language),
     ];

@@ -1,11 +1,13 @@
 // The site's JupyterLite plugin. `jupyter` has the exports of the packages that remoteEntry.js lists.
 
+import { notebookFiles } from "../../../assets/notebook-files.js";
 import { exerciseOf, recordCheck, recordWorkIn } from "../../../assets/progress.js";
-import { Autosave } from "./autosave.js";
+import { autosaveDocuments } from "../../faultlab/saving/autosave.js";
 import { replaceDownload } from "./download.js";
 import { offerRestart } from "./interrupt.js";
 import { addNavigation, allowPageLinks } from "./navigation.js";
 import { honorStopOnError } from "./queue.js";
+import { words } from "./settings.js";
 
 // Matches a full run of a check. A call with `case=` or `seed=` only reproduces one failure, so it isn't progress.
 const CHECK_CALL = /^check\("([^"]+)"[\w\s,]*\)\s*$/;
@@ -16,12 +18,12 @@ export const plugin = (jupyter) => ({
   requires: [jupyter.IDefaultDrive, jupyter.IKernelSpecs],
   activate(app, drive, kernelSpecs) {
     honorStopOnError(kernelSpecs, jupyter);
+    autosaveDocuments(app, notebookFiles(app.serviceManager.contents, drive, words.storageFailed), () => true);
     // All views of a document share its context.
     const adapted = new WeakSet();
     function createNew(_widget, context) {
       if (adapted.has(context)) return;
       adapted.add(context);
-      new Autosave(context, app.serviceManager.contents, drive).start();
       allowPageLinks(context);
       offerRestart(context.sessionContext, jupyter);
       recordChecks(context);

@@ -1,7 +1,8 @@
 // The "Start over" button's dialog.
 
 import { startOver } from "../../../assets/start-over.js";
-import { hideNotice, showNotice, words } from "./notice.js";
+import { hideNotice, showNotice } from "../../faultlab/notices.js";
+import { words } from "./settings.js";
 
 export async function offerStartOver(context, Dialog) {
   const buttons = [Dialog.cancelButton({ label: words.cancel }), Dialog.warnButton({ label: words.startOver })];

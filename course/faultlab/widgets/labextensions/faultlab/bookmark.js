@@ -1,20 +1,20 @@
 // Keeps a learner's place in an exercise.
 
-import { textOf } from "./_autosave.js";
 import { recall, remember } from "./_preferences.js";
 import { jupyter } from "./host.js";
-import { isAnswer } from "./outline.js";
+import { isAnswer, sourceOf } from "./outline.js";
 
 const addressOf = (panel) => jupyter.app.serviceManager.serverSettings.baseUrl + panel.context.path;
+const textOf = (panel) => panel.content.widgets.map(sourceOf).join("\n");
 const storeKey = (panel) => `faultlab-place ${addressOf(panel)}`;
 const pageKey = (panel) => `faultlab-page ${addressOf(panel)}`;
 const checkedKey = (panel) => `faultlab-checked ${addressOf(panel)}`;
 
 export function watchEdits(panel) {
-  let lastText = textOf(panel.context);
+  let lastText = textOf(panel);
   panel.model.contentChanged.connect(() => {
-    if (textOf(panel.context) === lastText) return;  // only outputs or metadata have changed
-    lastText = textOf(panel.context);
+    if (textOf(panel) === lastText) return;  // only outputs or metadata have changed
+    lastText = textOf(panel);
     const cell = panel.content.activeCell;
     if (!cell?.model || !isAnswer(cell)) return;
     remember(storeKey(panel), { id: cell.model.id, line: cell.editor?.getCursorPosition().line });

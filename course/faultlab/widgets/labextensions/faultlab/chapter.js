@@ -3,7 +3,6 @@
 import { AutoRun } from "./_autorun.js";
 import { ChapterCell } from "./_chapter-cell.js";
 import { recall, remember } from "./_preferences.js";
-import { autosave } from "./_autosave.js";
 import { action, addFooter, h, holdAtTop, primary, redraw, tool } from "./dom.js";
 import { config, jupyter, post } from "./host.js";
 import { CHAPTER, FIRST_TOPIC, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
@@ -92,7 +91,6 @@ export class Chapter {
   #adaptTour() {
     const { panel, say, tourCell: cell } = this;
     panel.addClass("fx-tour");
-    if (config.role !== "site") autosave(panel, say);
     cell.addClass("fx-first-task");
     cell.updateEditorConfig({ lineNumbers: true });
     cell.node.style.setProperty("--fx-error", JSON.stringify(`✗ ${say("cantRun")}`));

@@ -1,6 +1,5 @@
 // An open exercise: its toolbar button, and the state that the sidebar draws.
 
-import { autosave } from "./_autosave.js";
 import { foldProvided, unfold } from "./_folding.js";
 import { Goals } from "./_goals.js";
 import { Replay } from "./_replay.js";
@@ -17,7 +16,7 @@ import { openFile } from "./navigation.js";
 import { changeDetector, isCode, nbgrader, sourceOf, tasksOf } from "./outline.js";
 import { lineOfStep, locateCrash, workingLine } from "./places.js";
 import { evaluate, hasError } from "./results.js";
-import { saveAssignment } from "./saving.js";
+import { saveAssignment } from "./saving/submit.js";
 import { ServerGrader } from "./server-grader.js";
 import { Sidebar } from "./sidebar.js";
 import { currentStep, isDone, isFailing, isUntouched } from "./steps.js";
@@ -106,11 +105,7 @@ class Exercise {
       const isNewPage = this.focus.page?.state === "untouched" && !this.focus.editor;
       if (isNewPage && target.closest(".fx-answer .cm-content")) this.sidebar.switchTo("instructions");
     });
-    // The site has its own autosave.
-    if (config.role !== "site") {
-      autosave(panel, this.say, () => Boolean(this.job));
-      watchEdits(panel);
-    }
+    if (config.role !== "site") watchEdits(panel);
     refresh();
   }
 
@@ -144,7 +139,7 @@ class Exercise {
     if (isLaterPage && (this.focus.editor || !resumesEditing)) await this.cells.reveal(place.start);
     if (resumesEditing) await this.cells.edit(cell, { line });
     else this.scrollToWork();
-    const hasNews = this.outcome.end || this.sidebar.hasProblem || (place && isFailing(place));
+    const hasNews = this.job || this.outcome.end || this.sidebar.hasProblem || (place && isFailing(place));
     // Turning the page uncovers the instructions, even if the learner picked another tab while they were waiting.
     if (this.sidebar.requestedView) this.sidebar.switchTo(this.sidebar.requestedView);
     else if (hasNews) this.sidebar.switchTo("results");
@@ -316,10 +311,10 @@ class Exercise {
   async refresh() {
     if (this.job) return;
     this.#refreshedAt = Date.now();
+    let isRunning = false;
     try {
-      const isRunning = await this.grader.prepare();
-      if (isRunning && !this.isOtherCopy) await this.#trackJob((onEvent) => this.grader.follow(onEvent));
-      else await this.#load();
+      isRunning = await this.grader.prepare();
+      await this.#load();
       if (this.outcome.isTransient) this.outcome = {};
     } catch (error) {
       this.outcome = { end: "failed", message: this.say.error(error), isTransient: true };
@@ -327,6 +322,7 @@ class Exercise {
     this.isLoading = false;
     this.draw();
     this.#resume();
+    if (isRunning && !this.isOtherCopy) await this.#trackJob((onEvent) => this.grader.follow(onEvent));
   }
 
   async #load() {

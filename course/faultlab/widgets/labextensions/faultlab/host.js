@@ -6,6 +6,7 @@ const pageConfig = JSON.parse(document.getElementById("jupyter-config-data").tex
 export const config = pageConfig.faultlabLearner;
 // Jupyter Notebook loads the same extensions, but it opens each document in a browser tab of its own.
 export const hasTabs = !pageConfig.notebookPage;
+export const isOnHub = Boolean(pageConfig.hubPrefix);
 // The document in the URL that the page was opened with.
 export const requestedPath = pageConfig.treePath ?? "";
 // The exports of JupyterLab's packages, plus its `app` and its manager of `documents`. plugin.js fills this in.
@@ -15,21 +16,23 @@ export const jupyter = {};
 export const inCourse = (path) => (path.startsWith(config.prefix) ? path.slice(config.prefix.length) : "");
 export class Unreachable extends Error {}  // the server didn't reply, as opposed to reporting an error
 
-export async function post(action, body = {}) {
+export async function request(method, path, body) {
   const settings = jupyter.app.serviceManager.serverSettings;
-  const url = `${settings.baseUrl}faultlab/learner/${action}`;
-  const request = { method: "POST", body: JSON.stringify(body) };
+  const options = { method, body: JSON.stringify(body) };
   let response, result;
   try {
-    response = await jupyter.ServerConnection.makeRequest(url, request, settings);
-    result = await response.json();
+    response = await jupyter.ServerConnection.makeRequest(settings.baseUrl + path, options, settings);
+    // A proxy's limit on uploads gets a page in reply.
+    result = response.status === 413 ? { message: "HTTP 413" } : await response.json();
   } catch (error) {
     throw new Unreachable(error.message);
   }
   if (response.ok) return result;
   // The other statuses come from Jupyter or a hub, when the server has stopped or the login has expired.
-  throw [400, 500].includes(response.status) ? new Error(result.message) : new Unreachable(result.message);
+  throw [400, 413, 500].includes(response.status) ? new Error(result.message) : new Unreachable(result.message);
 }
+
+export const post = (action, body = {}) => request("POST", `faultlab/learner/${action}`, body);
 
 export async function withErrorDialog(title, say, run) {
   try {

@@ -6,7 +6,10 @@ import { avoidFullWindowing } from "./_rendering.js";
 import { skipHiddenButtons } from "./_toolbar.js";
 import { h } from "./dom.js";
 import { guard } from "./guard.js";
-import { config, inCourse, jupyter, translator } from "./host.js";
+import { config, inCourse, isOnHub, jupyter, translator } from "./host.js";
+import { autosaveDocuments } from "./saving/autosave.js";
+import { holdUnrequestedDialogs } from "./saving/dialogs.js";
+import { reportOffline, serverFiles } from "./saving/server-files.js";
 
 const GRADE = "faultlab:check-and-grade";
 const RUN_IN_PLACE = "faultlab:run-in-place";
@@ -19,7 +22,15 @@ export function plugins(packages) {
   Object.assign(jupyter, packages);
   const requires = [jupyter.IDocumentManager, jupyter.INotebookTracker];
   const optional = [jupyter.IMainMenu, jupyter.ICommandPalette, jupyter.ILayoutRestorer];
-  return [{ id: "faultlab:learner", autoStart: true, requires, optional, activate }];
+  const learner = { id: "faultlab:learner", autoStart: true, requires, optional, activate };
+  // A hub's own handler offers to restart the server.
+  if (isOnHub || config.role === "site") return [learner];
+  return [learner, { id: "faultlab:offline", provides: jupyter.IConnectionLost, activate: () => reportOffline }];
+}
+
+// An instructor's sources and settings shouldn't take effect while they're half typed.
+function isLearnersWork(path) {
+  return inCourse(path).endsWith(".ipynb") || inCourse(path).startsWith("work/");
 }
 
 // JupyterLab waits for this before it opens the document in the URL.
@@ -33,6 +44,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   const forEachNotebook = (adapt) => forEachPanel((panel) => whenReady(panel, adapt));
   ["_design.css", "base.css", "exercise.css", "_prediction.css"].forEach(addStyle);
   skipUnchangedEditorStyles();
+  holdUnrequestedDialogs();
 
   forEachNotebook(guard);
   forEachNotebook(openExplanations);
@@ -60,11 +72,14 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   bind(RUN_IN_PLACE, "Ctrl Enter", ".fx-answer .cm-content", { examplesOnly: true });
   if (config.role === "site") return;
 
+  autosaveDocuments(app, serverFiles, isLearnersWork);
+  // A notice that the server is down can't get its text from the server.
+  translator(config.language).catch(console.warn);
   ["home.css", "chapter.css"].forEach(addStyle);
-  const modules = ["./chapter.js", "./home.js", "./navigation.js", "./saving.js", "./instructor-tools.js"];
-  const [{ Chapter }, home, navigation, saving, tools] = await Promise.all(modules.map((name) => import(name)));
+  const modules = ["./chapter.js", "./home.js", "./navigation.js", "./saving/submit.js", "./instructor-tools.js"];
+  const [{ Chapter }, home, navigation, submit, tools] = await Promise.all(modules.map((name) => import(name)));
   home.install(restorer);
-  saving.install();
+  submit.install();
   tools.install(mainMenu, palette).catch(console.warn);
   forEachNotebook(async (panel) => {
     const path = inCourse(panel.context.path);

@@ -1,7 +1,7 @@
 // Grading on a server: saves, starts a job, and polls it. For the events, see `autograder/_lab/worker.py`.
 
 import { post } from "./host.js";
-import { saveAssignment } from "./saving.js";
+import { saveAssignment } from "./saving/submit.js";
 
 const POLL_MS = 60;
 const STRESS_POLL_MS = 300;
@@ -32,7 +32,7 @@ export class ServerGrader {
   async run(onEvent, first) {
     this.#isCanceled = false;
     try {
-      // Even a notebook without edits may differ from its file, if another tab has saved since.
+      // This also picks up what another tab has saved, so that the grade is for what's on the screen.
       await this.panel.context.save();
       await saveAssignment(this.name);
     } catch (error) {

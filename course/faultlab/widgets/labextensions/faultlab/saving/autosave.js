@@ -1,0 +1,328 @@
+// Keeps an open document and its file in step, on a server and on the site. It replaces JupyterLab's `save`, so
+// JupyterLab's timer, Ctrl+S, and the course's buttons all end up here.
+//
+// 1. An edit goes into a draft in the browser, which is removed once the file has the edit.
+// 2. A write names the version of the file that it replaces, and fails if anyone else has written since.
+// 3. Changes to the file are merged into the open document. A version that loses text in a merge is copied first.
+// 4. Problems appear as notices, which never take the focus.
+
+import { holdAtTop } from "../dom.js";
+import { jupyter, Unreachable } from "../host.js";
+import { hideNotice, noticeTranslator, showNotice } from "../notices.js";
+import { contentOf, contentOfVersion, download, snapshotOfModel, updateModel } from "./document.js";
+import { abandonedKeys, loadDraft, ownKey, removeDraft, storeDraft } from "./drafts.js";
+import { aligned, differ, isEqual, merge, snapshotOf, withArrivedCells } from "./merge.js";
+
+/**
+ * @import { Context } from "./jupyter.js"
+ * @import { Notebook, Snapshot } from "./merge.js"
+ *
+ * @typedef {object} StoredFile
+ * @property {string | null} version null if there's no such file
+ * @property {Notebook | string} [content] absent if the caller has this version already
+ * @property {number} [savedAt] the time of the last write from a tab that this version is based on
+ * @property {{ base: Notebook, latest: Notebook }} [overwritten] See `History` in autograder/_lab/save_history.py.
+ *
+ * @typedef {object} Files Where documents are stored.
+ * @property {(context: Context, knownVersion?: string | null) => Promise<StoredFile>} read
+ * @property {(context: Context, content: Notebook | string, replaces: string | null) => Promise<StoredFile | null>} write
+ *   resolves to null if the file is no longer at the version that it `replaces`
+ * @property {(context: Context, content: Notebook | string) => Promise<string>} keep resolves to the copy's path
+ * @property {(path: string, version: string | null) => boolean} isOwn whether the file is already the learner's.
+ *   Writing any other file makes a copy that hides the course's version, which outputs alone don't justify.
+ * @property {(path: string) => void} [onEdit]
+ */
+
+const DELAY_MS = 500;
+const POLL_MS = 2000;
+const WRITE_ATTEMPTS = 5;
+
+/** @param {string} path */
+const nameOf = (path) => path.split("/").at(-1);
+
+/** @type {(path: string, cellIndex: number) => Promise<void>} */
+async function openAt(path, cellIndex) {
+  const tab = await Reflect.get(jupyter, "app").commands.execute("docmanager:open", { path });
+  // Jupyter Notebook opens it in another browser tab.
+  await tab?.context.ready;
+  if (cellIndex < 0 || !tab?.context.model.cells) return;
+  tab.content.activeCellIndex = cellIndex;
+  holdAtTop(tab.content, () => tab.content.activeCell?.node);
+}
+
+class Autosave {
+  /** @type {Snapshot} what the file held when this tab last read or wrote it */
+  #base;
+  /** @type {StoredFile} */
+  #file = { version: undefined };
+  /** @type {Snapshot | null} a write that hasn't been acknowledged */
+  #sent = null;
+  #draftKey = "";
+  #isDraftStored = true;
+  #hasChanges = false; // whether anything, even an output, has changed since the last write
+  #queue = Promise.resolve();
+  #queuedCount = 0;
+  /** @type {ReturnType<typeof setTimeout> | null} */
+  #timer = null;
+
+  /**
+   * @param {Context} context
+   * @param {Files} files
+   */
+  constructor(context, files) {
+    this.context = context;
+    this.files = files;
+  }
+
+  async start() {
+    const { context } = this;
+    const revert = context.revert.bind(context);
+    const createCheckpoint = context.createCheckpoint.bind(context);
+    context.save = () => context.ready.then(() => this.#saveOnRequest());
+    context.revert = () => this.#enqueue(() => revert().then(() => this.#markLoaded()));
+    // JupyterLab makes a checkpoint on opening a file, and wouldn't start the kernel if storage were full.
+    context.createCheckpoint = () => createCheckpoint().catch(console.warn);
+
+    await context.ready;
+    if (context.isDisposed) return;
+    this.#markLoaded();
+    context.model.contentChanged.connect(() => {
+      this.#hasChanges = true;
+      this.#timer ??= setTimeout(() => this.#update(), DELAY_MS);
+    });
+    const poll = setInterval(() => (!document.hidden || context.model.dirty) && this.#update(), POLL_MS);
+    const listening = new AbortController();
+    for (const event of ["visibilitychange", "beforeunload", "pagehide", "focus"]) {
+      addEventListener(event, () => this.#update(), { signal: listening.signal });
+    }
+    context.disposed.connect(() => {
+      listening.abort();
+      clearInterval(poll);
+      clearTimeout(this.#timer);
+      hideNotice(this);
+      // JupyterLab has asked about any unsaved edits, so the learner chose to discard them.
+      removeDraft(this.#draftKey);
+    });
+    if ((await abandonedKeys(context.path)).length) this.#update();
+  }
+
+  get #current() {
+    return snapshotOfModel(this.context.model);
+  }
+
+  #markLoaded() {
+    if (this.context.isDisposed) return;
+    this.#base = this.#current;
+    this.#file = { version: undefined };
+    this.#sent = null;
+    this.#hasChanges = false;
+    this.#updateDraft();
+    hideNotice(this);
+  }
+
+  // Returns whether there are unsaved edits. Only those make JupyterLab ask before it closes the document.
+  #updateDraft() {
+    if (this.context.isDisposed) return false;
+    const edited = this.#current;
+    const key = ownKey(this.context.path);
+    const hasEdits = differ(this.#base, edited) || Boolean(this.#sent && differ(this.#sent, edited));
+    if (!hasEdits || key !== this.#draftKey) removeDraft(this.#draftKey);
+    this.#draftKey = key;
+    this.#isDraftStored = !hasEdits || storeDraft(key, { base: this.#base, sent: this.#sent, edited });
+    this.context.model.dirty = hasEdits;
+    return hasEdits;
+  }
+
+  #update() {
+    clearTimeout(this.#timer);
+    this.#timer = null;
+    if (this.#updateDraft()) this.files.onEdit?.(this.context.path);
+    // One may be running, and one more is enough to pick up everything since it began.
+    if (this.#queuedCount < 2) this.#sync(false).catch(console.warn);
+  }
+
+  // nbgrader's Validate button waits for these signals.
+  async #saveOnRequest() {
+    const { saveState } = this.context;
+    saveState.emit("started");
+    try {
+      await this.#sync(true);
+    } catch (error) {
+      saveState.emit("failed");
+      throw error;
+    }
+    saveState.emit("completed");
+  }
+
+  /** @param {() => Promise<void>} action */
+  #enqueue(action) {
+    this.#queuedCount += 1;
+    this.#queue = this.#queue.then(action, action).finally(() => (this.#queuedCount -= 1));
+    return this.#queue;
+  }
+
+  /** @param {boolean} isRequested */
+  #sync(isRequested) {
+    return this.#enqueue(async () => {
+      try {
+        await this.#reconcile(isRequested);
+        this.#updateDraft();
+        hideNotice(this);
+      } catch (error) {
+        if (this.context.isDisposed) return;
+        if (this.#updateDraft() || isRequested) this.#report(error).catch(console.warn);
+        throw error;
+      }
+    });
+  }
+
+  /** @param {boolean} isRequested */
+  async #reconcile(isRequested) {
+    for (let attempt = 0; attempt < WRITE_ATTEMPTS; attempt += 1) {
+      if (this.context.isDisposed) return;
+      await this.#read();
+      await this.#recoverDrafts();
+      if (!this.#shouldWrite(isRequested) || (await this.#write())) return;
+    }
+    throw new Error((await noticeTranslator())("keepsChanging"));
+  }
+
+  async #read() {
+    const { path } = this.context;
+    const { content, ...file } = await this.files.read(this.context, this.#file.version);
+    if (path !== this.context.path) return; // renamed in the meantime
+    if (content === undefined) {
+      this.#file = { ...this.#file, version: file.version };
+      this.#sent = null;
+      return;
+    }
+    const known = this.#sent ?? this.#base;
+    let theirs = aligned(snapshotOf(content), known);
+    if (file.overwritten) {
+      // Another editor has saved over newer edits, so put those back.
+      const [base, latest] = [file.overwritten.base, file.overwritten.latest].map(snapshotOf);
+      const { merged, conflicts } = merge(aligned(base, known), aligned(latest, known), theirs);
+      if (conflicts.length) await this.#keep(theirs, conflicts[0]);
+      theirs = merged;
+    } else if (file.savedAt < this.#file.savedAt && differ(this.#base, theirs)) {
+      await this.#keep(this.#base);
+    }
+    await this.#mergeIn(withArrivedCells(this.#base, this.#sent, theirs), theirs);
+    this.#base = theirs;
+    this.#sent = null;
+    this.#file = file;
+  }
+
+  async #recoverDrafts() {
+    for (const key of await abandonedKeys(this.context.path)) {
+      const draft = loadDraft(key);
+      if (!draft) continue;
+      const current = this.#current;
+      const base = withArrivedCells(aligned(draft.base, current), draft.sent && aligned(draft.sent, current), current);
+      await this.#mergeIn(base, aligned(draft.edited, current));
+      this.#updateDraft();
+      removeDraft(key);
+    }
+  }
+
+  /** @type {(base: Snapshot, theirs: Snapshot) => Promise<void>} */
+  async #mergeIn(base, theirs) {
+    /** @type {Snapshot | undefined} */
+    let kept;
+    let merged;
+    // The learner may go on typing while the copy is being made, so merge again afterward.
+    while (!merged) {
+      // In a conflict, the text stays as it is wherever the learner is working.
+      const [winner, loser] = document.hasFocus() ? [this.#current, theirs] : [theirs, this.#current];
+      const result = merge(base, winner, loser);
+      if (result.conflicts.length && !isEqual(kept, loser)) {
+        await this.#keep(loser, result.conflicts[0]);
+        kept = loser;
+      } else {
+        merged = result.merged;
+      }
+    }
+    // Otherwise, two tabs would keep saving each other's changes.
+    const hadChanges = this.#hasChanges;
+    updateModel(this.context.model, merged);
+    this.#hasChanges = hadChanges;
+  }
+
+  /** @param {boolean} isRequested */
+  #shouldWrite(isRequested) {
+    const { context } = this;
+    const { version, overwritten } = this.#file;
+    if (!isRequested && !Reflect.get(jupyter, "documents").autosave) return false;
+    if (overwritten || differ(this.#base, this.#current)) return true;
+    const isOwn = this.files.isOwn(context.path, version);
+    if (isRequested) {
+      const hasRun = context.model.sharedModel.cells?.some((cell) => cell.execution_count);
+      return isOwn ? this.#hasChanges || version === null : this.#hasChanges && hasRun;
+    }
+    // A running cell can change its output constantly, and outputs aren't worth recreating a deleted file for.
+    const isRunning = context.sessionContext.session?.kernel?.status === "busy";
+    return this.#hasChanges && isOwn && version !== null && context.contentsModel.writable && !isRunning;
+  }
+
+  // Resolves to false if someone else has written the file since the last read.
+  async #write() {
+    const { context } = this;
+    this.#sent = this.#current;
+    this.#hasChanges = false;
+    this.#updateDraft();
+    let file = null;
+    try {
+      file = await this.files.write(context, contentOf(context.model), this.#file.version);
+    } finally {
+      if (!file) this.#hasChanges = true;
+    }
+    if (file) {
+      this.#base = this.#sent;
+      this.#file = file;
+    }
+    this.#sent = null;
+    return Boolean(file);
+  }
+
+  /**
+   * @param {Snapshot} version
+   * @param {string} [cellId] a cell that's in conflict, unless the whole file was replaced
+   */
+  async #keep(version, cellId) {
+    const { context } = this;
+    const say = await noticeTranslator();
+    const copy = await this.files.keep(context, contentOfVersion(context.model, version));
+    const cellIndex = version.cells.findIndex(({ id }) => id === cellId);
+    const actions = { [say("openCopy")]: () => openAt(copy, cellIndex), [say("close")]: () => hideNotice(context) };
+    const label = cellId ? "keptOther" : "keptReplaced";
+    showNotice(context, say(label, { name: nameOf(context.path), copy }), actions);
+  }
+
+  /** @param {unknown} error */
+  async #report(error) {
+    if (error instanceof Unreachable && this.#isDraftStored) return; // the connection has its own notice
+    const say = await noticeTranslator();
+    const values = { name: nameOf(this.context.path), reason: say.error(error) };
+    const text = say(this.#isDraftStored ? "keptInBrowser" : "onlyOnScreen", values);
+    showNotice(this, text, { [say("download")]: () => download(this.context) });
+  }
+}
+
+/**
+ * @param {{ docRegistry: { addWidgetExtension(factory: string, extension: object): void } }} app
+ * @param {Files} files
+ * @param {(path: string) => boolean} isWanted
+ */
+export function autosaveDocuments({ docRegistry }, files, isWanted) {
+  // All views of a document share its context.
+  const started = new WeakSet();
+  for (const factory of ["Notebook", "Editor"]) {
+    /** @type {(widget: unknown, context: Context) => void} */
+    const createNew = (_widget, context) => {
+      if (started.has(context) || !isWanted(context.path)) return;
+      started.add(context);
+      new Autosave(context, files).start().catch(console.warn);
+    };
+    docRegistry.addWidgetExtension(factory, { createNew });
+  }
+}
