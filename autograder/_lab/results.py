@@ -7,6 +7,7 @@ from pathlib import Path
 
 from autograder._lab import Json
 from autograder.grades import _entered, final_grade, status
+from autograder.grades._set_aside import SetAside
 from autograder.submissions import _untouched, files, sanitize, student_ids
 from autograder.workflow import _scores, enrolled, grading_state, sources
 from autograder.workflow.course import Course, CourseError
@@ -89,6 +90,10 @@ def _grade(course: Course, name: str, notebook: str) -> Json | None:
     record = json.loads(max(records, default=graded / status.RECORD).read_bytes())
     cards = _result_cards(files.read_notebook(graded / f"{notebook}.ipynb"))
     results: dict[str, Json] = {part.name: {"score": part.score, "waits": part.waits} for part in row["parts"]}
+    set_aside = SetAside(course.grading, student, name, notebook)
+    for grade_id, result in results.items():
+        if result["waits"] and (earlier := set_aside.latest(grade_id)):
+            result["earlierScore"] = earlier.score
     for grade_id, verdict in record["verdicts"].items():
         result = results.setdefault(grade_id, {})
         result.update(_result.of(verdict), cause=verdict.get("cause"))

@@ -10,6 +10,7 @@ import { jupyter } from "./host.js";
 import {
   blankLines, defines, errorsIn, isAnswer, isCode, linesOf, nbgrader, OPENS_PANEL, sourceOf, withoutBlanks,
 } from "./outline.js";
+import { isUnwritten } from "./results.js";
 import { Runner } from "./runner.js";
 
 const PRINTED_CHARS_MAX = 5000;
@@ -108,7 +109,7 @@ export class Cells {
       const isEditable = isCode(cell) && (solution || isPractice(cell));
       if (isEditable) cell.updateEditorConfig({ lineNumbers: true, highlightActiveLine: true });
       if (solution) cell.addClass(isCode(cell) ? "fx-answer" : "fx-written");
-      if (cell.hasClass("fx-answer")) addFooter(cell, action("reset", this.say("reset"), () => this.#reset(cell)));
+      if (cell.hasClass("fx-answer")) addFooter(cell, action("reset", this.say("reset"), () => this.reset(cell)));
       if (cell.hasClass("fx-written") && grade) this.#addRubricButton(cell);
       if (structureOf(cell).role === "setup" || isHelper(cell)) cell.addClass("fx-folded");
       // Beside the sidebar, the summary would be a second score, so it's hidden.
@@ -139,7 +140,7 @@ export class Cells {
     addFooter(cell, this.#predictions.get(cell)?.node, runButton, action("skip", this.say("skip"), onSkip));
   }
 
-  async #reset(cell) {
+  async reset(cell) {
     const { say } = this;
     const { Dialog, showDialog, showErrorMessage } = jupyter;
     const [starter] = this.#starters[nbgrader(cell).grade_id] ?? [];
@@ -157,7 +158,10 @@ export class Cells {
     const update = () => { words.textContent = this.say("words", { n: countWords() }); };
     update();
     cell.model.contentChanged.connect(update, cell);
-    const button = tool(this.say("toRubric"), () => this.onAssess(cell));
+    const button = tool(this.say("toRubric"), () => {
+      if (isUnwritten(cell)) words.textContent = this.say("notWritten");
+      this.onAssess(cell);
+    });
     // Leaving the editor can resize the cell, which would move the button in the middle of the click.
     button.onmousedown = (event) => event.preventDefault();
     addFooter(cell, button, words);

@@ -55,10 +55,15 @@ function evaluateCheck(check, graded, hasRunSince, isChanged) {
   return { ...check, ...result, score, hasFailed, isGraded, isRunning, cellResult: inCell, isSuperseded };
 }
 
+export const isUnwritten = (cell) => !withoutBlanks(cell).replace(/^#.*/gm, "").trim();
+
 function evaluateWritten(answer, graded, assessed, isChanged) {
-  const isBlank = !withoutBlanks(answer.cell).replace(/^#.*/gm, "").trim();
+  const isBlank = isUnwritten(answer.cell);
   const hasScore = !isBlank && !isChanged && !graded?.waits;
-  if (graded) return { ...answer, isBlank, score: graded.score, isGraded: !isChanged, isScored: hasScore };
+  if (graded) {
+    const { score, earlierScore = score } = graded;
+    return { ...answer, isBlank, score, earlierScore, isGraded: !isChanged, isScored: hasScore };
+  }
   const isScored = !isBlank && Array.isArray(assessed[answer.id]);
   const score = isScored ? assessed[answer.id].reduce((total, points) => total + Number(points), 0) : 0;
   return { ...answer, isBlank, isScored, score };

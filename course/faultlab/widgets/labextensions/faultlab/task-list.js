@@ -2,7 +2,7 @@
 
 import { assessmentForm } from "./assessment.js";
 import { narrowCard, placeholderCard, ruleText, showSolution } from "./card.js";
-import { action, actionRow, button, h, icon, muted, redraw, span, withCode } from "./dom.js";
+import { action, actionRow, button, h, icon, muted, note, redraw, span, withCode } from "./dom.js";
 import { config } from "./host.js";
 import { defines, sourceOf } from "./outline.js";
 import { locateCrash, stubsIn } from "./places.js";
@@ -239,8 +239,9 @@ export class TaskList {
   #deletedCode(task, { checks }) {
     if (task.state === "untouched" || task.isStale) return null;
     const isDeleted = ({ code, objects }) => code && !defines(sourceOf(code), objects[0]);
-    const message = checks.find((check) => check.status === "not attempted" && isDeleted(check))?.message;
-    return message && h("div.fx-stubs", {}, h("p", {}, withCode(message)));
+    const { message, code } = checks.find((check) => check.status === "not attempted" && isDeleted(check)) ?? {};
+    const restore = () => this.exercise.cells.reset(code);
+    return message && note("warning", message, action(`${task.title}/reset`, this.say("reset"), restore));
   }
 
   #blockingStubs(task, step) {
@@ -339,7 +340,8 @@ export class TaskList {
     const canScore = !isBlank && (config.role !== "solo" || answer.isGraded);
     let detail = say(isBlank ? "notWritten" : "assessNow");
     if (isScored) detail = say("selfAssessed", answer);
-    if (!isScored && answer.score > 0) detail = `${say("editedSinceScore", answer)} ${detail}`;
+    const earlier = { score: answer.earlierScore, points: answer.points };
+    if (!isScored && earlier.score > 0) detail = `${say("editedSinceScore", earlier)} ${detail}`;
     const state = isScored ? "done" : "untouched";
     const summary = [icon(state, say), span(step?.title ?? say("written"), !exercise.job && h("small", {}, detail))];
     const onclick = () => (step && isBlank ? exercise.focus.open(step) : exercise.assess(answer.cell));
