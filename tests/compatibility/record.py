@@ -1,9 +1,5 @@
 """Record a release's notebooks and sample data. `record_release.py` runs this under the release's own code.
 
-used.txt        what code of chapters, exercises and CONTRIBUTING takes from the package, a use a line. The cells run,
-                and each call and attribute is noted where it happens: `Trace.at(1)` has one argument by position.
-commands.txt    `make` and `faultlab` as README, CONTRIBUTING, docs/ and notebooks type them
-chapters.json   the code cells of the chapters
 solved.json     the exercises with their answers: the cells that nbgrader knows, and all code
 scenarios.json  a scenario of each panel, as "Share this scenario" writes it, and the numbers that it showed
 traces.json     a run with faults and clients, and the shortest run that breaks a promise
@@ -14,18 +10,14 @@ copies/         a reader's copies of two notebooks, one of them edited, and the 
 
 from __future__ import annotations
 
-import ast
 import contextlib
 import inspect
 import json
-import operator
 import os
-import re
 import shutil
 import sqlite3
 import subprocess
 import sys
-from collections.abc import Iterable, Iterator
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -35,155 +27,8 @@ from faultlab import build, widgets
 from faultlab.sim import Node
 
 ROOT = Path(faultlab.__file__).resolve().parents[2]
-PACKAGES = ("faultlab", "autograder")
 SMALL = "likes"
 UNTOUCHED, EDITED = "course/en/untouched.ipynb", "course/en/edited.ipynb"
-# The calls that the contributor guides teach for writing a protocol, a check, and a panel.
-CONTRIBUTING = """
-import faultlab
-from autograder.pipeline import rows
-from faultlab.checks.core import check, register
-from faultlab.checks.runs import hold, run, search
-from faultlab.i18n import N_, _
-from faultlab.sim import Node, always, drop, explore, simulate, sometimes
-from faultlab.sim.history import linearizable
-from faultlab.widgets import breaker_panel, trace_panel
-from faultlab.widgets.panel import Panel
-from faultlab.widgets.player import PlayerPanel
-
-class Ping(Node):
-    def on_start(self, ctx):
-        ctx.send("B", "ping")
-
-class Pong(Node):
-    def on_message(self, ctx, sender, message):
-        ctx.send(sender, "pong")
-
-trace = simulate({"A": Ping, "B": Pong}, until_s=2, faults=[drop("A", "B", 2)])
-result = explore({"A": Ping, "B": Pong}, [always("quiet", lambda nodes: False)], losses=1)
-linearizable(trace.history())
-trace_panel(result.trace("quiet"))
-_("{n} runs", n=3)
-
-@register("likes.start", title="start at zero", examples=[["look"]], generate=lambda rng: [rng.random()], hidden=1)
-def start(t, schedule):
-    likes = t.new("A")
-    t.expect(True, "says so")
-    t.equal(t.call(likes, "value"), 0, "the likes")
-
-check("likes.start", type("Likes", (), {"__init__": lambda self, name: None, "value": lambda self: 0}))
-"""
-
-
-# What is imported, called and read
-
-
-class Notes(ast.NodeTransformer):
-    """Lets each call and each attribute of a cell go by way of `called_` and `seen_`."""
-
-    def visit_Call(self, node: ast.Call) -> ast.AST:
-        self.generic_visit(node)
-        if isinstance(node.func, ast.Name) and node.func.id in ("super", "vars", "locals", "globals", "eval", "exec"):
-            return node
-        name = ast.copy_location(ast.Name("called_", ast.Load()), node)
-        return ast.copy_location(ast.Call(name, [node.func, *node.args], node.keywords), node)
-
-    def visit_Attribute(self, node: ast.Attribute) -> ast.AST:
-        self.generic_visit(node)
-        if not isinstance(node.ctx, ast.Load):
-            return node
-        call = ast.Call(ast.Name("seen_", ast.Load()), [node.value, ast.Constant(node.attr)], [])
-        return ast.fix_missing_locations(ast.copy_location(call, node))
-
-
-class Used:
-    """The uses of the package, a line each."""
-
-    def __init__(self) -> None:
-        self.lines: set[str] = set()
-        # By identity, the path by which a notebook imports it: where it stands may change.
-        self.imported: dict[int, str] = {}
-
-    def imports(self, source: str) -> None:
-        for node in ast.walk(ast.parse(source)):
-            if isinstance(node, ast.ImportFrom) and (node.module or "").startswith(PACKAGES):
-                module = __import__(node.module, fromlist=[alias.name for alias in node.names])
-                for alias in node.names:
-                    self.lines.add(f"{node.module}:{alias.name}")
-                    self.imported.setdefault(id(getattr(module, alias.name)), f"{node.module}:{alias.name}")
-
-    def path(self, thing: Any) -> str | None:
-        """Where a function or class of the package is found, None for anything else."""
-        if id(thing) in self.imported:
-            return self.imported[id(thing)]
-        module, name = getattr(thing, "__module__", None), getattr(thing, "__qualname__", "")
-        if not (isinstance(module, str) and module.startswith(PACKAGES)):
-            return None
-        try:
-            found = operator.attrgetter(name)(sys.modules[module])
-        except AttributeError:  # made while the program runs: what stands for a learner's object, for instance
-            return None
-        return f"{module}:{name}" if found is thing else None
-
-    def owner(self, thing: Any, name: str) -> str | None:
-        """The class of the package that gives `thing` this attribute."""
-        kind = thing if isinstance(thing, type) else thing.__thisclass__ if isinstance(thing, super) else type(thing)
-        if self.path(kind) is None:  # a learner's class: what it has of its own says nothing
-            return next((self.path(c) for c in kind.__mro__ if name in vars(c)), None)
-        declared = next((c for c in reversed(kind.__mro__) if name in vars(c)), None)
-        # What __getattr__ finds is a learner's too.
-        return self.path(declared or kind) if declared or not hasattr(kind, "__getattr__") else None
-
-    def seen(self, thing: Any, name: str) -> Any:
-        value = getattr(thing, name)
-        if inspect.ismodule(thing):
-            if thing.__name__.startswith(PACKAGES):
-                self.lines.add(f"{thing.__name__}:{name}")
-                if callable(value):
-                    self.imported.setdefault(id(value), f"{thing.__name__}:{name}")
-        elif not name.startswith("__") and (owner := self.owner(thing, name)) and not callable(value):
-            self.lines.add(f"{owner}.{name}")
-        return value
-
-    def called(self, function: Any, /, *args: Any, **kwargs: Any) -> Any:
-        this = getattr(function, "__self__", None)
-        if this is not None and not inspect.ismodule(this):
-            owner = self.owner(this, function.__name__)
-            place = owner and f"{owner}.{function.__name__}"
-        else:
-            place = self.path(function)
-        if place:
-            given = [str(len(args))] if args else []
-            self.lines.add(f"{place}({', '.join([*given, *sorted(kwargs)])})")
-        return function(*args, **kwargs)
-
-    def run(self, cells: list[str]) -> None:
-        """Run the cells of one notebook."""
-        from IPython.core.interactiveshell import InteractiveShell
-
-        shell = InteractiveShell()
-        shell.user_ns.update(called_=self.called, seen_=self.seen)
-        shell.ast_transformers.append(Notes())
-        for cell in cells:
-            cell = re.sub("^!.*", "", cell, flags=re.MULTILINE)
-            self.imports(cell)
-            result = shell.run_cell(cell)
-            if error := result.error_before_exec or result.error_in_exec:
-                print(f"{type(error).__name__}: {error} in\n{cell[:300]}", file=sys.stderr)
-
-
-def uses(documents: list[Any]) -> set[str]:
-    """Run the notebooks. Their test cells are skipped, because `test_old_exercises.py` grades those."""
-    used = Used()
-    for notebook in documents:
-        cells = [cell for cell in notebook.cells if cell.cell_type == "code"]
-        used.run([cell.source for cell in cells if not cell.metadata.get("nbgrader", {}).get("grade")])
-    used.run([CONTRIBUTING])
-    # A notebook can get an object of a private class, whose name and module we're free to change.
-    return {line for line in used.lines if not re.search(r"[.:]_[^_]", line.partition("(")[0])}
-
-
-# Files
 
 
 def notebooks(folder: str) -> dict[str, Any]:
@@ -194,30 +39,10 @@ def notebooks(folder: str) -> dict[str, Any]:
     }
 
 
-def code(notebook: Any) -> list[str]:
-    return [cell.source for cell in notebook.cells if cell.cell_type == "code"]
-
-
 def solved(notebook: Any) -> list[dict[str, Any]]:
     """An exercise with its answers, as a learner has it who has deleted the text."""
     kept = [cell for cell in notebook.cells if cell.cell_type == "code" or "nbgrader" in cell.metadata]
     return [{key: cell[key] for key in ("cell_type", "id", "metadata", "source")} for cell in kept]
-
-
-def commands() -> Iterator[str]:
-    texts = []
-    for folder in (".", "docs", "docs/contributing", "course/src", "solutions"):
-        texts += [path.read_text("utf-8") for path in sorted((ROOT / folder).glob("*.md"))]
-    for text in texts:
-        for line in [*re.findall(r"`([^`]+)`", text.replace("```", "")), *text.splitlines()]:
-            line = " ".join(line.partition(" # ")[0].split())
-            line = re.sub(r"^\S*(python|\{sys.executable\}) -m autograder.cli", "faultlab", line.lstrip("!"))
-            line = re.sub(r"^\S*python -m", "python -m", line.replace("\\", "/"))
-            line = re.sub(r"^\.venv/bin/", "", line)
-            if line.endswith("."):  # a sentence that wrapped before "make"
-                continue
-            if re.fullmatch(r"""(make|faultlab|python -m faultlab\.\w+)( [-\w./=:"'{}]+| "[^"]*")+""", line):
-                yield line
 
 
 def scenarios() -> list[dict[str, Any]]:
@@ -398,21 +223,13 @@ def write(path: Path, data: Any) -> None:
         path.write_text("[\n" + ",\n".join(json.dumps(v, ensure_ascii=False) for v in data) + "\n]\n", encoding="utf-8")
 
 
-def write_lines(path: Path, lines: Iterable[str]) -> None:
-    path.write_text("".join(f"{line}\n" for line in sorted(set(lines))), encoding="utf-8")
-
-
 def solutions(target: Path) -> None:
     write(target / "solved.json", {name: solved(notebook) for name, notebook in notebooks("solutions").items()})
 
 
 def samples(target: Path) -> None:
-    chapters, answers = notebooks("course/src"), notebooks("solutions")
-    write(target / "chapters.json", {name: code(notebook) for name, notebook in chapters.items()})
-    write_lines(target / "commands.txt", commands())
     write(target / "scenarios.json", scenarios())
     write(target / "traces.json", traces())
     course(target / "course")
     imported(target / "imported", target / "course")
     copies(target / "copies")
-    write_lines(target / "used.txt", uses([*chapters.values(), *answers.values()]))

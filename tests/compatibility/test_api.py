@@ -18,8 +18,9 @@ from faultlab.models import retry, timeouts
 from faultlab.widgets.breaker import BreakerPanel
 from tests import api_reference
 from tests.compatibility import api
-from tests.compatibility.releases import RELEASES
+from tests.compatibility.releases import saved
 
+RELEASES = [path.parent for path in saved("api.txt")]
 each_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 # The only recorded entries that may fail, each with its reason.
 EXCEPTIONS = {

@@ -27,7 +27,7 @@ def test_a_copy_that_is_not_installed_has_no_version(monkeypatch):
 
 def test_the_docs_list_every_recorded_release():
     """The other tests find the records through that list."""
-    assert set(VERSIONS) == {path.parent.name for path in HERE.glob("*/api.txt")}
+    assert set(VERSIONS) == {path.parent.name for path in HERE.glob("*/solved.json")}
 
 
 def test_each_version_is_higher_than_the_one_before():
