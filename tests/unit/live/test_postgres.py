@@ -247,6 +247,45 @@ def test_a_dropped_table_comes_back_as_it_was_the_moment_before(postgres):
                 refused()
 
 
+@pytest.mark.slow
+def test_a_corrupt_link_stays_corrupt_whatever_the_server_does_while_the_reader_pauses(postgres, monkeypatch):
+    monkeypatch.setitem(lab.SETTINGS, "autovacuum_naptime", "1s")  # A pause of minutes takes seconds.
+    with postgres_lab() as db:
+        db.backup("sunday")
+        db.restore("sunday")
+        db.sql("DROP TABLE payments")
+        db.copy_back("payments")
+        db.backup("monday", since="sunday")
+        db.pay(50)
+        db.backup("tuesday", since="monday")
+        time.sleep(3)
+        db.sql("CHECKPOINT")
+        db.status()  # Reading a row can set its hint bits.
+        db.damage("monday")
+        db.restore("tuesday")
+        assert "invalid page" in repr(db.sql("SELECT sum(cents) FROM payments", on="restored"))
+
+
+@pytest.mark.slow
+def test_the_lab_ignores_the_users_own_postgresql_settings(postgres, monkeypatch, tmp_path, capfd):
+    theirs = {"PGTZ": "Asia/Tokyo", "PGSERVICE": "work", "PGCHANNELBINDING": "require", "HOME": str(tmp_path)}
+    theirs["PGOPTIONS"] = "-c default_transaction_read_only=on"
+    for name, value in theirs.items():
+        monkeypatch.setenv(name, value)
+    (tmp_path / ".pgpass").touch()
+    (tmp_path / ".pgpass").chmod(0o644)  # libpq warns about this
+    with postgres_lab(payments=10) as db:
+        db.backup("sunday")
+        db.pay(2)
+        moment = db.now()
+        db.sql("DROP TABLE payments")
+        db.restore("sunday", until=moment)
+        db.copy_back("payments")
+        assert payments(db) == 12
+    assert "pgpass" not in capfd.readouterr().err
+    assert {name: os.environ[name] for name in theirs} == theirs
+
+
 ACCOUNTS = "CREATE TABLE accounts (owner text, balance int); INSERT INTO accounts VALUES ('ann', 500), ('bob', 500)"
 WITHDRAWALS = """
     A  {begin}

@@ -446,7 +446,8 @@ def test_nothing_is_left_when_the_owner_is_killed(shared):
         assert segment not in [line.split()[1] for line in Path("/proc/sysvipc/shm").read_text().splitlines()]
 
 
-def test_scratch_databases_are_separate_and_dropped_once_unused(shared):
+def test_scratch_databases_are_separate_and_dropped_once_unused(shared, monkeypatch):
+    monkeypatch.setenv("PGSERVICE", "work")  # the learner's setting for another database
     with scratch_database(SCHEMA) as first, psycopg.connect(first.info.dsn, autocommit=True) as same:
         first.execute(FILL)
         with scratch_database(SCHEMA) as second:

@@ -11,7 +11,7 @@ import psycopg
 from faultlab.live._child import PythonChild, child_environment
 from faultlab.live._watchdog import Watchdog
 from faultlab.live.payments.processor import JOURNAL
-from faultlab.live.postgres import failover_play, lab
+from faultlab.live.postgres import connections, failover_play, lab
 
 ROLE = "bank"
 # With the default timeout of a second, a service that retries its deadlocks would spend the short drill waiting.
@@ -104,7 +104,7 @@ class Stack:
 
     def connect(self, timeout_s: float) -> psycopg.Connection[Any]:
         """Return a connection to the current primary as the service's role, with a time limit for each statement."""
-        return psycopg.connect(**self._database, options=f"-c statement_timeout={round(1000 * timeout_s)}")
+        return connections.connect(**self._database, options=f"-c statement_timeout={round(1000 * timeout_s)}")
 
     def _administer(self, server: str, *commands: str) -> None:
         with self.lab.server(server).connect() as connection:

@@ -17,6 +17,7 @@ from typing import Any
 import psycopg
 
 from faultlab.live.payments import processor, wire
+from faultlab.live.postgres import connections
 
 # The relay and the drill's own calls have separate workers, so that a slow one never holds up the clients.
 API, RELAY, ADMIN = "api", "relay", "admin"
@@ -54,7 +55,7 @@ class Worker:
 
     def _call(self, method: str, arguments: tuple[Any, ...]) -> Any:
         if self._db is None:
-            self._db = psycopg.connect(**self._database)
+            self._db = connections.connect(**self._database)
         if method == INSTALL:
             self._db.execute(self._service_class.schema)
             return None

@@ -29,8 +29,9 @@ ORDINARY_USER = "nobody"
 NEEDED = ("initdb", "postgres", "pg_basebackup", "pg_combinebackup", "pg_verifybackup", "pg_rewind", "pg_waldump")
 INSTALLED = ("/usr/lib/postgresql", "/usr/pgsql-*", "/opt/homebrew/opt", "/usr/local/opt")  # Debian, RPM, Homebrew
 # Without a locale, a build with translations on macOS, such as Homebrew's, starts a thread to look one up. The server
-# then exits with "postmaster became multithreaded during startup".
-_ENVIRONMENT = {"PATH": "/usr/bin:/bin", "LC_ALL": "C", "TZ": "UTC"}
+# then exits with "postmaster became multithreaded during startup". Without HOME, the tools would look up the account's
+# home folder and read its .psqlrc and .pgpass.
+_ENVIRONMENT = {"HOME": "/nonexistent", "PATH": "/usr/bin:/bin", "LC_ALL": "C", "TZ": "UTC"}
 
 
 def account() -> dict[str, Any]:

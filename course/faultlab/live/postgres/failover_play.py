@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 import psycopg
 
 from faultlab.i18n import _
+from faultlab.live.postgres import connections
 from faultlab.live.postgres.failover import FAILED, KEPT, LOST, UNKNOWN, Failover, Payment
 from faultlab.live.postgres.lab import FIRST, SECOND, PostgresLab, _poll
 from faultlab.live.postgres.server import USER
@@ -79,7 +80,7 @@ class _Clients:
             key = f"{client}/{next(sequence)}"  # Stored in the `client` column, so that we can look the payment up.
             try:
                 if connection is None:
-                    connection = psycopg.connect(**self.connect_options)
+                    connection = connections.connect(**self.connect_options)
                 at_s = self.now_s()
                 server = self.server_by_port[connection.info.port]
                 connection.execute("INSERT INTO payments (client, cents) VALUES (%s, 100)", (key,))

@@ -8,6 +8,7 @@ from random import Random
 
 import psycopg
 
+from faultlab.live.postgres import connections
 from faultlab.live.postgres.failover_play import LIMIT_S, address, stick
 from faultlab.live.postgres.lab import FIRST, SECOND, PostgresLab
 from faultlab.live.postgres.ledger import BANKS, NAIVE, SYNCHRONOUS, Bank, BankLedger
@@ -95,7 +96,7 @@ class _Customers:
             lose_response = n % UNANSWERED == 0
             while True:  # Retry until the transfer is acknowledged.
                 try:
-                    connection = connection or psycopg.connect(**self.address)
+                    connection = connection or connections.connect(**self.address)
                     self._transfer(connection, transfer, payer, payee, delay_s=rng.uniform(*ELSEWHERE_S))
                     if not lose_response:
                         self.acknowledged.add(transfer)
@@ -149,7 +150,7 @@ def _reconcile(lab: PostgresLab, customers: _Customers, before_usd: int) -> Bank
 
 def _try_forbidden_statements(customers: _Customers) -> Step:
     lines = []
-    with psycopg.connect(**customers.address) as connection:
+    with connections.connect(**customers.address) as connection:
         for command in FORBIDDEN:
             try:
                 connection.execute(command)

@@ -20,7 +20,7 @@ import psycopg
 from faultlab._compat import retired_names
 from faultlab.i18n import _
 from faultlab.live._watchdog import Watchdog, is_alive
-from faultlab.live.postgres import binaries, steps
+from faultlab.live.postgres import binaries, connections, steps
 
 __getattr__ = retired_names(__name__)
 
@@ -34,6 +34,10 @@ SETTINGS = {
     "listen_addresses": "''",
     "archive_mode": "on",
     "wal_log_hints": "on",
+    # Autovacuum rewrites pages about a minute after they change, so a result would depend on how fast the reader is.
+    # For example, its WAL would repair the page that `PostgresLab.damage` corrupts.
+    "autovacuum": "off",
+    "wal_summary_keep_time": "0",  # An incremental backup needs every summary since its parent, however old that is.
     "shared_buffers": "16MB",
     "max_connections": "40",
     # The default, POSIX shared memory, would stay in /dev/shm after a kill.
@@ -126,7 +130,7 @@ class Server:
     def connect(self, **options: Any) -> psycopg.Connection[Any]:
         """Open an autocommit connection as the superuser. Raises psycopg.OperationalError if the server is down."""
         settings = {"dbname": USER, "connect_timeout": 5, **options}
-        return psycopg.connect(host=str(self.room), port=self.port, user=USER, autocommit=True, **settings)
+        return connections.connect(host=str(self.room), port=self.port, user=USER, autocommit=True, **settings)
 
     def ask(self, question: str, *values: Any) -> Any:
         """Run a query and return the first value of its first row, or None if there are no rows."""

@@ -8,6 +8,7 @@ from typing import Any
 import psycopg
 
 from faultlab.i18n import _
+from faultlab.live.postgres import connections
 from faultlab.live.postgres.untrusted.instance import DATABASE, LEARNER, PORT, Instance
 
 UNUSED = """
@@ -28,6 +29,8 @@ def _instance() -> Instance:
 def connect(schema: str) -> psycopg.Connection[Any]:
     if not isinstance(schema, str):
         raise TypeError(_("schema must be a string of SQL, such as Ledger.schema"))
+    # The learner opens further connections with psycopg itself, so hiding the variables from ours isn't enough.
+    connections.remove_variables()
     instance = _instance()
     name = f"scratch{next(_database_numbers)}"
     instance.server.start()
@@ -38,6 +41,6 @@ def connect(schema: str) -> psycopg.Connection[Any]:
         admin.execute(f"CREATE DATABASE {name} TEMPLATE {DATABASE} STRATEGY FILE_COPY")
     options: dict[str, Any] = {"host": str(instance.room.path), "port": PORT, "user": LEARNER, "dbname": name}
     # As in the checks, the script runs on a separate connection, so a plain SET in it doesn't last.
-    with psycopg.connect(**options, autocommit=True) as connection:
+    with connections.connect(**options, autocommit=True) as connection:
         connection.execute(schema)
-    return psycopg.connect(**options, autocommit=True)
+    return connections.connect(**options, autocommit=True)
