@@ -20,6 +20,7 @@ from pathlib import PurePosixPath
 
 from autograder.submissions import _untouched
 from autograder.submissions.cell_copies import defined_names
+from autograder.submissions.formatting import WORD, words_of
 from autograder.submissions.notebook_cells import Data, SubmittedCell, without_snippets
 from faultlab.i18n import N_, _
 
@@ -27,7 +28,6 @@ from faultlab.i18n import N_, _
 DISTINCTIVE_CHARS = 30
 # Text far from every written answer is taken for a misplaced answer if it has this many words.
 ESSAY_WORDS = 30
-WORD = re.compile(r"[^\W\d_]+")
 # Prose in a code cell: a triple-quoted string, a comment line, or a line with six words in a row.
 PROSE = re.compile(
     r"(?s:\"\"\".*?\"\"\"|'''.*?''')|^ *#.*|^.*?(?<!\w)(?:[^\W\d_]{1,40}[,.:;]? ){5}[^\W\d_].*", re.MULTILINE
@@ -136,6 +136,13 @@ class Release:
                 added.append(line)
         return re.sub(r"\n{3,}", "\n\n", "\n".join(added)).strip()
 
+    def new_prose(self, cell: SubmittedCell) -> str:
+        """Return the prose that the learner added to a code cell. A line that a formatter rewrapped is new, but its
+        words aren't."""
+        released = "".join(words_of(_source(self.cells[origin])) for origin in self._origins(cell))
+        prose = "\n".join(PROSE.findall(without_snippets(self.new_lines(cell))))
+        return "\n".join(line for line in prose.split("\n") if not (WORD.search(line) and words_of(line) in released))
+
     def is_unedited(self, cell: SubmittedCell) -> bool:
         """Return whether the cell is unchanged from some release. The build derives a cell's ID from its text."""
         sources = [cell.source]
@@ -223,7 +230,7 @@ def _flag_misplaced(cells: list[SubmittedCell], release: Release, result: Restor
             if is_program:
                 program_numbers.add(cell.number)
             if is_program or cell.type == "code":
-                text = "\n".join(PROSE.findall(without_snippets(text)))
+                text = release.new_prose(cell)
                 words_min = CODE_PROSE_WORDS
             if len(WORD.findall(text)) >= words_min:
                 gaps[-1][cell.number] = text

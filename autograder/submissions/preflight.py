@@ -7,7 +7,7 @@ import warnings
 from collections.abc import Sequence
 from pathlib import Path
 
-from autograder.submissions import _untouched, instructions, sanitize
+from autograder.submissions import _untouched, formatting, instructions, sanitize
 from autograder.submissions import files as submission_files
 from autograder.submissions.cell_copies import defined_names
 from autograder.submissions.notebook_cells import Data, SubmittedCell, Trusted
@@ -28,6 +28,7 @@ def inspect(path: Path, trusted: list[Trusted], released: Sequence[Data]) -> san
         return examined
     cells = list(sanitize.cells_in(sanitize.read(data)))
     examined.findings += syntax_errors(cells)
+    formatting.undo(cells, released)
     if sanitize.is_blank(examined, trusted) and not examined.doubtful and not _has_own_code(cells, released):
         examined.findings.insert(0, _(_NO_ANSWERS))
     return examined

@@ -25,7 +25,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from autograder.submissions import _drill_revision, _untouched, cell_copies, images, instructions
+from autograder.submissions import _drill_revision, _untouched, cell_copies, formatting, images, instructions
 from autograder.submissions.images import ATTACHMENT_CHARS_MAX as ATTACHMENT_CHARS_MAX  # released under these names
 from autograder.submissions.images import ATTACHMENT_NAME as ATTACHMENT_NAME
 from autograder.submissions.images import IMAGE_TYPES as IMAGE_TYPES
@@ -78,6 +78,7 @@ def examine(
         if not cells:
             raise Ungradable(_("The notebook has no cells. Submit the notebook that contains your answers."))
         findings: list[str] = []
+        formatting.undo(cells, released)
         _mark_starters(cells, released)
         _recognise(cells, trusted, findings)
         if trusted and not any(c.is_assignment for c in cells):
