@@ -42,7 +42,7 @@ PYTHON, UV, READY = VENV / "bin" / "python", VENV / "bin" / "uv", VENV / "ready"
 LIST, DEV_LIST = ROOT / "requirements.txt", ROOT / "requirements-dev.txt"
 HUB_LIST = ROOT / "requirements-hub.txt"
 # What students get. The hub's students fetch exercises from the exchange as they're released.
-_PACKAGES = ("autograder", "course/faultlab", "course/_faultlab_pytest")
+_PACKAGES = ("autograder", "course/faultlab", "course/_faultlab_pytest", "course/faultlab_launcher.py")
 HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, "course/en", "course/ru")
 STUDENT_FILES = (*HUB_FILES, "exercises")
 PRIVATE = ("autograder/calibration/answers", "autograder/right", "autograder/wrong")
@@ -195,7 +195,7 @@ def build_wheel(python: Path, files: tuple[str, ...], into: Path) -> Path:
             if (ROOT / name).is_dir():
                 shutil.copytree(ROOT / name, Path(copy, name), ignore=left_out)
             else:
-                shutil.copy(ROOT / name, copy)
+                shutil.copy(ROOT / name, Path(copy, name))
         command = [python, "-m", "hatchling", "build", "--target", "wheel"]
         done = subprocess.run(command, cwd=copy, capture_output=True, text=True)
         if done.returncode:
@@ -269,7 +269,8 @@ def pip() -> list[str]:
 
 def install_by_pip(*arguments: str, python: Path | None = None) -> None:
     program = [str(python), "-m", "pip"] if python else pip()
-    command = [*program, "install", "-qq", "--disable-pip-version-check", "--no-input", *arguments]
+    # A virtual environment has no user folder, so `user = true` in pip's configuration would be an error.
+    command = [*program, "install", "-qq", "--disable-pip-version-check", "--no-input", "--no-user", *arguments]
     if subprocess.run(command, cwd=ROOT).returncode:
         raise Failed("pip couldn't install the packages. Fix the error above, then run the command again.")
 
@@ -287,7 +288,9 @@ def prepare_uv() -> dict[str, str]:
     if not UV.exists():
         entry = kept("uv.txt", "".join(ENTRY_OF_UV.findall(LIST.read_text(encoding="utf-8"))))
         install_by_pip("--no-compile", "--only-binary=uv", *LOCKED, entry)
-    return {**UV_DEFAULTS, **uv_settings(listed.communicate()[0]), **os.environ}
+    # uv keeps its cache in the home folder, and fails if it can't.
+    cache = {} if os.access(Path.home(), os.W_OK) else {"UV_NO_CACHE": "1"}
+    return {**UV_DEFAULTS, **cache, **uv_settings(listed.communicate()[0]), **os.environ}
 
 
 def install_by_uv(old: str, new: str) -> None:

@@ -16,13 +16,13 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from pathlib import Path
 
-from jupyter_core.paths import jupyter_config_path
 from traitlets.config import Config
 from traitlets.config.loader import JSONFileConfigLoader, PyFileConfigLoader
 
 from autograder._context import override
 from autograder.grades.gradebook import address_in
 from faultlab.i18n import N_, _, default_language
+from faultlab.workspace.isolation import nbgrader_folders
 
 _EXT = "autograder.nbgrader_ext"
 _LOADERS = {".py": PyFileConfigLoader, ".json": JSONFileConfigLoader}
@@ -171,10 +171,10 @@ def prepare(config: Config) -> None:
 
 def site_files(problems: list[str] | None = None) -> list[Config]:
     """Read the files that nbgrader finds from any folder, lowest priority first."""
-    folders = [Path(folder) for folder in reversed(jupyter_config_path())]
-    names = ("jupyter_config", "nbgrader_config")
-    paths = [path for name in names for folder in folders for path in files_in(folder, name)]
-    return [read(path, Reading(Config()), problems) for path in paths]
+    folders = [Path(folder) for folder in reversed(nbgrader_folders())]
+    # Every Jupyter program shares `jupyter_config`, so it may need another environment's packages. If so, skip it.
+    shared = [read(path, Reading(Config()), []) for folder in folders for path in files_in(folder, "jupyter_config")]
+    return shared + [read(path, Reading(Config()), problems) for folder in folders for path in files_in(folder)]
 
 
 def files_in(folder: Path, name: str = "nbgrader_config") -> Iterator[Path]:

@@ -19,6 +19,7 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -26,8 +27,9 @@ from functools import wraps
 from pathlib import Path
 from typing import Any
 
+import faultlab_launcher
 from faultlab.i18n import LANGUAGES, _, default_language, speaking
-from faultlab.workspace import _terminal, layout
+from faultlab.workspace import _terminal, isolation, layout
 from faultlab.workspace._interface_language import follow_course_language
 from faultlab.workspace.chapters import show_own_copies
 
@@ -49,7 +51,7 @@ def lab_environment(language: str) -> dict[str, str]:
     """The environment Lab runs in: nbgrader calls `alembic` by name, and exercises come in `language`."""
     programs = str(Path(sys.executable).parent)
     return {
-        **os.environ,
+        **faultlab_launcher.environment(),
         "FAULTLAB_LANGUAGE": language,
         "PATH": os.pathsep.join((programs, os.environ.get("PATH", os.defpath))),
     }
@@ -58,7 +60,6 @@ def lab_environment(language: str) -> dict[str, str]:
 def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root: Path = ROOT) -> int:
     """Open the course in JupyterLab and stay until it is closed; returns the exit status."""
     language = language or default_language()
-    environment = lab_environment(language)
     if not _terminal.wants_jupyter_output(arguments):
         with speaking(language):
             print(_("Starting the course..."), flush=True)
@@ -67,7 +68,13 @@ def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root:
     arguments = ("-y", *arguments)
     if not any("transport_encryption" in argument for argument in arguments):
         arguments = ("--MappingKernelManager.transport_encryption=auto", *arguments)
-    with subprocess.Popen(lab_command(language, arguments, root), env=environment, cwd=root) as server:
+    with tempfile.TemporaryDirectory(prefix="faultlab-jupyter-", ignore_cleanup_errors=True) as scratch:
+        environment, options = isolation.isolate(lab_environment(language), Path(root), Path(scratch))
+        return _run_server(lab_command(language, (*options, *arguments), root), environment, root)
+
+
+def _run_server(command: list[str], environment: dict[str, str], root: Path) -> int:
+    with subprocess.Popen(command, env=environment, cwd=root) as server:
         try:
             with _exiting_on_termination():
                 return server.wait()

@@ -191,7 +191,7 @@ def test_every_import_is_declared_or_comes_with_what_is_declared() -> None:
         if {canonicalize_name(name) for name in names} & (declared | lab | theirs)
     }
     files = [path for folder in (PACKAGE, ROOT / "autograder") for path in sorted(folder.rglob("*.py"))]
-    allowed = modules | {"faultlab", "autograder"}
+    allowed = modules | {"faultlab", "faultlab_launcher", "autograder"}
     hub = [path for path in files if path.is_relative_to(ROOT / "autograder" / "hub")]
     assert not breaches([path for path in files if path not in hub], allowed)
     # JupyterHub is declared in the `hub` extra, which only a class server installs.

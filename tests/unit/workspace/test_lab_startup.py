@@ -77,8 +77,7 @@ def test_everything_loads_from_a_path_that_looks_like_a_pattern(tmp_path):
 
 @pytest.mark.slow
 def test_each_disabled_or_broken_server_extension_is_reported_along_with_the_address(tmp_path):
-    config = tmp_path / ".jupyter" / "jupyter_server_config.py"
-    config.parent.mkdir()
+    config = tmp_path / "config.py"
     config.write_text(
         "import sys\n"
         "c.ServerApp.log_level = 'CRITICAL'\n"
@@ -86,9 +85,9 @@ def test_each_disabled_or_broken_server_extension_is_reported_along_with_the_add
         "sys.modules['autograder._lab.handlers'] = None\n"  # fails when the extension loads
         "sys.modules['autograder.manual_grading'] = None\n"  # fails when it's imported
     )
-    with lab(tmp_path) as printed:
+    with lab(tmp_path, f"--config={config}") as printed:
         assert WARNING in printed and "token=" in printed and "Traceback" not in printed
-        assert f"faultlab.workspace.lab is disabled in {config}. Remove it from `jpserver_extensions`" in printed
+        assert "faultlab.workspace.lab is disabled. Remove it from `jpserver_extensions`" in printed
         assert "autograder._lab failed (ModuleNotFoundError: import of autograder._lab.handlers halted" in printed
         assert "autograder.manual_grading failed (ModuleNotFoundError: import of autograder.manual_grading" in printed
 
