@@ -4,7 +4,7 @@ PYTHON ?= python3
 VENV := .venv
 UV ?= $(VENV)/bin/uv
 RUN := PATH="$(CURDIR)/$(VENV)/bin:$$PATH" $(VENV)/bin/python
-# The shell may set these for other projects. They can break Python before faultlab_launcher.py gets to drop them.
+# The shell may set these for other projects. They can break Python before faultlab_launcher gets to drop them.
 unexport PYTHONHOME PYTHONPATH PYTHONPLATLIBDIR PYTHONEXECUTABLE PYTHONINSPECT PYTHONWARNINGS
 
 # Set with `make lab LANGUAGE=ru`. gettext's LANGUAGE environment variable, such as "ru_RU:en", works too.

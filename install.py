@@ -42,7 +42,7 @@ PYTHON, UV, READY = VENV / "bin" / "python", VENV / "bin" / "uv", VENV / "ready"
 LIST, DEV_LIST = ROOT / "requirements.txt", ROOT / "requirements-dev.txt"
 HUB_LIST = ROOT / "requirements-hub.txt"
 # What students get. The hub's students fetch exercises from the exchange as they're released.
-_PACKAGES = ("autograder", "course/faultlab", "course/_faultlab_pytest", "course/faultlab_launcher.py")
+_PACKAGES = ("autograder", "course/faultlab", "course/_faultlab_pytest", "course/faultlab_launcher")
 HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, "course/en", "course/ru")
 STUDENT_FILES = (*HUB_FILES, "exercises")
 PRIVATE = ("autograder/calibration/answers", "autograder/right", "autograder/wrong")
@@ -195,7 +195,7 @@ def build_wheel(python: Path, files: tuple[str, ...], into: Path) -> Path:
             if (ROOT / name).is_dir():
                 shutil.copytree(ROOT / name, Path(copy, name), ignore=left_out)
             else:
-                shutil.copy(ROOT / name, Path(copy, name))
+                shutil.copy(ROOT / name, copy)
         command = [python, "-m", "hatchling", "build", "--target", "wheel"]
         done = subprocess.run(command, cwd=copy, capture_output=True, text=True)
         if done.returncode:

@@ -112,6 +112,7 @@ def test_a_students_wheel_has_no_answers(build_wheel, files: tuple[str, ...]) ->
         contents = {name: wheel.read(name) for name in wheel.namelist()}
     assert "faultlab/material/course/ru/index.ipynb" in contents
     assert any("material/exercises/" in name for name in contents) == (files == install.STUDENT_FILES)
+    assert "faultlab_launcher/__init__.py" in contents
     assert not [name for name in contents if "/solutions/" in name or "/answers/" in name]
     marked = [name for name, data in contents.items() if b"### BEGIN SOLUTION\n" in data.replace(b"\\n", b"\n")]
     assert all(name.startswith(("autograder/", "faultlab/authoring/")) for name in marked), marked

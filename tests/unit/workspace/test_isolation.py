@@ -117,6 +117,6 @@ def test_nothing_is_written_to_a_read_only_home(tmp_path: Path, monkeypatch: pyt
 
 
 def test_pythonpath_stays_if_the_course_itself_is_on_it(monkeypatch: pytest.MonkeyPatch) -> None:
-    search_path = os.pathsep.join((str(Path(faultlab_launcher.__file__).parent), "/opt/dependencies"))
+    search_path = os.pathsep.join((str(Path(faultlab_launcher.__file__).parents[1]), "/opt/dependencies"))
     monkeypatch.setenv("PYTHONPATH", search_path)
     assert faultlab_launcher.environment()["PYTHONPATH"] == search_path

@@ -1,6 +1,6 @@
 """The `faultlab` command's entry point. It drops the shell's settings for other Python projects, then runs the command.
 
-It's outside the packages and imports only built-in modules, because PYTHONPATH could replace anything else.
+It's outside the other packages and imports only built-in modules, because PYTHONPATH could replace anything else.
 """
 
 import os
@@ -25,7 +25,8 @@ def environment() -> dict[str, str]:
     """Return the environment variables that the course runs with."""
     kept = set(HARMLESS)
     search_path = [os.path.abspath(folder) for folder in os.environ.get("PYTHONPATH", "").split(os.pathsep) if folder]
-    if os.path.dirname(os.path.abspath(__file__)) in search_path:  # It's how Python finds the course itself.
+    installed_in = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+    if installed_in in search_path:  # It's how Python finds the course itself.
         kept.add("PYTHONPATH")
     variables = {name: value for name, value in os.environ.items() if name in kept or not name.startswith(PREFIXES)}
     # An empty file takes the place of the user's matplotlibrc.
