@@ -343,7 +343,7 @@ def test_a_page_loads_nothing_and_is_small(tmp_path):
     assert not re.findall(r"https?://(?!www\.w3\.org/2000/svg)", text)
     own = re.sub(r'<script type="application/json".*?</script>', "", text, flags=re.DOTALL)
     assert not re.search(r"<(link|img|iframe|object)\b|\bsrc=|@import|url\((?!#)", own)
-    assert len(text) < 300_000
+    assert len(text) < 310_000
 
 
 @pytest.mark.parametrize("language", ["en", "ru"])

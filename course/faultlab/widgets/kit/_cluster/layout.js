@@ -1,10 +1,13 @@
 // The geometry of the cluster view: where nodes, barriers, and labels go.
 
+import { indices } from "../_shorthands.js";
 import { clamp } from "../drawing.js";
 
 export const between = (a, b, fraction) => ({ x: a.x + (b.x - a.x) * fraction, y: a.y + (b.y - a.y) * fraction });
 export const distance = (a, b) => Math.hypot(b.x - a.x, b.y - a.y);
 const dot = (a, b) => a.x * b.x + a.y * b.y;
+const pointOn = ({ a, b, path }, fraction) => (path ? path(fraction) : between(a, b, fraction));
+const isSevered = ({ cut, oneWay }) => cut && !oneWay;
 
 export const LABEL_PX = 20;  // the height of a label's pill
 
@@ -42,7 +45,7 @@ export function placeNodes(nodes, { width, height, radius }) {
 // The groups of nodes that can still reach each other, smallest first.
 function partitionSides(links) {
   const sides = new Map(links.flatMap(({ a, b }) => [[a, [a]], [b, [b]]]));
-  for (const { a, b } of links.filter((link) => !link.cut)) {
+  for (const { a, b } of links.filter((link) => !isSevered(link))) {
     // A node that's down belongs to a side, but can't connect two.
     if ([a, b].some((node) => node.down && sides.get(node).length > 1)) continue;
     const joined = [...new Set([...sides.get(a), ...sides.get(b)])];
@@ -64,16 +67,17 @@ function separatingLine(side, others) {
   return best;
 }
 
-// Returns the ends of each barrier, and sets `blockedAt` on each cut link. Where one line can separate a side from the
-// rest, it gets one barrier. Any other cut link gets its own.
-export function placeBarriers(links, radius) {
-  const barriers = [];
-  function addBarrier(points, normal, overhang) {
-    const along = { x: -normal.y * overhang, y: normal.x * overhang };
-    points.sort((a, b) => dot(a, along) - dot(b, along));
-    const [first, last] = [points[0], points.at(-1)];
-    barriers.push([{ x: first.x - along.x, y: first.y - along.y }, { x: last.x + along.x, y: last.y + along.y }]);
-  }
+// The ends of a line through `points` that's perpendicular to `normal`, and reaches `overhang` px past them.
+function barrierThrough(points, normal, overhang) {
+  const along = { x: -normal.y * overhang, y: normal.x * overhang };
+  points.sort((a, b) => dot(a, along) - dot(b, along));
+  const [first, last] = [points[0], points.at(-1)];
+  return [{ x: first.x - along.x, y: first.y - along.y }, { x: last.x + along.x, y: last.y + along.y }];
+}
+
+// Returns the ends of a wall for each side that one line can separate from the rest. Sets `blockedAt` on its links.
+export function placeRingWalls(links, radius) {
+  const walls = [];
   const sides = partitionSides(links);
   for (const side of sides.slice(0, -1)) {  // the largest side needs no barrier of its own
     const { gap, normal, offset } = separatingLine(side, sides.filter((other) => other !== side).flat());
@@ -83,14 +87,9 @@ export function placeBarriers(links, radius) {
       const [start, end] = [dot(link.a, normal), dot(link.b, normal)];
       link.blockedAt = between(link.a, link.b, (offset - start) / (end - start));
     }
-    addBarrier(crossing.map((link) => link.blockedAt), normal, radius);
+    walls.push(barrierThrough(crossing.map((link) => link.blockedAt), normal, radius));
   }
-  for (const link of links.filter(({ cut, blockedAt }) => cut && !blockedAt)) {
-    const { a, b } = link;
-    link.blockedAt = between(a, b, 0.5);
-    addBarrier([link.blockedAt], { x: (b.x - a.x) / distance(a, b), y: (b.y - a.y) / distance(a, b) }, radius * 1.2);
-  }
-  return barriers;
+  return walls;
 }
 
 // In a row of servers, a link is an arc. Returns a function from a fraction of the way to a point on it.
@@ -107,18 +106,43 @@ export function arc(a, b, radius, count, lane = 0) {
   });
 }
 
-// `placeBarriers` for a row of servers. Two neighbors get a wall between them if no working link passes over it.
-export function placeWalls(links, { server, bottom }) {
+// `placeRingWalls` for a row of servers. Two neighbors get a wall between them if no working link passes over it.
+export function placeRowWalls(links, { server, bottom }) {
   const relevant = links.filter(({ a, b, cut }) => cut || !(a.down || b.down));
   const linksOver = (x) => relevant.filter(({ a, b }) => (a.x < x) !== (b.x < x));
-  const cutLinks = links.filter(({ cut }) => cut);
-  const midpoints = cutLinks.filter(({ a, b }) => b.column === a.column + 1).map(({ a, b }) => (a.x + b.x) / 2);
-  const wallXs = midpoints.filter((x) => linksOver(x).every(({ cut }) => cut));
-  const walls = wallXs.map((x) => [{ x, y: server - 78 }, { x, y: bottom }]);
-  // Any other cut link gets a short barrier at the top of its arc.
-  const walledOff = wallXs.flatMap(linksOver);
-  const peaks = cutLinks.filter((link) => !walledOff.includes(link)).map(({ path }) => path(0.5));
-  return [...walls, ...peaks.map(({ x, y }) => [{ x, y: y - 17 }, { x, y: y + 18 }])];
+  const betweenNeighbors = links.filter(({ a, b, cut }) => cut && Math.abs(a.column - b.column) === 1);
+  const wallXs = betweenNeighbors.map(({ a, b }) => (a.x + b.x) / 2).filter((x) => linksOver(x).every(isSevered));
+  for (const x of wallXs) for (const link of linksOver(x)) link.blockedAt = { x, y: server };
+  return wallXs.map((x) => {
+    const highestPeak = Math.min(...linksOver(x).map((link) => pointOn(link, 0.5).y));
+    return [{ x, y: Math.min(server - 78, highestPeak) }, { x, y: bottom }];
+  });
+}
+
+function distanceToLink(point, link) {
+  const segments = link.path ? 16 : 1;
+  return Math.min(...indices(segments).map((i) => {
+    const [start, end] = [pointOn(link, i / segments), pointOn(link, (i + 1) / segments)];
+    const along = { x: end.x - start.x, y: end.y - start.y };
+    const fraction = (dot(point, along) - dot(start, along)) / dot(along, along);
+    return distance(point, between(start, end, clamp(fraction, 0, 1)));
+  }));
+}
+
+// Gives each cut link that no wall blocks its own `barrier`, which reaches up to `reach` px to either side. It goes
+// where it's clear of the working links, so that they don't look cut too.
+export function placeLinkBarriers(links, reach) {
+  const working = links.filter(({ cut }) => !cut);
+  for (const link of links.filter(({ cut, blockedAt }) => cut && !blockedAt)) {
+    const roomAt = (at) => Math.min(reach, ...working.map((other) => distanceToLink(pointOn(link, at), other) - 3));
+    const spots = [0.5, 0.44, 0.56, 0.37, 0.63, 0.3, 0.7].map((at) => ({ at, room: roomAt(at) }));
+    const [{ at, room }] = spots.sort((a, b) => b.room - a.room);
+    const [before, after] = [pointOn(link, at - 0.01), pointOn(link, at + 0.01)];
+    const length = distance(before, after);
+    const direction = { x: (after.x - before.x) / length, y: (after.y - before.y) / length };
+    link.blockedAt = pointOn(link, at);
+    link.barrier = barrierThrough([link.blockedAt], direction, Math.max(1, room)).sort((a, b) => a.y - b.y);
+  }
 }
 
 // The area shared by two boxes, each given by its center and size.

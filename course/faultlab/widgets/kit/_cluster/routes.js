@@ -15,6 +15,8 @@ export function trailOf(path, until = 1, segments = 32) {
   return line(points.map(({ x, y }) => [x, y]));
 }
 
+const linkOf = ({ from, to }, links) => links.find((link) => [link.from, link.to].every((end) => end === from || end === to));
+
 // Runs from the edge of the sender to the edge of the receiver, or to where the message is lost.
 function straightRoute(message, hasOncoming, { nodes, links, area: { radius } }) {
   const [a, b] = [nodes.get(message.from), nodes.get(message.to)];
@@ -23,7 +25,7 @@ function straightRoute(message, hasOncoming, { nodes, links, area: { radius } })
     const gap = passesCrown ? 19 : 10;
     return between(node, other, (node.shape === "client" ? radius * 0.7 : radius + gap) / distance(a, b));
   }
-  const link = links.find((ends) => [ends.a, ends.b].includes(a) && [ends.a, ends.b].includes(b));
+  const link = linkOf(message, links);
   let start = edgeFacing(a, b);
   let end = edgeFacing(b, a);
   if (message.lost && link?.blockedAt) end = between(link.blockedAt, a, 14 / distance(link.blockedAt, a));
@@ -34,11 +36,11 @@ function straightRoute(message, hasOncoming, { nodes, links, area: { radius } })
   return { ...message, start, end, head: between(start, end, clamp(message.share, 0, 1)), angle: angleOf(a, b) };
 }
 
-// A lost message stops short of the first wall, or of 80% of the way. `labelSide` is 1 for above, or -1 for below.
-function curvedRoute(message, path, walls, labelSide) {
+// A lost message stops short of its first barrier, or of 80% of the way. `labelSide` is 1 for above, or -1 for below.
+function curvedRoute(message, path, barriers, labelSide) {
   const [start, end] = [path(0), path(1)];
-  const wallsAhead = walls.map(([top]) => (top.x - start.x) / (end.x - start.x)).filter((fraction) => fraction > 0);
-  const lostAt = Math.max(0.05, Math.min(0.8, ...wallsAhead) - 16 / distance(start, end));
+  const ahead = barriers.map(([top]) => (top.x - start.x) / (end.x - start.x)).filter((fraction) => fraction > 0);
+  const lostAt = Math.max(0.05, Math.min(0.8, ...ahead) - 16 / distance(start, end));
   // `lostAt` is a fraction of the width. The arc cosine undoes the easing in `arc`, to get a fraction of the path.
   const reach = message.lost ? Math.acos(1 - 2 * lostAt) / Math.PI : 1;
   const progress = reach * clamp(message.share, 0, 1);
@@ -58,7 +60,7 @@ export function arcOf({ from, to }, { nodes, columns, area }, lane = 0) {
 
 // Returns a route for each message that's shown. `layout` comes from `layOut` in view.js.
 export function routeMessages(ctx, messages, layout) {
-  const { nodes, columns, barriers } = layout;
+  const { nodes, links, columns, walls } = layout;
   const lengthOf = ({ from, to }) => distance(nodes.get(from), nodes.get(to));
   const drawable = messages.filter(({ from, to }) => from !== to && nodes.has(from) && nodes.has(to));
   // Of a node's lost messages, a row shows only the one with the shortest route, which stays clear of the client.
@@ -72,6 +74,7 @@ export function routeMessages(ctx, messages, layout) {
     const path = arcOf(message, layout, takesInnerLane ? 1 : 0);
     if (!path) return straightRoute(message, hasOncoming, layout);
     const labelBelow = !ctx.narrow && columns < 5 && lengthOf(message) < 1.5 * ctx.width / columns;
-    return curvedRoute(message, path, barriers, labelBelow ? -1 : 1);
+    const ownBarrier = linkOf(message, links)?.barrier;
+    return curvedRoute(message, path, ownBarrier ? [ownBarrier] : walls, labelBelow ? -1 : 1);
   });
 }

@@ -6,7 +6,8 @@
 //              `shape` is "server" (the default), "database", or "client". `text` and the smaller `inner` go inside it,
 //              and `title` and `note` beside it. `timer` is the fraction of time left. Nodes form a ring, unless they
 //              have a `place`, [x, y] from 0 to 1, or are `near` another.
-//   links      [{ from, to, cut, press }], where `press` is { label, act }
+//   links      [{ from, to, cut, oneWay, press }], where `press` is { label, act }. If a link is cut in only one
+//              direction, `oneWay` is a label that says which.
 //   messages   [{ from, to, share, text, hue, lost, dim }], where `share` is how far it has traveled, from 0 to 1
 //   table      optional: { title, legend, rows: [{ name, entries: [{ text, hue, open, gone }], text }] }. An `open`
 //              entry is dashed, and a `gone` one is struck out. With `rack`, the nodes form a row instead (rack.js).
@@ -21,7 +22,9 @@ import { centered, indices, markEach, markIf, rightAligned, sum } from "../_shor
 import {
   clamp, hueClass, line, makePressable, mark, marks, round, setAttributes, SHAPES, widthOf,
 } from "../drawing.js";
-import { between, distance, LABEL_PX, overlap, placeBarriers, placeLabel, placeNodes, placeWalls } from "./layout.js";
+import {
+  between, distance, LABEL_PX, overlap, placeLabel, placeLinkBarriers, placeNodes, placeRingWalls, placeRowWalls,
+} from "./layout.js";
 import { arcOf, routeMessages, trailOf } from "./routes.js";
 import { drawTable, TABLE_FRAME_PX, tableHeight } from "./table.js";
 
@@ -120,6 +123,13 @@ export function zigzag([from, to]) {
   }));
 }
 
+// A barrier that's too short for a zigzag is a cross.
+function barrierPath([from, to]) {
+  const { x, y } = between(from, to, 0.5);
+  const length = distance(from, to);
+  return length < 24 ? SHAPES.cross(x, y, round(clamp(length / 3, 3.5, 6))) : zigzag([from, to]);
+}
+
 // Draws a route (routes.js). Its head is an envelope while it travels, and then an arrowhead or, if it's lost, a cross.
 export function drawMessage(g, { start, head, angle, share, lost, hue, dim, trail }) {
   const flying = share < 1;
@@ -143,7 +153,7 @@ function wallLabelPoint([top, foot], { levels, nodes }, says, { narrow, step }) 
 
 // Labels the barriers, then the messages from the longest down. Messages that say the same thing share a label.
 function drawLabels(ctx, scene, layout, routes, obstacles) {
-  const { barriers, columns, levels } = layout;
+  const { barriers, links, columns, levels } = layout;
   const lengthOf = ({ start, end }) => distance(start, end);
   const labelsByKey = new Map();
   const labeled = routes.filter(({ text }) => text).sort((a, b) => lengthOf(b) - lengthOf(a));
@@ -156,10 +166,11 @@ function drawLabels(ctx, scene, layout, routes, obstacles) {
   const envelopes = routes.filter(({ share, points, waiting }) => share < 1 && (points || waiting || ctx.arrived));
   for (const { head } of envelopes) obstacles.push({ ...head, width: 26, height: 20 });
   const labels = [...labelsByKey.values()];
-  if (barriers.length) {
-    const points = columns ? barriers.map((ends) => wallLabelPoint(ends, layout, scene.says, ctx)) : barriers.flat();
-    labels.unshift({ text: scene.barrier ?? ctx.spec.labels.partition, hue: "failed", points });
-  }
+  const pointsBy = (ends) => (columns ? [wallLabelPoint(ends, layout, scene.says, ctx)] : ends);
+  const oneWayLinks = links.filter(({ oneWay, barrier }) => oneWay && barrier);
+  for (const { oneWay, barrier } of oneWayLinks) labels.unshift({ text: oneWay, hue: "failed", points: pointsBy(barrier) });
+  const points = barriers.filter((ends) => !oneWayLinks.some(({ barrier }) => barrier === ends)).flatMap(pointsBy);
+  if (points.length) labels.unshift({ text: scene.barrier ?? ctx.spec.labels.partition, hue: "failed", points });
   const area = columns ? { ...layout.area, height: levels.height } : layout.area;
   for (const label of labels) label.box = placeLabel(obstacles, label.points, widthOf(label.text, 600) + 14, area);
   markEach(ctx.svg, "labels", labels.filter(({ box }) => box), (g, { text, hue, box }) => {
@@ -192,13 +203,15 @@ function placeCallout(ctx, { text, tone }, node, routes, obstacles, area) {
 
 function drawLinks(svg, { links, columns }, hint) {
   const keyOf = ({ from, to, press }) => `${from} ${to} ${Boolean(press)}`;
-  marks(svg, "links", links, keyOf, (g, { a, b, cut, press, path }) => {
+  marks(svg, "links", links, keyOf, (g, { a, b, cut, barrier, press, path }) => {
     const d = path ? trailOf(path) : line([[a.x, a.y], [b.x, b.y]]);
     const isDown = a.down || b.down;
-    // Until it's hovered, a long row shows no links, except for a leader's when the hint is about them.
-    const isIdle = columns > 3 && (cut || isDown || !(hint && (a.lead || b.lead)));
+    // Until it's hovered, a long row shows only the links with their own barrier, and a leader's when the hint is
+    // about them.
+    const isIdle = columns > 3 && !barrier && (cut || isDown || !(hint && (a.lead || b.lead)));
     mark(g, "path", "target", { d, class: "fl-wire-target" });
-    mark(g, "path", "wire", { d, class: "fl-wire", "data-cut": Boolean(cut || (path && isDown)), "data-idle": isIdle });
+    const state = { "data-cut": Boolean(cut || (path && isDown)), "data-barred": Boolean(barrier), "data-idle": isIdle };
+    mark(g, "path", "wire", { d, class: "fl-wire", ...state });
     if (press) addPress(g, press);
   });
 }
@@ -215,8 +228,10 @@ function layOut({ table, ...scene }, { width, narrow }, { height, narrowHeight, 
   const nodes = columns ? row.placeRow(scene.nodes, width / columns, table) : placeNodes(scene.nodes, area);
   const links = (scene.links ?? []).map((link) => (
     { ...link, a: nodes.get(link.from), b: nodes.get(link.to), path: arcOf(link, { nodes, columns, area }) }));
-  const barriers = columns ? placeWalls(links, levels) : placeBarriers(links, radius);
-  return { nodes, links, barriers, columns, levels, area, tableWidth };
+  const walls = columns ? placeRowWalls(links, levels) : placeRingWalls(links, radius);
+  placeLinkBarriers(links, columns ? 17 : radius * 1.2);
+  const barriers = [...walls, ...links.map(({ barrier }) => barrier).filter(Boolean)];
+  return { nodes, links, walls, barriers, columns, levels, area, tableWidth };
 }
 
 // Draws the links, messages, nodes, labels, and callout. `obstacles` collects the boxes that later text must avoid.
@@ -226,7 +241,7 @@ function drawNetwork(ctx, scene, layout) {
   const { nodes, barriers, columns, area } = layout;
   const routes = routeMessages(ctx, scene.messages ?? [], layout);
   drawLinks(svg, layout, scene.hint);
-  mark(svg, "path", "barriers", { d: barriers.map(zigzag).join(""), class: "fl-barrier" });
+  mark(svg, "path", "barriers", { d: barriers.map(barrierPath).join(""), class: "fl-barrier" });
   const arrows = marks(svg, "messages", routes, ({ from, to }, i) => `${i} ${from} ${to}`, drawMessage);
   // Without a timeline to move them, new arrows are animated by the style sheet.
   setAttributes(arrows, { "data-untimed": !ctx.x });

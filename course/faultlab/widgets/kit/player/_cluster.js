@@ -3,11 +3,11 @@
 import { drawRack, levelsOf, placeRow } from "../_cluster/rack.js";
 import { verdictClass } from "../_cluster/table.js";
 import { clusterView } from "../_cluster/view.js";
-import { centered, overriding } from "../_shorthands.js";
+import { centered, overriding, sum } from "../_shorthands.js";
 import { clamp, fill, marks, widthOf } from "../drawing.js";
 import { drawHistory, historyHeight } from "./_history.js";
 import { addAtCursor, nowOf } from "./faults.js";
-import { countBelow, cutsAt, inFlight, KIND, statusAt, timerOwner } from "./trace.js";
+import { connectedSides, countBelow, cutsAt, inFlight, isCut, KIND, statusAt, timerOwner } from "./trace.js";
 
 const MESSAGES_MAX = 40;
 const WAITING_PROGRESS = 0.45;  // without a clock, a message waits this far along its link until it's delivered
@@ -60,13 +60,25 @@ function nodeAt(player, name, nodeIndex, history) {
 function linksAt(player) {
   const { trace: { nodes }, words } = player;
   const pairs = player.view.cluster.links ?? nodes.flatMap((from, i) => nodes.slice(i + 1).map((to) => [from, to]));
+  const cuts = cutsAt(player.trace, player.index);
   return pairs.map(([from, to]) => {
-    const cut = cutsAt(player.trace, player.index).some((pair) => pair.includes(from) && pair.includes(to));
+    const directions = [[from, to], [to, from]].filter(([sender, receiver]) => isCut(cuts, sender, receiver));
+    const cut = directions.length > 0;
+    const oneWay = directions.length === 1 && `${words.why_cut}: ${directions[0].join(" → ")}`;
     // Cut each direction, because a "partition" fault would undo any earlier cuts.
     const bothWays = [{ kind: "cut", node: from, other: to }, { kind: "cut", node: to, other: from }];
     const [label, faults] = cut ? [words.f_heal, [{ kind: "heal" }]] : [words.cut_link, bothWays];
-    return { from, to, cut, press: faultButton(player, label, { node: from, other: to }, ...faults) };
+    return { from, to, cut, oneWay, press: faultButton(player, label, { node: from, other: to }, ...faults) };
   });
+}
+
+// In a row, each side of a partition stands together, so that a wall beside it crosses only cut links.
+function groupedBySide(nodes, { trace, index }) {
+  const sides = connectedSides(trace, cutsAt(trace, index));
+  const centerOf = (side) => sum(side.map((name) => trace.nodes.indexOf(name))) / side.length;
+  sides.sort((a, b) => centerOf(a) - centerOf(b));
+  const rankOf = ({ name, near }) => (near ? sides.length : sides.findIndex((side) => side.includes(name)));
+  return nodes.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 // How far along its link a message is at the cursor. It has arrived at 1 or more.
@@ -161,7 +173,8 @@ function buildScene(view, ctx) {
   const links = linksAt(player);
   const barrier = table && links.filter(({ cut }) => cut).length === 1 ? words.why_cut : null;
   const hint = canEdit(player) && (!step || step.final) ? words.click_hint : "";
-  return { nodes, messages, says, clock, timer, links, barrier, hint, table: table && { ...table, rows } };
+  const ordered = table?.rack ? groupedBySide(nodes, player) : nodes;
+  return { nodes: ordered, messages, says, clock, timer, links, barrier, hint, table: table && { ...table, rows } };
 }
 
 // The large line under the picture, as { text, tone }: the goal's status, or the author's conclusion at the end.
