@@ -42,7 +42,7 @@ def test_the_messages_carry_their_phases_and_the_ballots_their_names(paxos):
     show_view(panel, "messages")
     seek(panel, 0.04)
     words = texts(panel).split("\n")
-    for text in ("1a prepare", "1b promise", "2a accept", "2b accepted", "1.p1", "1.p1: x", "x is chosen"):
+    for text in ("prepare", "promise", "accept", "accepted", "1.p1", "1.p1: x", "x is chosen"):
         assert text in words, (text, words)
 
 

@@ -524,8 +524,8 @@ def _promises_are_kept(s: Snapshot, acceptors: Sequence[str]) -> Any:
                 for who, lower in accepted:
                     if who == source and reported < lower < ballot:
                         return msg(
-                            "acceptor {node} made a promise for ballot {ballot} without reporting the value it had "
-                            "accepted in ballot {lower}",
+                            "acceptor {node} promised ballot {ballot}, but accepted a value in the lower ballot "
+                            "{lower} that the promise doesn't report",
                             node=who,
                             ballot=ballot_name(ballot),
                             lower=ballot_name(lower),

@@ -79,3 +79,8 @@ def test_the_costs_that_are_written_down_are_those_of_the_runs(key):
     calls, finish_s = COSTS[key]
     assert [point.calls for point in measured] == pytest.approx(calls)
     assert [point.finish_s for point in measured] == pytest.approx(finish_s, abs=0.01)
+
+
+def test_a_cap_below_the_base_delay_limits_every_delay():
+    above, equal = (backoff_panel(base_ms=base_ms, cap_ms=50, clients=10).view for base_ms in (200, 50))
+    assert above["numbers"] == equal["numbers"]

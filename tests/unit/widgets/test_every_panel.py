@@ -7,13 +7,16 @@ from __future__ import annotations
 
 import inspect
 import json
+import random
 from collections.abc import Iterator
+from itertools import cycle, islice
 
 import pytest
 
 from faultlab import widgets
 from faultlab.widgets.kit import panel as base
 from tests.panels import PANELS
+from tests.sampling import THOROUGH
 
 
 def parameters(name: str) -> list[inspect.Parameter]:
@@ -88,6 +91,29 @@ def test_a_panel_shows_a_seed_exactly_if_it_changes_something_in_some_scenario(n
     starts = [defaults | values | panel.recorded_with for values in presets]
     seeds = any(shown(panel, start | {"seed": 2}, True) != shown(panel, start | {"seed": 3}, True) for start in starts)
     assert panel.spec.get("chance", True) == seeds
+
+
+def extremes(control: dict) -> list:
+    return (
+        [control["min"], control["max"]] if control["kind"] == "slider" else [control["value"], *other_values(control)]
+    )
+
+
+# The elections panel spends seconds on each setting. Raft's `story` changes only together with a preset's faults.
+@pytest.mark.slow
+@pytest.mark.parametrize("name", [name for name in READY if name != "elections_panel"])
+def test_no_combination_of_extreme_settings_raises(name):
+    panel = getattr(widgets, name)()
+    controls = [
+        control for control in panel.spec["controls"] if control["kind"] != "list" and control["name"] != "story"
+    ]
+    starts = [preset["params"] for preset in panel.spec["presets"]] or [{}]
+    draw = random.Random(1)
+    for start in islice(cycle(starts), 200 if THOROUGH else 2 * len(starts)):
+        values = start | {control["name"]: draw.choice(extremes(control)) for control in controls}
+        view = panel.view_of(values)
+        assert "error" not in view, (values, view["error"])
+        assert "Error" not in (view.get("notice") or ""), (values, view["notice"])
 
 
 @pytest.mark.slow

@@ -349,3 +349,13 @@ def test_the_result_captions_the_step_that_chooses_a_second_value():
 def test_each_ballot_of_a_duel_is_outbid_by_the_next():
     ballots = paxos_panel().view["cluster"]["ballots"][:2]
     assert {card["name"]: card["fate"] for card in ballots} == {"#1": "Outbid by #2", "#2": "Outbid by #3"}
+
+
+def test_a_broken_promise_is_not_blamed_on_a_value_accepted_before_it():
+    summary = paxos_panel(preset="hasty").view["summary"]
+    assert "a1 promised ballot 1.p2, but accepted a value in the lower ballot 1.p1" in summary
+
+
+@pytest.mark.parametrize(("preset", "chosen"), [("forgetful", "first"), ("minority", "none")])
+def test_a_scenario_runs_without_a_proposer_that_its_faults_name(preset, chosen):
+    assert paxos_panel(preset=preset, proposers="1").view["answers"]["main"]["answer"] == chosen

@@ -369,3 +369,9 @@ def test_every_rule_that_can_be_left_out_is_a_class_that_differs():
 def test_the_panel_in_words_says_who_led_and_what_was_broken():
     text = raft_panel(preset="figure_8", flaw="5.4.2").text()
     assert "E became the leader for term 5" in text and "Leader Completeness" in text
+
+
+def test_two_leaders_in_one_term_break_safety_without_crashing():
+    panel = raft_panel(preset="split_vote", flaw="5.2")
+    assert [finding.status for finding in panel.trace.findings if finding.name == "Election Safety"] == ["violated"]
+    assert not panel.view["notice"]

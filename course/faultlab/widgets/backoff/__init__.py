@@ -186,13 +186,8 @@ class BackoffPanel(Panel):
         }
 
     def compute(self, params: Mapping[str, Any]) -> dict[str, Any]:
-        base_s, cap_s = params["base_ms"] / 1000, params["cap_ms"] / 1000
-        if cap_s < base_s:
-            message = _(
-                "The delay cap ({cap} ms) is lower than the base delay ({base} ms). Raise the cap or lower the "
-                "base delay."
-            )
-            raise ValueError(message.format(cap=params["cap_ms"], base=params["base_ms"]))
+        cap_s = params["cap_ms"] / 1000
+        base_s = min(params["base_ms"] / 1000, cap_s)  # the cap applies to the first delay too
         names = strategy_names() | {OWN: _("Your strategy")}
         notice = None
         sides, delay_charts = [], []

@@ -5,6 +5,7 @@ import { nameWith } from "./names.js";
 
 const SEGMENTS_PX = 164;  // the rail's width; a row of buttons that needs more becomes a menu
 const SEGMENT_MARGIN_PX = 17;  // a button's width apart from its label
+const LOG_STEPS = 100;  // how many arrow key presses cross a logarithmic slider
 
 export function button(label, onClick, attributes = {}) {
   const node = html("button", { type: "button", class: "fl-button", ...attributes }, label);
@@ -69,14 +70,15 @@ function makeSlider(control, panel) {
     return clamp(+snapped.toFixed(Math.max(digits, decimals(control.min))), control.min, control.max);
   };
   const [min, max] = [toPosition(control.min), toPosition(control.max)];
-  const input = html("input", { type: "range", id, min, max, step: control.log ? (max - min) / 100 : control.step });
+  // A browser stops at the last whole step, which rounding can put short of a log scale's end.
+  const input = html("input", { type: "range", id, min, max, step: control.log ? "any" : control.step });
   const output = html("output", { for: id });
   const node = html("div", { class: "fl-control fl-slider" }, html("label", { for: id }, control.label), input, output);
   input.addEventListener("input", () => panel.set(control.name, fromPosition(Number(input.value))));
   // At the low end of a log scale, one slider step may round to the same value. An arrow key must still change it.
   if (control.log) onArrowKey(input, (direction) => {
     const current = panel.params[control.name];
-    const next = fromPosition(toPosition(current) + direction * Number(input.step));
+    const next = fromPosition(toPosition(current) + direction * (max - min) / LOG_STEPS);
     const nudged = clamp(current + direction * control.step, control.min, control.max);
     panel.set(control.name, next === current ? nudged : next);
   });

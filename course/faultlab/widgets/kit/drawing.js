@@ -341,7 +341,10 @@ export function draggable(node, { label, value, min, max, step, text, at, set })
   // The value is stored right away, because another key press may come before Python's response redraws the mark.
   const change = (raw) => {
     const state = node.flDrag;
-    const next = clamp(+(Math.round(raw / state.step) * state.step).toPrecision(10), state.min, state.max);
+    // An end may lie between two steps.
+    const isInside = raw > state.min && raw < state.max;
+    const snapped = isInside ? +(Math.round(raw / state.step) * state.step).toPrecision(10) : raw;
+    const next = clamp(snapped, state.min, state.max);
     if (next === state.value) return;
     state.value = next;
     node.setAttribute("aria-valuenow", next);

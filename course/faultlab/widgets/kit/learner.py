@@ -31,11 +31,17 @@ def explain(error: BaseException) -> str:
     else:
         message = f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
         message = " ".join(message.split())[:300]
+    location = learner_location(error)
+    return f"{message} ({location})" if location else message
+
+
+def learner_location(error: BaseException) -> str:
+    """Quote the innermost line of the learner's own code in a traceback, or return "" if it has none."""
     library_paths = (str(PACKAGE), sys.prefix, sys.base_prefix, "<frozen")
     for frame, line in reversed(list(walk_tb(error.__traceback__))):
         code = frame.f_code
         if not code.co_filename.startswith(library_paths):
             location = _("line {line} in {function}", line=line, function=code.co_qualname)
             source = linecache.getline(code.co_filename, line).strip()[:80]
-            return f"{message} ({location}: {source})" if source else f"{message} ({location})"
-    return message
+            return f"{location}: {source}" if source else location
+    return ""

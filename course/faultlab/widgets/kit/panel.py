@@ -10,8 +10,9 @@ together.
    are coalesced into the next request, so dragging a slider never builds a queue.
 3. Playing, scrubbing, hovering, switching views, and redrawing for a `local` control all happen in the browser. Python
    runs only when the browser writes `params`.
-4. An exception in `compute` becomes `view["error"]`, one line above the dimmed previous picture. A panel that
-   still has something to show sets `view["notice"]` instead, which dims nothing.
+4. An exception in `compute` becomes `view["error"]`, one line above the dimmed previous picture, which may hold
+   the handles that undo it. The previous result is hidden. A panel that still has something to show sets
+   `view["notice"]` instead, which dims nothing.
 5. Predictions are judged by the simulation, never by a hardcoded answer. `compute` returns `answers`, which maps each
    question's name to its `outcome`.
 6. Nothing that's visible before the prediction may answer it: question, options, scenario names, controls, `reading`.
@@ -36,7 +37,7 @@ from faultlab.widgets.kit import _styles, modules
 from faultlab.widgets.kit.learner import LEARNER_TIME_MAX_S as LEARNER_TIME_MAX_S
 from faultlab.widgets.kit.learner import LEARNER_WAIT_MAX_S as LEARNER_WAIT_MAX_S
 from faultlab.widgets.kit.learner import PACKAGE as PACKAGE
-from faultlab.widgets.kit.learner import LearnerTimeout, explain, time_limit
+from faultlab.widgets.kit.learner import LearnerTimeout, explain, learner_location, time_limit
 from faultlab.widgets.kit.parts import (
     SEED_MAX,
     Json,
@@ -180,6 +181,13 @@ def uncollected() -> Iterator[None]:
             gc.enable()
 
 
+def _error_line(error: BaseException) -> str:
+    """A panel rejects a setting with a ValueError, whose message is written for the learner and needs no type."""
+    if type(error) is ValueError and not learner_location(error):
+        return explain(error).removeprefix("ValueError: ")
+    return explain(error)
+
+
 def _placeholder(title: str) -> str:
     # `widgets/labextensions` recognizes this wording and shows the line when the panel's kernel is gone.
     return _("{title}: an interactive panel. Run the cells above, then run this cell to see it.", title=title)
@@ -267,7 +275,7 @@ class Panel(anywidget.AnyWidget):
         try:
             return {"seq": 0, **time_limit().run(lambda: self.compute(self.prepared(clean(spec, values))))}
         except (Exception, LearnerTimeout) as error:
-            return {"seq": 0, "error": explain(error)}
+            return {"seq": 0, "error": _error_line(error)}
 
     def text(self) -> str:
         """Return the title, the question, and the simulation's result as plain text."""

@@ -82,7 +82,7 @@ class FaultlabPanel {
     this.link = makeLink(model, {
       onView: (view) => this.onView(view),
       onSlow: () => this.status(this.labels.waiting),
-      onLost: () => this.status(this.labels.no_kernel, true),
+      onLost: () => this.showError({ error: this.labels.no_kernel }),
       envelope: () => (picture.have ? { have: picture.have(this.view) } : {}),
     });
     model.on("change:params", this.onParams);

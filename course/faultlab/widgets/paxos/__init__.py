@@ -6,7 +6,7 @@
 
 1. Under the acceptors, each ballot has a row of slots that show which of them promised and which accepted. An acceptor
    that accepted in one row and promised in the next is in both quorums.
-2. Another view shows the messages with their phases (1a prepare, 1b promise, 2a accept, 2b accepted).
+2. Another view shows the messages by name: prepare, promise, accept, and accepted.
 3. The invariants are those of `models/paxos.py`, asked with all messages remembered (`judge_remembering`).
 4. A rule can be left out (`LEFT_OUT`), and faults added by hand: break it.
 
@@ -18,6 +18,7 @@ from __future__ import annotations
 import inspect
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -25,7 +26,7 @@ from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import paxos as model
 from faultlab.models.paxos import LEFT_OUT, PHASES, Ballot, BallotView
-from faultlab.sim.faults import Schedule, crash, drop, partition, restart
+from faultlab.sim.faults import Fault, Schedule, crash, drop, heal, partition, restart
 from faultlab.sim.latency import Constant, Uniform
 from faultlab.sim.node import Factory, Node, label
 from faultlab.sim.plain import Plain
@@ -53,6 +54,7 @@ from faultlab.wording import said
 __getattr__ = retired_names(__name__)
 LATENCY_MS = 10
 VALUES = "xyz"
+ALL_NODES = {"p1", "p2", "p3", "a1", "a2", "a3", "a4", "a5"}
 PATIENT_MS = 60  # three round trips
 # What the duel needs: each gives up before its own phase 2 is answered, and is in time to stop the other's.
 IMPATIENT_MS, DUEL_APART_MS = 3 * LATENCY_MS, 15
@@ -122,6 +124,12 @@ class PaxosPanel(PlayerPanel):
             "words": _words(),
         }
 
+    def prepared(self, params: Mapping[str, Json]) -> Mapping[str, Json]:
+        """Leave out of the faults any node that the controls have removed."""
+        removed = ALL_NODES - self.nodes(params).keys()
+        faults = [_without(Fault.from_json(fault), removed) for fault in params["faults"]]
+        return {**params, "faults": fault_list([fault for fault in faults if fault])}
+
     def scenario(self, params: Mapping[str, Json]) -> Setup:
         spread_s, latency_s = params["spread_ms"] / 1000, LATENCY_MS / 1000
         latency = Uniform(latency_s - spread_s, latency_s + spread_s) if spread_s else Constant(latency_s)
@@ -188,6 +196,18 @@ class PaxosPanel(PlayerPanel):
         from faultlab.widgets.paxos._story import paxos_story  # it imports this module
 
         return paxos_story(trace, self._ballots(trace))
+
+
+def _without(fault: Fault, nodes: set[str]) -> Fault | None:
+    """Return what's left of a fault without these nodes."""
+    if fault.node in nodes or fault.other in nodes:
+        return None
+    if not fault.groups:
+        return fault
+    sides = [tuple(name for name in side if name not in nodes) for side in fault.groups]
+    groups = tuple(side for side in sides if side)
+    # A partition replaces the earlier cuts, even if it has nothing left to separate.
+    return replace(fault, groups=groups) if len(groups) > 1 else heal(fault.at_s)
 
 
 def acceptors_of(trace: Trace) -> list[str]:

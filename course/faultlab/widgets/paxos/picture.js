@@ -8,10 +8,9 @@ import { fill, hueClass, mark, marks, scale, setAttributes, widthOf } from "../k
 import { makeCluster } from "../kit/player/_cluster.js";
 import { nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
-import { firstThatFits } from "../kit/player/_labels.js";
 import { inFlight } from "../kit/player/trace.js";
 
-const PHASES = { "1a": "1a prepare", "1b": "1b promise", "2a": "2a accept", "2b": "2b accepted", refusal: "nack" };
+const PHASES = { "1a": "prepare", "1b": "promise", "2a": "accept", "2b": "accepted", refusal: "nack" };
 const LOCK = "M-7 -2h14v11h-14zM-5 -2v-3a5 5 0 0 1 10 0v3h-2v-3a3 3 0 0 0 -6 0v3z";
 const OPEN_LOCK = "M-9 -2h14v11h-14zM0 -2v-3a5 5 0 0 1 10 0v2h-2v-2a3 3 0 0 0 -6 0v3z";
 // `rows` places the nodes, as fractions of the cluster's height. The ballot table starts at `top`, inside the margins
@@ -25,9 +24,9 @@ const hasDone = (ballot, action, node, index) => (ballot.at[action]?.[node] ?? I
 
 // The labels, hues, and ballot bars that the space-time diagram (space.js) adds to the trace.
 function annotate(trace, flow, words) {
-  const label = (message, room) => {
+  const label = (message) => {
     const [phase] = flow.messages[message.number] ?? [];  // [phase, the index of its ballot]
-    return phase ? firstThatFits([PHASES[phase], phase === "refusal" ? "nack" : phase], room) : null;
+    return PHASES[phase] ?? null;
   };
   const notes = new Map();
   const bars = [];

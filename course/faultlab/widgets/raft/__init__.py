@@ -65,14 +65,22 @@ class VotesForAnybody(Raft):
         return True
 
 
-class VotesAgain(Raft):
+class _MeetsRivals(Raft):
+    """For a flaw that lets two leaders share a term. Figure 2 has no rule for that, so here a leader steps down."""
+
+    def follow(self, ctx: Context, leader: str) -> None:
+        super().follow(ctx, leader)
+        self.role = FOLLOWER
+
+
+class VotesAgain(_MeetsRivals):
     """Without the one vote a term of 5.2: whoever asks in the present term gets one."""
 
     def may_vote(self, candidate: str, term: int) -> bool:
         return term == self.term
 
 
-class KeepsNoDisk(Raft):
+class KeepsNoDisk(_MeetsRivals):
     """Without the persistent state of Figure 2: a restart begins from nothing."""
 
     def save(self, ctx: Context) -> None:
