@@ -3,11 +3,15 @@
 What JupyterLab could interfere with, such as keys and full screen, is tested there.
 """
 
+from functools import partial
+
 import pytest
 
 from faultlab.i18n import plural_forms, speaking
-from tests.panels import act_and_wait, evaluate, opened
+from tests.journeys import expect
+from tests.panels import act_and_wait, evaluate, explore, opened, show_view
 from tests.waiting import until
+from tests.workbench import starter_of
 
 
 def pills(panel):
@@ -117,3 +121,52 @@ def test_panels_share_one_copy_of_the_common_style_rules(notebook_page):
     [common], [cluster], [own] = positions
     assert common < cluster < own
     assert panel.evaluate("(panel) => getComputedStyle(panel).borderRadius") == "16px"
+
+
+# anywidget stops waiting for a widget's script after 2 s.
+SLOW_WIDGETS = f"""
+from faultlab.checks._designs import design_of
+from faultlab.widgets._workbench import panel as workbench, source
+from faultlab.widgets.regions import RegionsPanel
+
+def slow(widget_class):
+    script = "await new Promise((resolve) => setTimeout(resolve, 2100));" + widget_class._esm
+    return type("Slow", (widget_class,), {{"_esm": script}})
+
+plan = source.read({starter_of("BULKHEAD")!r}, "BULKHEAD")
+panel = slow(RegionsPanel)(reveal=True)
+display(panel, slow(workbench.Workbench)(design_of("BULKHEAD"), "BULKHEAD", plan, "day"))
+panel.params = panel.params | {{"sheds": False}}
+"""
+
+
+def test_a_panel_and_a_workbench_that_load_slowly_still_hear_from_python(notebook_page):
+    panel = explore(notebook_page.show(SLOW_WIDGETS, "regions"))
+    sheds = panel.locator('[data-control="sheds"] input')
+    expect(sheds).not_to_be_checked()
+    act_and_wait(panel, sheds.click)
+    expect(notebook_page.panel("workbench").get_by_role("slider", name="Threads")).to_be_visible()
+
+
+def test_home_and_end_reach_the_ends_of_a_logarithmic_slider(stage):
+    panel = opened(stage, "backoff_panel", "clients=2, reveal=True")
+    for name, key, expected in [("cap_ms", "End", 10_000), ("base_ms", "End", 200), ("cap_ms", "Home", 50)]:
+        slider = panel.locator(f'[data-control="{name}"] input')
+        act_and_wait(panel, partial(slider.press, key))
+        assert evaluate(panel, "(p) => p.faultlab.params")[name] == expected
+    assert panel.locator(".fl-status").inner_text() == ""
+
+
+def test_an_error_hides_the_result_of_the_previous_settings(stage):
+    panel = opened(stage, "regions_panel", "reveal=True")
+    show_view(panel, "numbers")
+    results = panel.locator(".fl-finding, .fl-numbers-table").filter(visible=True)
+    sheds = panel.locator('[data-control="sheds"] input')
+    assert results.count() == 2
+    stage.execute("panel.compute = lambda params: 1 / 0")
+    sheds.click()
+    expect(panel.locator(".fl-status")).to_contain_text("division by zero")
+    assert results.count() == 0
+    stage.execute("del panel.compute")
+    sheds.click()
+    expect(results).to_have_count(2)

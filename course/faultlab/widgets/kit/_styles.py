@@ -26,5 +26,9 @@ def sheets_of(script: Path) -> dict[str, str]:
 def widget_script(entries: Sequence[Path], render: str) -> str:
     """Bundle the modules for anywidget, with the style sheets of the last one. `render` is a JavaScript function."""
     sheets = json.dumps(sheets_of(entries[-1]))
-    export = f"export default {{ render(widget) {{ addStyles({sheets}); return ({render})(widget); }} }};\n"
-    return modules.joined([*entries, KIT / "_styles.js"], export)
+    export = f"""export default {{
+  initialize({{ model }}) {{ reconnectIfLate(model); }},
+  render(widget) {{ addStyles({sheets}); return ({render})(widget); }},
+}};
+"""
+    return modules.joined([*entries, KIT / "_styles.js", KIT / "slow-start.js"], export)
