@@ -25,7 +25,8 @@ MakeBreaker = Callable[[VirtualClock], AnyBreaker]
 def print_states(letters: str, *breakers: MakeBreaker) -> None:
     """Print the calls, with a row of states for each breaker. Raises ValueError for an unknown letter."""
     rows = [(getattr(breaker, "__name__", "?"), states(breaker, letters)) for breaker in breakers]
-    for name, row in [("calls", letters), *rows]:
+    heading = error_text("calls")  # the only way for a model to print in the learner's language
+    for name, row in [(heading, letters), *rows]:
         print(f"{name:15}{row}")
 
 
