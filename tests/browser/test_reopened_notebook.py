@@ -5,6 +5,7 @@ from __future__ import annotations
 import nbformat
 from playwright.sync_api import expect
 
+from faultlab.authoring.build import ROOT
 from faultlab.i18n import LANGUAGES, speaking
 from faultlab.widgets import quorum_panel
 
@@ -63,3 +64,17 @@ def test_a_panel_asks_for_a_rerun_when_no_kernel_starts(lab, desk, open_notebook
         }"""
     )
     expect(desk.locator(".fl-rerun")).to_have_text(line, timeout=WAIT_MS)
+
+
+def test_a_chapters_saved_panel_that_will_run_by_itself_does_not_ask_for_a_rerun(lab, open_notebook) -> None:
+    path, line = "course/en/3.6-consistency.ipynb", current_line("en")
+    chapter = nbformat.read(ROOT / path, 4)
+    panels = [cell for cell in chapter.cells if cell.cell_type == "code" and "_panel(" in cell.source]
+    # The second panel is too far down to start running.
+    panels[1].outputs = [widget_output(line)]
+    (lab.root / path).parent.mkdir(parents=True, exist_ok=True)
+    nbformat.write(chapter, lab.root / path)
+
+    page = open_notebook(path, height=700).page
+    notice = page.locator(".fx-reading:not(.fx-opening) [data-fx-status=pending]").get_by_text(line)
+    expect(notice).to_have_css("visibility", "hidden", timeout=WAIT_MS)

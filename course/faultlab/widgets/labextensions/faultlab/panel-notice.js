@@ -8,15 +8,21 @@ const PANEL_LINE = /: (an interactive panel|интерактивная пане�
 // Without a running kernel, ipywidgets shows "Loading widget..." indefinitely.
 const KERNEL_WAIT_MS = 5000;
 const IN_LITE = "litePluginSettings" in JSON.parse(document.getElementById("jupyter-config-data").textContent);
-const STYLE = `margin: 0.4em 0; padding: 0.4em 0.9em; border-left: 4px solid var(--jp-border-color1);
-  color: var(--jp-content-font-color1); font: var(--jp-content-font-size1) / 1.5 var(--jp-content-font-family)`;
+// In a chapter's reading view, a cell that's about to run by itself needs nothing from the reader, so its old output is
+// hidden. That's the notice, or the plain-text line if the notebook isn't trusted.
+const STYLES = `
+  .fl-rerun {
+    margin: 0.4em 0; padding: 0.4em 0.9em; border-left: 4px solid var(--jp-border-color1);
+    color: var(--jp-content-font-color1); font: var(--jp-content-font-size1) / 1.5 var(--jp-content-font-family);
+  }
+  .fx-reading [data-fx-shows="panel"][data-fx-status="pending"] .jp-OutputArea { visibility: hidden; }`;
 const notified = new WeakSet();
 
 const isEmpty = (renderer) => !renderer.isDisposed && !renderer.widgets.length;
 
 function showNotice(renderer, line) {
   if (!isEmpty(renderer)) return;
-  const notice = Object.assign(document.createElement("p"), { className: "fl-rerun", textContent: line, style: STYLE });
+  const notice = Object.assign(document.createElement("p"), { className: "fl-rerun", textContent: line });
   notified.add(renderer);
   renderer.node.replaceChildren(notice);
   renderer.show();
@@ -35,6 +41,7 @@ function watchKernel(renderer, line) {
 }
 
 export function addFallback({ prototype }) {
+  document.head.append(Object.assign(document.createElement("style"), { textContent: STYLES }));
   const render = prototype.renderModel;
   prototype.renderModel = async function (output) {
     const rendering = render.call(this, output);
