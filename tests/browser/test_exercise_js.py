@@ -72,6 +72,14 @@ def test_only_an_earlier_copy_sees_the_notes_on_replaced_criteria(page, name, po
         assert not any(note in page.evaluate(WORDING, [html, source]) for html in rows)
 
 
+def test_a_criterion_starts_with_a_capital_unless_it_starts_with_code(page):
+    capitalized = """async (innerHTML) => (await import("/assessment.js"))
+      .capitalized(Object.assign(document.createElement("span"), { innerHTML })).textContent"""
+    items = ["how long it takes", "сколько это займёт", "a *failure*", "`restore` is safe", "p95 latency"]
+    shown = [page.evaluate(capitalized, rendering.markdown(item)).strip() for item in items]
+    assert shown == ["How long it takes", "Сколько это займёт", "A failure", "restore is safe", "p95 latency"]
+
+
 def test_a_placeholder_is_named_after_the_function_that_contains_it(page):
     source = """
 def outer(event):

@@ -87,6 +87,11 @@ def test_the_headline_names_the_first_miss_and_the_longest_phase_stands_out(benc
     expect(longest).to_have_attribute("title", "loading the backup 33 min 20 s")
 
 
+def test_a_long_axis_is_in_years_and_a_dataset_goes_by_its_label(bench):
+    expect(bench.show("BACKUP_PLAN", "retention").locator(".wb-axis small")).to_have_text(["0", "3.5 years", "7 years"])
+    expect(bench.show("BACKUP_PLAN", "month").locator(".wb-story")).to_contain_text(re.compile("^Transactions: "))
+
+
 def test_typing_during_a_change_is_kept_and_undo_never_discards_it(bench):
     panel = bench.show("BULKHEAD", "day")
     threads, undo = panel.get_by_role("slider", name="Threads"), panel.get_by_role("button", name="Undo")

@@ -547,7 +547,7 @@ def test_a_broken_ransomware_margin_names_the_entry_that_it_needs():
     spare = {"kind": "full", "location": "other_region", "interval": "1 day", "retention": "90 days"}
     plan = source.changed(plan, ("backups", "transactions"), [spare, *plan["backups"]["transactions"]])
     (violation,) = _review.ransomware_violations(plan_in(plan), "transactions")
-    assert violation.startswith("transactions (log, other_region, 35 d): The attacker can delete it")
+    assert violation.startswith("Transactions (log archive, second region, 35 d): The attacker can delete it")
 
 
 def test_retention_that_no_goal_needs_is_waste():
@@ -569,7 +569,7 @@ def test_a_spare_standby_is_waste_within_the_budget_but_a_spare_local_backup_is_
         assert view(plan, "retention").budget.is_met
         return view(plan, "retention").story
 
-    assert "(standby, other_zone): Removing it saves $352" in story_with("profiles", {"kind": "standby"})
+    assert "(standby, second zone): Removing it saves $352" in story_with("profiles", {"kind": "standby"})
     nightly = {"kind": "full", "interval": "1 day", "retention": "14 days"}
     assert story_with("transactions", nightly) == view(finished(), "retention").story
 

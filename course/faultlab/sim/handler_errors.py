@@ -16,6 +16,7 @@ from faultlab.sim.messages import joined
 
 # Captures the file, the line number, and the source (if any) of `  File "a.py", line 7, in f\n    x += 1`.
 FRAME = re.compile(r'^  File "(.+)", line (\d{1,9}), in .*(?:\n    (\S.*))?', re.MULTILINE)
+ABSOLUTE_PATH = re.compile(r'(?<=^  File ")/.+(?=", line \d)', re.MULTILINE)
 # The simulator and the standard library: if they raise, the mistake is in the line that called them.
 LIBRARIES = tuple(os.path.dirname(file) + os.sep for file in (__file__, warnings.__file__))
 LOCATION_CHARS_MAX = 160
@@ -60,6 +61,11 @@ def location(traceback: str) -> Location | None:
         if frame.source and not frame.file.startswith(LIBRARIES) and "site-packages" not in frame.file:
             return frame
     return frames[0] if frames else None
+
+
+def without_folders(traceback: str) -> str:
+    """Shorten each absolute path in a traceback to its file's name, or to its cell's label in a notebook."""
+    return ABSOLUTE_PATH.sub(lambda path: _file_name(path[0]), traceback)
 
 
 def with_location(error: str, traceback: str) -> str:

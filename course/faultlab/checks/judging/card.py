@@ -14,6 +14,7 @@ from faultlab.checks.judging.side_by_side import SideBySide, side_by_side_html, 
 from faultlab.checks.judging.story import Story, trace_text
 from faultlab.checks.judging.trial import _MINIMIZED
 from faultlab.i18n import N_, _, percent
+from faultlab.sim.handler_errors import without_folders
 from faultlab.sim.trace import Trace
 
 RIGHT, WRONG, PARTLY, NOT_ATTEMPTED, GRADER_ERROR = "right", "wrong", "partly right", "not attempted", "grader error"
@@ -98,7 +99,7 @@ class Verdict:
             header += f"\n  {self.message}"
         if self.loses_money:
             header += f"\n  {_(_LOSES_MONEY)}"
-        parts = [header, self._evidence_text(), self.traceback]
+        parts = [header, self._evidence_text(), without_folders(self.traceback)]
         if self._shows_snippet():
             parts.append(f"{_(_HOW_TO_REPRODUCE)}\n{self.snippet}")
         return "\n\n".join(part for part in parts if part)
@@ -126,7 +127,7 @@ class Verdict:
         if self.loses_money:
             parts.append(_html.paragraph(tag("b", _(_LOSES_MONEY))))
         if self.traceback:
-            parts.append(_html.preformatted(self.traceback))
+            parts.append(_html.preformatted(without_folders(self.traceback)))
         parts.append(self._evidence_html())
         if self._shows_snippet():
             snippet = _html.preformatted(self.snippet, style="user-select:all")

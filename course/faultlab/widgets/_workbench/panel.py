@@ -12,7 +12,7 @@ from typing import Any
 import anywidget
 import traitlets
 
-from faultlab.i18n import _, language
+from faultlab.i18n import _, language, plural_forms
 from faultlab.widgets._workbench import source
 from faultlab.widgets._workbench.view import Design
 from faultlab.widgets.kit._styles import widget_script
@@ -23,8 +23,9 @@ SCRIPT = Path(__file__).with_name("workbench.js")
 FOREVER_S = 1e15  # JSON has no infinity. timeline.js has the same constant.
 
 
-def _labels(variable: str) -> dict[str, str]:
-    return shell_labels() | {
+def _labels(variable: str) -> dict[str, str | dict[str, str]]:
+    return {
+        **shell_labels(),
         "linked": _("Changes are written to {name} in your answer.", name=variable),
         "detached": _("Changes stay in this panel. To keep them, copy this code into your answer."),
         "unset": _("Not set"),
@@ -44,6 +45,7 @@ def _labels(variable: str) -> dict[str, str]:
         "min": _("{n} min"),
         "h": _("{n} h"),
         "d": _("{n} d"),
+        "years": plural_forms("{n} year", "{n} years"),
     }
 
 

@@ -7,6 +7,7 @@ import { calloutsFor, indentPast, insideText, labelWidth, stacked } from "./labe
 const FOREVER_S = 1e15;  // JSON has no infinity. panel.py has the same constant.
 const REPLAY_MS = 5000;
 const TICK_PX = 6;  // a narrower bar needs a stronger color to be visible
+const YEAR_S = 365 * 86400;
 const UNITS = [[86400, "d"], [3600, "h"], [60, "min"], [1, "s"]];
 
 // No phase stands out on a timeline of states, which has "up" periods, or on one that marks its own waits.
@@ -23,6 +24,7 @@ export class Timeline {
   constructor(bench) {
     this.bench = bench;
     this.format = new Intl.NumberFormat(bench.spec.language, { maximumFractionDigits: 1 });
+    this.plurals = new Intl.PluralRules(bench.spec.language);
   }
 
   get endS() {
@@ -57,9 +59,14 @@ export class Timeline {
 
   #duration(seconds) {
     if (seconds >= FOREVER_S / 2) return "∞";
-    const inUnit = (unit, n) => fill(this.bench.labels[unit], { n: this.format.format(n), ms: Math.round(n) });
+    const inUnit = (unit, n) => {
+      const label = this.bench.labels[unit];
+      const template = typeof label === "string" ? label : label[this.plurals.select(n)] ?? label.other;
+      return fill(template, { n: this.format.format(n), ms: Math.round(n) });
+    };
     if (seconds > 0 && seconds < 1) return inUnit("ms", seconds * 1000);
     if (seconds < 60) return inUnit("s", seconds);
+    if (seconds >= YEAR_S) return inUnit("years", Math.floor(10 * seconds / YEAR_S + 1e-6) / 10);
     // At most two units, as in the checks' messages.
     const [[majorS, majorUnit], [minorS, minorUnit]] = UNITS.filter(([unitS]) => seconds >= unitS);
     const rounded = Math.round(seconds / minorS) * minorS;

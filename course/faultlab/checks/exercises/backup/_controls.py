@@ -11,24 +11,15 @@ from typing import Any
 
 from faultlab._format import duration, price
 from faultlab.checks.exercises.backup import _review
+from faultlab.checks.exercises.backup.labels import LABELS, PLACES
 from faultlab.checks.exercises.backup.plan_schema import BACKUP_FIELDS, LOCATIONS, public_name
 from faultlab.checks.judging._design_parts import durations
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S
-from faultlab.i18n import N_, _, language, number
+from faultlab.i18n import _, language, number
 from faultlab.models import backup_plan as model
 from faultlab.models.prices import CLASSES
 from faultlab.widgets._workbench.view import Action, Choice, Group, Option, Path
 
-PLACES = {"here": N_("Primary zone"), "zone": N_("Second zone"), "region": N_("Second region")}
-LABELS = {
-    "transactions": N_("Transactions"), "profiles": N_("Profiles"), "documents": N_("Documents"),
-    "journal": N_("Audit log"), "standby": N_("Standby"), "full": N_("Full backup"), "changes": N_("Incremental"),
-    "log": N_("Log archive"), "zone": N_("Zone"), "region": N_("Region"), "mistake": N_("Deletion"),
-    "damage": N_("Corruption"), "ransom": N_("Ransomware"), "kind": N_("Kind"), "place": N_("Location"),
-    "every": N_("Interval"), "keep": N_("Retention"), "store": N_("Storage class"), "locked": N_("Immutable"),
-    "synchronous": N_("Synchronous"), "switch": N_("Fail over"), "restore": N_("Restore a backup"),
-    "backup": N_("Backup"),
-}  # fmt: skip
 DURATION_CHOICES = {
     "every": ["1 h", "3 h", "4 h", "12 h", "1 day", *(f"{n} days" for n in range(2, 8)), "30 days"],
     "log": ["10 s", "1 min", "5 min", "15 min", "30 min", "1 h"],

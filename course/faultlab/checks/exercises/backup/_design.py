@@ -9,8 +9,9 @@ from typing import Any, NamedTuple
 from faultlab._format import duration, price
 from faultlab.checks.exercises.backup import _month_view, _review, _rules, _waste
 from faultlab.checks.exercises.backup import plan_report as report
-from faultlab.checks.exercises.backup._controls import LABELS, PLACES, entry_label, groups
+from faultlab.checks.exercises.backup._controls import entry_label, groups
 from faultlab.checks.exercises.backup.backup_plan import ORDINARY
+from faultlab.checks.exercises.backup.labels import LABELS, PLACES
 from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.checks.judging import recovery_targets
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH, limit

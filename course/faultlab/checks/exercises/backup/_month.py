@@ -8,6 +8,7 @@ from typing import NamedTuple
 from faultlab._format import duration, percent_up
 from faultlab.checks.exercises.backup import _review, _rules
 from faultlab.checks.exercises.backup._targets import DISASTER_NAMES, NEEDS, recovery_of
+from faultlab.checks.exercises.backup.labels import LABELS
 from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, against
 from faultlab.i18n import N_, _, number, percent
@@ -157,4 +158,4 @@ def measures(plan: model.Plan, name: str) -> list[Measure]:
     ]
     if name == "transactions":
         found.append(lost_payments(month))
-    return [measure._replace(consequence=f"{public_name(name)}: {measure.consequence}") for measure in found]
+    return [measure._replace(consequence=f"{_(LABELS[name])}: {measure.consequence}") for measure in found]

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from faultlab._format import duration, percent_up
 from faultlab.checks.exercises.backup import _month
-from faultlab.checks.exercises.backup._controls import LABELS
+from faultlab.checks.exercises.backup.labels import LABELS
 from faultlab.checks.judging._design_parts import limit
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S
 from faultlab.i18n import _, number

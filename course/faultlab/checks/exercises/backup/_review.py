@@ -12,7 +12,8 @@ from itertools import combinations
 from faultlab._format import duration
 from faultlab.checks.exercises.backup import _rules
 from faultlab.checks.exercises.backup._targets import AFTER, NEEDS, YEARS, recovery_of
-from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, public_name
+from faultlab.checks.exercises.backup.labels import LABELS, PLACES
+from faultlab.checks.exercises.backup.plan_schema import public_name
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S
 from faultlab.i18n import N_, _, number, years
 from faultlab.models import backup_plan as model
@@ -53,10 +54,10 @@ def is_daily(copy: Copy) -> bool:
 
 def about(name: str, copy: Copy, problem: str) -> str:
     """Identify the entry that has a problem."""
-    settings = [public_name(copy.kind), LOCATIONS[copy.place]]
+    settings = [_(LABELS[copy.kind]).lower(), _(PLACES[copy.place]).lower()]
     if copy.kind != model.STANDBY:
         settings.append(duration(copy.keep_d * DAY_S))
-    return f"{public_name(name)} ({', '.join(settings)}): {problem}"
+    return f"{_(LABELS[name])} ({', '.join(settings)}): {problem}"
 
 
 def only(plan: Plan, name: str, condition: Callable[[Copy], bool]) -> Plan:
@@ -94,7 +95,7 @@ def dependable(plan: Plan, name: str) -> Plan:
 
 def expiry_violation(name: str) -> str:
     message = N_("{name}: a failed test leaves no time to act. Keep copies {time} longer than the test interval.")
-    return _(message, name=public_name(name), time=duration(TEST_MARGIN_D * DAY_S))
+    return _(message, name=_(LABELS[name]), time=duration(TEST_MARGIN_D * DAY_S))
 
 
 def off_site_violations(plan: Plan, name: str) -> list[str]:
@@ -107,7 +108,7 @@ def off_site_violations(plan: Plan, name: str) -> list[str]:
             "{name}: one bad file can break the chain that recoveries rely on. The second region needs a full backup "
             "that runs at least daily and meets the objectives."
         )
-        return [_(message, name=public_name(name))]
+        return [_(message, name=_(LABELS[name]))]
     if stands_alone(daily, name):
         return [expiry_violation(name)]
     if stands_alone(remote, name):
@@ -115,15 +116,15 @@ def off_site_violations(plan: Plan, name: str) -> list[str]:
             "{name}: one bad log segment can lose over a day of writes. The second region's backup that recoveries "
             "rely on must run at least daily."
         )
-        return [_(message, name=public_name(name))]
+        return [_(message, name=_(LABELS[name]))]
     if meets(remote, name, OFF_SITE_DISASTERS["mistake"], NEEDS[name]["mistake"]):
         message = N_(
             "{name}: the second region's copies can't meet the objectives if corruption is found after {time}. Check "
             "their retention."
         )
-        return [_(message, name=public_name(name), time=duration(LATE_DISCOVERY_D * DAY_S))]
+        return [_(message, name=_(LABELS[name]), time=duration(LATE_DISCOVERY_D * DAY_S))]
     message = N_("{name}: on their own, the second region's copies are too stale or too slow to undo a deletion.")
-    return [_(message, name=public_name(name))]
+    return [_(message, name=_(LABELS[name]))]
 
 
 def runbook_violations(plan: Plan, disaster: str) -> list[str]:
@@ -153,7 +154,7 @@ def ransomware_violations(plan: Plan, name: str) -> list[str]:
         if not copy.locked and is_essential(margin, name, copy):
             return [*violations, about(name, copy, _("The attacker can delete it, which breaks step 3's margin."))]
     message = N_("{name}: the immutable copies in the second region don't provide step 3's margin on their own.")
-    return [*violations, _(message, name=public_name(name))]
+    return [*violations, _(message, name=_(LABELS[name]))]
 
 
 def bad_backup_violations(plan: Plan, name: str) -> list[str]:
@@ -165,7 +166,7 @@ def bad_backup_violations(plan: Plan, name: str) -> list[str]:
     if meets(recent, name, disaster, (rto_h, rpo_h)):
         return [expiry_violation(name)]
     message = N_("{name}: if the best backup is bad, no other recent one can undo week-old corruption within {time}.")
-    return [_(message, name=public_name(name), time=duration(rto_h * HOUR_S))]
+    return [_(message, name=_(LABELS[name]), time=duration(rto_h * HOUR_S))]
 
 
 def optional_violations(plan: Plan, name: str, disaster: str) -> list[str]:
@@ -205,10 +206,10 @@ def history_violations(plan: Plan, name: str) -> list[str]:
     violations = []
     if archives and not remote:
         message = N_("{name}: one fire can erase all seven years. Keep an archive in the second region.")
-        violations.append(_(message, name=public_name(name)))
+        violations.append(_(message, name=_(LABELS[name])))
     if remote and not BANK[name].files and all(copy.kind == model.CHANGES for copy in remote):
         message = N_("{name}: one bad base can erase the second region's archive. Keep it as full backups.")
-        violations.append(_(message, name=public_name(name)))
+        violations.append(_(message, name=_(LABELS[name])))
     elif warning := _rules.single_chain_warning(plan, name):
         violations.append(warning)
     return violations + [about(name, copy, problem) for copy in copies for problem in retention_problems(copy)]
@@ -244,7 +245,7 @@ def waste_violations(plan: Plan, name: str) -> list[str]:
     standbys = sum(copy.kind == model.STANDBY for copy in copies)
     if len(copies) - standbys > JOBS_MAX:
         message = N_("{name}: the team can't maintain this many backups and logs. The limit is {limit}.")
-        return [_(message, name=public_name(name), limit=JOBS_MAX)]
+        return [_(message, name=_(LABELS[name]), limit=JOBS_MAX)]
     violations = [about(name, copy, problem) for copy in copies for problem in usefulness_problems(name, copy)]
     for first, second in combinations(copies, 2):
         if are_duplicates(first, second):

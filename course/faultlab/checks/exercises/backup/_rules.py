@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from faultlab.checks.exercises.backup._targets import NEEDS, YEARS, needs_of, recovery_of
-from faultlab.checks.exercises.backup.plan_schema import public_name
+from faultlab.checks.exercises.backup.labels import LABELS
 from faultlab.i18n import _
 from faultlab.models import backup_plan as model
 
@@ -47,7 +47,7 @@ def single_chain_warning(plan: model.Plan, name: str) -> str:
     copies = plan.copies.get(name, ())
     archives = [copy for copy in copies if model.kept_years(model.Plan({name: (copy,)}), model.BANK[name]) >= YEARS]
     if len(archives) == 1 and archives[0].kind == model.CHANGES:
-        return _("{name}: all seven years depend on the base copy of a single chain.", name=public_name(name))
+        return _("{name}: all seven years depend on the base copy of a single chain.", name=_(LABELS[name]))
     return ""
 
 
@@ -59,7 +59,7 @@ def expiry_warning(plan: model.Plan, name: str) -> str:
     for disaster, needs in NEEDS[name].items():
         after_expiry = outcome(replace(plan, copies={name: unexpired}), name, disaster)
         if not recovery_of(after_expiry, needs).met and after_expiry != outcome(plan, name, disaster):
-            return _("{name}: the last good backup can expire before the next restore test.", name=public_name(name))
+            return _("{name}: the last good backup can expire before the next restore test.", name=_(LABELS[name]))
     return ""
 
 

@@ -38,7 +38,7 @@ export function assessmentForm(exercise, { id }) {
     // The server renders the rubric and the model answer from the course's own files.
     const rows = rubric.criteria.map(({ topic, html }, index) => [
       topic && topic !== rubric.criteria[index - 1]?.topic && h("b", {}, topic),
-      h("label", {}, fields[index], wording(html, exercise.panel.content.widgets)),
+      h("label", {}, fields[index], capitalized(wording(html, exercise.panel.content.widgets))),
     ]);
     form.replaceChildren(h("div", {},
       muted(say(config.role === "solo" ? "rubricHint" : "rubricHintPractice")),
@@ -57,6 +57,18 @@ export function wording(html, cells) {
   const span = h("span", { innerHTML: html });
   const notes = cells.map(sourceOf).join("\n").matchAll(/<!-- rubric: (.+?) -->/g);
   for (const [, text] of notes) span.innerHTML = span.innerHTML.replace(` (${text})`, "");
+  return span;
+}
+
+/**
+ * A criterion may be an item from the middle of a sentence, but here it has its own line. Code keeps its case.
+ * @param {HTMLElement} span
+ */
+export function capitalized(span) {
+  const first = document.createTreeWalker(span, NodeFilter.SHOW_TEXT).nextNode();
+  if (first && !first.parentElement.closest("code")) {
+    first.nodeValue = first.nodeValue.replace(/^\p{Ll}(?=\p{Ll}*(?:[\s,]|$))/u, (letter) => letter.toUpperCase());
+  }
   return span;
 }
 
