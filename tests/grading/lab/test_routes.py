@@ -137,7 +137,8 @@ def test_a_self_assessment_counts_and_needs_another_look_when_the_answer_changes
     assert "another tab" in client.post("assess", 400, question="why", version=version, earned=[5])["message"]
     assert tiny.grades()[ME]["score"] == 8
     assert client.grade(tiny.filled(tiny.WRONG))["results"]["why"] == {"score": 3, "waits": False}
-    assert client.grade(tiny.filled(why="No idea."))["results"]["why"] == {"score": 0, "waits": True}
+    changed = client.grade(tiny.filled(why="No idea."))["results"]["why"]
+    assert changed == {"score": 0, "waits": True, "earlierScore": 3}
 
 
 def test_canceling_or_a_crash_submits_nothing_and_leaves_no_process(client, tiny):
@@ -163,3 +164,31 @@ def test_a_second_click_supersedes_the_first_and_waits_for_the_gradebook(client,
         assert client.post("status", job=first, seen=1) == {"job": client.job, "running": True, "events": []}
     assert client.end()["end"] == "done" and len(client.submissions()) == len(before) + 1
     assert client.post("results")["grade"]["results"]["limit"]["score"] == 4
+
+
+def document(client, method, path, body=None, token=TOKEN):
+    url = f"{client.lab.url}/faultlab/documents/{path}?type=file"
+    return requests.request(method, url, json=body, headers={"Authorization": f"token {token}"}, timeout=240)
+
+
+def test_a_file_is_saved_only_over_the_version_that_the_browser_has_read(client):
+    path, file = "work/my notes.txt", client.tiny.root / "work/my notes.txt"
+    file.parent.mkdir(exist_ok=True)
+    first = document(client, "PUT", path, {"content": "первая", "replaces": None}).json()
+    assert document(client, "GET", path).json() == {**first, "content": "первая"}
+    assert document(client, "PUT", path, {"content": "second", "replaces": first["version"]}).json()["version"]
+    for outdated in (None, first["version"]):
+        assert document(client, "PUT", path, {"content": "stale", "replaces": outdated}).json() == {}
+    copies = [document(client, "POST", path, {"content": text}).json()["path"] for text in ("one", "two")]
+    assert [(client.tiny.root / name).read_text() for name in (path, *copies)] == ["second", "one", "two"]
+
+
+@pytest.mark.parametrize("method", ["GET", "PUT", "POST"])
+def test_saving_needs_a_login(client, method):
+    assert document(client, method, "notes.txt", {"content": "", "replaces": None}, token="wrong").status_code == 403
+
+
+@pytest.mark.parametrize("path", [".hidden.txt", "work%2F..%2F..%2Foutside.txt"])
+def test_saving_reaches_only_the_files_that_jupyterlab_shows(client, path):
+    assert document(client, "PUT", path, {"content": "", "replaces": None}).status_code in (400, 404)
+    assert not (client.tiny.root / ".hidden.txt").exists() and not (client.tiny.root.parent / "outside.txt").exists()
