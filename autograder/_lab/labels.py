@@ -152,7 +152,7 @@ LABELS = {
     "predicted": N_("You predicted: {option}"),
     "predictedRight": N_("Correct."),
     "predictionAnswer": N_("Answer: {option}"),
-    "showAnswer": N_("Show the answer"),
+    "showAnswer": N_("Show the answer to the prediction"),
     "skip": N_("Skip prediction"),
     "stubsOfStep": N_("Step {n} can be checked once you fill in:"),
     "toHint": N_("Rules and hint"),
