@@ -13,6 +13,7 @@ STATES = f"""() => {CELLS}.filter((cell) => cell.model.type === "code").map(({{ 
 # Scrolls to a cell, and says whether every cell down to it has either finished or is waiting for a click.
 REACH = f"""(index) => {{
   const cells = {CELLS}.filter((cell) => cell.model.type === "code");
+  dispatchEvent(new Event("wheel"));  // or the chapter would hold on to the place that it reopened at
   cells[index].node.scrollIntoView({{ block: "center" }});
   const isSettled = ({{ node }}) => node.matches(".fx-setup") || !/pending|running/.test(node.dataset.fxStatus);
   return !{IN_FRONT}.matches(".fx-opening, .fx-running") && cells.slice(0, index + 1).every(isSettled);

@@ -11,13 +11,23 @@ from tests.waiting import until
 CHAPTER = "3.6-consistency"
 # The first cell defines a function that the second calls. The third needs neither.
 DEFINES, CALLS, UNRELATED = "seen_at_c(WallClock)", "seen_at_c(LamportClock)", "Replies are concurrent"
+TOP_CELL = f"""() => {{
+  const {{ top }} = jupyterapp.shell.currentWidget.content.outerNode.getBoundingClientRect();
+  return {reading.CELLS}.findIndex(({{ node }}) => node.getBoundingClientRect().bottom > top + 1);
+}}"""
+COUNTS = f"{reading.CELLS}.map((cell) => cell.model.executionCount).filter(Boolean)"
 
 
-def copy_of_chapter(lab, language="en", change=None, path=None):
-    notebook = nbformat.read(ROOT / "course" / language / f"{CHAPTER}.ipynb", 4)
+@pytest.fixture(autouse=True)
+def _new_reader(desk):
+    desk.evaluate("localStorage.clear()")
+
+
+def copy_of_chapter(lab, language="en", change=None, path=None, name=CHAPTER):
+    notebook = nbformat.read(ROOT / "course" / language / f"{name}.ipynb", 4)
     if change:
         change(notebook.cells)
-    path = path or f"course/{language}/{CHAPTER}.ipynb"
+    path = path or f"course/{language}/{name}.ipynb"
     (lab.root / path).parent.mkdir(parents=True, exist_ok=True)
     nbformat.write(notebook, lab.root / path)
     return path
@@ -53,6 +63,15 @@ def test_an_edit_never_runs_by_itself_and_an_error_stops_only_what_needs_it(lab,
     reading.reach(page, reading.index_of(page, CALLS))
     expect(dependent.locator(".jp-OutputArea")).to_contain_text("mine")
     assert page.evaluate("jupyterapp.shell.currentWidget.model.dirty")
+
+    edited.get_by_role("button", name="Revert changes").click()
+    expect(edited).not_to_contain_text("Edited")
+    reading.reach(page, reading.index_of(page, CALLS))
+    expect(dependent.locator(".jp-OutputArea")).to_contain_text("Lunch?")
+    edited.get_by_role("button", name="Bring back my changes").click()
+    expect(edited.locator(".cm-content")).to_contain_text("'mine'")
+    expect(edited).to_contain_text("Edited")
+    expect(dependent).to_contain_text("This output is out of date.")
     assert not notebook.complaints
 
 
@@ -83,22 +102,68 @@ def test_any_code_can_be_shown_and_the_plain_view_runs_nothing(lab, open_noteboo
     assert status_of(page, UNRELATED) == "done"
 
 
-def test_a_reopened_chapter_keeps_what_its_kernel_has_run(lab, open_notebook):
-    path = copy_of_chapter(lab)
-    page = open_notebook(path, **LAPTOP).page
-    reading.reach(page, reading.index_of(page, CALLS))
-    until(page, "() => !jupyterapp.shell.currentWidget.model.dirty")
-    counts = f"{reading.CELLS}.map((cell) => cell.model.executionCount).filter(Boolean).slice(0, 5)"
-    before = page.evaluate(counts)
-    page.evaluate("async () => { const tab = jupyterapp.shell.currentWidget; await tab.context.save(); tab.dispose() }")
+def close_without_outputs(lab, page, **which):
+    """Leave the chapter as a reload may: its kernel still runs, but its file has neither outputs nor edits."""
+    page.evaluate("jupyterapp.shell.currentWidget.dispose()")
+    return copy_of_chapter(lab, **which)
 
-    notebook = open_notebook(path, **LAPTOP)
-    reading.reach(page, reading.index_of(page, UNRELATED))
-    assert page.evaluate(counts) == before == [1, 2, 3, 4, 5]
+
+def test_a_reopened_chapter_keeps_its_runs_the_readers_place_and_their_predictions(lab, open_notebook):
+    resilience = {"name": "3.2-resilience"}
+    notebook = open_notebook(copy_of_chapter(lab, **resilience), **LAPTOP)
+    page = notebook.page
+    notebook.panel("stack").locator("[data-option]").first.click()
+    index = reading.index_of(page, "timeout_s = 0.1")
+    timeout = reading.code_cell(page, index)
+    reading.reach(page, index)
+    timeout.locator(".fx-cover").click()
+    replace_text(timeout.locator(".cm-content"), reading.states(page)[index]["source"].replace("= 0.1", "= 0.5"))
+    page.keyboard.press("Control+Enter")
+    expect(timeout).to_contain_text("0.3%")
+    reading.reach(page, index + 1)
+    page.evaluate("async () => { for (let frame = 0; frame < 2; frame++) await new Promise(requestAnimationFrame) }")
+    place = page.evaluate(TOP_CELL)
+    assert place > 5
+
+    close_without_outputs(lab, page, **resilience)
+    for language, verdict in (("ru", "Ваш прогноз"), ("en", "You predicted")):
+        notebook = open_notebook(copy_of_chapter(lab, language, **resilience), **LAPTOP)
+        expect(reading.code_cell(page, 1).locator(".fl-finding")).to_contain_text(verdict)
+        # The file has lost the edit, so the kernel's 0.3% is out of date.
+        expect(timeout.locator(".jp-OutputArea")).to_contain_text("9.6%")
+        expect(timeout.locator(".jp-OutputArea")).to_be_visible()
+        until(page, f"(place) => ({TOP_CELL})() === place", arg=place)
+    assert page.evaluate(COUNTS)[:2] == [1, 2]
 
     page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
-    reading.reach(page, reading.index_of(page, UNRELATED))
-    notebook.execute("assert callable(seen_at_c)")
+    reading.reach(page, index + 1)
+    notebook.execute("assert timeout_s == 0.1")
+
+
+@pytest.mark.server
+def test_a_lab_survives_a_reload_and_can_start_over(lab, open_notebook):
+    backups = {"name": "3.3-backup"}
+    page = open_notebook(copy_of_chapter(lab, **backups), **LAPTOP).page
+    start, backup, drop = (reading.index_of(page, text) for text in ("postgres_lab()", "db.backup(", "DROP TABLE"))
+    reading.code_cell(page, start).get_by_role("button", name="Start the lab").click()
+    expect(reading.code_cell(page, start).get_by_role("button", name="Start over")).to_be_visible()
+    reading.reach(page, drop)
+    counts = page.evaluate(COUNTS)[: drop + 1]
+
+    notebook = open_notebook(close_without_outputs(lab, page, **backups), **LAPTOP)
+    step = reading.code_cell(page, backup)
+    expect(step).to_contain_text("Saved the backup")
+    reading.reach(page, drop + 1)
+    assert page.evaluate(COUNTS)[: drop + 1] == counts
+    assert {state["status"] for state in reading.states(page)[: drop + 2]} == {"done"}
+
+    step.locator(".cm-content").press("Control+Enter")
+    expect(step).to_contain_text("already in use")
+    notebook.execute("old_servers = list(db._servers.values())")
+    step.get_by_role("button", name="Start over").click()
+    expect(step).to_contain_text("Saved the backup")
+    notebook.execute("assert len(old_servers) > 1 and not any(server.running for server in old_servers)")
+    assert not notebook.complaints
 
 
 def test_a_notebook_outside_the_course_is_left_alone(lab, open_notebook):

@@ -24,6 +24,8 @@ class CodeCell:
     id: str
     source: str
     needs: list[str]  # the IDs of all the cells that have to run first, from the top down
+    defines: list[str]
+    uses: list[str]
     shows: Shows
     lab: LabRole
     is_folded: bool
@@ -65,6 +67,8 @@ def code_cells(notebook_cells: Iterable[Mapping[str, Any]]) -> list[CodeCell]:
             source=source,
             # A setup cell chooses the language of everything below it.
             needs=[above.id for above in cells if above.id in needed_ids or above.shows == "nothing"],
+            defines=sorted(defined),
+            uses=sorted(used),
             shows=shown_by(source),
             lab=lab_role(tree, lab_functions, direct_needs),
             is_folded=bool(notebook_cell["metadata"].get("jupyter", {}).get("source_hidden")),

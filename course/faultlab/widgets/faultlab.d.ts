@@ -52,12 +52,21 @@ declare namespace Faultlab {
   interface Lab {
     readonly app: {
       readonly restored: Promise<void>;
+      readonly shell: { readonly currentChanged: Signal<{ newValue: unknown }> };
+      readonly serviceManager: {
+        readonly serverSettings: { readonly baseUrl: string };
+        readonly settings: {
+          fetch(plugin: string): Promise<{ settings?: object }>;
+          save(plugin: string, text: string): Promise<void>;
+        };
+      };
       readonly commands: {
         readonly commandExecuted: {
           connect(slot: (sender: unknown, command: { id: string; args: Record<string, unknown> }) => void): void;
         };
       };
     };
+    readonly NotebookActions: { expandParent(cell: ShownCell, notebook: Notebook): void };
     readonly documents: { openOrReveal(path: string, ...options: unknown[]): unknown };
   }
 
@@ -105,23 +114,44 @@ declare namespace Faultlab {
   }
 
   /** A Lumino signal. Disposing of `owner` disconnects the listener. */
-  interface Signal {
-    connect(listener: () => void, owner?: object): void;
+  interface Signal<Args = unknown> {
+    connect(listener: (sender: unknown, args: Args) => void, owner?: object): void;
+  }
+
+  /** The detail of a panel's `faultlab-prediction` event. See kit/question.js. */
+  interface PanelPrediction {
+    prediction: unknown;
+    preset: string | null;
+    settings: string;
+    answer: unknown;
+  }
+
+  interface ShownCell extends Cell {
+    readonly node: HTMLElement;
+    readonly isHidden: boolean;
+  }
+
+  interface Notebook {
+    readonly widgets: ShownCell[];
+    readonly node: HTMLElement;
+    readonly outerNode: HTMLElement;
+    readonly viewportNode: HTMLElement;
+    readonly isVisible: boolean;
+    activeCellIndex: number;
   }
 
   /** The part of JupyterLab's code cell widget that a chapter runs and decorates. */
-  interface CodeCell {
-    readonly node: HTMLElement;
+  interface CodeCell extends ShownCell {
     readonly ready: Promise<void>;
     readonly isDisposed: boolean;
     inputHidden: boolean;
     readonly model: Cell["model"] & {
       readonly id: string;
-      readonly executionCount: number | null;
+      executionCount: number | null;
+      trusted: boolean;
+      readonly sharedModel: { setSource(text: string): void; readonly undoManager?: { stopCapturing(): void } };
       readonly executionState: "idle" | "running";
-      readonly outputs: { readonly length: number };
-      readonly contentChanged: Signal;
-      readonly metadataChanged: Signal;
+      readonly outputs: { readonly length: number; fromJSON(outputs: unknown[]): void };
       readonly stateChanged: Signal;
     };
     toggleClass(name: string, isOn: boolean): void;
@@ -132,12 +162,18 @@ declare namespace Faultlab {
     readonly context: DocumentContext;
     readonly isDisposed: boolean;
     readonly disposed: Signal;
-    readonly content: { readonly widgets: Cell[]; readonly outerNode: HTMLElement };
-    readonly model: { dirty: boolean; readonly cells: { readonly changed: Signal } };
+    readonly content: Notebook;
+    readonly model: { dirty: boolean; readonly contentChanged: Signal; readonly cells: { readonly changed: Signal } };
     readonly sessionContext: {
       readonly statusChanged: Signal;
-      readonly session: { readonly kernel: { readonly status: string } | null } | null;
+      readonly iopubMessage: Signal<{ content: { data?: Record<string, any> } }>;
+      readonly session: { readonly kernel: Kernel | null } | null;
     };
+  }
+
+  interface Kernel {
+    readonly status: string;
+    requestExecute(request: object): { done: Promise<{ content: { status: string } }> };
   }
 
   /** An open notebook's link to its file. */

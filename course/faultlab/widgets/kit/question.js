@@ -40,9 +40,13 @@ function makeQuestion(panel) {
   node.hidden = !questions.length;
   let current = null;
 
+  panel.root.addEventListener("faultlab-recall", ({ detail }) => recall(panel, detail));
+
   // The pressed button disappears, so Pause or the result takes the focus.
   function commit(prediction) {
     panel.predict(prediction);
+    const detail = { prediction, preset: panel.preset?.name ?? null, settings: panel.revealedFor, answer: panel.firstAnswer };
+    panel.root.dispatchEvent(new CustomEvent("faultlab-prediction", { bubbles: true, detail }));
     (panel.guide.playing && !panel.guide.button.hidden ? panel.guide.button : result).focus({ preventScroll: true });
   }
 
@@ -69,6 +73,17 @@ function makeQuestion(panel) {
     showResult(result, panel);
   }
   return { node, update };
+}
+
+// A page that keeps the details of `faultlab-prediction` events passes them back in `faultlab-recall`.
+function recall(panel, predictions) {
+  // With custom settings, the reader has moved on from their latest prediction.
+  const made = predictions.findLast(({ preset }) => !panel.preset || preset === panel.preset.name);
+  if (!made || panel.revealed) return;
+  panel.root.classList.add("fl-predicted");
+  panel.reveal(made.prediction);
+  Object.assign(panel, { revealedFor: made.settings, firstAnswer: made.answer });
+  panel.head.update();
 }
 
 // A prediction is final, so its options are buttons. Radio buttons would select one as soon as an arrow key reached it.

@@ -1,33 +1,17 @@
 // Runs a chapter's cells as the reader reaches them.
 //
-// 1. A cell runs by itself only if its code is what the course published. The server supplies that code, so neither a
-//    reader's edit nor a file from someone else ever runs without a click.
-// 2. Cells run from the top down, because a later cell may reuse a name.
-// 3. A cell that starts or stops a real server waits for a click.
-// 4. A cell that fails or waits holds up only the cells that need it.
+// A cell runs by itself only if its code is what the course published. The server supplies that code, so neither a
+// reader's edit nor a file from someone else ever runs without a click. cell-status.js has the other rules.
 
-import { errorsIn, sourceOf } from "./outline.js";
+import { statesOf } from "./cell-status.js";
+import { KernelRuns } from "./kernel-runs.js";
+import { isCode, sourceOf } from "./outline.js";
 import { Runner } from "./runner.js";
 
 // Cells start this far below the window, so that their output is usually there when the reader arrives.
 const LOOKAHEAD = "0px 0px 75% 0px";
 
-/**
- * A cell as the course published it. See `CodeCell` in authoring/_chapter_cells.py.
- * @typedef {object} Original
- * @property {string} id
- * @property {string} source
- * @property {string[]} needs
- * @property {"nothing" | "panel" | "figure" | "listing" | "result"} shows
- * @property {"starts" | "uses" | "stops" | null} lab
- * @property {boolean} is_folded
- * @property {boolean} follows_question
- */
-
-/**
- * A "pending" cell will run by itself. One that's "manual", "startsLab", "needsLab", or "blocked" waits for a click.
- * @typedef {"pending" | "running" | "done" | "failed" | "manual" | "startsLab" | "needsLab" | "blocked"} Status
- */
+/** @typedef {import("./cell-status.js").Original} Original */
 
 export class AutoRun {
   isEnabled = true;
@@ -41,6 +25,8 @@ export class AutoRun {
   #cutOff = new WeakSet();
   #isReady = false;
   #isBusy = false;
+  // Two tabs share a kernel, and they mustn't both take a lab's next step.
+  #isOtherTabLeading = false;
 
   /**
    * @param {Faultlab.NotebookPanel} panel
@@ -50,13 +36,17 @@ export class AutoRun {
   constructor(panel, originals, { onChange, onRunByHand }) {
     this.panel = panel;
     this.onChange = onChange;
+    this.runs = new KernelRuns(panel, (runs) => this.#onRuns(runs));
     this.runner = new Runner(panel, (/** @type {Faultlab.CodeCell} */ cell) => {
-      if (!cell) return;
-      if (this.isEnabled) this.runner.run(this.#missingNeeds(cell), { stopOnError: false });
+      if (!cell) return this.runs.forget();
+      this.runs.load();
+      this.#isOtherTabLeading = false;
+      if (this.isEnabled) this.runner.run(this.#prerequisites(cell), { stopOnError: false });
       onRunByHand(cell);
     });
     this.#watchScrolling();
     panel.sessionContext.statusChanged.connect(() => this.advance(), panel);
+    panel.model.contentChanged.connect(() => this.advanceSoon(), panel);
     this.ready = this.#start(originals).catch(console.warn);
   }
 
@@ -66,26 +56,34 @@ export class AutoRun {
     this.#originals = new Map((await originals).map((original) => [original.id, original]));
     this.hasOriginals = true;
     this.onChange();
-    await this.#markEarlierRuns();
+    await (
+      await this.runner.connect()
+    ).spec;
+    await this.runs.load();
     // A kernel that connects writes its version into the notebook.
     this.#markSavedIfStill(savedText);
     this.#isReady = true;
     this.advance();
   }
 
-  // After a reload, the kernel is still running, and repeating a lab's cells could undo the reader's experiment.
-  async #markEarlierRuns() {
-    const kernel = await this.runner.connect();
-    await kernel.spec;
-    const cells = this.#cells.filter((cell) => cell.model.executionCount);
-    if (!cells.length) return;
-    const thisSession = { hist_access_type: "range", session: 0, start: 1, raw: true, output: false };
-    const { content } = await kernel.requestHistory(thisSession);
-    const codeByCount = new Map(content.history.map((/** @type {unknown[]} */ [, count, code]) => [count, code]));
-    for (const cell of cells) {
-      const code = codeByCount.get(cell.model.executionCount);
-      if (code?.trim() === sourceOf(cell).trim()) this.runner.markAsRun(cell);
+  // Shows the output of the runs that this page didn't see, which the file may lack.
+  /** @param {import("./kernel-runs.js").Run[]} runs */
+  #onRuns(runs) {
+    for (const { id, count, outputs } of runs) {
+      const model = this.#cellWithId(id)?.model;
+      if (!model || model.executionState === "running") continue;
+      this.#isOtherTabLeading = this.runs.isLoaded;
+      model.trusted = true;
+      model.outputs.fromJSON(outputs);
+      model.executionCount = count;
     }
+    this.advanceSoon();
+  }
+
+  // One run or one reload of the file changes the notebook many times.
+  advanceSoon() {
+    clearTimeout(this.timer);
+    this.timer = setTimeout(() => this.advance());
   }
 
   #watchScrolling() {
@@ -96,6 +94,7 @@ export class AutoRun {
         if (isIntersecting) this.#nodesInReach.add(target);
         else this.#nodesInReach.delete(target);
       }
+      this.#isOtherTabLeading = false;
       this.advance();
     };
     const observer = new IntersectionObserver(onCross, { root: notebook.outerNode, rootMargin: LOOKAHEAD });
@@ -111,66 +110,35 @@ export class AutoRun {
     return this.runner.cells;
   }
 
-  /** @param {Faultlab.CodeCell} cell */
-  originalOf(cell) {
-    return this.#originals.get(cell.model.id);
+  /** @param {string} id */
+  #cellWithId(id) {
+    return this.#cells.find(({ model }) => model.id === id);
   }
 
-  /** @param {Faultlab.CodeCell} cell */
-  isEdited(cell) {
-    return this.originalOf(cell)?.source !== sourceOf(cell);
-  }
-
-  /**
-   * @param {Faultlab.CodeCell} cell
-   * @returns {Status}
-   */
-  statusOf(cell) {
-    const ownStatus = this.#ownStatus(cell);
-    if (ownStatus !== "pending") return ownStatus;
-    const needs = this.#needsOf(cell);
-    if (needs.some((need) => this.#ownStatus(need) === "startsLab")) return "needsLab";
-    if (needs.some((need) => this.#holdsUpOthers(need))) return "blocked";
+  // The state of each code cell, by its ID. A cell that the reader has emptied counts too.
+  states() {
+    const { content, sessionContext } = this.panel;
     // The reader has shut the kernel down, and only they should start another.
-    const hasNoKernel = this.#isReady && !this.panel.sessionContext.session?.kernel;
-    return hasNoKernel ? "manual" : "pending";
-  }
-
-  /**
-   * @param {Faultlab.CodeCell} cell
-   * @returns {Status}
-   */
-  #ownStatus(cell) {
-    if (this.runner.hasRun(cell)) {
-      if (cell.model.executionState === "running") return "running";
-      if (errorsIn(cell).length) return "failed";
-      // A cell has no count if its output was cleared, or if an error above it ended Run All.
-      return cell.model.executionCount && this.runner.isCurrent(cell) ? "done" : "manual";
-    }
-    const lab = this.originalOf(cell)?.lab;
-    if (lab === "starts") return "startsLab";
-    return lab === "stops" || this.isEdited(cell) || this.#cutOff.has(cell) ? "manual" : "pending";
+    const hasNoKernel = this.#isReady && !sessionContext.session?.kernel;
+    const cells = /** @type {Faultlab.CodeCell[]} */ (content.widgets.filter(isCode));
+    return statesOf(
+      cells.map((cell) => ({
+        id: cell.model.id,
+        text: sourceOf(cell),
+        original: this.#originals.get(cell.model.id),
+        run: this.runs.get(cell.model.id),
+        isRunning: cell.model.executionState === "running",
+        // A cell has no count if its output was cleared, or if an error above it ended Run All.
+        isCleared: !cell.model.executionCount,
+        needsClick: hasNoKernel || this.#cutOff.has(cell),
+      })),
+    );
   }
 
   /** @param {Faultlab.CodeCell} cell */
-  #holdsUpOthers(cell) {
-    const status = this.#ownStatus(cell);
-    return status === "failed" || (status === "manual" && !this.runner.hasRun(cell));
-  }
-
-  /** @param {Faultlab.CodeCell} cell */
-  #needsOf(cell) {
-    /** @type {Faultlab.CodeCell[]} */
-    const above = this.runner.above(cell);
-    const original = this.originalOf(cell);
-    // The reader's own cell could use anything, but it shouldn't start every lab above it.
-    if (!original) return above.filter((other) => !this.originalOf(other)?.lab);
-    return above.filter((other) => original.needs.includes(other.model.id));
-  }
-
-  /** @param {Faultlab.CodeCell} cell */
-  #missingNeeds(cell) {
-    return this.#needsOf(cell).filter((need) => !this.runner.hasRun(need));
+  #prerequisites(cell) {
+    const needs = this.states().get(cell.model.id)?.prerequisites() ?? [];
+    return needs.map(({ id }) => this.#cellWithId(id)).filter(Boolean);
   }
 
   // Runs a cell at the reader's request, after whatever it needs.
@@ -178,9 +146,17 @@ export class AutoRun {
   async run(cell) {
     await this.ready;
     await this.runner.connect();
+    await this.runs.load();
     this.#cutOff.delete(cell);
+    this.#isOtherTabLeading = false;
     await this.#execute(cell);
     this.advance();
+  }
+
+  // The kernel stops the old servers, and the steps run again as the reader reaches them.
+  /** @param {Faultlab.CodeCell} cell */
+  startLabOver(cell) {
+    return this.run(this.#cellWithId(this.states().get(cell.model.id).labStart.id));
   }
 
   async advance() {
@@ -189,29 +165,36 @@ export class AutoRun {
     if (this.#isBusy) return;
     this.#isBusy = true;
     try {
+      if (this.#isReady && this.#hasLiveKernel) await this.runs.load();
       for (let cell = this.#nextCell(); cell; cell = this.#nextCell()) await this.#runInBackground(cell);
     } finally {
       this.#isBusy = false;
     }
   }
 
+  get #hasLiveKernel() {
+    return ["idle", "busy"].includes(this.panel.sessionContext.session?.kernel?.status);
+  }
+
   #nextCell() {
     if (!this.#isReady || !this.isEnabled || this.panel.isDisposed) return undefined;
-    if (!["idle", "busy"].includes(this.panel.sessionContext.session?.kernel?.status)) return undefined;
+    if (!this.#hasLiveKernel || !this.runs.isLoaded) return undefined;
     const cells = this.#cells;
     const reached = cells.slice(0, cells.findLastIndex(({ node }) => this.#nodesInReach.has(node)) + 1);
-    // A setup cell is queued together with the first cell that needs it.
-    const cell = reached.find(
-      (other) => this.statusOf(other) === "pending" && this.originalOf(other).shows !== "nothing",
-    );
-    const mustWait = cell && this.#needsOf(cell).some((need) => this.#ownStatus(need) === "running");
-    return mustWait ? undefined : cell;
+    const states = this.states();
+    const next = reached
+      .map(({ model }) => states.get(model.id))
+      // A setup cell is queued together with the first cell that needs it.
+      .filter(({ status, facts }) => status === "pending" && facts.original.shows !== "nothing")
+      .find(({ lab }) => !(lab && this.#isOtherTabLeading));
+    const mustWait = !next || next.needs.some(({ status }) => status === "running");
+    return mustWait ? undefined : this.#cellWithId(next.id);
   }
 
   /** @param {Faultlab.CodeCell} cell */
   async #runInBackground(cell) {
     // A lab's outputs are worth saving, because they record what the reader did.
-    const savedText = this.originalOf(cell).lab ? null : this.#savedText();
+    const savedText = this.#originals.get(cell.model.id).lab ? null : this.#savedText();
     await this.#execute(cell);
     this.#markSavedIfStill(savedText);
   }
@@ -233,10 +216,13 @@ export class AutoRun {
 
   /** @param {Faultlab.CodeCell} cell */
   async #execute(cell) {
-    const running = this.runner.run([...this.#missingNeeds(cell), cell], { stopOnError: false });
+    const { id } = cell.model;
+    const lastRun = this.runs.get(id);
+    const running = this.runner.run([...this.#prerequisites(cell), cell], { stopOnError: false });
     this.onChange();
     const replies = await running;
-    if (!replies.at(-1)) this.#cutOff.add(cell);
+    const isRecorded = this.runs.get(id) !== lastRun;
+    if (!replies.at(-1) || !isRecorded) this.#cutOff.add(cell);
     if (!this.panel.isDisposed) this.onChange();
   }
 }

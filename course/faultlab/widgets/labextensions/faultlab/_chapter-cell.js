@@ -1,53 +1,78 @@
 // A chapter's code cell in the reading view: what's shown of it, and its buttons. chapter.css reads the attributes.
 
 import { action, addFooter, h, muted, primary, redraw, tool } from "./dom.js";
+import { sourceOf } from "./outline.js";
+
+/** @typedef {import("./cell-status.js").CellState} CellState */
 
 /** @type {Record<string, string>} */
 const REASONS = { needsLab: "needsLab", blocked: "needsCellAbove" };
 
 export class ChapterCell {
   #isUncovered = false;
+  /** @type {string | null} */
+  #reverted = null;
   #header = h("div.fx.fx-code-switch", { "data-lm-suppress-shortcuts": "" });
 
   /**
    * @param {Faultlab.CodeCell} cell
    * @param {import("./_autorun.js").AutoRun} autoRun
+   * @param {import("./reading.js").Reading} reading
    * @param {(key: string) => string} say
    */
-  constructor(cell, autoRun, say) {
+  constructor(cell, autoRun, reading, say) {
     this.cell = cell;
     this.autoRun = autoRun;
+    this.reading = reading;
     this.say = say;
+    this.#reverted = reading.get(cell, "reverted");
     this.footer = addFooter(cell);
     cell.ready.then(() => {
       cell.node?.prepend(this.#header);
       // Below a tall output, the Run button would be a screen away from the code.
       cell.node?.querySelector(".jp-Cell-outputWrapper")?.before(this.footer);
     });
-    cell.model.contentChanged.connect(() => this.draw(), cell);
-    cell.model.metadataChanged.connect(() => this.draw(), cell);
-    cell.model.stateChanged.connect(() => this.draw(), cell);
+    cell.model.stateChanged.connect(() => autoRun.advanceSoon(), cell);
   }
 
   // Whoever runs a cell wants to see its output.
   uncover() {
     this.#isUncovered = true;
-    this.draw();
+    this.reading.set(this.cell, "isUncovered", true);
+    this.autoRun.onChange();
   }
 
-  draw() {
-    const { cell, autoRun } = this;
+  /** @param {CellState} state */
+  draw(state) {
+    const { cell, say } = this;
     if (cell.isDisposed) return;
-    const original = autoRun.originalOf(cell);
-    const status = autoRun.statusOf(cell);
-    const isSetup = original?.shows === "nothing" && !autoRun.isEdited(cell) && status !== "failed";
-    const isCovered = this.#isCovered(status);
+    const { status, facts } = state;
+    const { original } = facts;
+    const isEdited = Boolean(original) && state.isEdited;
+    const canUndo = !state.isEdited && this.#reverted !== null;
+    const hasOutput = cell.model.outputs.length > 0;
+    const isComing = status === "pending" || status === "running";
+    const isCovered = this.#isCovered(state);
+    const showsCover = isCovered && (isComing || (status === "done" && hasOutput));
+    const isOutdated = hasOutput && !isCovered && !state.isCurrent && status !== "running";
+    // A lab offers this at both of its ends, and wherever it has gone wrong.
+    const isAtRest = isComing || (status === "done" && state.lab === "uses");
+    const canStartOver = Boolean(state.lab && state.labStart) && !isAtRest && status !== "startsLab";
     this.#setData({ fxStatus: status, fxShows: original?.shows ?? "result" });
-    cell.toggleClass("fx-setup", isSetup);
+    cell.toggleClass("fx-setup", original?.shows === "nothing" && !isEdited && !canUndo && status !== "failed");
     cell.toggleClass("fx-covered", isCovered);
+    cell.toggleClass("fx-edited", isEdited);
+    cell.toggleClass("fx-outdated", isOutdated);
     const canFold = Boolean(original?.is_folded) || cell.inputHidden;
     redraw(this.#header, [canFold, cell.inputHidden], () => [canFold && this.#codeSwitch()]);
-    redraw(this.footer, [status, isCovered], () => (isCovered ? [this.#cover()] : this.#runControls(status)));
+    const isBlank = !facts.text.trim();
+    redraw(this.footer, [status, showsCover, isOutdated, canStartOver, isEdited, canUndo, isBlank], () => [
+      showsCover ? this.#cover() : !isBlank && this.#runControls(status),
+      canStartOver && this.#startOverButton(),
+      isOutdated && !isComing && h("p.fx-outdated-note", {}, say("outdatedOutput")),
+      isEdited && h("p.fx-edit", {}, h("b", {}, say("cellEdited")), this.#revertButton(original.source)),
+      canUndo && h("p.fx-edit", {}, this.#undoButton()),
+    ]);
   }
 
   /** @param {Record<string, string>} values */
@@ -57,12 +82,39 @@ export class ChapterCell {
   }
 
   // As on the site, an output that answers a question waits for the reader's guess. A panel asks for its own.
-  /** @param {import("./_autorun.js").Status} status */
-  #isCovered(status) {
-    const original = this.autoRun.originalOf(this.cell);
+  /** @param {CellState} state */
+  #isCovered({ status, facts: { original } }) {
     const isAnswer = original?.follows_question && ["figure", "result"].includes(original.shows);
-    const hasOutput = status === "done" ? this.cell.model.outputs.length > 0 : ["pending", "running"].includes(status);
-    return Boolean(isAnswer) && hasOutput && !this.#isUncovered;
+    if (!isAnswer || status === "failed") return false;
+    this.#isUncovered ||= Boolean(this.reading.get(this.cell, "isUncovered"));
+    return !this.#isUncovered;
+  }
+
+  /** @param {string} published */
+  #revertButton(published) {
+    return action("revert", this.say("revertCell"), () => this.#replaceText(published, sourceOf(this.cell)));
+  }
+
+  #undoButton() {
+    return action("revert", this.say("undoRevert"), () => this.#replaceText(this.#reverted, null));
+  }
+
+  // The browser keeps the reverted text, because the editor's undo history ends with a reload.
+  /**
+   * @param {string} text
+   * @param {string | null} reverted
+   */
+  #replaceText(text, reverted) {
+    this.#reverted = reverted;
+    this.reading.set(this.cell, "reverted", reverted);
+    const { sharedModel } = this.cell.model;
+    sharedModel.undoManager?.stopCapturing();
+    sharedModel.setSource(text);
+  }
+
+  #startOverButton() {
+    const startOver = () => this.autoRun.startLabOver(this.cell);
+    return tool(this.say("startOver"), startOver, { title: this.say("startOverHint"), "data-key": "start-over" });
   }
 
   #cover() {
@@ -75,14 +127,14 @@ export class ChapterCell {
     const { cell } = this;
     const toggle = () => {
       cell.inputHidden = !cell.inputHidden;
-      this.draw();
+      this.autoRun.onChange();
     };
     const button = action("code", this.say("code"), toggle);
     button.ariaExpanded = String(!cell.inputHidden);
     return button;
   }
 
-  /** @param {import("./_autorun.js").Status} status */
+  /** @param {import("./cell-status.js").Status} status */
   #runControls(status) {
     const { say } = this;
     if (status === "done") return [];

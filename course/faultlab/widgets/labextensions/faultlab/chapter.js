@@ -3,10 +3,13 @@
 import { AutoRun } from "./_autorun.js";
 import { ChapterCell } from "./_chapter-cell.js";
 import { recall, remember } from "./_preferences.js";
-import { action, addFooter, h, holdAtTop, primary, redraw, tool } from "./dom.js";
+import { action, addFooter, h, primary, redraw, tool } from "./dom.js";
 import { config, jupyter, post } from "./host.js";
 import { CHAPTER, FIRST_TOPIC, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
-import { sourceOf } from "./outline.js";
+import { isCode, sourceOf } from "./outline.js";
+import { Place } from "./place.js";
+import { keepPredictions } from "./predictions.js";
+import { Reading } from "./reading.js";
 
 const TOUR_ANSWER = /check_payments|def pay\(/;
 const SCOPED_SOLUTION = /receipts\[customer, key\]/;
@@ -14,9 +17,8 @@ const PLAIN_VIEW_KEY = "faultlab-plain-chapters";
 const recordVisit = (body) => post("visit", body).catch(console.warn);
 
 // Without the published code, every cell just waits for a click.
-async function publishedCells(language, name) {
-  const reply = await post("chapter", { language, name }).catch(console.warn);
-  return reply?.cells ?? [];
+async function publishedChapter(language, name) {
+  return await post("chapter", { language, name }).catch(console.warn) ?? { cells: [], keys: {} };
 }
 
 export class Chapter {
@@ -25,7 +27,13 @@ export class Chapter {
   constructor(panel, path, say) {
     const [, language, name] = CHAPTER.exec(path);
     const listeners = { onChange: () => this.#draw(), onRunByHand: (cell) => this.#views.get(cell)?.uncover() };
-    Object.assign(this, { panel, say, autoRun: new AutoRun(panel, publishedCells(language, name), listeners) });
+    const originals = publishedChapter(language, name).then(({ cells, keys }) => {
+      this.reading = new Reading(language, name, keys);
+      keepPredictions(panel, this.reading);
+      this.place = new Place(panel, this.reading);
+      return cells;
+    });
+    Object.assign(this, { panel, say, autoRun: new AutoRun(panel, originals, listeners) });
     this.tourCell = name === TOUR && this.autoRun.runner.cells.find((cell) => TOUR_ANSWER.test(sourceOf(cell)));
     if (this.tourCell) this.#adaptTour();
     if (/^\d/.test(name)) panel.title.className += " fx-chapter-tab";
@@ -51,11 +59,9 @@ export class Chapter {
       viewSwitch.textContent = say(isReading ? "plainChapter" : "readingView");
     };
     const viewSwitch = tool("", () => {
-      const { top } = panel.content.node.getBoundingClientRect();
-      const firstOnScreen = panel.content.widgets.find(({ node }) => node.getBoundingClientRect().bottom > top + 40);
       show(!autoRun.isEnabled);
       remember(PLAIN_VIEW_KEY, !autoRun.isEnabled);
-      holdAtTop(panel.content, () => firstOnScreen?.node);
+      this.place?.restore();
       autoRun.advance();
     }, { "data-key": "view" });
     // The tour is for newcomers, and has only one cell to edit.
@@ -66,11 +72,16 @@ export class Chapter {
   #draw() {
     const { autoRun, panel, say, tourCell } = this;
     panel.toggleClass("fx-opening", !autoRun.hasOriginals);
-    if (!autoRun.hasOriginals) return;
-    if (tourCell) panel.toggleClass("fx-running", ["pending", "running"].includes(autoRun.statusOf(tourCell)));
-    for (const cell of autoRun.runner.cells.filter((code) => code !== tourCell)) {
-      if (!this.#views.has(cell)) this.#views.set(cell, new ChapterCell(cell, autoRun, say));
-      this.#views.get(cell).draw();
+    if (!autoRun.hasOriginals || panel.isDisposed) return;
+    const states = autoRun.states();
+    for (const cell of panel.content.widgets.filter(isCode)) {
+      const state = states.get(cell.model.id);
+      if (cell === tourCell) {
+        panel.toggleClass("fx-running", ["pending", "running"].includes(state.status));
+        continue;
+      }
+      if (!this.#views.has(cell)) this.#views.set(cell, new ChapterCell(cell, autoRun, this.reading, say));
+      this.#views.get(cell).draw(state);
     }
   }
 
@@ -109,6 +120,8 @@ export class Chapter {
     const draw = () => {
       const isFixed = hasPassed() && !cell.model.isDirty;
       redraw(footer, isFixed, () => (isFixed ? nextButtons : [checkButton]));
+      // The fix makes the cell longer, which can push the buttons out of the window.
+      if (isFixed && cell.editor?.hasFocus()) footer.scrollIntoView({ block: "nearest" });
     };
     draw();
     for (const signal of [cell.model.outputs.changed, cell.model.stateChanged]) signal.connect(draw, panel);

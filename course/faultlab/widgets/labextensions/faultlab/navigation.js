@@ -1,9 +1,10 @@
 // Moving between the home screen, the chapters, and the exercises on a server.
 
 import { structureOf } from "./_structure.js";
-import { h, holdAtTop, tool } from "./dom.js";
+import { h, tool } from "./dom.js";
 import { config, hasTabs, inCourse, jupyter, post, withErrorDialog } from "./host.js";
 import { sourceOf } from "./outline.js";
+import { scrollAndHold } from "./place.js";
 
 export const HOME = "faultlab:home";
 export const TOUR = "start-here";
@@ -25,8 +26,7 @@ async function showSection(panel, number) {
   const notebook = panel.content;
   const heading = new RegExp(`^## ${number}\\. `, "m");
   notebook.activeCellIndex = notebook.widgets.findIndex((cell) => heading.test(sourceOf(cell)));
-  const { node } = notebook.activeCell;
-  holdAtTop(notebook, () => node.querySelector("h2") ?? node);
+  if (notebook.activeCell) scrollAndHold(notebook, notebook.activeCell, 0);
 }
 
 export const openChapter = (name, say, section) => withErrorDialog(say("cantOpen"), say, async () => {
