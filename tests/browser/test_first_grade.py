@@ -78,18 +78,20 @@ def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
     expect(cell.locator(".jp-OutputArea")).to_contain_text("✓")
     expect(cell.locator(".cm-content")).to_be_focused()
     expect(page.get_by_role("button", name="Try a graded exercise")).to_be_visible()
-    page.keyboard.insert_text(" ")
+    page.keyboard.insert_text("\n" * 12)
     page.get_by_role("button", name="Check my fix").click()
     expect(cell.locator(".cm-content")).to_be_focused()
-    expect(page.get_by_role("button", name="Try a graded exercise")).to_be_visible()
+    expect(page.get_by_role("button", name="Try a graded exercise")).to_be_in_viewport(ratio=1)
     home = go_home(page)
     expect(home.locator(".fx-next")).to_have_text("Continue3.2 Resilience patterns")
     assert "Course total" not in home.inner_text()
     photograph(page, "first-home")
     assert axe.violations(page.main_frame, ".fx-home") == []
     home.get_by_role("button", name="Русский").click()
+    expect(page.locator("#jp-MainMenu")).to_contain_text("Файл")
     expect(home.locator(".fx-path")).to_contain_text("Мало времени?")
     home.get_by_role("button", name="English").click()
+    expect(page.locator("#jp-MainMenu")).to_contain_text("File")
     expect(home.locator(".fx-path li")).to_have_count(3)
 
 

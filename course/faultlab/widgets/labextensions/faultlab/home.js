@@ -5,6 +5,7 @@ import { showRequestedEarly } from "./_requested.js";
 import { action, button, h, meter, note, redraw } from "./dom.js";
 import { config, hasTabs, inCourse, jupyter, post, requestedPath, translator } from "./host.js";
 import { CHAPTER, FIRST_TOPIC, HOME, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
+import { setInterfaceLanguage } from "./interface-language.js";
 import { picture } from "./home-picture.js";
 
 const REFERENCE_PAGES = ["on-call", "grading", "troubleshooting", "glossary", "reading-list"];
@@ -104,6 +105,7 @@ function languageSwitch(say) {
   const onclick = () => {
     remember(LANGUAGE_KEY, lang);
     openHome(lang);
+    setInterfaceLanguage(lang).catch(console.warn);
   };
   return button("fx-tool", { lang, onclick, "data-key": "language" }, LANGUAGE_NAMES[lang]);
 }
