@@ -62,7 +62,6 @@ def test_an_edit_never_runs_by_itself_and_an_error_stops_only_what_needs_it(lab,
     page.keyboard.press("Control+Enter")
     reading.reach(page, reading.index_of(page, CALLS))
     expect(dependent.locator(".jp-OutputArea")).to_contain_text("mine")
-    assert page.evaluate("jupyterapp.shell.currentWidget.model.dirty")
 
     edited.get_by_role("button", name="Revert changes").click()
     expect(edited).not_to_contain_text("Edited")

@@ -25,7 +25,7 @@ export class AutoRun {
   #cutOff = new WeakSet();
   #isReady = false;
   #isBusy = false;
-  // Two tabs share a kernel, and they mustn't both take a lab's next step.
+  // Two tabs share a kernel. The idle one mustn't take a lab's next step too, or undo an edit that it hasn't seen yet.
   #isOtherTabLeading = false;
 
   /**
@@ -40,11 +40,17 @@ export class AutoRun {
     this.runner = new Runner(panel, (/** @type {Faultlab.CodeCell} */ cell) => {
       if (!cell) return this.runs.forget();
       this.runs.load();
-      this.#isOtherTabLeading = false;
       if (this.isEnabled) this.runner.run(this.#prerequisites(cell), { stopOnError: false });
       onRunByHand(cell);
     });
     this.#watchScrolling();
+    const takeLead = () => {
+      if (this.#isOtherTabLeading) this.advanceSoon();
+      this.#isOtherTabLeading = false;
+    };
+    for (const type of ["wheel", "pointerdown", "keydown"]) {
+      panel.content.node.addEventListener(type, takeLead, { capture: true, passive: true });
+    }
     panel.sessionContext.statusChanged.connect(() => this.advance(), panel);
     panel.model.contentChanged.connect(() => this.advanceSoon(), panel);
     this.ready = this.#start(originals).catch(console.warn);
@@ -94,7 +100,6 @@ export class AutoRun {
         if (isIntersecting) this.#nodesInReach.add(target);
         else this.#nodesInReach.delete(target);
       }
-      this.#isOtherTabLeading = false;
       this.advance();
     };
     const observer = new IntersectionObserver(onCross, { root: notebook.outerNode, rootMargin: LOOKAHEAD });
@@ -148,7 +153,6 @@ export class AutoRun {
     await this.runner.connect();
     await this.runs.load();
     this.#cutOff.delete(cell);
-    this.#isOtherTabLeading = false;
     await this.#execute(cell);
     this.advance();
   }
@@ -182,11 +186,13 @@ export class AutoRun {
     const cells = this.#cells;
     const reached = cells.slice(0, cells.findLastIndex(({ node }) => this.#nodesInReach.has(node)) + 1);
     const states = this.states();
+    /** @param {import("./cell-status.js").CellState} state */
+    const isFirstRun = (state) => [state, ...state.prerequisites()].every(({ lab, run }) => !lab && !run);
     const next = reached
       .map(({ model }) => states.get(model.id))
       // A setup cell is queued together with the first cell that needs it.
       .filter(({ status, facts }) => status === "pending" && facts.original.shows !== "nothing")
-      .find(({ lab }) => !(lab && this.#isOtherTabLeading));
+      .find((state) => !this.#isOtherTabLeading || isFirstRun(state));
     const mustWait = !next || next.needs.some(({ status }) => status === "running");
     return mustWait ? undefined : this.#cellWithId(next.id);
   }
