@@ -144,7 +144,7 @@ def test_a_cure_that_exhausts_the_connections_is_not_simply_praised():
     seed = scenario_at("retry-storm", "payments").seed
     effects = shown(oncall_drill("retry-storm", seed=seed), elapsed_s=1800, actions=log)["debrief"]["effects"]
     assert effects == [
-        ("hurt", "it helped; it exhausted the database's connections"),
+        ("hurt", "it traded one problem for another: it exhausted the database's connections"),
         ("undone", "it undid an earlier action"),
     ]
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from faultlab.models._oncall.actions import Action
 from faultlab.models._oncall.cleanup import errors_afterward
 from faultlab.models._oncall.drill import Drill, budget_spent, replay
-from faultlab.models._oncall.effects import HURT, NEGLIGIBLE, NO_EFFECT, effects_of
+from faultlab.models._oncall.effects import HURT, NEGLIGIBLE, judge_actions
 from faultlab.models._oncall.frames import Frame
 from faultlab.models._oncall.incidents import clue_for
 from faultlab.models._oncall.responder import good_response
@@ -60,6 +60,7 @@ class Debrief:
     good: Outcome  # the same scenario handled by `responder.good_response`
     clue: Clue
     effects: list[str]  # the verdict on each of the learner's actions, such as `effects.HELPED`
+    needless_actions: int  # how many of them cost points
     is_unfinished: bool
 
     @property
@@ -82,10 +83,6 @@ class Debrief:
         if saved_by_good < NEGLIGIBLE:
             return 1.0 if saved > -NEGLIGIBLE else 0.0
         return min(1.0, max(0.0, saved / saved_by_good))
-
-    @property
-    def needless_actions(self) -> int:
-        return self.effects.count(NO_EFFECT) + self.effects.count(HURT)
 
     @property
     def penalty(self) -> int:
@@ -114,13 +111,16 @@ def debrief_of(drill: Drill) -> Debrief:
     good_drill = good_response(drill.scenario)
     yours, good = outcome(drill), outcome(good_drill)
     model = drill.scenario.model
-    effects = effects_of(drill, good.actions, is_mitigated=yours.mitigated_s is not None)
+    verdicts = judge_actions(drill, good.actions, is_mitigated=yours.mitigated_s is not None)
+    effects = [verdict.effect for verdict in verdicts]
+    needless_actions = sum(verdict.is_penalized for verdict in verdicts)
     if _is_loss_avoidable(model, yours, good):
         effects = [
             HURT if action.verb == "failover" else effect for action, effect in zip(yours.actions, effects, strict=True)
         ]
     is_unfinished = model > 1 and not _stays_fixed(drill, yours) and _stays_fixed(good_drill, good)
-    return Debrief(model, yours, outcome(no_response), good, _find_clue(no_response), effects, is_unfinished)
+    nothing, clue = outcome(no_response), _find_clue(no_response)
+    return Debrief(model, yours, nothing, good, clue, effects, needless_actions, is_unfinished)
 
 
 def _stays_fixed(drill: Drill, result: Outcome) -> bool:

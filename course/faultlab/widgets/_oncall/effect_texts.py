@@ -11,10 +11,12 @@ from faultlab.models._oncall.drill import Drill
 _TEXTS = {
     effects.HELPED: N_("it helped"),
     effects.HELPED_AT_FIRST: N_("it helped only at first"),
+    effects.BACKFIRED: N_("it helped at first, but then made things worse"),
     effects.REDUNDANT: N_("right, but something else fixed it first"),
     effects.NOT_ENOUGH: N_("it wasn't enough"),
     effects.TOO_EARLY: N_("it came too early, and made things worse"),
     effects.UNDONE: N_("it undid an earlier action"),
+    effects.UNDONE_TOO_SOON: N_("undoing the earlier action made things worse"),
     effects.NO_EFFECT: N_("it didn't reduce the errors"),
     effects.HURT: N_("it made things worse"),
 }
@@ -29,10 +31,12 @@ def describe_effects(drill: Drill, debrief: Debrief) -> list[Effect]:
     described = []
     for action, kind in zip(drill.actions, debrief.effects, strict=True):
         text = _(_TEXTS[kind])
-        # An action can end one outage and start another.
-        if harm := _harm_to_databases(drill, action):
-            kind, text = effects.HURT, f"{text}; {harm}" if kind == effects.HELPED else harm
-        described.append(Effect(effects.HURT if kind == effects.TOO_EARLY else kind, text))
+        harm = _harm_to_databases(drill, action)
+        if harm and kind == effects.HELPED:
+            text = _("it traded one problem for another: {harm}", harm=harm)
+        elif harm:
+            text = harm
+        described.append(Effect(effects.HURT if harm or kind in effects.HARMFUL else kind, text))
     return described
 
 

@@ -7,7 +7,7 @@ from faultlab.models._oncall.actions import minutes
 from faultlab.models._oncall.cleanup import leftovers
 from faultlab.models._oncall.debrief import Debrief
 from faultlab.models._oncall.drill import Drill
-from faultlab.models._oncall.effects import HURT
+from faultlab.models._oncall.effects import HARMFUL, HURT
 from faultlab.widgets._oncall import channel, words
 from faultlab.widgets._oncall.effect_texts import describe_effects
 
@@ -78,14 +78,25 @@ def _fraud_check_cut_at(drill: Drill) -> int | None:
     return None
 
 
-def cleanup(drill: Drill) -> Mark:
+def cleanup(drill: Drill, debrief: Debrief) -> Mark:
+    effects = dict(zip(drill.actions, debrief.effects, strict=True))
+    harmful: list[str] = []
     forgotten: list[str] = []
     needed: list[str] = []
     for action, is_needed in leftovers(drill):
-        (needed if is_needed else forgotten).append(words.action_text(action, drill.bank.controls))
+        text = words.action_text(action, drill.bank.controls)
+        # An action that came too early can still be what keeps the service healthy in the end.
+        is_holding = is_needed and debrief.yours.mitigated_s is not None
+        if effects[action] in HARMFUL and not is_holding:
+            harmful.append(text)
+        else:
+            (needed if is_needed else forgotten).append(text)
     sentences = []
+    if harmful:
+        sentences.append(_("Harmful, but never undone: {actions}.", actions="; ".join(harmful)))
     if forgotten:
         sentences.append(_("No longer needed, but never undone: {actions}.", actions="; ".join(forgotten)))
     if needed:
         sentences.append(_("Still in place, so hand it over: {actions}.", actions="; ".join(needed)))
-    return Mark("cleanup", _("Cleanup"), not forgotten, " ".join(sentences) or _("Nothing is left to undo."))
+    is_good = not harmful and not forgotten
+    return Mark("cleanup", _("Cleanup"), is_good, " ".join(sentences) or _("Nothing is left to undo."))

@@ -56,7 +56,7 @@ def view(drill: Drill, debrief: Debrief, screen: Screen, params: Mapping[str, An
 
 def _marks(drill: Drill, debrief: Debrief, params: Mapping[str, Any], is_guided: bool) -> list[marks.Mark]:
     written = None if params.get("is_shared") else params.get("written", [])
-    of_actions = [marks.collateral_damage(drill, debrief, written), marks.cleanup(drill)]
+    of_actions = [marks.collateral_damage(drill, debrief, written), marks.cleanup(drill, debrief)]
     # A link has only the actions, and the guided drill names its cause and never asks for a status.
     if written is None or is_guided:
         return of_actions

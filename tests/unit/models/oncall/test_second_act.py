@@ -135,7 +135,7 @@ def test_backing_out_of_a_trap_costs_only_the_errors_that_it_caused():
 def test_an_action_that_was_right_before_the_second_fault_is_not_penalized():
     scenario = choose("primary-and-lag", 0)
     report = debrief(scenario, "1:00 reads primary", *map(str, good_response(scenario).actions))
-    assert (report.effects[0], report.penalty) == ("helped at first", 0)
+    assert (report.effects[0], report.penalty) == ("backfired", 0)
 
 
 def test_the_right_setting_with_the_wrong_value_is_not_enough_but_only_once():
