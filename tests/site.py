@@ -12,10 +12,15 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import pytest
 
 from tests.sampling import THOROUGH
+from tests.waiting import until
+
+if TYPE_CHECKING:
+    from playwright.sync_api import Page
 
 ROOT = Path(__file__).resolve().parents[1]
 # A project's site is not at the top of its address.
@@ -28,6 +33,17 @@ PAGES: tuple[str, ...] = () if THOROUGH else ("--only", *OPENED)
 def entry(name: str) -> str:
     """A JavaScript expression for one of the site's entries in localStorage (web/page/entries.js)."""
     return f"localStorage['faultlab /{PLACE}/ {name}']"
+
+
+def read_to_the_end(page: Page, chapter: str) -> None:
+    """Stop in half of the open chapter's sections, and go on to its end, so that it counts as read."""
+    until(page, "!document.querySelector('.fl-recording:not(:has(.fl-panel))')")
+    headings = page.locator("main .text > :is(h1, h2)").all()
+    for number, heading in enumerate(headings[: (len(headings) + 1) // 2]):
+        heading.evaluate("(heading) => scrollBy(0, heading.getBoundingClientRect().top - innerHeight / 2 + 1)")
+        until(page, f"{entry(f'faultlab/progress/seen/{chapter}')}?.split(',').includes('{number}')")
+    page.locator(".turn").scroll_into_view_if_needed()
+    until(page, entry(f"faultlab/progress/read/{chapter}"))
 
 
 def built(folder: Path, *options: str) -> Path:

@@ -25,6 +25,7 @@ from pygments.formatters import HtmlFormatter
 from pygments.lexers import PythonLexer
 
 from faultlab.authoring import _thumbnails
+from faultlab.authoring._chapter_cells import code_cells
 from faultlab.authoring.badge import with_site_links
 from faultlab.authoring.build import ROOT
 from faultlab.i18n import _, speaking
@@ -129,6 +130,7 @@ def exercise_links(chapter: Chapter) -> str:
 def render_cells(chapter: Chapter) -> Iterator[str]:
     """Yield the cells as HTML. A collapsed heading hides everything up to the next one at its level or above."""
     terms = Marker(chapter)
+    needs = needed_cells(chapter)
     collapsed_level = 0  # 0 outside a collapsed section
     # Whether the latest text asks for a prediction, and whether the next text discusses a prediction's result.
     follows_question = answer_follows = False
@@ -152,7 +154,7 @@ def render_cells(chapter: Chapter) -> Iterator[str]:
             html = as_entries(html) if chapter.name == "glossary" else terms.mark(html, number)
             yield f'<section class="text"{attributes}>{search.anchor_explanations(html, number)}</section>'
         else:
-            yield render_code(number, cell, follows_question)
+            yield render_code(number, cell, follows_question, needs.get(number, ()))
         if cell.kind == "markdown":
             follows_question = predictions.asks_for_prediction(cell)
             answer_follows = False
@@ -162,6 +164,16 @@ def render_cells(chapter: Chapter) -> Iterator[str]:
         yield "</details>"
     if definitions := terms.definitions():
         yield definitions
+
+
+def needed_cells(chapter: Chapter) -> dict[int, list[int]]:
+    """Return the numbers of the cells that each code cell depends on."""
+    cells = [
+        {"id": str(number), "cell_type": cell.kind, "source": cell.source, "metadata": cell.metadata}
+        for number, cell in enumerate(chapter.cells)
+        if not cell.installed_only
+    ]
+    return {int(cell.id): [int(need) for need in cell.needs] for cell in code_cells(cells)}
 
 
 def render_markdown(source: str) -> str:
@@ -176,7 +188,7 @@ def make_focusable(html: str) -> str:
     return SCROLLER.sub(r'<\1 tabindex="0"', html)
 
 
-def render_code(number: int, cell: Cell, follows_question: bool = False) -> str:
+def render_code(number: int, cell: Cell, follows_question: bool = False, needs: Sequence[int] = ()) -> str:
     """Render a code cell and its outputs. `page/cells.js` reads the data attributes."""
     source = highlight(cell.source, PythonLexer(), HtmlFormatter(cssclass="source"))
     if cell.hidden or cell.setup:
@@ -188,6 +200,8 @@ def render_code(number: int, cell: Cell, follows_question: bool = False) -> str:
         prompt = _("Make your prediction, then click to see the output")
         outputs = f'<details class="guess"><summary>{escape(prompt)}</summary>{outputs}</details>'
     attributes = f'data-cell="{number}" data-id="{cell.id}"'
+    if needs:
+        attributes += f' data-needs="{" ".join(map(str, needs))}"'
     if cell.figure:
         attributes += " data-figure"
     elif cell.slow:

@@ -38,6 +38,8 @@ def test_a_visitor_follows_the_front_pages_hints_and_shares_the_run(visitor, sit
     click(drill, "faster")
     drill.locator("[data-hinted]", has_text="End the drill").click()
     expect(drill.locator(".oc-score b")).to_have_text("100")
+    visitor.reload()
+    expect(drill.locator(".oc-score b")).to_have_text("100")
     photograph(visitor, "drill-debrief")
     with visitor.expect_download() as download:
         click(drill, "postmortem")
@@ -53,6 +55,12 @@ def test_a_visitor_follows_the_front_pages_hints_and_shares_the_run(visitor, sit
     visitor.goto(link)
     click(drill, "shared")
     expect(drill.locator(".oc-results td")).to_have_text(results)
+
+    visitor.goto(f"{site}/en/index.html")
+    drill.evaluate("({ faultlab: drill }) => { drill.start('medium', { seed: 1 }); drill.end(); }")
+    expect(drill.locator(".oc-question")).to_be_visible()
+    visitor.reload()
+    expect(drill.locator(".oc-question")).to_be_visible()
 
 
 def test_an_unguided_drill_runs_pauses_and_fits_in_russian(visitor, site):
@@ -123,7 +131,7 @@ def test_a_reload_keeps_the_run_and_the_next_drill_is_one_that_has_not_been_play
     drill = visitor.locator(".fl-oncall")
     expert = drill.evaluate("(panel) => panel.faultlab.spec.kinds.expert")
     expert.remove("returning-leak")
-    visitor.evaluate("(kinds) => localStorage['faultlab-drills-played'] = JSON.stringify(kinds)", expert)
+    visitor.evaluate("(kinds) => kinds.forEach((kind) => faultlabDrillStorage.markPlayed(null, kind))", expert)
     click(drill, "expert")
     drill.locator('[data-command="throttle tax-app"]').click()
     for action in ("play", "node accounts", "compare", "node payments", "range 1"):

@@ -6,12 +6,15 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.sampling import THOROUGH
-from tests.site import entry
+from tests.site import entry, read_to_the_end
 from tests.waiting import until
 from web import outline, search
 
 PATIENCE_MS = 60_000
 PANEL = "document.querySelector('.fl-panel')?.faultlab"
+MOUNTED = "document.querySelector('.fl-panel') && !document.querySelector('.fl-recording:not(:has(.fl-panel))')"
+# The fraction of a cell that's above the bottom of the top bar.
+SCROLLED_BY = "(cell) => (60 - cell.getBoundingClientRect().top) / cell.offsetHeight"
 # At this width, chapters don't start Python.
 PHONE = {"width": 360, "height": 640}
 
@@ -107,11 +110,53 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
       return Object.keys(allEntries()).filter((name) => name.includes('/prediction/'));
     }""")
     assert sorted(stored) == sorted(f"faultlab/progress/{fact}" for fact in counted)
-    page.locator(".exercise").first.scroll_into_view_if_needed()
-    until(page, entry("faultlab/progress/read/3.1-cap"))
+    read_to_the_end(page, "3.1-cap")
     page.goto(f"{site}/en/index.html")
     assert row.locator(".read").is_visible()
     assert page.locator(".hero .button").get_attribute("href").startswith("3.2-resilience.html")
+
+
+def test_a_reload_the_language_switch_and_continue_return_to_the_readers_place(page, site):
+    def expect_place():
+        until(page, MOUNTED)
+        assert cell.evaluate(SCROLLED_BY) == pytest.approx(0.5, abs=0.02)
+        expect(page.locator(".guess").first).to_have_attribute("open", "")
+        assert page.evaluate(f"{PANEL}.revealed")
+
+    page.goto(f"{site}/en/3.2-resilience.html#text")
+    until(page, MOUNTED)
+    page.locator('[data-action="show"]').first.click()
+    page.locator(".guess > summary").first.click()
+    page.locator(".more > summary").first.click()
+    cell = page.locator(".more section.text").first
+    cell.evaluate("(cell) => scrollBy(0, cell.getBoundingClientRect().top + cell.offsetHeight / 2 - 60)")
+    page.reload()
+    expect_place()
+    page.locator(".bar a[hreflang=ru]").press("Enter")
+    page.wait_for_url("**/ru/3.2-resilience.html")
+    expect_place()
+
+    # A jump to the footer neither finishes the chapter nor moves the bookmark.
+    page.locator("footer a[href='work.html']").scroll_into_view_if_needed()
+    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    page.locator("footer a[href='work.html']").click()
+    page.goto(f"{site}/en/index.html")
+    page.get_by_role("link", name="Continue").click()
+    page.wait_for_url("**/en/3.2-resilience.html")
+    expect_place()
+
+
+def test_an_edit_marks_only_the_outputs_that_depend_on_it(page, site):
+    page.goto(f"{site}/en/3.2-resilience.html")
+    cells = page.locator(".code", has=page.locator(".source", has_text="compare_success"))
+    editor = cells.first.locator("[role=textbox]")
+    editor.fill(editor.inner_text() + " ")
+    expect(page.locator(".stale")).to_have_count(0)
+    editor.fill(editor.inner_text() + "# edited")
+    expect(cells.nth(1).locator(".stale")).to_contain_text("out of date")
+    expect(page.locator(".code:has(.fl-recording) .stale")).to_have_count(0)
+    cells.first.get_by_role("button", name="Revert changes").click()
+    expect(page.locator(".stale, .edited")).to_have_count(0)
 
 
 def test_a_links_target_stays_in_view_while_the_panels_above_it_load(page, site):
@@ -150,8 +195,10 @@ def test_search_finds_sections_in_the_pages_language_but_not_answers(page, site)
 
     page.goto(f"{site}/ru/index.html")
     page.get_by_role("button", name="Поиск").tap()
-    page.get_by_role("searchbox").fill("джиттерами")
+    page.get_by_role("searchbox").fill("кворум")
     results.first.wait_for()
+    # Enter waits for the new query's results.
+    page.get_by_role("searchbox").fill("джиттерами")
     page.keyboard.press("Enter")
     page.wait_for_url(f"{site}/ru/3.2-resilience.html#*")
     expect(page.locator(":target")).to_be_in_viewport()

@@ -6,8 +6,8 @@ import re
 
 import pytest
 
-from tests.journeys import ChapterPage
-from tests.site import entry
+from tests.journeys import ChapterPage, expect
+from tests.site import read_to_the_end
 from tests.waiting import until
 
 CHAPTER = "3.2-resilience"
@@ -86,6 +86,29 @@ def test_python_answers_what_was_not_recorded_and_what_was_done_to_the_panel_sta
     assert "calls_per_s" in code(page, 5).inner_text() and "2000" in code(page, 5).locator(".shown").text_content()
 
 
+def test_outputs_that_depend_on_an_edit_are_marked_until_they_are_updated(reader):
+    page = reader(f"en/{CHAPTER}.html")
+    first, middle, last = (code(page, cell) for cell in (5, 7, 9))
+    run(page, 5, "base = 1\nbase")
+    run(page, 7, "double = 2 * base\ndouble")
+    assert run(page, 9, "double + 1") == "3"
+    expect(page.locator(".stale")).to_have_count(0)
+
+    assert run(page, 5, "base = 10\nbase") == "10"
+    for cell in (middle, last):
+        expect(cell.locator(".stale")).to_contain_text("out of date")
+    last.get_by_role("button", name="Update the output").click()
+    expect(last.locator(".shown")).to_have_text("21")
+    expect(last.locator(".stale")).to_have_count(0)
+
+    # An edit that hasn't run yet runs first.
+    first.get_by_role("textbox").fill("base = 100\nbase")
+    last.get_by_role("button", name="Update the output").click()
+    expect(last.locator(".shown")).to_have_text("201")
+    first.get_by_role("button", name="Revert changes").click()
+    expect(last.locator(".stale")).to_be_visible()
+
+
 def test_a_reader_fixes_the_tours_bug_and_continues_with_the_recommended_chapter(reader, site):
     page = reader("en/start-here.html", viewport={"width": 360, "height": 740})
     card, source = page.locator(".fl-tour"), page.locator(".source pre[contenteditable] >> visible=true")
@@ -98,8 +121,7 @@ def test_a_reader_fixes_the_tours_bug_and_continues_with_the_recommended_chapter
     assert "charged again" not in card.inner_text() and not page.locator(".shown .error").count()
 
     for read, following in (("start-here", CHAPTER), (CHAPTER, "3.1-cap")):
-        page.locator(".turn").scroll_into_view_if_needed()
-        until(page, entry(f"faultlab/progress/read/{read}"))
+        read_to_the_end(page, read)
         page.goto(f"{site}/en/index.html")
         page.get_by_role("link", name="Continue").click()
         page.wait_for_url(f"**/{following}.html")

@@ -113,6 +113,13 @@ def test_the_front_page_knows_the_browsers_language_and_remembers_another_choice
     page.goto(f"{site}/")
     page.wait_for_url("**/en/index.html")
 
+    # The API reference is only in English, which isn't a choice.
+    page.locator(".bar a[hreflang=ru]").click()
+    page.get_by_role("link", name="API").click()
+    page.wait_for_url("**/reference/index.html")
+    page.goto(f"{site}/")
+    page.wait_for_url("**/ru/index.html")
+
 
 def test_on_paper_all_is_open_black_on_white_and_no_panel_is_cut(opened):
     page = opened("en/start-here.html", color_scheme="dark")

@@ -7,12 +7,13 @@ import json
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.test_site_work import COPY, EDITS, EXERCISE, READ, backup, edits, notebook, restore
+from tests.browser.test_site_work import COPY, EDITS, EXERCISE, READ, STORED, backup, edits, notebook, restore
 from tests.site import served, shared_site
 from web import outline
 
 PASSED = "faultlab/progress/check/3.2-resilience/breaker.threshold"
 GRADE = f"faultlab/results/{EXERCISE}"
+COPYS_GRADE = f"faultlab/results/{COPY}"
 OLD_GRADE = f"faultlab-results/{EXERCISE}"
 CHECKS = [cell for cell in outline.graded_cells("3.2-resilience") if cell["name"]]
 WRITTEN = [cell for cell in outline.graded_cells("3.2-resilience") if not cell["name"]]
@@ -34,9 +35,10 @@ FILL = """() => {
 }"""
 
 
-def grade(checks=CHECKS[:1], **fields):
+def grade(checks=CHECKS[:1], source="mine", year=2026, **fields):
     results = {check["id"]: {"status": "right", "fraction": 1, **fields} for check in checks}
-    return json.dumps({"time": "2026-01-02T03:04:00Z", "sources": ["mine"], "results": results})
+    stored = {"time": f"{year}-01-02T03:04:00Z", "sources": [source], "results": results}
+    return json.dumps(stored, separators=(",", ":"))
 
 
 @pytest.fixture(scope="module")
@@ -109,7 +111,7 @@ def test_each_site_inherits_old_entries_once_and_a_grade_stays_with_its_notebook
     # A neighbor that runs an older release still has its entries, and what it adds stays its own.
     assert old.items() <= page.evaluate("({ ...localStorage })").items()
     store(page, {"faultlab/progress/read/3.3-backup": "1"})
-    assert download(page, "/course/")["entries"] == shared
+    assert download(page, "/course/")["entries"] == shared | {COPYS_GRADE: grade()}
 
 
 def test_old_entries_stay_in_use_until_there_is_room_to_copy_them(page):
@@ -122,7 +124,7 @@ def test_old_entries_stay_in_use_until_there_is_room_to_copy_them(page):
     expect(page.locator("#result")).to_contain_text("fresh notebook")
 
     page.evaluate("() => { for (let n = 0; n < 24; n++) delete localStorage[n] }")
-    assert download(page, "/")["entries"] == kept
+    assert download(page, "/")["entries"] == kept | {COPYS_GRADE: grade()}
     assert page.evaluate(f"localStorage['faultlab / {READ}']") == "1"
 
 
@@ -140,6 +142,55 @@ def test_a_restored_grade_is_plain_data_and_the_grade_it_replaces_follows_its_no
     # An earlier release's backup has no grades.
     restore(page, backup(files=[notebook("older")]))
     assert page.evaluate(LOAD_GRADE, EXERCISE) is None
+
+
+def test_a_restore_never_drops_a_backups_grade(page):
+    # Check and grade stores a grade, but no notebook, if nothing has been edited.
+    store(page, {OLD_GRADE: grade([], source="starter", year=2027)})
+    open_work(page, "/")
+
+    def restored_grade(theirs, file):
+        restore(page, backup(entries={GRADE: theirs}, files=[file]))
+        return page.evaluate(LOAD_GRADE, EXERCISE)
+
+    outdated, current, later = grade(source="draft"), grade(year=2024), grade(CHECKS[:2], year=2025)
+    for theirs, expected in [(outdated, outdated), (current, current), (later, later), (current, later)]:
+        assert restored_grade(theirs, notebook("mine")) == json.loads(expected)
+
+    # The scores of written answers are in the notebook.
+    assessed = notebook("mine")
+    assessed["content"]["metadata"] = {"faultlab_self_assessment": {WRITTEN[0]["id"]: [1]}}
+    assert restored_grade(later, assessed) == json.loads(later)
+    assert page.evaluate(STORED)[1][EXERCISE] == assessed["content"]
+
+
+def test_each_site_inherits_the_drills_played_once_and_a_backup_has_them(page):
+    def easy_level(site):
+        page.goto(f"{site}en/on-call.html")
+        return page.locator('.fl-oncall [data-action="easy"]')
+
+    page.context.route("**/worker.js", lambda route: route.fulfill(body="", content_type="text/javascript"))
+    store(page, {"faultlab-drills-played": '["bad-deploy"]', "faultlab-drills-played my/own.toml": '["bad-config"]'})
+    run = {"drill": "easy", "seed": 1, "model": 2, "elapsed_s": 60, "actions": []}
+    key = 'faultlab-drill ["index","guided",1,[],null,"",null]'
+    page.evaluate("([key, run]) => sessionStorage.setItem(key, JSON.stringify(run))", [key, run])
+    page.goto("/course/en/index.html")
+    drill = page.locator(".fl-oncall")
+    expect(drill).to_contain_text("Bringing back your drill")
+    expect(easy_level("/course/")).to_contain_text("(1/4)")
+    drill.evaluate("""async ({ faultlab: { spec } }) => {
+      const { markPlayed, playedKinds } = await import("../assets/widgets/_oncall/progress.js");
+      for (const kind of playedKinds({ file: "my/own.toml" })) markPlayed(spec, kind);
+    }""")
+    expect(easy_level("/course/")).to_contain_text("(2/4)")
+
+    expect(easy_level("/")).to_contain_text("(1/4)")
+    page.goto("/en/index.html")
+    expect(drill.get_by_role("button", name="Take the page")).to_be_visible()
+    saved = download(page, "/course/")
+    open_work(page, "/")
+    restore(page, json.dumps(saved))
+    expect(easy_level("/")).to_contain_text("(2/4)")
 
 
 def test_the_front_page_shows_points_and_continues_an_exercise_until_it_is_finished(page):

@@ -135,6 +135,7 @@ def test_a_restore_keeps_the_work_that_was_already_here(new_browser):
     }
     cells = json.loads(entries[EDITS])
     assert [(edit["text"], edit["ran"]) for edit in cells.values()] == [("ours", True), ("new", False)]
+    assert [json.loads(value)["text"] for name, value in entries.items() if "/versions/" in name] == ["theirs"]
 
 
 def test_code_from_a_backup_does_not_run_by_itself(new_browser):
@@ -165,7 +166,7 @@ def test_a_cell_that_differs_between_languages_keeps_an_edit_for_each(new_browse
     """The English edit is stored the way earlier versions of the site stored it."""
     page = new_browser({EDITS: edits(c1="English")})
     texts = page.evaluate("""async () => {
-      const kept = new (await import("../assets/cells.js")).SavedEdits("3.2-resilience");
+      const kept = new (await import("../assets/saved-edits.js")).SavedEdits("3.2-resilience");
       kept.set(1, "ж", { from: "ж", text: "Russian" });
       const both = [kept.get(1, "x").text, kept.get(1, "ж").text];
       kept.set(1, "x", null);
@@ -239,6 +240,46 @@ def test_two_tabs_of_a_chapter_keep_each_others_edits_and_a_failed_save_is_repor
         tabs[1].evaluate("() => { Storage.prototype.setItem = () => { throw new Error() } }")
         editors[1].fill("more")
         expect(tabs[1].get_by_role("alert")).to_contain_text("couldn't save your edit")
+
+
+def test_code_that_a_tab_a_revert_or_a_restore_replaces_is_kept_under_its_cell(browser, site, photograph):
+    with browser.new_context(viewport={"width": 360, "height": 740}, reduced_motion="reduce") as context:
+        tabs = [context.new_page(), context.new_page()]
+        for tab in tabs:
+            tab.goto(f"{site}/en/3.2-resilience.html")
+        cells = [tab.locator(".code:has(> .source)").first for tab in tabs]
+        editors = [cell.get_by_role("textbox") for cell in cells]
+        versions = cells[1].locator(".versions pre")
+        original = editors[0].inner_text()
+        editors[0].fill("first")
+        expect(editors[1]).to_have_text("first")
+        editors[1].fill("second")
+        expect(editors[0]).to_have_text("second")
+        expect(versions).to_have_text(["first"])
+
+        cells[0].get_by_role("button", name="Revert changes").click()
+        expect(editors[1]).to_have_text(original)
+        tabs[1].reload()
+        expect(versions).to_have_text(["second", "first"])
+        cells[1].get_by_text("Earlier versions").click()
+        cells[1].get_by_role("button", name="Use this version").last.click()
+        expect(editors[0]).to_have_text("first")
+
+        saved = tabs[1].evaluate(entry(EDITS))
+        work = context.new_page()
+        work.goto(f"{site}/en/work.html")
+        expect(work.locator("#persistence")).not_to_be_empty()
+        restore(work, backup(entries={EDITS: saved.replace('"first"', '"restored"')}))
+        expect(versions).to_have_text(["restored", "second"])
+        photograph(tabs[1], "site-earlier-versions")
+
+        # This is what a tab writes if it saves another cell before it has seen the latest keystroke.
+        editors[1].fill("latest")
+        expect(editors[0]).to_have_text("latest")
+        work.wait_for_function(f"() => {entry(EDITS)}.includes('latest')", polling=50)
+        work.evaluate(SAVE, [{EDITS: saved}, []])
+        work.wait_for_function(f"() => {entry(EDITS)}.includes('latest')", polling=50)
+        expect(editors[1]).to_have_text("latest")
 
 
 def test_starting_over_keeps_a_copy_and_resets_only_that_exercises_progress(new_browser):

@@ -2,8 +2,9 @@
 //
 //   { format: "faultlab-work", version: 1, entries: { name (entries.js): value }, files: [JupyterLite's file records] }
 
-import { parseEdits } from "./edits.js";
+import { parseEdits, revisionOf, versionEntry } from "./edits.js";
 import { ENTRY_NAME, GRADES } from "./entries.js";
+import { ASSESSED_KEY, parseGrade } from "./grades.js";
 
 const FORMAT = "faultlab-work";
 const VERSION = 1;
@@ -59,24 +60,36 @@ function decodeNotebook(file) {
   }
 }
 
-// Outputs and metadata change whenever a notebook runs, so they don't count in a comparison.
+const sourcesOf = (content) => content.cells.map((cell) => [cell?.source].flat().join(""));
+
 function comparableText({ type, content }) {
   if (type === "directory") return type;
-  if (!Array.isArray(content?.cells)) return JSON.stringify(content);
-  return JSON.stringify(content.cells.map((cell) => [cell?.source].flat().join("")));
+  return JSON.stringify(Array.isArray(content?.cells) ? sourcesOf(content) : content);
 }
 
-// The records to save, the paths of the `copies` among them, and the path that each copy was `moved` from.
+// Outputs and metadata change whenever a notebook runs, so they don't count, except for the scores of written answers.
+function hasAllOf(file, other) {
+  const [scores, otherScores] = [file, other].map(({ content }) => content?.metadata?.[ASSESSED_KEY] ?? {});
+  const hasScore = (id) => JSON.stringify(scores[id]) === JSON.stringify(otherScores[id]);
+  return comparableText(file) === comparableText(other) && Object.keys(otherScores).every(hasScore);
+}
+
+// The records to save, the paths of the `copies` among them, the path that each copy was `moved` from, and the files
+// that were the `same` on both sides, by path.
 // `existing` is a Map of this browser's files by path.
 // If two versions differ, the incoming one takes the path, and this browser's is kept as a copy, like "x (1).ipynb".
 export function mergeFiles(existing, incoming, now) {
   const usedPaths = new Set([...existing.keys(), ...incoming.map(({ path }) => path)]);
   const records = [];
   const moved = new Map();
+  const same = new Map();
   const atPath = (file, path) => ({ ...file, path, name: path.split("/").at(-1) });
   for (const file of incoming.map(decodeNotebook)) {
     const current = existing.get(file.path);
-    if (current && comparableText(decodeNotebook(current)) === comparableText(file)) continue;
+    if (current && hasAllOf(decodeNotebook(current), file)) {
+      same.set(file.path, file);
+      continue;
+    }
     // JupyterLab runs the scripts in a trusted cell's output on opening, and a file can mark its own cells as trusted.
     if (Array.isArray(file.content?.cells)) for (const cell of file.content.cells) delete cell?.metadata?.trusted;
     // A new timestamp tells a tab that has this file open to reload it.
@@ -87,7 +100,7 @@ export function mergeFiles(existing, incoming, now) {
     moved.set(file.path, copy);
     records.push(atPath(current, copy));
   }
-  return { records, copies: [...moved.values()], moved };
+  return { records, copies: [...moved.values()], moved, same };
 }
 
 export function unusedName(path, usedPaths) {
@@ -98,28 +111,58 @@ export function unusedName(path, usedPaths) {
   }
 }
 
-// The entries to save, and the chapters where this browser's edit of a cell won over the backup's. A value of null
-// removes an entry. `moved` is from `mergeFiles`: a grade follows its notebook to the copy.
-export function mergeEntries(existing, incoming, moved = new Map()) {
-  const entries = {};
-  const skipped = [];
-  for (const [path, copy] of moved) {
-    if (!(GRADES + path in existing)) continue;
-    entries[GRADES + copy] = existing[GRADES + path];
-    entries[GRADES + path] = incoming[GRADES + path] ?? null;
-  }
+// The entries to save, and the `conflicts`: the chapters where both sides edited the same cell. A value of null removes
+// an entry. `files` is the result of `mergeFiles`.
+export function mergeEntries(existing, incoming, files = mergeFiles(new Map(), [])) {
+  const entries = mergeGrades(existing, incoming, files);
+  const conflicts = [];
   for (const [key, value] of Object.entries(incoming)) {
     const chapter = CHAPTER_EDITS_KEY.exec(key)?.[1];
     if (!chapter) {
-      if (!(key in existing)) entries[key] = value;
+      if (!(key in existing) && !key.startsWith(GRADES)) entries[key] = value;
       continue;
     }
-    const local = parseEdits(existing[key]);
-    const restored = Object.entries(parseEdits(value));
-    // A page reruns edits marked `ran` when it loads. Code from a file should wait until the reader runs it.
-    const added = restored.filter(([cell]) => !local[cell]).map(([cell, edit]) => [cell, { ...edit, ran: false }]);
-    if (added.length) entries[key] = JSON.stringify({ ...local, ...Object.fromEntries(added) });
-    if (restored.some(([cell, edit]) => local[cell] && local[cell].text !== edit.text)) skipped.push(chapter);
+    const edits = parseEdits(existing[key]);
+    for (const [cell, edit] of Object.entries(parseEdits(value))) {
+      const local = edits[cell];
+      if (edit.text === edit.from || edit.text === local?.text) continue;
+      if (local && local.text !== local.from) {
+        const [name, version] = versionEntry(chapter, edit.from, edit.text);
+        if (!(name in existing)) entries[name] = version;
+        if (!conflicts.includes(chapter)) conflicts.push(chapter);
+        continue;
+      }
+      // A page reruns edits marked `ran` when it loads. Code from a file should wait until the reader runs it.
+      edits[cell] = { ...edit, ran: false, ...(local && { revision: revisionOf(local) + 1 }) };
+      entries[key] = JSON.stringify(edits);
+    }
   }
-  return { entries, skipped };
+  return { entries, conflicts };
+}
+
+// A grade goes wherever its notebook does.
+function mergeGrades(existing, incoming, { records, moved, same }) {
+  const entries = {};
+  for (const [path, copy] of moved) {
+    if (!(GRADES + path in existing)) continue;
+    entries[GRADES + path] = null;
+    entries[GRADES + copy] = existing[GRADES + path];
+  }
+  for (const key of Object.keys(incoming).filter((name) => name.startsWith(GRADES))) {
+    const path = key.slice(GRADES.length);
+    const [local, restored] = [existing[key], incoming[key]].map(parseGrade);
+    if (!restored) continue;
+    const hasArrived = records.some((record) => record.path === path);
+    const isBetter = local && same.has(path) && isBetterGrade(restored, local, same.get(path));
+    if (!local || hasArrived || isBetter) entries[key] = JSON.stringify(restored);
+  }
+  return entries;
+}
+
+// Of a notebook's two grades, the one for its present text is better, and otherwise the later one.
+function isBetterGrade(grade, other, { content }) {
+  const texts = Array.isArray(content?.cells) ? sourcesOf(content) : [];
+  const isCurrent = ({ sources }) => texts.every((text) => sources.some((source) => source.trimEnd() === text.trimEnd()));
+  if (isCurrent(grade) !== isCurrent(other)) return isCurrent(grade);
+  return Date.parse(grade.time) > Date.parse(other.time);
 }

@@ -6,6 +6,9 @@ import { GRADES, hasUnreviewedEntries, markEntriesReviewed, readEntry, removeEnt
 import { exerciseOf, forgetChecks } from "./progress.js";
 import { neighborsFiles, withFiles } from "./storage.js";
 
+// Where the sidebar keeps the scores of written answers, in the notebook's metadata.
+export const ASSESSED_KEY = "faultlab_self_assessment";
+
 // The fields that are kept, with their types. A result's card is HTML, which a backup could fill with scripts. Cards
 // and logs can also be large enough to fill the storage that the learner's progress needs.
 const RESULT_FIELDS = { status: "string", fraction: "number", title: "string", message: "string", hidden: "boolean" };

@@ -6,21 +6,31 @@ import { recall, remember } from "./progress.js";
 export function keepPredictions(host, id) {
   // The panel in `host` is replaced when Python starts on a phone, so look it up each time.
   const currentPanel = () => host.querySelector(".fl-panel").faultlab;
-  const progressKey = (preset) => `prediction/${id}/${preset?.name ?? ""}`;
+  const scenario = ({ preset }) => `${id}/${preset?.name ?? ""}`;
   // A prediction about settings that the reader changed doesn't apply to the scenario.
   const isScenario = (panel) => panel.preset !== null || panel.scenarioKey() === JSON.stringify(panel.start);
 
   function restore() {
     const panel = currentPanel();
-    const prediction = recall(progressKey(panel.preset));
+    const prediction = recall(`prediction/${scenario(panel)}`);
     const option = panel.question()?.options.find(({ value }) => String(value) === prediction);
-    if (option && !panel.revealed) panel.reveal(option.value);
+    const wasOpened = option || recall(`opened/${scenario(panel)}`);
+    if (wasOpened && !panel.revealed) panel.reveal(option ? option.value : null);
   }
 
   host.addEventListener("faultlab-reveal", () => {
     const panel = currentPanel();
-    if (panel.prediction !== null && isScenario(panel)) remember(progressKey(panel.preset), panel.prediction);
+    if (!isScenario(panel)) return;
+    if (panel.prediction === null) remember(`opened/${scenario(panel)}`);
+    else remember(`prediction/${scenario(panel)}`, panel.prediction);
   });
   host.addEventListener("change", ({ target }) => { if (target.dataset.action === "preset") restore(); });
   restore();
+}
+
+// An output that the text asks about stays uncovered once the reader has looked at it.
+export function keepUncovered(cover, id) {
+  const summary = cover.querySelector("summary");
+  if (recall(`opened/${id}`)) summary.click();
+  summary.addEventListener("click", () => remember(`opened/${id}`));
 }

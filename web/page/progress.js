@@ -5,10 +5,15 @@
 //   faultlab/progress/check/EXERCISE/CHECK       the check passed the last time it ran
 //   faultlab/progress/read/CHAPTER               the reader reached the end of the chapter
 //   faultlab/progress/prediction/CHAPTER/ID      the option that the reader chose
+//   faultlab/progress/opened/CHAPTER/ID          the reader uncovered a result without choosing an option
+//   faultlab/progress/seen/CHAPTER               the numbers of the sections that the reader has stopped in
+//   faultlab/progress/place/CHAPTER              where the reader was in the chapter (place.js)
+//   faultlab/progress/drill/…                    the drills played (drills.js)
 //   faultlab/progress/last                       where to continue: CHAPTER#SECTION, or an exercise's notebook
 //
 // Storage may be blocked or full. Progress is then lost, but the page still works.
 
+import "./drills.js";
 import { allEntries, readEntry, removeEntry, writeEntry } from "./entries.js";
 
 const PREFIX = "faultlab/progress/";

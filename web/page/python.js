@@ -1,7 +1,7 @@
 // Schedules a page's jobs on Python, which runs in worker.js.
 //
 // 1. Jobs run one at a time. Those that the reader is waiting for, a cell run or a panel request, come first.
-// 2. A cell and its panels depend on the cells above it, each of which runs once.
+// 2. A cell and its panels depend on the cells above it. Each runs once, and again after code that it uses has changed.
 // 3. When idle, cells run in order in the background, so that panels respond right away. That stops at a slow cell
 //    until it's needed. A slow cell that's "independent" (it defines nothing that's used below) is skipped instead.
 // 4. A figure is already on the page, and redrawing it downloads matplotlib, so it runs only when the reader runs one.
@@ -102,10 +102,11 @@ export class Python {
     this.worker = null;
     this.finishJob(failure(error));
     // The new worker has to run every cell again, except those that hung or crashed an earlier one.
-    const fatal = [this.words.stopped, this.words.crashed];
-    for (const cell of this.cells) cell.done = fatal.includes(cell.error);
+    for (const cell of this.cells) cell.done = this.isFatal(cell);
     this.start();
   }
+
+  isFatal(cell) { return [this.words.stopped, this.words.crashed].includes(cell.error); }
 
   fail(reason, state = "failed") {
     this.worker?.terminate();
@@ -139,6 +140,8 @@ export class Python {
       // If the reader ran or reverted the cell in the meantime, it still has to run again.
       const isCurrent = cell.source === source && !this.runRequests.has(cell);
       if (isCurrent) Object.assign(cell, { done: true, error: reply.error });
+      if (source !== cell.executed) for (const other of cell.dependents) other.done = this.isFatal(other);
+      cell.executed = source;
       resolve?.(reply);
     });
   }

@@ -3,10 +3,10 @@
 // Python is several megabytes, so on a small screen or in data saver mode, it waits for the reader to click a button.
 // The front page's demo starts it only when the visitor injects a fault.
 
-import { keepBookmark } from "./bookmark.js";
-import { Cell, element, SavedEdits } from "./cells.js";
+import { keepBookmark, keepPlaceInTab, wayBack } from "./bookmark.js";
+import { element, makeCells } from "./cells.js";
 import { playDemo } from "./demo.js";
-import { keepPredictions } from "./predictions.js";
+import { keepPredictions, keepUncovered } from "./predictions.js";
 import { Python } from "./python.js";
 import { fitToPaper, mountRecording } from "./widgets/kit/recorded.js";
 import { mountPanel } from "./widgets/kit/shell.js";
@@ -81,27 +81,35 @@ class PagePanel {
   }
 }
 
-const edits = new SavedEdits(chapter);
-const sections = [...document.querySelectorAll("[data-cell]")];
-edits.renumber(sections);
-const cells = sections.map((section) => new Cell(section, words, edits));
+const cells = makeCells(chapter, words);
 const panels = [];
 const python = new Python(cells, words, showState);
 for (const cell of cells) {
   cell.python = python;
+  const cover = cell.section.querySelector(".guess");
+  if (cover) keepUncovered(cover, `${chapter}/${cell.section.dataset.id}`);
   cell.section.querySelectorAll(".fl-recording").forEach((host, i) => panels.push(new PagePanel(host, cell, i)));
 }
 if (cells.length && !isOnDemand && !demo) python.start();
-// A panel is taller than its placeholder and would push a link's target away, so follow it until the reader takes over.
-let keepsTargetInView = true;
-for (const input of ["wheel", "pointerdown", "keydown"]) addEventListener(input, () => { keepsTargetInView = false; });
+const isBookmarked = !demo && !NOT_BOOKMARKED.includes(chapter);
+const goBack = isBookmarked ? wayBack(chapter) : null;
+// A panel is taller than its placeholder and would push the reader's place away, so follow it until they take over.
+let hasTakenOver = false;
+for (const input of ["wheel", "pointerdown", "keydown"]) addEventListener(input, () => { hasTakenOver = true; });
+function keepInView() {
+  if (hasTakenOver) return;
+  if (goBack) goBack();
+  else document.querySelector(":target")?.scrollIntoView();
+}
+keepInView();
+if (isBookmarked) keepPlaceInTab(chapter);
 for (const panel of panels) {
   await panel.mount();
-  if (keepsTargetInView) document.querySelector(":target")?.scrollIntoView();
+  keepInView();
 }
 fitToPaper();
 if (demo) playDemo(demo.querySelector(".fl-panel").faultlab);
-else if (!NOT_BOOKMARKED.includes(chapter)) keepBookmark(chapter);
+if (isBookmarked) keepBookmark(chapter);
 if (isOnDemand) showDownloadSize().catch(() => {});
 // Run edited cells again, so that they show what they showed before the reload.
 else for (const cell of cells) if (cell.ranBefore) cell.run();

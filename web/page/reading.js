@@ -6,7 +6,7 @@ import "./grades.js";
 
 // index.html redirects to the saved language.
 addEventListener("click", ({ target }) => {
-  const link = target.closest?.("a[hreflang]");
+  const link = target.closest?.(".bar a[hreflang]");
   if (link) try { writeEntry("faultlab.language", link.hreflang); } catch { /* Storage is blocked. */ }
 });
 

@@ -1,10 +1,7 @@
 // An exercise's score for the front page, computed as in the results sidebar.
 
-import { loadGrade } from "./grades.js";
+import { ASSESSED_KEY, loadGrade } from "./grades.js";
 import { recall } from "./progress.js";
-
-// Where the sidebar keeps the scores of written answers, in the notebook's metadata.
-const ASSESSED_KEY = "faultlab_self_assessment";
 
 const sum = (numbers) => numbers.reduce((total, number) => total + number, 0);
 

@@ -9,6 +9,7 @@ const [input, status, list] = ["input", "[role=status]", "ul"].map((selector) =>
 const opener = document.querySelector(".open-search");
 let pagefind;
 let glossary;
+let latestSearch;
 
 async function importPagefind() {
   const module = await import("../pagefind/pagefind.js");
@@ -115,6 +116,13 @@ async function search() {
   }
 }
 
+// The list may still show the previous query's results.
+async function openFirstResult() {
+  const awaited = latestSearch;
+  await awaited;
+  if (awaited === latestSearch && dialog.open) list.querySelector("a")?.click();
+}
+
 opener.hidden = false;
 opener.addEventListener("click", open);
 addEventListener("keydown", (event) => {
@@ -123,13 +131,13 @@ addEventListener("keydown", (event) => {
   event.preventDefault();
   open();
 });
-input.addEventListener("input", search);
+input.addEventListener("input", () => { latestSearch = search(); });
 dialog.onclick = ({ target }) => { if (target === dialog || target.closest("a, button")) dialog.close(); };
 dialog.addEventListener("keydown", (event) => {
   const focusable = [input, ...list.querySelectorAll("a")];
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
   if (step) focusable[focusable.indexOf(event.target) + step]?.focus();
-  else if (event.key === "Enter" && event.target === input) list.querySelector("a")?.click();
+  else if (event.key === "Enter" && event.target === input) openFirstResult();
   else if (event.key === "Escape") dialog.close();  // otherwise the first press only clears the field
   else return;
   event.preventDefault();

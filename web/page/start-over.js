@@ -1,7 +1,7 @@
 // Replace a notebook with the site's current version, and keep the learner's version as a copy.
 
 import { BackupError, mergeFiles } from "./backup.js";
-import { forgetGrade } from "./grades.js";
+import { forgetGrade, loadGrade, saveGrade } from "./grades.js";
 import { forgetChecks } from "./progress.js";
 import { withFiles } from "./storage.js";
 
@@ -35,7 +35,10 @@ export async function startOver(path) {
   const exercise = EXERCISE.exec(path)?.[1];
   if (exercise) {
     forgetChecks(exercise);
+    const grade = loadGrade(path);
+    // In this order, the grade fits even if storage is nearly full.
     forgetGrade(path);
+    if (copy && grade) saveGrade(copy, grade);
   }
   return copy;
 }

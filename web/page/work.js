@@ -1,8 +1,8 @@
 // The "Your work" page: list what's saved in this browser, download it as one file, and restore it.
 
 import { BackupError, mergeEntries, mergeFiles, parse, serialize } from "./backup.js";
-import { allEntries, GRADES, removeEntry, writeEntry } from "./entries.js";
-import { parseGrade, resultsReady } from "./grades.js";
+import { allEntries, removeEntry, writeEntry } from "./entries.js";
+import { resultsReady } from "./grades.js";
 import { canStartOver, startOver } from "./start-over.js";
 import { requestPersistence, withFiles } from "./storage.js";
 
@@ -71,10 +71,9 @@ async function restore(file) {
     return merged.records;
   });
   await listFiles();
-  const { entries, skipped } = mergeEntries(allEntries(), backup.entries, merged.moved);
+  const { entries, conflicts } = mergeEntries(allEntries(), backup.entries, merged);
   for (const [name, value] of Object.entries(entries)) {
     if (value === null) removeEntry(name);
-    else if (name.startsWith(GRADES)) writeEntry(name, JSON.stringify(parseGrade(value)));
     else writeEntry(name, value);
   }
   requestPersistence().then(showPersistence);
@@ -82,7 +81,7 @@ async function restore(file) {
   const messages = [format(hasChanged ? "restored" : "unchanged", { name: file.name })];
   const copies = merged.copies.map((path) => path.split("/").at(-1));
   if (copies.length) messages.push(format("copied", { copies: copies.join(", ") }));
-  if (skipped.length) messages.push(format("skipped", { pages: skipped.join(", ") }));
+  if (conflicts.length) messages.push(format("conflicts", { pages: conflicts.join(", ") }));
   return messages.join(" ");
 }
 

@@ -61,10 +61,13 @@ class Drill {
   #resume() {
     const run = savedRun(this.spec);
     if (this.state || !Array.isArray(run?.actions)) return false;
-    // Anywhere else, coming back to a finished run would be in the way.
-    if (run.elapsed_s >= this.spec.end_s && !isDrillsPage()) return false;
+    // A reader who comes to another page anew doesn't want the debrief that they've already seen.
+    const isDebriefed = run.elapsed_s >= this.spec.end_s && run.guess !== null;
+    const isNewVisit = performance.getEntriesByType("navigation")[0]?.type === "navigate";
+    if (isDebriefed && isNewVisit && !isDrillsPage()) return false;
     const link = isOnSite(this.root) && readLink();
-    if (link && (link.actions.length > 0 || linkTo(link) !== linkTo({ ...run, actions: [] }))) return false;
+    const ownLink = linkTo(run.is_shared ? run : { ...run, actions: [] });
+    if (link ? linkTo(link) !== ownLink : run.is_shared) return false;
     this.isResuming = true;
     this.update(run);
     return true;
@@ -246,9 +249,9 @@ class Drill {
     if (view.seed !== this.state.seed) return;  // a late reply about the previous run
     if (!this.state.is_shared) {
       if (this.needsFocus && !this.isOver) showInAddress(this.state);
-      saveRun(this.spec, this.state);
       if (view.debrief && this.isOver) markPlayed(this.spec, view.debrief.kind);
     }
+    saveRun(this.spec, this.state);
     this.view = view;
     this.status = "";
     const cell = view.answer?.cell && this.#cell;

@@ -12,54 +12,83 @@
  * @property {number | null} model
  * @property {Record<string, string[]>} kinds  The names of each level's incidents, easiest level first.
  */
-/** @typedef {"localStorage" | "sessionStorage"} StorageName */
+/**
+ * @typedef {object} DrillStorage
+ * @property {string} scope  The prefix of a run's key in sessionStorage.
+ * @property {(file: string | null) => string[]} played
+ * @property {(file: string | null, kind: string) => void} markPlayed
+ */
 
 const PLAYED = "faultlab-drills-played";
+
+/** @param {string | null} file  An instructor's incident can have the name of a built-in one. */
+const playedKey = (file) => (file ? `${PLAYED} ${file}` : PLAYED);
+
+/** @type {DrillStorage} */
+const inJupyterLab = {
+  scope: "",
+  played: (file) => JSON.parse(localStorage.getItem(playedKey(file)) ?? "[]"),
+  markPlayed(file, kind) {
+    localStorage.setItem(playedKey(file), JSON.stringify([...storedKinds(file), kind]));
+  },
+};
+
+/**
+ * The course site has storage of its own (web/page/drills.js), which its backups include.
+ * @returns {DrillStorage}
+ */
+const storage = () => Reflect.get(globalThis, "faultlabDrillStorage") ?? inJupyterLab;
+
 // If storage is blocked or full, values last as long as the page.
 const unsaved = new Map();
 
-/** @param {StorageName} storage @param {string} key */
-function read(storage, key) {
-  if (unsaved.has(key)) return unsaved.get(key);
+/** The key leaves out the language, so that switching it keeps the run too. @param {Spec} spec */
+const runKey = ({ drill, seed, is_random: isRandom, actions, file, answer, model }) =>
+  `${storage().scope}faultlab-drill ${JSON.stringify([document.body.dataset.page, drill, isRandom || seed, actions, file, answer, model])}`;
+
+/** @param {Spec} spec */
+export function savedRun(spec) {
+  if (unsaved.has(runKey(spec))) return unsaved.get(runKey(spec));
   try {
-    return JSON.parse(window[storage].getItem(key) ?? "null");
+    return JSON.parse(sessionStorage.getItem(runKey(spec)) ?? "null");
   } catch {
     return null;
   }
 }
 
-/** @param {StorageName} storage @param {string} key @param {unknown} value */
-function write(storage, key, value) {
+/** @param {Spec} spec @param {object | null} state */
+export function saveRun(spec, state) {
   try {
-    window[storage].setItem(key, JSON.stringify(value));
-    unsaved.delete(key);
+    sessionStorage.setItem(runKey(spec), JSON.stringify(state));
+    unsaved.delete(runKey(spec));
   } catch {
-    unsaved.set(key, value);
+    unsaved.set(runKey(spec), state);
   }
 }
 
-/** The key leaves out the language, so that switching it keeps the run too. @param {Spec} spec */
-const runKey = ({ drill, seed, is_random: isRandom, actions, file, answer, model }) =>
-  `faultlab-drill ${JSON.stringify([document.body.dataset.page, drill, isRandom || seed, actions, file, answer, model])}`;
-
-/** @param {Spec} spec */
-export const savedRun = (spec) => read("sessionStorage", runKey(spec));
-/** @param {Spec} spec @param {object | null} state */
-export const saveRun = (spec, state) => write("sessionStorage", runKey(spec), state);
-
-/** An instructor's incident can have the name of a built-in one. @param {Spec} spec */
-const playedKey = ({ file }) => (file ? `${PLAYED} ${file}` : PLAYED);
-
-/** @param {Spec} spec */
-export function playedKinds(spec) {
-  const kinds = read("localStorage", playedKey(spec));
-  return Array.isArray(kinds) ? kinds.filter((kind) => typeof kind === "string") : [];
+/** @param {string | null} file */
+function storedKinds(file) {
+  try {
+    return storage()
+      .played(file)
+      .filter((kind) => typeof kind === "string");
+  } catch {
+    return [];
+  }
 }
+
+/** @param {Spec} spec @returns {string[]} */
+export const playedKinds = ({ file }) => [...new Set([...storedKinds(file), ...(unsaved.get(playedKey(file)) ?? [])])];
 
 /** @param {Spec} spec @param {string} kind */
 export function markPlayed(spec, kind) {
   const kinds = playedKinds(spec);
-  if (!kinds.includes(kind)) write("localStorage", playedKey(spec), [...kinds, kind]);
+  if (kinds.includes(kind)) return;
+  try {
+    storage().markPlayed(spec.file, kind);
+  } catch {
+    unsaved.set(playedKey(spec.file), [...kinds, kind]);
+  }
 }
 
 /**
