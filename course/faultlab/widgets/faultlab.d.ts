@@ -159,11 +159,10 @@ declare namespace Faultlab {
 
   /** The part of JupyterLab's notebook tab that a chapter uses. */
   interface NotebookPanel {
-    readonly context: DocumentContext;
     readonly isDisposed: boolean;
     readonly disposed: Signal;
     readonly content: Notebook;
-    readonly model: { dirty: boolean; readonly contentChanged: Signal; readonly cells: { readonly changed: Signal } };
+    readonly model: { readonly contentChanged: Signal; readonly cells: { readonly changed: Signal } };
     readonly sessionContext: {
       readonly statusChanged: Signal;
       readonly iopubMessage: Signal<{ content: { data?: Record<string, any> } }>;
@@ -174,26 +173,6 @@ declare namespace Faultlab {
   interface Kernel {
     readonly status: string;
     requestExecute(request: object): { done: Promise<{ content: { status: string } }> };
-  }
-
-  /** An open notebook's link to its file. */
-  interface DocumentContext {
-    readonly path: string;
-    readonly isDisposed: boolean;
-    readonly contentsModel: FileVersion;
-    readonly fileChanged: Signal;
-    readonly model: {
-      dirty: boolean;
-      readonly contentChanged: Signal;
-      readonly sharedModel: { readonly cells: { readonly source: string }[] };
-    };
-    save(): Promise<void>;
-    revert(): Promise<void>;
-  }
-
-  interface FileVersion {
-    readonly hash?: string | null;
-    readonly last_modified: string;
   }
 
   /** What an exercise shows at one time: a step, or a section that has no steps. */

@@ -58,7 +58,6 @@ export class AutoRun {
 
   /** @param {Promise<Original[]>} originals */
   async #start(originals) {
-    const savedText = this.#savedText();
     this.#originals = new Map((await originals).map((original) => [original.id, original]));
     this.hasOriginals = true;
     this.onChange();
@@ -66,8 +65,6 @@ export class AutoRun {
       await this.runner.connect()
     ).spec;
     await this.runs.load();
-    // A kernel that connects writes its version into the notebook.
-    this.#markSavedIfStill(savedText);
     this.#isReady = true;
     this.advance();
   }
@@ -170,7 +167,7 @@ export class AutoRun {
     this.#isBusy = true;
     try {
       if (this.#isReady && this.#hasLiveKernel) await this.runs.load();
-      for (let cell = this.#nextCell(); cell; cell = this.#nextCell()) await this.#runInBackground(cell);
+      for (let cell = this.#nextCell(); cell; cell = this.#nextCell()) await this.#execute(cell);
     } finally {
       this.#isBusy = false;
     }
@@ -195,29 +192,6 @@ export class AutoRun {
       .find((state) => !this.#isOtherTabLeading || isFirstRun(state));
     const mustWait = !next || next.needs.some(({ status }) => status === "running");
     return mustWait ? undefined : this.#cellWithId(next.id);
-  }
-
-  /** @param {Faultlab.CodeCell} cell */
-  async #runInBackground(cell) {
-    // A lab's outputs are worth saving, because they record what the reader did.
-    const savedText = this.#originals.get(cell.model.id).lab ? null : this.#savedText();
-    await this.#execute(cell);
-    this.#markSavedIfStill(savedText);
-  }
-
-  // The text of all the cells, or null if the notebook has unsaved changes.
-  #savedText() {
-    return this.panel.model.dirty ? null : this.#text();
-  }
-
-  #text() {
-    return this.panel.content.widgets.map(sourceOf).join("\n");
-  }
-
-  // Just reading a chapter shouldn't end with a question about saving it.
-  /** @param {string | null} savedText */
-  #markSavedIfStill(savedText) {
-    if (!this.panel.isDisposed && this.#text() === savedText) this.panel.model.dirty = false;
   }
 
   /** @param {Faultlab.CodeCell} cell */

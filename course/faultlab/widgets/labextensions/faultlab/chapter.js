@@ -125,10 +125,9 @@ export class Chapter {
     };
     draw();
     for (const signal of [cell.model.outputs.changed, cell.model.stateChanged]) signal.connect(draw, panel);
-    // A run changes the execution count last, so a save at that point leaves nothing unsaved.
     cell.model.stateChanged.connect((_cell, { name, newValue }) => {
       if (name !== "executionCount" || !newValue || !hasPassed()) return;
-      recordVisit({ passed: true }).then(() => panel.context.save()).catch(console.warn);
+      recordVisit({ passed: true });
     }, panel);
   }
 }
