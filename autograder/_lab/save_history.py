@@ -51,42 +51,47 @@ def stamp_of(notebook: Notebook) -> int:
     return stamp if isinstance(stamp, int) else 0
 
 
-def sources(notebook: Notebook) -> list[object]:
-    return [cell["source"] for cell in notebook["cells"]]
-
-
 @dataclass
 class History:
     """One file's recent versions. It's in memory, so after a restart the browser keeps a copy instead of merging."""
 
-    # By stamp, the last version with that stamp that a browser has written or merged.
+    # By stamp, the last version with that stamp that a browser has written or merged. A new notebook's stamp is 0.
     _versions: dict[int, Version] = field(default_factory=dict)
     _latest: int = 0
     _last_read: Version | None = None
+    # By digest, when a browser wrote each earlier file, or 0 if a browser only saved over it.
+    _earlier_files: dict[str, int] = field(default_factory=dict)
 
-    def stamp(self, notebook: Notebook) -> None:
-        notebook["metadata"][STAMP] = max(time.time_ns() // 1_000_000, self._latest + 1)
+    def next_stamp(self) -> int:
+        return max(time.time_ns() // 1_000_000, self._latest + 1)
+
+    def record_file(self, digest: str, stamp: int, replaced_digest: str | None) -> None:
+        if replaced_digest:
+            self._earlier_files.setdefault(replaced_digest, 0)
+        self._earlier_files[digest] = stamp
+
+    def text_lineage(self, digest: str) -> Lineage:
+        """A text file has no place for a stamp, so any other editor's save counts as replacing it."""
+        return {"savedAt": self._earlier_files.get(digest, 0)}
 
     def record_write(self, notebook: Notebook) -> None:
-        if self._last_read and (stamp := stamp_of(self._last_read.notebook())) in self._versions:
+        if self._last_read:
             # The other editor's next save will start from its last one.
-            self._versions[stamp] = self._last_read
+            self._versions[stamp_of(self._last_read.notebook())] = self._last_read
         self._last_read = None
         self._latest = stamp_of(notebook)
         self._versions[self._latest] = Version.of(notebook)
         if len(self._versions) > VERSIONS_MAX:
             del self._versions[min(self._versions)]
 
-    def record_read(self, notebook: Notebook) -> Lineage:
+    def record_read(self, notebook: Notebook, digest: str, was_open: bool) -> Lineage:
         stamp = stamp_of(notebook)
         self._last_read = Version.of(notebook)
-        if stamp in self._versions and stamp < self._latest:
-            base = self._versions[stamp].notebook()
-            # An earlier version with no edits at all, such as a checkpoint, was put back on purpose.
-            if sources(base) != sources(notebook):
-                latest = self._versions[self._latest].notebook()
-                return {"savedAt": stamp, "overwritten": {"base": base, "latest": latest}}
+        # A checkpoint, or a notebook that was fetched or downloaded again, is put in the file's place on purpose.
+        is_replacement = digest in self._earlier_files or (stamp == 0 and not was_open)
+        if stamp in self._versions and stamp < self._latest and not is_replacement:
+            base, latest = self._versions[stamp].notebook(), self._versions[self._latest].notebook()
+            return {"savedAt": stamp, "overwritten": {"base": base, "latest": latest}}
         self._latest = stamp
-        if stamp:
-            self._versions[stamp] = self._last_read
+        self._versions[stamp] = self._last_read
         return {"savedAt": stamp}

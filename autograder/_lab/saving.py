@@ -28,7 +28,7 @@ from jupyter_server.utils import url_path_join
 from tornado import web
 
 from autograder._lab import Json
-from autograder._lab.save_history import History, stamp_of
+from autograder._lab.save_history import STAMP, History
 from autograder.workflow import learner
 from autograder.workflow.course import Course
 from faultlab.atomic import output_path
@@ -40,7 +40,7 @@ class ConditionalWrite:
 
     name: str
     expected_digest: str | None
-    written_digest: str | None = None
+    written_digest: str = ""
     is_stale: bool = False
 
 
@@ -69,7 +69,7 @@ def write_conditionally(manager: Any, os_path: str, *arguments: Any, **options: 
     with output_path(path) as temporary:
         with write_in_place(manager, str(temporary), *arguments, **options) as file:
             yield file
-        write.written_digest = digest_of(temporary)
+        write.written_digest = digest_of(temporary) or ""
         # This is last, because other editors take no lock.
         write.is_stale = digest_of(path) != write.expected_digest
         if write.is_stale:
@@ -115,12 +115,16 @@ class DocumentHandler(APIHandler):
         path = path.strip("/")
         async with self.lock:
             # The version is read first, so a write in between makes it look outdated rather than current.
-            reply: Json = {"version": await self.version_of(path)}
-            if reply["version"] not in (None, self.get_argument("known", "")):
+            version, known = await self.version_of(path), self.get_argument("known", "")
+            reply: Json = {"version": version}
+            if version and version != known:
                 model = await ensure_async(self.contents_manager.get(path, **self.describe(content=True)))
                 reply["content"] = model["content"]
+                history, digest = self.histories[path], version.split()[0]
                 if self.is_notebook:
-                    reply |= self.histories[path].record_read(model["content"])
+                    reply |= history.record_read(model["content"], digest, was_open=bool(known))
+                else:
+                    reply |= history.text_lineage(digest)
         self.set_header("Cache-Control", "no-store")
         self.finish(reply)
 
@@ -134,8 +138,10 @@ class DocumentHandler(APIHandler):
         self.finish(reply)
 
     async def replace(self, path: str, version: str | None, content: Any) -> Json:
+        history = self.histories[path]
+        stamp = history.next_stamp()
         if self.is_notebook:
-            self.histories[path].stamp(content)
+            content["metadata"][STAMP] = stamp
         write = ConditionalWrite(Path(path).name, version and version.split()[0])
         token = CURRENT_WRITE.set(write)
         try:
@@ -146,11 +152,10 @@ class DocumentHandler(APIHandler):
             raise
         finally:
             CURRENT_WRITE.reset(token)
-        reply: Json = {"version": f"{write.written_digest} {model['last_modified']}"}
+        history.record_file(write.written_digest, stamp, write.expected_digest)
         if self.is_notebook:
-            self.histories[path].record_write(content)
-            reply["savedAt"] = stamp_of(content)
-        return reply
+            history.record_write(content)
+        return {"version": f"{write.written_digest} {model['last_modified']}", "savedAt": stamp}
 
     @web.authenticated
     @authorized

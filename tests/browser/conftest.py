@@ -472,6 +472,7 @@ def close_all(lab: Lab, page) -> None:
     """Close every document without saving it, and end the kernels, so that the next test starts clean."""
     page.evaluate("""() => {
       for (const one of [...jupyterapp.shell.widgets("main")]) if (!one.id.startsWith("launcher")) one.dispose();
+      for (const key of Object.keys(localStorage)) if (key.startsWith("faultlab-draft")) localStorage.removeItem(key);
     }""")
     headers = {"Authorization": f"token {TOKEN}"}
     with urllib.request.urlopen(

@@ -370,9 +370,10 @@ def test_canceling_keeps_the_grade(page, course):
     assert submissions(course) == before
 
 
-OTHER_TABS_DRAFT = f"""async (method) => {{
-  const {{ ownKey }} = await import("/lab/extensions/faultlab/saving/drafts.js");
-  localStorage[method](ownKey("work/{NAME}/notes.txt").replace(/\\w+ work/, "other work"), "");
+OTHER_TABS_DRAFT = f"""async () => {{
+  const {{ draftKey, newOwner }} = await import("/lab/extensions/faultlab/saving/drafts.js");
+  const owner = newOwner(new Promise((resolve) => {{ window.closeOtherTab = resolve; }}));
+  localStorage.setItem(draftKey(owner, "file", "work/{NAME}/notes.txt"), "");
 }}"""
 
 
@@ -389,14 +390,14 @@ def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, 
     submit = page.locator("#fetched_assignments_list").get_by_text("Submit", exact=True)
 
     # A second tab would take ten seconds to open, so store a draft under another tab's name.
-    page.evaluate(OTHER_TABS_DRAFT, "setItem")
+    page.evaluate(OTHER_TABS_DRAFT)
     before = submissions(course)
     submit.click()
     dialog = page.locator(".jp-Dialog", has_text="unsaved changes in another browser tab")
     dialog.get_by_role("button", name="Ok").click()
     assert submissions(course) == before
 
-    page.evaluate(OTHER_TABS_DRAFT, "removeItem")
+    page.evaluate("closeOtherTab()")
     with page.expect_response("**/assignments/submit*"):
         submit.click()
     assert "unsaved = True" in submissions(course)[-1].read_text()

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from faultlab.atomic import atomic_write
 from tests.browser.typist import IS_OPEN, NAME, NOTEBOOK, PLACE_CURSOR, SOURCES, Server, sources, wait_for, with_word
 from tests.journeys import LAPTOP, PATIENCE_MS, ExercisePage, expect
 from tests.waiting import calmed, until
@@ -129,10 +130,10 @@ def test_two_edits_to_one_cell_leave_a_copy_and_a_notice(page, server, photograp
 
 def test_a_file_that_is_replaced_leaves_a_copy(page, server):
     type_and_wait(page, server, " # precious")
-    original = json.loads((server.root / f"exercises/en/{NAME}/{NAME}.ipynb").read_bytes())
-    server.write(original)
+    original = (server.root / f"exercises/en/{NAME}/{NAME}.ipynb").read_bytes()
+    atomic_write(server.file, original)
     expect(notices(page)).to_contain_text("Another program replaced")
-    assert wait_for(page, lambda: page.evaluate(SOURCES) == sources(original))
+    assert wait_for(page, lambda: page.evaluate(SOURCES) == sources(json.loads(original)))
     assert any("precious" in sources(copy)[MINE] for copy in server.copies())
 
 
@@ -142,9 +143,14 @@ def test_a_file_that_cannot_be_read_is_left_alone(page, server):
     page.keyboard.type(" # patient")
     expect(notices(page)).to_contain_text("this browser is keeping your edits")
     assert server.file.read_text() == "<<<<<<< HEAD"
+
+    page.wait_for_timeout(600)  # as long as it takes to confirm Close and Shut Down Notebook
+    page.evaluate(f"{NOTEBOOK}.dispose()")
     server.write(notebook)
+    page.evaluate("(path) => { jupyterapp.commands.execute('docmanager:open', { path }) }", EXERCISE)
+    assert wait_for(page, lambda: sources(server.read())[MINE].endswith(" # patient"), PROMPT_S)
+    until(page, IS_OPEN, arg=EXERCISE)
     expect(notices(page)).to_have_count(0)
-    assert sources(server.read())[MINE].endswith(" # patient")
 
 
 def test_a_dead_kernel_is_reported_without_taking_the_focus(page, server):

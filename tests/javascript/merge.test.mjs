@@ -99,3 +99,10 @@ test("a write whose reply was lost doesn't conflict with later typing", () => {
     assert.deepEqual([sourcesOf(merged), conflicts], [["a one two", "b theirs"], []]);
   }
 });
+
+test("renumbered cells with the same text aren't mistaken for each other", () => {
+  const base = notebook({ first: "stub", heading: "heading", second: "stub" });
+  const ours = notebook({ first: "stub", heading: "heading", second: "ours" });
+  const theirs = aligned(notebook({ 0: "theirs", 1: "heading", 2: "stub" }), base);
+  assert.deepEqual(sourcesOf(merge(base, ours, theirs).merged), ["theirs", "heading", "ours"]);
+});

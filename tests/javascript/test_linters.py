@@ -12,7 +12,7 @@ from tests.javascript.linters import INTERFACES, ROOT
 
 WIDGETS = "course/faultlab/widgets"
 # The files that predate the rules. Lower this number when you rewrite or delete one.
-EXEMPT_COUNT = 164
+EXEMPT_COUNT = 163
 IMPORT = f'import {{ clockOf }} from "./{WIDGETS}/kit/_shorthands.js";\n\n'
 # By file name: source with one mistake, and part of the expected message.
 MISTAKES = {

@@ -179,8 +179,10 @@ def test_a_file_is_saved_only_over_the_version_that_the_browser_has_read(client)
     assert document(client, "PUT", path, {"content": "second", "replaces": first["version"]}).json()["version"]
     for outdated in (None, first["version"]):
         assert document(client, "PUT", path, {"content": "stale", "replaces": outdated}).json() == {}
+    file.write_text("outside")
+    assert document(client, "GET", path).json()["savedAt"] < first["savedAt"], "the browser should keep a copy"
     copies = [document(client, "POST", path, {"content": text}).json()["path"] for text in ("one", "two")]
-    assert [(client.tiny.root / name).read_text() for name in (path, *copies)] == ["second", "one", "two"]
+    assert [(client.tiny.root / name).read_text() for name in (path, *copies)] == ["outside", "one", "two"]
 
 
 @pytest.mark.parametrize("method", ["GET", "PUT", "POST"])

@@ -9,9 +9,9 @@
 import { holdAtTop } from "../dom.js";
 import { jupyter, Unreachable } from "../host.js";
 import { hideNotice, noticeTranslator, showNotice } from "../notices.js";
-import { contentOf, contentOfVersion, download, snapshotOfModel, updateModel } from "./document.js";
-import { abandonedKeys, loadDraft, ownKey, removeDraft, storeDraft } from "./drafts.js";
-import { aligned, differ, isEqual, merge, snapshotOf, withArrivedCells } from "./merge.js";
+import { contentOf, contentOfVersion, download, snapshotOfModel, typeOf, updateModel } from "./document.js";
+import { allDrafts, draftKey, loadDraft, newOwner, removeDraft, storeDraft } from "./drafts.js";
+import { aligned, differ, isEqual, merge, snapshotOf, STAMP, withArrivedCells } from "./merge.js";
 
 /**
  * @import { Context } from "./jupyter.js"
@@ -37,6 +37,7 @@ const DELAY_MS = 500;
 const POLL_MS = 2000;
 const WRITE_ATTEMPTS = 5;
 
+const isAutosaveOn = () => Reflect.get(jupyter, "documents").autosave;
 /** @param {string} path */
 const nameOf = (path) => path.split("/").at(-1);
 
@@ -57,6 +58,9 @@ class Autosave {
   #file = { version: undefined };
   /** @type {Snapshot | null} a write that hasn't been acknowledged */
   #sent = null;
+  /** @type {Snapshot | null} what the file really holds, if another editor has saved an outdated copy over `base` */
+  #outdated = null;
+  #owner = "";
   #draftKey = "";
   #isDraftStored = true;
   #hasChanges = false; // whether anything, even an output, has changed since the last write
@@ -85,6 +89,7 @@ class Autosave {
 
     await context.ready;
     if (context.isDisposed) return;
+    this.#owner = newOwner(new Promise((resolve) => context.disposed.connect(() => resolve(undefined))));
     this.#markLoaded();
     context.model.contentChanged.connect(() => {
       this.#hasChanges = true;
@@ -100,10 +105,10 @@ class Autosave {
       clearInterval(poll);
       clearTimeout(this.#timer);
       hideNotice(this);
-      // JupyterLab has asked about any unsaved edits, so the learner chose to discard them.
-      removeDraft(this.#draftKey);
+      // With autosave on, the edits would be in the file if saving had worked. Some ways to close don't even ask.
+      if (!isAutosaveOn()) removeDraft(this.#draftKey);
     });
-    if ((await abandonedKeys(context.path)).length) this.#update();
+    if ((await this.#abandonedDrafts()).length) this.#update();
   }
 
   get #current() {
@@ -112,7 +117,10 @@ class Autosave {
 
   #markLoaded() {
     if (this.context.isDisposed) return;
+    // A download or a copy would carry this stamp with newer text.
+    if (this.context.model.cells) this.context.model.sharedModel.deleteMetadata(STAMP);
     this.#base = this.#current;
+    this.#outdated = null;
     this.#file = { version: undefined };
     this.#sent = null;
     this.#hasChanges = false;
@@ -124,11 +132,12 @@ class Autosave {
   #updateDraft() {
     if (this.context.isDisposed) return false;
     const edited = this.#current;
-    const key = ownKey(this.context.path);
-    const hasEdits = differ(this.#base, edited) || Boolean(this.#sent && differ(this.#sent, edited));
+    const base = this.#outdated ?? this.#base;
+    const key = draftKey(this.#owner, typeOf(this.context.model), this.context.path);
+    const hasEdits = differ(base, edited) || Boolean(this.#sent && differ(this.#sent, edited));
     if (!hasEdits || key !== this.#draftKey) removeDraft(this.#draftKey);
     this.#draftKey = key;
-    this.#isDraftStored = !hasEdits || storeDraft(key, { base: this.#base, sent: this.#sent, edited });
+    this.#isDraftStored = !hasEdits || storeDraft(key, { base, sent: this.#sent, edited });
     this.context.model.dirty = hasEdits;
     return hasEdits;
   }
@@ -197,43 +206,53 @@ class Autosave {
       return;
     }
     const known = this.#sent ?? this.#base;
-    let theirs = aligned(snapshotOf(content), known);
+    const stored = aligned(snapshotOf(content), known);
+    let theirs = stored;
     if (file.overwritten) {
       // Another editor has saved over newer edits, so put those back.
-      const [base, latest] = [file.overwritten.base, file.overwritten.latest].map(snapshotOf);
-      const { merged, conflicts } = merge(aligned(base, known), aligned(latest, known), theirs);
-      if (conflicts.length) await this.#keep(theirs, conflicts[0]);
+      const versions = [file.overwritten.base, file.overwritten.latest];
+      const [base, latest] = versions.map((version) => aligned(snapshotOf(version), known));
+      const { merged, conflicts } = merge(base, stored, latest);
+      if (conflicts.length) await this.#keep(latest, conflicts[0]);
       theirs = merged;
     } else if (file.savedAt < this.#file.savedAt && differ(this.#base, theirs)) {
       await this.#keep(this.#base);
     }
-    await this.#mergeIn(withArrivedCells(this.#base, this.#sent, theirs), theirs);
+    // In a conflict, the text stays as it is wherever the learner is working.
+    await this.#mergeIn(withArrivedCells(this.#base, this.#sent, theirs), theirs, () => document.hasFocus());
     this.#base = theirs;
+    this.#outdated = file.overwritten ? stored : null;
     this.#sent = null;
     this.#file = file;
   }
 
+  async #abandonedDrafts() {
+    const { path, model } = this.context;
+    const drafts = (await allDrafts()).filter((draft) => draft.path === path && draft.type === typeOf(model));
+    return drafts.filter(({ isOpen, owner }) => !isOpen && owner !== this.#owner);
+  }
+
   async #recoverDrafts() {
-    for (const key of await abandonedKeys(this.context.path)) {
+    for (const { key } of await this.#abandonedDrafts()) {
       const draft = loadDraft(key);
       if (!draft) continue;
       const current = this.#current;
       const base = withArrivedCells(aligned(draft.base, current), draft.sent && aligned(draft.sent, current), current);
-      await this.#mergeIn(base, aligned(draft.edited, current));
+      // A draft may be weeks old, so it never wins a conflict.
+      await this.#mergeIn(base, aligned(draft.edited, current), () => true);
       this.#updateDraft();
       removeDraft(key);
     }
   }
 
-  /** @type {(base: Snapshot, theirs: Snapshot) => Promise<void>} */
-  async #mergeIn(base, theirs) {
+  /** @type {(base: Snapshot, theirs: Snapshot, prefersOurs: () => boolean) => Promise<void>} */
+  async #mergeIn(base, theirs, prefersOurs) {
     /** @type {Snapshot | undefined} */
     let kept;
     let merged;
     // The learner may go on typing while the copy is being made, so merge again afterward.
     while (!merged) {
-      // In a conflict, the text stays as it is wherever the learner is working.
-      const [winner, loser] = document.hasFocus() ? [this.#current, theirs] : [theirs, this.#current];
+      const [winner, loser] = prefersOurs() ? [this.#current, theirs] : [theirs, this.#current];
       const result = merge(base, winner, loser);
       if (result.conflicts.length && !isEqual(kept, loser)) {
         await this.#keep(loser, result.conflicts[0]);
@@ -251,9 +270,9 @@ class Autosave {
   /** @param {boolean} isRequested */
   #shouldWrite(isRequested) {
     const { context } = this;
-    const { version, overwritten } = this.#file;
-    if (!isRequested && !Reflect.get(jupyter, "documents").autosave) return false;
-    if (overwritten || differ(this.#base, this.#current)) return true;
+    const { version } = this.#file;
+    if (!isRequested && !isAutosaveOn()) return false;
+    if (differ(this.#outdated ?? this.#base, this.#current)) return true;
     const isOwn = this.files.isOwn(context.path, version);
     if (isRequested) {
       const hasRun = context.model.sharedModel.cells?.some((cell) => cell.execution_count);
@@ -278,6 +297,7 @@ class Autosave {
     }
     if (file) {
       this.#base = this.#sent;
+      this.#outdated = null;
       this.#file = file;
     }
     this.#sent = null;

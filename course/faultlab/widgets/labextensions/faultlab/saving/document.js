@@ -8,6 +8,8 @@ import { isEqual, snapshotOf } from "./merge.js";
  * @import { Context, Model, SharedCell, SharedMetadata, SharedText } from "./jupyter.js"
  */
 
+/** @param {Model} model */
+export const typeOf = (model) => (model.cells ? "notebook" : "file");
 /** @type {(model: Model) => Notebook | string} */
 export const contentOf = (model) => (model.cells ? model.toJSON() : model.toString());
 

@@ -1,7 +1,7 @@
-// Edits that aren't in their file yet. Each tab keeps its own in localStorage, where they outlive a reload or a crash.
+// Edits that aren't in their file yet. Each open document keeps its own in localStorage, where they outlive a reload or a crash.
 
 import { config, jupyter } from "../host.js";
-import { without } from "./merge.js";
+import { isEqual, without } from "./merge.js";
 
 /**
  * @import { Cell, Snapshot } from "./merge.js"
@@ -11,42 +11,39 @@ import { without } from "./merge.js";
  * @property {Snapshot} edited
  */
 
-const TAB = Math.random().toString(36).slice(2);
-const lockOf = (/** @type {string} */ tab) => `faultlab-tab ${tab}`;
-// Other tabs see this lock even if this one is frozen. Browsers offer locks only on HTTPS and localhost.
-navigator.locks?.request(lockOf(TAB), () => new Promise(() => {}));
-
 // Different courses can take turns at the same address, so the key names the server's folder too.
 function prefix() {
   const { baseUrl } = Reflect.get(jupyter, "app").serviceManager.serverSettings;
   return `faultlab-draft ${baseUrl} ${config.folder ?? ""} `;
 }
 
-/** @param {string} path */
-export const ownKey = (path) => `${prefix()}${TAB} ${path}`;
+/** @type {(owner: string, type: string, path: string) => string} */
+export const draftKey = (owner, type, path) => `${prefix()}${owner} ${type} ${path}`;
+const lockOf = (/** @type {string} */ owner) => `faultlab-draft ${owner}`;
 
-export function otherTabsDrafts() {
+/**
+ * Returns a new owner's name. It holds a Web Lock until `closed`, which other tabs see even if this one is frozen.
+ * Browsers offer locks only on HTTPS and localhost, so elsewhere every draft looks abandoned.
+ * @param {Promise<unknown>} closed
+ */
+export function newOwner(closed) {
+  const owner = Math.random().toString(36).slice(2);
+  navigator.locks?.request(lockOf(owner), () => closed).catch(console.warn);
+  return owner;
+}
+
+export async function allDrafts() {
+  let keys = [];
   try {
-    const keys = Object.keys(localStorage).filter((key) => key.startsWith(prefix()));
-    const drafts = keys.map((key) => {
-      const [tab, ...path] = key.slice(prefix().length).split(" ");
-      return { key, tab, path: path.join(" ") };
-    });
-    return drafts.filter(({ tab }) => tab !== TAB);
+    keys = Object.keys(localStorage).filter((key) => key.startsWith(prefix()));
   } catch {
     return []; // storage is blocked
   }
-}
-
-/**
- * The keys of the drafts of a file that closed tabs have left behind.
- * @param {string} path
- */
-export async function abandonedKeys(path) {
-  const drafts = otherTabsDrafts().filter((draft) => draft.path === path);
-  if (!drafts.length) return [];
-  const { held = [] } = (await navigator.locks?.query()) ?? {};
-  return drafts.filter(({ tab }) => !held.some(({ name }) => name === lockOf(tab))).map(({ key }) => key);
+  const { held = [] } = (keys.length && (await navigator.locks?.query())) || {};
+  return keys.map((key) => {
+    const [owner, type, ...path] = key.slice(prefix().length).split(" ");
+    return { key, owner, type, path: path.join(" "), isOpen: held.some(({ name }) => name === lockOf(owner)) };
+  });
 }
 
 /**
@@ -55,12 +52,14 @@ export async function abandonedKeys(path) {
  * @type {(key: string, draft: Draft) => boolean}
  */
 export function storeDraft(key, draft) {
-  const savedImages = draft.base.cells.flatMap(({ attachments }) => Object.keys(attachments));
+  const savedImages = new Map(draft.base.cells.map(({ id, attachments }) => [id, attachments]));
   /** @type {Map<string, number>} */
   const indexes = new Map();
   /** @param {Cell} cell */
   const indexOf = (cell) => {
-    const json = JSON.stringify({ ...cell, attachments: without(cell.attachments, savedImages) });
+    const isSaved = (/** @type {string} */ name) => isEqual(cell.attachments[name], savedImages.get(cell.id)?.[name]);
+    const attachments = without(cell.attachments, Object.keys(cell.attachments).filter(isSaved));
+    const json = JSON.stringify({ ...cell, attachments });
     if (!indexes.has(json)) indexes.set(json, indexes.size);
     return indexes.get(json);
   };

@@ -8,9 +8,11 @@
  * @typedef {{ cells: SavedCell[], metadata?: Fields }} Notebook
  */
 
+// See autograder/_lab/save_history.py.
+export const STAMP = "faultlab_saved_at";
 // These change when a notebook is merely opened, read, or run.
 const INCIDENTAL_IN_CELL = ["trusted", "collapsed", "scrolled", "jupyter", "execution"];
-const INCIDENTAL_IN_NOTEBOOK = ["kernelspec", "language_info", "widgets", "faultlab_saved_at"];
+const INCIDENTAL_IN_NOTEBOOK = ["kernelspec", "language_info", "widgets", STAMP];
 
 /**
  * @param {unknown} value
@@ -63,7 +65,7 @@ export function differ(a, b) {
 
 /**
  * Gives the cells the IDs that they have in `known`. Older notebooks have no IDs, and nbstripout replaces them with
- * the cells' positions. Such cells are recognized by their text, or else by the cell above them.
+ * the cells' positions. Such cells are recognized by their name in nbgrader, their text, or else the cell above them.
  * @type {(snapshot: Snapshot, known: Snapshot) => Snapshot}
  */
 export function aligned(snapshot, known) {
@@ -75,7 +77,12 @@ export function aligned(snapshot, known) {
   const unmatched = new Set(known.cells);
   /** @param {Cell | undefined} cell */
   const claim = (cell) => (unmatched.delete(cell) ? cell : undefined);
-  const matches = cells.map((cell) => claim([...unmatched].find((other) => hasSameText(cell, other))));
+  /** @param {Cell} cell */
+  const nameOf = ({ metadata: { nbgrader }, source }) => (isObject(nbgrader) && nbgrader.grade_id) || source;
+  const matches = cells.map((cell) => {
+    const [ours, theirs] = [known.cells, cells].map((all) => all.filter((other) => nameOf(other) === nameOf(cell)));
+    return ours.length === 1 && theirs.length === 1 ? claim(ours[0]) : undefined;
+  });
   let above = -1;
   const renamed = cells.map((cell, index) => {
     const next = known.cells[above + 1];

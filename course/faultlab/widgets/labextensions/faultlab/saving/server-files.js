@@ -2,6 +2,7 @@
 
 import { inCourse, request, Unreachable } from "../host.js";
 import { hideNotice, noticeTranslator, showNotice } from "../notices.js";
+import { typeOf } from "./document.js";
 
 /** @import { Context } from "./jupyter.js" */
 
@@ -31,7 +32,7 @@ export async function reportOffline() {
  */
 async function ask(method, { path, model }, query, body) {
   const encodedPath = path.split("/").map(encodeURIComponent).join("/");
-  const search = new URLSearchParams({ ...query, type: model.cells ? "notebook" : "file" });
+  const search = new URLSearchParams({ ...query, type: typeOf(model) });
   try {
     return await request(method, `faultlab/documents/${encodedPath}?${search}`, body);
   } catch (error) {

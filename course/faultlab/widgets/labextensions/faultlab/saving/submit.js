@@ -1,7 +1,7 @@
 // Submitting sends the files on disk, so an assignment's unsaved edits are saved first.
 
 import { config, jupyter, translator } from "../host.js";
-import { otherTabsDrafts } from "./drafts.js";
+import { allDrafts } from "./drafts.js";
 
 const isPartOf = (assignment, path) => `/${path}`.includes(`/${assignment}/`);
 
@@ -19,7 +19,8 @@ async function staleFilesLabel(assignment) {
   } catch {
     return "notSaved";
   }
-  return otherTabsDrafts().some(({ path }) => isPartOf(assignment, path)) ? "unsavedElsewhere" : null;
+  const drafts = await allDrafts();
+  return drafts.some(({ path, isOpen }) => isOpen && isPartOf(assignment, path)) ? "unsavedElsewhere" : null;
 }
 
 // nbgrader's Submit button has no hook, so intercept its request. It shows a response's `value` as the error.
