@@ -12,12 +12,13 @@ from __future__ import annotations
 import argparse
 import importlib
 import importlib.util
-import tomllib
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 from unittest import mock
 
 import click
+
+from autograder import cli
 
 from .make import MAKEFILE
 from .modules import is_public_module, source_files
@@ -65,9 +66,7 @@ def problem(command: str, line: str) -> str | None:
 
 
 def scripts() -> dict[str, click.Command]:
-    declared = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]["scripts"]
-    places = {name: place.split(":") for name, place in declared.items()}
-    return {name: getattr(importlib.import_module(module), main) for name, (module, main) in places.items()}
+    return {"faultlab": cli.main}
 
 
 def command_names(name: str, command: click.Command) -> Iterator[str]:

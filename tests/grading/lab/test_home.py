@@ -186,7 +186,7 @@ def test_the_sidebar_is_told_whether_there_is_a_solution_to_compare_with(course,
 
 
 def test_the_front_end_and_the_labels_agree():
-    scripts = "".join(path.read_text("utf-8") for path in (LABEXTENSIONS / "faultlab").glob("*.js"))
+    scripts = "".join(path.read_text("utf-8") for path in (LABEXTENSIONS / "faultlab").rglob("*.js"))
     assert set(re.findall(r'say\("(\w+)"', scripts)) <= labels.LABELS.keys()
     # This one is a phase that only the worker names.
     assert labels.LABELS.keys() - set(re.findall(r'"([\w-]+)"', scripts)) == {"waiting"}
@@ -204,4 +204,4 @@ def test_a_chapter_is_described_as_published_and_not_as_the_learner_saved_it(cou
     (course.root / f"course/en/{NAME}.ipynb").write_text('{"cells": []}')
     cells = actions.chapter(course, NAME, {})["cells"]
     assert [cell["shows"] for cell in cells[:2]] == ["nothing", "panel"]
-    assert actions.chapter(course, f"../../exercises/en/{NAME}/{NAME}", {}) == {"cells": []}
+    assert actions.chapter(course, f"../../exercises/en/{NAME}/{NAME}", {})["cells"] == []

@@ -1,8 +1,8 @@
-// What a chapter's kernel says it has run, in this tab, in another, or before a reload. See workspace/cell_runs.py.
+// What a chapter's kernel says it has run, in this tab, in another, or before a reload. See autograder/_lab/cell_runs.py.
 
 const MIME = "application/vnd.faultlab.runs+json";
 // This leaves no name behind in the reader's namespace.
-const ANNOUNCE = '__import__("importlib").import_module("faultlab.workspace.cell_runs").announce_runs()';
+const ANNOUNCE = '__import__("importlib").import_module("autograder._lab.cell_runs").announce_runs()';
 
 /**
  * @typedef {object} Run

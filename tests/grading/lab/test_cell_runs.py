@@ -3,10 +3,10 @@
 import pytest
 from jupyter_client.manager import run_kernel
 
-from faultlab.workspace.cell_runs import MIME
+from autograder._lab.cell_runs import MIME
 
 pytestmark = pytest.mark.slow
-ANNOUNCE = "from faultlab.workspace.cell_runs import announce_runs; announce_runs()"
+ANNOUNCE = "from autograder._lab.cell_runs import announce_runs; announce_runs()"
 
 
 @pytest.fixture(scope="module")
