@@ -164,7 +164,7 @@ def _chapters(course: Course, index: str, exercises: dict[str, Json]) -> Iterato
 def _next_step(chapters: list[Json], has_passed_tour: bool, optional: list[str]) -> Json | None:
     """Return where *Start* or *Continue* leads, or None if there's nothing left to suggest.
 
-    In order of preference, that's an exercise in progress, a chapter opened more recently than any finished exercise,
+    In order of preference, that's a chapter opened more recently than any exercise, an exercise in progress,
     the tour for a newcomer, or whatever is due next. An `optional` exercise counts only once it's started."""
 
     def step(kind: str, item: Json) -> Json:
@@ -178,13 +178,14 @@ def _next_step(chapters: list[Json], has_passed_tour: bool, optional: list[str])
         due = unfinished(chapter)[0]["due"]  # starts with the year, so it sorts as text
         return not due, due, chapter["name"] != progress.FIRST  # Undated work is last, and FIRST wins a tie.
 
-    if started := [card for chapter in chapters for card in unfinished(chapter) if card["started"]]:
-        return step("exercise", max(started, key=itemgetter("opened")))
+    started = [card for chapter in chapters for card in unfinished(chapter) if card["started"]]
     finished = [card for chapter in chapters for card in chapter["exercises"] if card["finished"]]
-    finished_last_opened = max((card["opened"] for card in finished), default=0)
+    exercise_last_opened = max((card["opened"] for card in started + finished), default=0)
     unread = [chapter for chapter in chapters if not any(card["finished"] for card in chapter["exercises"])]
-    if being_read := [chapter for chapter in unread if chapter["opened"] > finished_last_opened]:
+    if being_read := [chapter for chapter in unread if chapter["opened"] > exercise_last_opened]:
         return step("chapter", max(being_read, key=itemgetter("opened")))
+    if started:
+        return step("exercise", max(started, key=itemgetter("opened")))
     if not (has_passed_tour or finished):
         return {"kind": "tour", "name": TOUR, "title": ""}
     remaining = [chapter for chapter in chapters if unfinished(chapter)]

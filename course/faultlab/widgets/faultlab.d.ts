@@ -132,6 +132,7 @@ declare namespace Faultlab {
   }
 
   interface Notebook {
+    readonly notebookConfig: { readonly windowingMode: string };
     readonly widgets: ShownCell[];
     readonly node: HTMLElement;
     readonly outerNode: HTMLElement;
@@ -164,6 +165,7 @@ declare namespace Faultlab {
     readonly content: Notebook;
     readonly model: { readonly contentChanged: Signal; readonly cells: { readonly changed: Signal } };
     readonly sessionContext: {
+      readonly isRestarting: boolean;
       readonly statusChanged: Signal;
       readonly iopubMessage: Signal<{ content: { data?: Record<string, any> } }>;
       readonly session: { readonly kernel: Kernel | null } | null;

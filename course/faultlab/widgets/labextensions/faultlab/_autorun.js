@@ -174,7 +174,9 @@ export class AutoRun {
   }
 
   get #hasLiveKernel() {
-    return ["idle", "busy"].includes(this.panel.sessionContext.session?.kernel?.status);
+    // As a restart begins, the old kernel still looks alive, and would announce runs that are about to be lost.
+    const { isRestarting, session } = this.panel.sessionContext;
+    return !isRestarting && ["idle", "busy"].includes(session?.kernel?.status);
   }
 
   #nextCell() {

@@ -1,8 +1,10 @@
 // Keeps the reader's place in a chapter, across reloads and languages.
 
 import { recall, remember } from "./_preferences.js";
+import { renderNow } from "./_rendering.js";
 import { jupyter } from "./host.js";
 
+const CELLS_PER_SCREEN = 5;
 const INPUT_EVENTS = ["wheel", "pointerdown", "keydown"];
 
 /** @type {WeakMap<Faultlab.Notebook, { release(): void, cell: Faultlab.ShownCell, fraction: number }>} */
@@ -20,8 +22,12 @@ export function scrollAndHold(notebook, cell, fraction) {
   const hold = new AbortController();
   holds.set(notebook, { release: () => hold.abort(), cell, fraction });
   if (cell.isHidden) /** @type {Faultlab.Lab} */ (jupyter).NotebookActions.expandParent(cell, notebook);
+  // A busy browser takes many seconds to get to a late cell, and it can't be scrolled to until then.
+  const index = notebook.widgets.indexOf(cell);
+  const isDeferred = notebook.notebookConfig.windowingMode !== "full";
+  if (isDeferred) renderNow(notebook, notebook.widgets.slice(index, index + CELLS_PER_SCREEN));
   // JupyterLab scrolls to the active cell whenever it focuses the notebook.
-  notebook.activeCellIndex = notebook.widgets.indexOf(cell);
+  notebook.activeCellIndex = index;
 
   /** @type {{ top: number, height: number } | null} */
   let last = null;
