@@ -243,6 +243,7 @@ LABELS = {
     "keepsChanging": N_("Another program keeps changing the file."),
     "keptOther": N_("The same cell of {name} was edited in two places. The other version is in {copy}."),
     "keptReplaced": N_("Another program replaced {name}. Your previous version is in {copy}."),
+    "keptBeforeReset": N_("Your previous code is in {copy}."),
     "openCopy": N_("Open the copy"),
     "download": N_("Download"),
     "close": N_("Close"),

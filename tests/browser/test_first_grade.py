@@ -150,15 +150,20 @@ def test_a_typo_is_one_failure_with_its_line_and_printed_output(page):
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("self.typo")
 
 
-def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
+def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page, course):
     exercise = ExercisePage(page)
     cell = exercise.cell("class CircuitBreaker")
     cell.get_by_role("button", name="Restore the starter code").click()
     page.get_by_role("dialog").get_by_role("button", name="Restore the starter code").click()
+    notice = page.locator("#fl-notices > div", has_text="Your previous code is in work/kept/")
+    expect(notice).to_be_visible()
+    assert ["self.typo" in copy.read_text() for copy in course.root.glob("work/kept/*.ipynb")] == [True]
+    expect(cell).not_to_contain_text("self.typo")
     expect(cell.locator(".cm-content")).to_be_focused()
     page.keyboard.press("ControlOrMeta+z")
     expect(cell).to_contain_text("self.typo")
     page.keyboard.press("ControlOrMeta+Shift+z")
+    notice.get_by_role("button", name="Close").click()
     exercise.button.click()
 
     def fill_in(link, rule, code):

@@ -153,6 +153,17 @@ def test_a_file_that_cannot_be_read_is_left_alone(page, server):
     expect(notices(page)).to_have_count(0)
 
 
+def test_closing_right_after_typing_saves_without_asking(page, server):
+    page.evaluate(f"""() => {{
+      {NOTEBOOK}.content.activeCell.editor.replaceSelection(" # goodbye");
+      {NOTEBOOK}.close();
+    }}""")
+    until(page, f"{NOTEBOOK}?.context?.path !== '{EXERCISE}' || document.querySelector('.jp-Dialog')")
+    assert not page.locator(".jp-Dialog").count() and sources(server.read())[MINE].endswith(" # goodbye")
+    page.evaluate("(path) => { jupyterapp.commands.execute('docmanager:open', { path }) }", EXERCISE)
+    until(page, IS_OPEN, arg=EXERCISE)
+
+
 def test_a_dead_kernel_is_reported_without_taking_the_focus(page, server):
     ExercisePage(page).wait_until_idle()
     page.keyboard.type(" # before")

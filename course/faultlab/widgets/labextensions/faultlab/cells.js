@@ -12,6 +12,8 @@ import {
 } from "./outline.js";
 import { isUnwritten } from "./results.js";
 import { Runner } from "./runner.js";
+import { keepCopy } from "./saving/copies.js";
+import { snapshotOfModel } from "./saving/document.js";
 
 const PRINTED_CHARS_MAX = 5000;
 
@@ -147,6 +149,13 @@ export class Cells {
     if (starter === undefined) return showErrorMessage(say("reset"), say("noStarter"));
     const buttons = [Dialog.cancelButton({ label: say("cancel") }), Dialog.warnButton({ label: say("reset") })];
     if (!(await showDialog({ title: say("reset"), body: say("resetBody"), buttons })).button.accept) return null;
+    try {
+      const { context, model } = this.panel;
+      const hasOwnCode = sourceOf(cell).trim() && sourceOf(cell) !== starter;
+      if (hasOwnCode) await keepCopy(context, snapshotOfModel(model), "keptBeforeReset", cell.model.id);
+    } catch (error) {
+      return showErrorMessage(say("reset"), say.error(error));
+    }
     // An edit through CodeMirror's view can be undone like any other.
     cell.editor.editor.dispatch({ changes: { from: 0, to: cell.editor.editor.state.doc.length, insert: starter } });
     return this.edit(cell);

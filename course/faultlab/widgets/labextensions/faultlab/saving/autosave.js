@@ -6,10 +6,10 @@
 // 3. Changes to the file are merged into the open document. A version that loses text in a merge is copied first.
 // 4. Problems appear as notices, which never take the focus.
 
-import { holdAtTop } from "../dom.js";
 import { jupyter, Unreachable } from "../host.js";
 import { hideNotice, noticeTranslator, showNotice } from "../notices.js";
-import { contentOf, contentOfVersion, download, snapshotOfModel, typeOf, updateModel } from "./document.js";
+import { keepCopiesIn, keepCopy } from "./copies.js";
+import { contentOf, download, snapshotOfModel, typeOf, updateModel } from "./document.js";
 import { allDrafts, draftKey, loadDraft, newOwner, removeDraft, storeDraft } from "./drafts.js";
 import { aligned, differ, isEqual, merge, snapshotOf, STAMP, withArrivedCells } from "./merge.js";
 
@@ -35,21 +35,10 @@ import { aligned, differ, isEqual, merge, snapshotOf, STAMP, withArrivedCells } 
 
 const DELAY_MS = 500;
 const POLL_MS = 2000;
+const CLOSING_WAIT_MS = 3000;
 const WRITE_ATTEMPTS = 5;
 
 const isAutosaveOn = () => Reflect.get(jupyter, "documents").autosave;
-/** @param {string} path */
-const nameOf = (path) => path.split("/").at(-1);
-
-/** @type {(path: string, cellIndex: number) => Promise<void>} */
-async function openAt(path, cellIndex) {
-  const tab = await Reflect.get(jupyter, "app").commands.execute("docmanager:open", { path });
-  // Jupyter Notebook opens it in another browser tab.
-  await tab?.context.ready;
-  if (cellIndex < 0 || !tab?.context.model.cells) return;
-  tab.content.activeCellIndex = cellIndex;
-  holdAtTop(tab.content, () => tab.content.activeCell?.node);
-}
 
 class Autosave {
   /** @type {Snapshot} what the file held when this tab last read or wrote it */
@@ -63,6 +52,7 @@ class Autosave {
   #owner = "";
   #draftKey = "";
   #isDraftStored = true;
+  #hasFailed = false;
   #hasChanges = false; // whether anything, even an output, has changed since the last write
   #queue = Promise.resolve();
   #queuedCount = 0;
@@ -150,13 +140,25 @@ class Autosave {
     if (this.#queuedCount < 2) this.#sync(false).catch(console.warn);
   }
 
+  // JupyterLab would ask about edits that are a moment from being saved.
+  /** @param {() => void} close */
+  async saveAndThen(close) {
+    if (this.#base && this.context.model.dirty) {
+      const timeout = new Promise((resolve) => setTimeout(resolve, CLOSING_WAIT_MS));
+      await Promise.race([this.#sync(false).catch(console.warn), timeout]);
+    }
+    close();
+  }
+
   // nbgrader's Validate button waits for these signals.
   async #saveOnRequest() {
     const { saveState } = this.context;
+    this.#hasFailed = false;
     saveState.emit("started");
     try {
       await this.#sync(true);
     } catch (error) {
+      this.#hasFailed = true;
       saveState.emit("failed");
       throw error;
     }
@@ -177,6 +179,9 @@ class Autosave {
         await this.#reconcile(isRequested);
         this.#updateDraft();
         hideNotice(this);
+        // Otherwise, the status bar would go on saying that saving has failed.
+        if (this.#hasFailed && !this.context.isDisposed) this.context.saveState.emit("completed");
+        this.#hasFailed = false;
       } catch (error) {
         if (this.context.isDisposed) return;
         if (this.#updateDraft() || isRequested) this.#report(error).catch(console.warn);
@@ -213,10 +218,10 @@ class Autosave {
       const versions = [file.overwritten.base, file.overwritten.latest];
       const [base, latest] = versions.map((version) => aligned(snapshotOf(version), known));
       const { merged, conflicts } = merge(base, stored, latest);
-      if (conflicts.length) await this.#keep(latest, conflicts[0]);
+      if (conflicts.length) await keepCopy(this.context, latest, "keptOther", conflicts[0]);
       theirs = merged;
     } else if (file.savedAt < this.#file.savedAt && differ(this.#base, theirs)) {
-      await this.#keep(this.#base);
+      await keepCopy(this.context, this.#base, "keptReplaced");
     }
     // In a conflict, the text stays as it is wherever the learner is working.
     await this.#mergeIn(withArrivedCells(this.#base, this.#sent, theirs), theirs, () => document.hasFocus());
@@ -255,7 +260,7 @@ class Autosave {
       const [winner, loser] = prefersOurs() ? [this.#current, theirs] : [theirs, this.#current];
       const result = merge(base, winner, loser);
       if (result.conflicts.length && !isEqual(kept, loser)) {
-        await this.#keep(loser, result.conflicts[0]);
+        await keepCopy(this.context, loser, "keptOther", result.conflicts[0]);
         kept = loser;
       } else {
         merged = result.merged;
@@ -304,45 +309,34 @@ class Autosave {
     return Boolean(file);
   }
 
-  /**
-   * @param {Snapshot} version
-   * @param {string} [cellId] a cell that's in conflict, unless the whole file was replaced
-   */
-  async #keep(version, cellId) {
-    const { context } = this;
-    const say = await noticeTranslator();
-    const copy = await this.files.keep(context, contentOfVersion(context.model, version));
-    const cellIndex = version.cells.findIndex(({ id }) => id === cellId);
-    const actions = { [say("openCopy")]: () => openAt(copy, cellIndex), [say("close")]: () => hideNotice(context) };
-    const label = cellId ? "keptOther" : "keptReplaced";
-    showNotice(context, say(label, { name: nameOf(context.path), copy }), actions);
-  }
-
   /** @param {unknown} error */
   async #report(error) {
     if (error instanceof Unreachable && this.#isDraftStored) return; // the connection has its own notice
     const say = await noticeTranslator();
-    const values = { name: nameOf(this.context.path), reason: say.error(error) };
+    const values = { name: this.context.path.split("/").at(-1), reason: say.error(error) };
     const text = say(this.#isDraftStored ? "keptInBrowser" : "onlyOnScreen", values);
     showNotice(this, text, { [say("download")]: () => download(this.context) });
   }
 }
 
 /**
- * @param {{ docRegistry: { addWidgetExtension(factory: string, extension: object): void } }} app
+ * @param {import("./jupyter.js").App} app
  * @param {Files} files
  * @param {(path: string) => boolean} isWanted
  */
-export function autosaveDocuments({ docRegistry }, files, isWanted) {
+export function autosaveDocuments({ docRegistry, serviceManager }, files, isWanted) {
+  keepCopiesIn(files, serviceManager.serverSettings.baseUrl);
   // All views of a document share its context.
-  const started = new WeakSet();
-  for (const factory of ["Notebook", "Editor"]) {
-    /** @type {(widget: unknown, context: Context) => void} */
-    const createNew = (_widget, context) => {
-      if (started.has(context) || !isWanted(context.path)) return;
-      started.add(context);
-      new Autosave(context, files).start().catch(console.warn);
-    };
-    docRegistry.addWidgetExtension(factory, { createNew });
-  }
+  const autosaves = new WeakMap();
+  /** @type {(view: { close(): void }, context: Context) => void} */
+  const createNew = (view, context) => {
+    if (!isWanted(context.path)) return;
+    if (!autosaves.has(context)) {
+      autosaves.set(context, new Autosave(context, files));
+      autosaves.get(context).start().catch(console.warn);
+    }
+    const close = view.close.bind(view);
+    view.close = () => autosaves.get(context).saveAndThen(close);
+  };
+  for (const factory of ["Notebook", "Editor"]) docRegistry.addWidgetExtension(factory, { createNew });
 }

@@ -54,3 +54,8 @@ export interface Dialog {
   readonly node: HTMLElement;
   reject(): void;
 }
+
+export interface App {
+  readonly docRegistry: { addWidgetExtension(factory: string, extension: object): void };
+  readonly serviceManager: { readonly serverSettings: { readonly baseUrl: string } };
+}
