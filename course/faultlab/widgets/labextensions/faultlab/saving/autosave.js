@@ -179,7 +179,7 @@ class Autosave {
         await this.#reconcile(isRequested);
         this.#updateDraft();
         hideNotice(this);
-        // Otherwise, the status bar would go on saying that saving has failed.
+        // Otherwise, the status bar would keep saying that saving has failed.
         if (this.#hasFailed && !this.context.isDisposed) this.context.saveState.emit("completed");
         this.#hasFailed = false;
       } catch (error) {
@@ -255,7 +255,7 @@ class Autosave {
     /** @type {Snapshot | undefined} */
     let kept;
     let merged;
-    // The learner may go on typing while the copy is being made, so merge again afterward.
+    // The learner may keep typing while the copy is being made, so merge again afterward.
     while (!merged) {
       const [winner, loser] = prefersOurs() ? [this.#current, theirs] : [theirs, this.#current];
       const result = merge(base, winner, loser);

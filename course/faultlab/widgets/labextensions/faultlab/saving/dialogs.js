@@ -10,7 +10,7 @@ const EDITOR = ".cm-content, textarea, input";
 // A command can leave the cursor in an editor. A dialog that comes later than this finds the learner ready to type.
 const PROMPT_MS = 1000;
 
-/** @type {number | null} when the learner last clicked or pressed a shortcut, unless they've gone on working since */
+/** @type {number | null} when the learner last clicked or pressed a shortcut, unless they've typed or scrolled since */
 let commandTime = null;
 
 /** @param {Event} event */
