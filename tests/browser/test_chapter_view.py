@@ -103,6 +103,7 @@ def test_any_code_can_be_shown_and_the_plain_view_runs_nothing(lab, open_noteboo
 
 def close_without_outputs(lab, page, **which):
     """Leave the chapter as a reload may: its kernel still runs, but its file has neither outputs nor edits."""
+    until(page, "!jupyterapp.shell.currentWidget.model.dirty")  # or the browser would keep the edits
     page.evaluate("jupyterapp.shell.currentWidget.dispose()")
     return copy_of_chapter(lab, **which)
 
