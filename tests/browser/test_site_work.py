@@ -189,6 +189,22 @@ def test_an_edit_follows_its_cell_when_an_update_renumbers_it(browser, site):
         assert json.loads(page.evaluate(entry(EDITS))) == {key: edit} | removed
 
 
+def test_an_edit_of_code_that_an_update_has_changed_is_an_earlier_version(browser, site):
+    with browser.new_context(viewport={"width": 360, "height": 740}) as context:
+        page = context.new_page()
+        page.goto(f"{site}/en/3.2-resilience.html")
+        cell = page.locator(".code:has(> .source)").first
+        stored = edits(**{f"c{cell.get_attribute('data-cell')}": "mine"})
+        page.evaluate(SAVE, [{EDITS: stored}, []])
+        page.reload()
+        expect(cell.locator(".versions pre")).to_have_text(["mine"])
+        cell.get_by_text("Earlier versions").click()
+        cell.get_by_role("button", name="Delete this version").click()
+        page.reload()
+        expect(cell.get_by_role("textbox")).to_be_visible()
+        expect(page.locator(".versions")).to_have_count(0)
+
+
 def test_a_bad_backup_gets_one_line_and_changes_nothing(new_browser):
     page = new_browser(files=[notebook("ours")])
     before = page.evaluate(STORED)

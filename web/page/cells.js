@@ -1,6 +1,6 @@
 // Makes a page's code cells editable and runnable. Running a cell replaces its recorded output.
 //
-// Edits are saved in this browser with the code they were based on (edits.js), and are ignored once that code changes.
+// Edits are saved in this browser with the code they were based on (edits.js), and apply only to that code.
 //
 // 1. Every keystroke is saved, and the chapter's other tabs show it.
 // 2. Code that the reader didn't replace by typing over it is kept, in the cell's list of earlier versions.
@@ -37,10 +37,13 @@ export function makeCells(chapter, words) {
   function redraw() {
     const numbers = dependencies(cells.map((cell) => cell.describe()));
     const { versions } = edits;
+    const strays = edits.strays(cells.map((cell) => cell.original.text));
+    const nearestTo = (number) => cells.findLast((cell) => cell.number <= number) ?? cells[0];
     for (const cell of cells) {
       cell.needs = cells.filter(({ number }) => numbers.get(cell.number).includes(number));
       // A revert removes the dependencies that an edit added, but Python still has what the edit did to those cells.
       for (const need of cell.needs) need.dependents.add(cell);
+      cell.strays = strays.filter(({ number }) => nearestTo(number) === cell);
       cell.redraw(versions);
     }
   }
@@ -60,6 +63,7 @@ class Cell {
   saved = undefined;  // the edit as this tab last loaded or saved it
   isTypedHere = false;  // whether this tab wrote the cell's present code
   needs = [];
+  strays = [];  // edits of other code in this place, which are listed with the earlier versions
   dependents = new Set();
   // The code that made the output, by cell, for this cell and its needs. Null while it's the build's output.
   outputSources = null;
@@ -139,7 +143,7 @@ class Cell {
     this.editedNote = element("p", { class: "edited" }, element("span", {}, words.edited), revertButton);
     this.versions = new VersionList(words, {
       use: (text) => this.replaceCode(text),
-      discard: (text) => { this.edits.discard(this.original.text, text); this.onChange(); },
+      discard: (text) => this.discardVersion(text),
     });
     const updateButton = element("button", { type: "button", class: "button secondary" }, words.update);
     updateButton.addEventListener("click", () => this.update());
@@ -214,6 +218,14 @@ class Cell {
     this.runButton.focus({ preventScroll: true });  // The button that was pressed is gone.
   }
 
+  discardVersion(text) {
+    this.edits.discard(this.original.text, text);
+    for (const { number, edit } of this.strays.filter((stray) => stray.edit.text === text)) {
+      this.edits.set(number, edit.from, { ...edit, text: edit.from, revision: revisionOf(edit) + 1 });
+    }
+    this.onChange();
+  }
+
   showOriginalOutput() {
     if (!this.outputSources) return;
     this.outputSources = null;
@@ -231,8 +243,9 @@ class Cell {
     if (isOriginal && [...inputs].some((cell) => this.isBehind(cell))) this.showOriginalOutput();
     const isStale = this.output.hasChildNodes() && [...inputs].some((cell) => this.isBehind(cell));
     this.staleText.textContent = this.isBehind(this) ? words.stale : words.staleAbove;
-    const own = versions.filter((version) => version.from === this.original.text && version.text !== text);
-    this.versions.show(own.map((version) => version.text));
+    const kept = [...versions.filter(({ from }) => from === this.original.text), ...this.strays.map(({ edit }) => edit)];
+    const own = [...new Set(kept.map((version) => version.text))].filter((other) => other !== text);
+    this.versions.show(own);
 
     const notes = new Map([[this.editedNote, this.changed], [this.versions.node, own.length], [this.staleNote, isStale]]);
     let next = this.output;

@@ -76,6 +76,15 @@ export class SavedEdits {
     }
   }
 
+  /**
+   * The edits whose original code isn't on this page, because an update has changed it or the languages differ.
+   * @param {string[]} sources  each cell's original code
+   */
+  strays(sources) {
+    const edits = Object.entries(this.cells).map(([key, edit]) => ({ number: parseInt(key, 10), edit }));
+    return edits.filter(({ edit }) => edit.text !== edit.from && !sources.includes(edit.from));
+  }
+
   /** The chapter's kept versions, newest first. */
   get versions() {
     const entries = { ...this.#unsaved };
