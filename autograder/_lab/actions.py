@@ -44,13 +44,14 @@ def adopt(course: Course, _name: str, body: Json) -> Json:
 
 
 def chapter(_course: Course, name: str, _body: Json) -> Json:
-    """Describe a chapter's code as the course published it. The front end runs no other code without a click."""
+    """Describe a chapter as the course published it. The front end runs no other code without a click."""
     cells, english = _published_cells(name, language()), _published_cells(name, "en")
     # A cell's ID depends on its text, so the reader's place and predictions go by the ID of its English twin.
     twins = english if len(english) == len(cells) else cells
     return {
         "cells": [dataclasses.asdict(cell) for cell in _chapter_cells.code_cells(cells)],
         "keys": {cell["id"]: twin["id"] for cell, twin in zip(cells, twins, strict=True)},
+        "sources": {cell["id"]: "".join(cell["source"]) for cell in cells},
     }
 
 

@@ -5,6 +5,7 @@ import pytest
 
 from faultlab.authoring.build import ROOT
 from tests import axe, reading
+from tests.browser.conftest import TOKEN
 from tests.journeys import LAPTOP, expect, replace_text
 from tests.waiting import until
 
@@ -74,6 +75,21 @@ def test_an_edit_never_runs_by_itself_and_an_error_stops_only_what_needs_it(lab,
     assert not notebook.complaints
 
 
+def test_edited_text_is_marked_and_can_be_reverted(lab, open_notebook, photograph):
+    def type_over_the_title(cells):
+        cells[0].source = "Oops"
+
+    page = open_notebook(copy_of_chapter(lab, change=type_over_the_title), **LAPTOP).page
+    title = page.locator(".jp-MarkdownCell:visible").first
+    expect(title).to_contain_text("Edited")
+    expect(page.locator(".fx-edit:visible")).to_have_count(1)
+    photograph(page, "chapter-edited-text")
+    title.get_by_role("button", name="Revert changes").click()
+    expect(title.locator("h1")).to_contain_text("3.6")
+    title.get_by_role("button", name="Bring back my changes").click()
+    expect(title.locator(".jp-RenderedMarkdown")).to_have_text("Oops")
+
+
 @pytest.mark.parametrize(("language", "dark"), [("en", True), pytest.param("ru", False, marks=pytest.mark.thorough)])
 def test_any_code_can_be_shown_and_the_plain_view_runs_nothing(lab, open_notebook, language, dark):
     notebook = open_notebook(copy_of_chapter(lab, language), dark=dark, **LAPTOP)
@@ -138,6 +154,43 @@ def test_a_reopened_chapter_keeps_its_runs_the_readers_place_and_their_predictio
     page.evaluate("() => jupyterapp.shell.currentWidget.sessionContext.restartKernel()")
     reading.reach(page, index + 1)
     notebook.execute("assert timeout_s == 0.1")
+
+
+def test_a_browser_that_is_never_idle_still_returns_to_the_readers_place(lab, open_notebook):
+    page = open_notebook(copy_of_chapter(lab), **LAPTOP).page
+    reading.reach(page, reading.index_of(page, "def can_apply"))
+    page.evaluate("async () => { for (let frame = 0; frame < 2; frame++) await new Promise(requestAnimationFrame) }")
+    place = page.evaluate(TOP_CELL)
+    path = close_without_outputs(lab, page)
+
+    page.evaluate("() => { window.whenIdle = requestIdleCallback; window.requestIdleCallback = () => 0 }")
+    try:
+        open_notebook(path, **LAPTOP)
+        until(page, f"(place) => ({TOP_CELL})() === place", arg=place)
+    finally:
+        page.evaluate("() => { window.requestIdleCallback = whenIdle }")
+
+
+def test_an_idle_second_tab_does_not_undo_an_edit_in_the_kernel(lab, open_notebook):
+    path = copy_of_chapter(lab)
+    notebook = open_notebook(path, **LAPTOP)
+    page = notebook.page
+    index = reading.index_of(page, DEFINES)
+    reading.reach(page, index)
+    with page.context.new_page() as idle:
+        idle.goto(f"{lab.url}/lab/workspaces/idle/tree/{path}?token={TOKEN}")
+        idle.locator(".fx-reading:not(.fx-opening)").wait_for()
+        reading.reach(idle, index)
+        # The run reaches this tab before the edit does.
+        idle.route("**/faultlab/documents/**", lambda route: route.abort())
+
+        page.bring_to_front()
+        edited = reading.code_cell(page, index)
+        replace_text(edited.locator(".cm-content"), "seen_at_c = 'mine'; seen_at_c")
+        page.keyboard.press("Control+Enter")
+        expect(reading.code_cell(idle, index).locator(".jp-OutputArea")).to_contain_text("mine")
+        idle.wait_for_timeout(1000)
+        notebook.execute("assert seen_at_c == 'mine'")
 
 
 @pytest.mark.server

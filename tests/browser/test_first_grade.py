@@ -73,6 +73,8 @@ def test_start_shows_the_bug_and_one_edit_fixes_it(page, photograph):
     tour.write(cell, answer.format("key", "bank.charge(customer, amount)"))
     page.keyboard.press("Shift+Enter")
     expect(cell.locator(".jp-OutputArea")).to_contain_text("the same key as Ann's")
+    cell.get_by_role("button", name="Revert changes").click()
+    expect(cell.locator(".cm-content")).not_to_contain_text("setdefault")
     tour.write(cell, answer.format("(customer, key)", "bank.charge(customer, amount)"))
     page.keyboard.press("Shift+Enter")
     expect(cell.locator(".jp-OutputArea")).to_contain_text("✓")
@@ -150,9 +152,8 @@ def test_a_typo_is_one_failure_with_its_line_and_printed_output(page):
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("self.typo")
 
 
-def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page, course):
-    exercise = ExercisePage(page)
-    cell = exercise.cell("class CircuitBreaker")
+def test_restoring_the_starter_code_keeps_a_copy_and_can_be_undone(page, course):
+    cell = ExercisePage(page).cell("class CircuitBreaker")
     cell.get_by_role("button", name="Restore the starter code").click()
     page.get_by_role("dialog").get_by_role("button", name="Restore the starter code").click()
     notice = page.locator("#fl-notices > div", has_text="Your previous code is in work/kept/")
@@ -164,6 +165,11 @@ def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page, course):
     expect(cell).to_contain_text("self.typo")
     page.keyboard.press("ControlOrMeta+Shift+z")
     notice.get_by_role("button", name="Close").click()
+
+
+def test_steps_lead_from_gap_to_gap_and_unwritten_ones_never_fail(page):
+    exercise = ExercisePage(page)
+    cell = exercise.cell("class CircuitBreaker")
     exercise.button.click()
 
     def fill_in(link, rule, code):
@@ -304,6 +310,11 @@ def test_a_kernel_restart_closes_the_workbench(page):
 
 def test_grading_outlives_the_page_and_a_written_answer_is_assessed_in_the_sidebar(page):
     exercise = ExercisePage(page)
+    exercise.unfold(exercise.panel.locator(".fx-written").last)
+    footer = exercise.panel.locator(".fx-written .fx-footer").last
+    footer.get_by_role("button").click()
+    expect(footer).to_contain_text("Write it, then score it")
+    page.keyboard.press("Shift+Enter")
     exercise.write_text("I sized the pools with Little's law.")
     expect(exercise.panel.locator("h2", has_text="Task 3.")).to_be_visible()
     with page.expect_response("**/faultlab/learner/start*"):

@@ -111,10 +111,16 @@ def test_an_editor_that_saves_an_outdated_copy_twice_overwrites_nothing(page, se
 
 
 def test_two_edits_to_one_cell_leave_a_copy_and_a_notice(page, server, photograph):
+    other_tab = page.context.new_page()
+    other_tab.goto(server.address)
+    until(other_tab, IS_OPEN, arg=EXERCISE)
+    page.bring_to_front()
     release = hold_writes(page)
     page.keyboard.insert_text(" # ours")
     release(lambda: server.write(with_word(server.read(), MINE, " # from elsewhere")))
-    expect(notices(page)).to_contain_text(f"The other version is in work/kept/{NAME}-")
+    for tab in (page, other_tab):
+        expect(notices(tab)).to_contain_text(f"The other version is in work/kept/{NAME}-")
+    other_tab.close()
     type_and_wait(page, server, " and more")
     photograph(page, "saving-conflict")
     assert sources(server.read())[MINE].endswith(" # ours and more")
@@ -151,6 +157,18 @@ def test_a_file_that_cannot_be_read_is_left_alone(page, server):
     assert wait_for(page, lambda: sources(server.read())[MINE].endswith(" # patient"), PROMPT_S)
     until(page, IS_OPEN, arg=EXERCISE)
     expect(notices(page)).to_have_count(0)
+
+
+def test_the_status_bar_recovers_from_a_failed_save(page, server):
+    status_bar = page.locator("#jp-main-statusbar")
+    page.route(DOCUMENT, lambda route: route.fulfill(status=500, json={"message": "No space left on device"}))
+    page.keyboard.type(" # full")
+    page.keyboard.press("ControlOrMeta+s")
+    expect(notices(page)).to_contain_text("No space left on device")
+    expect(status_bar).to_contain_text("Saving failed")
+    page.unroute(DOCUMENT)
+    expect(status_bar).not_to_contain_text("Saving failed")
+    assert sources(server.read())[MINE].endswith(" # full")
 
 
 def test_closing_right_after_typing_saves_without_asking(page, server):

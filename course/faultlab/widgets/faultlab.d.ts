@@ -129,6 +129,9 @@ declare namespace Faultlab {
   interface ShownCell extends Cell {
     readonly node: HTMLElement;
     readonly isHidden: boolean;
+    readonly model: Cell["model"] & {
+      readonly sharedModel: { setSource(text: string): void; readonly undoManager?: { stopCapturing(): void } };
+    };
   }
 
   interface Notebook {
@@ -146,11 +149,10 @@ declare namespace Faultlab {
     readonly ready: Promise<void>;
     readonly isDisposed: boolean;
     inputHidden: boolean;
-    readonly model: Cell["model"] & {
+    readonly model: ShownCell["model"] & {
       readonly id: string;
       executionCount: number | null;
       trusted: boolean;
-      readonly sharedModel: { setSource(text: string): void; readonly undoManager?: { stopCapturing(): void } };
       readonly executionState: "idle" | "running";
       readonly outputs: { readonly length: number; fromJSON(outputs: unknown[]): void };
       readonly stateChanged: Signal;

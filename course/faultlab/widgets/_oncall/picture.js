@@ -61,7 +61,7 @@ class Drill {
   #resume() {
     const run = savedRun(this.spec);
     if (this.state || !Array.isArray(run?.actions)) return false;
-    // A reader who comes to another page anew doesn't want the debrief that they've already seen.
+    // A reader who follows a link to another page has already seen this debrief.
     const isDebriefed = run.elapsed_s >= this.spec.end_s && run.guess !== null;
     const isNewVisit = performance.getEntriesByType("navigation")[0]?.type === "navigate";
     if (isDebriefed && isNewVisit && !isDrillsPage()) return false;

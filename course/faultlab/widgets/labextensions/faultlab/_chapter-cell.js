@@ -1,7 +1,6 @@
 // A chapter's code cell in the reading view: what's shown of it, and its buttons. chapter.css reads the attributes.
 
 import { action, addFooter, h, muted, primary, redraw, tool } from "./dom.js";
-import { sourceOf } from "./outline.js";
 
 /** @typedef {import("./cell-status.js").CellState} CellState */
 
@@ -10,22 +9,21 @@ const REASONS = { needsLab: "needsLab", blocked: "needsCellAbove" };
 
 export class ChapterCell {
   #isUncovered = false;
-  /** @type {string | null} */
-  #reverted = null;
   #header = h("div.fx.fx-code-switch", { "data-lm-suppress-shortcuts": "" });
 
   /**
    * @param {Faultlab.CodeCell} cell
    * @param {import("./_autorun.js").AutoRun} autoRun
+   * @param {import("./edit-mark.js").EditMark} mark
    * @param {import("./reading.js").Reading} reading
    * @param {(key: string) => string} say
    */
-  constructor(cell, autoRun, reading, say) {
+  constructor(cell, autoRun, mark, reading, say) {
     this.cell = cell;
     this.autoRun = autoRun;
+    this.mark = mark;
     this.reading = reading;
     this.say = say;
-    this.#reverted = reading.get(cell, "reverted");
     this.footer = addFooter(cell);
     cell.ready.then(() => {
       cell.node?.prepend(this.#header);
@@ -44,12 +42,10 @@ export class ChapterCell {
 
   /** @param {CellState} state */
   draw(state) {
-    const { cell, say } = this;
+    const { cell, mark, say } = this;
     if (cell.isDisposed) return;
     const { status, facts } = state;
     const { original } = facts;
-    const isEdited = Boolean(original) && state.isEdited;
-    const canUndo = !state.isEdited && this.#reverted !== null;
     const hasOutput = cell.model.outputs.length > 0;
     const isComing = status === "pending" || status === "running";
     const isCovered = this.#isCovered(state);
@@ -59,19 +55,18 @@ export class ChapterCell {
     const isAtRest = isComing || (status === "done" && state.lab === "uses");
     const canStartOver = Boolean(state.lab && state.labStart) && !isAtRest && status !== "startsLab";
     this.#setData({ fxStatus: status, fxShows: original?.shows ?? "result" });
-    cell.toggleClass("fx-setup", original?.shows === "nothing" && !isEdited && !canUndo && status !== "failed");
+    cell.toggleClass("fx-setup", original?.shows === "nothing" && !mark.status && status !== "failed");
     cell.toggleClass("fx-covered", isCovered);
-    cell.toggleClass("fx-edited", isEdited);
+    cell.toggleClass("fx-edited", mark.status === "edited");
     cell.toggleClass("fx-outdated", isOutdated);
     const canFold = Boolean(original?.is_folded) || cell.inputHidden;
     redraw(this.#header, [canFold, cell.inputHidden], () => [canFold && this.#codeSwitch()]);
     const isBlank = !facts.text.trim();
-    redraw(this.footer, [status, showsCover, isOutdated, canStartOver, isEdited, canUndo, isBlank], () => [
+    redraw(this.footer, [status, showsCover, isOutdated, canStartOver, mark.status, isBlank], () => [
       showsCover ? this.#cover() : !isBlank && this.#runControls(status),
       canStartOver && this.#startOverButton(),
       isOutdated && !isComing && h("p.fx-outdated-note", {}, say("outdatedOutput")),
-      isEdited && h("p.fx-edit", {}, h("b", {}, say("cellEdited")), this.#revertButton(original.source)),
-      canUndo && h("p.fx-edit", {}, this.#undoButton()),
+      mark.render(),
     ]);
   }
 
@@ -88,28 +83,6 @@ export class ChapterCell {
     if (!isAnswer || status === "failed") return false;
     this.#isUncovered ||= Boolean(this.reading.get(this.cell, "isUncovered"));
     return !this.#isUncovered;
-  }
-
-  /** @param {string} published */
-  #revertButton(published) {
-    return action("revert", this.say("revertCell"), () => this.#replaceText(published, sourceOf(this.cell)));
-  }
-
-  #undoButton() {
-    return action("revert", this.say("undoRevert"), () => this.#replaceText(this.#reverted, null));
-  }
-
-  // The browser keeps the reverted text, because the editor's undo history ends with a reload.
-  /**
-   * @param {string} text
-   * @param {string | null} reverted
-   */
-  #replaceText(text, reverted) {
-    this.#reverted = reverted;
-    this.reading.set(this.cell, "reverted", reverted);
-    const { sharedModel } = this.cell.model;
-    sharedModel.undoManager?.stopCapturing();
-    sharedModel.setSource(text);
   }
 
   #startOverButton() {

@@ -4,6 +4,7 @@ import { AutoRun } from "./_autorun.js";
 import { ChapterCell } from "./_chapter-cell.js";
 import { recall, remember } from "./_preferences.js";
 import { action, addFooter, h, primary, redraw, tool } from "./dom.js";
+import { EditMark } from "./edit-mark.js";
 import { config, jupyter, post } from "./host.js";
 import { CHAPTER, FIRST_TOPIC, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
 import { isCode, sourceOf } from "./outline.js";
@@ -18,16 +19,18 @@ const recordVisit = (body) => post("visit", body).catch(console.warn);
 
 // Without the published code, every cell just waits for a click.
 async function publishedChapter(language, name) {
-  return await post("chapter", { language, name }).catch(console.warn) ?? { cells: [], keys: {} };
+  return await post("chapter", { language, name }).catch(console.warn) ?? { cells: [], keys: {}, sources: {} };
 }
 
 export class Chapter {
   #views = new WeakMap();
+  #marks = new WeakMap();
 
   constructor(panel, path, say) {
     const [, language, name] = CHAPTER.exec(path);
     const listeners = { onChange: () => this.#draw(), onRunByHand: (cell) => this.#views.get(cell)?.uncover() };
-    const originals = publishedChapter(language, name).then(({ cells, keys }) => {
+    const originals = publishedChapter(language, name).then(({ cells, keys, sources }) => {
+      this.sources = sources;
       this.reading = new Reading(language, name, keys);
       keepPredictions(panel, this.reading);
       this.place = new Place(panel, this.reading);
@@ -70,18 +73,23 @@ export class Chapter {
   }
 
   #draw() {
-    const { autoRun, panel, say, tourCell } = this;
+    const { autoRun, panel, reading, say, tourCell } = this;
     panel.toggleClass("fx-opening", !autoRun.hasOriginals);
     if (!autoRun.hasOriginals || panel.isDisposed) return;
     const states = autoRun.states();
-    for (const cell of panel.content.widgets.filter(isCode)) {
+    for (const cell of panel.content.widgets) {
+      if (!this.#marks.has(cell)) this.#marks.set(cell, new EditMark(cell, this.sources[cell.model.id], reading, say));
+      const mark = this.#marks.get(cell);
       const state = states.get(cell.model.id);
       if (cell === tourCell) {
         panel.toggleClass("fx-running", ["pending", "running"].includes(state.status));
-        continue;
+        this.drawTourButtons();
+      } else if (isCode(cell)) {
+        if (!this.#views.has(cell)) this.#views.set(cell, new ChapterCell(cell, autoRun, mark, reading, say));
+        this.#views.get(cell).draw(state);
+      } else {
+        mark.drawAlone();
       }
-      if (!this.#views.has(cell)) this.#views.set(cell, new ChapterCell(cell, autoRun, this.reading, say));
-      this.#views.get(cell).draw(state);
     }
   }
 
@@ -117,11 +125,15 @@ export class Chapter {
       primary("primary", say("firstExercise"), () => openExercise(FIRST_TOPIC, say)),
       action("chapter", say("firstChapter"), () => openChapter(FIRST_TOPIC, say)),
     ];
+    const isFixed = () => hasPassed() && !cell.model.isDirty;
+    this.drawTourButtons = () => {
+      const mark = this.#marks.get(cell);
+      redraw(footer, [isFixed(), mark?.status], () => (isFixed() ? nextButtons : [checkButton, mark?.render()]));
+    };
     const draw = () => {
-      const isFixed = hasPassed() && !cell.model.isDirty;
-      redraw(footer, isFixed, () => (isFixed ? nextButtons : [checkButton]));
+      this.drawTourButtons();
       // The fix makes the cell longer, which can push the buttons out of the window.
-      if (isFixed && cell.editor?.hasFocus()) footer.scrollIntoView({ block: "nearest" });
+      if (isFixed() && cell.editor?.hasFocus()) footer.scrollIntoView({ block: "nearest" });
     };
     draw();
     for (const signal of [cell.model.outputs.changed, cell.model.stateChanged]) signal.connect(draw, panel);
