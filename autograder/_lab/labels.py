@@ -162,7 +162,7 @@ LABELS = {
     "ourSolution": N_("Our solution"),
     "pointsReturn": N_("Any points that this error cost come back once you fix it."),
     "reset": N_("Restore the starter code"),
-    "resetBody": N_("This replaces your code in this cell. To get it back, press Ctrl+Z (⌘Z on a Mac) in the cell."),
+    "resetBody": N_("This replaces your code in this cell, and keeps a copy. To undo it, press Ctrl+Z (⌘Z on a Mac)."),
     "keysIgnored": N_("Press Enter to edit this cell. Single-key shortcuts are off here."),
     "noStarter": N_("The starter code isn't available for this notebook."),
     "instructions": N_("Instructions"),

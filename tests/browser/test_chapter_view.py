@@ -158,9 +158,10 @@ def test_a_reopened_chapter_keeps_its_runs_the_readers_place_and_their_predictio
 
 def test_a_browser_that_is_never_idle_still_returns_to_the_readers_place(lab, open_notebook):
     page = open_notebook(copy_of_chapter(lab), **LAPTOP).page
-    reading.reach(page, reading.index_of(page, "def can_apply"))
+    reading.reach(page, 11)
     page.evaluate("async () => { for (let frame = 0; frame < 2; frame++) await new Promise(requestAnimationFrame) }")
     place = page.evaluate(TOP_CELL)
+    assert place > 20, "JupyterLab renders the first cells right away"
     path = close_without_outputs(lab, page)
 
     page.evaluate("() => { window.whenIdle = requestIdleCallback; window.requestIdleCallback = () => 0 }")

@@ -83,6 +83,7 @@ def test_an_unedited_tab_picks_up_edits_and_new_cells_without_moving_the_cursor(
     notebook = with_word(server.read(), OTHER, " # 😀")
     notebook["cells"].insert(1, {"id": "note", "cell_type": "markdown", "metadata": {}, "source": "My note"})
     for version in (notebook, json.loads(json.dumps(notebook).replace("\\ude00", "\\ude01"))):
+        page.wait_for_timeout(1500)  # or a save that's already due would notice the change
         server.write(version)
         assert wait_for(page, lambda version=version: page.evaluate(SOURCES) == sources(version), PROMPT_S)
     type_and_wait(page, server, " # still here")
@@ -191,6 +192,16 @@ def test_a_dead_kernel_is_reported_without_taking_the_focus(page, server):
     notices(page).get_by_role("button", name="Details").click()
     page.locator(".jp-Dialog", has_text="appears to have died").get_by_role("button").last.click()
     expect(page.locator(".jp-Dialog")).to_have_count(0)
+
+
+def test_results_stop_blaming_the_server_once_it_is_back(page):
+    results = ExercisePage(page).results
+    page.route(re.compile("/faultlab/(documents|learner)/|/api/status"), lambda route: route.abort())
+    page.evaluate("dispatchEvent(new Event('focus'))")
+    expect(results).to_contain_text("Can't reach the Jupyter server")
+    expect(notices(page)).to_have_count(1)
+    page.unroute_all()
+    expect(results).not_to_contain_text("Can't reach the Jupyter server")
 
 
 def test_typing_with_the_server_stopped_shows_one_notice_and_outlives_the_tab(page, server, photograph):

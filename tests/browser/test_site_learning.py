@@ -159,6 +159,16 @@ def test_an_edit_marks_only_the_outputs_that_depend_on_it(page, site):
     expect(page.locator(".stale, .edited")).to_have_count(0)
 
 
+def test_a_new_line_after_a_long_one_scrolls_the_editor_back(page, site):
+    page.goto(f"{site}/en/3.2-resilience.html")
+    editor = page.locator("[role=textbox]:visible").first
+    editor.fill("    total = 0" + " + 1" * 50)
+    editor.press("End")
+    assert editor.evaluate("(editor) => editor.scrollLeft") > 0
+    page.keyboard.type("\ntotal")
+    assert editor.evaluate("(editor) => editor.scrollLeft") == 0
+
+
 def test_a_links_target_stays_in_view_while_the_panels_above_it_load(page, site):
     # Not every browser anchors the scroll position.
     page.add_init_script("""const sheet = new CSSStyleSheet();

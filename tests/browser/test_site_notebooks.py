@@ -253,6 +253,7 @@ def check_that_starting_over_keeps_a_copy(notebook: NotebookPage) -> None:
     """Ends with the copy open."""
     page = notebook.page
     answer = page.evaluate(f"{TASK}.source")
+    expect(page.locator("#fl-navigation")).not_to_contain_text("This is a copy")
     page.get_by_role("button", name="Start over").click()
     page.locator(".jp-Dialog").get_by_role("button", name="Start over").click()
     expect(notebook.panel.locator(".cm-content", has_text="1 / 0")).to_have_count(0, timeout=PATIENCE_MS)
@@ -263,6 +264,7 @@ def check_that_starting_over_keeps_a_copy(notebook: NotebookPage) -> None:
     expect(page.locator("#files a")).to_have_text([re.compile(rf"{NAME} \(1\).ipynb"), re.compile(f"{NAME}.ipynb")])
     page.get_by_role("link", name=f"{NAME} (1).ipynb").click()
     NotebookPage(page).wait_until_idle()
+    expect(page.locator("#fl-navigation")).to_contain_text("This is a copy")
     # The cell is below the first screen, so its output may not be drawn yet.
     assert "ZeroDivisionError" in page.evaluate(f"JSON.stringify({TASK}.getOutputs())")
     assert page.evaluate(f"{TASK}.source") == answer

@@ -162,6 +162,7 @@ class Cell {
       const line = this.lineBeforeCursor();
       document.execCommand("insertLineBreak");
       insert(/^ */.exec(line)[0] + (line.trimEnd().endsWith(":") ? INDENT : ""));  // indent like the line above
+      this.code.scrollLeft = 0;  // A browser scrolls back only as far as the cursor.
     } else if (key === "Tab" && !shiftKey && this.isEditing) insert(INDENT);
     else if (key === "Escape") this.code.blur();  // lets keyboard users leave the editor
   }

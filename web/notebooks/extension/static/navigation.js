@@ -40,10 +40,12 @@ export function addNavigation(shell, { Dialog, Widget }) {
     const chapter = settings.chapters[exerciseOf(path) ?? /^course\/\w+\/(.+)\.ipynb$/.exec(path)?.[1]];
     const link = (page, textContent) => element("a", { href: `../${language}/${page}.html`, textContent });
     const button = (textContent, onclick) => element("button", { textContent, onclick });
+    const isCopy = exerciseOf(path) && path.endsWith(".ipynb") && !canStartOver(path);
     const items = [
       brand(language),
       chapter && link(chapter, words.chapter),
       element("span", { className: "fl-spacer" }),
+      isCopy && element("b", { className: "fl-copy-label", textContent: words.copy, title: path }),
       link("work", words.work),
       exerciseOf(path) && button(words.download, () => download(context)),
       canStartOver(path) && button(words.startOver, () => offerStartOver(context, Dialog)),

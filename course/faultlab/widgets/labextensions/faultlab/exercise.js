@@ -88,7 +88,9 @@ class Exercise {
     }, panel);
     const listening = new AbortController();
     const refresh = () => panel.isVisible && this.refresh();
-    for (const event of ["focus", "faultlab-reset"]) addEventListener(event, refresh, { signal: listening.signal });
+    for (const event of ["focus", "faultlab-reset", "faultlab-online"]) {
+      addEventListener(event, refresh, { signal: listening.signal });
+    }
     jupyter.app.shell.currentChanged?.connect((shell) => shell.currentWidget === panel && this.refresh(), panel);
     panel.disposed.connect(() => listening.abort());
     const checkedIds = checkedPages(panel);

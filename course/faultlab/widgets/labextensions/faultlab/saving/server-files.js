@@ -22,6 +22,7 @@ export async function reportOffline() {
     );
   }
   hideNotice(reportOffline);
+  dispatchEvent(new Event("faultlab-online"));
 }
 
 /**
