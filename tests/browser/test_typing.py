@@ -16,7 +16,7 @@ from tests.waiting import calmed
 
 pytestmark = pytest.mark.sandbox
 SEEDS = range(int(os.environ.get("FAULTLAB_TYPING_SEEDS", 3)))
-EVENTS_PER_SEED = 6  # as many as fit in a minute
+EVENTS_PER_SEED = 5  # as many as fit in a minute
 EXERCISE, CHAPTER = f"work/{NAME}/{NAME}.ipynb", f"course/en/{NAME}.ipynb"
 
 

@@ -65,8 +65,11 @@ class Server(contextlib.ExitStack):
         super().__init__()
         self.root, self.home, self.path, self.port = folder / "clone", folder / "home", path, free_port()
         self.home.mkdir()
-        for name in ("course/en", "course/src", "solutions", "exercises"):
+        # With more exercises, the server would keep a core busy preparing them.
+        for name in ("course/en", "course/src", f"exercises/en/{NAME}"):
             shutil.copytree(ROOT / name, self.root / name)
+        (self.root / "solutions").mkdir()
+        shutil.copy(ROOT / "solutions" / f"{NAME}.md", self.root / "solutions")
         shutil.copytree(ROOT / "exercises/en" / NAME, self.root / "work" / NAME)
         self.address = f"http://127.0.0.1:{self.port}/lab/tree/{path}?token={TOKEN}"
         self.start()

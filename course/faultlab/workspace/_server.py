@@ -33,6 +33,8 @@ def main() -> None:
         def start_app(self) -> None:
             if is_quiet:
                 _terminal.hide_routine_messages(self)
+            # Our extensions need no build, and the check would run Node.js on every page load.
+            self.web_app.settings.setdefault("page_config_data", {})["buildCheck"] = False
             super().start_app()
             # A timer runs after the startup callbacks, so the server is listening by then.
             self.io_loop.call_later(0, self.announce)
