@@ -15,8 +15,8 @@ from tests.journeys import LAPTOP, PATIENCE_MS
 from tests.waiting import calmed
 
 pytestmark = pytest.mark.sandbox
-SEEDS = range(int(os.environ.get("FAULTLAB_TYPING_SEEDS", 3)))
-EVENTS_PER_SEED = 5  # as many as fit in a minute
+SEEDS = range(int(os.environ.get("FAULTLAB_TYPING_SEEDS", 4)))
+EVENTS_PER_SEED = 5  # as many as usually fit in a minute
 EXERCISE, CHAPTER = f"work/{NAME}/{NAME}.ipynb", f"course/en/{NAME}.ipynb"
 
 
