@@ -95,6 +95,7 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
     counted = row.locator("[data-facts]").first.evaluate("(one) => JSON.parse(one.dataset.facts)")
     page.get_by_role("link", name="Продолжить").click()
     expect(page.locator("main h2").nth(2)).to_be_in_viewport()
+    until(page, MOUNTED)
     assert prediction is not None and page.evaluate(f"{PANEL}.prediction") == prediction
 
     # Answering every question reaches the total exactly.
