@@ -15,8 +15,6 @@ from typing import Any
 
 from IPython import get_ipython
 from IPython.core.interactiveshell import ExecutionInfo, ExecutionResult, InteractiveShell
-from nbformat import NotebookNode
-from nbformat.v4 import output_from_msg
 
 from faultlab.authoring._chapter_cells import LABS_PACKAGE, STOP_METHODS, defined_and_used
 
@@ -36,7 +34,7 @@ class Run:
     input_versions: dict[str, int] = field(default_factory=dict)
     values: dict[str, object] = field(default_factory=dict)  # what it assigned
     servers: list[object] = field(default_factory=list)
-    outputs: list[NotebookNode] = field(default_factory=list)
+    outputs: list[dict[str, object]] = field(default_factory=list)
 
     def describe(self) -> dict[str, object]:
         return {
@@ -67,7 +65,9 @@ class Recorder:
         def send_and_keep(*args: Any, **kwargs: Any) -> Any:
             message = send(*args, **kwargs)
             if self._current and message and message["header"]["msg_type"] in OUTPUT_TYPES:
-                self._current.outputs.append(output_from_msg(message))
+                # nbformat has a function for this, but importing it would delay a chapter's first panel by 0.3 s.
+                output = {key: value for key, value in message["content"].items() if key != "transient"}
+                self._current.outputs.append(output | {"output_type": message["header"]["msg_type"]})
             return message
 
         return send_and_keep

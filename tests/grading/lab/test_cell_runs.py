@@ -1,5 +1,6 @@
 """What a chapter's kernel remembers about its cells. One real kernel serves all the tests."""
 
+import nbformat
 import pytest
 from jupyter_client.manager import run_kernel
 
@@ -31,6 +32,8 @@ def test_a_reloaded_page_gets_each_cells_last_code_and_outputs(run):
     [last] = [entry for entry in run(None, ANNOUNCE)["runs"] if entry["id"] == "shown"]
     assert last["failed"] and last["source"].endswith("1 / 0")
     assert [output["output_type"] for output in last["outputs"]] == ["stream", "display_data", "error"]
+    for output in last["outputs"] + run("result", "1")["runs"][0]["outputs"]:
+        nbformat.validate(output, ref=output["output_type"], version=4)
 
 
 def test_only_new_code_or_new_inputs_count_as_a_change(run):
