@@ -203,6 +203,8 @@ def test_an_edit_of_code_that_an_update_has_changed_is_an_earlier_version(browse
         page.reload()
         expect(cell.get_by_role("textbox")).to_be_visible()
         expect(page.locator(".versions")).to_have_count(0)
+        kept = [json.loads(value) for name, value in page.evaluate(STORED)[0].items() if "/versions/" in name]
+        assert [(version["from"], version["text"]) for version in kept] == [("x", "mine")]
 
 
 def test_a_bad_backup_gets_one_line_and_changes_nothing(new_browser):

@@ -222,6 +222,8 @@ class Cell {
   discardVersion(text) {
     this.edits.discard(this.original.text, text);
     for (const { number, edit } of this.strays.filter((stray) => stray.edit.text === text)) {
+      // It may be the other language's current code, which that page can then bring back.
+      if (!this.edits.keep(edit.from, text)) continue;
       this.edits.set(number, edit.from, { ...edit, text: edit.from, revision: revisionOf(edit) + 1 });
     }
     this.onChange();
