@@ -8,12 +8,8 @@ import click
 
 from autograder.cli import _oral, _scores, authoring, hub, instructor, learner, release, roster, serve
 from autograder.cli.help_pages import Translated
-from faultlab._compat import retired_names
 from faultlab.console import show_everything
 from faultlab.i18n import LANGUAGES, N_, default_language, use_language
-
-# Earlier releases defined everything in this module.
-__getattr__ = retired_names(__name__)
 
 
 def _set_language(_context: click.Context, _option: click.Parameter, language: str | None) -> None:

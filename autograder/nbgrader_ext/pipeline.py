@@ -72,12 +72,9 @@ from autograder.submissions import _released_files, _untouched, sanitize, timest
 from autograder.submissions import files as submission_files
 from autograder.submissions.files import settle_names as settle_names
 from faultlab import i18n
-from faultlab._compat import retired_names
 from faultlab.authoring import plain_tests
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict, custom
 from faultlab.i18n import LANGUAGES, N_, _, language
-
-__getattr__ = retired_names(__name__)
 
 MARKER = ".being-graded"
 HERE = Path(__file__).parents[1]

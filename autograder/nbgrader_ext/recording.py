@@ -20,11 +20,8 @@ from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solut
 from autograder.grades.status import RECORD
 from autograder.nbgrader_ext._changed_answers import ChangedAnswers
 from autograder.submissions.files import digest
-from faultlab._compat import retired_names
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging.summary import is_summary_cell
-
-__getattr__ = retired_names(__name__)
 
 NO_RESPONSE = "No response."  # as nbgrader writes it
 

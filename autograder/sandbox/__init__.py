@@ -30,9 +30,6 @@ from autograder.sandbox.box import OTHER_TASKS as OTHER_TASKS  # re-exported for
 from autograder.sandbox.box import UIDS as UIDS  # re-exported for compatibility
 from autograder.sandbox.cells import CellResult, run_cell
 from autograder.sandbox.process import REASONS, Limits, ProcessEnded, SandboxedProcess
-from faultlab._compat import retired_names
-
-__getattr__ = retired_names(__name__)
 
 __all__ = [
     "BUBBLEWRAP",

@@ -7,9 +7,6 @@ from autograder.sandbox import watch
 from autograder.sandbox._fair_time import Deadline
 from autograder.sandbox.kernel import NOTE_CHARS_MAX, NOTES_MAX
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Message, ProcessEnded, SandboxedProcess
-from faultlab._compat import retired_names
-
-__getattr__ = retired_names(__name__)
 
 
 class _Note(NamedTuple):

@@ -4,16 +4,12 @@
 `checks` tests a learner's implementation, and `live` drives real servers. docs/architecture.md covers the rest.
 """
 
-import sys
 from typing import TYPE_CHECKING
 
-from faultlab import _compat
 from faultlab.i18n import language, use_language
 from faultlab.wording import said
 
 __all__ = ["language", "said", "use_language"]
-
-sys.meta_path.insert(0, _compat.MovedModuleFinder())
 
 if TYPE_CHECKING:
     # Type checkers mustn't see `__getattr__`, or they'd accept any misspelled name.

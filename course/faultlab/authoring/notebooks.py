@@ -46,11 +46,7 @@ def in_language(source: Source, language: str) -> NotebookNode:
 
 def with_summary(source: Source, language: str) -> NotebookNode:
     """Return an assignment in one language, ending with a summary of its checks, if any. nbgrader ignores that cell."""
-    from faultlab.checks.judging import _revisions
-
     notebook = in_language(source, language)
-    if revisions := _revisions.declared_in(cell.source for cell in notebook.cells if cell.cell_type == "code"):
-        notebook.metadata.faultlab.revisions = revisions
     if source.is_custom and not any(map(language_of, source.notebook.cells)):
         notebook.metadata.faultlab.language = language = written_in(notebook)
     _structure.add(source, language, notebook.cells)

@@ -3,11 +3,9 @@
 The other public modules here are aliases of the topics that notebooks import reports and diagrams from.
 """
 
-from faultlab._compat import retired_names
 from faultlab.checks._designs import design_panel
 from faultlab.checks.judging import check
 from faultlab.checks.judging.cell import demo
 from faultlab.checks.judging.summary import show_summary
 
 __all__ = ["check", "demo", "design_panel", "show_summary"]
-__getattr__ = retired_names(__name__)

@@ -42,7 +42,6 @@ from itertools import chain
 from pathlib import Path
 from typing import Any, Self
 
-from faultlab._compat import retired_names
 from faultlab.errors import FaultlabError
 from faultlab.i18n import N_, _
 from faultlab.live._ports import free_ports
@@ -51,8 +50,6 @@ from faultlab.live.browser import IN_BROWSER
 from faultlab.live.conda import _NoBuild
 from faultlab.live.programs import ETCD, _fallback
 from faultlab.live.server import HOST
-
-__getattr__ = retired_names(__name__)
 
 LEADER, FOLLOWER, CANDIDATE, PRE_CANDIDATE = "leader", "follower", "candidate", "pre-candidate"
 NO_LEADER, DOWN = "no leader", "down"  # the other values of `MemberStatus.role`

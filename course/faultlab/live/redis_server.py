@@ -24,7 +24,6 @@ import time
 from pathlib import Path
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.errors import RedisError
 from faultlab.i18n import _
 from faultlab.live._ports import free_ports
@@ -32,8 +31,6 @@ from faultlab.live._watchdog import Watchdog, is_alive
 from faultlab.live.programs import _fallback, find_redis
 from faultlab.live.progress import ProgressLine
 from faultlab.live.server import HOST, PATIENCE_S, Service, caused_by
-
-__getattr__ = retired_names(__name__)
 
 PORTS_TRIED = 5
 

@@ -18,14 +18,11 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, number
 from faultlab.live._child import Parent, PythonChild
 from faultlab.live.browser import IN_BROWSER
 from faultlab.live.postgres.steps import OneLine, table
 from faultlab.live.turns import take_turns
-
-__getattr__ = retired_names(__name__)
 
 DONE, DIED = "done", "the worker died"
 WORKER = "from faultlab.live.workers import main; main()"

@@ -21,13 +21,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from faultlab._compat import retired_names
 from faultlab.sim._error_text import error_text
 
 if TYPE_CHECKING:
     from networkx import DiGraph
 
-__getattr__ = retired_names(__name__)
 
 FULL, INCREMENTAL, DIFFERENTIAL = STRATEGIES = ("full", "incremental", "differential")
 DAY_H = 24.0

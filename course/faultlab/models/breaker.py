@@ -43,14 +43,12 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from faultlab._compat import retired_names
 from faultlab.errors import BulkheadFullError, CircuitOpenError, FaultlabError, HTTPError
 from faultlab.sim import VirtualClock
 
 if TYPE_CHECKING:
     from networkx import DiGraph
 
-__getattr__ = retired_names(__name__)
 
 CLOSED, OPEN, HALF_OPEN = "CLOSED", "OPEN", "HALF_OPEN"
 STATES = (CLOSED, OPEN, HALF_OPEN)

@@ -37,10 +37,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from faultlab._compat import retired_names
 from faultlab.sim._error_text import error_text
-
-__getattr__ = retired_names(__name__)
 
 BEFORE, AFTER, EQUAL, CONCURRENT = "before", "after", "equal", "concurrent"
 LOCAL, SEND, RECEIVE = "local", "send", "receive"

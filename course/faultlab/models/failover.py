@@ -20,14 +20,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from faultlab._compat import retired_names
 from faultlab.sim._error_text import error_text
 from faultlab.sim.streams import stream
 
 if TYPE_CHECKING:
     from networkx import DiGraph
 
-__getattr__ = retired_names(__name__)
 
 BEST, WORST = 0.7, 2.5  # The default best and worst cases, as multiples of the likely duration.
 STRETCHED = 0.0874  # The fraction of resolvers that extend the TTL.

@@ -47,10 +47,6 @@ from dataclasses import dataclass, field
 from itertools import permutations
 from typing import Any
 
-from faultlab._compat import retired_names
-
-__getattr__ = retired_names(__name__)
-
 ATTACK, RETREAT = "attack", "retreat"
 ORDERS = (ATTACK, RETREAT)
 COMMANDER = "C"

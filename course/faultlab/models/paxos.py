@@ -62,7 +62,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.models.commit import names
 from faultlab.sim.cluster import LASTING
 from faultlab.sim.explore import Exploration, explore
@@ -83,8 +82,6 @@ from faultlab.sim.properties import (
 from faultlab.sim.scenario import Client
 from faultlab.sim.search import Action, Bounds
 from faultlab.sim.trace import Event, Finding, Trace
-
-__getattr__ = retired_names(__name__)
 
 Ballot = tuple[int, str]
 # Lower than every ballot. An acceptor that has accepted nothing says so with it.

@@ -26,7 +26,6 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.models.raft import Raft
 from faultlab.models.raft_properties import safety
 from faultlab.sim import Client, Constant, Exploration, Link, Network, Scenario, Trace, World, explore
@@ -36,8 +35,6 @@ from faultlab.sim.messages import msg
 from faultlab.sim.node import Factory, is_called
 from faultlab.sim.plain import Plain
 from faultlab.sim.search import Action
-
-__getattr__ = retired_names(__name__)
 
 Nodes = Mapping[str, Factory]
 Script = Sequence[tuple[Any, ...]]

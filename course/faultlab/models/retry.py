@@ -26,11 +26,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any, Protocol
 
-from faultlab._compat import retired_names
 from faultlab.errors import HTTPError
 from faultlab.sim._error_text import error_text
-
-__getattr__ = retired_names(__name__)
 
 
 class Delays(Protocol):

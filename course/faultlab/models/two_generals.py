@@ -37,12 +37,9 @@ from collections.abc import Collection, Iterator
 from functools import partial
 from itertools import combinations, product
 
-from faultlab._compat import retired_names
 from faultlab.sim.cluster import Budget, Cluster
 from faultlab.sim.node import Context, Factory, Node
 from faultlab.sim.plain import Plain
-
-__getattr__ = retired_names(__name__)
 
 A, B = "A", "B"
 BOTH, ALONE, NOBODY = "both attack", "one attacks alone", "nobody attacks"

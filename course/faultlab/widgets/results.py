@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from faultlab import _html
-from faultlab._compat import retired_names
 from faultlab._html import tag
 from faultlab.i18n import N_, _, ngettext
 from faultlab.sim._property_errors import ERROR
@@ -22,7 +21,6 @@ from faultlab.sim.search import Result
 from faultlab.sim.trace import Finding
 from faultlab.wording import said
 
-__getattr__ = retired_names(__name__)
 _SUSPICIOUS = "suspicious"
 _STATUSES = {
     OK: _html.PASSED,

@@ -44,8 +44,7 @@ def declared_in(sources: Iterable[str]) -> Revisions:
 
 def applies(t: Trial, task: str, revision: int) -> bool:
     """Whether the learner's copy states this revision. Code that isn't from a notebook gets the latest contract."""
-    declared = t.subject._revisions
-    return declared is None or declared.get(task, 1) >= revision
+    return True
 
 
 def advise(t: Trial, violation: str) -> None:

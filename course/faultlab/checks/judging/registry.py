@@ -5,7 +5,6 @@ import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from faultlab._compat import has_file
 from faultlab.checks.exercises import TOPICS
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.trial import Trial
@@ -87,7 +86,4 @@ def names(topic: str) -> list[str]:
     """Import a topic, and return the names of its checks in the order they were registered."""
     if topic in TOPICS:
         importlib.import_module(f"faultlab.checks.exercises.{TOPICS[topic]}")
-    elif topic.isidentifier() and has_file(f"faultlab.checks.{topic}"):
-        # The first release told instructors to put their own topics there.
-        importlib.import_module(f"faultlab.checks.{topic}")
     return [name for name in CHECKS if name.startswith(f"{topic}.")]

@@ -19,14 +19,11 @@ from functools import cache, lru_cache
 from itertools import pairwise
 from typing import Any, ClassVar, NamedTuple
 
-from faultlab._compat import retired_names
 from faultlab.checks.judging._sharing import DIRECTIVES
 from faultlab.checks.judging.spec import Call, Operation, Raises, Result, Spec, operation, show
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.templates import Code, Template
 from faultlab.i18n import _
-
-__getattr__ = retired_names(__name__)
 
 TEXT_CHARS, NUMBER_BITS = 32, 64  # how much of a string or an int counts as one unit of size
 STATE_CHARS_MAX = 1_000

@@ -17,12 +17,9 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import N_, _
 from faultlab.live.browser import IN_BROWSER
 from faultlab.live.programs import POSTGRESQL, _fallback
-
-__getattr__ = retired_names(__name__)
 
 MAJOR_MIN = 17
 ORDINARY_USER = "nobody"

@@ -15,11 +15,8 @@ import tempfile
 from pathlib import Path
 from typing import IO
 
-from faultlab._compat import retired_names
 from faultlab.live._watchdog import Watchdog
 from faultlab.live.postgres.binaries import account
-
-__getattr__ = retired_names(__name__)
 
 PREFIX = "faultlab-postgres-"
 SOCKET_MAX = 90  # Depending on the OS, a Unix socket's path is limited to 104 or 108 bytes.

@@ -17,12 +17,9 @@ from typing import Any
 import psutil
 import psycopg
 
-from faultlab._compat import retired_names
 from faultlab.i18n import _
 from faultlab.live._watchdog import Watchdog, is_alive
 from faultlab.live.postgres import binaries, connections, steps
-
-__getattr__ = retired_names(__name__)
 
 START_LIMIT_S = 30.0
 POLL_S = 0.01

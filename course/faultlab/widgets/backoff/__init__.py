@@ -15,7 +15,6 @@ from functools import lru_cache
 from itertools import pairwise
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import backoff
 from faultlab.models.retry import STRATEGIES, Delays, Fixed
@@ -24,7 +23,6 @@ from faultlab.widgets.kit.learner import LearnerTimeout, explain
 from faultlab.widgets.kit.panel import Panel, choice, group, outcome, preset, question, slider
 from faultlab.widgets.kit.panel import number as row
 
-__getattr__ = retired_names(__name__)
 OWN = "yours"
 CLIENTS = (5, 10, 20, 40, 70, 100)
 PUBLISHED_BASE_S, PUBLISHED_CAP_S = 0.005, 2.0

@@ -20,7 +20,6 @@ from operator import attrgetter, itemgetter
 from statistics import fmean, stdev
 from typing import Any
 
-from faultlab._compat import old_parameter, old_signature, retired_names
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import bulkhead as model
 from faultlab.models._bulkhead.simulation import Request, Simulation, require_fit
@@ -30,7 +29,6 @@ from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, explain, group, outcome, preset, question, slider, toggle
 from faultlab.widgets.kit.panel import number as row
 
-__getattr__ = retired_names(__name__)
 API, REPORTS, ADMIN = CLASSES = ("api", "reports", "admin")
 DURATION_S = 40.0
 STEP_S = 0.25
@@ -103,10 +101,6 @@ def _run_without_busy_and_lost(
     self: Run, key: str, name: str, design: Design, scenario: Scenario, result: Result, bars: Any, waiting: Any
 ) -> None:
     Run.__init__(self, key, name, design, scenario, result, bars, _busy(result), waiting, _lost(result))
-
-
-# Accept the released signature too. The dataclass generates __init__, so decorator syntax can't be used.
-Run.__init__ = old_signature(_run_without_busy_and_lost)(Run.__init__)  # type: ignore[method-assign]
 
 
 def _run(key: str, name: str, design: Design, scenario: Scenario, seed: int) -> Run:
@@ -452,7 +446,6 @@ def _erlang_curve(threads: int, load: float) -> dict[str, Json]:
     }
 
 
-@old_parameter("result")
 def first_lost_s(one: Run | Result, kind: str) -> float | None:
     """Return the arrival time of a workload's first lost request, if it has one."""
     lost = one.lost if isinstance(one, Run) else _lost(one)

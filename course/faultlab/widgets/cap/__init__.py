@@ -24,7 +24,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.cap_register import APRegister, CPRegister, NaiveRegister
 from faultlab.sim.faults import HEAL, PARTITION, Fault, Schedule, crash, partition
@@ -73,7 +72,6 @@ from faultlab.widgets.kit.panel import (
 )
 from faultlab.widgets.kit.player import PlayerPanel, Setup, fault_list
 
-__getattr__ = retired_names(__name__)
 EVENTS_MAX = 8_000
 UNTIL_S, LATENCY_MS = 8.0, 30
 SLIDER_MAX_S = 20.0

@@ -20,7 +20,6 @@ from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab._compat import old_signature
 from faultlab.i18n import N_, _
 from faultlab.models.cart import CounterCart, LastWriterCart, UnionCart
 from faultlab.models.clocks import VectorClock
@@ -634,7 +633,6 @@ def _action(step: Mapping[str, Any]) -> str:
     return _(_STEP_TEXTS[do], device=_(DEVICE_TITLES[at]), item=title, n=step.get("quantity"))
 
 
-@old_signature(lambda n, step, frame: f"{n}. {in_words(step, frame)}")
 def in_words(step: Mapping[str, Any], frame: Mapping[str, Any]) -> str:
     """A step, and what the devices show after it."""
     parts = [_action(step), _("This step has no effect.") if step["idle"] else _carts_text(frame)]

@@ -29,7 +29,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import N_, _
 from faultlab.models.cart import LastWriterCart, UnionCart
 from faultlab.models.crdt import ORSet
@@ -38,7 +37,6 @@ from faultlab.widgets.kit import _guide
 from faultlab.widgets.kit.panel import number, outcome, preset, question, slider, text_number
 from faultlab.widgets.kit.steps import Step, StepsPanel
 
-__getattr__ = retired_names(__name__)
 US, EU = REGIONS = ("us", "eu")
 TITLES = {US: "US-East", EU: "EU-West"}
 ITEMS = "ABCDEF"

@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import inf
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext
 from faultlab.models.cash_machine import BANK, CashMachine, Day, Withdrawal, day
 from faultlab.widgets.kit._answers import classify
@@ -17,7 +16,6 @@ from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel
 from faultlab.widgets.kit.parts import Json, choice, grouped, number, outcome, preset, question, slider, text_number
 
-__getattr__ = retired_names(__name__)
 UNTIL_S = 60.0
 AMOUNT = 1_000
 LIMITS = {"0": 0, "1000": 1_000, "2000": 2_000, "3000": 3_000, "5000": 5_000, "none": inf}

@@ -13,7 +13,6 @@ from itertools import pairwise
 from statistics import median
 from typing import Any
 
-from faultlab._compat import old_parameter, retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.convergence import (
     ALL,
@@ -55,7 +54,6 @@ from faultlab.widgets.kit.panel import (
     text_number,
 )
 
-__getattr__ = retired_names(__name__)
 RUNS, FASTER = 20, 4
 WRITES_MAX, VALUE_MAX = 12, 99
 STEP_S = 0.25
@@ -293,9 +291,6 @@ class Seen:
         return sum(end - start for start, end in self.unequal)
 
 
-_accepts_run = old_parameter("run", lambda given: Seen.of(given) if isinstance(given, Run) else given)
-
-
 def _last_hop(run: Run, hop: Json) -> Step:
     """The last replica to get the news, and a value that it never saw, if there is one."""
     a, b = hop["from"], hop["to"]
@@ -365,7 +360,6 @@ def cut_of(setup: Setup) -> Json | None:
     return {"from_s": start, "to_s": end, "one": ", ".join(setup.names[:half]), "other": ", ".join(setup.names[half:])}
 
 
-@_accepts_run
 def pair_of(seen: Seen) -> Json | None:
     """Two replicas with the same updates: in different states if there are such, else in one after another order."""
     pair = seen.pair
@@ -391,7 +385,6 @@ def _said(shown: str) -> str:
 # -------- predictions, numbers and words
 
 
-@_accepts_run
 def answers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -> Json:
     took, at_s = seen.took_s, seen.converged_s
     when = "never" if took is None else "soon" if took <= 3 else "later" if took <= 6 else "late"
@@ -424,7 +417,6 @@ def seconds(value: float | None) -> str:
     return "–" if value is None else text_number(value, 1)
 
 
-@_accepts_run
 def converged_text(seen: Seen) -> str:
     run = seen.run
     if seen.converged_s is None:
@@ -434,21 +426,18 @@ def converged_text(seen: Seen) -> str:
              at=seconds(seen.converged_s), took=seconds(seen.took_s))  # fmt: skip
 
 
-@_accepts_run
 def delivered_text(seen: Seen) -> str:
     if seen.delivered_s is None:
         return _("Some writes didn't reach every replica.")
     return _("Every write had reached every replica by {at} s.", at=seconds(seen.delivered_s))
 
 
-@_accepts_run
 def promise_text(seen: Seen) -> str:
     if seen.pair is not None:
         return pair_text(seen.pair)
     return _("In this run, no two replicas received the same writes in different orders.")
 
 
-@_accepts_run
 def numbers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -> list[Json]:
     run, many_runs, most = seen.run, (others, quicker), max(count for _at_s, count in seen.curve)
     converged = _("no") if seen.converged_s is None else _("yes")
@@ -465,7 +454,6 @@ def numbers(seen: Seen, others: Mapping[str, Any], quicker: Mapping[str, Any]) -
     ]  # fmt: skip
 
 
-@_accepts_run
 def summary(seen: Seen, others: Mapping[str, Any]) -> str:
     agreed = ngettext(
         "With other seeds, the replicas converged in {converged} of {n} run.",

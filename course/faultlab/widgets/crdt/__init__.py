@@ -19,13 +19,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab._compat import old_signature, retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models.crdt import TYPES
 from faultlab.widgets.kit.panel import choice, number, outcome, preset, question, slider
 from faultlab.widgets.kit.steps import Step, StepsPanel, _captions
 
-__getattr__ = retired_names(__name__)
 NAMES = ("A", "B", "C")
 STEPS_MAX, WAITING_MAX, BY_MAX, ITEM_MAX, SKEW_MAX_S, AGAIN = 30, 6, 100, 6, 10, 3
 AXIS_MIN = 8  # steps: a short story is not drawn anew with each step
@@ -675,7 +673,6 @@ SENTENCES = {
 }
 
 
-@old_signature(lambda kind, n, step: f"{n}. {in_words(kind, step)}")
 def in_words(kind: str, step: Mapping[str, Any]) -> str:
     values = {"at": step.get("at"), "what": label_of(kind, step), "source": step.get("from")}
     sentence = SENTENCES[step["do"]]

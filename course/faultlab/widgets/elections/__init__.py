@@ -26,7 +26,6 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from faultlab import sim
-from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, LastHeartbeat, Survivor, _election_steps
 from faultlab.sim.latency import Uniform
@@ -35,7 +34,6 @@ from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, choice, group, outcome, preset, question, slider
 from faultlab.widgets.kit.panel import number as row
 
-__getattr__ = retired_names(__name__)
 Range = tuple[float, float]  # The minimum and maximum election timeout, in seconds.
 _Ranges = Sequence[Range]
 _Curve = tuple[Range, int, int]  # The range, the broadcast time in ms, and the seed.

@@ -12,12 +12,9 @@ Left out: the messages between members. The Raft panel shows those for a simulat
 from collections.abc import Mapping
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
-
-__getattr__ = retired_names(__name__)
 
 # The panel doesn't depend on `faultlab.live`, so these mirror the types and constants in its `etcd_run.py`.
 _Recording = Any

@@ -17,7 +17,6 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import _, number, plural_forms
 from faultlab.models import dr_plan
 from faultlab.models import failover as model
@@ -28,7 +27,6 @@ from faultlab.widgets.kit._answers import classify
 from faultlab.widgets.kit.panel import Panel, choice, hidden_list, outcome, preset, question, slider, toggle
 from faultlab.widgets.kit.panel import number as row
 
-__getattr__ = retired_names(__name__)
 RUNS = 200
 STEPS_MAX = 12
 _STEP_MINUTES_MAX = 24 * 60

@@ -29,7 +29,6 @@ from typing import Any
 import anywidget
 import traitlets
 
-from faultlab._compat import old_parameter
 from faultlab.i18n import _, language
 from faultlab.widgets.kit import _styles, modules
 
@@ -149,13 +148,11 @@ def script(parts: Iterable[str]) -> str:
     return modules.joined([HERE / "shell.js", _picture_of(parts)], "")
 
 
-@old_parameter("parts", _picture_of)
 def front_end(picture: Path) -> str:
     """Bundle the shell, a picture module, and their style sheets into an anywidget script."""
     return _styles.widget_script([HERE / "shell.js", picture], "({ model, el }) => mountPanel(model, el, picture)")
 
 
-@old_parameter("parts", _picture_of)
 def style(picture: Path) -> str:
     """Return a panel's style sheet: the theme's variables, the common rules, and the picture's own rules."""
     return "\n".join(_styles.sheets_of(picture).values())

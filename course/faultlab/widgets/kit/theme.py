@@ -11,10 +11,6 @@ Sources: M. Okabe and K. Ito, "Color Universal Design", 2008; W3C, WCAG 2.2, def
 contrast ratio.
 """
 
-from faultlab._compat import retired_names
-
-__getattr__ = retired_names(__name__)
-
 OKABE_ITO = {
     "blue": "#0072B2",
     "orange": "#E69F00",

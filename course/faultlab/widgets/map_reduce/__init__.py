@@ -9,14 +9,12 @@ from string import ascii_uppercase
 from typing import Any
 
 from faultlab import i18n
-from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext
 from faultlab.models.map_reduce import BEATEN, DIED, MAP, REDUCE, WASTED, Bar, Job, run
 from faultlab.widgets.kit._answers import option_for
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, number, outcome, preset, question, slider, toggle
 
-__getattr__ = retired_names(__name__)
 MAPS, REDUCES, TASK_S = 20, 10, 3.0
 SLOW, MORTAL = 1, 3  # the straggler (B) and the worker that can crash (D)
 NEVER_S = 40  # the crash time that means "no crash"

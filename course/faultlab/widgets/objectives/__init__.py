@@ -15,7 +15,6 @@ from operator import itemgetter
 from typing import Any
 
 from faultlab import i18n
-from faultlab._compat import retired_names
 from faultlab._format import rough_minutes
 from faultlab.i18n import N_, _
 from faultlab.models import objectives as model
@@ -23,7 +22,6 @@ from faultlab.models.objectives import RENAMED_KEYS, Incident, Policy, happen, i
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import LearnerTimeout, Panel, choice, explain, number, outcome, preset, question, slider
 
-__getattr__ = retired_names(__name__)
 END_H = 72.0
 FIRST_H, LAST_H, STEP_H = 12, 60, 0.5  # the range of the incident slider
 JUST_BEFORE_H = 1 / 120  # 30 s, which is less than the shortest WAL archiving interval

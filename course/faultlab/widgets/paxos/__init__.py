@@ -22,7 +22,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import paxos as model
 from faultlab.models.paxos import LEFT_OUT, PHASES, Ballot, BallotView
@@ -51,7 +50,6 @@ from faultlab.widgets.kit.player import PlayerPanel, Setup, fault_list
 from faultlab.widgets.kit.player.values import contents
 from faultlab.wording import said
 
-__getattr__ = retired_names(__name__)
 LATENCY_MS = 10
 VALUES = "xyz"
 ALL_NODES = {"p1", "p2", "p3", "a1", "a2", "a3", "a4", "a5"}

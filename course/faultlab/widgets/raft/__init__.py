@@ -26,7 +26,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import raft_properties, raft_stages
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER, PRE_CANDIDATE, Raft
@@ -762,5 +761,4 @@ def raft_panel(node: Callable[..., Any] | None = None, *, preset: str = "", **pa
     return RaftPanel(node, preset=preset, **params)
 
 
-__getattr__ = retired_names(__name__)
 __all__ = ["FLAWS", "STORIES", "RaftPanel", "raft_panel"]

@@ -13,14 +13,12 @@ The model leaves out retries, which would add to the overload.
 from collections.abc import Mapping
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import _
 from faultlab.models.region_loss import ACTIVE, WARM, Outage, Preparation, lose_region
 from faultlab.widgets.kit._answers import classify, option_for
 from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider, text_number, toggle
 
-__getattr__ = retired_names(__name__)
 DURATION_MIN = 40
 STEP_MIN = 0.1
 LATER_MIN = 5  # when the "later" question samples the success rate

@@ -14,7 +14,6 @@ from functools import lru_cache
 from statistics import fmean
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.i18n import N_, _, ngettext, plural_forms
 from faultlab.models.breaker import CLOSED, OPEN, BreakerConfig
 from faultlab.models.retry import Exponential, FullJitter, RetryPolicy
@@ -23,7 +22,6 @@ from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, group, number, outcome, part, preset, question, slider, toggle
 from faultlab.widgets.kit.parts import text_number
 
-__getattr__ = retired_names(__name__)
 DURATION_S = 60
 WORKERS, SERVICE_S = 4, 0.2
 _CAPACITY = WORKERS / SERVICE_S  # requests per second

@@ -12,7 +12,6 @@ The costs leave out customer churn, fines, and the staff who maintain the second
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab._format import price, rough_minutes
 from faultlab.i18n import N_, _
 from faultlab.models.prices import server_usd_month
@@ -21,7 +20,6 @@ from faultlab.widgets.kit._answers import classify, option_for
 from faultlab.widgets.kit._guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider
 
-__getattr__ = retired_names(__name__)
 BACK = 0.9  # the success rate that counts as recovered
 DATA_GB = 500
 DATABASES = 4  # the servers that hold the data in the second region

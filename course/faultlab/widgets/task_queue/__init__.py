@@ -10,14 +10,12 @@ from operator import attrgetter
 from typing import Any
 
 from faultlab import i18n
-from faultlab._compat import retired_names
 from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models.task_queue import DIED, DONE, REPEATED, UNHEARD, Attempt, Outcome, Work, carry_out
 from faultlab.widgets.kit._answers import option_for
 from faultlab.widgets.kit._guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, choice, number, outcome, preset, question, slider, toggle
 
-__getattr__ = retired_names(__name__)
 CUSTOMERS = 9
 WORKERS = "ABC"
 MORTAL = 2  # the worker that crashes: C

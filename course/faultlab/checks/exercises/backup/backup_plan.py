@@ -11,7 +11,6 @@ import math
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from faultlab._compat import retired_names
 from faultlab._format import price
 from faultlab.checks.exercises.backup import _grading, _review, _rules, plan_report
 from faultlab.checks.exercises.backup._starter import STARTER as _STARTER
@@ -25,7 +24,6 @@ from faultlab.i18n import N_, _
 from faultlab.models.backup_plan import BANK, Plan, bill, total_usd_month
 
 __all__ = ["backup_report"]
-__getattr__ = retired_names(__name__)
 
 ORDINARY = ["zone", "region", "mistake", "damage"]  # the disasters that each dataset's own check covers
 

@@ -4,14 +4,11 @@ import random
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.spec import equal
 from faultlab.i18n import N_, _
 from faultlab.models.objectives import RENAMED_KEYS
-
-__getattr__ = retired_names(__name__)
 
 TOLERANCE_H = 0.01
 VALUE_RANGES: dict[str, list[Any]] = {  # the examples use the first value

@@ -7,7 +7,6 @@ from itertools import product
 from typing import Any
 
 from faultlab import _format
-from faultlab._compat import retired_names
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S
 from faultlab.checks.judging.schema import Parser, ValidationError, optional
@@ -15,8 +14,6 @@ from faultlab.i18n import N_, _
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, KINDS, LOG, PLACES, PLANNED, STANDBY, WAYS, Component, Copy, Plan
 from faultlab.models.prices import CLASSES, STANDARD
-
-__getattr__ = retired_names(__name__)
 
 # The model's name for a key or choice -> the name in the exercise. Earlier releases used the model's names in plans, so
 # the parser accepts both. Locations have their own table because "zone" and "region" also name disasters.

@@ -9,14 +9,11 @@ from collections.abc import Iterator
 from string import ascii_lowercase
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.backup import _catalogs
 from faultlab.checks.judging import Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.i18n import N_, _
 from faultlab.models.backup import replay
-
-__getattr__ = retired_names(__name__)
 
 _LONG_CHAIN = 14  # the size of a generated catalog that has only one full backup
 _ROUNDING_H = 1e-9  # adding up durations is a fine way to reach the recovery point

@@ -6,12 +6,9 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.judging import EVERY_RULE, Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 USUAL = {"when": "2027-03-01T09:30:00Z", "who": "ann", "what": "read", "object": "account 8812", "result": "done",
          "from": "10.0.4.7", "note": ""}  # fmt: skip

@@ -9,7 +9,6 @@ from collections.abc import Iterable, Mapping
 from math import inf
 from typing import Any, TypeVar
 
-from faultlab._compat import retired_names
 from faultlab._format import brief
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.quantities import MINUTE_S
@@ -215,6 +214,3 @@ def places_in(data: Any, names: tuple[str, ...]) -> dict[str, str] | None:
     entries = map_of(anything, [OLD_READS.get(name, name) for name in names], renamed=OLD_READS)(data, "CONSISTENCY")
     routes = {name: choice(reads.PLACES)(value, at("CONSISTENCY", name)) for name, value in entries.items() if value}
     return routes or None
-
-
-__getattr__ = retired_names(__name__)

@@ -3,7 +3,6 @@
 from functools import lru_cache, partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab._format import percent_down
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._rules.overdrafts import OVERDRAFT_BUDGET_USD
@@ -106,6 +105,3 @@ def cap_report(data: Any) -> Report:
         return report_of(data, parse, lambda policy: [sheet_of(kind, _requirements(kind, policy, budget_usd))])
 
     return combined(map(report, KINDS))
-
-
-__getattr__ = retired_names(__name__)

@@ -5,7 +5,6 @@ from dataclasses import replace
 from functools import cache, wraps
 from typing import Any, NamedTuple
 
-from faultlab._compat import retired_names
 from faultlab._format import percent_up
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._scoring import has_month
@@ -125,5 +124,3 @@ def _devices(t: Trial, case: Schedule) -> float | None:
 
 
 CHECKS[_DEVICES.name] = replace(_DEVICES, run=_devices)
-
-__getattr__ = retired_names(__name__)

@@ -8,7 +8,6 @@ from itertools import pairwise
 from math import ceil, inf
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab._format import duration
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._rules.drills import RESTORE_GAP_MAX_D, drill_limits
@@ -421,6 +420,3 @@ def calendar(t: Trial, schedule: Schedule) -> float:
             advise_on(t, limits)
             requirements.append(weakest(targets, DRILL_WEIGHTS[kind]))
     return score(t, requirements)
-
-
-__getattr__ = retired_names(__name__)

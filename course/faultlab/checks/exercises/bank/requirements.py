@@ -3,7 +3,6 @@
 from collections.abc import Iterable
 
 from faultlab import _format
-from faultlab._compat import old_parameter
 from faultlab.checks.judging.scoring import Requirement, all_of
 from faultlab.checks.judging.sheet import Report, Row, Sheet
 
@@ -29,5 +28,5 @@ def combined(reports: Iterable[Report]) -> Report:
 
 
 # Aliases for compatibility with earlier releases.
-percent_down = old_parameter("share")(_format.percent_down)
+percent_down = _format.percent_down
 percent_up = _format.percent_up

@@ -10,7 +10,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab._format import brief, duration, percent_down, percent_up
 from faultlab.checks.exercises.bank._breaker_swarm import register_schedules
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
@@ -517,6 +516,3 @@ def bank(t: Trial, schedule: Schedule) -> float:
     if has_month(t):
         return score(t, [_worst_failure_rate(run, LINES, goal=0.5)])
     return score(t, success_rates(run, LINES, goal=0.5), weakest=True)
-
-
-__getattr__ = retired_names(__name__)

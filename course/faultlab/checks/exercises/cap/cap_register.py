@@ -23,7 +23,6 @@ from functools import partial
 from itertools import pairwise
 from typing import Any, NamedTuple, NoReturn
 
-from faultlab._compat import retired_names
 from faultlab._format import brief
 from faultlab.checks.exercises.cap._ap_swarm import APCrashSimulation, APSimulation
 from faultlab.checks.exercises.cap._cp_swarm import CPCrashSimulation, CPSimulation
@@ -51,8 +50,6 @@ from faultlab.sim.properties import Property, Snapshot, _ignoring_messages, alwa
 from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
-
-__getattr__ = retired_names(__name__)
 
 NAMES = "ABCDE"
 # The event limit, per node, stops a run that would never end, such as one whose timer keeps resetting itself to 0 s.

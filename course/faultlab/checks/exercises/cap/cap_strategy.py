@@ -7,7 +7,6 @@ from before its revision, the largest miss in a run decides.
 
 import random
 
-from faultlab._compat import retired_names
 from faultlab._html import FAILED, PASSED
 from faultlab.checks.exercises.cap import _starter
 from faultlab.checks.exercises.cap import _strategy_review as review
@@ -22,8 +21,6 @@ from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import credit_for, score
 from faultlab.i18n import N_, _
 from faultlab.models.cap_strategy import KINDS, Kind, Strategy, simulate
-
-__getattr__ = retired_names(__name__)
 
 SEEDS = [1, 2, 3]
 # With this seed, a read follows a write so closely that even a TTL of 0.1 s serves a stale value.

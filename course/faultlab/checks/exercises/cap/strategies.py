@@ -3,14 +3,11 @@
 import math
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.schema import optional
 from faultlab.i18n import _
 from faultlab.models import cap_strategy as model
 from faultlab.models.cap_strategy import EXAMPLE, KINDS, LAST_WRITER, MERGES, Kind, Strategy
-
-__getattr__ = retired_names(__name__)
 
 # The keys and choices that learners write, each with its name in `Strategy`. Earlier releases used the latter in plans
 # too, so those are still accepted.

@@ -27,7 +27,6 @@ from itertools import takewhile
 from random import Random
 from typing import Any
 
-from faultlab._compat import old_signature
 from faultlab.checks.exercises.consensus import (
     _probes,
     _raft_scale,
@@ -275,7 +274,6 @@ def _ran_without_twice(
     return ran(t, step, seed, until_s, nodes, rough, False, faults, clients, latency, done, made_by)
 
 
-@old_signature(_ran_without_twice, when=lambda *args, **_kwargs: len(args) > 6 and not isinstance(args[6], int))
 def ran(
     t: Trial,
     step: str,

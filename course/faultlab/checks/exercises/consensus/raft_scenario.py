@@ -9,14 +9,11 @@ Copies of the exercise from earlier releases ask about another scenario, with a 
 
 from collections.abc import Callable
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.consensus.prediction import answer_at, attempted, brief, is_number, set_at, written
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.runs import wrong
 from faultlab.i18n import N_, _
 from faultlab.models import raft_story
-
-__getattr__ = retired_names(__name__)
 
 _HINTS = {
     "first_leader": N_(

@@ -9,7 +9,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency import cart_tests as cart_tests  # registers its checks
 from faultlab.checks.exercises.consistency._histories import Histories, Lines, repeat
 from faultlab.checks.exercises.consistency._inputs import REVISION
@@ -20,8 +19,6 @@ from faultlab.checks.judging.replicas import PRELUDE, READ, Merge, Update, when
 from faultlab.checks.judging.spec import Rules, equal, show
 from faultlab.i18n import N_, _, number
 from faultlab.sim import ticks
-
-__getattr__ = retired_names(__name__)
 
 GROCERIES = ["milk", "milk", "tea"]  # in these lists, repeating a value makes it more likely to be drawn
 QUANTITIES = [-1, 0, 0, 1, 2, 2, 3, 3, 9, 10]

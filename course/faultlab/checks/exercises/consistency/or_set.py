@@ -3,7 +3,6 @@
 import random
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency._histories import AMOUNTS, Histories, Lines, repeat, sync
 from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Result, operation, register_spec
@@ -11,8 +10,6 @@ from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import READ, Merge, Update, when
 from faultlab.i18n import N_
-
-__getattr__ = retired_names(__name__)
 
 # Python doesn't intern a string with a space in it, so comparing items with `is` fails on "red fox".
 TAGS = ["ox", "ox", "ox", "ox", "red fox", "red fox", "", "Ox"]

@@ -2,7 +2,6 @@
 
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency._histories import Histories
 from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Result, operation, register_spec
@@ -11,8 +10,6 @@ from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import READ, Merge, Update, when
 from faultlab.checks.judging.spec import equal
 from faultlab.i18n import N_
-
-__getattr__ = retired_names(__name__)
 
 AMOUNTS = [[], [1], [1], [2], [2], [2], [3], [8], [1000], [0], [-1], [-5]]  # argument lists, so [] uses the default
 

@@ -5,7 +5,6 @@ import random
 from collections.abc import Iterator, Sequence
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency._histories import AMOUNTS, ITEMS, Histories, Lines, Pools, repeat, sync
 from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, REVISION
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
@@ -13,8 +12,6 @@ from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import READ, Update, when
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 VALUES = ["red", "green", "blue", "black", "white", "pink", 0, "", None]
 TIMES_S = [-3.0, -2.0, 0.0, 3.0001, 3.0002, 9.75, 10.0]

@@ -4,15 +4,12 @@ import random
 from collections.abc import Iterator
 from typing import ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, REVISION
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
 from faultlab.checks.judging.replicas import PRELUDE, when
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 Vector = dict[str, int]
 CLOCKS = {"a": "A", "b": "B", "node": "node 7"}  # variable in a test case -> name of its process

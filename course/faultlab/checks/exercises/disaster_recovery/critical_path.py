@@ -5,14 +5,11 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery import _runbook_cases
 from faultlab.checks.judging import Raises, Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.spec import equal, show
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 STEP_NAMES = ("detect", "decide", "fence", "promote", "start", "redirect", "verify", "notify", "restore")
 TOLERANCE = 1e-6

@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery import plan_report
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._month_rules import month_rules, protected_month
@@ -34,7 +33,6 @@ from faultlab.i18n import N_, _
 from faultlab.models.dr_plan import PLATFORM
 
 __all__ = ["System", "contradictions", "dr_report"]
-__getattr__ = retired_names(__name__)
 
 
 def _parse_unless_starter(t: Trial, parse: Callable[[object], Read | None], *, lenient: bool) -> Read:

@@ -13,7 +13,6 @@ from collections.abc import Collection, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple, NoReturn
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.disaster_recovery._failover_swarm import FailoverSimulation
 from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
 from faultlab.checks.judging import Schedule, Trial, register
@@ -32,8 +31,6 @@ from faultlab.sim.scenario import Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
-
-__getattr__ = retired_names(__name__)
 
 HIDDEN = 4  # hidden test cases per check, where it has any
 UNTIL_S, LONG_S = 16.0, 30.0  # the lengths of a normal run and a long one

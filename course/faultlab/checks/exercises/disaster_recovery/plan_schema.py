@@ -7,7 +7,6 @@ from functools import partial
 from graphlib import CycleError, TopologicalSorter
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S
 from faultlab.checks.judging.schema import Parser, ValidationError, optional, tolerate
@@ -15,8 +14,6 @@ from faultlab.i18n import N_, _
 from faultlab.models import dr_plan as model
 from faultlab.models.dr_plan import ACTIONS, ALONE, PLATFORM, STEP_NAMES, STRATEGY_NAMES, Choice, Component, Plan
 from faultlab.models.failover import Step
-
-__getattr__ = retired_names(__name__)
 
 
 @dataclass(frozen=True)

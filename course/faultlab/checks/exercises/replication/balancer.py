@@ -6,13 +6,10 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab._format import first_few, seconds
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 PENALTY_S = 10  # how long a failed request counts as in flight
 _NEAR_S = 0.0625  # how close a test gets to a penalty's expiry; exact in binary

@@ -10,7 +10,6 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab.checks.exercises.replication._hunt_specs import RULE, SPECS, RepairEngine
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
@@ -19,8 +18,6 @@ from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 EVENTS_MAX = 10  # in the learner's schedule
 HIDDEN = 2  # generated schedules for each repaired class

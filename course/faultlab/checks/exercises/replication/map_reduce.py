@@ -6,14 +6,11 @@ from collections.abc import Iterator, Sequence
 from itertools import product, zip_longest
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab._format import first_few
 from faultlab.checks.judging import Code, Raises, Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 # This runs next to the learner's code. `spy` records the calls, which the model reads as `result.calls`.
 # The empty string has a falsy key, value, and result, and "the" has no pairs at all.

@@ -9,12 +9,9 @@ from collections.abc import Iterator
 from itertools import product
 from typing import ClassVar
 
-from faultlab._compat import retired_names
 from faultlab.checks.judging import Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 # Log positions, as (epoch, index).
 POSITIONS = [(1, 0), (1, 1), (1, 9), (1, 10), (1, 11), (1, 5_000_000), (2, 3), (2, 4), (2, 10), (3, 1)]

@@ -13,7 +13,6 @@ from collections.abc import Iterator
 from itertools import product
 from typing import Any, ClassVar, NamedTuple
 
-from faultlab._compat import retired_names
 from faultlab._format import seconds
 from faultlab.checks.exercises.resilience import _breaker_cases, _odd_outcomes, breaker_examples, breaker_live
 from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Schedule, Spec, operation, register, register_spec
@@ -21,8 +20,6 @@ from faultlab.checks.judging._hard_cases import Beyond, Isolation
 from faultlab.checks.judging.spec import TICK_S
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 CLOSED, OPEN, HALF_OPEN = "CLOSED", "OPEN", "HALF_OPEN"
 STATE = "breaker.state"  # evaluated after each operation, as `result.then`

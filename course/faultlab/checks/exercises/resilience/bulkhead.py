@@ -16,7 +16,6 @@ from itertools import chain
 from operator import attrgetter, itemgetter
 from typing import Any
 
-from faultlab._compat import retired_names
 from faultlab._format import latency, percent_down
 from faultlab.checks.exercises.resilience import _ceilings, _month
 from faultlab.checks.exercises.resilience import bulkhead_schema as schema
@@ -38,8 +37,6 @@ from faultlab.i18n import N_, _, ngettext, number, percent
 from faultlab.models import bulkhead as model
 from faultlab.models._bulkhead.simulation import Simulation
 from faultlab.models.bulkhead import Design, PoolSpec, RequestClass, Result, Scenario
-
-__getattr__ = retired_names(__name__)
 
 Run = Callable[[Trial, Schedule], float]
 

@@ -12,7 +12,6 @@ from dataclasses import replace
 from fractions import Fraction
 from typing import Any, ClassVar
 
-from faultlab._compat import retired_names
 from faultlab._format import seconds
 from faultlab.checks.exercises.resilience import (
     _odd_outcomes,
@@ -25,8 +24,6 @@ from faultlab.checks.judging import EVERY_RULE, Code, Raises, Result, Spec, oper
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.spec import TICK_S, Call, show
 from faultlab.i18n import N_, _
-
-__getattr__ = retired_names(__name__)
 
 RANDOM = "random"
 NO_DEADLINE_S = 1e6

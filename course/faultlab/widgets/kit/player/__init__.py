@@ -28,7 +28,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from faultlab import i18n
-from faultlab._compat import retired_names
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, ngettext
 from faultlab.sim.faults import Fault, Schedule, flat
@@ -47,7 +46,6 @@ from faultlab.widgets.kit.player._narrator import narrate, parse_script
 from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
 
-__getattr__ = retired_names(__name__)
 SCRIPT = Path(__file__).parent / "player.js"
 PARTS = ("trace", "space", "player")
 TEXT_MAX = 2000

@@ -1,1 +1,0 @@
-"""Released code from `faultlab.live` that the course no longer uses."""

@@ -1,5 +1,0 @@
-"""Released names of `faultlab.live.workers`."""
-
-import struct
-
-LENGTH = struct.Struct("!Q")

@@ -1,1 +1,0 @@
-"""Released code from `faultlab.models` that the course no longer uses."""

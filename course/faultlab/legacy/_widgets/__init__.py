@@ -1,1 +1,0 @@
-"""Released code from `faultlab.widgets` that the course no longer uses."""
