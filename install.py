@@ -45,6 +45,7 @@ HUB_LIST = ROOT / "requirements-hub.txt"
 _PACKAGES = ("autograder", "course/faultlab", "course/_faultlab_pytest", "course/faultlab_launcher")
 HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, "course/en", "course/ru")
 STUDENT_FILES = (*HUB_FILES, "exercises")
+# A checkout may still hold an instructor's own answers in the last two, which must not reach students either.
 PRIVATE = ("autograder/calibration/answers", "autograder/right", "autograder/wrong")
 OWN = ("pyproject.toml", "course/faultlab/settings/*.*")
 

@@ -21,7 +21,7 @@ from autograder.grades import enrollment
 from autograder.grades.syllabus import SyllabusError
 from autograder.judge import _progress
 from autograder.judge.job import fewer_collections
-from autograder.submissions import _drill_revision, instructions, preflight
+from autograder.submissions import instructions, preflight
 from autograder.workflow import grading_state, instructor, learner, releasing, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.checks.judging import Verdict, _sidebar
@@ -70,7 +70,7 @@ def grade(
         instructor.collect(course, name)
         run.grade([student], again=True, whole_class=False)
     # These don't apply here: the sidebar shows the learner's own instructions, and says where to start.
-    irrelevant = (_(instructions._OTHER_VERSION), _(_drill_revision.OLDER_COPY), _(preflight._NO_ANSWERS))
+    irrelevant = (_(instructions._OTHER_VERSION), _(preflight._NO_ANSWERS))
     return [warning for warning in warnings if warning not in irrelevant]
 
 

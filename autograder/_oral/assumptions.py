@@ -24,7 +24,6 @@ from faultlab.checks.exercises.disaster_recovery._owners import staffed
 from faultlab.checks.exercises.resilience import bulkhead as bulkhead_checks
 from faultlab.checks.exercises.resilience import bulkhead_schema
 from faultlab.checks.judging import Trial
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, MINUTE_S
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.i18n import N_, _, number
@@ -197,8 +196,7 @@ def _copy_settings(copy: backup_plan.Copy) -> str:
 
 
 def _runbook(trial: Trial, rng: Random) -> Change | None:
-    parsed = parse_plan(trial, dr_schema.plan_in, lenient=True)
-    plan = staffed(parsed).plan if applies(trial, "dr_plan", 3) else parsed.plan
+    plan = staffed(parse_plan(trial, dr_schema.plan_in, lenient=True)).plan
     if not plan.runbook:
         return None
     step = rng.choice(plan.runbook)

@@ -88,10 +88,7 @@ class Programs:
             yield from islice(filter(self._fails, programs), CANDIDATES_MAX - 2)
 
     def _fails(self, lines: Schedule) -> bool:
-        if not _is_predictable(lines) or not self._run(lines).violations:
-            return False
-        # The engine also knows which examples the student's revision of the contract doesn't cover.
-        return bool(self._engine.report(self._session.trial(Trial, self._seed), lines).violations)
+        return _is_predictable(lines) and bool(self._run(lines).violations)
 
     def smallest_failure(self, lines: Schedule) -> Schedule:
         """Cut a program off at its first violation, and simplify it while it breaks that rule in the same way."""

@@ -10,7 +10,7 @@ from typing import TypeVar
 from autograder.judge import postgres
 from autograder.judge.job import Job
 from autograder.judge.runner import GuardedChannel, Judgement, _CellRunner, patience
-from faultlab.checks.judging import Check, Schedule, Trial, Verdict, _revisions
+from faultlab.checks.judging import Check, Schedule, Trial, Verdict
 from faultlab.checks.judging.play import _shrink, play_once
 from faultlab.checks.judging.subject import Subject, named
 
@@ -47,7 +47,6 @@ class Session:
 
     def __init__(self, job: Job, part: Part) -> None:
         self._runner = _CellRunner(job.settings.starter(job.files), job.settings.limits, Judgement())
-        self._runner.revisions = _revisions.declared_in(cell.source for cell in job.cells)
         self.part = part
         self.cells = cells_above(job, part)
         self.objects = [named(name) for name in part.objects]
@@ -68,7 +67,6 @@ class Session:
             settle_s = limits.settle_s * slowdown
             self._subject = Subject(channel, answer_timeout_s=answer_s, settle_s=settle_s, patience=slowdown)
             self._subject.memo = self._runner.memo
-            self._subject._revisions = self._runner.revisions
         return self._subject
 
     def trial(self, trial_class: type[TrialType], seed: int) -> TrialType:

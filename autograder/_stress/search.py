@@ -11,7 +11,7 @@ from autograder.judge.job import fewer_collections
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits
 from faultlab.checks import judging
-from faultlab.checks.judging import _revisions, _stress, custom
+from faultlab.checks.judging import _stress, custom
 from faultlab.checks.judging._stress import Findings
 from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.checks.judging.card import Verdict
@@ -57,7 +57,6 @@ class Search:
         custom.load(self.custom_checks)
         start = confined.starter(unsafe=True, files=self.files)
         cell_runner = runner._CellRunner(start, Limits(), Judgement(), HASH_SEEDS)
-        cell_runner.revisions = _revisions.declared_in(cell.source for cell in self.cells)
         findings = Findings()
         with speaking(self.language), fewer_collections(), postgres.for_submission():
             try:

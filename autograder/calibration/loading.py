@@ -33,16 +33,12 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.authoring.build import ASSIGNMENTS, BuildError, read_source
-from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.cell import NotATest, parse_test
 from faultlab.workspace.material import ROOT, STAFF_COPY
 
 EVERY = "*"
 KINDS = SAFETY, LAZY = "safety", "lazy"
 ANSWERS = Path(__file__).resolve().with_name("answers")
-# The answer folders of earlier releases, where an instructor may still keep their own.
-_OLD_MUTANTS = "autograder/wrong"
-_OLD_ALTERNATIVES = "autograder/right"
 _HIDDEN_CASES = "hidden cases"
 REQUIRED_KEYS = ("name", "check", "description")
 KEYS = (*REQUIRED_KEYS, "kind", "found_by", "base", "replace", "code")
@@ -63,8 +59,6 @@ class Task:
     reference: str
     objects: dict[str, list[str]]
     points: dict[str, float] = field(default_factory=dict)
-    # The contract revisions that the exercise's setup cell declares.
-    _revisions: dict[str, int] = field(default_factory=dict, repr=False)
 
     @property
     def title(self) -> str:
@@ -103,8 +97,7 @@ def tasks(root: Path = ROOT) -> list[Task]:
 
 def tasks_of(assignment: str, root: Path = ROOT, on_error: OnError = _raise) -> Iterator[Task]:
     """Yield one assignment's tasks. If `on_error` returns, the task that caused the error is skipped."""
-    folders = (_answers_folder(root), root / _OLD_MUTANTS, root / _OLD_ALTERNATIVES)
-    files = (path for folder in folders for path in (folder / assignment).glob("*/*"))
+    files = (_answers_folder(root) / assignment).glob("*/*")
     names = sorted({path.parent.name for path in files if path.suffix in (".py", ".toml")})
     if not names:
         return
@@ -139,9 +132,8 @@ def _task(assignment: str, name: str, cells: list[Any]) -> Task:
     if not solutions or not objects:
         problem = f"solutions/{assignment}.md needs both a solution cell and a test cell for it"
         raise GateError(f"{assignment}/{name}: {problem}")
-    revisions = _revisions.declared_in(cell.source for cell in cells if cell.cell_type == "code")
     reference = "\n\n".join(solutions) + "\n"
-    return Task(assignment, name, reference, objects, points, _revisions=revisions)
+    return Task(assignment, name, reference, objects, points)
 
 
 def candidates(task: Task, root: Path = ROOT) -> list[Candidate]:
@@ -149,8 +141,7 @@ def candidates(task: Task, root: Path = ROOT) -> list[Candidate]:
 
 
 def alternatives(task: Task, root: Path = ROOT) -> list[Candidate]:
-    folders = (_answers_folder(root), root / _OLD_ALTERNATIVES)
-    paths = [path for folder in folders for path in sorted((folder / task.title).glob("*.py"))]
+    paths = sorted((_answers_folder(root) / task.title).glob("*.py"))
     return [Candidate(path.stem, path.read_text(encoding="utf-8")) for path in paths]
 
 
@@ -172,12 +163,11 @@ def mutants(task: Task, root: Path = ROOT, on_error: OnError = _raise) -> Iterat
 
 def _mutant_entries(task: Task, root: Path, on_error: OnError) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield each mutant's location, for error messages, and its unvalidated table."""
-    files = [*(_answers_folder(root) / task.title).glob("*.toml"), *(root / _OLD_MUTANTS / task.title).glob("*.py")]
-    for path in sorted(files):
+    for path in sorted((_answers_folder(root) / task.title).glob("*.toml")):
         where = path.relative_to(root).as_posix() if path.is_relative_to(root) else str(path)
         try:
             entries = _read_entries(path)
-        except (OSError, SyntaxError, TypeError, ValueError) as error:
+        except (OSError, ValueError) as error:
             on_error(GateError(f"{where}: {error}"))
             continue
         for number, entry in enumerate(entries, 1):
@@ -185,10 +175,6 @@ def _mutant_entries(task: Task, root: Path, on_error: OnError) -> Iterator[tuple
 
 
 def _read_entries(path: Path) -> list[dict[str, Any]]:
-    if path.suffix != ".toml":
-        from autograder.legacy.answer_files import read_mutant
-
-        return [read_mutant(path)]
     text = path.read_text("utf-8")
     try:
         document = tomllib.loads(text)

@@ -11,7 +11,6 @@ from io import StringIO
 from autograder.calibration.harness import Bench, stop_threads, submission
 from autograder.calibration.loading import EVERY, Candidate, Task
 from faultlab.checks import judging
-from faultlab.checks.judging import _revisions
 
 
 @dataclass(frozen=True)
@@ -47,12 +46,10 @@ def verify(task: Task, mutant: Candidate, seeds: int, thorough: bool = False) ->
 def _problem(task: Task, mutant: Candidate, verdict: judging.Verdict) -> str:
     if not verdict.snippet:
         return f"the card for {verdict.check} has no snippet"
-    # Without the setup cell's declaration, `check` would skip the rules that earlier copies of the exercise lack.
-    code = f"{_revisions.VARIABLE} = {task._revisions}\n{verdict.snippet}"
     try:
-        if _run_snippet(mutant, code) is None:
+        if _run_snippet(mutant, verdict.snippet) is None:
             return "the snippet passes for the mutant"
-        if (failure := _run_snippet(Candidate("reference", task.reference), code)) is not None:
+        if (failure := _run_snippet(Candidate("reference", task.reference), verdict.snippet)) is not None:
             return f"the snippet fails for the reference ({failure})"
     except Exception as error:
         return f"the snippet raises {type(error).__name__} ({error})"

@@ -14,7 +14,7 @@ from autograder.judge.job import Job, Judged, fewer_collections, versions
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, CellRun, Judgement
 from autograder.sandbox import _fair_time
-from faultlab.checks.judging import GRADER_ERROR, Verdict, _revisions
+from faultlab.checks.judging import GRADER_ERROR, Verdict
 from faultlab.checks.judging.subject import SubjectLost
 from faultlab.i18n import speaking
 from faultlab.sim.audit import HASH_SEEDS
@@ -35,7 +35,6 @@ class _ReusingRunner(runner._CellRunner):
         start = job.settings.starter(job.files)
         super().__init__(start, job.settings.limits, Judgement(), HASH_SEEDS)
         self.sandbox_name: str = start.box_name
-        self.revisions = _revisions.declared_in(cell.source for cell in job.cells)
         self._runs, self._verdicts = runs, verdicts
 
     def execute(self, position: int, source: str) -> CellRun:

@@ -100,7 +100,7 @@ def fewer_collections() -> Iterator[None]:
 @cache
 def versions() -> dict[str, str]:
     """Return the grader's inputs to a verdict: the Python version and a digest of the judging code."""
-    packages = ("checks", "legacy/raft_scenario", "live/postgres/untrusted", "models", "sim")
+    packages = ("checks", "live/postgres/untrusted", "models", "sim")
     package_root = Path(faultlab.__file__).parent
     paths = [path for package in packages for path in sorted((package_root / package).rglob("*.py"))]
     paths += [Path(__file__).with_name(f"{name}.py") for name in ("job", "runner", "private", "hangs", "asserts")]

@@ -35,7 +35,7 @@ from autograder.sandbox.statements import statements
 from autograder.sandbox.watch import patience as patience
 from faultlab.authoring import plain_tests
 from faultlab.checks import judging
-from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money, _revisions
+from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money
 from faultlab.checks.judging.card import NOT_HERE
 from faultlab.checks.judging.cell import NotATest as NotATest
 from faultlab.checks.judging.cell import parse_test as parse_test
@@ -216,7 +216,6 @@ class _CellRunner:
         self.judgement = judgement
         time_scale = patience()
         self.deadline = Deadline(limits.submission_s * time_scale, time_scale)
-        self.revisions: _revisions.Revisions = {}  # by task, the contract revision that the notebook declares
         self.sources: dict[int, str] = {}  # by position, for messages about failed cells
         self.memo: dict[Any, Any] = {}  # see `Subject.memo`
         self.tally: Counter[str] = Counter()  # see `Subject._tally`
@@ -369,7 +368,6 @@ def judge_cells(
     that depends on a set's iteration order. `hidden` includes the hidden test cases and the private checks. `python` is
     the version that the notebook was written with, if known. `progress` gets each test's grade ID before it runs."""
     runner = _CellRunner(start, limits or Limits(), Judgement(), hash_seeds)
-    runner.revisions = _revisions.declared_in(cell.source for cell in cells)
     return _judge_in_order(cells, runner, private=private or Private(), hidden=hidden, python=python, progress=progress)
 
 
@@ -521,7 +519,6 @@ def _judge_check(
     subject = connect(worker)
     subject.memo = runner.memo
     subject._tally = runner.tally
-    subject._revisions = runner.revisions
     subject.elsewhere = rerun_in_replicas
     try:
         seeds = private.seeds_for(check) if hidden else None

@@ -1,5 +1,6 @@
 """Exercise 3.3 gives the same results for the keys of earlier releases as for the current ones."""
 
+import json
 from pathlib import Path
 
 import pytest
@@ -12,10 +13,8 @@ from faultlab.checks.judging.schema import ValidationError
 from faultlab.models.objectives import RENAMED_KEYS
 from faultlab.widgets import objectives_panel, places_panel
 from tests.answers import tasks
-from tests.compatibility.api.plans import reference_plans
 
 TASKS = tasks()
-OLD_PLAN = reference_plans(Path(__file__).parents[2] / "compatibility" / "12aa5a4")["BACKUP_PLAN"]
 REFERENCE = TASKS["objectives"].reference
 # Accepts exactly one set of keys, so it would fail if it were given both.
 STRICT = f"""{REFERENCE}
@@ -33,6 +32,16 @@ def run(source, name):
     return names[name]
 
 
+def plan_of_release(release):
+    solved = Path(__file__).parents[2] / "compatibility" / release / "solved.json"
+    cells = json.loads(solved.read_text("utf-8"))["3.3-backup"]
+    (source,) = (cell["source"] for cell in cells if cell["cell_type"] == "code" and "BACKUP_PLAN = " in cell["source"])
+    return run(source, "BACKUP_PLAN")
+
+
+OLD_PLAN = plan_of_release("12aa5a4")
+
+
 def with_old_keys(source):
     for old, current in RENAMED_KEYS.items():
         source = source.replace(current, old)
@@ -46,7 +55,7 @@ def verdict(source, check):
 
 def test_the_old_reference_plan_means_the_same_as_the_current_one():
     current = run(TASKS["backup_plan"].reference, "BACKUP_PLAN")
-    # Later revisions lowered the budget, and added rules for archives and alerts.
+    # The old plan predates today's budget, and the rules for archives and alerts.
     backups = current["backups"]
     backups["documents"] = [backups["documents"][0] | {"retention": "7 years"}, backups["documents"][2]]
     backups["transactions"][2] |= {"interval": "1 day", "storage_class": "standard"}

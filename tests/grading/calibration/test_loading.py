@@ -94,37 +94,16 @@ def test_a_toml_error_gives_the_line_number_in_the_file(tmp_path):
         load(tmp_path, WHOLE + TWICE.replace("'return 2'", "return 2"))
 
 
-def test_files_in_the_old_layout_are_loaded_along_with_the_new_ones(tmp_path):
-    put(tmp_path, "autograder/right/a/counter/long.py", "def up():\n    return 5\n")
-    six = '"""Six."""\nCHECK = "*"\nOF = "long"\nREPLACE = [("return 5", "return 6")]\n'
-    whole = '"""None."""\nCHECK = "counter.limit"\nCounter = None\n'
-    put(tmp_path, "autograder/wrong/a/counter/six.py", six)
-    put(tmp_path, "autograder/wrong/a/counter/none.py", whole)
-    found = {candidate.name: candidate for candidate in load(tmp_path, TWICE)}
-    assert list(found) == ["twice", "none", "six", "reference", "long"]
-    assert found["six"] == loading.Candidate("six", "def up():\n    return 6\n", "*", "Six.", loading.LAZY)
-    assert found["none"].code == whole
-
-
-@pytest.mark.parametrize(
-    ("text", "message"),
-    [
-        ('CHECK = "counter.limit"\n', "add a docstring"),
-        ('"""Never stops."""\n', "check is missing"),
-        ('"""Never stops."""\nCHECK = = 1\n', "invalid syntax"),
-    ],
-)
-def test_an_invalid_file_in_the_old_layout_is_reported(tmp_path, text, message):
-    put(tmp_path, "autograder/wrong/a/counter/slip.py", text)
-    with pytest.raises(loading.GateError, match=f"^autograder/wrong/a/counter/slip.py: .*{message}"):
-        loading.candidates(TASK, tmp_path)
-
-
-def test_a_tree_in_the_old_layout_still_runs(tmp_path, capsys):
+def test_a_tree_with_its_own_answers_runs(tmp_path, capsys):
     (tmp_path / "solutions").mkdir()
     shutil.copy(loading.ROOT / "solutions" / "3.3-backup.md", tmp_path / "solutions")
-    mutant = '"""Returns nothing."""\nCHECK = "objectives.loss"\ndef worst_case(policy):\n    return 0, 0\n'
-    put(tmp_path, "autograder/wrong/3.3-backup/objectives/zeros.py", mutant)
+    mutant = """[[mutant]]
+name = "zeros"
+check = "objectives.loss"
+description = "Returns nothing."
+code = "def worst_case(policy): return 0, 0"
+"""
+    put(tmp_path, "autograder/calibration/answers/3.3-backup/objectives/mutants.toml", mutant)
     assert [task.title for task in mutation.tasks(tmp_path)] == ["3.3-backup/objectives"]
     assert mutation.run(tmp_path, seeds=1, only="zeros")
     assert "(1 of 1 mutants)" in capsys.readouterr().out

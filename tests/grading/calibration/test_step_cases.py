@@ -1,4 +1,4 @@
-"""In exercises 3.1 to 3.4, a mistake fails an example of its own step, but only in copies that have steps."""
+"""In exercises 3.1 to 3.4, a mistake fails an example of its own step."""
 
 import pytest
 
@@ -37,22 +37,18 @@ MISTAKES = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("topic", "name"), [(topic, name) for topic in MISTAKES for name in MISTAKES[topic]])
-def test_a_mistake_fails_its_own_steps_examples_only_in_new_copies(topic, name):
+def test_a_mistake_fails_its_own_steps_examples(topic, name):
     task = tasks()[topic]
     mutant = next(answer for answer in answers(topic) if answer.name == name)
     check = judging.find(mutant.meant)
     verdict = harness.Bench(task, mutant).judge(check, [])
     assert not verdict
     assert MISTAKES[topic][name] in " ".join(verdict.message.split())
-    old_copy = harness.Bench(task, mutant)
-    old_copy._subject._revisions = {}
-    assert old_copy.judge(check, [])
 
 
 @pytest.mark.sandbox
 def test_the_cases_that_inspect_an_answer_work_in_the_sandbox():
     cells = [
-        Cell('_CONTRACT_REVISIONS = {"breaker": 2, "backup_plan": 2}'),
         Cell(code_of("3.2-resilience/breaker", "records_without_the_lock")),
         Cell(code_of("3.3-backup/restore", "only_one_candidate")),
         Cell('check("breaker.probe_race", CircuitBreaker)', "race"),

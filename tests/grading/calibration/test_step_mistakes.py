@@ -8,7 +8,6 @@ from autograder.calibration import harness, loading
 from autograder.calibration._steps import Outline
 from faultlab.checks import judging
 from tests.answers import tasks
-from tests.sampling import sampled
 
 MUTANTS = {
     "raft": """adds_itself_to_the_old_votes steps_down_with_the_old_leader steps_down_with_the_old_votes
@@ -23,13 +22,10 @@ MUTANTS = {
         assignment_hides_additions largest_typed_quantity_stays cancellations_stay_local""",
 }
 CASES = [(task, name) for task, names in MUTANTS.items() for name in names.split()]
-# What the copies of release 61bdc561 declare. They said that no check can see whether an acceptor stores first.
-RELEASED = {"raft": 3, "cart": 2, "vector_clock": 2}
-STATED_LATER = ("promises_before_storing", "accepts_before_storing")
 
 
-def status(task_name, mutant, revisions):
-    """The status of the mutant's check on the examples, in a copy with these revisions."""
+def status(task_name, mutant):
+    """The status of the mutant's check on the examples."""
     task = tasks()[task_name]
     entries = tomllib.loads((loading.ANSWERS / task.title / "mutants.toml").read_text("utf-8"))["mutant"]
     (entry,) = (entry for entry in entries if entry["name"] == mutant)
@@ -37,20 +33,13 @@ def status(task_name, mutant, revisions):
     (step,) = (step for step in outline.steps if entry["check"] in step.checks)
     code = loading.substitute(outline.code(step), [(pair["old"], pair["new"]) for pair in entry["replace"]], mutant)
     bench = harness.Bench(task, loading.Candidate(mutant, code))
-    bench._subject._revisions = revisions
     return bench.judge(judging.find(entry["check"]), []).status
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("task", "mutant"), CASES)
 def test_a_step_catches_its_own_mistake(task, mutant):
-    revisions = tasks()[task]._revisions if mutant in STATED_LATER else RELEASED
-    assert status(task, mutant, revisions) == judging.WRONG
-
-
-@pytest.mark.parametrize(("task", "mutant"), sampled(CASES, lambda *case: case in CASES[::4], lambda _, name: name))
-def test_a_copy_that_doesnt_state_the_rule_keeps_its_points(task, mutant):
-    assert status(task, mutant, RELEASED if mutant in STATED_LATER else {}) == judging.RIGHT
+    assert status(task, mutant) == judging.WRONG
 
 
 # Their hidden cases once needed the next step: the retry timer, and the saved term.

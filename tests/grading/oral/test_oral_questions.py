@@ -33,9 +33,9 @@ PLANS = {
 }
 
 
-def sheet_for(code, objects, language="en", revisions=None, failed=()):
+def sheet_for(code, objects, language="en", failed=()):
     tests = [Cell(f'check("{name}", {", ".join(names)})', name) for name, names in objects.items()]
-    cells = [Cell(f"_CONTRACT_REVISIONS = {revisions or {}}"), *map(Cell, code), *tests]
+    cells = [*map(Cell, code), *tests]
     job = Job(cells, {}, language, "", Settings(Limits(), 512, "", False, "", {}))
     statuses = dict.fromkeys(objects, RIGHT) | dict.fromkeys(failed, WRONG)
     return OralJob(job, dict.fromkeys(objects, "Task"), statuses, frozenset(), "1", language).run()
@@ -46,7 +46,7 @@ def sheet_for(code, objects, language="en", revisions=None, failed=()):
 @pytest.mark.parametrize("name", sampled([[name] for name in CODE], keep=KINDS.__contains__))
 def test_every_kind_of_code_gets_three_questions(name):
     task = TASKS[name]
-    sheet = sheet_for([task.reference], task.objects, revisions=task._revisions)
+    sheet = sheet_for([task.reference], task.objects)
     assert [question.heading for question in sheet.questions] == ["Explain your choice", "Find the bug", "Predict"]
     assert sheet.notes == []
     for question in sheet.questions:
