@@ -1,4 +1,4 @@
-"""Grades a runbook on one level of the drills (exercise 3.8, task 3, from revision 2).
+"""Grades a runbook on one level of the drills (exercise 3.8, task 3).
 
 A level's credit is the fraction of its kinds of incident that the runbook solves on every seed. A needless action
 anywhere in the level forfeits one more, so pulling one lever blindly earns nothing, even where that's the cure.

@@ -1,29 +1,21 @@
-"""Reads the PREDICTION dict of exercise 3.5. A blank answer is not attempted, and a malformed one fails its check.
-
-The current exercise has one answer per key. Longer paths and sets of numbers serve its earlier copies.
-"""
+"""Reads the PREDICTION dict of exercise 3.5. A blank answer is not attempted, and a malformed one fails its check."""
 
 import math
 import re
-from collections.abc import Iterable
 from difflib import get_close_matches
 from typing import Any
 
 from faultlab._format import shorten
 from faultlab.checks.judging import Trial
-from faultlab.checks.judging.subject import RemoteError, SubjectError
 from faultlab.i18n import N_, _
 from faultlab.models.raft_story import NAMES, answers
 from faultlab.sim.plain import literal
 
 SHOWN_MAX = 80  # characters of an answer that a message quotes
 
-Path = tuple[Any, ...]  # the keys that lead to an answer in PREDICTION, starting with the question's name
 
-
-def written(path: Path) -> str:
-    """Format a path the way the learner would index PREDICTION."""
-    return "PREDICTION" + "".join(f'["{key}"]' if isinstance(key, str) else f"[{key}]" for key in path)
+def written(key: str) -> str:
+    return f'PREDICTION["{key}"]'
 
 
 def is_blank(value: Any) -> bool:
@@ -38,21 +30,22 @@ def attempted(entry: Any) -> bool:
     return entry == set() or not is_blank(entry)
 
 
-def answer_at(t: Trial, path: Path) -> Any:
-    """Return the value at `path`. A question that's entirely blank counts as not attempted, and a gap fails."""
-    value = t.value(t.objects[0])
-    if not isinstance(value, dict):
+def answer_at(t: Trial, key: str) -> Any:
+    """Return the answer to a question. A blank one counts as not attempted."""
+    prediction = t.value(t.objects[0])
+    if not isinstance(prediction, dict):
         t.fail(_("PREDICTION should be a dict, as in the template."))
-    if not attempted(value.get(path[0])):
-        _reject_misspelling(t, value, path[0])
-        raise SubjectError(RemoteError(("NotImplementedError",)))  # graded as not attempted, like a placeholder
-    for depth, key in enumerate(path, 1):
-        if not isinstance(value, dict):
-            t.fail(_("{where} should be a dict, as in the template.", where=written(path[: depth - 1])))
-        if value.get(key) is None:
-            t.fail(_("{where} isn't filled in.", where=written(path[:depth])))
-        value = value[key]
-    return value
+    answer = prediction.get(key)
+    if not attempted(answer):
+        _reject_misspelling(t, prediction, key)
+        t.not_attempted()
+    if isinstance(answer, dict):  # stored notebooks can hold these, which answer questions about another scenario
+        text = N_(
+            "{where} is a dict, but this question takes one number or one set of nodes. If your copy of the exercise "
+            "asks for a dict, it describes another scenario. Get the current copy, and answer its questions."
+        )
+        t.fail(_(text, where=written(key)))
+    return answer
 
 
 def _reject_misspelling(t: Trial, prediction: dict[Any, Any], key: str) -> None:
@@ -67,40 +60,23 @@ def _reject_misspelling(t: Trial, prediction: dict[Any, Any], key: str) -> None:
         t.fail(_(text, unknown=brief(typos[0]), key=brief(key)))
 
 
-def set_at(t: Trial, path: Path, known: Iterable[Any]) -> set[Any]:
-    """Return the set at `path`, whose items must be in `known`. Node names may also be one string, such as "BC"."""
-    value = answer_at(t, path)
-    known = list(known)
+def nodes_at(t: Trial, key: str) -> set[str]:
+    """Return the set of nodes that answers a question. It may also be one string, such as "BC"."""
+    value = answer_at(t, key)
     if isinstance(value, str):
-        names = _split_names(value, known)
-        if known == list(NAMES) and len(value) > 1 and not set(names) <= set(known):
+        names = re.findall(r"[^\s,]", value)
+        if len(value) > 1 and not set(names) <= set(NAMES):
             # Quote the whole string: an error about one of its letters would be confusing.
             text = N_('Expected {where} to be a set of names, such as {{"C", "D"}}, but got {value}.')
-            t.fail(_(text, where=written(path), value=brief(value)))
+            t.fail(_(text, where=written(key), value=brief(value)))
         value = names
-    elif value == {}:
-        value = set()  # beginners often write {} for the empty set
     if not isinstance(value, list | tuple | set):
-        t.fail(_("Expected {where} to be a set, but got {value}.", where=written(path), value=brief(value)))
+        t.fail(_("Expected {where} to be a set, but got {value}.", where=written(key), value=brief(value)))
     for item in value:
-        if isinstance(item, bool) or not isinstance(item, str | int | float) or item not in known:
+        if not isinstance(item, str) or item not in NAMES:
             text = N_("{where} contains {value}, which isn't valid. Choose from {known}.")
-            t.fail(_(text, where=written(path), value=brief(item), known=_describe_choices(known)))
+            t.fail(_(text, where=written(key), value=brief(item), known=", ".join(map(repr, NAMES))))
     return set(value)
-
-
-def _split_names(text: str, known: list[Any]) -> list[str]:
-    """Split `text` at spaces and commas, and split any unknown word into its letters."""
-    words: list[str] = []
-    for word in re.findall(r"[^\s,]+", text):
-        words += [word] if word in known else list(word)
-    return words
-
-
-def _describe_choices(known: list[Any]) -> str:
-    if known and isinstance(known[0], int):
-        return _("the integers from {least} up", least=known[0])
-    return ", ".join(map(repr, known))
 
 
 def brief(value: Any) -> str:

@@ -11,9 +11,8 @@ from faultlab.widgets import oncall_drill
 from tests.answers import code_of, tasks
 
 
-def judge(answer, level="easy", revision=2, hidden=False):
+def judge(answer, level="easy", hidden=False):
     subject = Subject(LocalChannel({"answer": answer}))
-    subject._revisions = {"drill": revision}
     return judging.judge(judging.find(f"drill.{level}"), subject, [named("answer")], hidden=hidden)
 
 
@@ -27,14 +26,8 @@ def test_each_level_plays_all_four_of_its_kinds():
         assert len(kinds) == 4
 
 
-@pytest.mark.parametrize(
-    ("actions", "fraction"),
-    [(["3:00 drain zone-c"], 1), (["3:00 rollback c5", "3:00 rollback c6", "3:00 drain zone-c"], 70 / 80), ([], 0)],
-)
-def test_an_action_log_counts_only_in_an_older_copy(actions, fraction):
-    log = {"seed": 6, "actions": actions}
-    assert judge(log, revision=1, hidden=True).fraction == fraction
-    verdict = judge(log)
+def test_an_action_log_is_told_to_be_a_runbook():
+    verdict = judge({"seed": 6, "actions": ["3:00 drain zone-c"]})
     assert verdict.fraction == 0 and "must be a function" in verdict.message
 
 
