@@ -24,7 +24,7 @@ _TOPICS = {
     "stack_panel": "stack",
     "raft_panel": "raft",
     "elections_panel": "elections",
-    "raft_scenario_panel": ".legacy.raft_scenario.panel",
+    "raft_scenario_panel": "raft_scenario",
     "etcd_panel": "etcd",
     "postgres_panel": "postgres",
     "places_panel": "places",
