@@ -2,8 +2,7 @@
 
 1. A customer's first request with a key charges them once and returns the bank's receipt.
 2. Any later request from them with that key charges nothing and returns the same receipt.
-3. Another customer's request with that key is a different payment. Earlier copies of the tour don't state this, so
-   it applies only with `shared_keys`.
+3. Another customer's request with that key is a different payment.
 
 The task isn't graded, so it doesn't use `faultlab.checks`, which a page of the site would have to download. The home
 screen counts the tour as passed when an output's text starts with "✓".
@@ -13,7 +12,7 @@ import inspect
 import reprlib
 import secrets
 import traceback
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -40,9 +39,9 @@ RETRY = [Request("a7", ANN, 20, response_lost=True), Request("a7", ANN, 20)]
 SAME_PURCHASE = [Request("b2", BOB, 5), Request("c9", BOB, 5)]
 LATE_RETRY = [Request("d4", ANN, 30, response_lost=True), Request("e1", ANN, 8), Request("d4", ANN, 30)]
 TWO_RETRIES = [Request("f6", BOB, 15, response_lost=is_lost) for is_lost in (True, True, False)]
-CASES = [RETRY, SAME_PURCHASE, LATE_RETRY, TWO_RETRIES]
 # The amounts are equal, so only the customer tells these payments apart.
 SHARED_KEY = [Request("g3", customer, 12) for customer in (ANN, BOB, ANN, BOB)]
+CASES = [RETRY, SAME_PURCHASE, LATE_RETRY, TWO_RETRIES, SHARED_KEY]
 
 
 class Charge(NamedTuple):
@@ -122,14 +121,16 @@ class Card:
         return str(_html.card(_html.status_of(self.passed).color, status, diagram, class_="fl-tour", style=style))
 
 
-def check_payments(pay: Callable[..., object], shared_keys: bool = False) -> None:
-    """Send payments and retries to `pay`, and show what happened. A failure doesn't raise."""
+def check_payments(pay: Callable[..., object], shared_keys: bool = True) -> None:
+    """Send payments and retries to `pay`, and show what happened. A failure doesn't raise.
+
+    `shared_keys` has no effect. The cell that holds a learner's answer passes it."""
     from IPython.display import display
 
-    display(judge(pay, shared_keys))
+    display(judge(pay))
 
 
-def judge(pay: Callable[..., object], shared_keys: bool = True) -> Card:
+def judge(pay: Callable[..., object]) -> Card:
     try:
         inspect.signature(pay).bind("bank", "key", "customer", "amount")
         is_usable = not inspect.iscoroutinefunction(pay)
@@ -138,7 +139,7 @@ def judge(pay: Callable[..., object], shared_keys: bool = True) -> Card:
     if not is_usable:
         return Card(_("The check needs a function that starts with: def pay(bank, key, customer, amount)"))
     try:
-        return TimeLimit().run(lambda: _run_cases(pay, [*CASES, SHARED_KEY] if shared_keys else CASES))
+        return TimeLimit().run(lambda: _run_cases(pay))
     except HandlerTimeout:
         return Card(_("pay didn't return. Look for a loop that never ends."))
     except (Exception, SystemExit) as error:
@@ -147,12 +148,12 @@ def judge(pay: Callable[..., object], shared_keys: bool = True) -> Card:
         return Card(_("pay raised {error}", error=f"{type(error).__name__}: {error}{location}"))
 
 
-def _run_cases(pay: Callable[..., object], cases: Sequence[Sequence[Request]]) -> Card:
+def _run_cases(pay: Callable[..., object]) -> Card:
     # The learner's dict may outlive a run, so every run adds a new suffix to the keys. The diagram omits it.
     suffix = secrets.token_hex(4)
     bank = Bank()
-    calls_by_case: list[list[Call]] = [[] for _case in cases]
-    for case, calls in zip(cases, calls_by_case, strict=True):
+    calls_by_case: list[list[Call]] = [[] for _case in CASES]
+    for case, calls in zip(CASES, calls_by_case, strict=True):
         for request in case:
             charge_count = len(bank._charges)
             response = pay(bank, request.key + suffix, request.customer, request.amount)

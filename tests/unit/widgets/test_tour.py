@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import textwrap
 
@@ -44,17 +43,6 @@ def test_the_tours_cell_fails_once_without_raising_and_its_solution_passes(langu
     assert "".join(bundle["text/plain"][0] for bundle in shown) == "✗✓✓✓✗✗"
     assert [bundle["text/html"].count("$20") for bundle in shown] == [3, 2, 2, 2, 3, 0]
     assert "(customer, key)" in shown[-1]["text/plain"]
-
-
-def test_a_copy_from_before_keys_belonged_to_customers_accepts_its_own_solution(monkeypatch):
-    shown = []
-    monkeypatch.setattr("IPython.display.display", shown.append)
-    setup, task, *_rest = json.loads((ROOT / "tests/compatibility/61bdc56/chapters.json").read_text())["start-here"]
-    names = {}
-    with speaking("en"):
-        exec(f"{setup}\n{task}", names)
-        exec("check_payments(fixed)", names | {"fixed": answer(remembering("key"))})
-    assert [card.passed for card in shown] == [False, True]
 
 
 @pytest.mark.parametrize(
