@@ -21,7 +21,7 @@ from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import backup_plan as model
 from faultlab.widgets._workbench import source
 from tests.answers import answers, tasks
-from tests.compatibility.api.plans import reference_plans
+from tests.compatibility.plans import reference_plans
 
 OLD_PLAN = reference_plans(Path(__file__).parents[1] / "compatibility" / "12aa5a4")["BACKUP_PLAN"]
 DATASETS = ("Transactions", "Profiles", "Documents", "Audit log")

@@ -20,7 +20,7 @@ from faultlab.models.bank.demand import Fault
 from faultlab.models.bank.play import NAIVE, SOUND, play
 from faultlab.widgets import bank_panel
 from faultlab.widgets._workbench.source import changed, value_at
-from tests.compatibility.api.plans import reference_plans
+from tests.compatibility.plans import reference_plans
 from tests.unit.checks.exercises.bank.plans import verdict_on
 
 NAME = "capstone-banking"

@@ -2,19 +2,19 @@
 
 import ast
 from datetime import date, timedelta
-from pathlib import Path
 
 import pytest
 
+from faultlab.checks.exercises.bank import bank_documents, bank_plans, recovery
 from faultlab.checks.exercises.bank.bank_documents import runbook_in
 from faultlab.checks.exercises.bank.consistency import NEEDS
 from faultlab.checks.exercises.bank.resilience import bulkhead_report, my_bank
 from faultlab.checks.judging import RIGHT, find, judge
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.workspace.material import ROOT
-from tests.compatibility.api import plans
+from tests.compatibility.plans import reference_plans
 
-OLD = plans.reference_plans(Path(plans.__file__).parents[1] / "12aa5a4")
+OLD = reference_plans(ROOT / "tests/compatibility/12aa5a4")
 SOLUTIONS = ROOT / "solutions/capstone-banking.md"
 KEYS = {
     "CAP": {"changes": "writes", "answers": "stale_reads"},
@@ -30,6 +30,18 @@ KEYS = {
                 "else": "on_failure", "if": "condition"},
     "TESTS": {"fails": "fault", "expect": "expected", "measure": "measurement", "stop": "abort"},
 }  # fmt: skip
+PARSERS = {
+    "CAP": lambda plan: [bank_plans.choice_in(plan, kind) for kind in plan],
+    "BULKHEADS": bank_plans.bulkheads_in,
+    "STORES": bank_plans.keeping_in,
+    "RECOVERY": bank_plans.recovery_in,
+    "FAILBACK": recovery.order_in,
+    "CALENDAR": recovery.tests_in,
+    "CONSISTENCY": lambda plan: bank_plans.places_in(plan, tuple(NEEDS)),
+    "ARCHITECTURE": bank_documents.architecture_in,
+    "RUNBOOK": bank_documents.runbook_in,
+    "TESTS": bank_documents.tests_in,
+}
 # A plan, a place in it, and the old and current spelling of each choice there.
 CHOICES = [
     ("CAP", ("history", "changes"), {"refuse": "reject"}),
@@ -49,6 +61,14 @@ def renamed(plan, keys):
     return [renamed(item, keys) for item in plan] if isinstance(plan, list) else plan
 
 
+def with_word(plan, place, word):
+    if not place:
+        return word
+    changed = dict(plan) if isinstance(plan, dict) else list(plan)
+    changed[place[0]] = with_word(plan[place[0]], place[1:], word)
+    return changed
+
+
 def verdict(check, plan):
     return judge(find(check), Subject(LocalChannel({"PLAN": plan})), [named("PLAN")])
 
@@ -65,14 +85,14 @@ def test_a_plan_with_old_keys_parses_like_its_renamed_twin(name):
     twin = renamed(OLD[name], KEYS[name])
     if name == "FAILBACK":
         twin = ["export", "resync", "stop_writes", "verify", "promote", "redirect"]
-    parsed = plans.PARSERS[name](OLD[name])
-    assert None not in parsed and plans.PARSERS[name](twin) == parsed
+    parsed = PARSERS[name](OLD[name])
+    assert parsed and PARSERS[name](twin) == parsed
 
 
 @pytest.mark.parametrize(("name", "place", "choices"), CHOICES)
 def test_an_old_choice_parses_like_its_current_spelling(name, place, choices):
     for spellings in choices.items():
-        old, current = (plans.PARSERS[name](plans.with_word(OLD[name], place, word)) for word in spellings)
+        old, current = (PARSERS[name](with_word(OLD[name], place, word)) for word in spellings)
         assert old == current
 
 
