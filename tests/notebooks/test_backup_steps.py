@@ -11,13 +11,10 @@ import pytest
 from autograder.calibration import mutation
 from faultlab.authoring import build
 from faultlab.checks import judging
-from faultlab.checks._designs import design_for_copy
 from faultlab.checks.exercises.backup import _review
 from faultlab.checks.exercises.backup._design import SCENARIOS, view
 from faultlab.checks.exercises.backup._starter import STARTER
-from faultlab.checks.exercises.backup.plan_report import backup_report
 from faultlab.checks.exercises.backup.plan_schema import plan_in
-from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import backup_plan as model
 from faultlab.widgets._workbench import source
 from tests.answers import answers, tasks
@@ -209,7 +206,6 @@ def test_the_panel_agrees_with_the_checks():
             assert all(met(plan, *scenarios)) == all(score[name] == 1 for name in checks.split()), answer.name
         if all(score[name] == 1 for name in model.BANK):
             assert passes(plan, ["month", "retention"]) == (score["years"] == score["budget"] == 1), answer.name
-        assert ("✗" in report_in_revision(4, plan)) == (min(score.values()) < 1), answer.name
 
 
 def test_the_predictions_come_out_as_the_text_says():
@@ -450,31 +446,9 @@ def test_both_plans_in_the_comparison_pass_at_the_stated_prices(entries, alert, 
     assert outcome.loss_h == pytest.approx(1 if survives else 30 * 24, rel=0.01)
 
 
-def report_in_revision(revision, plan):
-    names = {"report": backup_report, "plan": plan, "_CONTRACT_REVISIONS": {"backup_plan": revision}}
-    return str(eval("report(plan)", names))
-
-
-def test_the_report_uses_the_original_budget_unless_the_notebook_declares_a_revision():
-    assert str(backup_report(STARTER)) == report_in_revision(1, STARTER)
-    assert re.search(r"✓ The plan costs .* budget is \$10,000", report_in_revision(1, STARTER))
-    assert re.search(r"✗ The plan costs .* budget is \$3,000", report_in_revision(2, STARTER))
-
-
-def test_a_missing_unit_fails_only_the_budget_check_in_copies_that_say_so():
+def test_a_missing_unit_fails_only_the_budget_check():
     plan = source.changed(finished(), ("backups", "transactions", 2, "retention"), 35)
     assert {name for name, score in plan_scores(plan).items() if score < 1} == {"budget"}
-    assert score_in_revision(1, "transactions", plan) == 0
-
-
-def score_in_revision(revision, check, plan):
-    subject = Subject(LocalChannel({"it": plan}))
-    subject._revisions = {"backup_plan": revision}
-    return judging.judge(judging.find(f"backup_plan.{check}"), subject, [named("it")]).fraction
-
-
-def test_an_old_copy_keeps_its_points_for_a_plan_that_equals_the_starter():
-    assert [score_in_revision(revision, "budget", STARTER) for revision in (1, 2)] == [0.5, 0]
 
 
 @pytest.mark.parametrize(
@@ -489,15 +463,14 @@ def test_an_old_copy_keeps_its_points_for_a_plan_that_equals_the_starter():
         ("budget", "retention", "Documents: backup 2/Storage class/infrequent"),
     ],
 )
-def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scenario, move):
-    plan = play(before("documents" if check == "transactions" else "ransomware"), scenario, [move])
+def test_a_broken_basic_rule_costs_points(check, scenario, move):
+    start = before("documents" if check == "transactions" else "ransomware")
+    plan = play(start, scenario, [move])
     if check == "documents":
         plan = source.changed(plan, ("restore_tests", check), "30 days")
         assert "expire" in view(plan, scenario).story
         assert "expire" not in view(play(plan, scenario, ["Restore tests/Documents/7 d"]), scenario).story
-    assert score_in_revision(2, check, plan) < score_in_revision(1, check, plan) == 1
-    added = set(report_in_revision(2, plan).splitlines()) - set(report_in_revision(1, plan).splitlines())
-    assert any("✗" in line and ("budget" in line) == (check == "budget") for line in added)
+    assert plan_scores(plan)[check] < plan_scores(start)[check] == 1
 
 
 @pytest.mark.parametrize(
@@ -514,21 +487,13 @@ def test_the_added_rules_cost_points_only_in_copies_that_state_them(check, scena
         ("unreadable", "unreadable", "Profiles: backup 3/Storage class/deep"),
     ],
 )
-def test_revision_4_costs_an_earlier_copy_nothing(check, scenario, move):
+def test_a_broken_review_rule_costs_points(check, scenario, move):
     plan = play(finished(), scenario, [move])
-    assert score_in_revision(4, check, plan) < score_in_revision(3, check, plan) == 1
-    assert not passes(plan, SCENARIOS)
-    earlier = design_for_copy("BACKUP_PLAN", {"backup_plan": 3})
-    assert all(row.is_met for row in earlier.view(plan, scenario).requirements)
+    assert plan_scores(plan)[check] < 1 and not passes(plan, SCENARIOS)
 
 
-def test_an_earlier_copy_has_no_ordinary_month():
-    # A chain keeps the plan within revision 3's smaller budget.
-    affordable = play(finished(), "retention", ["Transactions: backup/Kind/Incremental"])
-    plan = play(affordable, "month", ["Alert thresholds/Profiles/3 h"])
-    assert score_in_revision(4, "budget", plan) < score_in_revision(4, "budget", affordable)
-    assert score_in_revision(3, "budget", plan) == 1
-    assert "month" not in design_for_copy("BACKUP_PLAN", {"backup_plan": 3}).scenarios
+def test_needless_pages_cost_points():
+    assert plan_scores(play(finished(), "month", ["Alert thresholds/Profiles/3 h"]))["budget"] < 1
 
 
 @pytest.mark.parametrize(
@@ -574,10 +539,9 @@ def test_a_spare_standby_is_waste_within_the_budget_but_a_spare_local_backup_is_
     assert story_with("transactions", nightly) == view(finished(), "retention").story
 
 
-def test_a_near_miss_earns_half_credit_only_in_copies_that_say_so():
+def test_a_near_miss_earns_half_credit():
     plan = play(before("ransomware"), "drill", ["Profiles: backup/Interval/4 h"])
-    assert score_in_revision(1, "profiles", plan) > 0.98
-    assert score_in_revision(2, "profiles", plan) == (3 * 0.5 + 1) / 4
+    assert plan_scores(plan)["profiles"] == pytest.approx((3 * 0.5 + 1) / 5)
 
 
 def test_group_labels_are_unique_and_survive_a_change_of_kind():

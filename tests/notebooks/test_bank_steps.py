@@ -1,7 +1,6 @@
 """The banking capstone's incidents happen as its text says, and its steps can be solved in order."""
 
 import re
-from contextlib import nullcontext
 from dataclasses import replace
 from functools import cache
 from itertools import product
@@ -213,19 +212,16 @@ def test_friday_needs_each_component_for_the_reason_given():
     assert bank_panel(bank, faults=friday).spec["question"] is None
 
 
-@pytest.mark.parametrize("revision", [1, 2])
-def test_only_new_copies_must_break_ties(revision):
+def test_a_merge_must_break_ties():
     source = code("def merge(", is_solved=True).replace(', repr(entry["value"])', "")
     source += "\nfrom faultlab.checks import check\ncheck('consistency.devices', merge)"
-    with pytest.raises(CheckFailed, match="converge") if revision == 2 else nullcontext():
-        run(source, _CONTRACT_REVISIONS={"consistency": revision})
+    with pytest.raises(CheckFailed, match="converge"):
+        run(source)
 
 
-@pytest.mark.parametrize(("revision", "credit"), [(1, 0.99), (2, 0.495), (3, 17 / 18)])
-def test_a_near_miss_costs_half_of_the_check_only_in_revision_2(revision, credit, monkeypatch):
-    monkeypatch.setattr("faultlab.checks.judging._revisions.applies", lambda t, task, since: revision >= since)
+def test_a_near_miss_costs_half_of_its_share():
     daily = changed(answer("STORES"), ("analytics", "backup_interval"), "1 day")
-    assert verdict_on("recovery.stores", daily).fraction == pytest.approx(credit, abs=0.01)
+    assert verdict_on("recovery.stores", daily).fraction == pytest.approx(17 / 18)
 
 
 @pytest.mark.parametrize("name", ["ARCHITECTURE", "RUNBOOK", "TESTS"])
@@ -337,12 +333,11 @@ def test_only_a_token_per_card_passes_the_review():
         assert review(draft)[0] == ("✓" if sent == "token per card" else "✗")
 
 
-@pytest.mark.parametrize("revision", [1, 2])
-def test_only_new_copies_must_pace_requests_in_the_first_step(revision):
+def test_the_first_step_must_pace_requests():
     source = re.sub(r"(?s)# Step [23].*?END SOLUTION", "", code("class PaymentBreaker", is_solved=True))
     source += "\nfrom faultlab.checks import check\ncheck('resilience.loses_nothing', PaymentBreaker)"
-    with pytest.raises(CheckFailed, match="at most 5") if revision == 2 else nullcontext():
-        run(source.replace("[:5]", ""), _CONTRACT_REVISIONS={"bank_plans": revision})
+    with pytest.raises(CheckFailed, match="at most 5"):
+        run(source.replace("[:5]", ""))
 
 
 INVARIANT_MISTAKES = [
@@ -379,19 +374,16 @@ def test_deferring_leaves_a_backlog_that_a_breaker_bounds():
     assert round(sum(map(bool, bounded)) / 60) == 8 and growing[330] > growing[329] > max(bounded)
 
 
-@pytest.mark.parametrize("revision", [1, 2])
-def test_only_new_copies_must_mask_a_card_that_wraps_after_a_space(revision):
+def test_a_card_that_wraps_after_a_space_must_be_masked():
     source = code("def audit_line", is_solved=True).replace("[ -]*", "[ -]?")
     source += "\nfrom faultlab.checks import check\ncheck('audit.cards', audit_line)"
-    with pytest.raises(CheckFailed) if revision == 2 else nullcontext():
-        run(source, _CONTRACT_REVISIONS={"audit": revision})
+    with pytest.raises(CheckFailed):
+        run(source)
 
 
-@pytest.mark.parametrize("revision", [1, 2])
-def test_only_new_copies_must_retry_in_the_whole_bank(revision, monkeypatch):
-    monkeypatch.setattr("faultlab.checks.judging._revisions.applies", lambda t, task, since: revision >= since)
+def test_the_whole_bank_must_retry():
     verdict = verdict_on("resilience.bank", answer("PaymentBreaker"), lambda *_: None, answer("BULKHEADS"))
-    assert verdict.fraction == (revision == 1)
+    assert verdict.fraction == 0
 
 
 @pytest.mark.parametrize("safeguard", ["fence", "witness"])

@@ -12,8 +12,8 @@ from faultlab.checks import judging
 from faultlab.checks.exercises._safeguards.solutions import SOLUTIONS
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
-from faultlab.checks.exercises.disaster_recovery._starter import REVISION_2_STARTER, STARTER
-from faultlab.checks.exercises.disaster_recovery.plan_report import cost, dr_report
+from faultlab.checks.exercises.disaster_recovery._starter import STARTER
+from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.cell import LATEST
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -30,7 +30,6 @@ CHECKS = {
     "month": {"money"},
     "review": {"promises"},
 }
-EARLIER_CHECKS = CHECKS | {"outage": {"region", "money"}, "review": {"promises", "money"}}
 FIXES = {
     "drill": {
         ("runbook", 5, "after"): ["decide", "fence"],
@@ -117,9 +116,8 @@ def run(*sources, **names):
     return names
 
 
-def verdict(check, answer, revision=3):
+def verdict(check, answer):
     subject = Subject(LocalChannel({"it": answer}))
-    subject._revisions = {"dr_plan": revision}
     return judging.judge(judging.find(check), subject, [named("it")], shorten=False)
 
 
@@ -162,9 +160,9 @@ def edited(plan, path, value):
     return plan
 
 
-def edits(plan, scenario, design=DR_PLAN):
+def edits(plan, scenario):
     """Every change that one click can make."""
-    for group in design.view(plan, scenario).groups:
+    for group in DR_PLAN.view(plan, scenario).groups:
         yield from ((action.path, action.value) for action in group.actions)
         for choice in group.choices:
             for value in (option.value for option in choice.options):
@@ -332,39 +330,23 @@ def test_the_panel_shows_the_prices_of_the_ttl_and_drills():
     assert (ttl.options[3].note, drills.options[3].note) == ("$300 a month", "$2,400 a month")
 
 
-@pytest.mark.parametrize("revision", [1, 2])
-def test_the_earlier_starter_plan_is_unattempted_only_under_revision_2(revision):
-    for name in POINTS:
-        assert (verdict(f"dr_plan.{name}", REVISION_2_STARTER, revision).status == "not attempted") == (revision == 2)
-
-
 @pytest.mark.parametrize(
     ("check", "path", "value"),
     [
         ("dr_plan.promises", ("runbook", 3, "after"), ["decide"]),
-        ("dr_plan.region", ("components", "app"), {"strategy": "active_active", "rto": "2 min"}),
+        ("dr_plan.promises", ("components", "app"), {"strategy": "active_active", "rto": "2 min"}),
         ("dr_plan.money", ("region", "ttl"), "0 s"),
         ("dr_plan.money", ("testing", "drills"), "1 day"),
     ],
 )
-def test_the_checks_and_the_report_apply_a_new_rule_only_under_revision_2(check, path, value):
+def test_the_checks_and_the_report_reject_an_unsound_plan(check, path, value):
     plan = edited(signed_off(), path, value)
-    assert verdict(check, plan, 2).fraction < verdict(check, plan, 1).fraction == 1
-    for revision in (1, 2):
-        names = run("it = report(plan)", report=dr_report, plan=plan, _CONTRACT_REVISIONS={"dr_plan": revision})
-        assert ("✗" in str(names["it"])) == (revision == 2)
+    assert verdict(check, plan).fraction < 1 and not dr_report(plan)
 
 
-def test_the_released_cost_function_charges_no_upkeep():
-    read = plan_in(edited(signed_off(), ("region", "ttl"), "0 s"))
-    assert cost(read).met
-    assert not cost(read, has_upkeep=True).met
-
-
-@pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 0)])
-def test_fencing_first_by_luck_costs_points_only_in_copies_that_forbid_it(revision, fraction):
+def test_fencing_first_by_luck_forfeits_the_check():
     plan = edited(fixed("drill"), ("runbook", 5), {"step": "promote", "owner": "Ana", "after": ["decide"]})
-    assert verdict("dr_plan.runbook", plan, revision).fraction == fraction
+    assert verdict("dr_plan.runbook", plan).fraction == 0
 
 
 def test_each_critical_path_step_passes_only_its_own_check():
@@ -424,15 +406,6 @@ def test_every_control_keeps_the_plan_valid_and_the_panel_agrees_with_the_checks
             view = DR_PLAN.view(plan, scenario)
             is_green = all(one.is_met for one in view.requirements) and (scenario != "month" or view.budget.is_met)
             assert is_green == all(verdict(f"dr_plan.{name}", plan).status == "right" for name in CHECKS[scenario])
-
-
-@pytest.mark.parametrize("scenario", DR_PLAN.earlier.design.scenarios)
-def test_the_panel_of_an_earlier_copy_agrees_with_its_checks(scenario):
-    design, start = DR_PLAN.earlier.design, signed_off()
-    for plan in (edited(start, *edit) for edit in list(edits(start, scenario, design))[::5]):
-        view = design.view(plan, scenario)
-        is_green = all(one.is_met for one in view.requirements) and (view.defers_budget or view.budget.is_met)
-        assert is_green == all(verdict(f"dr_plan.{name}", plan, 2) for name in EARLIER_CHECKS[scenario])
 
 
 def test_an_invalid_value_is_reported_before_its_symptom():

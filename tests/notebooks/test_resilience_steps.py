@@ -2,7 +2,6 @@
 
 import re
 from itertools import product
-from unittest.mock import Mock
 
 import nbformat
 import pytest
@@ -11,7 +10,6 @@ from autograder.calibration.loading import SOLUTION_BLOCK
 from faultlab.authoring.build import ROOT, read_source
 from faultlab.checks.exercises.resilience._design import BULKHEAD
 from faultlab.checks.exercises.resilience._starter import STARTER
-from faultlab.checks.exercises.resilience.breaker_live import finish_together
 from faultlab.checks.exercises.resilience.bulkhead import SCENARIOS
 from faultlab.checks.judging._in_kernel import find_check, judge_here
 from faultlab.widgets._workbench.source import changed
@@ -23,9 +21,8 @@ def source(text):
     return next(one for one in CELLS if text in one)
 
 
-def judge(name, answer, hidden=False, revision=2):
-    scope = {"_CONTRACT_REVISIONS": dict.fromkeys(("breaker", "retry", "bulkhead"), revision)}
-    return judge_here(find_check(name), ["answer"], {"answer": answer}, scope, hidden)
+def judge(name, answer, hidden=False):
+    return judge_here(find_check(name), ["answer"], {"answer": answer}, {}, hidden)
 
 
 def run(code):
@@ -226,7 +223,6 @@ def test_a_loop_that_stops_early_is_told_so_before_it_has_waits():
     code = source("class Retry:").replace("self._wait_after(attempt, error)", "0")
     answer = run(code.replace("attempt >= self", "attempt + 1 >= self"))["Retry"]
     assert judge("retry.attempts", answer).message == "Number of attempts: expected 3, got 2."
-    assert judge("retry.attempts", answer, revision=1)
 
 
 def test_a_breaker_without_a_lock_is_shown_its_races():
@@ -236,14 +232,6 @@ def test_a_breaker_without_a_lock_is_shown_its_races():
     rows = judge("breaker.probe_race", answer).side_by_side["rows"]
     assert [row["column"] for row in rows if row["kind"] == "fault"] == [1]
     assert not judge("breaker.races", answer)
-    assert judge("breaker.races", answer, hidden=True, revision=1)
-
-
-@pytest.mark.parametrize("race", ["overtaken", "both fail"])
-def test_an_added_race_runs_none_of_an_earlier_copys_code(race):
-    trial = Mock(spec=["subject"], subject=Mock(spec=[], _revisions={}))
-    finish_together(trial, [[race, 1, False]])
-    assert trial.mock_calls == []
 
 
 def test_the_teammates_design_contains_the_hang():
@@ -290,14 +278,13 @@ def test_the_starter_design_earns_nothing():
     assert plan == STARTER
     for name in ("budget", "idle", *SCENARIOS):
         assert judge(f"bulkhead.{name}", plan).status == "not attempted"
-        assert judge(f"bulkhead.{name}", plan, revision=1).status != "not attempted"
 
 
 def passes(plan, scenario):
     views = [BULKHEAD.view(plan, name) for name in [scenario] + ["month"] * (scenario == "api_surge")]
     is_met = all(one.is_met for view in views for one in view.requirements)
     checks = [scenario] + ["idle"] * (scenario == "day")
-    assert is_met == all(judge(f"bulkhead.{name}", plan, revision=3) for name in checks)
+    assert is_met == all(judge(f"bulkhead.{name}", plan) for name in checks)
     return is_met and views[0].budget.is_met
 
 
@@ -331,7 +318,7 @@ def test_each_disaster_breaks_the_last_fix_and_the_controls_reach_full_marks():
             plan = changed(plan, choice.path, value)
         assert passes(plan, scenario)
     for name in ("budget", "idle", *SCENARIOS):
-        assert judge(f"bulkhead.{name}", plan, hidden=True, revision=3), name
+        assert judge(f"bulkhead.{name}", plan, hidden=True), name
 
 
 def test_extreme_settings_are_valid_and_agree_with_the_checks():
@@ -401,11 +388,10 @@ def test_the_sale_names_an_answer_whose_cell_hasnt_run(language, name, capsys):
     assert re.fullmatch(rf"✗ .* {name} \(.*\n", capsys.readouterr().out)
 
 
-def test_a_lock_that_skips_the_closed_state_fails_only_current_copies():
+def test_a_lock_that_skips_the_closed_state_fails():
     code = source("class CircuitBreaker").replace(
         "with self._lock:\n            if ticket",
         'with threading.Lock() if self._state == "CLOSED" else self._lock:\n            if ticket',
     )
     answer = run(code)["CircuitBreaker"]
-    assert "in the closed state too?" in judge("breaker.races", answer, revision=4).message
-    assert judge("breaker.races", answer, revision=3)
+    assert "in the closed state too?" in judge("breaker.races", answer).message

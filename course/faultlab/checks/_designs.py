@@ -6,7 +6,6 @@ import sys
 from importlib import import_module
 from typing import TYPE_CHECKING
 
-from faultlab.checks.judging import _revisions
 from faultlab.i18n import _
 
 if TYPE_CHECKING:
@@ -34,14 +33,6 @@ def design_of(variable: str) -> Design:
     return getattr(import_module(f"faultlab.checks.exercises.{MODULES[variable]}"), variable)
 
 
-def design_for_copy(variable: str, revisions: _revisions.Revisions) -> Design:
-    """Return the design that shows only the rules that a copy with these contract revisions states."""
-    design = design_of(variable)
-    while design.earlier and revisions.get(design.earlier.task, 1) < design.earlier.revision:
-        design = design.earlier.design
-    return design
-
-
 def design_panel(variable: str, scenario: str | None = None) -> Workbench:
     """Tune a plan in a panel that shows its architecture, cost, and requirements.
 
@@ -51,8 +42,7 @@ def design_panel(variable: str, scenario: str | None = None) -> Workbench:
     from faultlab.widgets._workbench.panel import Workbench
 
     namespace = sys._getframe(1).f_globals  # the notebook's variables
-    declared = namespace.get(_revisions.VARIABLE)  # every exercise that has a workbench declares it
-    design = design_of(variable) if declared is None else design_for_copy(variable, _revisions.highest(declared))
+    design = design_of(variable)
     if scenario is not None and scenario not in design.scenarios:
         raise ValueError(_("Unknown scenario. Choose one of these: {names}.", names=", ".join(design.scenarios)))
     if variable not in namespace:

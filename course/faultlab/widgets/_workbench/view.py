@@ -146,13 +146,3 @@ class Design:
 
     scenarios: Mapping[str, str]
     view: Callable[[Any, str], View]
-    earlier: "EarlierDesign | None" = None
-
-
-@dataclass(frozen=True)
-class EarlierDesign:
-    """The design for copies of the exercise in which `task`'s contract is below `revision`."""
-
-    task: str
-    revision: int
-    design: Design

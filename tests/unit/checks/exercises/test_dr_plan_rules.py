@@ -1,4 +1,4 @@
-"""Revision 3 of the disaster recovery plan (3.4): its rules, its proportions, and the copies that predate it."""
+"""The disaster recovery plan (3.4): its rules and its proportions."""
 
 import copy
 import re
@@ -9,7 +9,7 @@ import pytest
 
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
-from faultlab.checks._designs import design_for_copy
+from faultlab.checks._designs import design_of
 from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.exercises.disaster_recovery._delays import delayed
 from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, owner_problems, staffed
@@ -34,26 +34,21 @@ def changed(**changes):
     return plan
 
 
-def verdicts(plan, revision=3):
+def verdicts(plan):
     subject = Subject(LocalChannel({"PLAN": plan}))
-    subject._revisions = {"dr_plan": revision}
     checks = tasks()["dr_plan"].points
     return {name: judging.judge(judging.find(name), subject, [named("PLAN")], shorten=False) for name in checks}
 
 
-def points(plan, revision=3):
+def points(plan):
     worth = tasks()["dr_plan"].points
-    return sum(verdict.fraction * worth[name] for name, verdict in verdicts(plan, revision).items())
+    return sum(verdict.fraction * worth[name] for name, verdict in verdicts(plan).items())
 
 
-def is_green(plan, revision):
-    design = design_for_copy("DR_PLAN", {"dr_plan": revision})
+def is_green(plan):
+    design = design_of("DR_PLAN")
     views = [design.view(plan, scenario) for scenario in design.scenarios]
     return all(requirement.is_met for view in views for requirement in [*view.requirements, view.budget])
-
-
-def report(plan, revision):
-    return eval("report(plan)", {"report": dr_report, "plan": plan, "_CONTRACT_REVISIONS": {"dr_plan": revision}})
 
 
 @pytest.mark.parametrize(
@@ -102,12 +97,10 @@ def report(plan, revision):
         ({"sessions": {"backups": "1 s"}}, "money", "The interval must be at least 30 min"),
     ],
 )
-def test_a_new_rule_applies_only_to_new_copies_in_the_checks_the_report_and_the_workbench(changes, check, message):
+def test_a_rule_applies_in_the_checks_the_report_and_the_workbench(changes, check, message):
     plan = changed(**changes)
     assert message in " ".join(verdicts(plan)[f"dr_plan.{check}"].message.split())
-    assert not report(plan, 3) and not is_green(plan, 3)
-    assert points(plan, 2) == 36
-    assert report(plan, 2) and is_green(plan, 2)
+    assert not dr_report(plan) and not is_green(plan)
 
 
 @pytest.mark.parametrize("step", ["decide", "scale_up", "verify"])
@@ -115,7 +108,6 @@ def test_a_harmless_step_that_starts_early_loses_only_the_order_share(step):
     plan = changed(**{step: {"after": [], "owner": "Ana" if step == "decide" else "Ben"}})
     missed = {name: verdict.fraction for name, verdict in verdicts(plan).items() if verdict.fraction < 1}
     assert missed == {"dr_plan.runbook": 0.75}
-    assert points(plan, 2) < 30
 
 
 @pytest.mark.parametrize("check", ["runbook", "region", "promises"])
@@ -130,21 +122,21 @@ def test_a_modest_capacity_margin_is_not_waste():
 
 def test_the_reference_passes_everywhere():
     assert points(changed()) == 36
-    assert report(changed(), 3) and is_green(changed(), 3)
+    assert dr_report(changed()) and is_green(changed())
 
 
 @pytest.mark.parametrize(
-    ("changes", "before", "after"),
+    ("changes", "earned"),
     [
-        ({"app": {"strategy": "backup_restore"}}, 32.8, 23.9),
-        ({"payment": {"strategy": "backup_restore", "backups": "1 min"}}, 31.7, 16.0),
-        ({"testing": {"restore_tests": "100 years"}}, 28.7, 23.8),
-        ({"analytics": {"backups": "2 days"}}, 32.9, 35.8),
+        ({"app": {"strategy": "backup_restore"}}, 23.9),
+        ({"payment": {"strategy": "backup_restore", "backups": "1 min"}}, 16.0),
+        ({"testing": {"restore_tests": "100 years"}}, 23.8),
+        ({"analytics": {"backups": "2 days"}}, 35.8),
     ],
 )
-def test_a_miss_costs_in_proportion_to_the_downtime_cost(changes, before, after):
+def test_a_miss_costs_in_proportion_to_the_downtime_cost(changes, earned):
     plan = changed(**changes)
-    assert (round(points(plan, 2), 1), round(points(plan), 1)) == (before, after)
+    assert round(points(plan), 1) == earned
 
 
 @pytest.mark.parametrize(("earlier", "later"), CONSEQUENCES)

@@ -10,6 +10,7 @@ from faultlab._format import duration, price
 from faultlab.checks.exercises.backup import _month_view, _review, _rules, _waste
 from faultlab.checks.exercises.backup import plan_report as report
 from faultlab.checks.exercises.backup._controls import entry_label, groups
+from faultlab.checks.exercises.backup._targets import YEARS, needs_of, recovery_of
 from faultlab.checks.exercises.backup.backup_plan import ORDINARY
 from faultlab.checks.exercises.backup.labels import LABELS, PLACES
 from faultlab.checks.exercises.backup.plan_schema import plan_in
@@ -18,19 +19,7 @@ from faultlab.checks.judging._design_parts import ORDINARY_MONTH, limit
 from faultlab.checks.judging.quantities import DAY_S, HOUR_S, against, lost
 from faultlab.i18n import N_, _, years
 from faultlab.models import backup_plan as model
-from faultlab.widgets._workbench.view import (
-    Box,
-    Design,
-    EarlierDesign,
-    Group,
-    Lane,
-    Link,
-    Requirement,
-    Span,
-    State,
-    View,
-    Zone,
-)
+from faultlab.widgets._workbench.view import Box, Design, Group, Lane, Link, Requirement, Span, State, View, Zone
 
 ALL_DATASETS = list(model.BANK)
 BACKUP_KEYS = "kind place every keep store"
@@ -47,9 +36,6 @@ SCENARIOS = {
     "unreadable": (N_("Bad backup"), ALL_DATASETS, ["unreadable"], BACKUP_KEYS),
     "ransomware": (N_("Ransomware"), ALL_DATASETS, ["ransom"], "locked keep"),
 }
-EARLIER_SCENARIOS = (
-    "deletion", "outage", "corruption", "documents", "drill", "retention", "ransomware", "unreadable", "stalled",
-)  # fmt: skip
 DISASTER_SENTENCES = {
     "zone": N_("The primary zone goes down, along with {data}."),
     "region": N_("The whole region goes down, along with {data}."),
@@ -81,7 +67,7 @@ def _cases(plan: model.Plan, names: list[str], disasters: list[str]) -> Iterator
         else:
             label = f"{_(LABELS[name])}, {_(LABELS[disaster])}"
         outcome = _rules.outcome(plan, name, disaster)
-        recovery = report.recovery_of(outcome, report.needs_of(name, disaster))
+        recovery = recovery_of(outcome, needs_of(name, disaster))
         yield Case(label.capitalize(), name, model.DISASTERS[disaster], outcome, recovery)
 
 
@@ -109,16 +95,14 @@ def _count(label: str, violations: Sequence[str]) -> Requirement:
     return Requirement(label, str(len(violations)), "0", is_met=not violations)
 
 
-def _retention_results(
-    plan: model.Plan, cases: Sequence[Case], *, is_current: bool
-) -> tuple[list[Requirement], list[str]]:
+def _retention_results(plan: model.Plan, cases: Sequence[Case]) -> tuple[list[Requirement], list[str]]:
     """Return the requirements of the "retention" scenario, and a remark on each retention problem."""
     requirements, remarks = [], []
     for name, dataset in model.BANK.items():
         label = _("{name}: history", name=_(LABELS[name]))
         kept = duration(model.kept_years(plan, dataset) * model.YEAR_D * DAY_S)
         is_legal, _evidence = report.retention(plan, name)
-        requirements.append(Requirement(label, kept, f"≥ {years(report.YEARS)}", is_legal))
+        requirements.append(Requirement(label, kept, f"≥ {years(YEARS)}", is_legal))
         if not is_legal:
             text = N_("The auditor asks for {data} from seven years ago, but no backup qualifies.")
             remarks.append(_(text, data=_(DATASET_NOUNS[name])))
@@ -126,9 +110,6 @@ def _retention_results(
     requirements.append(
         Requirement(_("Recoveries on target"), str(on_target), str(len(cases)), on_target == len(cases))
     )
-    if not is_current:
-        warnings = [warning for name in model.BANK if (warning := _rules.single_chain_warning(plan, name))]
-        return [*requirements, _count(_("Histories on one chain"), warnings)], remarks + warnings
     risks = [violation for name in model.BANK for violation in _review.history_violations(plan, name)]
     waste = _waste.violations(plan)
     requirements.append(_count(_("Rules broken"), risks + waste))
@@ -137,7 +118,7 @@ def _retention_results(
 
 def _history_lane(plan: model.Plan, name: str) -> Lane:
     kept_years = model.kept_years(plan, model.BANK[name])
-    kept_s, required_s = kept_years * model.YEAR_D * DAY_S, report.YEARS * model.YEAR_D * DAY_S
+    kept_s, required_s = kept_years * model.YEAR_D * DAY_S, YEARS * model.YEAR_D * DAY_S
     spans = [Span(_("retained"), 0, kept_s, "up")]
     if kept_s < required_s:
         spans.append(Span(_("missing history"), kept_s, required_s, "down"))
@@ -266,7 +247,7 @@ def _summary(case: Case) -> str:
 
 
 def _review_results(plan: model.Plan, names: list[str], disasters: list[str]) -> tuple[list[Requirement], list[str]]:
-    """Return the requirement and the remarks for the rules of revision 4 that a scenario breaks."""
+    """Return the requirement and the remarks for the design-review rules that a scenario breaks."""
     if "damage" in disasters:
         violations = [violation for name in names for violation in _review.recovery_violations(plan, name)]
     else:
@@ -276,10 +257,8 @@ def _review_results(plan: model.Plan, names: list[str], disasters: list[str]) ->
     return [_count(_("Rules broken"), violations)] if violations else [], violations
 
 
-def _retention_view(
-    plan: model.Plan, cases: Sequence[Case], controls: Sequence[Group], budget: Requirement, *, is_current: bool
-) -> View:
-    requirements, remarks = _retention_results(plan, cases, is_current=is_current)
+def _retention_view(plan: model.Plan, cases: Sequence[Case], controls: Sequence[Group], budget: Requirement) -> View:
+    requirements, remarks = _retention_results(plan, cases)
     # Cheaper storage or a shorter retention can break an earlier fix.
     remarks += [_summary(case) for case in cases if not case.recovery.met]
     if not remarks and (warnings := _expiry_warnings(plan, ALL_DATASETS)):
@@ -297,17 +276,16 @@ def _expiry_warnings(plan: model.Plan, names: list[str]) -> list[str]:
     return [warning for name in names if (warning := _rules.expiry_warning(plan, name))]
 
 
-def view(data: Any, scenario: str, *, is_current: bool = True) -> View:
+def view(data: Any, scenario: str) -> View:
     _label, names, disasters, keys = SCENARIOS[scenario]
     plan = plan_in(data) or model.Plan({})
-    budget_usd = _review.BUDGET_USD_MONTH if is_current else _rules.BUDGET_USD_MONTH
-    budget = limit(_("Cost per month"), model.total_usd_month(plan), budget_usd, price)
+    budget = limit(_("Cost per month"), model.total_usd_month(plan), _review.BUDGET_USD_MONTH, price)
     controls = partial(groups, data, plan, names=names, disasters=disasters)
     if scenario == "month":
         return _month_view.view(plan, controls(keys=keys.split()), budget)
     cases = list(_cases(plan, names, disasters))
     if scenario == "retention":
-        return _retention_view(plan, cases, controls(keys=keys.split()), budget, is_current=is_current)
+        return _retention_view(plan, cases, controls(keys=keys.split()), budget)
 
     # The diagram and the summary show the first case that misses its objectives, if any does.
     focus = next((case for case in cases if not case.recovery.met), cases[0])
@@ -317,7 +295,7 @@ def view(data: Any, scenario: str, *, is_current: bool = True) -> View:
         requirements.append(Requirement(_("Tested before expiry"), _("No"), "", is_met=False))
         remarks += warnings
         keys += " practice"  # show the control that fixes this
-    if is_current and focus.recovery.met and not remarks:
+    if focus.recovery.met and not remarks:
         broken, violations = _review_results(plan, names, disasters)
         requirements += broken
         if violations:
@@ -334,9 +312,4 @@ def view(data: Any, scenario: str, *, is_current: bool = True) -> View:
     return View(summary, controls(keys=keys.split()), zones, requirements, lanes, budget, defers_budget=defers_budget)
 
 
-EARLIER = Design({name: SCENARIOS[name][0] for name in EARLIER_SCENARIOS}, partial(view, is_current=False))
-BACKUP_PLAN = Design(
-    {name: label for name, (label, *_settings) in SCENARIOS.items()},
-    view,
-    earlier=EarlierDesign("backup_plan", _review.REVISION, EARLIER),
-)
+BACKUP_PLAN = Design({name: label for name, (label, *_settings) in SCENARIOS.items()}, view)

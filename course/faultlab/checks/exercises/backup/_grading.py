@@ -1,4 +1,4 @@
-"""The requirements of each backup plan check from revision 4 on, with their shares."""
+"""The requirements of each backup plan check, with their shares."""
 
 import math
 from collections.abc import Sequence

@@ -1,4 +1,4 @@
-"""The design-review rules of revision 4, shared by the checks, the report, and the workbench.
+"""The design-review rules of a backup plan, shared by the checks, the report, and the workbench.
 
 Each function returns a message for every rule that a dataset breaks. The limits that come from simulating normal
 operation are in `_month.py`, and the limit on overspending is in `_waste.py`.
@@ -19,7 +19,6 @@ from faultlab.i18n import N_, _, number, years
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, DAY_H, Copy, Plan
 
-REVISION = 4
 BUDGET_USD_MONTH = 3_500  # has room for a synchronous standby and nightly full backups of the transactions
 LATE_DISCOVERY_D = 21
 RECENT_INTERVAL_H_MAX = DAY_H  # one bad log segment loses everything back to the last backup, at worst
@@ -136,7 +135,7 @@ def runbook_violations(plan: Plan, disaster: str) -> list[str]:
 
 def recovery_violations(plan: Plan, name: str) -> list[str]:
     violations = [*_rules.recovery_violations(plan, name), *off_site_violations(plan, name)]
-    if name == "transactions" and "damage" not in plan.first:  # revision 2's rule covers a failover
+    if name == "transactions" and "damage" not in plan.first:  # `transaction_rules` covers a failover
         violations += runbook_violations(plan, "damage")
     return violations
 

@@ -1,4 +1,6 @@
-"""The rules that revision 2 added to the backup plan, shared by the checks and the workbench."""
+"""How a dataset fares in a disaster, and the basic rules for its backups, shared by the checks and the workbench.
+
+`_review.py` builds on these."""
 
 from collections.abc import Container, Iterator
 from dataclasses import replace
@@ -9,8 +11,6 @@ from faultlab.checks.exercises.backup.labels import LABELS
 from faultlab.i18n import _
 from faultlab.models import backup_plan as model
 
-BUDGET_USD_MONTH = 3_000  # low enough that the wasteful starting plan doesn't fit
-MISS_CREDIT_MAX = 0.5  # the most that a missed requirement can earn
 # An accidental deletion also destroys the part of the log that hasn't been archived yet.
 DISASTERS = model.DISASTERS | {"mistake": replace(model.MISTAKE, _destroys_unarchived_log=True)}
 
@@ -63,9 +63,9 @@ def expiry_warning(plan: model.Plan, name: str) -> str:
     return ""
 
 
-def recovery_violations(plan: model.Plan, name: str, disasters: Container[str] = DISASTERS) -> list[str]:
+def recovery_violations(plan: model.Plan, name: str) -> list[str]:
     """Return a message for each rule about recovery, as opposed to retention, that a dataset breaks."""
-    rules = transaction_rules(plan, disasters) if name == "transactions" else ()
+    rules = transaction_rules(plan, DISASTERS) if name == "transactions" else ()
     broken = [rule.consequence for rule in rules if not rule.is_met]
     warning = expiry_warning(plan, name)
     return [*broken, warning] if warning else broken

@@ -1,4 +1,4 @@
-"""The plan that the exercise starts with. From revision 2, it earns no points until the learner changes it."""
+"""The plan that the exercise starts with. It earns no points until the learner changes it."""
 
 STARTER = {
     "backups": {

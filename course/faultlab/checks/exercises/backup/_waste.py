@@ -1,4 +1,4 @@
-"""Finds the part of a backup plan's bill that no goal needs (revision 4).
+"""Finds the part of a backup plan's bill that no goal needs.
 
 The search goes through a dataset's entries once, most expensive first, and replaces each with the cheapest alternative
 that keeps every goal. It never changes an entry's kind or location, because those are design choices.

@@ -1,22 +1,11 @@
 """The objectives of a backup plan, and the explanations that its cards and its report share."""
 
-import sys
 from typing import Any
 
 from faultlab._format import duration, price
 from faultlab.checks.exercises.backup import _month, _review, _rules, _waste
-from faultlab.checks.exercises.backup._targets import (  # noqa: F401 - releases offered these names here
-    AFTER,
-    DAY_H,
-    DISASTER_NAMES,
-    MINUTE_H,
-    NEEDS,
-    YEARS,
-    needs_of,
-    recovery_of,
-)
+from faultlab.checks.exercises.backup._targets import DAY_H, DISASTER_NAMES, YEARS, needs_of, recovery_of
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
-from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.quantities import HOUR_S, lost
 from faultlab.checks.judging.recovery_targets import Recovery
 from faultlab.checks.judging.schema import ValidationError
@@ -24,8 +13,6 @@ from faultlab.checks.judging.sheet import Report, Row, Sheet
 from faultlab.i18n import N_, _, number, years
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, DISASTERS, Outcome, Plan
-
-BUDGET_USD_MONTH = 10_000  # revision 1's budget; the later ones are in `_rules.py` and `_review.py`
 
 STEPS = {
     "notice": N_("detection"), "work out what to do": N_("improvising without a first_action"),
@@ -47,10 +34,10 @@ REASONS = {
 }
 
 
-def simulate(plan: Plan, name: str, disaster: str, _outcome: Outcome | None = None) -> tuple[Recovery, str]:
-    """Return how a dataset fares in a disaster, and why. Revision 2 passes in its own `_outcome`."""
+def simulate(plan: Plan, name: str, disaster: str, outcome: Outcome | None = None) -> tuple[Recovery, str]:
+    """Return how a dataset fares in a disaster, and why. Pass the `outcome` of a variation on it to explain that."""
     needs = needs_of(name, disaster)
-    outcome = _outcome or model.suffer(plan, BANK[name], DISASTERS[disaster], needs)
+    outcome = outcome or _rules.outcome(plan, name, disaster)
     why = explain(outcome)
     if outcome.way == model.RESTORE and (copy := outcome.copy):
         source = N_("Restored from the {kind} backup in {location} (interval: {interval}).")
@@ -84,17 +71,17 @@ def retention(plan: Plan, name: str) -> tuple[bool, str]:
     return kept_years >= YEARS, _(text, name=public_name(name), kept=kept, required=years(YEARS))
 
 
-def total_cost(plan: Plan, _budget: int = BUDGET_USD_MONTH) -> str:
+def total_cost(plan: Plan) -> str:
     usd = model.total_usd_month(plan)
-    return _("The plan costs ${usd} a month, and the budget is ${budget}.", usd=number(usd), budget=number(_budget))
+    return _(
+        "The plan costs ${usd} a month, and the budget is ${budget}.",
+        usd=number(usd),
+        budget=number(_review.BUDGET_USD_MONTH),
+    )
 
 
 def backup_report(data: Any) -> Report:
     """Show how each dataset fares in each disaster, and what the plan costs."""
-    # The calling notebook declares its revision of the contract in a global variable.
-    declared = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE))
-    is_revised = declared.get("backup_plan", 1) >= 2
-    is_current = declared.get("backup_plan", 1) >= _review.REVISION
     try:
         parsed = parse(data)
     except ValidationError as error:
@@ -103,25 +90,19 @@ def backup_report(data: Any) -> Report:
     sheets = []
     for name in BANK:
         if plan.copies.get(name):
-            sheets.append(_dataset_sheet(plan, name, is_revised))
-            if is_current:
-                sheets += [Sheet._problem(why) for why in _violations(plan, name)]
-                sheets.append(_month_sheet(plan, name))
-            elif is_revised:
-                violations = [*_rules.recovery_violations(plan, name), _rules.single_chain_warning(plan, name)]
-                sheets += [Sheet._problem(why) for why in violations if why]
+            sheets.append(_dataset_sheet(plan, name))
+            sheets += [Sheet._problem(why) for why in _violations(plan, name)]
+            sheets.append(_month_sheet(plan, name))
         elif name in errors:
             sheets.append(Sheet._problem(str(errors[name])))
         else:
             sheets.append(Sheet._blank(f"{public_name(name)}: " + _("no backups yet")))
     if parsed and not errors:
-        budget = _rules.BUDGET_USD_MONTH if is_revised else BUDGET_USD_MONTH
-        sheets.append(_cost_sheet(plan, _review.BUDGET_USD_MONTH if is_current else budget))
-        if is_current:
-            sheets += [Sheet._problem(why) for why in _waste.overspending(plan)]
-            testing = _month.restore_test_time(plan)
-            if not testing.is_met:
-                sheets.append(Sheet._problem(testing.consequence))
+        sheets.append(_cost_sheet(plan, _review.BUDGET_USD_MONTH))
+        sheets += [Sheet._problem(why) for why in _waste.overspending(plan)]
+        testing = _month.restore_test_time(plan)
+        if not testing.is_met:
+            sheets.append(Sheet._problem(testing.consequence))
     return Report(sheets)
 
 
@@ -143,11 +124,10 @@ def _month_sheet(plan: Plan, name: str) -> Sheet:
     return Sheet(_("{name} in an ordinary month", name=public_name(name)), ("", _("result / limit")), rows)
 
 
-def _dataset_sheet(plan: Plan, name: str, is_revised: bool) -> Sheet:
+def _dataset_sheet(plan: Plan, name: str) -> Sheet:
     rows = []
     for key, disaster in DISASTERS.items():
-        revised_outcome = _rules.outcome(plan, name, key) if is_revised else None
-        recovery, why = simulate(plan, name, key, revised_outcome)
+        recovery, why = simulate(plan, name, key)
         downtime, loss = recovery.cells()
         # A restore also rolls back everything written since the incident began, which the RPO doesn't cover.
         total_loss = lost(disaster.since_h * HOUR_S + recovery.loss_s)
@@ -164,4 +144,4 @@ def _cost_sheet(plan: Plan, budget: int) -> Sheet:
         rows.append(Row((public_name(name), public_name(copy.kind), LOCATIONS[copy.place], storage, price(cost))))
     columns = (_("dataset"), _("kind"), _("location"), _("storage class"), "$")
     is_affordable = model.total_usd_month(plan) <= budget
-    return Sheet(_("Cost per month"), columns, rows)._with_requirement(is_affordable, total_cost(plan, budget))
+    return Sheet(_("Cost per month"), columns, rows)._with_requirement(is_affordable, total_cost(plan))

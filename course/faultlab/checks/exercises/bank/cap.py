@@ -6,10 +6,10 @@ from typing import Any
 from faultlab._format import percent_down
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._rules.overdrafts import OVERDRAFT_BUDGET_USD
-from faultlab.checks.exercises.bank._scoring import caller_has_month, has_month, score
 from faultlab.checks.exercises.bank.bank_plans import choice_in
 from faultlab.checks.exercises.bank.requirements import combined, sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
+from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, report_of
@@ -17,7 +17,6 @@ from faultlab.i18n import N_, _, number
 from faultlab.models.bank.cut import AUDIT, BALANCES, FRAUD, HISTORY, KINDS, PREFERENCES, Choice, Outcome, cut
 
 SERVED = 0.80  # the fraction of withdrawals that must succeed in us-west-2
-OVERDRAWN_USD_MAX = 10_000
 SEEDS = [1, 2, 3]
 WRITES_WEIGHT = 4  # reads weigh 1
 TITLES = {
@@ -41,11 +40,7 @@ def _worst_outcome(kind: str, policy: Choice) -> Outcome:
     )
 
 
-def partition_requirements(kind: str, policy: Choice) -> list[Requirement]:
-    return _requirements(kind, policy, OVERDRAWN_USD_MAX)
-
-
-def _requirements(kind: str, policy: Choice, budget_usd: int) -> list[Requirement]:
+def _requirements(kind: str, policy: Choice) -> list[Requirement]:
     result = _worst_outcome(kind, policy)
     intact = not result.missing
     missing = number(result.missing)
@@ -57,7 +52,7 @@ def _requirements(kind: str, policy: Choice, budget_usd: int) -> list[Requiremen
 
     if kind == BALANCES:
         balances = _("Balances that are wrong after the merge: {n} (allowed: 0).", n=missing)
-        return [_withdrawals(result, budget_usd), target(readable, reads), safety(intact, balances)]
+        return [_withdrawals(result), target(readable, reads), safety(intact, balances)]
     if kind == HISTORY:
         return [target(writable, writes, WRITES_WEIGHT), target(readable, reads), safety(intact, entries)]
     if kind == PREFERENCES:
@@ -70,12 +65,12 @@ def _requirements(kind: str, policy: Choice, budget_usd: int) -> list[Requiremen
     return [safety(writable, writes), safety(not result.incomplete, misled), safety(intact, entries)]
 
 
-def _withdrawals(result: Outcome, budget_usd: int) -> Requirement:
+def _withdrawals(result: Outcome) -> Requirement:
     text = N_("Withdrawals that succeed in us-west-2: {actual} (required: at least {goal}).")
     served = at_least(result.served, SERVED, _(text, actual=percent_down(result.served), goal=percent_down(SERVED)))
     text = N_("Total overdrafts: ${actual} (budget: ${limit}).")
-    text = _(text, actual=number(result.overdrawn_usd), limit=number(budget_usd))
-    return weakest([served, at_most(result.overdrawn_usd, budget_usd, text)], WRITES_WEIGHT)
+    text = _(text, actual=number(result.overdrawn_usd), limit=number(OVERDRAFT_BUDGET_USD))
+    return weakest([served, at_most(result.overdrawn_usd, OVERDRAFT_BUDGET_USD, text)], WRITES_WEIGHT)
 
 
 def _register(kind: str) -> None:
@@ -83,13 +78,13 @@ def _register(kind: str) -> None:
     def run(t: Trial, schedule: Schedule) -> float:
         skip_if_untouched(t, "CAP", kind)
         policy = parse_plan(t, lambda data: choice_in(data, kind))
-        requirements = _requirements(kind, policy, OVERDRAFT_BUDGET_USD if has_month(t) else OVERDRAWN_USD_MAX)
-        if kind == BALANCES and has_month(t):
+        requirements = _requirements(kind, policy)
+        if kind == BALANCES:
             # A near miss is measured on the withdrawals that fail, not on those that succeed.
             withdrawals = requirements[0]
             failures = at_most(1 - _worst_outcome(kind, policy).served, 1 - SERVED, withdrawals.text)
             requirements[0] = all_of([withdrawals, failures], withdrawals.text, WRITES_WEIGHT)
-        return score(t, requirements)
+        return score_shares(t, requirements)
 
 
 for _kind in KINDS:
@@ -98,10 +93,9 @@ for _kind in KINDS:
 
 def cap_report(data: Any) -> Report:
     """Simulate a ten-minute partition with the policies in `CAP`."""
-    budget_usd = OVERDRAFT_BUDGET_USD if caller_has_month() else OVERDRAWN_USD_MAX
 
     def report(kind: str) -> Report:
         parse = partial(choice_in, kind=kind)
-        return report_of(data, parse, lambda policy: [sheet_of(kind, _requirements(kind, policy, budget_usd))])
+        return report_of(data, parse, lambda policy: [sheet_of(kind, _requirements(kind, policy))])
 
     return combined(map(report, KINDS))

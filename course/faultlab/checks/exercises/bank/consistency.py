@@ -7,15 +7,14 @@ from typing import Any, NamedTuple
 
 from faultlab._format import percent_up
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
-from faultlab.checks.exercises.bank._scoring import has_month
 from faultlab.checks.exercises.bank.bank_plans import route_in
 from faultlab.checks.exercises.bank.profile_merge import _TIE, ProfileMerge, _check_ties
-from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
+from faultlab.checks.exercises.bank.requirements import sheet_of
 from faultlab.checks.judging import Schedule, Trial, register, register_spec
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError, parse_plan
-from faultlab.checks.judging.scoring import Requirement, at_most, score, target
+from faultlab.checks.judging.scoring import Requirement, target
 from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _
 from faultlab.models.bank.reads import play
@@ -47,9 +46,6 @@ BROKEN = {
     read_your_writes: N_("{name}: Customers can miss their own writes."),
     monotonic_reads: N_("{name}: Customers can see their data go back in time."),
 }
-# Before revision 3, the share of the check's points that a misrouted read costs. With only three options, a plain
-# average would give a random guess nearly half of the points.
-MONEY_PENALTY, OTHER_PENALTY = 3 / 8, 2 / 8
 
 
 @cache
@@ -95,14 +91,9 @@ def reads(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "CONSISTENCY")
     results = parse_plan(t, _verdicts)
     names = schedule or list(NEEDS)
-    if has_month(t):
-        if len(set(results.values())) == 1 and not results[names[0]].met:
-            t.fail(results[names[0]].text)  # the plan as a whole is invalid, so every read has the same error
-        return score_shares(t, [replace(results[name], is_safety=NEEDS[name] is MONEY) for name in names])
-    misrouted = [name for name in names if not results[name].met]
-    penalty = sum(MONEY_PENALTY if NEEDS[name] is MONEY else OTHER_PENALTY for name in misrouted)
-    distinct = dict.fromkeys(results[name] for name in names)  # one invalid key gives every read the same error
-    return score(t, [at_most(penalty, 0, weakest(distinct).text, zero_at=1)])
+    if len(set(results.values())) == 1 and not results[names[0]].met:
+        t.fail(results[names[0]].text)  # the plan as a whole is invalid, so every read has the same error
+    return score_shares(t, [replace(results[name], is_safety=NEEDS[name] is MONEY) for name in names])
 
 
 def reads_report(data: Any) -> Report:

@@ -19,11 +19,11 @@ from faultlab.checks.exercises.bank._rules.failover import (
     server_takeover,
 )
 from faultlab.checks.exercises.bank._rules.stores import BUDGET_USD, no_waste, often_enough, worst_in_month
-from faultlab.checks.exercises.bank._scoring import advise_on, caller_has_month, has_month, score
 from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH
+from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.quantities import MINUTE_S, against
 from faultlab.checks.judging.schema import ValidationError, at, invalid, list_of, parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
@@ -50,8 +50,7 @@ def _data_loss(loss_s: float, rpo_s: float) -> Requirement:
 # Backups and standbys
 
 LEDGER = ("accounts", "transactions")
-LEDGER_WEIGHT = 2
-_LEDGER_SHARES = 3  # replaces the weight from revision 3
+LEDGER_WEIGHT = 3
 LEDGER_LOSS_MAX_MIN = 60  # beyond this, a missed RPO becomes a safety violation
 
 
@@ -83,35 +82,25 @@ def kept(t: Trial, schedule: Schedule) -> float:
     """Score each store's protection. `schedule` can limit the check to the stores that it names."""
     skip_if_untouched(t, "STORES")
     data = t.value(t.objects[0])
-    ledger_weight = _LEDGER_SHARES if has_month(t) else LEDGER_WEIGHT
     requirements = []
     for name in schedule or stores.STORES:
         try:
             protection = store_in(data, name)
             if protection is None:
                 t.not_attempted()
-            if has_month(t):
-                risks = [worst_in_month(name, protection, store_requirements)]
-            else:
-                risks = store_requirements(name, protection)
-                if all(risk.met for risk in risks):
-                    advise_on(t, [worst_in_month(name, protection, store_requirements)])
+            risk = worst_in_month(name, protection, store_requirements)
         except ValidationError as error:
             # Counts as no protection at all. Otherwise, leaving a store out would beat protecting it badly.
-            risks = [_unprotected(name, f"{error} " + _("That leaves {name} without a backup.", name=name))]
-        if violations := [risk for risk in risks if risk.is_safety]:
-            requirements.append(violations[0])
-        else:
-            weight = ledger_weight if name in LEDGER else 1
-            requirements.append(weakest(risks, weight, summary=_("{name} meets its objectives.", name=name)))
-    return score(t, requirements)
+            risk = _unprotected(name, f"{error} " + _("That leaves {name} without a backup.", name=name))
+        requirements.append(replace(risk, weight=LEDGER_WEIGHT if name in LEDGER else 1))
+    return score_shares(t, requirements)
 
 
-def _budget(protections: dict[str, stores.Keeping], budget_usd: float) -> Requirement:
+def _budget(protections: dict[str, stores.Keeping]) -> Requirement:
     cost_usd = stores.cost_usd_month(protections)
-    actual, limit = number(ceil(cost_usd)), number(budget_usd)
+    actual, limit = number(ceil(cost_usd)), number(BUDGET_USD)
     text = _("Monthly cost: ${actual} (budget: ${limit}).", actual=actual, limit=limit)
-    return at_most(cost_usd, budget_usd, text)
+    return at_most(cost_usd, BUDGET_USD, text)
 
 
 @register("recovery.money", title=N_("Backups and standbys stay within the monthly budget"), examples=[[]])
@@ -124,27 +113,21 @@ def money(t: Trial, schedule: Schedule) -> float:
             text = N_("{path} has no standby or backup. The budget counts only if every store has one or the other.")
             t.fail(_(text, path=at("STORES", name)))
     waste = [no_waste(name, protection) for name, protection in protections.items()]
-    if not has_month(t):
-        advise_on(t, waste)
-        return score(t, [_budget(protections, stores.BUDGET_USD_MONTH)])
     # Rare backups are cheap, but they protect too little to count.
     schedules = [often_enough(name, protection) for name, protection in protections.items()]
-    budget = _budget(protections, BUDGET_USD)
-    return score(t, [weakest([budget, *waste, *schedules], summary=budget.text)])
+    budget = _budget(protections)
+    return score_shares(t, [weakest([budget, *waste, *schedules], summary=budget.text)])
 
 
 def store_report(data: Any) -> Report:
     """Show each store's downtime and data loss under `STORES`, and the total cost."""
-    shows_month = caller_has_month()
 
     def sheets(protections: dict[str, stores.Keeping]) -> list[Sheet]:
         requirements = []
         for name in stores.STORES:
             requirements += store_requirements(name, protections.get(name, stores.Keeping()))
-        budget = _budget(protections, BUDGET_USD if shows_month else stores.BUDGET_USD_MONTH)
+        budget = _budget(protections)
         objectives = sheet_of(_("Recovery objectives and cost"), [*requirements, budget])
-        if not shows_month:
-            return [objectives]
         month = []
         for name, protection in protections.items():
             month += [worst_in_month(name, protection, store_requirements), no_waste(name, protection)]
@@ -166,18 +149,18 @@ def run_with(recovery: Recovery, *faults: Fault) -> Run:
     return play(replace(SOUND, recovery=recovery), faults, UNTIL_S)
 
 
-def _failover(recovery: Recovery, fault: str, fenced: bool) -> list[Requirement]:
+def _failover(recovery: Recovery, part: str, fault: str) -> list[Requirement]:
     """Return the requirements for downtime, fencing, data loss, and the ledger, in that order."""
     run = run_with(recovery, Fault(fault, FAULT_S))
-    down_s = sum(span.to_s - span.from_s for span in run.roles.down)
-    fencing_text = _("The old primary is fenced.") if fenced else _(UNFENCED)
+    takeover: Takeover = getattr(recovery, part)
+    fencing_text = _("The old primary is fenced.") if takeover.fence else _(UNFENCED)
     loss = _data_loss(run.forgotten_s, RPO_S)
     # A forgotten payment never reached the processor, so it counts toward the RPO instead.
     mismatches = sum(payment.wrong not in ("", FORGOTTEN) for payment in run.money.payments)
     ledger_text = N_("Sampled payments on which the ledger and the processor disagree: {n} (allowed: 0).")
     return [
-        _downtime(down_s, RTO_S, RTO_WEIGHT),
-        safety(fenced, fencing_text),
+        downtime_with_margin(takeover, part, RTO_WEIGHT),
+        safety(takeover.fence, fencing_text),
         safety(loss.met, loss.text),
         safety(not mismatches, _(ledger_text, n=number(mismatches))),
     ]
@@ -194,7 +177,7 @@ def server_requirements(recovery: Recovery) -> list[Requirement]:
             "of {n}."
         )
     stall = target(is_stable, _(text, stall=duration(SILENT_S), n=recovery.server.misses))
-    return [*_failover(recovery, DATABASE, recovery.server.fence), stall]
+    return [*_failover(recovery, "server", DATABASE), stall]
 
 
 def region_requirements(recovery: Recovery) -> list[Requirement]:
@@ -211,7 +194,7 @@ def region_requirements(recovery: Recovery) -> list[Requirement]:
     else:
         payments_text = _("During the partition, us-east-1 keeps accepting payments.")
     return [
-        *_failover(recovery, REGION, recovery.region.fence),
+        *_failover(recovery, "region", REGION),
         safety(not partition.astray, primaries_text),
         target(not partition.down, payments_text),
     ]
@@ -221,14 +204,9 @@ def region_requirements(recovery: Recovery) -> list[Requirement]:
 def server(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "RECOVERY", "server")
     recovery = parse_plan(t, lambda data: recovery_in(data, "server"))
-    requirements = server_requirements(recovery)
     month = [*alerting(recovery.server, "server"), patching(recovery)]
-    if not has_month(t):
-        advise_on(t, [lossless_crash(recovery), *month])
-        return score(t, requirements)
-    _rto, *crash, _stall = requirements  # the month includes that stall
-    downtime = downtime_with_margin(recovery.server, "server", RTO_WEIGHT)
-    return score(t, [downtime, *crash, lossless_crash(recovery), weakest(month, RTO_WEIGHT)])
+    *crash, _stall = server_requirements(recovery)  # the month includes that stall
+    return score_shares(t, [*crash, lossless_crash(recovery), weakest(month, RTO_WEIGHT)])
 
 
 @register(
@@ -238,21 +216,16 @@ def region(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "RECOVERY", "region")
     recovery = parse_plan(t, lambda data: recovery_in(data, "region"))
     month = alerting(recovery.region, "region", server_takeover(t.value(t.objects[0])))
-    if not has_month(t):
-        advise_on(t, month)
-        return score(t, region_requirements(recovery))
-    _rto, *outage = region_requirements(recovery)
-    downtime = downtime_with_margin(recovery.region, "region", RTO_WEIGHT)
-    return score(t, [downtime, *outage, weakest(month, RTO_WEIGHT)])
+    return score_shares(t, [*region_requirements(recovery), weakest(month, RTO_WEIGHT)])
 
 
 def recovery_report(data: Any) -> Report:
     """Show the results of both failover checks for `RECOVERY`, and a timeline of each failover."""
-    sheets = partial(_failover_sheets, shows_month=caller_has_month(), server=server_takeover(data))
+    sheets = partial(_failover_sheets, server=server_takeover(data))
     return report_of(data, recovery_in, sheets)
 
 
-def _failover_sheets(recovery: Recovery, shows_month: bool, server: Takeover | None) -> list[Sheet]:
+def _failover_sheets(recovery: Recovery, server: Takeover | None) -> list[Sheet]:
     def timeline(title: str, fault: str) -> Sheet:
         names = {NOTICE: "detect", CLIENTS: "redirect"}
         phases = roles(recovery, [Fault(fault, 0)]).phases
@@ -260,17 +233,12 @@ def _failover_sheets(recovery: Recovery, shows_month: bool, server: Takeover | N
         return Sheet(title, (_("Phase"), _("Starts at"), _("Ends at")), rows)
 
     crash, outage = server_requirements(recovery), region_requirements(recovery)
-    month_sheets = []
-    if shows_month:
-        crash[0] = downtime_with_margin(recovery.server, "server")
-        outage[0] = downtime_with_margin(recovery.region, "region")
-        crash.append(lossless_crash(recovery))
-        month = [*alerting(recovery.server, "server"), *alerting(recovery.region, "region", server), patching(recovery)]
-        month_sheets.append(sheet_of(_(ORDINARY_MONTH), month))
+    crash.append(lossless_crash(recovery))
+    month = [*alerting(recovery.server, "server"), *alerting(recovery.region, "region", server), patching(recovery)]
     return [
         sheet_of(_("Primary crash and stall"), crash),
         sheet_of(_("Regional outage and partition"), outage),
-        *month_sheets,
+        sheet_of(_(ORDINARY_MONTH), month),
         timeline(_("Timeline of the server failover"), DATABASE),
         timeline(_("Timeline of the regional failover"), REGION),
     ]
@@ -286,7 +254,7 @@ FAILBACK_STEPS = {
     "stop_writes": STOP,
     "verify": COMPARE,
 }
-_FAILBACK_DOWNTIME_SHARES = 3  # from revision 3. An early redirect has one share.
+FAILBACK_DOWNTIME_WEIGHT = 3  # an early redirect weighs 1
 
 
 def order_in(data: Any) -> list[str] | None:
@@ -309,8 +277,7 @@ def order_in(data: Any) -> list[str] | None:
 )
 def failback(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "FAILBACK")
-    *requirements, downtime = _failback_requirements(parse_plan(t, order_in))
-    return score(t, [*requirements, replace(downtime, weight=_FAILBACK_DOWNTIME_SHARES) if has_month(t) else downtime])
+    return score_shares(t, _failback_requirements(parse_plan(t, order_in)))
 
 
 def _cutover_s(order: list[str]) -> tuple[float, float]:
@@ -335,7 +302,8 @@ def _failback_requirements(order: list[str]) -> list[Requirement]:
         redirect_text = _("Customers are redirected only after us-east-1 is ready.")
     start_s, end_s = _cutover_s(order)
     unsafe = [safety(False, text) for text in violations]
-    return [*unsafe, target(not result.nobody, redirect_text), _downtime(end_s - start_s, RTO_S)]
+    downtime = _downtime(end_s - start_s, RTO_S, FAILBACK_DOWNTIME_WEIGHT)
+    return [*unsafe, target(not result.nobody, redirect_text), downtime]
 
 
 # Drill schedule
@@ -343,8 +311,7 @@ def _failback_requirements(order: list[str]) -> list[Requirement]:
 YEAR = 2027
 RESTORE, OTHER_REGION, DISASTER = TESTS = ("restore", "region", "disaster")
 DRILLS = {"restore": RESTORE, "failover": OTHER_REGION, "disaster": DISASTER}
-APART_D = {RESTORE: 35, OTHER_REGION: 100, DISASTER: 366}  # the longest gap allowed between drills, in days
-DRILL_WEIGHTS = {RESTORE: 2, OTHER_REGION: 2, DISASTER: 1}
+APART_D = {RESTORE: RESTORE_GAP_MAX_D, OTHER_REGION: 100, DISASTER: 366}  # the longest gap between drills, in days
 QUIET = ((11, 15), (1, 10))  # the first and last days of the change freeze, as (month, day)
 BAD_DATES_MAX = 3  # this many cost all the credit for one kind of drill
 Drill = tuple[str, datetime.date]
@@ -408,15 +375,9 @@ def calendar(t: Trial, schedule: Schedule) -> float:
     requirements = []
     for name, kind in DRILLS.items():
         days = sorted(day for drill_kind, day in drills if drill_kind == kind)
-        gap_max_d = RESTORE_GAP_MAX_D if kind == RESTORE and has_month(t) else APART_D[kind]
-        targets = [_frequency(name, days, gap_max_d)]
+        targets = [_frequency(name, days, APART_D[kind])]
         if kind != RESTORE and (problems := _bad_dates(name, days, taken)):
             targets.append(at_most(len(problems), 0, " ".join(problems[:BAD_DATES_MAX]), zero_at=BAD_DATES_MAX))
         other_risky_days = [day for drill_kind, day in drills if drill_kind not in (kind, RESTORE)]
-        limits = drill_limits(name, days, other_risky_days)
-        if has_month(t):
-            requirements.append(weakest([*targets, *limits]))
-        else:
-            advise_on(t, limits)
-            requirements.append(weakest(targets, DRILL_WEIGHTS[kind]))
-    return score(t, requirements)
+        requirements.append(weakest([*targets, *drill_limits(name, days, other_risky_days)]))
+    return score_shares(t, requirements)

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable
 
-from faultlab import _format
 from faultlab.checks.judging.scoring import Requirement, all_of
 from faultlab.checks.judging.sheet import Report, Row, Sheet
 
@@ -25,8 +24,3 @@ def combined(reports: Iterable[Report]) -> Report:
     """Merge the reports for a plan whose entries are parsed separately. A shared error appears only once."""
     by_title = {sheet.title: sheet for report in reports for sheet in report.sheets}
     return Report(list(by_title.values()))
-
-
-# Aliases for compatibility with earlier releases.
-percent_down = _format.percent_down
-percent_up = _format.percent_up

@@ -14,7 +14,6 @@ from faultlab._format import brief, duration, percent_down, percent_up
 from faultlab.checks.exercises.bank._breaker_swarm import register_schedules
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._rules.bulkheads import month_requirements, short_queues
-from faultlab.checks.exercises.bank._scoring import advise_on, caller_has_month, has_month, score
 from faultlab.checks.exercises.bank.bank_design import my_bank
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
@@ -22,6 +21,7 @@ from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTAR
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
 from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH
+from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
 from faultlab.checks.judging.sheet import Report, Sheet, report_of
@@ -335,13 +335,10 @@ def retry_waits(t: Trial, schedule: Schedule) -> None:
 CASCADE = [Fault(demand.SLOW_FRAUD, 30, 240), Fault(demand.SLOW_BUREAU, 120, 120)]
 MOBILE_SURGE = [Fault(demand.SURGE, 30, 120)]
 GOOD = 0.99  # the required success rate
-FULL = 0.9  # the highest utilization allowed under normal load
 CALM_S = 20  # when normal load is measured, before any fault starts
 UNTIL_S = 330
 # Pools that were never sized still serve most requests, so the credit has to run out well above zero.
 NO_CREDIT_SUCCESS = 0.75
-NO_CREDIT_CONNECTIONS = 500
-PAYMENTS_WEIGHT = 2
 
 
 def run_bulkheads(bulkheads: Bulkheads, faults: list[Fault]) -> Run:
@@ -371,7 +368,7 @@ def all_checked(run: Run) -> Requirement:
     return safety(not skipped, text)
 
 
-def normal_load(run: Run) -> list[Requirement]:
+def _normal_latency(run: Run) -> list[Requirement]:
     second = run.seconds[CALM_S]
     bulkheads = run.design.bulkheads
     requirements = []
@@ -379,31 +376,17 @@ def normal_load(run: Run) -> list[Requirement]:
         latency, timeout = duration(SERVICES[name].answer_s), duration(bulkheads.guards[name].timeout_s)
         text = N_("Normal latency of {service}: {latency} (your timeout: {timeout}).")
         requirements.append(target(not timed_out, _(text, service=name, latency=latency, timeout=timeout)))
-    utilization, pool = max((second.used[pool] / size, pool) for pool, size in bulkheads.pools.items())
-    text = N_("Busiest pool under normal load: {pool}, at {actual} utilization (limit: {limit}).")
-    text = _(text, pool=pool_key(pool), actual=percent_up(utilization), limit=percent_up(FULL))
-    return [*requirements, at_most(utilization, FULL, text, zero_at=1.0)]
+    return requirements
 
 
-def _connections(bulkheads: Bulkheads, zero_at: float | None = None) -> Requirement:
+def _connections(bulkheads: Bulkheads) -> Requirement:
     total = sum(bulkheads.pools.values())
     text = _("Total connections: {actual} (limit: {limit}).", actual=number(total), limit=CONNECTIONS)
     if total > CONNECTIONS:
         text += " " + _("The simulation shrinks every pool in proportion to fit.")
-    return at_most(total, CONNECTIONS, text, zero_at=zero_at)
+    return at_most(total, CONNECTIONS, text)
 
 
-def cascade_requirements(bulkheads: Bulkheads) -> list[Requirement]:
-    """Simulate normal load, followed by a slow fraud check and a slow credit bureau."""
-    run = run_bulkheads(bulkheads, CASCADE)
-    others = success_rates(run, [name for name in LINES if name != "payments"], GOOD, NO_CREDIT_SUCCESS)
-    connections = _connections(bulkheads, NO_CREDIT_CONNECTIONS)
-    return [
-        weakest([connections, *normal_load(run)], summary=_("Normal load stays within every limit.")),
-        weakest(success_rates(run, ["payments"], GOOD, NO_CREDIT_SUCCESS), PAYMENTS_WEIGHT),
-        weakest(others, summary=_("The other workloads meet their targets.")),
-        all_checked(run),
-    ]
 
 
 def surge_requirements(bulkheads: Bulkheads) -> list[Requirement]:
@@ -429,8 +412,7 @@ def _cascade_shares(bulkheads: Bulkheads) -> list[Requirement]:
     run = run_bulkheads(bulkheads, CASCADE)
     connections = _connections(bulkheads)
     # A timeout that never waits for a response would survive any slowdown, so that doesn't count.
-    *timeouts, _busiest_pool = normal_load(run)
-    slowdown = [connections, *timeouts, _worst_failure_rate(run, LINES, GOOD), short_queues(run)]
+    slowdown = [connections, *_normal_latency(run), _worst_failure_rate(run, LINES, GOOD), short_queues(run)]
     return [
         weakest(slowdown, summary=_("Every workload survives the slowdown, and the slow services can recover.")),
         weakest(
@@ -442,7 +424,7 @@ def _cascade_shares(bulkheads: Bulkheads) -> list[Requirement]:
 
 def bulkhead_report(data: Any) -> Report:
     """Show how `BULKHEADS` handles normal load, slow dependencies, and a traffic surge."""
-    return report_of(data, bulkheads_in, _sheets_with_month if caller_has_month() else _bulkhead_sheets)
+    return report_of(data, bulkheads_in, _sheets_with_month)
 
 
 def _sheets_with_month(bulkheads: Bulkheads) -> list[Sheet]:
@@ -454,32 +436,19 @@ def _sheets_with_month(bulkheads: Bulkheads) -> list[Sheet]:
     ]
 
 
-def _bulkhead_sheets(bulkheads: Bulkheads) -> list[Sheet]:
-    run = run_bulkheads(bulkheads, CASCADE)
-    return [
-        sheet_of(_("Normal load"), [_connections(bulkheads), *normal_load(run)]),
-        sheet_of(_("Slow dependencies"), [*success_rates(run, LINES, GOOD), all_checked(run)]),
-        sheet_of(_("Mobile traffic surge"), surge_requirements(bulkheads)),
-    ]
 
 
 @register("resilience.cascade", title=N_("A slow dependency doesn't cause a cascading failure"), examples=[[]])
 def cascade(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "BULKHEADS")
-    bulkheads = parse_plan(t, bulkheads_in)
-    if has_month(t):
-        return score(t, _cascade_shares(bulkheads))
-    advise_on(t, month_requirements(bulkheads))
-    return score(t, cascade_requirements(bulkheads))
+    return score_shares(t, _cascade_shares(parse_plan(t, bulkheads_in)))
 
 
 @register("resilience.channels", title=N_("A traffic surge in one workload doesn't affect the others"), examples=[[]])
 def channels(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "BULKHEADS")
     bulkheads = parse_plan(t, bulkheads_in, lenient=True)
-    if has_month(t):
-        return score(t, [_surge_share(bulkheads)])
-    return score(t, surge_requirements(bulkheads), weakest=True)
+    return score_shares(t, [_surge_share(bulkheads)])
 
 
 # All three together
@@ -513,6 +482,4 @@ def bank(t: Trial, schedule: Schedule) -> float:
             "Sampled payments abandoned after a single failure to connect, which is safe to retry: {n} (allowed: 0)."
         )
         t.fail(_(text, n=number(abandoned)))
-    if has_month(t):
-        return score(t, [_worst_failure_rate(run, LINES, goal=0.5)])
-    return score(t, success_rates(run, LINES, goal=0.5), weakest=True)
+    return score_shares(t, [_worst_failure_rate(run, LINES, goal=0.5)])

@@ -3,7 +3,7 @@
 import math
 from collections.abc import Iterator
 from dataclasses import replace
-from functools import lru_cache, partial
+from functools import lru_cache
 from itertools import groupby
 from typing import Any, Literal
 
@@ -13,11 +13,11 @@ from faultlab.checks.exercises.cap import _strategy_review as review
 from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN, TOO_MANY_REPLICAS
 from faultlab.checks.exercises.cap.cap_strategy import MORE_SEEDS, SEEDS
 from faultlab.checks.exercises.cap.strategies import CHOICES, FIELDS, OLD_KEYS, strategy_in
-from faultlab.checks.exercises.cap.strategy_requirements import SAFETY, SUCCESS_RATES, describe, graded
+from faultlab.checks.exercises.cap.strategy_requirements import SAFETY, SUCCESS_RATES, describe
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.i18n import N_, _, language, number
 from faultlab.models import cap_strategy as model
-from faultlab.models.cap_strategy import KINDS, Finding, Kind, Operation, Result, Strategy
+from faultlab.models.cap_strategy import Finding, Kind, Operation, Result, Strategy
 from faultlab.widgets._workbench import view as ui
 
 SETTING_LABELS = {
@@ -70,10 +70,10 @@ IN_MONTH = ("position", "score", "trade", "files", "pages", "allergies")
 TOPIC_LABELS = {"partition": N_("Failures, any region isolated"), "settings": N_("Unsound settings")}
 
 
-def _view(plan: Any, name: str, is_revised: bool = True) -> ui.View:
+def _view(plan: Any, name: str) -> ui.View:
     if name == "month":
         return _month(plan)
-    kind = review.KINDS[name] if is_revised else KINDS[name]
+    kind = review.KINDS[name]
     strategy = strategy_in(plan, kind)
     group = _group(kind, strategy, plan.get(name, {}))
     if strategy is None:
@@ -81,8 +81,8 @@ def _view(plan: Any, name: str, is_revised: bool = True) -> ui.View:
         zones = [ui.Zone(region, [ui.Box(_("Replica"), state="absent")]) for region in kind.system.regions]
         missing = ui.Requirement(_("Replicas"), "0", "≥ 1", is_met=False)
         return ui.View(summary, [group], zones, [missing])
-    view = replace(_simulate(kind, strategy, is_revised, language()), groups=[group])
-    return _beyond_run(view, kind, strategy) if is_revised else view
+    view = replace(_simulate(kind, strategy, language()), groups=[group])
+    return _beyond_run(view, kind, strategy)
 
 
 def _month(plan: Any) -> ui.View:
@@ -131,13 +131,13 @@ def _group(kind: Kind, strategy: Strategy | None, entry: dict[str, Any]) -> ui.G
 
 
 @lru_cache(maxsize=32)
-def _simulate(kind: Kind, strategy: Strategy, is_revised: bool, _language: str) -> ui.View:
+def _simulate(kind: Kind, strategy: Strategy, _language: str) -> ui.View:
     """Show the first run that misses a requirement, or else the last. `_language` is only part of the cache key."""
     # A redraw has time for one run. Runs with a cache are cheaper and vary more, so they get every visible seed.
     seeds = SEEDS + MORE_SEEDS.get(kind.name, []) if strategy.cache_s else SEEDS[:1]
     for seed in seeds:
         result = model.simulate(kind, strategy, seed)
-        findings = review.findings(result) if is_revised else graded(result)
+        findings = review.findings(result)
         if not all(findings):
             break
     rows: dict[str, Finding] = {}
@@ -295,9 +295,6 @@ def _summary(result: Result, findings: list[Finding]) -> str:
     return describe(result.kind, miss)
 
 
-_KIND_SCENARIOS = {name: name for name in DEFAULT_CONTROLS}
 CAP_STRATEGY = ui.Design(
-    {**{name: name for name in IN_MONTH}, "month": ORDINARY_MONTH, **_KIND_SCENARIOS},
-    _view,
-    ui.EarlierDesign("cap_strategy", review.REVISION, ui.Design(_KIND_SCENARIOS, partial(_view, is_revised=False))),
+    {**{name: name for name in IN_MONTH}, "month": ORDINARY_MONTH, **{name: name for name in DEFAULT_CONTROLS}}, _view
 )

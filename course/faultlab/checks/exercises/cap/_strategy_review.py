@@ -1,4 +1,4 @@
-"""Grades a strategy by revision 3 of the contract. The checks, the workbench, and `strategy_report` all use this.
+"""Grades a strategy. The checks, the workbench, and `strategy_report` all use this.
 
 A check has two shares, partitions and normal operation. Each earns as much as its weakest requirement, because
 even a single replica meets most of them.
@@ -19,7 +19,6 @@ from faultlab.models import _cap_month as month
 from faultlab.models import cap_strategy as model
 from faultlab.models.cap_strategy import Finding, Kind, Result, Strategy
 
-REVISION = 3
 DOWNTIME_S_MAX = 60.0
 CLINIC_PARTITION_WEIGHT = 3  # a clinic that turns patients away is far worse than a slow one
 BRIEF_PARTITION_S = 20.0  # every region must be able to read `takedowns` for this long

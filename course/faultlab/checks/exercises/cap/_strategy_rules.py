@@ -1,4 +1,4 @@
-"""The rules of revision 3 that follow from a strategy's settings alone, whatever requests a run happens to have."""
+"""The rules that follow from a strategy's settings alone, whatever requests a run happens to have."""
 
 import math
 from collections.abc import Iterator

@@ -1,8 +1,7 @@
 """Checks for the replication strategies (exercise 3.1, task 1).
 
 Each kind of data has its own check, which reads only its own entry. A test case is a list of seeds for
-`faultlab.models.cap_strategy`, and the worst run counts. `_strategy_review` has the rules and the shares. In copies
-from before its revision, the largest miss in a run decides.
+`faultlab.models.cap_strategy`, and the worst run counts. `_strategy_review` has the rules and the shares.
 """
 
 import random
@@ -13,14 +12,11 @@ from faultlab.checks.exercises.cap import _strategy_review as review
 from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN, TOO_MANY_REPLICAS
 from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_report import strategy_report as strategy_report
-from faultlab.checks.exercises.cap.strategy_requirements import graded, requirement
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._revisions import advise, applies
 from faultlab.checks.judging._shares import part_earned, score_shares
 from faultlab.checks.judging.schema import parse_plan
-from faultlab.checks.judging.scoring import credit_for, score
 from faultlab.i18n import N_, _
-from faultlab.models.cap_strategy import KINDS, Kind, Strategy, simulate
+from faultlab.models.cap_strategy import simulate
 
 SEEDS = [1, 2, 3]
 # With this seed, a read follows a write so closely that even a TTL of 0.1 s serves a stale value.
@@ -30,27 +26,15 @@ HIDDEN = 1  # hidden test cases per check
 
 def score_kind(t: Trial, name: str, seeds: Schedule) -> float:
     """Return the credit, from 0 to 1, for the worst run of one kind's strategy."""
-    kind = KINDS[name]
+    kind = review.KINDS[name]
     strategy = parse_plan(t, lambda data: strategy_in(data, kind))
-    if applies(t, "cap_strategy", 2):
-        if strategy == strategy_in(_starter.STARTER, kind):
-            t.not_attempted()
-        if name in SINGLE_ORIGIN and len(strategy.copies) > 1:
-            t.fail(_(TOO_MANY_REPLICAS, kind=name, n=len(strategy.copies)))
-    seeds = seeds or SEEDS[:1]  # the shrinker also tries an empty list
-    if applies(t, "cap_strategy", review.REVISION):
-        return _score_by_shares(t, review.KINDS[name], strategy, seeds)
-    credit = _score_by_largest_miss(t, kind, strategy, seeds)
-    misses = [item.requirement for item in review.beyond_run(review.KINDS[name], strategy) if not item.requirement.met]
-    if credit == 1 and misses:
-        advise(t, misses[0].text)
-    return credit
-
-
-def _score_by_shares(t: Trial, kind: Kind, strategy: Strategy, seeds: Schedule) -> float:
+    if strategy == strategy_in(_starter.STARTER, kind):
+        t.not_attempted()
+    if name in SINGLE_ORIGIN and len(strategy.copies) > 1:
+        t.fail(_(TOO_MANY_REPLICAS, kind=name, n=len(strategy.copies)))
     beyond_run = review.beyond_run(kind, strategy)
     runs = []
-    for seed in seeds:
+    for seed in seeds or SEEDS[:1]:  # the shrinker also tries an empty list
         items = [*review.in_run(simulate(kind, strategy, seed)), *beyond_run]
         shares = review.shares(kind, items)
         is_safe = all(share.met for share in shares if share.is_safety)
@@ -59,30 +43,12 @@ def _score_by_shares(t: Trial, kind: Kind, strategy: Strategy, seeds: Schedule) 
         if earned == 0:
             break
     _earned, seed, items = min(runs, key=lambda run: run[0])
-    _note_run(t, kind, seed)
+    t.note(_("To inspect this run: {call}", call=f'strategy_report(CAP_STRATEGY, "{name}", seed={seed})'))
     shares = review.shares(kind, items)
     for item in items:
         if not any(item.requirement.text in share.text for share in shares):  # `score_shares` notes those
             t.note(f"{(PASSED if item.requirement.met else FAILED).sign} {item.requirement.text}")
     return score_shares(t, shares)
-
-
-def _score_by_largest_miss(t: Trial, kind: Kind, strategy: Strategy, seeds: Schedule) -> float:
-    runs = []
-    for seed in seeds:
-        result = simulate(kind, strategy, seed)
-        requirements = [requirement(result, finding) for finding in graded(result)]
-        credit = credit_for(requirements, weakest=True)
-        runs.append((credit, seed, requirements))
-        if credit == 0:
-            break
-    _credit, seed, requirements = min(runs, key=lambda run: run[0])
-    _note_run(t, kind, seed)
-    return score(t, requirements, weakest=True)
-
-
-def _note_run(t: Trial, kind: Kind, seed: int) -> None:
-    t.note(_("To inspect this run: {call}", call=f'strategy_report(CAP_STRATEGY, "{kind.name}", seed={seed})'))
 
 
 def _random_seeds(rng: random.Random) -> Schedule:

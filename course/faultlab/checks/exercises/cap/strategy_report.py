@@ -5,7 +5,6 @@ fraction of requests that reached a quorum, and its hollow part the fraction tha
 cross means that some failed. A gray band shows when the region is isolated.
 """
 
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
@@ -18,7 +17,6 @@ from faultlab.checks.exercises.cap import _strategy_review as review
 from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN, TOO_MANY_REPLICAS
 from faultlab.checks.exercises.cap.strategies import strategy_in
 from faultlab.checks.exercises.cap.strategy_requirements import demanded, graded, measured
-from faultlab.checks.judging import _revisions
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.scoring import Requirement
 from faultlab.i18n import N_, _, number
@@ -106,13 +104,10 @@ def strategy_report(strategies: Any, *names: str, seed: int = 1) -> Report:
         # With the worked example, show only the strategies that are filled in.
         filled = tuple(name for name in ALL if isinstance(strategies, dict) and strategies.get(name))
         names = filled if EXAMPLE.name in filled else tuple(KINDS)
-    # The calling notebook declares its revision of the contract in a global variable.
-    declared = _revisions.highest(sys._getframe(1).f_globals.get(_revisions.VARIABLE))
-    is_revised = declared.get("cap_strategy", 1) >= review.REVISION
-    return Report(seed, [_simulate_entry(strategies, ALL[name], seed, is_revised) for name in names])
+    return Report(seed, [_simulate_entry(strategies, ALL[name], seed) for name in names])
 
 
-def _simulate_entry(strategies: Any, kind: Kind, seed: int, is_revised: bool) -> Entry:
+def _simulate_entry(strategies: Any, kind: Kind, seed: int) -> Entry:
     if isinstance(strategies, dict):
         # Drop the other kinds of data, so that their errors appear only in their own entries.
         strategies = {name: entry for name, entry in strategies.items() if name not in ALL or name == kind.name}
@@ -122,7 +117,7 @@ def _simulate_entry(strategies: Any, kind: Kind, seed: int, is_revised: bool) ->
         return Entry(kind, problem=str(error))
     if strategy is None:
         return Entry(kind)
-    if not is_revised or kind is EXAMPLE:
+    if kind is EXAMPLE:
         result = model.simulate(kind, strategy, seed)
         return Entry(kind, result=result, found=graded(result))
     if kind.name in SINGLE_ORIGIN and len(strategy.copies) > 1:
@@ -234,7 +229,3 @@ def _time_axis(result: Result, y: float) -> Iterator[Markup]:
         anchor = "end" if at_s == system.duration_s else "middle"
         yield tag("text", number(at_s), x=_time_to_x(result, at_s), y=y, text_anchor=anchor)
     yield tag("text", _("time, s"), x=4, y=y)
-
-
-# Names from earlier releases.
-GREEN, VERMILLION, ORANGE = _html.GREEN, _html.VERMILLION, _html.ORANGE

@@ -6,8 +6,13 @@ from functools import partial
 from typing import Any
 
 from faultlab._format import duration, price
-from faultlab.checks.exercises.disaster_recovery import plan_report as report
 from faultlab.checks.exercises.disaster_recovery._delays import at_night, delays_redirect
+from faultlab.checks.exercises.disaster_recovery._explanations import (
+    BUDGET_USD_MONTH,
+    MISTAKE_MIN,
+    RUNBOOK_MIN,
+    minutes,
+)
 from faultlab.checks.exercises.disaster_recovery._month_rules import bill
 from faultlab.checks.exercises.disaster_recovery._month_view import month_view
 from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, owner_problems, staffed
@@ -21,7 +26,6 @@ from faultlab.checks.exercises.disaster_recovery._recovery_rules import (
 )
 from faultlab.checks.exercises.disaster_recovery._runbook_rules import order_flaws, runbook_rules
 from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
-from faultlab.checks.exercises.disaster_recovery.plan_report import MISTAKE_MIN, minutes
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH, as_typed, durations, limit
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, duration_s
@@ -48,8 +52,6 @@ TESTS = ("1 year", "180 days", "92 days", "30 days", "7 days")  # intervals betw
 TTLS = ("1 h", "15 min", "5 min", "1 min", "5 s")
 BACKUP_INTERVALS = ("1 day", "12 h", "4 h", "1 h", "30 min", "15 min", "5 min")
 OBJECTIVES = ("1 min", "15 min", "30 min", "1 h", "4 h", "1 day")
-EARLIER_PEOPLE = [ui.Option(name, name) for name in ("Ana", "Ben", "Chen")]
-_earlier_outage = partial(report.region_outage, app_waits=True)
 _time = partial(duration, if_infinite="∞")
 
 
@@ -110,11 +112,8 @@ def _readiness(plan: Plan, scenario: str) -> ui.Group:
     return ui.Group(_("Capacity and DNS"), [capacity, ttl], f"{percent(plan.ready)}, TTL {minutes(plan.ttl_min)}")
 
 
-def _roster() -> list[ui.Option]:
-    return [ui.Option(person.name, person.name, _(person.role)) for person in ROSTER]
-
-
-def _runbook(plan: Plan, typed: Any, team: list[ui.Option]) -> list[ui.Group]:
+def _runbook(plan: Plan, typed: Any) -> list[ui.Group]:
+    team = [ui.Option(person.name, person.name, _(person.role)) for person in ROSTER]
     graph = {step.name: step.after for step in plan.runbook}  # each step's prerequisites
 
     def depends_on(step: str, ancestor: str) -> bool:
@@ -160,14 +159,14 @@ def _commitments(key: str, results_min: dict[str, float], typed: Any, used_max: 
     return ui.Group(_("Committed {objective}", objective=key.upper()), choices, actions=[action])
 
 
-def _objectives(plan: Plan, typed: Any, disaster: Disaster, rto_used_max: float) -> list[ui.Group]:
+def _objectives(plan: Plan, typed: Any) -> list[ui.Group]:
     downtimes_min, losses_min = {}, {}
     for name in plan.choices:
-        recovery, _why = disaster(plan, name)
+        recovery, _why = slow_link(plan, name)
         downtimes_min[name] = recovery.downtime_s / MINUTE_S
         if PLATFORM[name].rpo_min_max < math.inf:
             losses_min[name] = recovery.loss_s / MINUTE_S
-    return [_commitments("rto", downtimes_min, typed, rto_used_max), _commitments("rpo", losses_min, typed)]
+    return [_commitments("rto", downtimes_min, typed, RTO_USED_MAX), _commitments("rpo", losses_min, typed)]
 
 
 def _transition(box: ui.Box, before: ui.State, after: ui.State, at_s: float) -> ui.Box:
@@ -247,7 +246,7 @@ def _drill_lanes(plan: Plan, run: model.Failover, path: list[str]) -> list[ui.La
         target_s = None
         if name == model.REDIRECT:
             ends_min |= {_("Ordering penalties"): run.switched_min, _("DNS TTL"): run.switched_min + plan.ttl_min}
-            target_s = report.RUNBOOK_MIN * MINUTE_S
+            target_s = RUNBOOK_MIN * MINUTE_S
         spans = _consecutive_spans(timed.begin, ends_min)
         if is_critical:
             spans = [replace(span, kind="waiting") for span in spans]
@@ -266,50 +265,30 @@ def _drill_zones(run: model.Failover) -> list[ui.Zone]:
     return [ui.Zone("east", east, [ui.Link(_("replication"), is_cut=True)]), ui.Zone("west", west)]
 
 
-def _drill_view(plan: Plan, typed: Any, team: list[ui.Option]) -> ui.View:
-    run = model.run_book(plan)
-    fencing, order, speed, drills = report.runbook_requirements(plan)
+def _drill_view(plan: Plan, typed: Any) -> ui.View:
+    run, rules = model.run_book(plan), runbook_rules(plan)
     path = critical_path(run.timed, model.REDIRECT) if model.REDIRECT in run.timed else []
-    total_min, limit_min = run.switched_min + plan.ttl_min, report.RUNBOOK_MIN
-    total = _time(total_min * MINUTE_S)
-    primaries = "1" if fencing.met else "2"
+    total_min = run.switched_min + plan.ttl_min
+    total, total_limit = _time(total_min * MINUTE_S), f"≤ {minutes(RUNBOOK_MIN)}"
     drill_limit = f"≤ {_time(model.DRILL_D_MAX * DAY_S)}"
+    is_independent = rules.independence.met
     requirements = [
-        ui.Requirement(_("Primaries at once"), primaries, "1", fencing.met),
-        ui.Requirement(_("Other steps out of order"), str(len(run.trouble)), "0", order.met),
-        ui.Requirement(_("Failover time"), total, f"≤ {minutes(limit_min)}", speed.met, ratio=total_min / limit_min),
-        ui.Requirement(_("Drill interval"), _time(plan.drill_d * DAY_S), drill_limit, drills.met),
+        ui.Requirement(_("Primaries at once"), "1" if rules.fencing.met else "2", "1", rules.fencing.met),
+        ui.Requirement(_("Other steps out of order"), str(len(order_flaws(plan))), "0", rules.order.met),
+        ui.Requirement(_("Failover time"), total, total_limit, rules.speed.met, ratio=total_min / RUNBOOK_MIN),
+        ui.Requirement(_("Steps start on time"), _("Yes") if is_independent else _("No"), "", is_independent),
+        limit(_("Problems with owners"), len(owner_problems(plan))),
+        ui.Requirement(_("Drill interval"), _time(plan.drill_d * DAY_S), drill_limit, rules.drills.met),
     ]
-    if not fencing.met:
-        summary = fencing.text
-    elif not order.met:
-        summary = order.text
-    elif not path:
-        summary = speed.text
-    elif not drills.met:
+    if misses := [rule.text for rule in (rules.fencing, rules.order, rules.owners, rules.independence) if not rule.met]:
+        summary = misses[0]
+    elif not rules.drills.met:
         summary = _("The team drills too rarely, so manual steps take three times as long.")
     else:
         text = N_("Clients reach west in {time}. The critical path is {path}, and the DNS TTL adds {ttl}.")
         summary = _(text, time=total, path=" → ".join(STEP_NAMES[name] for name in path), ttl=minutes(plan.ttl_min))
-    groups = [_readiness(plan, "drill"), *_runbook(plan, typed, team)]
+    groups = [_readiness(plan, "drill"), *_runbook(plan, typed)]
     return ui.View(summary, groups, _drill_zones(run), requirements, lanes=_drill_lanes(plan, run, path))
-
-
-def _strict_drill_view(plan: Plan, typed: Any) -> ui.View:
-    """Return the drill with the rules of revision 3."""
-    view, rules = _drill_view(plan, typed, _roster()), runbook_rules(plan)
-    primaries, order, speed, drills = view.requirements
-    is_independent = rules.independence.met
-    requirements = [
-        replace(primaries, actual="1" if rules.fencing.met else "2", is_met=rules.fencing.met),
-        replace(order, actual=str(len(order_flaws(plan))), is_met=rules.order.met),
-        speed,
-        ui.Requirement(_("Steps start on time"), _("Yes") if is_independent else _("No"), "", is_independent),
-        limit(_("Problems with owners"), len(owner_problems(plan))),
-        drills,
-    ]
-    misses = [rule.text for rule in (rules.fencing, rules.order, rules.owners, rules.independence) if not rule.met]
-    return replace(view, story=misses[0] if misses else view.story, requirements=requirements)
 
 
 def _requirement(name: str, recovery: Recovery) -> ui.Requirement:
@@ -344,30 +323,21 @@ def _disaster_view(parsed: Read, scenario: str, disaster: Disaster) -> ui.View:
     return ui.View(summary, groups, _regions(plan, scenario, disaster), requirements, lanes=lanes, end_s=80 * MINUTE_S)
 
 
-def _review_view(parsed: Read, typed: Any, *, is_earlier: bool) -> ui.View:
-    disaster: Disaster = _earlier_outage if is_earlier else slow_link
-    objectives = report.objectives if is_earlier else sound_objectives
+def _review_view(parsed: Read, typed: Any) -> ui.View:
     plan = at_night(parsed.plan)
-    night = _disaster_view(replace(parsed, plan=plan), "review", disaster)
-    declared = [objectives(plan, name) for name in plan.choices]
+    night = _disaster_view(replace(parsed, plan=plan), "review", slow_link)
+    declared = [sound_objectives(plan, name) for name in plan.choices]
     count = sum(requirement.met for requirement in declared)
     committed = ui.Requirement(
         _("Acceptable objectives"), str(count), str(len(PLATFORM)), is_met=count == len(PLATFORM)
     )
-    runbook = _runbook(plan, typed.get("runbook") or [], EARLIER_PEOPLE if is_earlier else _roster())
-    commitments = _objectives(plan, typed.get("components") or {}, disaster, 1.0 if is_earlier else RTO_USED_MAX)
+    runbook = _runbook(plan, typed.get("runbook") or [])
+    commitments = _objectives(plan, typed.get("components") or {})
     groups = [_readiness(plan, "drill"), *runbook, *commitments]
     summary = _("At night, decide takes twice as long.") + " " + night.story
     if all(requirement.is_met for requirement in night.requirements):
         summary = next((requirement.text for requirement in declared if not requirement.met), summary)
     return replace(night, story=summary, groups=groups, requirements=[committed, *night.requirements])
-
-
-def _earlier_budget(parsed: Read) -> ui.Requirement:
-    usd = sum(model.cost_usd_month(parsed.plan).values()) + report.downtime_usd_month(parsed)
-    usd += upkeep_usd_month(parsed.plan)
-    row = limit(_("Monthly cost with downtime"), usd, report.BUDGET_USD_MONTH, price)
-    return replace(row, is_met=report.cost(parsed, has_upkeep=True).met)  # so that it agrees with the grade
 
 
 def _parse(data: Any) -> Read:
@@ -383,31 +353,16 @@ def _view(data: Any, scenario: str) -> ui.View:
     parsed = staffed(_parse(data))
     plan, runbook = parsed.plan, data.get("runbook") or []
     if scenario == "drill":
-        view = _strict_drill_view(plan, runbook)
+        view = _drill_view(plan, runbook)
     elif scenario == "month":
-        groups = [_strategies(plan), _readiness(plan, scenario), _backups(plan), *_runbook(plan, runbook, _roster())]
+        groups = [_strategies(plan), _readiness(plan, scenario), _backups(plan), *_runbook(plan, runbook)]
         view = month_view(parsed, groups)
     elif scenario == "review":
-        view = _review_view(parsed, data, is_earlier=False)
+        view = _review_view(parsed, data)
     else:
         view = _disaster_view(parsed, scenario, deletion if scenario == "deletion" else outage)
-    budget = limit(_("Monthly cost with downtime"), sum(bill(parsed).values()), report.BUDGET_USD_MONTH, price)
+    budget = limit(_("Monthly cost with downtime"), sum(bill(parsed).values()), BUDGET_USD_MONTH, price)
     return replace(as_typed(view, data, OLD_KEYS), budget=budget, defers_budget=scenario not in ("month", "review"))
 
 
-def _earlier_view(data: Any, scenario: str) -> ui.View:
-    parsed = _parse(data)
-    if scenario == "drill":
-        view = _drill_view(parsed.plan, data.get("runbook") or [], EARLIER_PEOPLE)
-    elif scenario == "review":
-        view = _review_view(parsed, data, is_earlier=True)
-    else:
-        view = _disaster_view(parsed, scenario, report.deletion if scenario == "deletion" else _earlier_outage)
-    if scenario == "outage" and all(requirement.is_met for requirement in view.requirements):
-        view = replace(view, story=f"{view.story} {report.cost(parsed, has_upkeep=True).text}")
-    view = as_typed(view, data, OLD_KEYS)
-    return replace(view, budget=_earlier_budget(parsed), defers_budget=scenario in ("drill", "deletion"))
-
-
-EARLIER = ui.Design({name: label for name, label in SCENARIOS.items() if name != "month"}, _earlier_view)
-DR_PLAN = ui.Design(SCENARIOS, _view, ui.EarlierDesign("dr_plan", 3, EARLIER))
+DR_PLAN = ui.Design(SCENARIOS, _view)

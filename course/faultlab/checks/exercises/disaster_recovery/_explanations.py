@@ -4,8 +4,6 @@ import math
 from dataclasses import replace
 
 from faultlab._format import duration
-from faultlab.checks.exercises.disaster_recovery._delays import delayed
-from faultlab.checks.exercises.disaster_recovery._upkeep import upkeep_usd_month
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read
 from faultlab.checks.judging.quantities import DAY_S, MINUTE_S, against
 from faultlab.checks.judging.recovery_targets import Recovery, limit
@@ -61,15 +59,15 @@ def _declared(value_min: float, maximum_min: float) -> str:
     return _("not set") if math.isinf(value_min) else against(value_min * MINUTE_S, maximum_min * MINUTE_S)
 
 
-def region_outage(plan: Plan, name: str, *, app_waits: bool = False) -> tuple[Recovery, str]:
-    """Return how a component fares in a region outage, and why. With `app_waits`, the app needs the database."""
+def region_outage(plan: Plan, name: str) -> tuple[Recovery, str]:
+    """Return how a component fares in a region outage, and why. The app can't run without the database."""
     choice, component = plan.choices[name], PLATFORM[name]
     rto_min = min(choice.rto_min, component.rto_min_max)
     rpo_min = min(choice.rpo_min, component.rpo_min_max)
     outcomes = model.lose_region(plan)
     outcome = outcomes[name]
     database = outcomes.get(model.DATABASE, outcome)
-    if app_waits and name == "app" and database.down_min > outcome.down_min:
+    if name == "app" and database.down_min > outcome.down_min:
         return recovery_of(replace(outcome, down_min=database.down_min), rto_min, rpo_min), _("It waits for database.")
     recovery = recovery_of(outcome, rto_min, rpo_min)
     if recovery.meets_rpo:
@@ -140,27 +138,19 @@ def deletion(plan: Plan, name: str) -> tuple[Recovery, str]:
     return recovery, _explain_backups(plan, name)
 
 
-def _fencing(plan: Plan, failover: Failover, allows_race: bool) -> Requirement:
+def _fencing(failover: Failover) -> Requirement:
     if FENCE not in failover.timed or failover.two_primaries:
         mistake = _explain_order(failover, FENCE, [(FENCE, PROMOTE)])
         return safety(False, mistake + " " + _("Both regions can accept writes (split-brain)."))
-    if not allows_race:
-        # The order must come from dependencies, not luck, so it has to survive any one step running a day late.
-        for step in plan.runbook:
-            if model.run_book(delayed(plan, step.name, by_min=DAY_S / MINUTE_S)).two_primaries:
-                text = N_("Nothing makes promote wait for fence. If {step} runs late, both regions accept writes.")
-                return safety(False, _(text, step=STEP_NAMES[step.name]))
     return safety(True, _("The old primary is fenced before the standby is promoted."))
 
 
-def runbook_requirements(plan: Plan, *, allows_race: bool = False) -> list[Requirement]:
-    """Return the requirements for fencing, step order, speed, and drills, in that order.
-
-    Fencing is a safety requirement, which `allows_race` lets a runbook meet by lucky timing. Speed counts double."""
+def runbook_requirements(plan: Plan) -> list[Requirement]:
+    """Return the requirements for fencing, step order, speed, and drills, in a failover in which no step runs late."""
     failover = model.run_book(plan)
     flaws = [_explain_flaw(failover, rule, penalty_min) for rule, penalty_min in failover.trouble]
     order = target(not flaws, " ".join(flaws) or _("No ordering penalties apply."))
-    return [_fencing(plan, failover, allows_race), order, _speed(plan, failover), _drills(plan)]
+    return [_fencing(failover), order, _speed(plan, failover), _drills(plan)]
 
 
 def _explain_order(failover: Failover, required: str, pairs: list[tuple[str, str]]) -> str:
@@ -177,7 +167,7 @@ def _explain_order(failover: Failover, required: str, pairs: list[tuple[str, str
 
 def _speed(plan: Plan, failover: Failover) -> Requirement:
     if REDIRECT not in failover.timed:
-        return target(False, _("The runbook has no redirect step, so clients never reach the second region."), weight=2)
+        return target(False, _("The runbook has no redirect step, so clients never reach the second region."), weight=3)
     steps_min = failover.timed[REDIRECT].end
     total_min = failover.switched_min + plan.ttl_min
     text = _(
@@ -190,7 +180,7 @@ def _speed(plan: Plan, failover: Failover) -> Requirement:
         penalties=minutes(failover.switched_min - steps_min),
         ttl=minutes(plan.ttl_min),
     )
-    return at_most(total_min, RUNBOOK_MIN, " ".join([text, *_explain_penalties(failover)]), weight=2)
+    return at_most(total_min, RUNBOOK_MIN, " ".join([text, *_explain_penalties(failover)]), weight=3)
 
 
 def _drills(plan: Plan) -> Requirement:
@@ -205,20 +195,3 @@ def downtime_usd_month(read: Read) -> float:
     """Return the cost of one outage a year, spread over the months. A blank component is down for 48 hours."""
     outcomes = model.lose_region(read.plan) | dict.fromkeys(read.blank, model.NOTHING)
     return model.REGIONS_LOST_YEAR * model.loss_usd(outcomes) / model.MONTHS
-
-
-def cost(read: Read, *, has_upkeep: bool = False) -> Requirement:
-    upkeep_usd = upkeep_usd_month(read.plan) if has_upkeep else 0
-    region_usd = sum(model.cost_usd_month(read.plan).values()) + upkeep_usd
-    downtime_usd = downtime_usd_month(read)
-    text = _(
-        "The plan costs ${usd} a month (${region} for the second region, ${downtime} for expected downtime), and the "
-        "budget is ${budget}.",
-        usd=number(region_usd + downtime_usd),
-        region=number(region_usd),
-        downtime=number(downtime_usd),
-        budget=number(BUDGET_USD_MONTH),
-    )
-    if has_upkeep:
-        text += " " + _("The total includes ${usd} for DNS queries, drills, and restore tests.", usd=number(upkeep_usd))
-    return at_most(region_usd + downtime_usd, BUDGET_USD_MONTH, text, weight=len(read.plan.choices))

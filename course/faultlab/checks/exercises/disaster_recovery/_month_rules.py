@@ -1,4 +1,4 @@
-"""The requirements for an ordinary month, from revision 3: the bill, and no trouble that the plan itself causes."""
+"""The requirements for an ordinary month: the bill, and no trouble that the plan itself causes."""
 
 import math
 from dataclasses import replace

@@ -1,4 +1,4 @@
-"""The on-call roster, from which a runbook's owners have to come from revision 3."""
+"""The on-call roster, from which a runbook's owners have to come."""
 
 import re
 from dataclasses import asdict, replace
@@ -37,7 +37,7 @@ QUALIFIED = {
 
 
 def staffed(parsed: Read) -> Read:
-    """Read the runbook as revision 3 does: mark its harmless steps, and call everyone on the roster by name.
+    """Mark the runbook's harmless steps, and call everyone on the roster by name.
 
     Otherwise, a second label would let a person do two steps in parallel."""
     runbook = []

@@ -1,4 +1,4 @@
-"""The tables of `dr_report` from revision 3."""
+"""The tables of `dr_report`."""
 
 from collections.abc import Iterable
 

@@ -1,4 +1,4 @@
-"""Each component's requirements from revision 3, weighted by what its downtime costs."""
+"""Each component's requirements, weighted by what its downtime costs."""
 
 import math
 from collections.abc import Callable
@@ -36,7 +36,7 @@ def deletion(plan: Plan, name: str) -> tuple[Recovery, str]:
 
 
 def _region_outage(plan: Plan, name: str) -> tuple[Recovery, str]:
-    recovery, why = _explanations.region_outage(plan, name, app_waits=True)
+    recovery, why = _explanations.region_outage(plan, name)
     if plan.choices[name].way == BACKUP and PLATFORM[name].data_gb:
         return _after_retry(plan, name, recovery, why)
     return recovery, why

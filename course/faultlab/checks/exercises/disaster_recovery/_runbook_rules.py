@@ -1,6 +1,5 @@
-"""The runbook's requirements from revision 3, in which the right order has to follow from the "after" lists."""
+"""The runbook's requirements. The right order has to follow from the "after" lists."""
 
-from dataclasses import replace
 from typing import NamedTuple
 
 from faultlab.checks.exercises.disaster_recovery import _explanations
@@ -53,8 +52,7 @@ class RunbookRules(NamedTuple):
 
 def runbook_rules(plan: Plan) -> RunbookRules:
     """Return the requirements. Their weights are the check's points."""
-    on_time_fencing, on_time_order, speed, drills = _explanations.runbook_requirements(plan, allows_race=True)
-    fencing = on_time_fencing
+    fencing, on_time_order, speed, drills = _explanations.runbook_requirements(plan)
     if fencing.met and (flaw := _order_flaw(plan, FENCE, PROMOTE)):
         fencing = safety(False, flaw)
 
@@ -63,7 +61,7 @@ def runbook_rules(plan: Plan) -> RunbookRules:
     if has_penalty:  # what went wrong in the drill comes first, because it's more concrete than what could go wrong
         flaws = [on_time_order.text, *flaws[:1]]
     order = target(not flaws, " ".join(flaws) or _("The other steps stay in order even if one runs late."), weight=2)
-    return RunbookRules(fencing, order, replace(speed, weight=3), _independence(plan), _owners(plan), drills)
+    return RunbookRules(fencing, order, speed, _independence(plan), _owners(plan), drills)
 
 
 def order_flaws(plan: Plan) -> list[str]:

@@ -1,16 +1,17 @@
-"""The plan that the learner inherits. From revision 2, it counts as not attempted until it's changed."""
+"""The plan that the learner inherits. It counts as not attempted until it's changed."""
 
 from typing import Any
 
-REVISION_2_STARTER: dict[str, Any] = {
+# Some of the objectives are sound, and others come from the best drill on a healthy link.
+STARTER: dict[str, Any] = {
     "components": {
-        "app": {"strategy": "pilot_light"},
-        "database": {"strategy": "warm_standby", "backups": "1 day"},
-        "payment": {"strategy": "backup_restore", "backups": "1 day"},
-        "sessions": {"strategy": "warm_standby", "backups": "1 day"},
-        "files": {"strategy": "backup_restore", "backups": "1 day"},
-        "notification": {"strategy": "warm_standby", "backups": "1 day"},
-        "analytics": {"strategy": "warm_standby", "backups": "5 min"},
+        "app": {"strategy": "pilot_light", "rto": "10 min"},
+        "database": {"strategy": "warm_standby", "backups": "1 day", "rto": "10 min", "rpo": "6 s"},
+        "payment": {"strategy": "backup_restore", "backups": "1 day", "rto": "15 min", "rpo": "6 s"},
+        "sessions": {"strategy": "warm_standby", "backups": "1 day", "rto": "1 h"},
+        "files": {"strategy": "backup_restore", "backups": "1 day", "rto": "1 h", "rpo": "1 h"},
+        "notification": {"strategy": "warm_standby", "backups": "1 day", "rto": "4 h", "rpo": "1 h"},
+        "analytics": {"strategy": "warm_standby", "backups": "5 min", "rto": "4 h", "rpo": "1 day"},
     },
     "region": {"capacity": "10%", "ttl": "1 h"},
     "runbook": [
@@ -24,18 +25,4 @@ REVISION_2_STARTER: dict[str, Any] = {
         {"step": "verify", "owner": "Ana", "after": ["redirect"]},
     ],
     "testing": {"drills": "1 year", "restore_tests": "1 year"},
-}
-
-# The inherited objectives. Some are sound, and others come from the best drill on a healthy link.
-OBJECTIVES = {
-    "app": {"rto": "10 min"},
-    "database": {"rto": "10 min", "rpo": "6 s"},
-    "payment": {"rto": "15 min", "rpo": "6 s"},
-    "sessions": {"rto": "1 h"},
-    "files": {"rto": "1 h", "rpo": "1 h"},
-    "notification": {"rto": "4 h", "rpo": "1 h"},
-    "analytics": {"rto": "4 h", "rpo": "1 day"},
-}
-STARTER = REVISION_2_STARTER | {
-    "components": {name: entry | OBJECTIVES[name] for name, entry in REVISION_2_STARTER["components"].items()}
 }

@@ -2,7 +2,7 @@
 
 import math
 from collections.abc import Iterator
-from functools import lru_cache, partial
+from functools import lru_cache
 from itertools import chain, count, groupby, takewhile
 from operator import itemgetter
 from typing import Any, NamedTuple
@@ -201,7 +201,7 @@ def _tightest_ceiling(design: model.Design, scenario: str) -> _ceilings.Ceiling 
     return None
 
 
-def _view(plan: Any, scenario: str, has_ceilings: bool = True) -> ui.View:
+def _view(plan: Any, scenario: str) -> ui.View:
     if (unscaled := schema.parse(plan)) is None:
         start = ui.Group(_("Pools"), [], actions=[ui.Action((), _("Start with one pool"), STARTER)])
         return ui.View("", [start], zones=[], requirements=[ui.Requirement(_("Pools"), "0", "≥ 1", is_met=False)])
@@ -221,15 +221,10 @@ def _view(plan: Any, scenario: str, has_ceilings: bool = True) -> ui.View:
     worst = min(runs, key=lambda run: (-len(failing_in(run)), run.result.classes[API].share(model.SERVED)))
     requirements = list(_requirements(scenario, results))
     text = _("Every workload meets its targets.")
-    if has_ceilings and (ceiling := _tightest_ceiling(design, scenario)):
+    if ceiling := _tightest_ceiling(design, scenario):
         requirements.append(_ceiling_row(ceiling))
         if not requirements[-1].is_met:
             text = ceiling.requirement().text
-    if scenario == "day" and not has_ceilings:
-        utilization = checks._busy_threads(results) / schema.reserved(design, "threads")
-        requirements.append(rate(_("Thread utilization"), utilization, checks.USED_SHARE_MIN))
-        if utilization < 0.35:  # the margin that the message recommends
-            text = _("Too many threads sit idle. Aim for 35% utilization, because grading also uses quieter traffic.")
     if scenario == "day" and len(design.pools) == 1:  # the next steps need memory for more pools
         requirements.append(_at_most_half_the_memory(design.pools[0]))
     failing = failing_in(worst)
@@ -244,5 +239,4 @@ def _view(plan: Any, scenario: str, has_ceilings: bool = True) -> ui.View:
     return ui.View(text, groups, zones, requirements, lanes=lanes, budget=_budget(unscaled))
 
 
-_BEFORE_THE_MONTH = ui.Design({name: SCENARIOS[name] for name in checks.SCENARIOS}, partial(_view, has_ceilings=False))
-BULKHEAD = ui.Design(SCENARIOS, _view, ui.EarlierDesign("bulkhead", 3, _BEFORE_THE_MONTH))
+BULKHEAD = ui.Design(SCENARIOS, _view)

@@ -1,10 +1,10 @@
 """Checks for the bulkhead design (exercise 3.2, task 3).
 
-A test case is a list of seeds for `faultlab.models.bulkhead`, and the worst run counts (utilization is averaged). Each
-workload earns its share of a scenario's points separately. Only `bulkhead.budget` parses the design strictly and
-charges for overcommitting the machine; the other checks scale the design down to fit.
+A test case is a list of seeds for `faultlab.models.bulkhead`, and the worst run counts. Each workload earns its share
+of a scenario's points separately. Only `bulkhead.budget` parses the design strictly and charges for overcommitting the
+machine; the other checks scale the design down to fit.
 
-Revision 3 scores by shares, limits reservations and queues (`_ceilings.py`), and adds `_month.py`.
+`_ceilings.py` limits reservations and queues, and `_month.py` has the ordinary month.
 """
 
 import math
@@ -20,19 +20,12 @@ from faultlab._format import latency, percent_down
 from faultlab.checks.exercises.resilience import _ceilings, _month
 from faultlab.checks.exercises.resilience import bulkhead_schema as schema
 from faultlab.checks.exercises.resilience._starter import STARTER
-from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN as ADMIN
-from faultlab.checks.exercises.resilience.bulkhead_schema import API as API
-from faultlab.checks.exercises.resilience.bulkhead_schema import CAPACITY
-from faultlab.checks.exercises.resilience.bulkhead_schema import FUNCTIONS as FUNCTIONS
-from faultlab.checks.exercises.resilience.bulkhead_schema import MACHINE as MACHINE
-from faultlab.checks.exercises.resilience.bulkhead_schema import REPORTS as REPORTS
-from faultlab.checks.exercises.resilience.bulkhead_schema import THREADS_MAX as THREADS_MAX
+from faultlab.checks.exercises.resilience.bulkhead_schema import ADMIN, API, CAPACITY, FUNCTIONS, MACHINE, REPORTS
 from faultlab.checks.judging import Schedule, Trial, register, registry
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._shares import part_earned, score_shares
 from faultlab.checks.judging.evidence import _PURE_RESULTS
 from faultlab.checks.judging.schema import parse_plan, shown
-from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, credit_for, score, target
+from faultlab.checks.judging.scoring import Requirement, all_of, at_most, target
 from faultlab.i18n import N_, _, ngettext, number, percent
 from faultlab.models import bulkhead as model
 from faultlab.models._bulkhead.simulation import Simulation
@@ -44,13 +37,9 @@ DURATION_S = 40.0
 TROUBLE_S = (10.0, 30.0)  # when reports hang or spike, as (from, to)
 SURGE_S = (15.0, 25.0)  # when API traffic triples
 API_HANGS_S = (10.0, 20.0)
-USED_SHARE_MIN = 0.3  # the lowest acceptable thread utilization
 SEEDS = [1, 2, 3]
 HIDDEN = 1  # hidden test cases per check, each with as many seeds as SEEDS
-WEIGHTS = {API: 2, REPORTS: 1, ADMIN: 1}  # before revision 3
 _SHARES = {API: 4, REPORTS: 1, ADMIN: 1}  # only the API serves customers
-# Before revision 3, the credit falls to nothing at this fraction of a minimum, or at this multiple of a capacity.
-NO_CREDIT_BELOW, NO_CREDIT_ABOVE = 0.8, 1.25
 
 TRAFFIC = {
     API: RequestClass(API, 100.0, cpu_s=0.04, wait_s=0.03, memory_mb=10, timeout_s=1.0, fixed_wait=True),
@@ -135,13 +124,9 @@ def _runs(t: Trial, design: Design, scenario_name: str, seeds: Schedule) -> list
 
 
 def _parse_design(t: Trial, lenient: bool = False) -> Design:
-    if applies(t, "bulkhead", 2) and t.value(t.objects[0]) == STARTER:
+    if t.value(t.objects[0]) == STARTER:
         t.not_attempted()
     return parse_plan(t, schema.parse, lenient=lenient)
-
-
-def _busy_threads(runs: list[Result]) -> float:
-    return sum(pool.busy_slot_s for run in runs for pool in run.pools.values()) / (DURATION_S * len(runs))
 
 
 def _parse_and_fit(t: Trial) -> Design:
@@ -160,21 +145,16 @@ def _unrouted(name: str, weight: float) -> Requirement:
     return target(False, _("{workload} has no valid pool, so all its requests fail.", workload=name), weight)
 
 
-def _score_workload(
-    design: Design, result: Result, name: str, targets: Targets, by_shares: bool = False
-) -> Requirement:
+def _score_workload(design: Design, result: Result, name: str, targets: Targets) -> Requirement:
     """Score one workload in one run. Its largest miss decides."""
-    weight = _SHARES[name] if by_shares else WEIGHTS[name]
+    weight = _SHARES[name]
     if name not in design.routes:
         return _unrouted(name, weight)
     stats = result.classes[name]
     pool = design.pool_of(name)
     served, goal = stats.share(model.SERVED), targets.success_rate
     text = _("Success rate: {actual} (minimum: {goal}).", actual=percent_down(served), goal=percent(goal, 1))
-    if by_shares:
-        success = at_most(1 - served, 1 - goal, text)
-    else:
-        success = at_least(served, goal, text, zero_at=NO_CREDIT_BELOW * goal)
+    success = at_most(1 - served, 1 - goal, text)
     parts = [success]
     p95_s = stats.percentile_s(95)
     if p95_s is not None and math.isfinite(targets.p95_s):
@@ -184,8 +164,7 @@ def _score_workload(
         timed_out = stats.share(model.TIMED_OUT)
         actual = percent(math.ceil(1000 * timed_out) / 1000, 1)  # rounded up, so that a miss never looks like a match
         text = _("Timeout rate: {actual} (limit: {limit}).", actual=actual, limit=percent(targets.timeout_rate))
-        zero_at = None if by_shares else 1 - NO_CREDIT_BELOW
-        parts.append(at_most(timed_out, targets.timeout_rate, text, zero_at=zero_at))
+        parts.append(at_most(timed_out, targets.timeout_rate, text))
     kills = result.pools[pool.name].kills
     if kills and not (targets.may_be_killed and success.met):
         text = ngettext(
@@ -224,10 +203,10 @@ def _with_queue_and_month(design: Design, name: str, in_spike: Requirement) -> R
 
 
 def _shares_of(design: Design, scenario_name: str, result: Result) -> list[Requirement]:
-    """Return a scenario's requirements in one run, as of revision 3."""
+    """Return a scenario's requirements in one run."""
     shares = {}
     for name, targets in TARGETS[scenario_name].items():
-        shares[name] = _score_workload(design, result, name, targets, by_shares=True)
+        shares[name] = _score_workload(design, result, name, targets)
     if scenario_name != "api_surge":
         return list(shares.values())
     return [_with_queue_and_month(design, name, share) for name, share in shares.items()]
@@ -265,61 +244,45 @@ def _random_seeds(rng: random.Random) -> Schedule:
     return [rng.randint(10, 1_000_000) for _seed in SEEDS]
 
 
-def _register_scenario(name: str) -> Run:
+def _register_scenario(name: str) -> None:
     def run(t: Trial, schedule: Schedule) -> float:
         design = _parse_and_fit(t)
         results = _runs(t, design, name, schedule)
-        if applies(t, "bulkhead", 3):
-            return score_shares(t, min((_shares_of(design, name, result) for result in results), key=_weight_earned))
-        scored_runs = [
-            [_score_workload(design, result, workload, targets) for workload, targets in TARGETS[name].items()]
-            for result in results
-        ]
-        return score(t, min(scored_runs, key=credit_for))
+        return score_shares(t, min((_shares_of(design, name, result) for result in results), key=_weight_earned))
 
     _register_with_hidden_seeds(name, run)
-    return run
 
 
 @register("bulkhead.budget", title=_TITLES["budget"], examples=[SEEDS[:1]])
 def budget(t: Trial, schedule: Schedule) -> float:
     design = _parse_design(t)
-    by_shares = applies(t, "bulkhead", 3)
     requirements = []
     for resource, capacity in CAPACITY.items():
         total = schema.reserved(design, resource)
         template = N_("Total {resource}: {total} (the machine has {capacity}).")
         text = _(template, resource=resource, total=number(total, 9), capacity=number(capacity))
-        requirements.append(at_most(total, capacity, text, zero_at=None if by_shares else NO_CREDIT_ABOVE * capacity))
+        requirements.append(at_most(total, capacity, text))
     # Step 1 says so. Once there are more pools, they may divide the memory in any way.
-    if len(design.pools) == 1 and applies(t, "bulkhead", 2):
+    if len(design.pools) == 1:
         memory_mb, half_mb = design.pools[0].memory_mb or MACHINE.memory_mb, MACHINE.memory_mb / 2
         template = N_("Memory of the only pool: {actual} MB (maximum: {goal} MB, to leave room for more pools).")
         text = _(template, actual=number(memory_mb), goal=number(half_mb))
         requirements.append(at_most(memory_mb, half_mb, text, zero_at=MACHINE.memory_mb))
     design = schema.scaled_to_fit(design)
     for result in _runs(t, design, "day", schedule):
-        requirements += [_score_workload(design, result, name, Targets(0.5), by_shares) for name in FUNCTIONS]
-    return _score_as_one(t, requirements) if by_shares else score(t, requirements, weakest=True)
+        requirements += [_score_workload(design, result, name, Targets(0.5)) for name in FUNCTIONS]
+    return _score_as_one(t, requirements)
 
 
 def idle(t: Trial, schedule: Schedule) -> float:
     design = _parse_and_fit(t)
     runs = _runs(t, design, "day", schedule)
-    by_shares = applies(t, "bulkhead", 3)
     # A pool that's far too small is always busy, so the API must also serve at least half of its requests.
-    api = min((_score_workload(design, run, API, Targets(0.5), by_shares) for run in runs), key=attrgetter("credit"))
-    if by_shares:
-        reservations = [_ceilings.largest_reservation(design, TRAFFIC).requirement()] if design.pools else []
-        return _score_as_one(t, [*reservations, api])
-    threads = sum(pool.threads for pool in design.pools)
-    busy = _busy_threads(runs)
-    used = busy / max(1, threads)
-    template = N_("Thread utilization: {actual} (minimum: {goal}). Threads: {threads}; busy on average: {busy}.")
-    text = _(template, actual=percent_down(used), goal=percent(USED_SHARE_MIN), threads=threads, busy=number(busy, 1))
-    utilization = at_least(used, USED_SHARE_MIN, text, zero_at=NO_CREDIT_BELOW * USED_SHARE_MIN)
-    return score(t, [utilization, api], weakest=True)
+    api = min((_score_workload(design, run, API, Targets(0.5)) for run in runs), key=attrgetter("credit"))
+    reservations = [_ceilings.largest_reservation(design, TRAFFIC).requirement()] if design.pools else []
+    return _score_as_one(t, [*reservations, api])
 
 
-day, reports_hang, report_storm, api_surge, incident = map(_register_scenario, SCENARIOS)
+for _name in SCENARIOS:
+    _register_scenario(_name)
 _register_with_hidden_seeds("idle", idle)

@@ -27,10 +27,7 @@ CONSISTENCY = {
 }
 
 
-def verdict_on(check, *answers, revision=None):
-    """`revision` is that of `bank_plans` in the learner's copy, and defaults to the latest."""
+def verdict_on(check, *answers):
     objects = {f"answer_{n}": answer for n, answer in enumerate(answers)}
     subject = Subject(LocalChannel(objects), answer_timeout_s=10.0)
-    if revision:
-        subject._revisions = {"bank_plans": revision}
     return judging.judge(judging.find(check), subject, list(map(named, objects)), shorten=False)

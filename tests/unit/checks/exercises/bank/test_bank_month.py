@@ -1,11 +1,10 @@
-"""Revision 3 of the bank's plans: designs that fail in an ordinary month lose points, but only in current copies."""
+"""The bank's plans lose points for a design that fails in an ordinary month."""
 
 from datetime import date, timedelta
 
 import pytest
 
-from faultlab.checks._designs import design_for_copy, design_of
-from faultlab.checks.exercises.bank.cap import cap_report
+from faultlab.checks._designs import design_of
 from faultlab.checks.exercises.bank.recovery import recovery_report, store_report
 from faultlab.checks.exercises.bank.resilience import bulkhead_report
 from tests.unit.checks.exercises.bank.plans import BULKHEADS, CONSISTENCY, GUARD, RECOVERY, STORES, verdict_on
@@ -44,7 +43,7 @@ RISKY = [*drills("failover", "2027-01-19", 91, 4), ("disaster", "2027-05-12")]
 CALENDAR = RESTORES + RISKY
 NO_BUREAU_BREAKER = changed(service("bureau", "750 ms", breaker=False), "pools", credit=40, payments=105)
 
-# The check, a plan that earned full marks in revision 2, its credit in revision 3, and part of the message.
+# The check, a plan that survives every incident, its credit, and part of the message.
 REJECTED = [
     ("recovery.region", detector("region", 1, 1), 0.6, "False failovers in an ordinary month: 6"),
     ("recovery.region", detector("region", 80, 1), 0.6, "False failovers"),
@@ -105,10 +104,9 @@ REJECTED = [
 
 
 @pytest.mark.parametrize(("check", "plan", "credit", "message"), REJECTED)
-def test_an_unsound_design_loses_points_only_in_current_copies(check, plan, credit, message):
-    verdict = verdict_on(check, plan, revision=3)
+def test_an_unsound_design_loses_points(check, plan, credit, message):
+    verdict = verdict_on(check, plan)
     assert verdict.fraction == pytest.approx(credit) and message in verdict.message
-    assert verdict_on(check, plan, revision=2).fraction == 1
 
 
 @pytest.mark.parametrize(
@@ -156,12 +154,8 @@ def test_a_malformed_plan_is_not_called_a_safety_violation():
     assert verdict.fraction == 0 and verdict.message.startswith("CONSISTENCY")
 
 
-@pytest.mark.parametrize(("revision", "is_met"), [(2, True), (3, False)])
-def test_the_overdraft_budget_follows_the_copys_rules(revision, is_met):
-    revisions, plan = {"bank_plans": revision}, balances("$225")
-    assert design_for_copy("CAP", revisions).view(plan, "cash").budget.is_met == is_met
-    report = eval("report(plan)", {"_CONTRACT_REVISIONS": revisions, "report": cap_report, "plan": plan})
-    assert ("$10,000" in str(report.sheets)) == is_met
+def test_the_workbench_holds_overdrafts_to_the_checks_budget():
+    assert not design_of("CAP").view(balances("$225"), "cash").budget.is_met
 
 
 PLANS = {
@@ -179,17 +173,6 @@ def is_met_in_workbench(design, plan):
 
 
 @pytest.mark.parametrize(("check", "plan"), [case[:2] for case in REJECTED if case[0] in PLANS])
-def test_the_workbench_and_the_report_follow_the_copys_rules(check, plan):
+def test_the_workbench_and_the_report_reject_an_unsound_design(check, plan):
     variable, report = PLANS[check]
-    for revision in (2, 3):
-        revisions = {"bank_plans": revision}
-        is_met = all(verdict_on(name, plan, revision=revision) for name in PLANS if PLANS[name][0] == variable)
-        notebook = {"_CONTRACT_REVISIONS": revisions, "report": report, "plan": plan}
-        assert bool(eval("report(plan)", notebook)) == is_met
-        assert is_met_in_workbench(design_for_copy(variable, revisions), plan) == is_met
-
-
-@pytest.mark.parametrize("variable", ["BULKHEADS", "STORES", "RECOVERY"])
-def test_only_current_copies_have_the_month(variable):
-    assert "month" in design_of(variable).scenarios
-    assert "month" not in design_for_copy(variable, {"bank_plans": 2}).scenarios
+    assert not report(plan) and not is_met_in_workbench(design_of(variable), plan)

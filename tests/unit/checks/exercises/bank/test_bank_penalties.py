@@ -1,4 +1,4 @@
-"""Safety violations forfeit their check, missed targets cost in proportion, and a better plan never scores less."""
+"""Safety violations forfeit their check, and a better plan never scores less."""
 
 import random
 from datetime import date, timedelta
@@ -15,11 +15,6 @@ UNSIZED = {"pools": dict.fromkeys(POOLS, 57), "services": {"fraud": DEFAULTS, "b
 RESTORES = [("restore", str(date(2027, 1, 5) + timedelta(weeks=4 * n))) for n in range(13)]
 FAILOVERS = [("failover", f"2027-{day}") for day in ("01-19", "04-20", "07-20", "10-19")]
 CALENDAR = [*RESTORES, *FAILOVERS, ("disaster", "2027-06-08")]
-
-
-@pytest.fixture
-def first_revision(monkeypatch):
-    monkeypatch.setattr("faultlab.checks.judging._revisions.applies", lambda *_: False)
 
 
 def credit(check, *answers):
@@ -82,23 +77,6 @@ def test_a_safety_violation_forfeits_the_check(check, plan):
 
 
 @pytest.mark.parametrize(
-    ("check", "plan", "least"),
-    [
-        ("resilience.cascade", changed(BULKHEADS, "pools", web=70), 0.95),  # 410 connections
-        ("resilience.channels", changed(BULKHEADS, "pools", web=70), 1),
-        ("cap.balances", balances("$199"), 0.9),
-        ("recovery.server", changed(RECOVERY, "server", check_interval="28 s"), 0.95),  # 303 s
-        ("recovery.money", changed(STORES, "analytics", backup_interval="7 h"), 0.95),
-        ("consistency.reads", CONSISTENCY | {"offers": "primary", "profile": "any"}, 0.5),
-    ],
-)
-@pytest.mark.usefixtures("first_revision")
-def test_a_missed_target_keeps_credit_in_proportion(check, plan, least):
-    earned = credit(check, plan)
-    assert earned == 1 if least == 1 else least <= earned < 1
-
-
-@pytest.mark.parametrize(
     ("check", "plan", "most"),
     [
         ("resilience.cascade", UNSIZED, 0),
@@ -114,7 +92,6 @@ def test_a_missed_target_keeps_credit_in_proportion(check, plan, least):
         ("consistency.reads", dict.fromkeys(CONSISTENCY, "session"), 0.25),
     ],
 )
-@pytest.mark.usefixtures("first_revision")
 def test_a_thoughtless_plan_earns_little_or_nothing(check, plan, most):
     assert credit(check, plan) == pytest.approx(most)
 
@@ -152,7 +129,6 @@ def test_a_worse_plan_never_scores_higher(name):
     assert all(better >= worse for better, worse in pairwise(credits)), credits
 
 
-@pytest.mark.usefixtures("first_revision")
 def test_more_correct_routes_never_score_lower():
     rng = random.Random(0)
     by_count = {}

@@ -1,4 +1,4 @@
-"""Revision 3 of the replication strategies: the ordinary month, long partitions, and the rules for each setting."""
+"""The replication strategies: the ordinary month, long partitions, and the rules for each setting."""
 
 from dataclasses import replace
 from itertools import pairwise
@@ -6,7 +6,7 @@ from itertools import pairwise
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks._designs import design_for_copy
+from faultlab.checks._designs import design_of
 from faultlab.checks.exercises.cap._starter import STARTER
 from faultlab.checks.exercises.cap._strategy_review import KINDS
 from faultlab.checks.exercises.cap.strategies import strategy_in
@@ -20,20 +20,14 @@ TWO_OF = {"read_quorum": 2, "write_quorum": 2}
 ANY_ONE = {"read_quorum": 1, "write_quorum": 1}
 
 
-def verdict(name, plan, revision):
+def verdict(name, plan):
     subject = Subject(LocalChannel({"plan": plan}), answer_timeout_s=30)
-    subject._revisions = {"cap_strategy": revision}
     check = replace(judging.find(f"cap_strategy.{name}"), examples=[[1]])
     return judging.judge(check, subject, [named("plan")])
 
 
-def report(name, plan, revision):
-    notebook = {"_CONTRACT_REVISIONS": {"cap_strategy": revision}, "strategy_report": strategy_report}
-    return eval("strategy_report(plan, name)", notebook | {"plan": plan, "name": name})
-
-
-def workbench(name, plan, revision):
-    return design_for_copy("CAP_STRATEGY", {"cap_strategy": revision}).view(plan, name)
+def workbench(name, plan):
+    return design_of("CAP_STRATEGY").view(plan, name)
 
 
 @pytest.mark.parametrize(
@@ -60,29 +54,23 @@ def workbench(name, plan, revision):
         ("takedowns", {"cache_ttl_s": 60, "max_staleness_s": 60}, 0.25, "isolated for 25 s"),
     ],
 )
-def test_an_unsound_design_loses_points_only_in_new_copies(name, changes, fraction, explanation):
+def test_an_unsound_design_loses_points(name, changes, fraction, explanation):
     plan = {name: RIGHT[name] | changes}
-    new = verdict(name, plan, 3)
+    new = verdict(name, plan)
     assert new.fraction == fraction
-    assert explanation in new.to_text() and explanation in str(report(name, plan, 3))
-    assert not report(name, plan, 3)
-    assert not all(row.is_met for row in workbench(name, plan, 3).requirements)
-
-    assert verdict(name, plan, 2).fraction == 1
-    assert report(name, plan, 2)
-    assert all(row.is_met for row in workbench(name, plan, 2).requirements)
+    assert explanation in new.to_text() and explanation in str(strategy_report(plan, name))
+    assert not strategy_report(plan, name)
+    assert not all(row.is_met for row in workbench(name, plan).requirements)
 
 
-@pytest.mark.parametrize(("revision", "fraction"), [(1, 1), (2, 1), (3, 0.25)])
-def test_a_clinic_may_rely_on_its_cache_only_in_copies_whose_text_allows_it(revision, fraction):
+def test_a_clinic_may_not_rely_on_its_cache():
     plan = {"dispensing": RIGHT["dispensing"] | {"replicas": CLINICS[:3], **TWO_OF}}
-    assert verdict("dispensing", plan, revision).fraction == fraction
+    assert verdict("dispensing", plan).fraction == 0.25
 
 
-def test_only_new_copies_have_the_month():
-    assert "month" not in design_for_copy("CAP_STRATEGY", {"cap_strategy": 2}).scenarios
-    assert all(row.is_met for row in workbench("month", RIGHT, 3).requirements)
-    assert "A quorum needs every replica" in workbench("month", STARTER, 3).story
+def test_the_month_passes_the_reference_and_explains_the_starters_downtime():
+    assert all(row.is_met for row in workbench("month", RIGHT).requirements)
+    assert "A quorum needs every replica" in workbench("month", STARTER).story
 
 
 def test_the_months_events_do_not_overlap():

@@ -1,10 +1,10 @@
-"""The rules of revision 3: the ordinary month, and the limits on reservations and queues."""
+"""The bulkhead design's ordinary month, and the limits on reservations and queues."""
 
 from dataclasses import replace
 
 import pytest
 
-from faultlab.checks._designs import design_for_copy
+from faultlab.checks._designs import design_of
 from faultlab.checks.exercises.resilience import _month
 from faultlab.checks.exercises.resilience.bulkhead import MACHINE, TRAFFIC
 from faultlab.checks.judging._in_kernel import find_check, judge_here
@@ -24,13 +24,12 @@ def plan_with(pool, **settings):
     return plan
 
 
-def judge(name, plan, revision=3):
-    scope = {"_CONTRACT_REVISIONS": {"bulkhead": revision}}
-    return judge_here(find_check(f"bulkhead.{name}"), ["plan"], {"plan": plan}, scope, False)
+def judge(name, plan):
+    return judge_here(find_check(f"bulkhead.{name}"), ["plan"], {"plan": plan}, {}, False)
 
 
-def is_green(plan, scenario, revision=3):
-    view = design_for_copy("BULKHEAD", {"bulkhead": revision}).view(plan, scenario)
+def is_green(plan, scenario):
+    view = design_of("BULKHEAD").view(plan, scenario)
     return all(requirement.is_met for requirement in view.requirements)
 
 
@@ -57,7 +56,7 @@ def is_green(plan, scenario, revision=3):
 )
 def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_little, event):
     assert is_green(plan_with(pool, **{setting: enough}), "month")
-    view = design_for_copy("BULKHEAD", {"bulkhead": 3}).view(plan_with(pool, **{setting: too_little}), "month")
+    view = design_of("BULKHEAD").view(plan_with(pool, **{setting: too_little}), "month")
     harmful = [lane.label for lane in view.lanes if lane.spans[0].kind == "down"]
     # With a single thread or connection, the admin page is also too slow for its burst.
     assert harmful == ([event, "Burst"] if event == "Long admin query" else [event])
@@ -77,16 +76,10 @@ def test_each_event_needs_what_the_notebook_says(pool, setting, enough, too_litt
         (plan_with(REPORTS, memory_mb=9000), "idle", "day", "half of the machine's memory.", 0.5),
     ],
 )
-def test_a_new_rule_costs_its_share_in_current_copies_only(plan, check, scenario, message, fraction):
+def test_a_broken_rule_costs_its_share(plan, check, scenario, message, fraction):
     verdict = judge(check, plan)
     assert message in verdict.message and verdict.fraction == pytest.approx(fraction)
     assert not is_green(plan, scenario)
-    assert judge(check, plan, revision=2) and is_green(plan, "day" if check == "idle" else check, revision=2)
-
-
-def test_an_earlier_copy_keeps_its_partial_credit_and_has_no_month():
-    assert judge("budget", plan_with(API, connections=9), revision=2).fraction == 0.75
-    assert "month" not in design_for_copy("BULKHEAD", {"bulkhead": 2}).scenarios
 
 
 def test_an_infinite_loop_starves_only_the_pools_that_share_its_cpu():

@@ -6,18 +6,10 @@ from typing import Any, Literal
 
 from faultlab._format import duration, latency, percent_up
 from faultlab.checks.exercises.bank import resilience
-from faultlab.checks.exercises.bank._design.common import (
-    MONTH_S,
-    design,
-    event_on,
-    harm_on,
-    toggle,
-    with_month,
-    yes_or_no,
-)
+from faultlab.checks.exercises.bank._design.common import MONTH_S, design, event_on, harm_on, toggle, yes_or_no
 from faultlab.checks.exercises.bank._rules import bulkheads as rules
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
-from faultlab.checks.judging._design_parts import limit, rate
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH, limit, rate
 from faultlab.checks.judging.quantities import duration_s
 from faultlab.i18n import N_, _, number
 from faultlab.models.bank._month import PAYDAYS, SPIKES_S, timeout_days, usual_connections
@@ -65,7 +57,7 @@ def _box_and_lane(run: Run, name: str, utilization: float) -> tuple[ui.Box, ui.L
     return box, ui.Lane(pool_key(name), spans)
 
 
-def _view(plan: Any, scenario: str, has_month: bool = False) -> ui.View:
+def _incident_view(plan: Any, scenario: str) -> ui.View:
     bulkheads = bulkheads_in(plan) or NAIVE.bulkheads
     is_surge = scenario == "surge"
     faults = resilience.MOBILE_SURGE if is_surge else resilience.CASCADE
@@ -88,16 +80,10 @@ def _view(plan: Any, scenario: str, has_month: bool = False) -> ui.View:
             summary += " " + _("Payments on hold for a fraud verdict: up to {n}.", n=number(on_hold))
         callers = {service.line for service in SERVICES.values()}  # on a tie, these are the ones to watch
         worst_first = sorted(LINES, key=lambda name: (resilience.served(run, name), name not in callers))
-        if has_month:  # payday asks more of the pools than a limit on their normal utilization does
-            headroom = limit(_("Work queued at a service"), rules.longest_queue(run)[0], rules.QUEUE_MAX_S, duration)
-        else:
-            headroom = limit(
-                _("Busiest pool under normal load"), max(utilization.values()), resilience.FULL, percent_up
-            )
         requirements = [
             *map(success_rate, worst_first[:3]),
             limit(_("Unchecked requests"), sum(second.unchecked for second in run.seconds)),
-            headroom,
+            limit(_("Work queued at a service"), rules.longest_queue(run)[0], rules.QUEUE_MAX_S, duration),
             yes_or_no(_("Timeouts allow for normal latency"), not any(calm_second.unheard.values())),
         ]
     if full_pools := [pool_key(name) for name in LINES if utilization[name] >= 1]:
@@ -159,9 +145,10 @@ def _month_view(plan: Any) -> ui.View:
     return ui.View(summary, groups, zones, requirements, lanes=lanes, budget=budget, end_s=MONTH_S)
 
 
-def _current_view(plan: Any, scenario: str) -> ui.View:
-    return _month_view(plan) if scenario == "month" else _view(plan, scenario, has_month=True)
+def _view(plan: Any, scenario: str) -> ui.View:
+    return _month_view(plan) if scenario == "month" else _incident_view(plan, scenario)
 
 
-SCENARIOS = {"surge": N_("Mobile traffic surge"), "slow": N_("Slow dependencies")}
-BULKHEADS = with_month("BULKHEADS", design("BULKHEADS", SCENARIOS, _view), _current_view)
+# The month comes first, so that a panel on any scenario offers it.
+SCENARIOS = {"month": ORDINARY_MONTH, "surge": N_("Mobile traffic surge"), "slow": N_("Slow dependencies")}
+BULKHEADS = design("BULKHEADS", SCENARIOS, _view)

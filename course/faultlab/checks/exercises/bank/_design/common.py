@@ -1,4 +1,4 @@
-"""Controls and results that the bank's plans share, and support for notebooks from earlier releases."""
+"""Controls and results that the bank's plans share."""
 
 from collections.abc import Callable, Mapping
 from copy import deepcopy
@@ -8,24 +8,12 @@ from typing import Any
 
 from faultlab._format import price
 from faultlab.checks.exercises.bank._inherited import PLANS
-from faultlab.checks.exercises.bank._scoring import MONTH_REVISION, TASK
 from faultlab.checks.exercises.bank.bank_plans import _OLD_KEYS
-from faultlab.checks.judging._design_parts import ORDINARY_MONTH, as_typed
+from faultlab.checks.judging._design_parts import as_typed
 from faultlab.checks.judging.quantities import DAY_S
 from faultlab.i18n import _
 from faultlab.models.bank._month import DAYS
-from faultlab.widgets._workbench.view import (
-    Action,
-    Choice,
-    Design,
-    EarlierDesign,
-    Group,
-    Option,
-    Path,
-    Requirement,
-    Span,
-    View,
-)
+from faultlab.widgets._workbench.view import Action, Choice, Design, Group, Option, Path, Requirement, Span, View
 
 MONTH_S = DAYS * DAY_S
 
@@ -55,12 +43,6 @@ def design(name: str, scenarios: Mapping[str, str], draw: Callable[[Any, str], V
         return as_typed(rendered, plan, _OLD_KEYS)
 
     return Design(scenarios, view)
-
-
-def with_month(name: str, earlier: Design, draw: Callable[[Any, str], View]) -> Design:
-    """Return the design for current copies, which adds "month" first, so that a panel on any scenario offers it."""
-    current = design(name, {"month": ORDINARY_MONTH, **earlier.scenarios}, draw)
-    return replace(current, earlier=EarlierDesign(TASK, MONTH_REVISION, earlier))
 
 
 def event_on(day: int, label: str) -> Span:

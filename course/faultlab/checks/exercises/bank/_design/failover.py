@@ -6,18 +6,10 @@ from typing import Any
 
 from faultlab._format import duration
 from faultlab.checks.exercises.bank import recovery as checks
-from faultlab.checks.exercises.bank._design.common import (
-    MONTH_S,
-    design,
-    event_on,
-    harm_on,
-    toggle,
-    with_month,
-    yes_or_no,
-)
+from faultlab.checks.exercises.bank._design.common import MONTH_S, design, event_on, harm_on, toggle, yes_or_no
 from faultlab.checks.exercises.bank._rules import failover as rules
 from faultlab.checks.exercises.bank.bank_plans import REDIRECTS, recovery_in
-from faultlab.checks.judging._design_parts import durations, limit
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH, durations, limit
 from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.i18n import N_, _
 from faultlab.models.bank import recovery as model
@@ -80,8 +72,8 @@ def _zones(recovery: model.Recovery, roles: model.Roles, part: str) -> list[Zone
     return zones
 
 
-def _failover_view(plan: Any, part: str, has_month: bool = False) -> View:
-    is_lossless = has_month and part == "server"
+def _failover_view(plan: Any, part: str) -> View:
+    is_lossless = part == "server"
     recovery = recovery_in(plan, part) or model.Recovery()
     if part == "server":
         roles = model.roles(recovery, [Fault(DATABASE, 0)])
@@ -95,10 +87,9 @@ def _failover_view(plan: Any, part: str, has_month: bool = False) -> View:
         extra_labels = [_("Partition: one primary"), _("Partition: payments work")]
     _downtime, fenced, _loss, ledger, *extras = verdicts
     lost_s = sum(span.to_s - span.from_s for span in roles.forgotten + roles.astray)  # unreplicated or split-brain
-    downtime_max_s = rules.DOWNTIME_MAX_S if has_month else RTO_S
     rpo_s = 0 if is_lossless else RPO_S
     rows = [
-        limit(_("Downtime"), roles.down[0].to_s, downtime_max_s, duration),
+        limit(_("Downtime"), roles.down[0].to_s, rules.DOWNTIME_MAX_S, duration),
         limit(_("Data loss"), lost_s, rpo_s, duration),
         yes_or_no(_("Old primary can't write"), fenced.met),
         yes_or_no(_("Ledger matches the processor"), ledger.met),
@@ -108,10 +99,8 @@ def _failover_view(plan: Any, part: str, has_month: bool = False) -> View:
 
     phases = [Span(_(PHASES[name]), start_s, end_s) for name, start_s, end_s in roles.phases]
     unreplicated_s = sum(-span.from_s for span in roles.forgotten)  # the fault strikes at time 0
-    lanes = [Lane(_("Failover"), phases, target_s=downtime_max_s, lost_s=unreplicated_s, lost_target_s=rpo_s)]
+    lanes = [Lane(_("Failover"), phases, target_s=rules.DOWNTIME_MAX_S, lost_s=unreplicated_s, lost_target_s=rpo_s)]
     lanes += [Lane(_("Old primary"), [Span(_("Split-brain"), span.from_s, span.to_s, "down")]) for span in roles.astray]
-    if has_month:
-        verdicts[0] = rules.downtime_with_margin(recovery.server if part == "server" else recovery.region, part)
     if is_lossless:
         verdicts.append(rules.lossless_crash(recovery))
     misses = [verdict.text for verdict in verdicts if not verdict.met]
@@ -164,10 +153,8 @@ def _month_view(plan: Any) -> View:
     return View(summary, groups, [Zone(_("Health checks"), boxes)], requirements, lanes=lanes, end_s=MONTH_S)
 
 
-def _current_view(plan: Any, scenario: str) -> View:
-    if scenario == "month":
-        return _month_view(plan)
-    return _failover_view(plan, scenario, has_month=True)
+def _recovery_view(plan: Any, scenario: str) -> View:
+    return _month_view(plan) if scenario == "month" else _failover_view(plan, scenario)
 
 
 def _failback_view(plan: Any, scenario: str) -> View:
@@ -201,6 +188,7 @@ def _failback_view(plan: Any, scenario: str) -> View:
     )
 
 
-SCENARIOS = {"server": N_("Server failure"), "region": N_("Regional outage and partition")}
-RECOVERY = with_month("RECOVERY", design("RECOVERY", SCENARIOS, _failover_view), _current_view)
+# The month comes first, so that a panel on any scenario offers it.
+SCENARIOS = {"month": ORDINARY_MONTH, "server": N_("Server failure"), "region": N_("Regional outage and partition")}
+RECOVERY = design("RECOVERY", SCENARIOS, _recovery_view)
 FAILBACK = design("FAILBACK", {"failback": N_("Failback")}, _failback_view)

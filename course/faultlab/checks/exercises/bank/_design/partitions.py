@@ -1,29 +1,15 @@
 """`CAP` in the design workbench."""
 
-from dataclasses import replace
-from functools import partial
 from typing import Any
 
 from faultlab.checks.exercises.bank._design.common import design, toggle, usd
 from faultlab.checks.exercises.bank._rules.overdrafts import OVERDRAFT_BUDGET_USD
-from faultlab.checks.exercises.bank._scoring import MONTH_REVISION, TASK
 from faultlab.checks.exercises.bank.bank_plans import choice_in
-from faultlab.checks.exercises.bank.cap import OVERDRAWN_USD_MAX, SERVED, _worst_outcome
+from faultlab.checks.exercises.bank.cap import SERVED, _worst_outcome
 from faultlab.checks.judging._design_parts import limit, rate
 from faultlab.i18n import N_, _
 from faultlab.models.bank import cut
-from faultlab.widgets._workbench.view import (
-    Box,
-    Choice,
-    EarlierDesign,
-    Group,
-    Link,
-    Option,
-    Requirement,
-    State,
-    View,
-    Zone,
-)
+from faultlab.widgets._workbench.view import Box, Choice, Group, Link, Option, Requirement, State, View, Zone
 
 KINDS_BY_SCENARIO = {"records": (cut.HISTORY, cut.PREFERENCES, cut.FRAUD, cut.AUDIT), "cash": (cut.BALANCES,)}
 DAMAGE_LABELS = {
@@ -73,7 +59,7 @@ def _requirements(kind: str, result: cut.Outcome) -> list[Requirement]:
     return [writes, reads, limit(_(DAMAGE_LABELS[kind]), result.missing)]
 
 
-def _example_boxes(kind: str, policy: cut.Choice, result: cut.Outcome, budget_usd: int) -> list[Box]:
+def _example_boxes(kind: str, policy: cut.Choice, result: cut.Outcome) -> list[Box]:
     """Return three boxes with one customer's data: in the east, in the west, and after the merge."""
     template, east_value, west_value = EXAMPLES[kind]
     label = kind
@@ -87,13 +73,13 @@ def _example_boxes(kind: str, policy: cut.Choice, result: cut.Outcome, budget_us
         note = ", ".join(template.format(int(value)) for _at_s, value in version)
         return Box(label, note, state, group=kind)
 
-    is_damaged = result.missing or result.overdrawn_usd > budget_usd
+    is_damaged = result.missing or result.overdrawn_usd > OVERDRAFT_BUDGET_USD
     west_state: State = "up" if west else "down"
     merged_state: State = "degraded" if is_damaged else "up"
     return [box(east, "up"), box(west, west_state), box(cut.merge(east, west, policy.merge), merged_state)]
 
 
-def _view(plan: Any, scenario: str, budget_usd: int) -> View:
+def _view(plan: Any, scenario: str) -> View:
     kinds = KINDS_BY_SCENARIO[scenario]
     budget = None
     causes, examples, requirements = [], [], []
@@ -106,7 +92,7 @@ def _view(plan: Any, scenario: str, budget_usd: int) -> View:
             requirements += [writes, reads, damage]
         else:
             requirements += [reads if writes.is_met else writes, damage]
-        examples.append(_example_boxes(kind, policy, result, budget_usd))
+        examples.append(_example_boxes(kind, policy, result))
         if result.missing:
             causes.append(_(MERGE_FAILURES[policy.merge], kind=kind))
         elif result.incomplete:
@@ -114,7 +100,7 @@ def _view(plan: Any, scenario: str, budget_usd: int) -> View:
         elif not (writes.is_met and reads.is_met):
             causes.append(_("The west turned away too many requests for {kind}.", kind=kind))
         if kind == cut.BALANCES:
-            budget = limit(_("Total overdrafts"), result.overdrawn_usd, budget_usd, usd)
+            budget = limit(_("Total overdrafts"), result.overdrawn_usd, OVERDRAFT_BUDGET_USD, usd)
             if not budget.is_met:
                 causes.append(_("Customers withdrew the same money in both regions."))
     east, west, merged = zip(*examples, strict=True)
@@ -124,7 +110,4 @@ def _view(plan: Any, scenario: str, budget_usd: int) -> View:
 
 
 SCENARIOS = {"records": N_("Customer data"), "cash": N_("ATMs")}
-CAP = replace(
-    design("CAP", SCENARIOS, partial(_view, budget_usd=OVERDRAFT_BUDGET_USD)),
-    earlier=EarlierDesign(TASK, MONTH_REVISION, design("CAP", SCENARIOS, partial(_view, budget_usd=OVERDRAWN_USD_MAX))),
-)
+CAP = design("CAP", SCENARIOS, _view)

@@ -4,11 +4,11 @@ from math import inf
 from typing import Any
 
 from faultlab._format import duration
-from faultlab.checks.exercises.bank._design.common import MONTH_S, design, event_on, harm_on, toggle, usd, with_month
+from faultlab.checks.exercises.bank._design.common import MONTH_S, design, event_on, harm_on, toggle, usd
 from faultlab.checks.exercises.bank._rules import stores as rules
 from faultlab.checks.exercises.bank.bank_plans import keeping_in
 from faultlab.checks.exercises.bank.recovery import LEDGER, store_requirements
-from faultlab.checks.judging._design_parts import durations, limit
+from faultlab.checks.judging._design_parts import ORDINARY_MONTH, durations, limit
 from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.i18n import N_, _
 from faultlab.models.bank import stores
@@ -66,7 +66,7 @@ def _zones(protections: dict[str, stores.Keeping], is_deletion: bool) -> list[ui
     ]
 
 
-def _view(plan: Any, scenario: str, budget_usd: float = stores.BUDGET_USD_MONTH) -> ui.View:
+def _incident_view(plan: Any, scenario: str) -> ui.View:
     protections = dict.fromkeys(stores.STORES, stores.Keeping()) | (keeping_in(plan) or {})
     is_deletion = scenario == "deletion"
     # Only the stores with durable data have objectives for a deletion.
@@ -80,7 +80,7 @@ def _view(plan: Any, scenario: str, budget_usd: float = stores.BUDGET_USD_MONTH)
             misses.append(message)
     summary = misses[0] if misses else _("Every store recovers within its objectives.")
     *groups, analytics = [_controls(name, protection) for name, protection in shown.items()]
-    budget = limit(_("Monthly cost"), stores.cost_usd_month(protections), budget_usd, usd)
+    budget = limit(_("Monthly cost"), stores.cost_usd_month(protections), rules.BUDGET_USD, usd)
     # The last store, analytics, has an RTO that would dwarf the others, so the axis reaches it only once they're met.
     rtos_s = sorted(lane.target_s or 0 for lane in lanes)
     others_met = all(requirement.is_met for requirement in requirements[:-1])
@@ -123,9 +123,10 @@ def _month_view(plan: Any) -> ui.View:
     return ui.View(summary, groups, zones, requirements, lanes=lanes, budget=budget, end_s=MONTH_S)
 
 
-def _current_view(plan: Any, scenario: str) -> ui.View:
-    return _month_view(plan) if scenario == "month" else _view(plan, scenario, rules.BUDGET_USD)
+def _view(plan: Any, scenario: str) -> ui.View:
+    return _month_view(plan) if scenario == "month" else _incident_view(plan, scenario)
 
 
-SCENARIOS = {"server": N_("Server failure"), "deletion": N_("Accidental deletion")}
-STORES = with_month("STORES", design("STORES", SCENARIOS, _view), _current_view)
+# The month comes first, so that a panel on any scenario offers it.
+SCENARIOS = {"month": ORDINARY_MONTH, "server": N_("Server failure"), "deletion": N_("Accidental deletion")}
+STORES = design("STORES", SCENARIOS, _view)

@@ -1,1 +1,1 @@
-"""The rules that revision 3 of `bank_plans` adds. Most are about the ordinary month (`models/bank/_month.py`)."""
+"""The rules for the bank's plans. Most are about the ordinary month (`models/bank/_month.py`)."""
