@@ -39,9 +39,8 @@ def reference():
     return run("\n".join(task.reference for task in tasks_of("3.1-cap")))
 
 
-def verdict(check, answer, revisions=None):
+def verdict(check, answer):
     subject = Subject(LocalChannel({"answer": answer}), answer_timeout_s=30)
-    subject._revisions = revisions
     return judging.judge(judging.find(check), subject, [named("answer")])
 
 
@@ -105,10 +104,9 @@ def test_each_ap_step_fixes_what_the_previous_one_left():
         ("return ctx", "self.store[call[1]] = (number + 1, ctx.name), value; return ctx", "the stamp (2, 'B')"),
     ],
 )
-def test_the_first_ap_step_catches_its_own_mistakes_in_new_copies(old, new, message):
+def test_the_first_ap_step_catches_its_own_mistakes(old, new, message):
     register = run(next(ap_steps())[1].replace(old, new))["APRegister"]
-    assert verdict("cap_register.ap_at_once", register, {})
-    assert message in verdict("cap_register.ap_at_once", register, {"cap_register": 2}).message
+    assert message in verdict("cap_register.ap_at_once", register).message
 
 
 ONE_ROUND = (
@@ -155,10 +153,9 @@ def test_each_cp_step_fixes_what_the_previous_one_left():
         ("max(answers.values())", "answers[ctx.name]"),
     ],
 )
-def test_the_first_cp_step_catches_its_own_mistakes_in_new_copies(mistake):
+def test_the_first_cp_step_catches_its_own_mistakes(mistake):
     register = run(next(cp_steps())[1].replace(*mistake))["CPRegister"]
-    assert verdict("cap_register.cp_retry", register, {})
-    assert not verdict("cap_register.cp_retry", register, {"cap_register": 2})
+    assert not verdict("cap_register.cp_retry", register)
 
 
 @pytest.mark.parametrize(
@@ -216,9 +213,8 @@ def test_the_checks_know_the_starter():
 
 
 @pytest.mark.parametrize("name", KINDS)
-def test_the_starter_is_unattempted_only_in_new_copies(name):
-    assert verdict(f"cap_strategy.{name}", STARTER, {"cap_strategy": 2}).status == judging.NOT_ATTEMPTED
-    assert verdict(f"cap_strategy.{name}", STARTER, {}).status == judging.WRONG
+def test_the_starter_is_unattempted(name):
+    assert verdict(f"cap_strategy.{name}", STARTER).status == judging.NOT_ATTEMPTED
 
 
 @pytest.mark.parametrize(
@@ -230,13 +226,12 @@ def test_the_starter_is_unattempted_only_in_new_copies(name):
         ("always_writes_back", "CPRegister"),
     ],
 )
-def test_a_new_rule_applies_only_to_new_copies(name, answer):
+def test_the_examples_catch_a_subtle_mistake(name, answer):
     task = next(task for task in tasks_of("3.1-cap") if answer in task.reference)
     mutants = tomllib.loads((ANSWERS / "3.1-cap" / task.name / "mutants.toml").read_text())["mutant"]
     mutant = next(one for one in mutants if one["name"] == name)
     wrong = run(task.reference.replace(*mutant["replace"][0].values()))[answer]
-    assert verdict(mutant["check"], wrong, {})
-    assert not verdict(mutant["check"], wrong, {task.name: 2})
+    assert not verdict(mutant["check"], wrong)
 
 
 def down(name, at_s):

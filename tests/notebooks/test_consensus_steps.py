@@ -6,14 +6,11 @@ import pytest
 
 from faultlab.authoring import build
 from faultlab.checks import demo
-from faultlab.checks.judging._revisions import declared_in
 from faultlab.checks.judging.cell import parse_test
 from faultlab.models import raft_story
 from tests.notebooks.predictions import prediction_for
 
 CELLS = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.5-consensus.md"), "en").cells
-# The checks read the revisions from the globals of their caller.
-_CONTRACT_REVISIONS = declared_in(cell.source for cell in CELLS)
 GAP = re.compile(r"(# Step (\d):.*?\n)( *)### BEGIN SOLUTION.*?END SOLUTION", re.DOTALL)
 ANSWERS = {
     "Task 1": ["raft-1", "raft-2", "raft-3"],

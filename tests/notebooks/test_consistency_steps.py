@@ -22,7 +22,7 @@ def example(title):
     return next(cells()[i + 1].source for i, cell in enumerate(cells()) if title in cell.source.partition("\n")[0])
 
 
-def failing(topic, code, step, revisions=None):
+def failing(topic, code, step):
     """Which of the checks that this step lists fail on `code`."""
     text = "\n".join(cell.source for cell in cells() if cell.cell_type == "markdown")
     parts = [part for part in text.split("\n##") if part.startswith(f"# Step {step}.")]
@@ -31,7 +31,6 @@ def failing(topic, code, step, revisions=None):
     names = {}
     exec(code, names)
     subject, objects = Subject(LocalChannel(names)), tasks()[topic].objects
-    subject._revisions = revisions
     return [name for name in checks if not judging.judge(judging.find(name), subject, [*map(named, objects[name])])]
 
 
@@ -111,17 +110,15 @@ def test_a_cart_needs_no_assignments_until_step_4():
     assert [step for step in (1, 2, 3, 4) if failing("cart", code, step)] == [4]
 
 
-def test_only_new_copies_must_copy_their_stamps():
+def test_the_first_step_must_copy_its_stamps():
     code = solved("vector_clock", 1).replace("return self.vector()", "return self._entries")
-    assert failing("vector_clock", code, 1, {"vector_clock": 2}) == ["vector_clock.tick"]
-    assert failing("vector_clock", code, 1, {}) == []
+    assert failing("vector_clock", code, 1) == ["vector_clock.tick"]
 
 
-def test_only_new_copies_get_the_example_of_a_double_removal():
+def test_the_removal_step_has_an_example_of_a_double_removal():
     code = next(mutant.code for mutant in mutants(tasks()["cart"]) if mutant.name == "subtracts_twice")
     code = GAP.sub(lambda gap: gap[0] if int(gap[1]) <= 2 else "raise NotImplementedError()\n", code)
-    assert failing("cart", code, 2, {"cart": 2}) == ["cart.removal"]
-    assert failing("cart", code, 2, {}) == []
+    assert failing("cart", code, 2) == ["cart.removal"]
 
 
 def test_the_removal_check_catches_an_old_quantity_that_comes_back():

@@ -33,7 +33,7 @@ def test_each_tasks_rules_are_numbered_in_reading_order():
 def test_each_naive_version_fails_as_the_text_says(monkeypatch, capsys):
     cards = []
     monkeypatch.setattr("IPython.display.display", cards.append)
-    names = {"__name__": "__main__", "demo": demo, "_CONTRACT_REVISIONS": {"ledger": 2}}
+    names = {"__name__": "__main__", "demo": demo}
     for cell in CELLS:
         if cell.cell_type == "code" and re.search(r"(demo|scratch_database)\(", cell.source):
             exec(cell.source, names)

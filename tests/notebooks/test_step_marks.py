@@ -17,10 +17,10 @@ from tests.answers import answers, tasks
 PLACEHOLDER = ("ctx.disk.update(epoch=self.epoch, primary=None)", "raise NotImplementedError()")
 
 
-def run_check(name: str, code: str, revisions: dict[str, int]) -> None:
+def run_check(name: str, code: str) -> None:
     objects = ", ".join(tasks()[name.partition(".")[0]].objects[name])
     source = f"{code}\nfrom faultlab.checks import check\ncheck({name!r}, {objects})"
-    exec(source, {"__name__": "__main__", "_CONTRACT_REVISIONS": revisions})
+    exec(source, {"__name__": "__main__"})
 
 
 @pytest.mark.parametrize("threshold", [3, 4, 8])
@@ -28,14 +28,14 @@ def test_a_late_detector_fails_its_step_although_it_reaches_the_next_placeholder
     edits = [PLACEHOLDER, ("self.unanswered == 3", f"self.unanswered == {threshold}")]
     code = substitute(tasks()["takeover"].reference, edits, "takeover")
     with pytest.raises(CheckFailed, match="call begin_epoch at 3 s") if threshold > 3 else nullcontext():
-        run_check("takeover.watches", code, {"takeover": 2})
+        run_check("takeover.watches", code)
 
 
 def test_resending_a_timed_out_payment_after_a_restart_fails_before_the_breaker_is_written() -> None:
     code = re.sub(r"(?s)# Step 4.*?END SOLUTION", "", tasks()["resilience"].reference)
-    run_check("resilience.restarts", code, {})
+    run_check("resilience.restarts", code)
     with pytest.raises(CheckFailed, match="p1 was paid twice"):
-        run_check("resilience.restarts", code.replace(" | waiting", ' | dict.fromkeys(waiting, "send")'), {})
+        run_check("resilience.restarts", code.replace(" | waiting", ' | dict.fromkeys(waiting, "send")'))
 
 
 @pytest.mark.parametrize(
@@ -49,11 +49,10 @@ def test_resending_a_timed_out_payment_after_a_restart_fails_before_the_breaker_
         ("resilience", "ignores_late_responses", "Late responses: p1 was paid twice"),
     ],
 )
-def test_only_a_copy_that_states_a_rule_in_a_step_fails_its_check(task: str, mutant: str, message: str) -> None:
+def test_a_step_that_states_a_rule_checks_it(task: str, mutant: str, message: str) -> None:
     (answer,) = (answer for answer in answers(task) if answer.name == mutant)
-    run_check(answer.meant, answer.code, {})
     with pytest.raises(CheckFailed, match=message):
-        run_check(answer.meant, answer.code, tasks()[task]._revisions)
+        run_check(answer.meant, answer.code)
 
 
 def document(name: str, is_solved: bool) -> dict[str, object]:

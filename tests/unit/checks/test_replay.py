@@ -10,7 +10,7 @@ import pytest
 from autograder.calibration import harness, loading
 from faultlab.checks import _replay, judging
 from faultlab.checks.exercises.consensus import _replay as demos
-from faultlab.checks.judging import _result, _revisions, _sidebar, engine, registry
+from faultlab.checks.judging import _result, _sidebar, engine, registry
 from faultlab.checks.judging._pictures import PROGRAMS, PROTOCOLS, SHOWCASES, UNDRAWN
 from faultlab.widgets._replay import showcases
 from faultlab.widgets._replay.traces import scenes_panel
@@ -29,9 +29,7 @@ def answer_of(topic, name):
 
 def scope_of(topic, name="reference", code=None):
     answer = loading.Candidate("edited", code) if code else answer_of(topic, name)
-    scope = harness.submission(answer)
-    scope[_revisions.VARIABLE] = tasks()[topic]._revisions
-    return scope
+    return harness.submission(answer)
 
 
 def cell_of(check):

@@ -34,7 +34,6 @@ class HardCases(NamedTuple):
 
     generator: str | Generator
     per_batch: int
-    revision: int = 1  # the first revision of the contract that covers these cases
 
 
 class Beyond(NamedTuple):
@@ -55,11 +54,10 @@ class Beyond(NamedTuple):
 class Isolation(NamedTuple):
     """Charges shared state to `rule`.
 
-    Every copy of the exercise gets cases in which a twin uses its own objects between the lines, because no contract
-    lets those change a result. Copies from `revision` on also get cases that start with `directive`, if any."""
+    In some cases, a twin uses its own objects between the lines, which must not change a result. The others start with
+    `directive`, if there is one."""
 
     rule: str
-    revision: int
     directive: str = _sharing.FORBID_CHANGES
     per_batch: int = 6  # cases of each kind
 

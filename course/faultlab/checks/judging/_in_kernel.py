@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from faultlab.checks.judging import _leftover_threads, _revisions, custom
+from faultlab.checks.judging import _leftover_threads, custom
 from faultlab.checks.judging.card import Verdict
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import Check, find
@@ -77,7 +77,6 @@ def judge_here(
             subject.memo = memo
         if tally is not None:
             subject._tally = tally
-        subject._revisions = _revisions.highest(scope.get(_revisions.VARIABLE))
         subject.elsewhere = lambda ref, steps: run_in_other_processes(by_name[ref.target[1]], steps)
         try:
             verdict = judge(definition, subject, [named(name) for name in names], hidden=hidden, seeds=seeds)

@@ -9,7 +9,6 @@
 """
 
 import ast
-import importlib
 import random
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
@@ -20,14 +19,13 @@ from typing import Any, TypeVar
 
 from faultlab._format import seconds
 from faultlab.checks.judging import _hard_cases, _sharing
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._sharing import TWIN
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.evidence import shared
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, RemoteError, SubjectError, SubjectLost
-from faultlab.checks.judging.trial import _MINIMIZED, Trial
+from faultlab.checks.judging.trial import _MINIMIZED, NotHere, Trial
 from faultlab.i18n import N_, _
 from faultlab.sim import lanes
 from faultlab.sim.lanes import NoLanes
@@ -51,11 +49,11 @@ class Original(list[str]):
 
 
 class _Hard(Original):
-    """One of a batch's hard cases. It applies to the copies that state this revision of the contract."""
+    """One of a batch's hard cases."""
 
-    def __init__(self, lines: Iterable[str], batch: int, revision: int = 1) -> None:
+    def __init__(self, lines: Iterable[str], batch: int) -> None:
         super().__init__(lines)
-        self.batch_number, self.revision = batch, revision
+        self.batch_number = batch
 
 
 class _Oversized(_Hard):
@@ -129,7 +127,6 @@ class Engine:
         self.operations = spec.operations()
         self.examples = {rule: [Original(_case_lines(text)) for text in texts] for rule, texts in spec.examples.items()}
         self.visible = [case for cases in self.examples.values() for case in cases]
-        self._added_in = {tuple(self.examples[rule][i]): revision for (rule, i), revision in spec._added_in.items()}
         self._decisive = {tuple(self.examples[rule][i]): rule for rule, i in spec._decisive}
         # These results are the same for every submission, so cache them.
         self.match = lru_cache(maxsize=20_000)(self._match)
@@ -197,9 +194,9 @@ class Engine:
         if isolation := self.spec._isolation:
             ordinary = partial(self.generate, rng)
             cases += [_Hard(lines, batch) for lines in isolation.cases(ordinary, rng)]
-        for generator, count, revision in self.spec._hard_cases:
+        for generator, count in self.spec._hard_cases:
             rng = random.Random(f"{self.pool}/batch {batch}/{getattr(generator, '__name__', generator)}")
-            cases += [_Hard(self._generate(rng.getrandbits(64), generator), batch, revision) for _case in range(count)]
+            cases += [_Hard(self._generate(rng.getrandbits(64), generator), batch) for _case in range(count)]
         return cases
 
     def _hidden(self) -> list[Schedule]:
@@ -225,8 +222,6 @@ class Engine:
         """Run a case, unless it has run already. One that isn't `required` is skipped if it can't run or may hang."""
         findings = self._findings(t)
         key = tuple(case)
-        if not applies(t, self.spec._contract or self.spec.topic, self._revision_of(case, key)):
-            return Report()
         if key not in findings.reports:
             hangs_max = HANGS_MAX if t.hidden else 1
             if not required and findings.hangs >= hangs_max:
@@ -249,12 +244,6 @@ class Engine:
         if required and (earlier_loss := findings.reports[key].lost):
             t.fail(_("Your code didn't finish: {what}.", what=earlier_loss))
         return findings.reports[key]
-
-    def _revision_of(self, case: Schedule, key: tuple[str, ...]) -> int:
-        """Return the first revision of the contract that covers this case."""
-        if self.spec._isolation and case and case[0] in _sharing.DIRECTIVES:
-            return self.spec._isolation.revision
-        return case.revision if isinstance(case, _Hard) else self._added_in.get(key, 1)
 
     def _blame_twin(self, t: Trial, case: Schedule, report: Report) -> None:
         """If a case passes without its twin's lines, whatever went wrong is due to state that the two share."""
@@ -389,15 +378,13 @@ class Engine:
 
     def judge(self, rule: str, t: Trial, case: Schedule) -> float | None:
         """Judge one rule on one case. Fails the trial, or returns partial credit, or returns None for a pass."""
-        # Earlier releases added fixed steps to every case, so their cases often shrank to an empty list.
-        is_legacy_empty = not case and not isinstance(case, Pasted | Original)
+        if not isinstance(case, Pasted | Original) and not (case and all(map(self._is_line, case))):
+            # A stored verdict can hold a list of steps instead of a program.
+            raise NotHere(N_("This test case was saved in a format that can't be replayed. Grade the answer again."))
         findings = self._findings(t)
         known = findings.reports.get(tuple(case)) if isinstance(case, Original) else None
         if known and not (known.violations or known.lost or findings.hopeless or isinstance(case, _Hard)):
             return None  # it ran for an earlier check, and broke no rule
-        is_program = known is not None or isinstance(case, _Hard) or all(map(self._is_line, case))
-        if is_legacy_empty or not is_program:
-            return self._judge_released_format(rule, t, case)
         if isinstance(case, _Hard):
             failure = self._first_hard_failure(t, case.batch_number)
             if isinstance(failure, _Oversized):
@@ -497,17 +484,6 @@ class Engine:
                 raise SubjectError(error)
             # The course's own exceptions are raised on purpose, so their tracebacks don't help.
             t.traceback = "" if error.is_a("FaultlabError") else error.traceback
-
-    def _judge_released_format(self, rule: str, t: Trial, case: Sequence[Any]) -> float | None:
-        """Saved verdicts and private checks can still hold test cases in the format of earlier releases."""
-        with suppress(ModuleNotFoundError):
-            importlib.import_module(f"faultlab.legacy.checks.{self.spec.topic}")
-        legacy_check = importlib.import_module("faultlab.legacy.checks").RELEASED.get(f"{self.spec.topic}.{rule}")
-        if legacy_check is None and not case:
-            return None
-        if legacy_check is None:
-            self._parse_line(next(str(line) for line in case if not self.match(str(line))))  # raises ValueError
-        return legacy_check(t, case)
 
 
 def _parse_result(line: str, value: Any, error: Any, calls: Any) -> Result:

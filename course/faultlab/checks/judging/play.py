@@ -72,7 +72,7 @@ def _plays(check: Check, subject: Subject, seeds: Sequence[int]) -> Iterator[_Pl
 def _judge_plays(
     check: Check, subject: Subject, objects: Sequence[Ref], plays: Iterable[_Play], shorten: bool
 ) -> Verdict:
-    fraction, advice = 1.0, ""
+    fraction = 1.0
     worst: Verdict | None = None
     verdicts = (play_once(check, subject, objects, *play) for play in plays)
     for verdict in verdicts:
@@ -85,10 +85,9 @@ def _judge_plays(
             return _shrink(check, subject, objects, verdict) if can_shrink else verdict
         if verdict.fraction < fraction:
             fraction, worst = verdict.fraction, verdict
-        advice = advice or verdict.message
     if worst is not None:
         return worst
-    return Verdict(check.name, RIGHT, 1.0, advice, title=check.title)
+    return Verdict(check.name, RIGHT, 1.0, title=check.title)
 
 
 def _costliest(first: Verdict, later: Iterable[Verdict]) -> Verdict:
@@ -144,7 +143,7 @@ def play_once(
     else:
         verdict.fraction = 1.0 if result is None else max(0.0, min(1.0, float(result)))
         verdict.status = RIGHT if verdict.fraction == 1.0 else PARTLY if verdict.fraction > 0 else WRONG
-        verdict.message = trial.remark if verdict.status != RIGHT else trial._advice
+        verdict.message = trial.remark if verdict.status != RIGHT else ""
     if verdict.status != RIGHT and trial is not None and trial.trace is not None:
         verdict.trace, verdict.at = _kept(trial.trace, trial.at)
     if verdict.status in (WRONG, PARTLY) and trial is not None:

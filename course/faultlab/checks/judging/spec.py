@@ -135,8 +135,6 @@ class Spec:
     objects: ClassVar[Sequence[str]]  # what test cases call the objects that the test cell passes to `check`
     rules: ClassVar[Mapping[str, str]]  # each check's name within the topic, and its title; the most basic comes first
     examples: ClassVar[Mapping[str, Sequence[str]]]  # the visible test cases of each rule
-    _added_in: ClassVar[Mapping[tuple[str, int], int]] = {}  # an example's (rule, index) -> its contract revision
-    _contract: ClassVar[str] = ""  # the task whose revisions `_added_in` refers to, if it isn't `topic`
     # Examples, as (rule, index), whose last line fails that rule even if another rule is the likelier cause. They let a
     # step catch its own mistake when the blame would otherwise go to an earlier step.
     _decisive: ClassVar[Sequence[tuple[str, int]]] = ()

@@ -34,7 +34,7 @@ class BagSpec(Spec):
         "isolated": ["bag = Bag([])\nbag.count()"],
     }
     length, cases_per_seed = 8, 1
-    _isolation = Isolation("isolated", revision=2, directive=FORBID_SHARING)
+    _isolation = Isolation("isolated", directive=FORBID_SHARING)
     _hard_cases = (HardCases("backlog", per_batch=1),)
     _beyond = (Beyond("backlog", covered=299, largest=500),)
 
@@ -68,7 +68,7 @@ def bag_checks():
         del registry.CHECKS[f"bag.{rule}"]
 
 
-def failures(*replacements, revision=2, preamble=""):
+def failures(*replacements, preamble=""):
     code = preamble + CORRECT
     for old, new in zip(replacements[::2], replacements[1::2], strict=True):
         assert old in code
@@ -76,7 +76,6 @@ def failures(*replacements, revision=2, preamble=""):
     namespace = {"__name__": "__main__"}
     exec(compile(code, "<answer>", "exec"), namespace)
     subject = Subject(LocalChannel(namespace))
-    subject._revisions = {"bag": revision}
     verdicts = {
         rule: judging.judge(judging.find(f"bag.{rule}"), subject, [named("Bag")], hidden=True) for rule in RULES
     }
@@ -96,13 +95,12 @@ SHARING = {
 
 
 @pytest.mark.parametrize("message", SHARING)
-def test_sharing_data_with_the_caller_costs_points_only_in_copies_that_forbid_it(message):
+def test_sharing_data_with_the_caller_fails_only_its_own_rule(message):
     ((rule, verdict),) = failures(*SHARING[message]).items()
     assert rule == "isolated"
     assert message in verdict.message
     assert verdict.schedule[0] == FORBID_SHARING
     assert len(verdict.schedule) <= 4
-    assert failures(*SHARING[message], revision=1) == {}
 
 
 @pytest.mark.parametrize(
@@ -117,7 +115,7 @@ def test_sharing_data_with_the_caller_costs_points_only_in_copies_that_forbid_it
     ids=["global", "class attribute", "default argument", "rebound global"],
 )  # fmt: skip
 def test_state_that_instances_share_fails_only_its_own_rule(replacements):
-    ((rule, verdict),) = failures(*replacements, revision=1, preamble="ITEMS, N = [], 0\n").items()
+    ((rule, verdict),) = failures(*replacements, preamble="ITEMS, N = [], 0\n").items()
     assert rule == "isolated"
     assert "twin" in verdict.message
     assert "    twin: bag = Bag(" in verdict.snippet

@@ -81,10 +81,8 @@ class Objectives(Spec):
         "downtime": [NIGHTLY, _UNEVEN],
         "replay": [NIGHTLY, "\n".join(calls(0.25, wal_rate=0))],
     }
-    _added_in: ClassVar = {("downtime", 1): 2}
-    _contract = "backup_plan"  # the only revision that this exercise declares
     _hard_cases = (HardCases("_awkward", 5), HardCases("_one_change_at_a_time", 1))
-    _isolation = Isolation("log", revision=3, per_batch=3)
+    _isolation = Isolation("log", per_batch=3)
     prelude = ACCEPT_OLD_KEYS
     cases_per_seed = 1
 

@@ -83,15 +83,13 @@ class Restore(Spec):
         ],
         "together": [call(90, WED, THU, wal="(70, 80)"), call(90, THU | CORRUPT, WED, wal="(40, 80)")],
     }
-    _added_in: ClassVar = dict.fromkeys([("newest", 4), ("damaged", 3), ("log", 5)], 2)
-    _contract = "backup_plan"  # the only revision that this exercise declares
     _hard_cases = (
         HardCases("_near_misses", 1),
         HardCases("_awkward", 20),
         HardCases("_large", 1),
-        HardCases("_huge", 1, revision=3),
+        HardCases("_huge", 1),
     )
-    _isolation = Isolation("together", revision=3, per_batch=4)
+    _isolation = Isolation("together", per_batch=4)
     prelude = _PRELUDE
     cases_per_seed = 2
 

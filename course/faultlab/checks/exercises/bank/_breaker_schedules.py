@@ -22,7 +22,7 @@ HEALTHY, RESTART = "processor()", "restart()"
 NEXT_REQUEST, NEXT_RESPONSE = "wait_for_request()", "wait_for_response()"
 
 
-def batch(number: int, has_odd_ids: bool) -> Iterator[list[str]]:
+def batch(number: int) -> Iterator[list[str]]:
     rng = Random(f"PaymentBreaker/{number}")
     for _run in range(MIXED_RUNS):
         yield list(_mixed(rng))
@@ -31,9 +31,8 @@ def batch(number: int, has_odd_ids: bool) -> Iterator[list[str]]:
     for failure in FAILURES:
         yield [_outage(failure), "pay(7)", *[NEXT_REQUEST, RESTART] * 130]
         yield [_outage(failure), "pay(6)", "wait(70)", HEALTHY, "wait(70)"] * 13
-        if has_odd_ids:
-            payments = [line("pay_id", payment) for payment in rng.sample(ODD_IDS, len(ODD_IDS))]
-            yield ["pay(1)", "wait(1)", _outage(failure), *payments, "wait(140)", RESTART]
+        payments = [line("pay_id", payment) for payment in rng.sample(ODD_IDS, len(ODD_IDS))]
+        yield ["pay(1)", "wait(1)", _outage(failure), *payments, "wait(140)", RESTART]
     yield from _large_runs()
 
 

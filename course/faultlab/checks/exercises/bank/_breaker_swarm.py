@@ -10,7 +10,7 @@ from typing import NamedTuple, NoReturn
 
 from faultlab.checks.exercises.bank import _breaker_monitor, _breaker_schedules
 from faultlab.checks.exercises.bank._breaker_monitor import DUPLICATED, HANG, LOST, OPENING, RECOVERY, Violation
-from faultlab.checks.judging import Schedule, Trial, _revisions
+from faultlab.checks.judging import Schedule, Trial
 from faultlab.checks.judging._minimize import minimize
 from faultlab.checks.judging._payment_world import OUTCOMES, World
 from faultlab.checks.judging._swarm import limits, lines
@@ -95,7 +95,7 @@ def _run(rule: str, check: Check, t: Trial, case: Schedule) -> float | None:
 def _investigate(t: Trial, batch: int) -> Failure | None:
     """Return the first failure that loses or duplicates a payment, or else the first of any kind."""
     first = None
-    for schedule in _breaker_schedules.batch(batch, has_odd_ids=_revisions.applies(t, "resilience", 2)):
+    for schedule in _breaker_schedules.batch(batch):
         violation, _calls = _breaker_monitor.run(t, _steps(schedule))
         if violation is None:
             continue

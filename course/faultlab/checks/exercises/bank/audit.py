@@ -63,14 +63,13 @@ class AuditLine(Spec):
         ],
         "lines": ["\n".join(call(**{field: "first\nsecond\rthird\u2028fourth"}) for field in USUAL)],
     }
-    _added_in: ClassVar = {("cards", 4): 2}  # revision 2 added the last "cards" example
-    _isolation = Isolation("fields", revision=3)
+    _isolation = Isolation("fields")
     _hard_cases = (
         HardCases("_odd_texts", 1),
         HardCases("_line_breaks", 1),
         HardCases("_odd_cards", 1),
-        HardCases("_wide_separators", 1, revision=2),
-        HardCases("_field_edges", 1, revision=3),
+        HardCases("_wide_separators", 1),
+        HardCases("_field_edges", 1),
         HardCases("_mixed_texts", 1),
     )
 

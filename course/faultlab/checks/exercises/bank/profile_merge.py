@@ -5,7 +5,7 @@ import random
 from collections.abc import Iterator, Sequence
 from typing import Any, ClassVar
 
-from faultlab.checks.judging import EVERY_RULE, Result, Spec, Trial, _revisions, operation
+from faultlab.checks.judging import EVERY_RULE, Result, Spec, Trial, operation
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
@@ -46,16 +46,18 @@ def _priority(entry: dict[str, Any]) -> tuple[int, float]:
 
 
 _TIE = _both_ways(_profile(language=("ru", "user", 5.0)), _profile(language=("en", "user", 5.0)))
+_TIED_VALUES = (
+    ("language", "ru", "en"),
+    ("phone", None, "+1 555 0100"),
+    ("phone", "", None),
+    ("limit", 0, 500),
+    ("limit", 500, "500"),
+)
 
 
 def _check_ties(t: Trial) -> None:
-    """Check rule 4, which revision 2 added. An older notebook gets only the calls in `_TIE`, and only a note."""
-    is_required = _revisions.applies(t, "consistency", 2)
-    ties = [("language", "ru", "en"), ("phone", None, "+1 555 0100"), ("phone", "", None), ("limit", 0, 500)]
-    if _revisions.applies(t, "consistency", 3):
-        ties.append(("limit", 500, "500"))
-    tested = ties if is_required else ties[:1]
-    for field, *values in tested:
+    """Check rule 4: the result of a tie doesn't depend on the argument order."""
+    for field, *values in _TIED_VALUES:
         t.log.clear()
         results = []
         for order in (values, values[::-1]):
@@ -64,10 +66,7 @@ def _check_ties(t: Trial) -> None:
             results.append(t.quietly(t.objects[0], "", left, right))
             t.log[-1][1] = show(results[-1])
         if results[0] != results[1]:
-            message = _(_DIVERGES)
-            if is_required:
-                t.fail(message)
-            _revisions.advise(t, message)
+            t.fail(_(_DIVERGES))
 
 
 class ProfileMerge(Spec):
@@ -98,12 +97,12 @@ class ProfileMerge(Spec):
             ),
         ],
     }
-    _isolation = Isolation("devices", revision=3, per_batch=12)
+    _isolation = Isolation("devices", per_batch=12)
     _hard_cases = (
         HardCases("_odd_entries", 12),
         HardCases("_many_fields", 1),
-        HardCases("_ties", 1, revision=2),
-        HardCases("_lookalike_ties", 1, revision=3),
+        HardCases("_ties", 1),
+        HardCases("_lookalike_ties", 1),
     )
     prelude = """
 from copy import deepcopy

@@ -19,7 +19,7 @@ from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
 from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
-from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register
+from faultlab.checks.judging import Failed, Schedule, Trial, register
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import parse_plan
@@ -122,7 +122,7 @@ OPENED = [[PAY, 1], [REFUSES], [PAY, 5]]  # the events that open the breaker
 def recovers(t: Trial, schedule: Schedule) -> None:
     processor = Processor(t, strict=True)
     processor.play([*schedule, [PAY, 1]])
-    if processor._late_breach and _revisions.applies(t, "bank_plans", 2) and _handles_timely_responses(t):
+    if processor._late_breach and _handles_timely_responses(t):
         _fail_with_log(t, *processor._late_breach)
 
 
@@ -171,8 +171,6 @@ def _require_all_paid(t: Trial, schedule: Schedule) -> Processor:
 def loses_nothing(t: Trial, schedule: Schedule) -> None:
     """Pacing is judged last, and its upper limits only with a backlog, so that it doesn't hide a lost payment."""
     processor = _require_all_paid(t, schedule)
-    if not _revisions.applies(t, "bank_plans", 2):
-        return
     if processor._pacing_breach and len(processor.paid) > BATCH:
         _fail_with_log(t, *processor._pacing_breach)
     if processor._delay_breach:
@@ -387,8 +385,6 @@ def _connections(bulkheads: Bulkheads) -> Requirement:
     return at_most(total, CONNECTIONS, text)
 
 
-
-
 def surge_requirements(bulkheads: Bulkheads) -> list[Requirement]:
     """Simulate the mobile app sending eight times its usual traffic."""
     others = [name for name in LINES if name != "mobile"]
@@ -424,10 +420,10 @@ def _cascade_shares(bulkheads: Bulkheads) -> list[Requirement]:
 
 def bulkhead_report(data: Any) -> Report:
     """Show how `BULKHEADS` handles normal load, slow dependencies, and a traffic surge."""
-    return report_of(data, bulkheads_in, _sheets_with_month)
+    return report_of(data, bulkheads_in, _bulkhead_sheets)
 
 
-def _sheets_with_month(bulkheads: Bulkheads) -> list[Sheet]:
+def _bulkhead_sheets(bulkheads: Bulkheads) -> list[Sheet]:
     run = run_bulkheads(bulkheads, CASCADE)
     return [
         sheet_of(_("Mobile traffic surge"), [_connections(bulkheads), *surge_requirements(bulkheads)]),
@@ -436,12 +432,11 @@ def _sheets_with_month(bulkheads: Bulkheads) -> list[Sheet]:
     ]
 
 
-
-
 @register("resilience.cascade", title=N_("A slow dependency doesn't cause a cascading failure"), examples=[[]])
 def cascade(t: Trial, schedule: Schedule) -> float:
     skip_if_untouched(t, "BULKHEADS")
-    return score_shares(t, _cascade_shares(parse_plan(t, bulkheads_in)))
+    bulkheads = parse_plan(t, bulkheads_in)
+    return score_shares(t, _cascade_shares(bulkheads))
 
 
 @register("resilience.channels", title=N_("A traffic surge in one workload doesn't affect the others"), examples=[[]])
@@ -477,7 +472,7 @@ def bank(t: Trial, schedule: Schedule) -> float:
     demand_right(t, run.money)
     histories = [[event.what for event in payment.story] for payment in run.money.payments]
     abandoned = histories.count([NOT_ENTERED])
-    if abandoned and _revisions.applies(t, "bank_plans", 2):
+    if abandoned:
         text = N_(
             "Sampled payments abandoned after a single failure to connect, which is safe to retry: {n} (allowed: 0)."
         )

@@ -32,7 +32,7 @@ from faultlab.sim.node import REFUSE
 from faultlab.sim.plain import Plain
 
 REPLY_S, REJECT_MIN_S, REJECT_MAX_S, RESEND_S = 1.0, 1.0, 2.0, 0.3
-OLD_RESUME_S = 2.0  # what revision 1 allows for finishing a call once a quorum is back
+FINISH_S = 2.0  # how long to wait for the pending calls, which is longer than any of their deadlines
 POLL_S = 0.1  # how often the deadlines are checked
 SEARCH_STEPS_MAX = 50_000  # many overlapping writes of one value can make a history too hard to decide
 STALE, NO_QUORUM, VISIBLE = "stale read", "no quorum", "rejected write is visible"
@@ -246,7 +246,7 @@ class CPSimulation(RegisterSimulation):
 
     def on_send(self, source: str, target: str, message: Plain) -> None:
         last_s, self._last_sent_s[source] = self._last_sent_s.get(source, 0.0), self.now_s
-        if not self.is_revised or self.now_s - last_s <= RESEND_S + SLACK_S:
+        if self.now_s - last_s <= RESEND_S + SLACK_S:
             return
         for call in (one.call for one in self._pending.values()):
             if call.node == source and call.at_s <= last_s:
@@ -273,7 +273,7 @@ class CPSimulation(RegisterSimulation):
         since_s = sorted(self.connected_since(call.node, node) for node in self.world.names)[self._quorum - 1]
         if since_s <= call.at_s:
             return call.at_s + REPLY_S
-        return since_s + (REPLY_S if self.is_revised else OLD_RESUME_S)
+        return since_s + REPLY_S
 
     def _check_deadlines(self, pending: Pending) -> None:
         call, late_s = pending.call, self.now_s - SLACK_S
@@ -355,7 +355,7 @@ class CPSimulation(RegisterSimulation):
             self.fail(STALE, f"{describe(call)} " + _(text, entry=entry, nodes=", ".join(behind)), is_safety=True)
 
     def finish_calls(self) -> None:
-        self.run_until(self.now_s + OLD_RESUME_S + 2 * SLACK_S, lambda: not self._pending)
+        self.run_until(self.now_s + FINISH_S + 2 * SLACK_S, lambda: not self._pending)
         for pending in self._pending.values():
             self._check_deadlines(pending)
 

@@ -10,7 +10,6 @@ from typing import ClassVar
 
 from faultlab._format import brief
 from faultlab.checks.exercises.cap.register_trace import NOTHING, Entry
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import ALL
 from faultlab.checks.judging._swarm.lines import line, step
 from faultlab.checks.judging._swarm.simulation import Call, Simulation, has_objects
@@ -26,7 +25,7 @@ from faultlab.sim.plain import Plain
 SLACK_S = 0.05  # the tolerance for timers
 BOOT_S = 0.001  # so that a node's clock never shows the same time at two of its starts
 KEYS_MAX, WRITES_MAX = 520, 5_050  # in one step
-FEW_KEYS, ENTRY_CHARS = 300, 35
+ENTRY_CHARS = 35
 # A bulk step ends early at this size, because a node that keeps its whole history would take quadratic time.
 STATE_CHARS_MAX = 10_000
 OBJECT_WEIGHT = 12  # roughly how much slower a state is to simulate if it holds instances of the learner's classes
@@ -117,7 +116,6 @@ class RegisterSimulation(Simulation):
 
     def __init__(self, t: Trial, keeps_states: bool = False) -> None:
         super().__init__(t, keeps_states)
-        self.is_revised = applies(t, "cap_register", 2)
         self.stored: dict[str, dict[str, Entry]] = {}  # each node's latest entries, by key
         self._unverified: set[str] = set()  # the nodes whose latest entries may not be on disk
         self._scanned: dict[str, dict[Plain, Plain]] = {}
@@ -125,9 +123,6 @@ class RegisterSimulation(Simulation):
     def nodes(self, size: int) -> Nodes:
         self.stored = {name: {} for name in "ABCDE"[:size]}
         return dict.fromkeys(self.stored, self.t.objects[0])
-
-    def shared_state_check(self) -> str:
-        return self.checks[0] if self.is_revised else ""
 
     def request(self, node: str, payload: Plain) -> None:
         """Send a client's request to a node that's up."""
@@ -148,8 +143,6 @@ class RegisterSimulation(Simulation):
 
     @step
     def write(self, nodes: str, key: str, value: Plain) -> None:
-        if isinstance(value, list | dict) and not applies(self.t, "cap_register", 3):
-            value = repr(value)  # older copies don't say that a value can be unhashable
         for node in self.running(nodes):
             self.request(node, (WRITE, key, value))
 
@@ -168,7 +161,7 @@ class RegisterSimulation(Simulation):
 
     @step
     def write_keys(self, node: str, count: int, overlap: bool = False) -> None:
-        count = min(count, KEYS_MAX if applies(self.t, "cap_register", 3) else FEW_KEYS)
+        count = min(count, KEYS_MAX)
         for number in range(1, count + 1):
             self.write(node, f"k{number}", number)
             if not overlap:
@@ -182,9 +175,8 @@ class RegisterSimulation(Simulation):
 
     @step
     def advance_clock(self, node: str, seconds: float) -> None:
-        if self.is_revised:
-            for name in self.resolve(node):
-                self.world.strike(SKEW, name, by_s=seconds)
+        for name in self.resolve(node):
+            self.world.strike(SKEW, name, by_s=seconds)
 
     @step
     def restart(self, nodes: str) -> None:
@@ -239,7 +231,7 @@ class RegisterSimulation(Simulation):
 
     def _store(self, node: str) -> dict[Plain, Plain]:
         store = self.world.fields(node).get("store")
-        return store if self.is_revised and isinstance(store, dict) else {}
+        return store if isinstance(store, dict) else {}
 
     def _entry(self, item: Plain) -> Entry | None:
         match item:

@@ -29,7 +29,6 @@ from faultlab.checks.exercises.cap._cp_swarm import CPCrashSimulation, CPSimulat
 from faultlab.checks.exercises.cap._linearizability import describe_stale_read, first_nonlinearizable
 from faultlab.checks.exercises.cap.register_trace import Entry, Replicas, _key, _value, out_of_touch, stopped_sending
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations, same
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by
@@ -362,10 +361,9 @@ def cp_majority(t: Trial, schedule: Schedule) -> None:
 
 def _check_fast_clock(t: Trial) -> None:
     """Fail unless a write beats an earlier one from a node whose clock is ahead."""
-    if applies(t, "cap_register", 2):
-        asks = [write(0.3, "A", "old"), write(0.6, "B", "new"), read(0.9, "C")]
-        trace, ops = _lenient_run(t, "ABC", asks, until_s=1.5, faults=[skew("A", 0.0, by_s=25.0)])
-        _expect_linearizable(t, trace, ops)
+    asks = [write(0.3, "A", "old"), write(0.6, "B", "new"), read(0.9, "C")]
+    trace, ops = _lenient_run(t, "ABC", asks, until_s=1.5, faults=[skew("A", 0.0, by_s=25.0)])
+    _expect_linearizable(t, trace, ops)
 
 
 @register(
@@ -425,8 +423,6 @@ def cp_begun(t: Trial, schedule: Schedule) -> None:
 
 def _check_safe_rejections(t: Trial) -> None:
     """Fail if a node that's cut off from the start leaves a call's outcome unknown. `cp_refusal` judges the rest."""
-    if not applies(t, "cap_register", 2):
-        return
     trace, ops = _lenient_run(t, "ABC", [write(0.1, "A", "new"), read(0.2, "A", "y")], 3.0, partition("A | B C", 0.0))
     _expect_rejections(t, trace, [op for op in ops if not op.kind])
 
@@ -474,7 +470,6 @@ def _parse_script(script: str) -> tuple[list[Ask], _FaultList]:
 
 
 OF_THREE = ("late", "two writers", "beside")  # the scenarios that always use three nodes
-STORIES = ("writer", "third", "seldom", *OF_THREE)  # unused; earlier releases exported it
 
 
 @register(
@@ -551,22 +546,19 @@ def cp_retry(t: Trial, schedule: Schedule) -> None:
         # After the outage, allow one retry interval, plus slack for the timer and for two rounds of 20 ms.
         _expect_replies(t, trace, ops, within_s=after_ms / 1000 + outage_s + RETRY_MAX_S + 2 * SLACK_S)
         _expect_linearizable(t, trace, ops)
-    if applies(t, "cap_register", 2):
-        # A's write is resent at 1.2 s, after it has been read and overwritten.
-        asks = [write(1.0, "A", "old"), read(1.02, "A"), read(1.07, "C"), write(1.12, "C", "new"), read(2.0, "B")]
-        trace, ops = _lenient_run(t, "ABC", asks, until_s=4.0, faults=partition("A | B C", 0.9, 1.015))
-        _expect_linearizable(t, trace, ops)
-        for cause in Replicas(trace, ops, "x")._premature_replies():
-            wrong(t, trace, cause.text, cause.event)
-        _expect_newest(t, trace, ops[1], "old")  # only A can have it yet, but the newest entry isn't chosen by a vote
+    # A's write is resent at 1.2 s, after it has been read and overwritten.
+    asks = [write(1.0, "A", "old"), read(1.02, "A"), read(1.07, "C"), write(1.12, "C", "new"), read(2.0, "B")]
+    trace, ops = _lenient_run(t, "ABC", asks, until_s=4.0, faults=partition("A | B C", 0.9, 1.015))
+    _expect_linearizable(t, trace, ops)
+    for cause in Replicas(trace, ops, "x")._premature_replies():
+        wrong(t, trace, cause.text, cause.event)
+    _expect_newest(t, trace, ops[1], "old")  # only A can have it yet, but the newest entry isn't chosen by a vote
 
 
 def _check_disagreement(t: Trial) -> None:
     """Fail unless reads and replicas choose by the whole stamp.
 
     A register that waits for every node stays linearizable with other choices, but step 2's register doesn't."""
-    if not applies(t, "cap_register", 2):
-        return
     reads = [read(1.11, node) for node in "ABC"]  # these end before the first resend brings C up to date
     asks = [write(0.3, "C", "old"), write(1.0, "A", "new"), *reads]
     trace, ops = _lenient_run(t, "ABC", asks, until_s=1.19, faults=partition("A B | C", 0.9, 1.1))
@@ -775,7 +767,7 @@ def cp_orders(t: Trial, schedule: Schedule) -> None:
     hidden=1,
 )
 def cp_cost(t: Trial, schedule: Schedule) -> None:
-    """Alternate writes and reads. A call is allowed two rounds, but from revision 2 on, these reads get only one."""
+    """Alternate writes and reads. A call is allowed two rounds, but these reads get only one."""
     for count, seed in schedule or [[3, 1]]:
         names, rng = NAMES[:count], random.Random(seed)
         asks: list[Ask] = []
@@ -788,7 +780,7 @@ def cp_cost(t: Trial, schedule: Schedule) -> None:
         trace, ops = _lenient_run(t, names, asks, until_s=8.0, network=QUICK, seed=seed)
         _expect_replies(t, trace, ops)
         _expect_linearizable(t, trace, ops)
-        one_round_reads = ops[1::2] if applies(t, "cap_register", 2) else []
+        one_round_reads = ops[1::2]
         for op in one_round_reads:
             sent_during = (packet for packet in sent_by(trace, op.node) if op.asked <= packet.event < op.index)
             if sum(packet.peer != op.node for packet in sent_during) >= count:
@@ -910,7 +902,7 @@ def ap_at_once(t: Trial, schedule: Schedule) -> None:
         own_reads = [op for op in ops if op.at_s > 4.3 and op.call[0] == READ]
         for name, op in zip(names, own_reads, strict=True):
             _expect_value(t, trace, op, f"own {name}")
-    if not t.hidden and applies(t, "cap_register", 2):
+    if not t.hidden:
         _check_lone_node(t)
         _check_stamps(t)
 
@@ -1218,7 +1210,7 @@ def ap_orders(t: Trial, schedule: Schedule) -> None:
                 responses=_describe_responses(ops),
             )
             _fail_ap_read(t, failing, text, max(ops, key=lambda op: op.index))
-    if not t.hidden and applies(t, "cap_register", 2):
+    if not t.hidden:
         asks = [write(0.1, "A", "tower"), write(0.1, "B", "cave"), read(2.1, "A"), read(2.1, "B")]
         trace, ops = _lenient_run(t, "AB", asks, until_s=2.2)
         for op in ops[2:]:
@@ -1226,11 +1218,10 @@ def ap_orders(t: Trial, schedule: Schedule) -> None:
 
 
 def _check_race(t: Trial, name: str) -> None:
-    if applies(t, "cap_register", 2):
-        trace, reads = _run_race(t, name)
-        for op in reads:
-            because = _("No message was lost, and the expected value has the highest stamp.")
-            _expect_value(t, trace, op, _RACES[name].winners[_key(op)], because)
+    trace, reads = _run_race(t, name)
+    for op in reads:
+        because = _("No message was lost, and the expected value has the highest stamp.")
+        _expect_value(t, trace, op, _RACES[name].winners[_key(op)], because)
 
 
 @register(
@@ -1251,16 +1242,3 @@ def ap_storm(t: Trial, schedule: Schedule) -> None:
 
 for _simulation in (APSimulation, APCrashSimulation, CPSimulation, CPCrashSimulation):
     register_simulation(_simulation)
-
-# Names from earlier releases.
-played = _simulate
-sorted_ = _by_time
-apart = _sides
-answered = _expect_replies
-refused = _expect_rejections
-patient = _expect_no_early_rejection
-one_register = _expect_linearizable
-says = _expect_value
-always_answered = _expect_immediate_replies
-agreed = _expect_agreement
-later_wins = _expect_later_wins

@@ -163,10 +163,9 @@ def _outage(ballots: int) -> Case:
 
 STEP_1 = ("paxos.adopt", "paxos.answer")
 STEP_2 = (*STEP_1, "paxos.ballots", "paxos.majority", "paxos.retry")
-# Revision 3 of Raft came with the copies that provide `on_timer`, and revision 2 of Paxos warns of long outages.
 SUITES = {
-    "paxos.adopt": Suite(PRELUDE, _proposals, STEP_1, ("raft", 3)),
-    "paxos.answer": Suite(PRELUDE, _responses, STEP_1, ("raft", 3)),
-    "paxos.ballots": Suite(PRELUDE, _restarts, STEP_2, ("raft", 3)),
-    "paxos.retry": Suite(PRELUDE, _outages, STEP_2, ("paxos", 2), _outage),
+    "paxos.adopt": Suite(PRELUDE, _proposals, STEP_1),
+    "paxos.answer": Suite(PRELUDE, _responses, STEP_1),
+    "paxos.ballots": Suite(PRELUDE, _restarts, STEP_2),
+    "paxos.retry": Suite(PRELUDE, _outages, STEP_2, _outage),
 }

@@ -9,7 +9,6 @@ from faultlab.checks.exercises.consensus import paxos_rules as rules
 from faultlab.checks.exercises.consensus._monitored import last_handler
 from faultlab.checks.exercises.consensus._paxos_scale import VALUES
 from faultlab.checks.exercises.consensus._scale import BOUNDARIES
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import ALL, COUNT_MAX
 from faultlab.checks.judging._swarm.lines import Lines, line, step
 from faultlab.checks.judging._swarm.simulation import Call, Simulation, Violation
@@ -32,7 +31,7 @@ class PaxosSimulation(Simulation):
     watch: rules.AcceptorWatch | rules.ProposerWatch
 
     def shared_state_check(self) -> str:
-        return self.fallback if applies(self.t, "paxos", 2) else ""
+        return self.fallback
 
     def blame(self, violation: Violation, schedule: Lines) -> Sequence[str]:
         return [self.blamed.get(violation.rule, self.fallback)]

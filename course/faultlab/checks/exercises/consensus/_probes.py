@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterator
 
 from faultlab._format import brief
 from faultlab.checks.judging import Trial
-from faultlab.checks.judging._revisions import applies
 from faultlab.i18n import N_, _
 from faultlab.models.raft import CANDIDATE, FOLLOWER, LEADER
 from faultlab.sim.plain import Plain
@@ -207,23 +206,19 @@ def _late_store(message: tuple[Plain, ...]) -> Probe:
     return probe
 
 
-# By the name of its test case: each probe, and the contract and revision of the first copies that state its rule.
-# The copies with revision 3 of Raft were also the first to split Paxos into steps.
-PROBES: dict[str, tuple[Probe, str, int]] = {
-    "votes from an earlier term": (_old_votes, "raft", 3),
-    "fields from an earlier term": (_old_term, "raft", 3),
-    "a candidate's log is behind": (_log_behind, "raft", 3),
-    "only what others rely on is saved": (_extra_keys, "raft", 3),
-    "the leader calls commit": (_commit_bypassed, "raft", 3),
-    "a promise after an accepted value": (_earlier_value, "raft", 3),
-    "a promise is stored first": (_late_store(("prepare", (1, "p1"))), "paxos", 2),
-    "a value is stored first": (_late_store(("accept", (1, "p1"), "x")), "paxos", 2),
+PROBES: dict[str, Probe] = {  # by the name of its test case
+    "votes from an earlier term": _old_votes,
+    "fields from an earlier term": _old_term,
+    "a candidate's log is behind": _log_behind,
+    "only what others rely on is saved": _extra_keys,
+    "the leader calls commit": _commit_bypassed,
+    "a promise after an accepted value": _earlier_value,
+    "a promise is stored first": _late_store(("prepare", (1, "p1"))),
+    "a value is stored first": _late_store(("accept", (1, "p1"), "x")),
 }
 
 
 def run(t: Trial, name: str) -> None:
-    """Fail at the first mistake that the probe finds, if the learner's copy states its rule."""
-    probe, task, revision = PROBES[name]
-    if applies(t, task, revision):
-        for message in probe(t):
-            t.fail(message)
+    """Fail at the first mistake that the probe finds."""
+    for message in PROBES[name](t):
+        t.fail(message)

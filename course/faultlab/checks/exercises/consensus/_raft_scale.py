@@ -21,7 +21,6 @@ VALUES: tuple[Plain, ...] = (None, 0, False, "", 1, True, "1", "a", (), (1, "a")
 # The longest run of entries in each case. Most are short, because their variety matters more.
 LENGTHS = (*[2] * 30, *[5] * 30, *[14] * 15, *[130] * 6, 300, 300)
 LONG = 1_100
-SESSIONS_REVISION = 4  # says that a value can be a list, and that an older request may never have run
 PRELUDE = (
     f"PEERS = {PEERS}"
     + """
@@ -359,7 +358,7 @@ def _sessions(rng: Random) -> Iterator[Case]:
     # Another node rejected the delayed request, so the client moved on before it first reached the log.
     for earlier, delayed, latest, key in (([], 1, 2, "x"), ([first], 2, 3, "y"), ([first], 9, 10, "x")):
         newer, older = ("ann.{}", latest, latest, ("write", key, "new")), ("ann.{}", delayed, delayed, unlock)
-        yield _session([*earlier, newer, older, ("bob.{}", 1, 1, read)])._replace(revision=SESSIONS_REVISION)
+        yield _session([*earlier, newer, older, ("bob.{}", 1, 1, read)])
 
 
 def _many_clients(count: int) -> Case:
@@ -380,14 +379,11 @@ def _session(parts: list[Requests], failovers: int = 0) -> Case:
     expected = machine.results[commands[-1][0]], machine.registers.get("x")
     history = _("Before the last request, the node stepped down and was reelected (times: {n}).", n=failovers)
     call, details = line("applied", parts, failovers), {"log": "; ".join(shown)}
-    has_list = any(isinstance(value, list) for *_request, arguments in parts for value in arguments)
-    revision = SESSIONS_REVISION if has_list else 1
-    return Case(len(commands) + failovers, call, expected, text, details, history if failovers else "", revision)
+    return Case(len(commands) + failovers, call, expected, text, details, history if failovers else "")
 
 
-# Copies before revision 3 don't all provide the message handlers, or allow every cluster size.
 SUITES = {
-    check: Suite(PRELUDE, cases, through_raft_step(step), ("raft", 3), _many_clients if cases is _sessions else None)
+    check: Suite(PRELUDE, cases, through_raft_step(step), _many_clients if cases is _sessions else None)
     for check, cases, step in (
         ("raft.election_safety", _quorums, 2),
         ("raft.split_vote", _outages, 2),

@@ -1,13 +1,11 @@
 """Cases that let a step of the Raft task catch its own mistakes while the later steps are unwritten (exercise 3.5).
 
-Earlier copies of the exercise weren't graded on them. `_probes.py` has the cases that no script can set up.
+`_probes.py` has the cases that no script can set up.
 """
 
 from faultlab.checks.exercises.consensus import _raft_scripts as do
 from faultlab.checks.exercises.consensus import _raft_timers, raft_decisions
 from faultlab.checks.exercises.consensus.raft_decisions import Case
-
-REVISION = 3
 
 _STEP_DOWN = raft_decisions.CASES["a candidate is two terms behind"]
 CASES = {

@@ -11,7 +11,6 @@ from faultlab.checks.exercises.consensus._monitored import last_handler
 from faultlab.checks.exercises.consensus._raft_workload import NEWEST_LEADER, RaftWorkload
 from faultlab.checks.exercises.consensus.paxos_rules import ROUNDING_S, Handled
 from faultlab.checks.exercises.consensus.raft_decisions import Breaches, Fields
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import COUNT_MAX, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, step
 from faultlab.checks.judging._swarm.simulation import ERROR, Call, Simulation, Violation
@@ -72,7 +71,7 @@ class RaftSimulation(Simulation):
         return ["raft.faults" if violation.is_safety or violation.rule == ERROR else "raft.recovery"]
 
     def shared_state_check(self) -> str:
-        return "raft.faults" if applies(self.t, "raft", 4) else ""
+        return "raft.faults"
 
     def resolve(self, nodes: str) -> list[str]:
         if nodes != NEWEST_LEADER:
@@ -204,9 +203,8 @@ class RaftSimulation(Simulation):
         else:
             has_moved = after["commit_index"] != before["commit_index"]
             self._enforce("commit", decisions._commit(*change, names, self.match_indexes), is_safety=has_moved)
-        if applies(self.t, "raft", _raft_timers.REVISION):
-            is_running, was_set = self.world.has_timer(handler.node, "election"), "election" in handler.waits_s
-            self._enforce("timer", _raft_timers.after_delivery(*change, is_running, was_set), is_safety=False)
+        is_running, was_set = self.world.has_timer(handler.node, "election"), "election" in handler.waits_s
+        self._enforce("timer", _raft_timers.after_delivery(*change, is_running, was_set), is_safety=False)
 
     def _check_persistence(self, handler: Handled, before: Fields, after: Fields) -> None:
         node = handler.node

@@ -1,4 +1,4 @@
-"""When a Raft node may reset its election timer (exercise 3.5, task 1, revision 2 of the contract).
+"""When a Raft node may reset its election timer (exercise 3.5, task 1).
 
 An extra reset never breaks safety, and it only makes elections slower on average, so neither the model checker nor a
 few seeded runs would notice it. These cases deliver each kind of message to a follower and to a candidate, and look at
@@ -13,8 +13,6 @@ from faultlab.checks.exercises.consensus.raft_decisions import Breaches, Case, F
 from faultlab.i18n import N_, _
 from faultlab.models.raft import LEADER
 from faultlab.sim.trace import Trace
-
-REVISION = 2
 
 
 def violations(trace: Trace) -> Breaches:

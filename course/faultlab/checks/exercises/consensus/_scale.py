@@ -13,7 +13,6 @@ from typing import NamedTuple
 from faultlab._format import shorten
 from faultlab.checks.exercises.consensus import _prerequisites, _probes
 from faultlab.checks.judging import Schedule, Trial
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm import limits
 from faultlab.checks.judging._swarm.workload import OVERSHOOT
 from faultlab.checks.judging.registry import CHECKS, Check
@@ -22,7 +21,6 @@ from faultlab.sim.plain import Plain
 
 AT_SCALE = "at scale"
 SMALL = 30
-Generate = Callable[[Random], Schedule]
 # Where text order, packed numbers, small-integer identity, and recursion stop working.
 BOUNDARIES = (10, 100, 257, 1000)
 LIMITS = range(1_000, 20_001)  # the usual cases exceed a smaller limit, and a larger one takes too long to reach
@@ -72,7 +70,6 @@ class Case(NamedTuple):
     text: str  # the rule, what happened, and what the result is, marked with N_
     details: dict[str, Plain]
     history: str = ""  # anything else that the node went through, already translated
-    revision: int = 1  # of the suite's task, if this case needs a later one than the suite does
 
 
 @dataclass(frozen=True)
@@ -80,31 +77,26 @@ class Suite:
     prelude: str  # defines the cases' functions, and `is_supported()`
     cases: Callable[[Random], Iterable[Case]]
     prerequisites: Sequence[str]
-    contract: tuple[str, int]  # the task and revision of the first copies that these cases apply to
     beyond: Callable[[int], Case] | None = None  # makes a case of this size, to exceed a number in the learner's code
 
 
-def extend(name: str, suite: Suite, fallback: Generate | None = None) -> None:
-    """Add the suite to a registered check's hidden cases. A copy that's too old for it gets a case from `fallback`."""
+def extend(name: str, suite: Suite) -> None:
+    """Add the suite to a registered check's hidden cases."""
     check = CHECKS[name]
 
     def batch_cases(seed: int) -> list[Schedule]:
         others = check._batch_cases(seed) if check._batch_cases else ()
         return [*others, [[AT_SCALE, seed]]]
 
-    run = partial(_run, check, suite, fallback)
+    run = partial(_run, check, suite)
     run.__module__ = check.run.__module__
     CHECKS[name] = replace(check, run=run, hidden=max(1, check.hidden), _batch_cases=batch_cases)
 
 
-def _run(check: Check, suite: Suite, fallback: Generate | None, t: Trial, schedule: Schedule) -> float | None:
+def _run(check: Check, suite: Suite, t: Trial, schedule: Schedule) -> float | None:
     match schedule:
         case [[name, seed]] if name == AT_SCALE:
-            rng = Random(f"{check.name}/{seed}")
-            if applies(t, *suite.contract):
-                _run_suite(suite, t, rng)
-            elif fallback:
-                return check.run(t, fallback(rng))
+            _run_suite(suite, t, Random(f"{check.name}/{seed}"))
             return None
     return check.run(t, schedule)
 
@@ -122,8 +114,7 @@ def _run_suite(suite: Suite, t: Trial, rng: Random) -> None:
     prelude = DRIVER + suite.prelude
     if _probes.evaluate(t, "is_supported()", prelude) is not True:
         return
-    task, _revision = suite.contract
-    cases = [case for case in suite.cases(rng) if applies(t, task, case.revision)]
+    cases = list(suite.cases(rng))
     if suite.beyond and (reachable := [limit for limit in limits.candidates(t) if limit in LIMITS]):
         cases.append(suite.beyond(max(reachable) + OVERSHOOT))
     cases.sort(key=lambda case: case.size)

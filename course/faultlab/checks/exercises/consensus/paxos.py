@@ -47,9 +47,8 @@ from faultlab.checks.exercises.consensus.paxos_rules import (
     well_formed,
     words,
 )
-from faultlab.checks.exercises.consensus.searching import CachedRemote, memo, remote, search
+from faultlab.checks.exercises.consensus.searching import memo, remote, search
 from faultlab.checks.judging import Failed, Schedule, Trial, register
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.nodes import Remote
 from faultlab.checks.judging.runs import Nodes, run, sound, wrong
@@ -195,11 +194,6 @@ def _is_due_to_restart(t: Trial, trace: Trace, breach: Breach) -> bool:
     return all(other.about in (TOLD, NACK) for other in breaches(without_restarts, ["a1"]))
 
 
-def _has_steps(t: Trial) -> bool:
-    """Whether the learner's copy splits Paxos into steps, which came with revision 3 of the Raft task."""
-    return applies(t, "raft", 3)
-
-
 def _run_probes(t: Trial, schedule: Schedule) -> Schedule:
     """Run the steps that name a probe, and return the other steps."""
     for name in (step for step in schedule if isinstance(step, str)):
@@ -277,13 +271,8 @@ def _apart_from_accepting(t: Trial, schedule: Schedule, learners: int = 0) -> tu
 )
 def promise(t: Trial, schedule: Schedule) -> None:
     """The schedule: the prepares that arrive."""
-    about = [SILENT, REFUSAL, NACK]
-    if _has_steps(t):
-        about.append(REPORT)
-    else:
-        schedule = [step for step in schedule if step != ["restart"]]
     trace, control_s = carried(t, _run_probes(t, schedule), control=CONTROL[:1])
-    judged(t, trace, ["a1"], about, control_s)
+    judged(t, trace, ["a1"], [SILENT, REFUSAL, NACK, REPORT], control_s)
 
 
 @register(
@@ -443,10 +432,11 @@ def scripted(t: Trial, schedule: Schedule, about: Sequence[str]) -> Schedule:
     want the same value, and two nodes that are no acceptors stand by."""
     nodes = {"p1": t.objects[0], "p2": Node, "l1": Node} | dict.fromkeys(names("a", 3), Elder)
     asking = [client(1), client(1, name="c2")]
-    stepper = _paxos_retries.RetryingStepper if _has_steps(t) else CachedRemote
     for name in (step for step in schedule if isinstance(step, str)):
         try:
-            trace = story(script=SCRIPTS[name], clients=asking, **remote(t, nodes, _stepper=stepper))
+            trace = story(
+                script=SCRIPTS[name], clients=asking, **remote(t, nodes, _stepper=_paxos_retries.RetryingStepper)
+            )
         except Stuck as stuck:
             trace = stuck.trace
         judged(t, sound(t, trace), ["p1"], about)
@@ -520,7 +510,7 @@ def _waits_for_quorum(t: Trial) -> None:
 def adopt(t: Trial, schedule: Schedule) -> None:
     """The schedule: for each run what each acceptor has accepted before ([round, name, value] or nothing), and a seed.
     A second client asks while the first ballot is under way."""
-    if _QUORUM in schedule and _has_steps(t):
+    if _QUORUM in schedule:
         _waits_for_quorum(t)
     schedule = [step for step in schedule if step != _QUORUM]
     for pasts, seed in scripted(t, schedule, [VALUE]) or [[[None] * 3, 1]]:
@@ -546,7 +536,7 @@ def answer(t: Trial, schedule: Schedule) -> None:
     """The schedule as in `adopt`. The network is slow and loses votes; the third client comes when all is over."""
     for pasts, seed in scripted(t, schedule, [ANSWER]) or [[[None] * 3, 1]]:
         asking = [client(1, to=HEIR), client(2, 0.05, HEIR), client(3, ANSWERED_S - 1, HEIR)]
-        trace = proposed(t, pasts, seed, SLOW, clients=asking, loss=0.15, duplicate=0.3, _supply_timer=_has_steps(t))
+        trace = proposed(t, pasts, seed, SLOW, clients=asking, loss=0.15, duplicate=0.3, _supply_timer=True)
         judged(t, trace, [HEIR], [ANSWER])
         all_answered(t, trace, ["c1", "c2", "c3"])
 

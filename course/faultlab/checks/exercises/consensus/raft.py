@@ -39,10 +39,11 @@ from faultlab.checks.exercises.consensus import (
     raft_view,
 )
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
-from faultlab.checks.exercises.consensus.raft_decisions import CASES, ENTRIES
+from faultlab.checks.exercises.consensus.raft_decisions import ENTRIES
 from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE, SITUATIONS, STORIES
 from faultlab.checks.exercises.consensus.raft_view import (
     ELECTION,
+    HANDLED,
     RAFT,
     REPLICATION,
     Reader,
@@ -51,9 +52,8 @@ from faultlab.checks.exercises.consensus.raft_view import (
     promises,
     role_in,
 )
-from faultlab.checks.exercises.consensus.raft_view import HANDLED as HANDLED  # re-exported for compatibility
 from faultlab.checks.exercises.consensus.searching import _OnDemand, memo, remote, search
-from faultlab.checks.judging import Failed, Schedule, Trial, _revisions, register, runs
+from faultlab.checks.judging import Failed, Schedule, Trial, register, runs
 from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.nodes import Remote, RemoteNode
 from faultlab.checks.judging.shapes import bare
@@ -181,34 +181,17 @@ def told(t: Trial, step: str, name: str, order: str) -> tuple[Trace, Trace]:
     return trace, in_form(t, Reader(step), runs.sound(t, trace))
 
 
+CASES = raft_decisions.CASES | _raft_timers.CASES | _raft_steps.CASES
+
+
 def decided(t: Trial, step: str, case: raft_decisions.Case) -> None:
     """Play a case as far as the nodes follow it, and judge it by its rule."""
-    _obeyed(t, case.rule, *_play_case(t, step, case))
-
-
-def _play_case(t: Trial, step: str, case: raft_decisions.Case) -> tuple[Trace, Trace]:
     names, clients = case.nodes.split(), stages.asking(*(word[1] for word in case.script if word[0] == "ask"))
     try:
         trace = stages.story(script=case.script, clients=clients, **_scripted(t, names))
     except stages.Stuck as stuck:
         trace = stuck.trace
-    return trace, in_form(t, Reader(step), runs.sound(t, trace))
-
-
-# The cases that a revision of the contract added, each with that revision.
-_REVISED = {name: (case, _raft_timers.REVISION) for name, case in _raft_timers.CASES.items()}
-_REVISED |= {name: (case, _raft_steps.REVISION) for name, case in _raft_steps.CASES.items()}
-
-
-def _check_revised(t: Trial, step: str, case: raft_decisions.Case, revision: int) -> None:
-    if _revisions.applies(t, "raft", revision):
-        decided(t, step, case)
-        return
-    # Earlier copies weren't graded on this case, so no failure in it may cost them points.
-    with suppress(Failed, SubjectError):
-        _trace, formed = _play_case(t, step, case)
-        if violation := next(case.rule(formed), None):
-            _revisions.advise(t, violation[1])
+    _obeyed(t, case.rule, trace, in_form(t, Reader(step), runs.sound(t, trace)))
 
 
 def _obeyed(t: Trial, rule: raft_decisions.Rule, trace: Trace, formed: Trace) -> None:
@@ -419,9 +402,6 @@ def _by_step(
                 for name, value in schedule:
                     if name in _probes.PROBES:
                         _probes.run(t, name)
-                        continue
-                    if name in _REVISED:
-                        _check_revised(t, step, *_REVISED[name])
                         continue
                     if (key := (play, name, _variant(name, value))) in passed:
                         continue
@@ -637,9 +617,8 @@ def terms(t: Trial, name: str, value: Any) -> None:
     if name in STORIES:
         trace, formed = told(t, ELECTION, name, value)
     else:
-        # From revision 3, this check belongs to the step before the one that saves the term.
-        crashes = 0 if _revisions.applies(t, "raft", 3) else 3
-        faults = random_faults(value, NAMES, 3.0, crashes=crashes, partitions=4, repair_s=(0.3, 0.8), calm_s=0.3)
+        # No crashes, because this check belongs to the step before the one that saves the term.
+        faults = random_faults(value, NAMES, 3.0, crashes=0, partitions=4, repair_s=(0.3, 0.8), calm_s=0.3)
         trace, formed = ran(t, ELECTION, value, 3.0, rough=True, faults=faults)
     raft_view.hold(t, formed, trace, OF_TERMS)
     _obeyed(t, raft_decisions.forgets_leader, trace, formed)
@@ -1529,20 +1508,6 @@ def recovery(t: Trial, _name: str, seed: int) -> None:
         runs.wrong(t, trace, said, trace.index_at(calm_s + LEADER_WITHIN_S))
 
 
-# The hidden cases for copies that are too old for `_raft_scale.py`.
-_FALLBACKS: dict[str, _scale.Generate] = {
-    "raft.election_safety": lambda rng: orders(rng, *SAFE_ELECTIONS),
-    "raft.split_vote": lambda rng: [*orders(rng, "rivals", "tie"), ["asked twice", rng.randrange(10**6)]],
-    "raft.vote_kept": lambda rng: orders(rng, "a leader restarts", "rivals and a crash"),
-    "raft.log_matching": lambda rng: orders(rng, *rng.sample([*MATCHING], 3)),
-    "raft.up_to_date": lambda rng: orders(rng, rng.choice(["stale leader", "rejoin"]), rng.choice([*ELECTABLE])),
-    "raft.durability": lambda rng: orders(rng, *rng.sample([*DURABLE], 3)),
-    "raft.sessions": lambda rng: [[name, rng.randrange(10**6)] for name in AGAIN],
-}
-
 register_simulation(_raft_swarm.RaftSimulation)
 for _name, _suite in _raft_scale.SUITES.items():
-    _scale.extend(_name, _suite, _FALLBACKS[_name])
-
-# Unused here, but part of an earlier release's API.
-ENTRY = (1, ("ann.1", ("write", "x", 1)))
+    _scale.extend(_name, _suite)

@@ -6,8 +6,8 @@
 2. A case pairs a rule with a script (`models/raft_stages.py`) that forces the decision. Every node runs the learner's
    class, so it only gets messages in a format that the class itself sends.
 3. If the nodes can't follow a script to its end, only the completed part is judged. Other examples cover the cause.
-4. Earlier copies of the exercise let the learner choose the methods, extra fields, and extra disk keys, and specify
-   three to five nodes. So the rules read only messages and the fields in `raft_view.FIELDS`.
+4. A learner may rewrite the provided methods, and add fields and disk keys. So the rules read only messages and the
+   fields in `raft_view.FIELDS`.
 """
 
 from collections.abc import Callable, Iterator, Sequence

@@ -1,8 +1,8 @@
 """Finds the first step in a failing Raft trace at which a node broke a rule.
 
 `violations` runs only after a check has failed, so it changes the card but never the grade. It applies the rules of
-`raft_decisions` and adds the ones below. Those marked "Raft protocol" cover the provided code, which learners with an
-earlier copy of the exercise wrote themselves. No rule may flag a correct implementation.
+`raft_decisions` and adds the ones below. Those marked "Raft protocol" cover the provided code, which a learner can
+rewrite. No rule may flag a correct implementation.
 """
 
 import re
@@ -23,7 +23,7 @@ from faultlab.models.raft_properties import agreed
 from faultlab.sim.text import readable
 from faultlab.sim.trace import Trace
 
-# The exercise defines these fields, but its earlier copies don't, so they may be missing or hold anything.
+# The exercise defines these fields, but no rule requires them, so they may be missing or hold anything.
 OPTIONAL_FIELDS = ("votes", "registers")
 TALLIES = (set, frozenset, list, tuple)  # the types of `votes` that the rules can read
 

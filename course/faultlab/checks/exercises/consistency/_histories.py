@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise, product
 from typing import Any, ClassVar
 
-from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, NAMES, REVISION
+from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, NAMES
 from faultlab.checks.judging import Code, Result, operation
 from faultlab.checks.judging._hard_cases import Beyond, HardCases
 from faultlab.checks.judging.replicas import PRELUDE, Replicated
@@ -18,7 +18,7 @@ Pools = Mapping[str, Sequence[Any]]  # the values that one case uses for each pl
 STAGES = (7, 85, 170, 260, 260, 260)
 NUMBERED = ("node1", "node11", "node")  # a name followed by a sequence number is ambiguous
 MIXED_STEPS = 40
-AMOUNTS = (HardCases("_large_amounts", 1), HardCases("_huge_amounts", 1, REVISION))
+AMOUNTS = (HardCases("_large_amounts", 1), HardCases("_huge_amounts", 1))
 ITEMS = HardCases("_many_items", 1)
 # `forbid_sharing()` doesn't look inside the learner's helper classes, but `watch_copies()` does.
 HELPERS = """
@@ -70,26 +70,25 @@ class Histories(Replicated):
 
     scenarios: ClassVar[Mapping[str, Sequence[str]]] = {}
     prelude = PRELUDE + HELPERS
-    _contract = "cart"  # its revision identifies the copy for all the replicated types
     cases_per_seed = 2
     _guests: ClassVar[int] = 270  # replicas that sync once and leave
     _exchanges: ClassVar[int] = 264  # syncs that carry updates both ways
     # Only the first failure counts, and a restart is the main suspect in any case that has one, so those go last.
     _hard_cases: ClassVar[Sequence[HardCases]] = (
-        HardCases("_watched_copies", 3, REVISION),
+        HardCases("_watched_copies", 3),
         *AMOUNTS,
         HardCases("_many_updates", 1),
-        HardCases("_numbered_names", 1, REVISION),
+        HardCases("_numbered_names", 1),
         ITEMS,
         HardCases("_many_merges", 1),
         HardCases("_many_replicas", 1),
         HardCases("_every_race", 1),
         HardCases("_bad_network", 5),
-        HardCases("_awkward_names", 1, REVISION),
+        HardCases("_awkward_names", 1),
         HardCases("_many_restarts", 1),
         HardCases("_mixed_faults", 9),
-        HardCases("_look_alikes", 4, REVISION),
-        HardCases("_new_processes", 1, REVISION),
+        HardCases("_look_alikes", 4),
+        HardCases("_new_processes", 1),
     )
     _beyond: ClassVar[Sequence[Beyond]] = (
         Beyond("_more_items", largest=10_000),

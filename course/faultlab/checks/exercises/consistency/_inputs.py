@@ -1,7 +1,5 @@
 """Awkward inputs that the tasks of exercise 3.6 share."""
 
-REVISION = 3  # forbids aliasing, and allows any string as a name and any integer as an amount
-
 # Strings that code might confuse with each other, or with the keys and separators in its own state.
 LOOK_ALIKES = (
     ("tea", "Tea", "tea ", " tea"),

@@ -11,7 +11,6 @@ from typing import Any, ClassVar
 
 from faultlab.checks.exercises.consistency import cart_tests as cart_tests  # registers its checks
 from faultlab.checks.exercises.consistency._histories import Histories, Lines, repeat
-from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Code, Result, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
@@ -57,7 +56,7 @@ class Cart(Histories):
         "settles": N_("Rule 6: Equal assignments don't conflict, and a resolved conflict disappears everywhere"),
         "size": N_("Rule 9: The state doesn't grow with the number of updates"),
     }
-    _isolation: ClassVar[Isolation | None] = Isolation("offline", REVISION, FORBID_SHARING, per_batch=4)
+    _isolation: ClassVar[Isolation | None] = Isolation("offline", FORBID_SHARING, per_batch=4)
     _hard_cases: ClassVar[Sequence[HardCases]] = (*Histories._hard_cases, HardCases("_rejected_items", 1))
     opening = "phone.add('milk', 1); phone -> tablet"
     workloads = (
@@ -71,7 +70,6 @@ class Cart(Histories):
         ("conflicts", 6),
         *(("settles", index) for index in (2, 3, 4, 5)),
     )
-    _added_in: ClassVar = dict.fromkeys([("removal", 0), ("offline", 5), *_decisive], 2)
     scenarios: ClassVar = {
         "local": [
             "phone.remove('tea'); phone.add('tea', 2); phone.add('tea'); phone.remove('tea'); phone.add('tea')",
@@ -273,7 +271,6 @@ class LargeCart(Cart):
     _hard_cases = ()
     _isolation = None
     _decisive: ClassVar = ()
-    _added_in: ClassVar = {}
     scenarios: ClassVar = {"large": ["; ".join(steps)]}
     prelude = f"""{PRELUDE}
 copy = transmit  # these states are too large for the call log

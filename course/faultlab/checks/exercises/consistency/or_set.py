@@ -4,7 +4,6 @@ import random
 from typing import Any, ClassVar
 
 from faultlab.checks.exercises.consistency._histories import AMOUNTS, Histories, Lines, repeat, sync
-from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Result, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
@@ -33,7 +32,7 @@ class ORSet(Histories):
         "restart": N_("Rule 5: A restarted replica resumes from its last state"),
         "size": N_("Rule 6: The state doesn't grow with the number of updates"),
     }
-    _isolation = Isolation("converges", REVISION, FORBID_SHARING, per_batch=4)
+    _isolation = Isolation("converges", FORBID_SHARING, per_batch=4)
     _hard_cases = (*(cases for cases in Histories._hard_cases if cases not in AMOUNTS), HardCases("_absent_items", 1))
     opening = "a.add('ox'); a.add('emu'); a -> b; a.remove('emu'); a -> b"
     workloads = (
@@ -78,7 +77,6 @@ class ORSet(Histories):
         ],
     }
     _decisive = (("size", len(workloads)),)
-    _added_in: ClassVar = dict.fromkeys(_decisive, 2)
 
     def removals(self, replica: str, item: str) -> int:
         return len(self._removals[item] & self.known[replica])

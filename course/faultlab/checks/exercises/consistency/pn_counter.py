@@ -3,7 +3,6 @@
 from typing import Any, ClassVar
 
 from faultlab.checks.exercises.consistency._histories import Histories
-from faultlab.checks.exercises.consistency._inputs import REVISION
 from faultlab.checks.judging import Result, operation, register_spec
 from faultlab.checks.judging._hard_cases import Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
@@ -27,7 +26,7 @@ class PNCounter(Histories):
         "restart": N_("Rule 5: A restarted replica resumes from its last state"),
         "size": N_("Rule 6: The state doesn't grow with the number of updates"),
     }
-    _isolation = Isolation("repeated", REVISION, FORBID_SHARING, per_batch=4)
+    _isolation = Isolation("repeated", FORBID_SHARING, per_batch=4)
     cases_per_seed = 5  # enough to test rule 2 on a single replica, even if merging is broken
     opening = "a.increment(1); a -> b"
     workloads = ("200 times a.increment(1) & b.decrement(1)", "50 times b.increment(1) & restart b & b -> a")

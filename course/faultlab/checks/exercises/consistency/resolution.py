@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, ClassVar
 
 from faultlab.checks.exercises.consistency._histories import AMOUNTS, ITEMS, Histories, Lines, Pools, repeat, sync
-from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, REVISION
+from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
@@ -49,9 +49,8 @@ class LastWriter(Spec):
         ],
     }
     cases_per_seed = 2
-    _contract = "cart"
-    _isolation = Isolation("latest", REVISION, per_batch=3)
-    _hard_cases = (HardCases("_close_times", 2), HardCases("_many_versions", 1), HardCases("_close_ties", 2, REVISION))
+    _isolation = Isolation("latest", per_batch=3)
+    _hard_cases = (HardCases("_close_times", 2), HardCases("_many_versions", 1), HardCases("_close_ties", 2))
 
     prelude = """
 def numbered_versions(count, newest):
@@ -119,7 +118,7 @@ class Register(Histories):
         "stale": N_("Rule 4: A write with a stale context keeps newer values as siblings"),
         "merges": N_("Rules 5 and 6: Merges and restarts keep exactly the values that weren't overwritten"),
     }
-    _isolation = Isolation("merges", REVISION, FORBID_SHARING, per_batch=4)
+    _isolation = Isolation("merges", FORBID_SHARING, per_batch=4)
     _beyond = (Beyond("_more_replicas", covered=90, largest=1_024),)  # each one adds a sibling
     _guests, _exchanges = 90, 40
     _hard_cases = tuple(cases for cases in Histories._hard_cases if cases not in (*AMOUNTS, ITEMS))
@@ -162,7 +161,6 @@ class Register(Histories):
         ],
     }
     _decisive = (("stale", 3),)
-    _added_in: ClassVar = {("stale", 2): 2, ("stale", 3): 2}
     # Only a merge gives a replica another's dots. Until step 3 is written, the starter code's fields stand in for it.
     prelude = f"""{Histories.prelude}
 def replicate(source, replica):
@@ -247,8 +245,7 @@ class MergeCounter(Spec):
         "sums": ["merge_counter(10, [13, 15])", "merge_counter(2, [0, 0, -1, 5])", "merge_counter(3, [])"],
     }
     cases_per_seed = 2
-    _contract = "cart"
-    _isolation = Isolation("sums", REVISION)
+    _isolation = Isolation("sums")
     _hard_cases = (HardCases("_large_inputs", 1),)
 
     @operation(

@@ -4,7 +4,7 @@ import random
 from collections.abc import Iterator
 from typing import ClassVar
 
-from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES, REVISION
+from faultlab.checks.exercises.consistency._inputs import HUGE, LARGE, LOOK_ALIKES
 from faultlab.checks.judging import Code, Result, Spec, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation
 from faultlab.checks.judging._sharing import FORBID_SHARING
@@ -59,13 +59,12 @@ class Clock(Spec):
         "unknown": [NEW + "a.tick()\na.receive({'P': 3})\na.receive({'Q': 0})\na.receive({})"],
         "causality": [NEW + "a.receive({'B': 2})\na.tick()\na.send()"],
     }
-    _added_in: ClassVar = {("tick", 1): 2, ("receive", 3): 2}
-    _isolation = Isolation("receive", REVISION, FORBID_SHARING, per_batch=4)
+    _isolation = Isolation("receive", FORBID_SHARING, per_batch=4)
     _hard_cases = (
-        HardCases("_kept_stamps", 6, revision=2),
+        HardCases("_kept_stamps", 6),
         HardCases("_large_counts", 1),
         HardCases("_long_silence", 1),
-        HardCases("_look_alikes", 1, REVISION),
+        HardCases("_look_alikes", 1),
     )
     prelude = """
 def repeat(times, method, *messages):
@@ -225,8 +224,8 @@ class Comparison(Spec):
             "VectorClock.compare({}, copy({'A': 1}))\nVectorClock.compare({'A': 1}, copy({}))",
         ],
     }
-    _isolation = Isolation("missing", REVISION)
-    _hard_cases = (HardCases("_close_counts", 1), HardCases("_wide_vectors", 1), HardCases("_look_alikes", 1, REVISION))
+    _isolation = Isolation("missing")
+    _hard_cases = (HardCases("_close_counts", 1), HardCases("_wide_vectors", 1), HardCases("_look_alikes", 1))
     prelude = PRELUDE
     cases_per_seed = 2
 

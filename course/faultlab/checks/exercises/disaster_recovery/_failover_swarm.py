@@ -12,7 +12,6 @@ from typing import ClassVar, NamedTuple
 
 from faultlab.checks.exercises.disaster_recovery._failover_workload import FailoverWorkload
 from faultlab.checks.exercises.disaster_recovery.failover_trace import RESEND_S, STEPS, USE, Run, Step
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cached_node import Cache, CachedNode
 from faultlab.checks.judging._swarm.cluster import COUNT_MAX, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, step
@@ -116,7 +115,7 @@ class FailoverSimulation(Simulation):
         """No deadline here depends on how long a link has been reliable, so skip the cost of tracking that."""
 
     def shared_state_check(self) -> str:
-        return WATCHES if applies(self.t, "failover", 2) else ""
+        return WATCHES
 
     def run(self, schedule: Lines) -> Violation | None:
         violation = super().run(schedule)
@@ -235,7 +234,7 @@ class FailoverSimulation(Simulation):
         elif index > process.acked:
             self._expect(RESEND, command, RESEND_S if self.now_s > self.last_reply_s else 1 + RESEND_S)
             self._count_resend(command)
-        elif not process.is_recovering and self.now_s > process.acked_s + INSTANT_S and applies(self.t, "failover", 2):
+        elif not process.is_recovering and self.now_s > process.acked_s + INSTANT_S:
             self._note_repeat(command)
 
     def _require_allowed(self, index: int) -> None:
@@ -254,7 +253,7 @@ class FailoverSimulation(Simulation):
 
     def _count_resend(self, command: Step) -> None:
         process = self.process
-        if self.now_s == self.last_reply_s or process.is_recovering or not applies(self.t, "failover", 2):
+        if self.now_s == self.last_reply_s or process.is_recovering:
             return
         process.timed_resends += 1
         elapsed_s = self.now_s - process.first_sent_s
@@ -317,7 +316,7 @@ class FailoverSimulation(Simulation):
             )
             self.fail(PROGRESS, _(text, at=seconds(repaired_s), command=USE.command, due=seconds(self.now_s)))
         is_still_sending = must_fail_over and self.last_command_s > self.now_s - RESEND_S
-        if self.last_command and is_still_sending and applies(self.t, "failover", 2):
+        if self.last_command and is_still_sending:
             self._note_repeat(self.last_command)
         if self.bad_resend:
             raise self.bad_resend

@@ -64,7 +64,7 @@ class CriticalPath(Spec):
         "length": [call(fence=(2, "decide"), notify=(30,), decide=(5,)), call(detect=(0,))],
         "path": [SEQUENCE, _BRANCHES, call(detect=(0,), fence=(0.1, "detect"), promote=(0.2, "fence"))],
     }
-    _hard_cases = (HardCases(_runbook_cases.awkward, 16, revision=2), HardCases(_runbook_cases.large, 1, revision=2))
+    _hard_cases = (HardCases(_runbook_cases.awkward, 16), HardCases(_runbook_cases.large, 1))
     cases_per_seed = 3
     prelude = _runbook_cases.PRELUDE
 
@@ -118,10 +118,10 @@ class InvalidSteps(Spec):
         ]
     }
     _hard_cases = (
-        HardCases(_runbook_cases.awkward_invalid, 16, revision=2),
-        HardCases(_runbook_cases.large_invalid, 1, revision=2),
+        HardCases(_runbook_cases.awkward_invalid, 16),
+        HardCases(_runbook_cases.large_invalid, 1),
     )
-    _isolation = Isolation("circle", revision=2, per_batch=1)
+    _isolation = Isolation("circle", per_batch=1)
     prelude = _runbook_cases.PRELUDE
     cases_per_seed = 2
 

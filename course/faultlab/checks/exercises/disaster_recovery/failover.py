@@ -16,7 +16,6 @@ from typing import Any, NamedTuple, NoReturn
 from faultlab.checks.exercises.disaster_recovery._failover_swarm import FailoverSimulation
 from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, shared
 from faultlab.checks.judging.runs import Nodes, sound, wrong
@@ -183,11 +182,6 @@ def _fail_on_new_mistakes(t: Trial, base: _Baseline, traces: Collection[Trace]) 
         _fail_on_new_errors(t, trace, charged)
 
 
-def _has_steps(t: Trial) -> bool:
-    """Whether this copy divides the task into steps. Those are the copies that declare revision 2 of the plan."""
-    return applies(t, "dr_plan", 2)
-
-
 def _lost_pings(rng: random.Random) -> Schedule:
     first = rng.randint(1, 6)
     return [[first + offset for offset in (0, 1, 3, 4, 6)]]
@@ -213,8 +207,6 @@ def watches(t: Trial, schedule: Schedule) -> None:
 
 def _check_detection(t: Trial, down_s: float) -> None:
     """Fail unless the failover starts on time. Until step 2 is written, it starts by reaching that placeholder."""
-    if not _has_steps(t):
-        return
     world = _world(t, [crash(EAST, down_s)], UNTIL_S)
     starts_s = []
     try:
@@ -411,7 +403,7 @@ def losses(t: Trial, schedule: Schedule) -> float:
     _fail_on_new_mistakes(t, base, [run.trace])
     due_s = base.begin_s + base.extra_s + SPARE_S + LOST_S * len(schedule)
     _require_steps_by(t, run, base.steps, due_s, _("The network lost or duplicated messages."))
-    if _has_steps(t) and (hasty := _hasty_resend(run)):
+    if hasty := _hasty_resend(run):
         t.remark = hasty.text
         t.keep(run.trace, hasty.event)
         return NEARLY

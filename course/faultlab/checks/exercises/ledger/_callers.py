@@ -1,17 +1,9 @@
-"""Revision 2 of the contract, in which an idempotency key belongs to its caller, the paying account.
-
-In revision 1, all accounts share one set of keys, and a key that comes back with another account raises ValueError. The
-two contradict each other, so an earlier copy gets no advice about the new rule: following it would cost points.
-
-The model computes the expected results of any case under either revision. Only revision 2 runs the cases here.
-"""
+"""Test cases for the rule that an idempotency key belongs to its caller, the paying account."""
 
 from collections.abc import Sequence
-from functools import cache
 
 from faultlab.checks.exercises.ledger._edge_cases import ALICE, RECONCILE, RELAY, SWITCH
-from faultlab.checks.exercises.ledger.cases import Step, _line, parse
-from faultlab.checks.judging import Trial, _revisions
+from faultlab.checks.exercises.ledger.cases import _line
 
 BOB = 'account("bob", balance=5000)'
 ALICES_BILL, BOBS_BILL = (_line("pay_bill", "b1", name, "gas", 3000) for name in ("alice", "bob"))
@@ -24,10 +16,6 @@ RENT = [
     'transfer("rent-may", "bob", "cash", 1)',
     'transfer("rent-may", "alice", "landlord", 8000)',
 ]
-
-
-def scopes_keys(trial: Trial) -> bool:
-    return _revisions.applies(trial, "ledger", 2)
 
 
 def _lookalikes(method: str, delimiters: Sequence[str], *details: object) -> list[str]:
@@ -68,13 +56,3 @@ EXAMPLES = {
         [ALICE, BOB, _WITHDRAWALS[1], _line("processor_has", "w1", "alice", "gas", 1, "paid"), RECONCILE, *_WITHDRAWALS]
     ],
 }
-
-
-def is_skipped(trial: Trial, steps: Sequence[Step]) -> bool:
-    return not scopes_keys(trial) and repr(steps) in _added_cases()
-
-
-@cache
-def _added_cases() -> set[str]:
-    cases = [RENT, *(case for cases in EXAMPLES.values() for case in cases)]
-    return {repr(parse(case)) for case in cases}

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from faultlab._format import first_few, money
 from faultlab.checks.exercises.ledger.cases import Step, literal
 from faultlab.checks.exercises.ledger.model import Model, Posting, _posting, refund_key
+from faultlab.checks.exercises.ledger.processor import _client_key
 from faultlab.i18n import N_, _
 
 # The causes that put money in the wrong place. They're more informative than a wrong response, so they come first.
@@ -50,8 +51,6 @@ def _group_entries(model: Model, entries: Sequence[Entry]) -> dict[str, list[Ent
     by_key: dict[str, list[Entry]] = defaultdict(list)
     for entry in entries:
         by_key[entry.key].append(entry)
-    if not model._scopes_keys:
-        return by_key
     candidates: dict[str, dict[str, Posting]] = defaultdict(dict)
     for posting_id, posting in _possible_postings(model):
         candidates[posting.key].setdefault(posting_id, posting)
@@ -136,12 +135,9 @@ def _check_conservation(ledger: LedgerState) -> Iterator[Finding]:
 def _check_payouts(model: Model, by_key: Mapping[str, list[Entry]], client_keys: set[str]) -> Iterator[Finding]:
     for key, record in model.processor.decided.items():
         request = model._bill(record)
-        if key not in client_keys and model._scopes_keys:
+        if key not in client_keys:
             text = N_("The processor got the key {key}, which matches no client's payment. Pass it `{expected}`.")
             yield Finding("wrong_key", _(text, key=literal(key), expected='f"{account}:{key}"'))
-        elif key not in client_keys:
-            text = N_("The processor got the key {key}, which no client sent. Pass it the client's key.")
-            yield Finding("wrong_key", _(text, key=literal(key)))
         elif model.bills.get(key, request) != request:
             sent, expected = Step("pay", record[:4]), Step("pay", (key, *model.bills[key].args[1:]))
             yield Finding("payment", _("The processor got {sent} instead of {expected}.", sent=sent, expected=expected))
@@ -153,7 +149,7 @@ def _check_payouts(model: Model, by_key: Mapping[str, list[Entry]], client_keys:
                     "{actual}.",
                     loss=money(record.amount - debited),
                     amount=money(record.amount),
-                    key=literal(model._key(key)),
+                    key=literal(_client_key(key)),
                     account=literal(record.account),
                     actual=money(debited),
                 )
@@ -174,7 +170,7 @@ def _check_postings(model: Model, by_key: Mapping[str, list[Entry]]) -> Iterator
                     "The processor declined {key}, so it should change the balance of {account} by {zero}, "
                     "not {actual}."
                 )
-                names = {"key": literal(model._key(key)), "account": literal(record.account)}
+                names = {"key": literal(_client_key(key)), "account": literal(record.account)}
                 yield Finding("extra", _(text, zero=money(0), actual=money(change), **names))
     missing_key = next((posting.key for key, posting in expected.items() if key not in by_key), None)
     for key, entries in extra.items():
@@ -253,7 +249,4 @@ def _check_unsent(model: Model) -> Iterator[Finding]:
     text = N_("The payment {key} is stuck: the relay should have sent {amount}, but the processor has no record of it.")
     for key in model.settled:
         if key not in model.processor.decided:
-            yield Finding("unsent", _(text, key=literal(model._key(key)), amount=money(model.postings[key].amount)))
-
-
-dollars = money  # the name in earlier releases
+            yield Finding("unsent", _(text, key=literal(_client_key(key)), amount=money(model.postings[key].amount)))

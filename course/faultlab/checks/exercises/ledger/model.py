@@ -4,8 +4,8 @@ A crash or a race can end in more than one valid state, so the runner keeps a li
 function yields the valid (state, responses) pairs. A model records only what's required. For example, a service may
 settle a payment once the processor decides it, but it's `settled` here only after a relay or reconciliation had to.
 
-The dicts are keyed by a request's ID, which is also the key that the processor gets. It's "account:key" if keys belong
-to their callers (`_callers.py`), and otherwise the client's key. A `Posting` has the key that its entries carry.
+The dicts are keyed by a request's ID, which is also the key that the processor gets. It's "account:key", because keys
+belong to their callers. A `Posting` has the key that its entries carry.
 """
 
 import copy
@@ -40,24 +40,20 @@ class Model:
     bills: dict[str, Step] = field(default_factory=dict)  # the `pay_bill` requests that were debited
     settled: dict[str, str] = field(default_factory=dict)  # "paid" or "declined", by key
     lost: dict[str, Record] = field(default_factory=dict)  # the processor's records from before a failover
-    _scopes_keys: bool = False
 
     def copy(self) -> "Model":
         return replace(self, **{name: copy.copy(value) for name, value in vars(self).items() if name != "processor"})
 
     def _id(self, key: str, account: str) -> str:
-        return f"{account}:{key}" if self._scopes_keys else key
-
-    def _key(self, request_id: str) -> str:
-        return _client_key(request_id) if self._scopes_keys else request_id
+        return f"{account}:{key}"
 
     def _refund_id(self, request_id: str) -> str:
         """No text has a NUL, so this can't be the ID of a request whose key is "refund"."""
-        return f"{request_id}:refund\0" if self._scopes_keys else refund_key(request_id)
+        return f"{request_id}:refund\0"
 
     def _bill(self, record: Record) -> Step:
         """Return the request behind one of the processor's records."""
-        return Step("pay_bill", (self._key(record.key), *record[1:4]))
+        return Step("pay_bill", (_client_key(record.key), *record[1:4]))
 
     def _callers(self, key: str) -> list[str]:
         """Return the accounts that have used a key."""
@@ -65,15 +61,15 @@ class Model:
         return [request.args[1] for request in requests if request.args[0] == key]
 
     def _other_caller(self, call: Step) -> str | None:
-        """Return another account that has used a request's key, if the contract makes that a different request."""
-        if not self._scopes_keys or call.name not in ("transfer", "pay_bill"):
+        """Return another account that has used a request's key, in a different request."""
+        if call.name not in ("transfer", "pay_bill"):
             return None
         key, caller = call.args[:2]
         return next((other for other in self.limits if other != caller and self._id(key, other) in self.requests), None)
 
     def _has_lookalike(self, call: Step) -> bool:
         """Return whether a new request's caller and key were an earlier request's key and caller."""
-        if not self._scopes_keys or call.name not in ("transfer", "pay_bill"):
+        if call.name not in ("transfer", "pay_bill"):
             return False
         key, caller = call.args[:2]
         return self._id(caller, key) in self.requests and self._id(key, caller) not in self.requests

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, NoReturn
 
-from faultlab.checks.exercises.ledger import _backlogs, _callers, evidence, responses
+from faultlab.checks.exercises.ledger import _backlogs, evidence, responses
 from faultlab.checks.exercises.ledger._losses import Attempt, loses_money
 from faultlab.checks.exercises.ledger.audit import MONEY_LOSSES, Entry, Finding, LedgerState, _total, audit
 from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, FAULTS, WRITES, Step, _FixedFault
@@ -52,7 +52,6 @@ class Replay:
 
     def __post_init__(self) -> None:
         self.state = State()
-        self.state.models[0]._scopes_keys = _callers.scopes_keys(self.trial)
         self.rules = ["postings"]
         self._hint = ""  # what to add to any failure of the current step
         self.is_repeat = False
@@ -303,7 +302,7 @@ class Replay:
             return
         self.rules = rules
         self._attempt = self._attempt or Attempt(self.state.models, (), ())
-        call = Step("payment_status", (key, account) if self.state.models[0]._scopes_keys else (key,))
+        call = Step("payment_status", (key, account))
         value, request_id = self._call_or_fail(call), self.state.models[0]._id(key, account)
         models = [model for model in self.state.models if value in model.statuses(request_id)]
         if not models:

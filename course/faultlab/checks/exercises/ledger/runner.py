@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 
-from faultlab.checks.exercises.ledger import _backlogs, _callers
+from faultlab.checks.exercises.ledger import _backlogs
 from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, Step, _is_explored
 from faultlab.checks.exercises.ledger.checkpoints import Checkpoint
 from faultlab.checks.exercises.ledger.interleavings import explore
@@ -23,7 +23,7 @@ _LONG_CASE_STEPS = 12  # a case this long is tried with few audits first
 def first_violation(trial: Trial, steps: Sequence[Step], waived: frozenset[str] = frozenset()) -> Violation | None:
     """Run a case, ignoring wrong return values whose cause is in `waived`. A case that has passed isn't rerun."""
     key = ("ledger case", repr(steps), waived, *trial.objects)
-    if key in trial.subject.memo or _callers.is_skipped(trial, steps):
+    if key in trial.subject.memo:
         return None
     fault = next((step for step in steps if _is_explored(step)), None)
     replay = partial(Replay, trial, steps, waived)

@@ -11,7 +11,6 @@ from functools import partial
 
 from faultlab.checks.exercises.replication._sealing import IMMEDIATE_S, RESEND_MIN_S
 from faultlab.checks.exercises.replication.takeover_trace import RESEND_S
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.simulation import Simulation
 from faultlab.checks.judging.evidence import seconds
 from faultlab.i18n import N_, _
@@ -41,7 +40,6 @@ class Phase:
 class ControllerMonitor:
     def __init__(self, simulation: Simulation) -> None:
         self._sim = simulation
-        self._is_strict = applies(simulation.t, "takeover", 2)
         self.epoch: Epoch = 1  # the highest so far
         self.primaries: dict[Epoch, str] = {1: FIRST}
         self._positions: defaultdict[Epoch, dict[str, Position]] = defaultdict(dict)  # by epoch, across restarts
@@ -56,8 +54,7 @@ class ControllerMonitor:
         self._phase = Phase(is_recovering=True)
 
     def on_restart(self) -> None:
-        limit_s = RECOVERY_S if self._is_strict else 2 * RECOVERY_S  # the oldest copies only say "soon"
-        self._deadline(limit_s, partial(self._require_recovery, self._sim.now_s))
+        self._deadline(RECOVERY_S, partial(self._require_recovery, self._sim.now_s))
 
     def on_seal(self, server: str, epoch: Epoch) -> None:
         if epoch > self.epoch:
@@ -66,7 +63,7 @@ class ControllerMonitor:
             return
         if not self._phase.sent_s:
             self._deadline(IMMEDIATE_S, partial(self._require_all_seals, self._sim.now_s))
-        self._pace(server, "seal", may_be_early=not self._is_strict or server in self._positions[epoch])
+        self._pace(server, "seal", may_be_early=server in self._positions[epoch])
 
     def on_lead(self, server: str, epoch: Epoch) -> None:
         if epoch not in self.primaries:
@@ -108,8 +105,6 @@ class ControllerMonitor:
             return
         if epoch in self.primaries:
             phase.checks, phase.late_seal_s = 0, self._sim.now_s
-            if not applies(self._sim.t, "takeover", 3):  # older copies say that "any response" resets the count
-                phase.checks_left = MISSES + 1
             if phase.is_recovering:
                 self._phase = Phase(is_recovering=True)
                 self.on_restart()
@@ -122,7 +117,7 @@ class ControllerMonitor:
         phase, now_s = self._phase, self._sim.now_s
         if self.epoch not in self.primaries:
             is_resumed = any(sent_s < now_s for sent_s in phase.sent_s.values())
-            if is_resumed and self._is_strict:
+            if is_resumed:
                 text = N_(
                     "Your controller sent {command} while it was still sealing epoch {epoch}. Stay in that epoch."
                 )

@@ -12,10 +12,8 @@ from itertools import product, zip_longest
 from typing import Any, ClassVar
 
 from faultlab.checks.exercises.replication.cases import _LAG_TOLERANCE_S, WORKERS, _mismatch, play_tasks
-from faultlab.checks.judging import Code, Result, Schedule, Spec, operation
+from faultlab.checks.judging import Code, Result, Spec, operation
 from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
-from faultlab.checks.judging._sharing import TWIN
-from faultlab.checks.judging.engine import Engine
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import _
 
@@ -32,20 +30,11 @@ VALUES: list[list[object]] = [
 WAITS_S = [1e-6, 0.004, 1 / 3, 61.007, 3_601, 90_000.5, 1.7e9]
 
 
-class RepairEngine(Engine):
-    def _revision_of(self, case: Schedule, key: tuple[str, ...]) -> int:
-        """Copies before revision 2 don't say that a value can be unhashable, or that instances can't share state."""
-        values = (arguments.get("value") for _name, _operation, arguments in filter(None, map(self.match, key)))
-        has_unhashable = any(isinstance(value, list | dict) for value in values)
-        has_twin = any(line.startswith(TWIN) for line in key)
-        return max(super()._revision_of(case, key), 2 if has_unhashable or has_twin else 1)
-
-
 class Repair(Spec):
     topic = "hunt"
     rules: ClassVar = {RULE: ""}
     examples: ClassVar = {RULE: []}
-    _isolation = Isolation(RULE, revision=2, directive="", per_batch=4)
+    _isolation = Isolation(RULE, directive="", per_batch=4)
     _hard_cases: ClassVar[Sequence[HardCases]] = (HardCases("generate", 10), HardCases("backlog", 1))
     _beyond = (Beyond("backlog", largest=10_000),)
     time_factor = 2
@@ -220,12 +209,12 @@ class Tasks(Repair):
     """Each line returns the calls that it made, and `finish_all` replays them all through the ordinary model."""
 
     objects = ("TaskController",)
-    _isolation = Isolation(RULE, revision=2, per_batch=4)
+    _isolation = Isolation(RULE, per_batch=4)
     _hard_cases: ClassVar = (
         *Repair._hard_cases,
         HardCases("lost_task", 10),
-        HardCases("repeats", 6, revision=2),
-        HardCases("lost_repeat", 1, revision=2),
+        HardCases("repeats", 6),
+        HardCases("lost_repeat", 1),
         *(HardCases(partial(short_run, *run), 1) for run in SHORT_RUNS),
     )
     prelude = f"""

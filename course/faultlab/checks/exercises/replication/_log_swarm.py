@@ -9,7 +9,6 @@ from itertools import islice
 from typing import ClassVar
 
 from faultlab._format import brief
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import ALL, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, line, step
 from faultlab.checks.judging._swarm.simulation import Call, Simulation, Violation
@@ -171,7 +170,7 @@ class LogSimulation(Simulation):
         return dict.fromkeys("ABCDE"[:size], self.t.objects[0])
 
     def shared_state_check(self) -> str:
-        return "quorum_log.remembers" if applies(self.t, "quorum_log", 3) else ""
+        return "quorum_log.remembers"
 
     def safety_check(self) -> str:
         return "quorum_log.majority"  # it's the last step's, so this can't hold up an earlier one
@@ -191,8 +190,6 @@ class LogSimulation(Simulation):
     def write(self, value: Plain) -> None:
         if not self.world.is_up(PRIMARY):
             return
-        if isinstance(value, list | dict | None) and not applies(self.t, "quorum_log", 3):
-            value = repr(value)  # older copies don't mention these values
         self.log.append(value)
         self.retries_s.clear()  # a write may reset a timer
         call = self.call(PRIMARY, (WRITE, value))
@@ -203,8 +200,7 @@ class LogSimulation(Simulation):
     @step
     def write_many(self, count: int) -> None:
         """Write this many numbers at the same instant."""
-        count_max = 2 * BACKLOG if applies(self.t, "quorum_log", 3) else 2 * SHORT_LOG  # old copies promise short logs
-        for left in reversed(range(min(count, count_max))):
+        for left in reversed(range(min(count, 2 * BACKLOG))):
             self.is_mid_burst = left > 0
             self.write(len(self.log) + 1)
 
@@ -212,8 +208,6 @@ class LogSimulation(Simulation):
     def recover_under_load(self, interval: float) -> None:
         """Repair everything, and keep writing while the replicas catch up with the earlier writes."""
         self.heal()
-        if not applies(self.t, "quorum_log", 3):  # older copies promise short logs
-            return
         repaired_s, length = self.now_s, len(self.log)
         while self.now_s <= repaired_s + DEADLINE_S and len(self.log) < BACKLOG:
             self.write(len(self.log) + 1)
@@ -280,9 +274,7 @@ class LogSimulation(Simulation):
         log = self.copy_of(node).ask((READ,))
         length = len(log) if isinstance(log, list) else -1
         before = self.lengths.get(node, 0)
-        shortest = before if is_restart or applies(self.t, "quorum_log", 2) else 0
-        if node == PRIMARY:
-            shortest = len(self.log)
+        shortest = len(self.log) if node == PRIMARY else before
         if length < shortest or repr(log) != repr(self.log[:length]):
             text = N_("A client read {node}'s log at {at} s. Expected {expected}, got {got}.")
             expected, got = _excerpts(self.log[: max(shortest, length)], log)
@@ -296,9 +288,6 @@ class LogSimulation(Simulation):
         """Return the deadline for work that became possible then. It moves while a replica is busy catching up."""
         round_trip_s = 2 * (LATENCY_S + self.jitter_s)
         grace_s = 1.1 * round_trip_s
-        if len(self.log) > SHORT_LOG and not applies(self.t, "quorum_log", 3):  # these copies promise short logs
-            since_s += len(self.log) * round_trip_s
-            grace_s = DEADLINE_S
         return max(since_s + DEADLINE_S + 4 * self.jitter_s, self.grew_s + grace_s)
 
     def on_response(self, call: Call) -> None:

@@ -11,7 +11,6 @@ from faultlab.checks.exercises.replication._controller_monitor import (
     TOO_EAGER,
     ControllerMonitor,
 )
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.cluster import ALL, COUNT_MAX, Inconclusive
 from faultlab.checks.judging._swarm.lines import Lines, line, step
 from faultlab.checks.judging._swarm.simulation import Simulation, Violation
@@ -219,7 +218,7 @@ class TakeoverSimulation(Simulation):
         return [next(reversed(self.monitor.primaries.values()))] if nodes == PRIMARY else super().resolve(nodes)
 
     def shared_state_check(self) -> str:
-        return RESTARTS if applies(self.t, "takeover", 3) else ""
+        return RESTARTS
 
     def safety_check(self) -> str:
         # Until it uses its disk, a controller is unfinished, and its earlier steps must keep their points.

@@ -59,10 +59,9 @@ class Balancer(Spec):
             *(example(*_TWO_FAILURES, ("r4", 5, True), ("r5", now_s)) for now_s in (12, 20)),
         ],
     }
-    _added_in: ClassVar = {("turns", 4): 2}
     cases_per_seed = 3
     time_factor = 2
-    _isolation = Isolation("turns", revision=3, per_batch=4)
+    _isolation = Isolation("turns", per_batch=4)
     _hard_cases = (
         HardCases("_odd_times", 8),
         HardCases("_many_workers", 2),
@@ -257,7 +256,7 @@ class TwoChoices(Spec):
     }
     cases_per_seed = 1
     time_factor = 2
-    _isolation = Isolation("two_choices", revision=3, per_batch=4)
+    _isolation = Isolation("two_choices", per_batch=4)
     _hard_cases = (HardCases("_distribution", 4), HardCases("_many_workers", 2), HardCases("_backlog", 1))
     prelude = f"""
 import collections, random

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from faultlab.checks.exercises.replication._hunt_specs import RULE, SPECS, RepairEngine
+from faultlab.checks.exercises.replication._hunt_specs import RULE, SPECS
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
 from faultlab.checks.judging.engine import Engine
@@ -155,7 +155,6 @@ def _generate(name: str, rng: random.Random) -> Schedule:
     events = []
     for number, kind in enumerate(rng.choices(kinds, weights, k=rng.randint(4, 24))):
         if kind == "submit":
-            # Older copies don't say whether two tasks with the same name are distinct, so every task has its own.
             events.append([kind, f"t{number}"])
         else:
             events.append([kind, *map(rng.choice, DOMAINS[name].get(kind, ()))])
@@ -163,7 +162,7 @@ def _generate(name: str, rng: random.Random) -> Schedule:
 
 
 for _name, _case in CASES.items():
-    _engine = RepairEngine(SPECS[_name])
+    _engine = Engine(SPECS[_name])
     register(f"hunt.{_name}", title=TITLES[_name][0], examples=[[]])(partial(_check_schedule, _case))
     # `register` doesn't take `parse`, which reads a test case that's written as text.
     CHECKS[f"hunt.{_name}_repaired"] = Check(

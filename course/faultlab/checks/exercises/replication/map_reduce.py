@@ -73,15 +73,15 @@ class MapReduce(Spec):
     prelude = PRELUDE
     cases_per_seed = 4
     calls_max = 4 * _MANY
-    _isolation = Isolation("result", revision=2, per_batch=20)
+    _isolation = Isolation("result", per_batch=20)
     _hard_cases = (
         HardCases("_odd_values", 10),
-        HardCases("_odd_keys", 10, revision=2),
+        HardCases("_odd_keys", 10),
         HardCases("_error_subclasses", 1),
-        HardCases("_edges", 1, revision=2),
+        HardCases("_edges", 1),
         HardCases("_large_job", 1),
         HardCases("_many_deaths", 1),
-        HardCases("_one_off_errors", 1, revision=2),
+        HardCases("_one_off_errors", 1),
         HardCases("_long_parts", 1),
     )
     _beyond = (Beyond("_long_parts", largest=10_000),)

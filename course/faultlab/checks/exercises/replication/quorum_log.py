@@ -17,7 +17,6 @@ from itertools import pairwise
 from faultlab._format import brief
 from faultlab.checks.exercises.replication._log_swarm import REPEATS_A_SECOND_MAX, LogSimulation
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by, trigger
@@ -225,7 +224,7 @@ def copies(t: Trial, schedule: Schedule) -> None:
         for op in final_reads:
             _expect_log(t, trace, op, [*VALUES, *twins])
         _expect_indexes(t, trace, writes, primary_log)
-    if not t.hidden and applies(t, "quorum_log", 2):
+    if not t.hidden:
         _check_never_shrinks(t, from_s=2.5)
         _check_duplicates(t)
 
@@ -274,7 +273,7 @@ def majority(t: Trial, schedule: Schedule) -> None:
             wrong(t, trace, f"{text} {trigger(trace, second_write.index)}", second_write.index)
         if not t.hidden:  # this depends only on the cluster size, and the examples cover every size
             _check_durability(t, count)
-            if count == 3 and applies(t, "quorum_log", 2):
+            if count == 3:
                 _check_pending_writes(t)
                 _check_lost_confirmations(t)
                 _check_pending_write_survives(t)
@@ -372,8 +371,7 @@ def _long_outage(t: Trial, count: int) -> None:
             text = _(template, node=node, payload=message, other=peer, rate=rate, limit=REPEATS_A_SECOND_MAX)
             wrong(t, trace, text, event_at(trace, from_s))
     _expect_log(t, trace, ops[-1], ["a"])
-    if applies(t, "quorum_log", 2):
-        _recover_after_a_retry(t, count, retries_s=[retry.at_s for retry in retries])
+    _recover_after_a_retry(t, count, retries_s=[retry.at_s for retry in retries])
 
 
 def _recover_after_a_retry(t: Trial, count: int, retries_s: Sequence[float]) -> None:
@@ -477,9 +475,8 @@ def remembers(t: Trial, schedule: Schedule) -> None:
     if not t.hidden:
         _crash_with_unreplicated_entry(t)
         _crash_twice(t)
-        if applies(t, "quorum_log", 2):
-            _check_never_shrinks(t, from_s=4.5, faults=_reboot("B", 4.6, 4.7))
-            _write_between_crashes(t)
+        _check_never_shrinks(t, from_s=4.5, faults=_reboot("B", 4.6, 4.7))
+        _write_between_crashes(t)
 
 
 def _write_between_crashes(t: Trial) -> None:
@@ -522,10 +519,3 @@ def _crash_with_unreplicated_entry(t: Trial) -> None:
 
 
 register_simulation(LogSimulation)
-
-# Names from earlier releases.
-played = _simulate
-answered = _expect_acks
-holds = _expect_log
-in_place = _expect_indexes
-in_a_row = _expect_consecutive

@@ -60,7 +60,7 @@ class Session(Spec):
         ],
     }
     cases_per_seed = 6
-    _isolation = Isolation("own_writes", revision=2, per_batch=15)
+    _isolation = Isolation("own_writes", per_batch=15)
     _hard_cases = (
         HardCases("_large_positions", 2),
         HardCases("_many_replicas", 4),

@@ -6,8 +6,8 @@ of the three have it. A controller may send more messages than it needs to. The 
 
 The checks try not to charge twice for one mistake. `replaces` grades when failures are detected and repeated failovers,
 and `most_advanced` grades which server is promoted. The others excuse those mistakes (`_fails_over_twice` and
-`_promotes_badly`), but they need a first failover. From revision 2 on, each rule is tested by the checks of the step
-that states it: `watches` requires the detector to fire on time, and `replaces` grades how seals are sent.
+`_promotes_badly`), but they need a first failover. Each rule is tested by the checks of the step that states it:
+`watches` requires the detector to fire on time, and `replaces` grades how seals are sent.
 
 A check's `schedule` lists its runs. The shrinker also tries an empty one, which `schedule or ...` turns into one simple
 run. `wrong` and `explain` fail the check, and open the trace at the given event.
@@ -23,7 +23,6 @@ from faultlab.checks.exercises.replication._sealing import bad_sealing
 from faultlab.checks.exercises.replication._takeover_swarm import TakeoverSimulation
 from faultlab.checks.exercises.replication.takeover_trace import RESEND_S, Run
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging._swarm.checks import register_simulation
 from faultlab.checks.judging.evidence import Cause, event_at, received_by, seconds, shared, times
 from faultlab.checks.judging.runs import explain, sound, wrong
@@ -304,7 +303,7 @@ def watches(t: Trial, schedule: Schedule) -> None:
             cause = Run(trace).false_alarm(0.0) or Cause(event_at(trace, at_s), text)
             wrong(t, trace, cause.text, cause.event)
         _check_interval(t, trace)
-    if not t.hidden and applies(t, "takeover", 2):
+    if not t.hidden:
         for answered in (0, 2):
             _check_detection(t, answered)
 
@@ -389,10 +388,9 @@ def replaces(t: Trial, schedule: Schedule) -> float | None:
         trace = _with_silent_servers(t, dict.fromkeys(SERVERS, (1, 0)), until_s=9.0)
         if cause := _check_failure_threshold(t, trace):
             early.append((trace, cause))
-        if applies(t, "takeover", 2):
-            trace = _with_lost_seals(t)
-            if cause := bad_sealing(trace, slowest="C"):
-                wrong(t, trace, cause.text, cause.event)
+        trace = _with_lost_seals(t)
+        if cause := bad_sealing(trace, slowest="C"):
+            wrong(t, trace, cause.text, cause.event)
     if not early:
         return None
     trace, cause = early[0]
@@ -548,7 +546,7 @@ def late(t: Trial, schedule: Schedule) -> None:
             _expect_failover(t, _run(t, [*faults, crash(FIRST, _CRASH_S), heal(8.5)]), dead_s=_CRASH_S)
             _two_servers_down(t)
         elif scenario == "slow":
-            is_charged = applies(t, "takeover", 2) and bad_sealing(_with_lost_seals(t), slowest="C")
+            is_charged = bad_sealing(_with_lost_seals(t), slowest="C")
             if not is_charged:  # by `replaces`
                 _slow_to_seal(t, server=argument)
         else:
@@ -665,13 +663,12 @@ def restarts(t: Trial, schedule: Schedule) -> None:
             context = _("Your controller crashed at {at} s and restarted 0.2 s later.", at=seconds(at_s))
             _expect_recovery(t, trace, context, since_s=at_s, after_s=dead_s + 10.0)
             due_s = at_s + 0.2 + _RECOVERY_S
-            if outage is crashed and applies(t, "takeover", 2) and _expect_failover(t, trace, dead_s)[0] > due_s:
+            if outage is crashed and _expect_failover(t, trace, dead_s)[0] > due_s:
                 _fail_not_replaced(t, trace, dead_s, FIRST, due_s)
     if not t.hidden:
         if _fails_over_twice(t):
             _crash_after_each_promotion(t)
-            if applies(t, "takeover", 2):
-                _crash_during_second_failover(t)
+            _crash_during_second_failover(t)
         _search(t, _graded_invariants(t), timers=4, crashes=1)
 
 
@@ -706,12 +703,3 @@ def _crash_after_each_promotion(t: Trial) -> None:
 
 
 register_simulation(TakeoverSimulation)
-
-# Names from earlier releases.
-HIDDEN = 4
-rules = _invariants
-played = _run_strictly
-orders = _sent
-reigns = _promotions
-replaced = _expect_timely_failover
-followed = _expect_failover

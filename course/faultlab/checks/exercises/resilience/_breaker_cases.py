@@ -130,11 +130,11 @@ def late_interrupt(rng: random.Random) -> Iterator[str]:
 
 # Only the first failure counts, so the cases that are easiest to read go first.
 HARD_CASES = (
-    HardCases(odd_outcomes, 1, revision=3),
-    HardCases(late_interrupt, 1, revision=3),
-    HardCases(late_in_one_thread, 1, revision=3),
+    HardCases(odd_outcomes, 1),
+    HardCases(late_interrupt, 1),
+    HardCases(late_in_one_thread, 1),
     HardCases(odd_times, 6),
-    HardCases(overlapping, 6, revision=3),
+    HardCases(overlapping, 6),
     *(HardCases(generator, 1) for generator in (busy_service, long_life, mass_expiry, large_threshold, very_late)),
-    HardCases(crowded, 1, revision=3),
+    HardCases(crowded, 1),
 )

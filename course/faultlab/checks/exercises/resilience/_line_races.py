@@ -5,7 +5,6 @@ from typing import NamedTuple
 
 from faultlab.checks.exercises.resilience import _preemption
 from faultlab.checks.judging import Trial
-from faultlab.checks.judging._revisions import applies
 from faultlab.i18n import N_, _
 from faultlab.sim import lanes
 
@@ -13,7 +12,6 @@ from faultlab.sim import lanes
 class Race(NamedTuple):
     search: str  # a line that calls a function of `_preemption.py`
     message: str
-    revision: int = 2
 
 
 _STARTING = N_(
@@ -50,15 +48,15 @@ RACES = {
     "reopen at any line": Race("race_to_reopen(CircuitBreaker)", _REOPENING),
     # With this threshold, a late failure reopens the breaker even if it's counted as an ordinary one.
     "late at any line": Race("race_to_finish(CircuitBreaker, failure_threshold=1)", _FINISHING),
-    "count at any line": Race("race_to_count(CircuitBreaker)", _COUNTING, revision=3),
-    "ticket at any line": Race("race_for_ticket(CircuitBreaker)", _TICKET, revision=3),
-    "close at any line": Race("race_to_close(CircuitBreaker)", _CLOSING, revision=4),
-    "open at any line": Race("race_to_open(CircuitBreaker)", _OPENING, revision=4),
+    "count at any line": Race("race_to_count(CircuitBreaker)", _COUNTING),
+    "ticket at any line": Race("race_for_ticket(CircuitBreaker)", _TICKET),
+    "close at any line": Race("race_to_close(CircuitBreaker)", _CLOSING),
+    "open at any line": Race("race_to_open(CircuitBreaker)", _OPENING),
 }
 
 
 def check_race(t: Trial, name: str) -> None:
-    if lanes.are_stacks() or not applies(t, "breaker", RACES[name].revision):  # a browser has no threads to pause
+    if lanes.are_stacks():  # a browser has no threads to pause
         return
     race = RACES[name]
     limit_s = 0.6 * t.subject.answer_timeout_s  # the search must time out before the request for it does

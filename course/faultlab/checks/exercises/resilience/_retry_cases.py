@@ -114,13 +114,13 @@ def overlapping_budget(rng: random.Random) -> Iterator[str]:
 BUCKET = (HardCases(odd_budgets, 1),)
 RETRY = (
     HardCases(two_policies, 1),
-    *(HardCases(generator, 1, revision=3) for generator in (odd_outcomes, nested, overlapping)),
+    *(HardCases(generator, 1) for generator in (odd_outcomes, nested, overlapping)),
     HardCases(odd_times, 8),
     HardCases(extremes, 1),
     HardCases(long_life, 1),
 )
 BUDGET = (
     HardCases(two_budgets, 1),
-    HardCases(shared_budget, 1, revision=3),
-    HardCases(overlapping_budget, 1, revision=3),
+    HardCases(shared_budget, 1),
+    HardCases(overlapping_budget, 1),
 )

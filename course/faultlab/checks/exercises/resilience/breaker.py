@@ -78,10 +78,9 @@ class Breaker(Spec):
     examples = breaker_examples.EXAMPLES
     # These blame their own rule, so that the step that states it doesn't pass while a later or earlier step fails.
     _decisive = (*product(["threshold"], (2, 3, 4)), ("window", 3), ("recovery", 1), *product(["probes"], (3, 4, 5, 6)))
-    _added_in: ClassVar = dict.fromkeys([*_decisive, ("failures", 17), ("late", 5)], 2)
     _hard_cases = _breaker_cases.HARD_CASES
     _beyond = (Beyond("_long_history", largest=10_000),)
-    _isolation = Isolation("settings", revision=1, directive="", per_batch=3)
+    _isolation = Isolation("settings", directive="", per_batch=3)
     prelude = _breaker_cases.PRELUDE + _odd_outcomes.PRELUDE
     waits = (TICK_S, 0.25, 1, 3, 7, 45, 4000)
     dry_run = True

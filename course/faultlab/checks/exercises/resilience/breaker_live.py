@@ -11,7 +11,6 @@ from typing import Any
 
 from faultlab.checks.exercises.resilience import _line_races
 from faultlab.checks.judging import Schedule, Trial, _warm_up
-from faultlab.checks.judging._revisions import applies
 from faultlab.checks.judging.side_by_side import Row
 from faultlab.checks.judging.subject import Outcome, Pending, SubjectError
 from faultlab.errors import HTTPError
@@ -20,7 +19,7 @@ from faultlab.i18n import N_, _
 TRIES = 13  # how many failures a breaker gets before we conclude that it never opens
 BLOCKED_S = 0.4  # how long a call may be blocked, in real time
 _OVERTAKING = ("overtaken", "both fail")
-_REVERSED = (True, "last")  # "last" is how test cases from earlier releases say it
+_REVERSED = (True, "last")  # "last" is how the test cases of some stored verdicts say it
 _PAST_RECOVERY_S = 45  # well over the default recovery_time_s
 
 
@@ -173,8 +172,6 @@ def finish_together(t: Trial, case: Schedule) -> None:
     if case and isinstance(case[0], str):
         _line_races.check_race(t, case[0])
         return
-    if any(race in _OVERTAKING for race, _reading, _reverse in case) and not applies(t, "breaker", 2):
-        return  # even a warm-up call could change the score of an answer that shares state between breakers
     threshold = _measure_threshold(t)
     for race, reading, reverse in case:
         if isinstance(race, str):

@@ -57,7 +57,7 @@ class Bucket(Spec):
     }
     examples = retry_examples.BUCKET
     _hard_cases: ClassVar[Sequence[HardCases]] = _retry_cases.BUCKET
-    _isolation: ClassVar[Isolation | None] = Isolation("tokens", revision=1, directive="", per_batch=3)
+    _isolation: ClassVar[Isolation | None] = Isolation("tokens", directive="", per_batch=3)
     prelude = PRELUDE + _odd_outcomes.PRELUDE
     dry_run = True
     cases_per_seed = 3
@@ -126,9 +126,8 @@ class Retries(Bucket):
         "deadline_edge": N_("Rule 8: A wait may end exactly at the deadline"),
     }
     examples = retry_examples.RETRY | retry_examples.LONG
-    _added_in: ClassVar = dict.fromkeys([("attempts", 0), ("attempts", 3), ("retryable", 3), ("deadline", 6)], 2)
     _hard_cases = _retry_cases.RETRY
-    _isolation = Isolation("attempts", revision=1, directive="", per_batch=2)
+    _isolation = Isolation("attempts", directive="", per_batch=2)
     dry_run = False
     cases_per_seed = 5
     calls_max = 1_200
@@ -442,9 +441,8 @@ class BudgetedRetries(Retries):
     objects = ("Retry", "RetryBudget")
     rules: ClassVar = {"budget": N_("Rule 10: Each call makes one deposit, and each retry spends one token")}
     examples = retry_examples.BUDGET | retry_examples.RETRY | retry_examples.BUCKET
-    _added_in: ClassVar = {**Retries._added_in, ("budget", 5): 2}
     _hard_cases = _retry_cases.BUDGET
-    _isolation = Isolation("budget", revision=1, directive="", per_batch=0)  # it has its own case with a twin
+    _isolation = Isolation("budget", directive="", per_batch=0)  # it has its own case with a twin
     cases_per_seed = 2
 
     def generate(self, rng: random.Random, **extra: Any) -> Iterator[str]:

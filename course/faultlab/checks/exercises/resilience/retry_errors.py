@@ -56,8 +56,7 @@ def register_classifier(
         objects = (f"{service}_retryable",)
         rules: ClassVar = {f"{service}_errors": title}
         examples: ClassVar = {f"{service}_errors": [example, *added]}
-        _added_in: ClassVar = {(f"{service}_errors", 1): 2} if added else {}
-        _hard_cases = (HardCases(odd_errors, 1, revision=3),)
+        _hard_cases = (HardCases(odd_errors, 1),)
         cases_per_seed = 1
 
         @operation(f"{service}_retryable({{error}})")

@@ -145,8 +145,8 @@ class Simulation(Cluster):
         return False
 
     def shared_state_check(self) -> str:
-        """Return the check that fails for state outside of `self` and `ctx.disk`, or "" if this copy allows that."""
-        return ""
+        """Return the check that fails for state outside of `self` and `ctx.disk`."""
+        return self.checks[0]
 
     def safety_check(self) -> str:
         """After a failed run, return the check that a safety violation costs even if some examples fail, if any."""
@@ -253,7 +253,7 @@ class Simulation(Cluster):
         self.t.subject.forget()
         violation = self._run_lines(schedule)
         # Shared state would explain any other violation, and a trace doesn't show it.
-        if self.shared_state_check() and (names := self.t.subject._changed_shared_state()):
+        if names := self.t.subject._changed_shared_state():
             text = N_(
                 "Your code changed `{name}`, which all nodes share and no crash resets. Keep a node's state in `self` "
                 "or `ctx.disk`."

@@ -22,9 +22,8 @@ SAVE = 'ctx.disk["store"] = self.store'
 GOSSIP = "ctx.broadcast(self.store)"
 
 
-def broken_rule(simulation, code, steps, revisions=None):
+def broken_rule(simulation, code, steps):
     subject = Subject(LocalChannel(submission(Candidate("answer", code))), answer_timeout_s=5.0)
-    subject._revisions = revisions
     register = "APRegister" if issubclass(simulation, APSimulation) else "CPRegister"
     violation = simulation(judging.Trial(subject, [named(register)], 0, True)).run(["cluster(3)", *steps.split("; ")])
     return violation and violation.rule
@@ -58,16 +57,8 @@ def test_the_required_checks_need_no_disk(simulation):
     assert broken_rule(simulation, REFERENCE.replace(SAVE, "pass"), LATER_WRITE) is None
 
 
-@pytest.mark.parametrize("simulation", [APCrashSimulation, CPCrashSimulation])
-def test_an_old_copy_is_judged_only_by_its_responses(simulation):
-    forgetful = REFERENCE.replace(SAVE, "pass")
-    assert not broken_rule(simulation, forgetful, WRITE, revisions={})
-    assert broken_rule(simulation, forgetful, f"{WRITE}; wait(0.1); reboot('all')", revisions={})
-
-
-def test_an_old_copy_may_hash_its_values():
+def test_a_value_can_be_unhashable():
     hashing = REFERENCE.replace("{stamp for stamp, _value in answers.values()}", "set(answers.values())")
-    assert not broken_rule(CPSimulation, hashing, "write('A', 'x', [])", revisions={"cap_register": 2})
     assert broken_rule(CPSimulation, hashing, "write('A', 'x', [])") == "error"
 
 

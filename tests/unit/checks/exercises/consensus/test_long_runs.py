@@ -19,10 +19,9 @@ def answers(task_name):
     return task, {candidate.name: candidate for candidate in loading.candidates(task)}
 
 
-def play(check, answer, case, revisions=None):
+def play(check, answer, case):
     task, candidates = answers(check.partition(".")[0])
     subject = Subject(LocalChannel(submission(candidates[answer])))
-    subject._revisions = revisions
     return play_once(judging.find(check), subject, [*map(named, task.objects[check])], case, 0, True)
 
 
@@ -42,16 +41,14 @@ def test_a_failure_is_short_names_its_rule_and_replays(check, mutant, rule):
     assert play(check, "reference", verdict.schedule).status == judging.RIGHT
 
 
-def test_only_a_copy_that_warns_of_the_overflow_loses_points_for_it():
+def test_a_backoff_that_overflows_in_a_long_outage_fails():
     case = [["at scale", 0]]
     assert "OverflowError" in play("paxos.retry", "backoff_overflows", case).message
-    assert play("paxos.retry", "backoff_overflows", case, {"raft": 3}).status == judging.RIGHT
 
 
-def hidden_status(check, edits, revisions):
+def hidden_status(check, edits):
     task, _candidates = answers("raft")
     bench = Bench(task, loading.Candidate("answer", loading.substitute(task.reference, edits, "")))
-    bench._subject._revisions = revisions
     return bench.judge(replace(judging.find(check), examples=[]), [0]).status
 
 
@@ -63,14 +60,9 @@ def hidden_status(check, edits, revisions):
     ],
     ids=["hashes its calls", "runs an overtaken request"],
 )
-def test_the_newer_rules_for_retries_apply_only_to_copies_that_state_them(edits, monkeypatch):
+def test_the_large_cases_enforce_the_rules_for_retries(edits, monkeypatch):
     monkeypatch.setattr(_prerequisites, "all_pass", lambda *_args: True)  # they take seconds
-    assert hidden_status("raft.sessions", edits, {"raft": 3}) == judging.RIGHT
-    assert hidden_status("raft.sessions", edits, {"raft": 4}) == judging.WRONG
-
-
-def test_a_copy_that_is_too_old_for_the_large_cases_still_gets_hidden_ones():
-    assert hidden_status("raft.sessions", [("if number > last:", "if True:")], {}) == judging.WRONG
+    assert hidden_status("raft.sessions", edits) == judging.WRONG
 
 
 def test_a_proposer_that_learned_the_value_after_a_restart_needs_no_timer():

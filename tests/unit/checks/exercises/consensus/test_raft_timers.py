@@ -1,7 +1,6 @@
-"""The rule on resetting the election timer, which only revision 2 of the Raft contract states."""
+"""The rule on resetting the election timer."""
 
 import json
-from pathlib import Path
 
 import pytest
 
@@ -14,13 +13,10 @@ from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import raft_stages
 from faultlab.models.raft import Raft
 from faultlab.workspace.material import ROOT
-from tests.sampling import sampled
 
 (TASK,) = (task for task in loading.tasks_of("3.5-consensus") if task.name == "raft")
 ANSWERS = {candidate.name: candidate for candidate in loading.candidates(TASK)}
 CASES = {"raft.stable": _raft_timers.ELECTION_CASES, "raft.up_to_date": _raft_timers.REPLICATION_CASES}
-# The releases whose copies don't state the rule.
-RECORDS = [Path(ROOT, "tests", "compatibility", name, "solved.json") for name in ("12aa5a4", "9a5f952", "e7b4640")]
 CARDS = {
     "resets_on_any_higher_term": "A reset its timer just because B's `vote` response carried a higher term (2).",
     "resets_when_a_candidate_steps_down": "carried a higher term (2).",
@@ -34,9 +30,8 @@ CARDS = {
 }
 
 
-def timer_verdict(check, node_class, revisions=None):
+def timer_verdict(check, node_class):
     subject = Subject(LocalChannel({"Mine": node_class}))
-    subject._revisions = revisions
     schedule = [[name, "ABCDE"] for name in CASES[check]]
     return play.play_once(judging.find(check), subject, [named("Mine")], schedule, 0, False)
 
@@ -68,29 +63,17 @@ def test_every_correct_design_passes(name, check):
 
 
 @pytest.mark.parametrize("name", CARDS)
-def test_a_violation_fails_the_current_contract_and_is_only_a_note_in_an_earlier_one(name):
+def test_a_violation_fails_and_says_which_message_reset_the_timer(name):
     check = ANSWERS[name].meant
-    current = timer_verdict(check, class_of(name, check), {"raft": 2})
-    assert current.status == judging.WRONG and CARDS[name] in current.message and current.trace
-    earlier = timer_verdict(check, class_of(name, check), {})
-    assert earlier.status == judging.RIGHT and CARDS[name] in earlier.message
+    verdict = timer_verdict(check, class_of(name, check))
+    assert verdict.status == judging.WRONG and CARDS[name] in verdict.message and verdict.trace
 
 
-def test_an_exception_in_a_new_case_costs_an_earlier_copy_nothing():
-    class Raises(Raft):
-        def adopt_term(self, ctx, term):
-            raise ValueError
-
-    assert not timer_verdict("raft.stable", Raises, {"raft": 2})
-    assert timer_verdict("raft.stable", Raises, {})
-
-
-@pytest.mark.parametrize(("revision", "status"), [(2, judging.RIGHT), (3, judging.WRONG)])
-def test_stepping_down_counts_toward_the_first_check_from_revision_3(revision, status):
+def test_stepping_down_counts_toward_the_first_check():
     subject = Subject(LocalChannel({"Mine": class_of("steps_down_with_its_own_vote", "raft.candidate")}))
-    subject._revisions = {"raft": revision}
     schedule = [["a candidate steps down", "ABCDE"]]
-    assert play.play_once(judging.find("raft.candidate"), subject, [named("Mine")], schedule, 0, False).status == status
+    verdict = play.play_once(judging.find("raft.candidate"), subject, [named("Mine")], schedule, 0, False)
+    assert verdict.status == judging.WRONG
 
 
 def run_with_extra_reset(cells):
@@ -112,15 +95,7 @@ class Election(Election):
 """
 
 
-@pytest.mark.parametrize(
-    "record", sampled([[path] for path in RECORDS], lambda path: path == RECORDS[0], lambda path: path.parent.name)
-)
-def test_the_check_cell_of_an_earlier_release_passes_with_a_note(record, capsys):
-    run_with_extra_reset(json.loads(record.read_text("utf-8"))["3.5-consensus"])
-    assert "Grading also runs hidden cases. Note: Election timer:" in capsys.readouterr().out
-
-
-def test_the_check_cell_of_the_current_notebook_fails():
+def test_the_notebooks_check_cell_fails_on_an_extra_reset():
     path = ROOT / "exercises" / "en" / "3.5-consensus" / "3.5-consensus.ipynb"
     cells = json.loads(path.read_text("utf-8"))["cells"]
     next(cell for cell in cells if cell["id"] == "raft-1")["source"] = TASK.reference

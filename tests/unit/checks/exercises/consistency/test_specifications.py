@@ -15,6 +15,7 @@ from autograder.calibration.loading import Candidate, tasks
 from faultlab.checks import judging
 from faultlab.checks.exercises.consistency import cart, carts, or_set, pn_counter, resolution, vector_clock
 from faultlab.checks.judging import replicas
+from faultlab.checks.judging.card import NOT_HERE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.checks.judging.transfer import scalars, transmit
 from faultlab.workspace.material import ROOT
@@ -76,7 +77,7 @@ def test_a_counter_that_ignores_merges_earns_only_the_local_rules():
 
 
 @pytest.mark.parametrize("wrap", [lambda state: state, lambda state: Hidden(state)], ids=["dict", "helper class"])
-def test_only_new_copies_must_copy_their_state(wrap):
+def test_a_counter_must_copy_its_state(wrap):
     class Aliased(reference("pn_counter", "PNCounter")):
         def state(self):
             return wrap({"added": self._added, "subtracted": self._subtracted})
@@ -84,11 +85,9 @@ def test_only_new_copies_must_copy_their_state(wrap):
         def merge(self, state):
             super().merge(getattr(state, "history", state))
 
-    for revision, status in [(2, judging.RIGHT), (3, judging.WRONG)]:
-        subject = Subject(LocalChannel({"Answer": Aliased}))
-        subject._revisions = {"cart": revision}
-        check = judging.find("pn_counter.repeated")
-        assert judging.judge(check, subject, [named("Answer")], hidden=True, seeds=[0], shorten=False).status == status
+    subject, check = Subject(LocalChannel({"Answer": Aliased})), judging.find("pn_counter.repeated")
+    verdict = judging.judge(check, subject, [named("Answer")], hidden=True, seeds=[0], shorten=False)
+    assert verdict.status == judging.WRONG
 
 
 def test_a_cart_without_the_optional_assignments_loses_only_their_checks():
@@ -196,7 +195,8 @@ def test_size_counts_scalars_and_empty_containers():
 
 
 @pytest.mark.parametrize("case", [[], [["do", "tablet", "add", "milk", 3]]])
-def test_a_saved_case_in_the_released_format_still_runs(case):
+def test_a_saved_case_that_is_no_program_gets_one_line(case):
     check = with_schedule("cart.sums", case)
-    assert verdict_on(carts.Cart, check.name, check)
-    assert verdict_on(carts.GreaterQuantity, check.name, check).status == judging.WRONG
+    verdict = verdict_on(carts.GreaterQuantity, check.name, check)
+    assert (verdict.status, verdict.traceback) == (NOT_HERE, "")
+    assert verdict.message.startswith("This test case was saved in a format that can't be replayed.")

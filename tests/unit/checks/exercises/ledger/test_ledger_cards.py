@@ -22,7 +22,6 @@ from tests.services import postgres  # noqa: F401
 
 pytestmark = pytest.mark.usefixtures("postgres")
 
-_CONTRACT_REVISIONS = {"ledger": 2}  # `demo` reads this from its caller
 BANK_LOST = 'The bank lost $30.00: the processor paid $30.00 for "b1", but the ledger charged "alice" $0.00.'
 
 
@@ -90,7 +89,6 @@ def test_joining_the_caller_and_the_key_is_explained(classes: dict[str, Any]) ->
 
     definition = judging.find("ledger.key_reuse")
     subject = Subject(LocalChannel({"Service": Joined}), answer_timeout_s=60, patience=10)
-    subject._revisions = _CONTRACT_REVISIONS
     with speaking("en"):
         verdict = judging.judge(definition, subject, [named("Service")], shorten=False)
     assert 'can look like the earlier one from "aa" with the key "a"' in verdict.message
@@ -104,21 +102,16 @@ def test_joining_the_caller_and_the_key_is_explained(classes: dict[str, Any]) ->
         ("declined", "Payments", 'The processor got the key "b1", which matches no client\'s payment.'),
     ],
 )
-def test_one_set_of_keys_passes_only_in_a_copy_that_asks_for_it(rule: str, name: str, message: str) -> None:
+def test_one_set_of_keys_for_all_callers_is_explained(rule: str, name: str, message: str) -> None:
     cells = json.loads((build.ROOT / "tests/compatibility/61bdc56/solved.json").read_text("utf-8"))["capstone-ledger"]
     names: dict[str, Any] = {"__name__": "__main__"}
     exec("\n".join(one["source"] for one in cells if one["metadata"].get("nbgrader", {}).get("solution")), names)
     definition = judging.find(f"ledger.{rule}")
     definition = replace(definition, examples=[*definition.examples[:2], definition.examples[-1]])
-    verdicts = []
-    for revisions in ({}, _CONTRACT_REVISIONS):
-        subject = Subject(LocalChannel(names), answer_timeout_s=60, patience=10)
-        subject._revisions = revisions
-        with speaking("en"):
-            verdicts.append(judging.judge(definition, subject, [named(name)], shorten=False))
-    earlier, current = verdicts
-    assert (earlier.status, earlier.message) == (judging.RIGHT, "")
-    assert current.status == judging.WRONG and message in current.message
+    subject = Subject(LocalChannel(names), answer_timeout_s=60, patience=10)
+    with speaking("en"):
+        verdict = judging.judge(definition, subject, [named(name)], shorten=False)
+    assert verdict.status == judging.WRONG and message in verdict.message
 
 
 def test_a_deadlock_shows_both_waits(classes: dict) -> None:

@@ -95,7 +95,7 @@ def billed(status: str | None, settled: bool = False) -> Model:
     model.limits["alice"] = 50
     model.apply(BILL)
     if status:
-        model.processor.decided["b"] = Record(*BILL.args, status)
+        model.processor.decided["alice:b"] = Record("alice:b", *BILL.args[1:], status)
     if settled:
         model.apply(Step("relay"))
     return model
@@ -120,7 +120,8 @@ def billed(status: str | None, settled: bool = False) -> Model:
 )
 def test_the_auditor_names_the_most_telling_difference(model: Model, entries: list[Entry], cause: str | None) -> None:
     balances = {name: sum(entry.amount for entry in entries if entry.account == name) for name in model.limits}
-    assert next((finding.cause for finding in audit(model, LedgerState(entries, balances), {"b"})), None) == cause
+    findings = audit(model, LedgerState(entries, balances), {"alice:b"})
+    assert next((finding.cause for finding in findings), None) == cause
 
 
 BOBS_DEBIT = [Entry("b", "bob", -30), Entry("b", "processor", 30)]
@@ -139,7 +140,7 @@ BOBS_DEBIT = [Entry("b", "bob", -30), Entry("b", "processor", 30)]
     ],
 )
 def test_the_auditor_tells_apart_the_entries_of_two_callers_with_one_key(entries: list, cause: str | None) -> None:
-    model = Model(Processor(), _scopes_keys=True)
+    model = Model(Processor())
     for account in ("bob", "alice"):
         model.limits[account] = None
         assert model.apply(Step("pay_bill", ("b", account, "gas", 30))) == "posted"

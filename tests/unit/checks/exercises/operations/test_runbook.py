@@ -1,4 +1,4 @@
-"""Task 3 of exercise 3.8 grades a runbook by the rules in its notebook, and an older copy's action log as before."""
+"""Task 3 of exercise 3.8 grades a runbook by the rules in its notebook."""
 
 import pytest
 

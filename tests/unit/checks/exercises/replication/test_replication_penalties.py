@@ -40,29 +40,11 @@ def test_a_missed_expiry_is_not_blamed_on_tie_breaking():
     assert [name for name in task.objects if not bench.judge(judging.find(name), [])] == ["balancer.failures"]
 
 
-@pytest.mark.parametrize(
-    ("name", "mutant"),
-    [
-        ("hunt.tasks_repaired", "changes_the_list_of_workers"),
-        ("hunt.client_repaired", "one_buffer_for_all_clients"),
-        ("session.own_writes", "empties_the_callers_dict"),
-        ("map_reduce.result", "sorts_the_keys"),
-        ("map_reduce.death", "any_error_is_a_death"),
-    ],
-)
-def test_an_older_copy_is_not_held_to_a_newer_rule(name, mutant):
-    bench = bench_of(name.partition(".")[0], mutant)
-    bench._subject._revisions = {}
-    assert hidden_verdict(bench, name).status == judging.RIGHT
-
-
-@pytest.mark.parametrize(("revisions", "status"), [({}, judging.RIGHT), ({"hunt": 2}, judging.WRONG)])
-def test_only_an_older_copy_of_the_bug_hunt_may_hash_its_values(revisions, status):
+def test_a_repaired_replica_must_not_hash_its_values():
     task = tasks()["hunt"]
     code = loading.substitute(task.reference, [("if number > self.last_s", "if {value} and number > self.last_s")], "")
     bench = Bench(task, loading.Candidate("answer", code))
-    bench._subject._revisions = revisions
-    assert hidden_verdict(bench, "hunt.replica_repaired").status == status
+    assert hidden_verdict(bench, "hunt.replica_repaired").status == judging.WRONG
 
 
 def test_a_hard_case_of_the_bug_hunt_replays():

@@ -112,11 +112,6 @@ def test_a_card_is_translated():
     assert "Правило 2" in card("never_gives_up", "attempts").to_text()
 
 
-def test_a_case_in_the_released_format_still_runs():
-    assert judge("deadline", Retry, cases=[[[10.25, 0.0, 4.0, None]]])
-    assert judge("s3_outage", {"s3": S3}, cases=[[20.0]])
-
-
 def test_the_policy_simulation_agrees_with_the_course_model():
     def call(run):
         clock, starts = VirtualClock(), []
