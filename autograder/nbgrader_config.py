@@ -1,4 +1,4 @@
-"""Legacy: an environment that an earlier release set up loads nbgrader's configuration from this path.
+"""An environment from before Faultlab 0.3.0 loads nbgrader's configuration from this path.
 
 traitlets ignores a missing file, so without this one, nbgrader would run submissions outside the sandbox.
 """

@@ -17,7 +17,6 @@ from traitlets.config.loader import LazyConfigValue
 
 from autograder.nbgrader_ext import settings
 from autograder.nbgrader_ext.settings import text
-from faultlab.i18n import LANGUAGES
 from faultlab.workspace import layout
 
 # The course that the Assignment List is asking about. "" stands for any course but ours.
@@ -43,7 +42,7 @@ def contribute() -> Config:
     config = for_command(here, app.cli_config, problems)
     if config is None:
         return Config()
-    # A command stops at a broken file. Lab continues without it, because exiting would stop the whole server.
+    # A command stops at a broken file. Exiting would stop all of Lab, so there `_taking_turns` stops grading.
     is_command = sys.modules["nbgrader.apps.baseapp"].NbGrader.initialized()
     report = app.fail if is_command else app.log.error
     for problem in dict.fromkeys(problems):
@@ -95,26 +94,26 @@ def _find_course(here: Path, site: list[Config], given: Config, problems: list[s
     context = settings.Reading(settings.defaults(root or here))
     local_files = [settings.read(path, context, problems) for path in settings.files_in(here)]
     sources = [*site, *local_files, given]
-    if root is not None and _is_chosen(root) and (_is_inside(here, root) or _is_inside(root, here)):
+    if root is not None and settings.is_chosen(root) and (_is_inside(here, root) or _is_inside(root, here)):
         # `faultlab lab` and the hub name their course, which outranks a default course in the user's file.
         sources = [*local_files, given]
     for source in reversed(sources):
         if named_root := text(source, "CourseDirectory", "root"):
             root = here / named_root
-            is_ours = _is_course(root) or (context.includes_ours and root == here)
+            is_ours = settings.is_course(root) or (context.includes_ours and root == here)
             return (root if is_ours else None), True
     # `faultlab lab` puts the course in a subfolder, but a site's exchange means that other courses are used here too.
     has_site_exchange = any(text(site_file, "Exchange", "root") for site_file in site)
-    if root is None and not local_files and not has_site_exchange and _is_course(here / layout.NAME):
+    if root is None and not local_files and not has_site_exchange and settings.is_course(here / layout.NAME):
         root = here / layout.NAME
     return root, False
 
 
 def _enclosing_course(here: Path) -> Path | None:
     """Return the Faultlab course that a command in `here` belongs to, unless another nbgrader course is nearer."""
-    chosen = _chosen_root()
+    chosen = settings.chosen_root()
     for folder in (here, *here.parents):
-        if _is_course(folder):
+        if settings.is_course(folder):
             return chosen or folder
         # A configuration file in the home folder doesn't make it a course.
         is_start = folder == here and not (chosen and _is_inside(chosen, folder))
@@ -125,26 +124,6 @@ def _enclosing_course(here: Path) -> Path | None:
 
 def _is_inside(path: Path, folder: Path) -> bool:
     return path.resolve().is_relative_to(folder.resolve())
-
-
-def _is_course(folder: Path) -> bool:
-    # `layout.has_course` misses a course that an instructor wrote, because we never laid out its files.
-    has_exercises = any(os.path.isdir(folder / "exercises" / language) for language in LANGUAGES)
-    is_custom = has_exercises and any(os.path.isdir(folder / name) for name in ("solutions", "grading"))
-    try:
-        return _is_chosen(folder) or is_custom or layout.has_course(folder)
-    except OSError:
-        return False
-
-
-def _chosen_root() -> Path | None:
-    name = os.environ.get("FAULTLAB_ROOT")  # set by `faultlab` commands and the hub, to name their course
-    return Path(name).absolute() if name else None
-
-
-def _is_chosen(folder: Path) -> bool:
-    chosen = _chosen_root()
-    return chosen is not None and chosen.resolve() == folder.resolve()
 
 
 def _loading_app() -> Any:

@@ -45,8 +45,9 @@ def _with_other_courses(list_courses: Callable[[Any], Any]) -> Callable[[Any], A
 def _patch() -> None:
     from nbgrader.server_extensions.assignment_list.handlers import AssignmentList
 
-    from autograder.nbgrader_ext.patches import replace
+    from autograder.nbgrader_ext.patches import apply, replace
 
+    apply()  # if nbgrader never loads our configuration, this is what keeps Formgrader from grading without it
     for name in ("list_assignments", "fetch_assignment", "fetch_feedback", "submit_assignment"):
         replace(AssignmentList, name, _for_one_course(getattr(AssignmentList, name)))
     replace(AssignmentList, "list_courses", _with_other_courses(AssignmentList.list_courses))

@@ -31,6 +31,7 @@ from autograder.nbgrader_ext import (
     _taking_turns,
     formgrader,
     literal_paths,
+    settings,
     source_hooks,
     stale_edits,
 )
@@ -100,27 +101,36 @@ class AtomicFilesWriter(FilesWriter):
 
 
 def _only_in_sandbox(start: Callable[[Any], None]) -> Callable[[Any], None]:
-    """Keep nbgrader's own executor from grading a Faultlab course, whichever file or option asks for it."""
+    """Grade a Faultlab course only with our configuration, and never with nbgrader's own executor."""
 
     @wraps(start)
     def check_and_start(self: Any) -> None:
-        if not self.config.get("Faultlab", {}).get("active"):
-            return start(self)
-        for step in [*getattr(self, "sanitize_preprocessors", ()), *getattr(self, "autograde_preprocessors", ())]:
-            # A preprocessor can be configured as an import path, a class, or an instance.
-            preprocessor = import_item(step) if isinstance(step, str) else step
-            step_class = preprocessor if isinstance(preprocessor, type) else type(preprocessor)
-            if issubclass(step_class, ExecutePreprocessor):
-                text = N_(
-                    "Nothing was graded because {name} would run submissions outside the sandbox. Remove it from the "
-                    "Autograde preprocessors in your nbgrader configuration."
-                )
-                message = _(text, name=step_class.__name__)
-                self.log.error(message)
-                raise base.NbGraderException(message)
+        if message := _reason_not_to_grade(self):
+            self.log.error("%s", message)
+            raise base.NbGraderException(message)
         return start(self)
 
     return check_and_start
+
+
+def _reason_not_to_grade(autograde: Any) -> str:
+    if not autograde.config.get("Faultlab", {}).get("active"):
+        text = N_(
+            "Nothing was graded because nbgrader didn't load Faultlab's configuration, which sets up the sandbox. "
+            "Reinstall Faultlab, then restart JupyterLab."
+        )
+        return _(text) if settings.is_course(Path(autograde.coursedir.root)) else ""
+    for step in [*getattr(autograde, "sanitize_preprocessors", ()), *getattr(autograde, "autograde_preprocessors", ())]:
+        # A preprocessor can be configured as an import path, a class, or an instance.
+        preprocessor = import_item(step) if isinstance(step, str) else step
+        step_class = preprocessor if isinstance(preprocessor, type) else type(preprocessor)
+        if issubclass(step_class, ExecutePreprocessor):
+            text = N_(
+                "Nothing was graded because {name} would run submissions outside the sandbox. Remove it from the "
+                "Autograde preprocessors in your nbgrader configuration."
+            )
+            return _(text, name=step_class.__name__)
+    return ""
 
 
 def _reporting_duplicates(validate: Callable[[Any, str], Any]) -> Callable[[Any, str], Any]:

@@ -21,7 +21,8 @@ from traitlets.config.loader import JSONFileConfigLoader, PyFileConfigLoader
 
 from autograder._context import override
 from autograder.grades.gradebook import address_in
-from faultlab.i18n import N_, _, default_language
+from faultlab.i18n import LANGUAGES, N_, _, default_language
+from faultlab.workspace import layout
 from faultlab.workspace.isolation import nbgrader_folders
 
 _EXT = "autograder.nbgrader_ext"
@@ -167,6 +168,26 @@ def prepare(config: Config) -> None:
     for folder in (grading_folder, root / "work"):
         with contextlib.suppress(OSError):
             folder.mkdir(parents=True, exist_ok=True)
+
+
+def is_course(folder: Path) -> bool:
+    # `layout.has_course` misses a course that an instructor wrote, because we never laid out its files.
+    has_exercises = any(os.path.isdir(folder / "exercises" / language) for language in LANGUAGES)
+    is_custom = has_exercises and any(os.path.isdir(folder / name) for name in ("solutions", "grading"))
+    try:
+        return is_chosen(folder) or is_custom or layout.has_course(folder)
+    except OSError:
+        return False
+
+
+def chosen_root() -> Path | None:
+    name = os.environ.get("FAULTLAB_ROOT")  # set by `faultlab` commands and the hub, to name their course
+    return Path(name).absolute() if name else None
+
+
+def is_chosen(folder: Path) -> bool:
+    chosen = chosen_root()
+    return chosen is not None and chosen.resolve() == folder.resolve()
 
 
 def site_files(problems: list[str] | None = None) -> list[Config]:
