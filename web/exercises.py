@@ -7,9 +7,9 @@ Released cells stay as they are, so that the grader still recognizes them after 
 import re
 from typing import Any
 
-from autograder.submissions.instructions import site_cell_id
 from faultlab.authoring.badge import site_repository
 from faultlab.i18n import N_, _, speaking
+from faultlab.workspace.untouched import site_cell_id
 from web.outline import NEEDS_POSTGRES
 
 COMMAND = re.compile(r"(?:`|^)faultlab \w", re.MULTILINE)

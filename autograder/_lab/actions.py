@@ -12,7 +12,7 @@ from typing import Any
 
 from autograder._lab import Json, home, labels, markers, results
 from autograder.submissions import files, student_ids
-from autograder.workflow import downloaded, grading_state, learner, sources
+from autograder.workflow import downloaded, grading_state, learner, sources, updating
 from autograder.workflow.course import Course, CourseError
 from faultlab.authoring import _chapter_cells
 from faultlab.authoring._markers import SOLUTION_MARKER
@@ -28,9 +28,15 @@ def fetch(course: Course, name: str, _body: Json) -> Json:
         folder, _kept = learner.fetch(course, name, language())
         # Deleting the notebook is a natural way to start over, but it leaves the folder behind.
         if not files.notebooks(folder):
-            learner.fetch(course, name, language(), again=True)
+            learner.fetch(course, name, language(), start_over=True)
     notebook = files.notebook_named(folder, name) or files.notebooks(folder)[0]
     return {"path": notebook.relative_to(course.root).as_posix()}
+
+
+def translate(course: Course, name: str, _body: Json) -> Json:
+    """Move the learner's work into the exercise's version in the request's language."""
+    updating.update(course, name, language())
+    return {}
 
 
 def adopt(course: Course, _name: str, body: Json) -> Json:
@@ -123,6 +129,7 @@ ACTIONS: dict[str, Callable[[Course, str, Json], Json]] = {
     "home": lambda course, _name, _body: home.describe(course),
     "results": lambda course, name, body: results.describe(course, name, str(body.get("notebook", name))),
     "fetch": fetch,
+    "translate": translate,
     "adopt": adopt,
     "chapter": chapter,
     "visit": visit,

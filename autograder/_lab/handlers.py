@@ -14,7 +14,7 @@ from tornado import web
 from traitlets.config import Config
 
 from autograder import errors
-from autograder._lab import Json, actions, markers, saving
+from autograder._lab import Json, actions, markers, opening, saving
 from autograder._lab.jobs import Jobs
 from autograder.grades.enrollment import EnrollmentError
 from autograder.grades.syllabus import SyllabusError
@@ -36,8 +36,9 @@ def install(server: Any) -> None:
     course_root = Path(config.CourseDirectory.root)
     if not course_root.resolve().is_relative_to(server_root):
         return
+    prefix = "".join(f"{part}/" for part in course_root.resolve().relative_to(server_root).parts)
     server.web_app.settings.setdefault("page_config_data", {})["faultlabLearner"] = {
-        "prefix": "".join(f"{part}/" for part in course_root.resolve().relative_to(server_root).parts),
+        "prefix": prefix,
         "folder": str(course_root),
         "role": settings.role(config),
         "language": language(),
@@ -47,6 +48,7 @@ def install(server: Any) -> None:
     state = {"root": course_root, "jobs": Jobs(course_root), "stress_jobs": Jobs(course_root)}
     server.web_app.add_handlers(".*$", [(route, LearnerHandler, state)])
     saving.install(server, course_root)
+    opening.install(server, course_root, prefix)
 
 
 class LearnerHandler(APIHandler):

@@ -244,6 +244,7 @@ LABELS = {
     "keptOther": N_("The same cell of {name} was edited in two places. The other version is in {copy}."),
     "keptReplaced": N_("Another program replaced {name}. Your previous version is in {copy}."),
     "keptBeforeReset": N_("Your previous code is in {copy}."),
+    "openPrevious": N_("Open the previous version"),
     "openCopy": N_("Open the copy"),
     "download": N_("Download"),
     "close": N_("Close"),

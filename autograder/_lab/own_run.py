@@ -63,7 +63,7 @@ class OwnRun(Run):
         for name, trusted in self._trusted.items():
             if path := files.notebook_named(self.course.work / self.assignment, name):
                 notebook, _files = pipeline.read_submitted(
-                    path, trusted, list(self._trusted), released_files=released, text=as_clicked.get(path.name)
+                    path, trusted, list(self._trusted), self._versions[name], released, text=as_clicked.get(path.name)
                 )
                 # Submitting replaces each symlink with its target.
                 supporting = released.merge(path.parent, notebook_files, sanitize.language_of(notebook), links=True)

@@ -8,7 +8,7 @@ from pathlib import Path
 from autograder._lab import Json
 from autograder.grades import _entered, final_grade, status
 from autograder.grades._set_aside import SetAside
-from autograder.submissions import _untouched, files, sanitize, student_ids
+from autograder.submissions import files, sanitize, student_ids
 from autograder.workflow import _scores, enrolled, grading_state, sources
 from autograder.workflow.course import Course, CourseError
 
@@ -52,19 +52,13 @@ def starters(released: list[Json]) -> dict[str, list[str]]:
 
 
 def _own_starters(path: Path, released: list[Json]) -> dict[str, list[str]]:
-    """Return `starters` for the learner's copy, including any from the older release that it was fetched from."""
+    """Return `starters` for the learner's copy. Reset uses the first version, so the copy's language is first."""
     try:
         working_copy = sanitize.read(path.read_bytes())
     except (OSError, sanitize.Ungradable):
         return starters(released)
-    # Reset uses the first version, so put the copy's language first.
     language = sanitize.language_of(working_copy)
-    by_cell = starters(sorted(released, key=lambda version: sanitize.language_of(version) != language))
-    for cell in sanitize.cells_in(working_copy):
-        versions = by_cell.get(cell.claim or "", [])
-        if cell.source not in versions and _untouched.is_starter(cell.type, cell.source, cell.about):
-            versions.append(cell.source)
-    return by_cell
+    return starters(sorted(released, key=lambda version: sanitize.language_of(version) != language))
 
 
 def _full_credit(course: Course, name: str) -> float:

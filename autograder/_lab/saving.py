@@ -29,9 +29,9 @@ from tornado import web
 
 from autograder._lab import Json
 from autograder._lab.save_history import STAMP, History
-from autograder.workflow import learner
 from autograder.workflow.course import Course
 from faultlab.atomic import output_path
+from faultlab.workspace import kept
 
 
 @dataclass
@@ -161,7 +161,7 @@ class DocumentHandler(APIHandler):
     @authorized
     async def post(self, path: str) -> None:
         async with self.lock:
-            copy = learner.kept_path(self.course, Path(path).name, Path(path).suffix)
+            copy = kept.new_path(self.course.work, Path(path).name, Path(path).suffix)
             relative = copy.relative_to(Path(self.contents_manager.root_dir).resolve()).as_posix()
             await ensure_async(self.contents_manager.save(self.describe(self.get_json_body()["content"]), relative))
         self.finish({"path": relative})

@@ -16,10 +16,10 @@ from autograder.batch.regrade import Regrade
 from autograder.grades.status import RECORD
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, Settings
-from autograder.nbgrader_ext import _own_work, database, pipeline
+from autograder.nbgrader_ext import _own_work, database, pipeline, recording
 from autograder.sandbox import backends, watch
 from autograder.submissions import _released_files
-from autograder.submissions.sanitize import Trusted
+from autograder.submissions.notebook_cells import Data, Trusted
 from autograder.workflow import _late_days, deadlines, grading_state, instructor, learner
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext
@@ -59,7 +59,6 @@ class Run:
         if whole_class:
             forced = self._students_to_resume(regrade, students, again) or forced
         todo = [s for s in students if s in forced or grading_state.needs_grading(course, assignment, s)]
-        todo += self._graded_without_files(sorted(set(students) - set(todo)))
         without_feedback = self._update_already_graded(sorted(set(students) - set(todo)))
         # A `Course` from an earlier release keeps the notes from `collect` itself.
         version_notes = self.version_notes or getattr(course, "told", {})
@@ -92,21 +91,18 @@ class Run:
             )
             self.say(line)
             self._note_changed_files(graded)
+            self._note_changed_tasks(graded)
         # An earlier run may have stopped after recording a grade but before writing its feedback page.
         return [student for student in graded if grading_state.needs_feedback(self.course, self.assignment, student)]
 
     @cached_property
+    def _versions(self) -> dict[str, list[Data]]:
+        course = self.course.api.coursedir
+        return {name: pipeline.released_versions(course, self.assignment, name) for name in self._trusted}
+
+    @cached_property
     def _released(self) -> _released_files.ReleasedFiles:
         return _released_files.load(self.course.config, self.assignment)
-
-    def _graded_without_files(self, students: list[str]) -> list[str]:
-        """Return the students who lost points while a released file was missing, and say so."""
-        notebooks = self.course.expected(self.assignment)
-        affected = [s for s in students if self._released.were_missing(self._record_path(s), notebooks)]
-        if affected:
-            text = N_("Regrading work that was graded without some of the released files: {students}.")
-            self.say(_(text, students=_released_files.listed(affected)))
-        return affected
 
     def _note_changed_files(self, students: list[str]) -> None:
         """Like a changed test, changed data doesn't alter a grade until the instructor asks for it."""
@@ -121,6 +117,16 @@ class Run:
             )
             files = _released_files.listed(set().union(*changed.values()))
             self.say(_(text, names=files, students=_released_files.listed(changed), name=self.assignment))
+
+    def _note_changed_tasks(self, students: list[str]) -> None:
+        with self.course.api.gradebook as gradebook:
+            changed = [s for s in students if recording.has_other_tasks(gradebook, self._record_path(s).parent)]
+        if changed:
+            text = N_(
+                "The tasks or points have changed since an earlier version of Faultlab graded {students}. To grade "
+                "that work by the current rules, run `faultlab grade {name} --again`."
+            )
+            self.say(_(text, students=_released_files.listed(changed), name=self.assignment))
 
     def _note_released_files(self) -> None:
         if self._released.withheld:
@@ -248,7 +254,9 @@ class Run:
         for name, trusted in self._trusted.items():
             path = folder / f"{name}.ipynb"
             try:
-                notebook, beside = pipeline.read_submitted(path, trusted, list(self._trusted), released_files=released)
+                notebook, beside = pipeline.read_submitted(
+                    path, trusted, list(self._trusted), self._versions[name], released
+                )
             except Exception:  # `_finish` reads it again and reports the problem.
                 continue
             if beside.replaced:

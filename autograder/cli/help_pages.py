@@ -20,7 +20,7 @@ EXAMPLES = {
     "edit": [(N_("Add a task to exercise 3.2"), "edit 3.2-resilience")],
     "fetch": [
         (N_("Get the exercise for chapter 3.2"), "fetch 3.2-resilience"),
-        (N_("Start the exercise over"), "fetch 3.2-resilience --again"),
+        (N_("Start the exercise over"), "fetch 3.2-resilience --start-over"),
     ],
     "check": [(N_("Check your solution before you submit it"), "check work/3.2-resilience")],
     "serve": [

@@ -10,7 +10,7 @@ import click
 
 from autograder.cli.common import _echo_lines, assignment_argument, command, describe_error, echo, student_filter
 from autograder.cli.help_pages import TranslatedCommand
-from autograder.workflow import downloaded, enrolled, learner, releasing
+from autograder.workflow import downloaded, learner, releasing, updating
 from autograder.workflow.course import Course, CourseError
 from faultlab import i18n
 from faultlab.console import escape_controls
@@ -56,20 +56,25 @@ def lab(arguments: tuple[str, ...]) -> None:
     sys.exit(exit_status)
 
 
-@command(N_("Copy an assignment into work/ so you can start on it.\n\nAn existing copy is never overwritten."))
+@command(
+    N_("Copy an assignment into work/ so you can start on it.\n\nBefore your copy changes, it's saved in work/kept/.")
+)
 @assignment_argument
 @click.option("--language", "-l", type=click.Choice(LANGUAGES), help=N_("Language of the notebook to fetch."))
-@click.option(
-    "--again", is_flag=True, help=N_("Start over with a fresh copy, and move your current one to work/kept/.")
-)
-def fetch(assignment: str, language: str | None, again: bool) -> None:
+@click.option("--again", is_flag=True, help=N_("Carry your answers into the current version, or into --language."))
+@click.option("--start-over", is_flag=True, help=N_("Replace your copy with a blank one."))
+def fetch(assignment: str, language: str | None, again: bool, start_over: bool) -> None:
     course = _set_up_course()
     existed = (course.work / assignment).exists()
-    folder, backup = learner.fetch(course, assignment, language or i18n.language(), again)
+    folder, backup = learner.fetch(course, assignment, language or i18n.language(), start_over)
     if backup:
         echo(_("Moved your previous copy to {path}.", path=course.shown(backup)))
-    if existed and not backup:
-        text = N_("{path} already exists. Use --again to start over; your copy will move to work/kept/.")
+    if existed and not backup and again:
+        notes = updating.update(course, assignment, language, with_files=True)
+        text = N_("{path} is up to date. To replace it with a blank copy, use --start-over.")
+        _echo_lines(notes or [_(text, path=course.shown(folder))])
+    elif existed and not backup:
+        text = N_("{path} already exists. Use --again to update it, or --start-over to get a blank copy.")
         echo(_(text, path=course.shown(folder)))
     else:
         _echo_lines(map(course.shown, sorted(folder.glob("*.ipynb"))))
@@ -95,7 +100,7 @@ def fetch(assignment: str, language: str | None, again: bool) -> None:
 )
 def check(notebook: str | None, show_all: bool = False, stress: int | None = None) -> None:
     from autograder.cli._stress import stress_test
-    from autograder.workflow.check import cards, original_of, run_notebook, submit_argument, summary_of, warnings_for
+    from autograder.workflow.check import cards, run_notebook, submit_argument, summary_of, warnings_for
 
     course = Course()
     path = learner.find_notebook(course, notebook)
@@ -105,8 +110,7 @@ def check(notebook: str | None, show_all: bool = False, stress: int | None = Non
     summary = summary_of(checked)
     _echo_lines(cards(summary, show_all))
     echo(f"{summary.to_text()}\n")
-    warnings = enrolled.update_warnings(course, path, original_of(course, path)) + warnings_for(course, path)
-    _echo_lines(warnings, err=True)
+    _echo_lines(warnings_for(course, path), err=True)
     total = len(checked.judgement.verdicts)
     passed = sum(verdict.status == "right" for verdict in checked.judgement.verdicts.values())
     details = {"path": course.shown(path), "passed": passed}

@@ -44,7 +44,10 @@ def release(assignment: str | None) -> None:
         echo(_("Warning: {what}", what=warning), err=True)
     _announce(course, assignment)
     if is_update:
-        text = N_("Students who already fetched it keep their copies until they run `faultlab fetch {name} --again`.")
+        text = N_(
+            "A student's copy is updated the next time they open it. For changed data files, they need to run "
+            "`faultlab fetch {name} --again`."
+        )
         echo(_(text, name=assignment))
 
 

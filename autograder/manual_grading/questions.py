@@ -7,10 +7,11 @@ from itertools import takewhile
 from typing import Any
 
 from autograder.manual_grading import rubric
-from autograder.submissions import _question_title, _untouched, files
+from autograder.submissions import _question_title, files
 from autograder.workflow.course import Course, CourseError
 from faultlab.authoring._markers import SOLUTION_MARKER
 from faultlab.i18n import _, language
+from faultlab.workspace import untouched
 
 Cell = dict[str, Any]
 HEADING = _question_title.HEADING
@@ -108,7 +109,7 @@ def read_answer(course: Course, question: Question, student: str) -> Answer | No
         return Answer(cells=[], nearby=[], code=[], notes=notes, language=metadata.get("language"))
     released = {_source(cell).strip() for version in question.versions.values() for cell in version}
     added = [cell for cell in cells if _may_be_student_written(cell) and _source(cell).strip() not in released]
-    added = [cell for cell in added if not _untouched.is_untouched(cell, question.notebook)]
+    added = [cell for cell in added if not untouched.is_untouched(cell, question.notebook)]
     adjacent = [*_until_graded(reversed(cells[:position])), *_until_graded(cells[position + 1 :])]
     nearby = [cell for cell in added if cell in adjacent]
     if question.name in sanitizer_report.get("doubtful", ()) and not nearby:

@@ -68,13 +68,14 @@ from autograder.nbgrader_ext.feedback import GetScores as GetScores  # likewise
 from autograder.nbgrader_ext.recording import SaveVerdicts as SaveVerdicts  # as Collect
 from autograder.nbgrader_ext.recording import answers_in
 from autograder.sandbox import backends, watch
-from autograder.submissions import _released_files, _untouched, sanitize, timestamps
+from autograder.submissions import _released_files, sanitize, timestamps
 from autograder.submissions import files as submission_files
 from autograder.submissions.files import settle_names as settle_names
 from faultlab import i18n
 from faultlab.authoring import plain_tests
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict, custom
 from faultlab.i18n import LANGUAGES, N_, _, language
+from faultlab.workspace import untouched
 
 MARKER = ".being-graded"
 HERE = Path(__file__).parents[1]
@@ -215,7 +216,6 @@ class SubmissionExporter(NotebookExporter):
     def _prepare(self, converter: Any) -> None:
         course = converter.coursedir
         expected = self._expected = expected_notebooks(course.db_url, course.course_id, course.assignment_id)
-        released = _released_files.load(self.config, course.assignment_id)
         for folder in converter.assignments:
             timestamps.settle_time(Path(folder))
             if expected and course.notebook_id == "*":
@@ -224,7 +224,7 @@ class SubmissionExporter(NotebookExporter):
             student = Path(folder).parent.name
             graded = Path(course.format_path(course.autograded_directory, student, course.assignment_id))
             if is_complete(graded, expected):
-                if has_changed(Path(folder), graded, expected) or released.were_missing(graded / RECORD, expected):
+                if has_changed(Path(folder), graded, expected):
                     converter.log.warning("%s doesn't match the files in %s; regrading", graded, folder)
                     shutil.rmtree(graded)
             elif graded.exists() and not _is_being_graded(graded):
@@ -472,7 +472,7 @@ class JudgeExecute(NbGraderPreprocessor):
 def _clear_demos(nb: Any, name: str, judgement: Judgement) -> None:
     """Some of our demos need models that the sandbox lacks. Their tracebacks would look like the learner's mistakes."""
     for position, cell in enumerate(c for c in nb.cells if c.cell_type == "code"):
-        if position in judgement.errors and _untouched.has_built_id(name, "code", cell.source, cell.get("id")):
+        if position in judgement.errors and untouched.has_built_id(name, "code", cell.source, cell.get("id")):
             cell.outputs = []
 
 

@@ -18,6 +18,7 @@ from nbgrader.preprocessors import SaveAutoGrades
 from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solution, is_task
 
 from autograder.grades.status import RECORD
+from autograder.judge.job import versions
 from autograder.nbgrader_ext._changed_answers import ChangedAnswers
 from autograder.submissions.files import digest
 from faultlab.atomic import atomic_write
@@ -141,21 +142,38 @@ def _flag_for_review(grade: Grade, has_changed: bool) -> None:
 
 
 def is_recorded(gradebook: Gradebook, graded: Path) -> bool:
-    """Return whether the gradebook's cells, points, and scores match the record in the folder `graded`."""
-    try:
-        record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
-        submitted = gradebook.find_submission_notebook(record["notebook"], record["assignment"], record["student"])
-    except (OSError, ValueError, KeyError, MissingEntry):
+    """Return whether the gradebook's scores match the record in the folder `graded`, and so do its cells and points.
+
+    Regrading for new cells or points would also apply any new rules, so those count only if the rules are the same."""
+    if not (found := _recorded(gradebook, graded)):
         return False
-    cells = submitted.notebook.grade_cells
-    if "answers" in record and any(cell.name not in record["answers"] for cell in cells):
-        return False  # a task was added after grading
-    points = record.get("points") or {name: verdict.get("points") for name, verdict in record["verdicts"].items()}
-    if any(points.get(cell.name) not in (None, cell.max_score) for cell in cells):
+    record, submitted = found
+    if record.get("versions", {}).get("checks") == versions()["checks"] and has_other_tasks(gradebook, graded):
         return False
     query = gradebook.db.query(BaseCell.name, Grade.auto_score).join(Grade, Grade.cell_id == BaseCell.id)
     scores = dict(query.filter(Grade.notebook_id == submitted.id).all())
     return all(scores.get(name) == verdict["score"] for name, verdict in record["verdicts"].items())
+
+
+def has_other_tasks(gradebook: Gradebook, graded: Path) -> bool:
+    """Return whether a task was added, or a cell's points changed, since the record in the folder `graded`."""
+    if not (found := _recorded(gradebook, graded)):
+        return False
+    record, submitted = found
+    cells = submitted.notebook.grade_cells
+    if "answers" in record and any(cell.name not in record["answers"] for cell in cells):
+        return True
+    points = record.get("points") or {name: verdict.get("points") for name, verdict in record["verdicts"].items()}
+    return any(points.get(cell.name) not in (None, cell.max_score) for cell in cells)
+
+
+def _recorded(gradebook: Gradebook, graded: Path) -> tuple[Any, Any] | None:
+    """Return the record in a folder and the gradebook's entry for it, or None if either is missing."""
+    try:
+        record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
+        return record, gradebook.find_submission_notebook(record["notebook"], record["assignment"], record["student"])
+    except (OSError, ValueError, KeyError, MissingEntry):
+        return None
 
 
 def _last_record(history: Path, notebook: str) -> dict[str, Any]:

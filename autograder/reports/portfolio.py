@@ -36,6 +36,7 @@ from faultlab.authoring import badge
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_HERE
 from faultlab.i18n import N_, _, language, ngettext, speaking
 from faultlab.widgets.kit.page import Recording, page
+from faultlab.workspace import kept
 
 WRITTEN = ".written.json"  # has the digest of each generated file, to detect edits (rule 4)
 # The combined report has its own file name, so that a report on one half doesn't replace it.
@@ -313,8 +314,8 @@ def put(course: Course, path: Path, data: bytes) -> Iterator[str]:
     digests_path = path.with_name(WRITTEN)
     digests = _read_json_object(digests_path)
     if path.exists() and digests.get(path.name) != digest(path.read_bytes()):
-        kept = learner.move_to_kept(course, path, path.suffix)
-        yield _("Moved your previous copy to {path}.", path=course.shown(kept))
+        previous = kept.move(course.work, path, path.suffix)
+        yield _("Moved your previous copy to {path}.", path=course.shown(previous))
     # After a crash between these writes, the next run takes the old file for an edited one, and keeps it.
     atomic_write(digests_path, json.dumps(digests | {path.name: digest(data)}))
     atomic_write(path, data)

@@ -15,13 +15,13 @@ from typing import Any
 from autograder.reports import _cell_html, portfolio_texts
 from autograder.reports.portfolio_plans import PLANS
 from autograder.reports.portfolio_tables import UNSET, Table
-from autograder.submissions._untouched import BUILT_ID, is_untouched
 from autograder.submissions.notebook_cells import without_snippets
 from autograder.workflow.check import Checked
 from faultlab.authoring._markers import STEP_NUMBER
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict, _revisions
 from faultlab.i18n import N_, _, language, ngettext
 from faultlab.widgets.kit import theme
+from faultlab.workspace.untouched import BUILT_ID, is_untouched
 
 TEMPLATES = Path(__file__).parent / "templates" / "report"
 HEADING = re.compile(r"^(#{1,3}) (.+?)\s*$", re.MULTILINE)

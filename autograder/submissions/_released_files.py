@@ -95,21 +95,8 @@ class ReleasedFiles:
         # Email and Git can change line endings.
         return all(data.replace(b"\r", b"") != original.replace(b"\r", b"") for original in originals)
 
-    def were_missing(self, record: Path, notebooks: Collection[str]) -> bool:
-        """Return whether to regrade automatically, because a released file's absence may have cost points."""
-        if not any(self.versions.values()):
-            return False
-        try:
-            saved = json.loads(record.read_bytes())
-            present = {*saved["submission"].get("files", ()), *saved["submission"].get("sandbox_files", ())}
-            has_lost_points = any(verdict["score"] != verdict["points"] for verdict in saved["verdicts"].values())
-        except (OSError, ValueError, KeyError, TypeError):
-            return False
-        # The record covers only the last of several notebooks.
-        return (has_lost_points or len(notebooks) > 1) and not present.issuperset(self.files())
-
     def changed_since(self, record: Path, submitted: Path) -> set[str]:
-        """Return the released files that were corrected or withdrawn since grading. They only cause a warning."""
+        """Return the released files that were added, corrected, or withdrawn since grading."""
         try:
             submission = json.loads(record.read_bytes())["submission"]
             own_files = submission.get("files", {})
@@ -120,7 +107,7 @@ class ReleasedFiles:
         outdated = {name for name, digest in graded_files.items() if (name, digest) not in self._digests}
         # The student's own files match no release either, so drop them, unless a released file overrides them.
         own_work = {name for name in outdated - overriding if name in own_files or (submitted / name).exists()}
-        return outdated - own_work
+        return (outdated - own_work) | (self.files().keys() - graded_files.keys())
 
     @cached_property
     def _digests(self) -> set[tuple[str, str]]:

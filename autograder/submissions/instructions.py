@@ -4,8 +4,8 @@
 2. The learner's other text stays where it was, as a labeled quotation. For an edited cell, only new lines are quoted.
 3. If a written answer is blank but the learner wrote something near it, the answer is graded manually. The same goes
    for a long text anywhere else.
-4. Unedited text from another release is dropped, except for the question that a written answer responds to.
-   So is the text that the course site adds, unless the learner edited it.
+4. If a written answer responds to a question from another release, that question is quoted too.
+5. The text that the course site adds is dropped, unless the learner edited it.
 
 Code is never added, removed, or moved here.
 """
@@ -18,11 +18,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
-from autograder.submissions import _untouched
 from autograder.submissions.cell_copies import defined_names
 from autograder.submissions.formatting import WORD, words_of
 from autograder.submissions.notebook_cells import Data, SubmittedCell, without_snippets
 from faultlab.i18n import N_, _
+from faultlab.workspace import untouched
 
 # A released line this long identifies its cell. Shorter ones, like a table's "|---|---|", could be in any cell.
 DISTINCTIVE_CHARS = 30
@@ -33,29 +33,6 @@ PROSE = re.compile(
     r"(?s:\"\"\".*?\"\"\"|'''.*?''')|^ *#.*|^.*?(?<!\w)(?:[^\W\d_]{1,40}[,.:;]? ){5}[^\W\d_].*", re.MULTILINE
 )
 CODE_PROSE_WORDS = 6
-# The course site adds instructions in cells whose IDs start with this. Its earlier versions replaced one paragraph.
-SITE_CELL_PREFIX = "faultlab-site-"
-OLD_SITE_TEXT = re.compile(
-    r"^(?:Your work is saved in this browser|Ваше решение хранится в этом браузере)\. .*`faultlab submit \S+`\.$",
-    re.MULTILINE,
-)
-_OTHER_VERSION = N_(
-    "This notebook is from a different version of the assignment. The feedback shows your answers alongside the "
-    "current instructions."
-)
-# Some versions of the site removed this section from the first cell but kept its ID. The key matches the next heading.
-_CUT_BY_SITE = {
-    r"How grading works": (
-        "**How to submit**\n\nSave the notebook, open *Nbgrader → Assignment List*, and click *Submit* next to "
-        "`{name}`. Or run `faultlab submit {name}` in a JupyterLab terminal (*File → New → Terminal*). You can submit "
-        "as often as you like; only your latest submission is graded.\n\n"
-    ),
-    r"Как \w+ оценка": (
-        "**Как сдать**\n\nСохраните блокнот, откройте *Nbgrader → Assignment List* и нажмите *Submit* напротив "
-        "`{name}`. Можно также выполнить `faultlab submit {name}` в терминале JupyterLab (*File → New → Terminal*). "
-        "Сдавать можно сколько угодно раз: оценивается последняя версия.\n\n"
-    ),
-}
 _Notes = dict[SubmittedCell, SubmittedCell]  # the quotation that replaces each cell with the learner's text
 
 
@@ -125,8 +102,8 @@ class Release:
 
     def new_lines(self, cell: SubmittedCell) -> str:
         """Return the lines that the learner added to the released text in this cell."""
-        source = OLD_SITE_TEXT.sub("", cell.source)
-        if _is_from_site(cell) or self._all_lines.issuperset(_lines(source)):
+        source = untouched.OLD_SITE_TEXT.sub("", cell.source)
+        if untouched.is_from_site(cell.source, cell.id) or self._all_lines.issuperset(_lines(source)):
             return ""
         unmatched = Counter(line for origin in self._origins(cell) for line in _lines(_source(self.cells[origin])))
         added = []
@@ -145,11 +122,7 @@ class Release:
 
     def is_unedited(self, cell: SubmittedCell) -> bool:
         """Return whether the cell is unchanged from some release. The build derives a cell's ID from its text."""
-        sources = [cell.source]
-        for heading, section in _CUT_BY_SITE.items():
-            if match := re.search(rf"\*\*{heading}\*\*", cell.source):
-                sources.append(cell.source.replace(match[0], section.format(name=self._assignment) + match[0], 1))
-        return any(_untouched.has_built_id(self._assignment, cell.type, source, cell.id) for source in sources)
+        return untouched.is_provided(self._assignment, cell.type, cell.source, cell.id)
 
 
 def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str | None) -> Restored:
@@ -160,12 +133,10 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
     findings = []
     notes: _Notes = {}
     edited_numbers = []
-    is_outdated = False
     for cell, following in zip(cells, [*cells[1:], None], strict=True):
         if cell.is_assignment or cell.type == "code" or not (text := release.new_lines(cell)):
             continue
         if release.is_unedited(cell):
-            is_outdated = True
             if following and following.is_assignment and following.is_assignment.is_written:
                 notes[cell] = replace(cell, id=None, is_note=True)
                 notes[cell]._is_old_question = True
@@ -174,8 +145,6 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
         else:
             notes[cell] = replace(cell, id=None, source=text, is_note=True)
             edited_numbers.append(cell.number)
-    if is_outdated:
-        findings.append(_(_OTHER_VERSION))
     if edited_numbers:
         text = N_(
             "The instructions were edited (cells: {numbers}). The feedback shows the original text, with your "
@@ -271,17 +240,6 @@ def _quoted_question(markdown: str) -> str:
 def _block_quote(label: str, markdown: str) -> str:
     lines = [f"**{label}**", "", *markdown.splitlines()]
     return "\n".join(f"> {line}" for line in lines)
-
-
-def site_cell_id(name: str, source: str) -> str:
-    """Return the ID for a cell that the course site adds. It ends with a hash of the text, so edits can be detected."""
-    digest = hashlib.sha256(_normalized(source).encode(errors="replace")).hexdigest()[:12]
-    return f"{SITE_CELL_PREFIX}{name}-{digest}"
-
-
-def _is_from_site(cell: SubmittedCell) -> bool:
-    name = (cell.id or "").removeprefix(SITE_CELL_PREFIX).rpartition("-")[0]
-    return cell.id == site_cell_id(name, cell.source)
 
 
 def _source(cell: Data) -> str:

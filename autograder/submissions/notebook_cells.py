@@ -65,9 +65,17 @@ class SubmittedCell:
     attachments: Data = field(default_factory=dict)
     is_assignment: Trusted | None = None  # the assignment cell that it counts as, if any
     number: int = 0  # 0 if the cell wasn't in the submission
+    structure: Data = field(default_factory=dict)  # its `faultlab` metadata
     # Set by `instructions.py`: text from the released notebook, or the learner's text outside an answer cell.
     is_released: bool = False
     is_note: bool = False
     _is_old_question: bool = field(default=False, init=False)
     # An untouched answer. The gradebook's starter may be in the other language, or from another release.
     _is_starter: bool = field(default=False, init=False)
+
+    def as_data(self) -> Data:
+        metadata = {"nbgrader": {**self.about, "grade_id": self.claim}} if self.claim else {}
+        if isinstance(self.structure.get("key"), str):
+            metadata["faultlab"] = self.structure
+        content = {"source": self.source, "attachments": self.attachments}
+        return {"cell_type": self.type, "id": self.id or "", "metadata": metadata, **content}

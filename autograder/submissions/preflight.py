@@ -7,11 +7,12 @@ import warnings
 from collections.abc import Sequence
 from pathlib import Path
 
-from autograder.submissions import _untouched, formatting, instructions, sanitize
 from autograder.submissions import files as submission_files
+from autograder.submissions import formatting, instructions, sanitize
 from autograder.submissions.cell_copies import defined_names
 from autograder.submissions.notebook_cells import Data, SubmittedCell, Trusted
 from faultlab.i18n import N_, _
+from faultlab.workspace import untouched
 
 SYNTAX_ERRORS_MAX = 5
 _NO_ANSWERS = N_("The notebook has no answers yet. If you've written some, save the notebook and try again.")
@@ -40,7 +41,7 @@ def _has_own_code(cells: list[SubmittedCell], released: Sequence[Data]) -> bool:
     if released:
         release = instructions.Release(released, cells, language=None)
         cells = [cell for cell in cells if not release.is_unedited(cell)]
-        cells = [cell for cell in cells if not _untouched.is_starter(cell.type, cell.source, cell.about)]
+        cells = [cell for cell in cells if not untouched.is_starter(cell.type, cell.source, cell.about)]
     sources = [cell.source for cell in cells if cell.type == "code"]
     return any(source.strip() not in provided and defined_names(source) for source in sources)
 

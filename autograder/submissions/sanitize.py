@@ -13,7 +13,8 @@ gives each its true metadata:
    cannot be found is left to a person. Instructions and rubrics come from the release (`instructions.py`).
 5. Text that a browser would take for HTML is shown as text: these pages are opened by the person who grades.
    Images are embedded where possible (`images.py`).
-6. Everything repaired is said, in the learner's language.
+6. A copy from another version is migrated first (`faultlab.workspace.migration`), so everyone gets the same rules.
+7. Everything repaired is said, in the learner's language.
 
 Only data goes in and out: no file, no gradebook, no execution.
 """
@@ -24,23 +25,23 @@ import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import cast
 
-from autograder.submissions import _drill_revision, _untouched, cell_copies, formatting, images, instructions
-from autograder.submissions.images import ATTACHMENT_CHARS_MAX as ATTACHMENT_CHARS_MAX  # released under these names
-from autograder.submissions.images import ATTACHMENT_NAME as ATTACHMENT_NAME
-from autograder.submissions.images import IMAGE_TYPES as IMAGE_TYPES
-from autograder.submissions.images import is_base64 as is_base64
-from autograder.submissions.notebook_cells import Data, SubmittedCell
-from autograder.submissions.notebook_cells import Trusted as Trusted
+from autograder.submissions import cell_copies, formatting, images, instructions
+from autograder.submissions.notebook_cells import Data, SubmittedCell, Trusted
 from faultlab.authoring.plain_tests import visible
-from faultlab.checks.judging import _revisions
 from faultlab.i18n import LANGUAGES, N_, _, number
+from faultlab.workspace import migration, untouched
 
 BYTES_MAX = 32_000_000
 CELLS_MAX = 2_000
 SOURCE_CHARS_MAX = 1_000_000
 # The key of the file that stands for a notebook which is not in the submission (`files.settle_names`).
 MISSING = "faultlab_missing"
+OUT_OF_DATE = N_(
+    "This copy of the exercise is out of date, so its answers are graded in the current version, by the current rules. "
+    "To update your copy, open it in JupyterLab again, or run `faultlab fetch` with `--again`."
+)
 
 CELL_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")
 PYTHON_VERSION = re.compile(r"3\.\d{1,3}(\.\w{1,20})?")
@@ -79,6 +80,7 @@ def examine(
             raise Ungradable(_("The notebook has no cells. Submit the notebook that contains your answers."))
         findings: list[str] = []
         formatting.undo(cells, released)
+        cells = _bring_up_to_date(cells, raw, trusted, released, findings)
         _mark_starters(cells, released)
         _recognise(cells, trusted, findings)
         if trusted and not any(c.is_assignment for c in cells):
@@ -87,13 +89,9 @@ def examine(
             )
         findings += cell_copies.keep_disabled(cells, trusted, files or {})
         doubtful = _restore(cells, trusted, findings)
-        stated = _drill_revision.stated_in(cells, released)
         restored = instructions.restore(cells, released, language_of(raw))
         cells = restored.cells
         findings += [*restored.findings, *images.embed(cells, files or {})]
-        revisions = _restore_revisions(cells, raw, stated, findings)
-        if _drill_revision.is_older(revisions, released):
-            findings.append(_(_drill_revision.OLDER_COPY))
     except Ungradable as error:
         return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=str(error))
     except RecursionError:
@@ -116,7 +114,7 @@ def is_blank(examined: Examined, trusted: list[Trusted]) -> bool:
     given = {t.grade_id: t.source for t in trusted if t.solution}
     answers = [c for c in examined.notebook["cells"] if c["metadata"].get("nbgrader", {}).get("grade_id") in given]
     return all(
-        c["source"] == given[c["metadata"]["nbgrader"]["grade_id"]] or _untouched.is_untouched(c) for c in answers
+        c["source"] == given[c["metadata"]["nbgrader"]["grade_id"]] or untouched.is_untouched(c) for c in answers
     )
 
 
@@ -210,13 +208,13 @@ def inputs(data: bytes) -> bytes:
     return json.dumps(cells, sort_keys=True).encode()
 
 
-def cells_in(raw: Data) -> Iterable[SubmittedCell]:
+def cells_in(raw: Data, limit: int | None = CELLS_MAX) -> Iterable[SubmittedCell]:
     """Cells of any notebook format. Before format 4 they stood in worksheets, with the code as `input`."""
     found = raw.get("cells")
     if found is None:
         sheets = [s for s in raw["worksheets"] if isinstance(s, dict)]
         found = [c for s in sheets if isinstance(s.get("cells"), list) for c in s["cells"]]
-    for position, cell in enumerate(found[:CELLS_MAX], start=1):
+    for position, cell in enumerate(found[:limit], start=1):
         if not isinstance(cell, dict):
             continue
         kind = {"code": "code", "raw": "raw"}.get(str(cell.get("cell_type")), "markdown")
@@ -237,7 +235,30 @@ def cells_in(raw: Data) -> Iterable[SubmittedCell]:
             about,
             attachments if isinstance(attachments, dict) else {},
             number=position,
+            structure=metadata["faultlab"] if isinstance(metadata.get("faultlab"), dict) else {},
         )
+
+
+def _bring_up_to_date(
+    cells: list[SubmittedCell], raw: Data, trusted: list[Trusted], released: Sequence[Data], findings: list[str]
+) -> list[SubmittedCell]:
+    """Apply rule 6, unless the notebook has none of the assignment's cells, which a migration would add."""
+    marks = {mark for cell in cells for mark in (cell.claim, cell.id) if mark}
+    if not released or not shared_cells(marks, trusted):
+        return cells
+    metadata = raw["metadata"] if isinstance(raw.get("metadata"), dict) else {}
+    copy = migration.read(json.dumps({"cells": [cell.as_data() for cell in cells], "metadata": metadata}).encode())
+    versions = cast(Sequence[migration.Notebook], released)
+    if not copy or not (update := migration.update(copy, versions)):
+        return cells
+    findings.append(_(OUT_OF_DATE))
+    migrated = []
+    for cell in update.notebook["cells"]:
+        # `instructions.py` quotes the question that a written answer responds to.
+        if question := update.old_questions.get(cell["id"]):
+            migrated.append(question)
+        migrated.append(cell)
+    return list(cells_in({"cells": migrated}, limit=None))
 
 
 # Which cell is which
@@ -248,7 +269,7 @@ def _mark_starters(cells: list[SubmittedCell], released: Sequence[Data]) -> None
     given = {(c.claim, c.source) for version in released for c in cells_in(version) if c.about.get("solution")}
     for cell in cells:
         is_given = (cell.claim or cell.id, cell.source) in given
-        cell._is_starter = is_given or _untouched.is_starter(cell.type, cell.source, cell.about)
+        cell._is_starter = is_given or untouched.is_starter(cell.type, cell.source, cell.about)
 
 
 def _recognise(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[str]) -> None:
@@ -326,22 +347,6 @@ def _restore(cells: list[SubmittedCell], trusted: list[Trusted], findings: list[
     return doubtful
 
 
-def _restore_revisions(
-    cells: list[SubmittedCell], raw: Data, stated: _revisions.Revisions, findings: list[str]
-) -> _revisions.Revisions:
-    """The notebook's metadata repeats its contract revisions, so editing the setup cell doesn't turn a rule off."""
-    metadata = raw.get("metadata")
-    about = metadata.get("faultlab") if isinstance(metadata, dict) else None
-    declared = _revisions.declared_in(cell.source for cell in cells if cell.type == "code")
-    built = _revisions.highest(declared, stated, about.get("revisions") if isinstance(about, dict) else None)
-    if built != declared:
-        # At the end, so that the other cells keep their numbers.
-        cells.append(SubmittedCell("code", f"{_revisions.VARIABLE} = {built}"))
-        text = N_("The line that sets `{name}` was edited or deleted, so the grader restored it.")
-        findings.append(_(text, name=_revisions.VARIABLE))
-    return built
-
-
 def _needs_any(test: Trusted, cells: list[SubmittedCell], earlier: list[Trusted], has_moved: bool) -> bool:
     """Whether `cells` include an answer that `test` may depend on. `earlier` precedes the test in the release.
 
@@ -407,7 +412,7 @@ def _written(cell: SubmittedCell, index: int, seen: set[str]) -> Data:
     metadata = {"nbgrader": cell.is_assignment.metadata()} if cell.is_assignment else {}
     if cell._is_starter and cell.is_assignment and cell.is_assignment.solution:
         # This is how nbgrader recognizes a blank answer.
-        metadata["nbgrader"]["checksum"] = _untouched.checksum(cell.type, source, metadata["nbgrader"])
+        metadata["nbgrader"]["checksum"] = untouched.checksum(cell.type, source, metadata["nbgrader"])
     if cell.type == "code":
         return {
             "cell_type": "code",

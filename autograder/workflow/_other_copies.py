@@ -9,10 +9,11 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from autograder.submissions import _untouched, files, sanitize, versions
+from autograder.submissions import files, sanitize, versions
 from autograder.workflow.course import Course, trusted_in
 from faultlab._format import first_few
 from faultlab.i18n import N_, _
+from faultlab.workspace import untouched
 
 Answers = dict[str, str]  # by grade ID
 CELLS_SHOWN_MAX = 5
@@ -93,7 +94,7 @@ class _GradedNotebook:
         for cell in examined.notebook["cells"]:
             grade_id = cell["metadata"].get("nbgrader", {}).get("grade_id")
             answer = _normalized(cell["source"])
-            if grade_id in starters and answer not in ("", starters[grade_id]) and not _untouched.is_untouched(cell):
+            if grade_id in starters and answer not in ("", starters[grade_id]) and not untouched.is_untouched(cell):
                 yield grade_id, answer
 
 

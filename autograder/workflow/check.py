@@ -92,7 +92,8 @@ def run_notebook(course: Course, path: Path, limits: Limits | None = None) -> Ch
 def _load(course: Course, path: Path) -> tuple[dict[str, Any], dict[str, bytes]]:
     """Return the sanitized notebook and its supporting files, and register the checks that came with it."""
     original = original_of(course, path)
-    examined = sanitize.examine(path.read_bytes(), trusted_in(files.read_notebook(original)))
+    released = course.released_versions(original.parent.name, original.stem)
+    examined = sanitize.examine(path.read_bytes(), trusted_in(files.read_notebook(original)), released)
     if examined.ungradable:
         raise CourseError(f"{course.shown(path)}: {examined.ungradable}")
     with _as_course_error(ValueError):

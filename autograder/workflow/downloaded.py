@@ -3,7 +3,7 @@
 1. The assignment is identified by the notebook's cells, because its name is unreliable: a browser calls the second
    download "3.2-resilience (1).ipynb". The name only breaks ties.
 2. The notebook is validated first. If it can't be graded, nothing changes.
-3. The previous copy moves to `work/kept/`, as it does with `faultlab fetch --again`.
+3. The previous copy moves to `work/kept/`.
 """
 
 import filecmp
@@ -14,6 +14,7 @@ from autograder.workflow import learner
 from autograder.workflow.course import Course, CourseError, trusted_in
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
+from faultlab.workspace import kept
 
 
 def is_file_name(argument: str) -> bool:
@@ -51,8 +52,9 @@ def take_in(course: Course, path: Path) -> tuple[str, Path | None]:
     if (current := files.notebook_named(target.parent, assignment)) and current.read_bytes() == data:
         return assignment, None
     if path.resolve().parent == target.parent.resolve():
-        kept = learner.move_to_kept(course, target, ".ipynb") if target.exists() else None
+        previous = kept.move(course.work, target, ".ipynb") if target.exists() else None
     else:
-        _folder, kept = learner.fetch(course, assignment, sanitize.language_of(sanitize.read(data)), again=True)
+        language = sanitize.language_of(sanitize.read(data))
+        _folder, previous = learner.fetch(course, assignment, language, start_over=True)
     atomic_write(target, data)
-    return assignment, kept
+    return assignment, previous

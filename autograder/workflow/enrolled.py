@@ -16,7 +16,7 @@ from autograder.grades import _calendar, score_summary, status
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import score_of
 from autograder.nbgrader_ext import publishing
-from autograder.submissions import files, sanitize, versions
+from autograder.submissions import files, versions
 from autograder.workflow import _team_feedback
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
@@ -137,28 +137,6 @@ def feedback_lines(course: Course, assignment: str) -> list[str]:
     if not row["feedback"]:
         return [_("Your instructor hasn't released feedback for {name} yet.", name=assignment)]
     return [f"{assignment}: {score_of(row)}", *map(course.shown, row["feedback"])]
-
-
-def update_warnings(course: Course, path: Path, original: Path) -> list[str]:
-    if course.role != "student":
-        return []
-    name = original.parent.name
-    try:
-        checksums = _checksums(sanitize.read(path.read_bytes()))
-    except (OSError, sanitize.Ungradable, KeyError, TypeError, AttributeError):
-        return []  # the sanitizer reports these
-    if not checksums or checksums in map(_checksums, course.released_versions(name, original.stem)):
-        return []
-    text = N_(
-        "Your copy of {name} has different tasks or tests than the released version. If your instructor has updated "
-        "it, run `faultlab fetch {name} --again`, then copy your answers from work/kept/."
-    )
-    return [_(text, name=name)]
-
-
-def _checksums(notebook: dict[str, Any]) -> set[str]:
-    """Return the cells' checksums. nbgrader computes them at build time, so answering doesn't change them."""
-    return {cell["metadata"].get("nbgrader", {}).get("checksum") for cell in notebook["cells"]} - {None}
 
 
 def late_warning(course: Course, assignment: str) -> str | None:

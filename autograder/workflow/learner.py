@@ -15,7 +15,7 @@ from autograder.workflow import _other_copies, enrolled, grading_state, releasin
 from autograder.workflow.course import Course, CourseError, run_step, trusted_in
 from faultlab.atomic import atomic_folder
 from faultlab.i18n import N_, _
-from faultlab.workspace import layout
+from faultlab.workspace import kept, layout
 
 
 def set_up() -> tuple[Course, list[str]]:
@@ -41,43 +41,26 @@ def _move_earlier_term_aside(course: Course) -> Iterator[str]:
     for folder in (course.work / name for name in enrolled.assignments(course)):
         # Fetching preserves modification times, so only the change time shows that a copy is new.
         if folder.is_dir() and all(path.lstat().st_ctime < start_s for path in (folder, *files.entries(folder))):
-            kept = course.shown(move_to_kept(course, folder))
-            yield _("Moved your work on {name} from an earlier term to {path}.", name=folder.name, path=kept)
+            moved = course.shown(kept.move(course.work, folder))
+            yield _("Moved your work on {name} from an earlier term to {path}.", name=folder.name, path=moved)
 
 
 def fetch(
-    course: Course, assignment: str, language: str | None = None, again: bool = False
+    course: Course, assignment: str, language: str | None = None, start_over: bool = False
 ) -> tuple[Path, Path | None]:
-    """Copy an assignment to `work/`. An existing copy is left alone, or moved to `work/kept/` if `again` is set.
+    """Copy an assignment to `work/`. An existing copy is left alone, or moved to `work/kept/` with `start_over`.
 
     Returns the assignment's folder and, if a copy was moved, its new location."""
     releasing.require_used(course, assignment)
     source = course.released(assignment, language)
     target = course.work / assignment
-    if target.exists() and not again:
+    if target.exists() and not start_over:
         return target, None
     with atomic_folder(target) as temporary:
         shutil.copytree(source, temporary)
         # Last, so that a failure such as a full disk leaves the learner's copy where it was.
-        kept = move_to_kept(course, target) if target.exists() else None
-    return target, kept
-
-
-def kept_path(course: Course, name: str, suffix: str = "") -> Path:
-    """Return an unused path in `work/kept/`, which is `name` with a timestamp before `suffix`."""
-    stem = f"{name.removesuffix(suffix)}-{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
-    kept = course.work / "kept" / f"{stem}{suffix}"
-    number = 1
-    while kept.exists():
-        number += 1
-        kept = kept.with_name(f"{stem}-{number}{suffix}")
-    kept.parent.mkdir(parents=True, exist_ok=True)
-    return kept
-
-
-def move_to_kept(course: Course, path: Path, suffix: str = "") -> Path:
-    """Move a file or folder to `work/kept/` and return its new path."""
-    return path.rename(kept_path(course, path.name, suffix))
+        previous = kept.move(course.work, target) if target.exists() else None
+    return target, previous
 
 
 def find_notebook(course: Course, path: str | None) -> Path:
@@ -147,7 +130,7 @@ def submit(
     for original in originals:
         path = files.notebook_named(folder, original.stem) or folder / original.name
         warnings, problem = _inspect_notebook(path, original, course.released_versions(assignment, original.stem))
-        findings += [*enrolled.update_warnings(course, path, original), *warnings]
+        findings += warnings
         if problem and not anyway:
             raise CourseError(_("Couldn't submit {path}. {why}", path=course.shown(path), why=problem))
     if course.role == "solo":

@@ -241,6 +241,6 @@ def _save_notebook(course: Course, assignment: str, name: str, notebook: Noteboo
     if added:
         text = N_(
             "Added {cells} to {name} after grading began. `faultlab grade` will regrade earlier submissions, which "
-            "don't have these cells. Students get them with `faultlab fetch {name} --again`."
+            "don't have these cells. Students get them the next time they open the exercise."
         )
         _warn(_(text, name=assignment, cells=", ".join(added)))

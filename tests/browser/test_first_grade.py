@@ -9,8 +9,6 @@ import nbformat
 import pytest
 
 from faultlab.authoring.build import ROOT
-from faultlab.models._oncall.responder import good_response
-from faultlab.models._oncall.scenario import choose
 from tests import axe
 from tests.answers import code_of
 from tests.browser.typist import wait_for
@@ -489,38 +487,33 @@ def test_a_drill_is_practice_and_the_runbook_is_graded(page, photograph):
     expect(page.locator(".lm-TabBar-tab", has_text="3.8")).to_have_count(0)
 
 
-def test_an_older_copys_drill_writes_its_answer_and_is_graded(page, course, photograph):
+def test_an_older_copy_is_updated_as_it_opens_and_can_switch_languages(page, course, photograph):
     cells = json.loads((ROOT / "tests/compatibility/61bdc56/solved.json").read_text("utf-8"))["3.8-operations"]
     path = course.root / "work/3.8-operations/3.8-operations.ipynb"
     notebook = nbformat.read(path, 4)
-    notebook.metadata.faultlab.pop("revisions")
     notebook.cells = [nbformat.from_dict(cell) for cell in cells]
     for cell in notebook.cells:
         if cell.cell_type == "code":
-            cell.update(source=cell.source.partition("### BEGIN SOLUTION")[0], outputs=[], execution_count=None)
+            cell.update(outputs=[], execution_count=None)
     nbformat.write(notebook, path)
-    exercise = open_operations(page)
-    exercise.unfold(exercise.cell("DRILL_1 = "))
-    exercise.panel.get_by_role("button", name="Open the drill").first.click()
-    drill = exercise.panel.locator(".fl-oncall")
-    # The drill draws its seed when it starts.
-    page.evaluate("window.random = Math.random; Math.random = () => 0.5; null")
-    drill.get_by_role("button", name="Start the drill").click()
-    page.evaluate("Math.random = window.random; null")
-    drill.get_by_role("button", name="Pause").click()
-    photograph(page, "drill")
-    assert drill.bounding_box()["height"] <= 720
+    original, [answer] = path.read_bytes(), [cell.source for cell in notebook.cells if cell.id == "alert"]
 
-    seed = int(re.search(r"Drill (\d+)", drill.inner_text())[1])
-    [cure] = good_response(choose("easy", seed)).actions
-    place = {"rollback": "tab changes", "drain": "node gateway", "dead-letter": "node workers"}[cure.verb]
-    drill.locator(f'[data-action="{place}"]').click()
-    drill.locator(f'[data-command="{cure.command}"]').click()
-    drill.get_by_role("button", name="End the drill").click()
-    drill.get_by_role("button", name="I don't know").click()
-    expect(exercise.cell("DRILL_1 = ")).to_contain_text(re.compile(f'"seed": {seed}, .*{cure.command}'))
+    def saved():
+        return nbformat.read(path, 4)
+
+    exercise = open_operations(page)
+    notice = page.locator("#fl-notices [role=alert]")
+    expect(notice).to_contain_text("Updated 3.8-operations.ipynb to the current version")
+    assert (course.root / saved().metadata.faultlab_update.kept).read_bytes() == original
     exercise.button.click()
-    exercise.expect_score("10", "Graded")
-    photograph(page, "drill-graded")
-    drill.get_by_role("link", name="Read the chapter").click()
-    page.locator('.lm-TabBar-tab.jp-mod-current[title*="course/en/3."]').wait_for()
+    exercise.expect_score("70", "Graded")  # the action logs that it has for task 3 no longer count
+    photograph(page, "updated")
+    notice.get_by_role("button", name="Close").click()
+    assert wait_for(page, lambda: "faultlab_update" not in saved().metadata)
+
+    exercise.panel.get_by_role("button", name="RU", exact=True).click()
+    expect(notice).to_contain_text("Язык блокнота 3.8-operations.ipynb переключён")
+    expect(page.get_by_role("button", name="EN", exact=True)).to_be_visible()
+    photograph(page, "translated")
+    assert saved().metadata.faultlab.language == "ru"
+    assert [cell.source for cell in saved().cells if cell.id == "alert"] == [answer]

@@ -162,7 +162,6 @@ def test_an_update_replaces_only_the_copy_that_the_reader_did_not_edit(saved, tm
     root = shutil.copytree(saved, tmp_path / "copies")
     original = tmp_path / "original.ipynb"
     original.write_text((root / UNTOUCHED).read_text("utf-8").replace("first", "second"), "utf-8")
-    done = Copies(root, root / ".faultlab.json", dict.fromkeys((UNTOUCHED, EDITED), original)).update()
+    Copies(root, root / ".faultlab.json", dict.fromkeys((UNTOUCHED, EDITED), original)).update()
     assert (root / UNTOUCHED).read_bytes() == original.read_bytes()
     assert (root / EDITED).read_bytes() == (saved / EDITED).read_bytes()
-    assert list(done.new) == [EDITED]

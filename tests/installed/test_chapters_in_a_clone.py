@@ -16,6 +16,9 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
+from nbformat.v4 import new_markdown_cell
+
+from faultlab.authoring.notebooks import cell_id
 
 ROOT = Path(__file__).resolve().parents[2]
 TOKEN = "t"
@@ -59,7 +62,8 @@ class Clone:
     def publish(self, path: str, text: str) -> None:
         """A new version of a chapter, as `git pull` brings it."""
         notebook = json.loads((self.root / path).read_text(encoding="utf-8"))
-        notebook["cells"][0]["source"] = text
+        notebook["cells"][0] |= {"source": text, "id": cell_id(Path(path).stem, new_markdown_cell(text), {})}
+        notebook["metadata"]["faultlab"]["edition"] = text
         (self.root / path).write_text(json.dumps(notebook), encoding="utf-8")
         self.git("commit", "-qam", text)
 
@@ -166,19 +170,18 @@ def test_a_new_version_replaces_what_was_only_run_and_keeps_it(clone):
     clone.run_and_save("course/en/laboratory.ipynb", "an old output")
     clone.publish("course/en/laboratory.ipynb", "a new tutorial")
     assert first_cell(clone.open("course/en/laboratory.ipynb")) == "a new tutorial"
-    (kept,) = (clone.root / "work/course/earlier/en").glob("laboratory-*.ipynb")
+    (kept,) = (clone.root / "work/kept").glob("laboratory-*.ipynb")
     assert "an old output" in kept.read_text(encoding="utf-8")
 
 
-def test_a_new_version_lies_beside_what_the_reader_has_written(clone):
+def test_a_new_version_gets_what_the_reader_has_written(clone):
     path = "course/ru/start-here.ipynb"
     clone.write_and_save(path, "my notes")
     mine = (clone.root / "work" / path).read_bytes()
     clone.publish(path, "a new start")
-    assert first_cell(clone.open(path)) == "my notes"
-    assert (clone.root / "work" / path).read_bytes() == mine
-    assert first_cell(clone.open("course/ru/start-here-new.ipynb")) == "a new start"
-    assert "start-here-new.ipynb" in clone.listed("course/ru")
+    updated = clone.open(path)["content"]
+    assert [cell["source"] for cell in updated["cells"][:2]] == ["a new start", "my notes"]
+    assert (clone.root / updated["metadata"]["faultlab_update"]["kept"]).read_bytes() == mine
 
 
 def test_other_notebooks_stay_where_they_are(clone):

@@ -188,7 +188,7 @@ def test_lab_opens_the_index_of_the_folder(reader):
 
 def test_an_update_keeps_what_the_reader_wrote(reader, tmp_path):
     """The installed course changes, as another wheel would change it."""
-    found = run(reader.python, "-c", "from faultlab import material; print(material.ROOT)", folder=tmp_path)
+    found = run(reader.python, "-c", "from faultlab.workspace import material; print(material.ROOT)", folder=tmp_path)
     chapters = Path(found.strip()) / "course" / "en"
     mine, theirs = reader.folder / "course" / "en" / "start-here.ipynb", chapters / "start-here.ipynb"
     notebook = json.loads(mine.read_text(encoding="utf-8"))
@@ -196,11 +196,15 @@ def test_an_update_keeps_what_the_reader_wrote(reader, tmp_path):
     mine.write_text(json.dumps(notebook), encoding="utf-8")
     before = mine.read_bytes()
     for path in (theirs, chapters / "index.ipynb"):
-        path.write_text(path.read_text(encoding="utf-8").replace("panel", "board"), encoding="utf-8")
+        path.write_text(
+            path.read_text(encoding="utf-8").replace("panel", "board").replace('"edition": "', '"edition": "2'),
+            encoding="utf-8",
+        )
     said = reader.faultlab("fetch", NAME)
-    assert "The new version is saved as course/en/start-here-new.ipynb." in said
-    assert mine.read_bytes() == before
-    assert mine.with_name("start-here-new.ipynb").read_bytes() == theirs.read_bytes()
+    assert "Updated course/en/start-here.ipynb to the current version" in said
+    updated = mine.read_text(encoding="utf-8")
+    assert "my notes" in updated and "board" in updated
+    assert [path.read_bytes() for path in reader.folder.glob("work/kept/start-here-*")] == [before]
     assert mine.with_name("index.ipynb").read_bytes() == (chapters / "index.ipynb").read_bytes()
 
 
@@ -216,9 +220,7 @@ def test_the_wheels_servers_and_panels_work_with_the_lowest_versions(reader):
 
 
 @pytest.mark.thorough
-@pytest.mark.parametrize(
-    "folder", ["unit/checks", "unit/legacy", "unit/live", "unit/models", "unit/sim", "unit/widgets", "reference"]
-)
+@pytest.mark.parametrize("folder", ["unit/checks", "unit/live", "unit/models", "unit/sim", "unit/widgets", "reference"])
 def test_the_unit_tests_pass_with_the_lowest_versions(reader, folder):
     """These import `faultlab` from the repository, because some of them read its chapters and docs."""
     needs_playwright = "--ignore=tests/unit/widgets/kit/test_modules.py"

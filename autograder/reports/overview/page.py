@@ -15,13 +15,13 @@ from autograder.grades._record import Grade
 from autograder.reports.overview import copies, similarity
 from autograder.reports.overview.mistakes import Mistakes
 from autograder.submissions import files as submission_files
-from autograder.submissions._untouched import is_untouched
 from autograder.workflow import _grades, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
 from faultlab.checks.judging.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, N_, _, language, ngettext, number
+from faultlab.workspace.untouched import is_untouched
 
 TEMPLATES = Path(__file__).parents[1] / "templates" / "overview"
 BINS = 10

@@ -25,7 +25,7 @@ from typing import TYPE_CHECKING, Any
 
 from faultlab.authoring import _copies, _lint, _thumbnails, assignments, markdown
 from faultlab.authoring.markdown import CHAPTERS, LANGUAGES, ROOT, BuildError, Source, read_source, relative
-from faultlab.authoring.notebooks import as_text, cell_id, generate_config, in_language, with_summary
+from faultlab.authoring.notebooks import as_text, cell_id, generate_config, in_language, with_edition, with_summary
 from faultlab.console import escape_controls, show_everything
 from faultlab.i18n import _
 from faultlab.workspace import builds, layout
@@ -78,7 +78,7 @@ def _plans(root: Path, config: Any = None) -> list[assignments.Plan]:
 
 def _chapters(root: Path) -> dict[str, str]:
     chapters = {
-        source.name: {language: in_language(source, language) for language in LANGUAGES}
+        source.name: {language: with_edition(in_language(source, language)) for language in LANGUAGES}
         for source in sources(root, CHAPTERS)
     }
     if "glossary" in chapters:

@@ -160,12 +160,18 @@ declare namespace Faultlab {
     toggleClass(name: string, isOn: boolean): void;
   }
 
-  /** The part of JupyterLab's notebook tab that a chapter uses. */
+  /** The part of JupyterLab's notebook tab that we use. */
   interface NotebookPanel {
     readonly isDisposed: boolean;
     readonly disposed: Signal;
     readonly content: Notebook;
-    readonly model: { readonly contentChanged: Signal; readonly cells: { readonly changed: Signal } };
+    readonly context: { readonly path: string };
+    readonly model: {
+      readonly contentChanged: Signal;
+      readonly cells: { readonly changed: Signal };
+      getMetadata(key: string): unknown;
+      deleteMetadata(key: string): void;
+    };
     readonly sessionContext: {
       readonly isRestarting: boolean;
       readonly statusChanged: Signal;

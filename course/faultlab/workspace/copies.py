@@ -3,26 +3,25 @@
 A record file has a digest of every version that was installed. An update compares each copy against it:
 
 1. An untouched copy is replaced with the new version.
-2. So is a copy that was only run (only its outputs and metadata changed), but the old file is saved in `earlier/`.
-3. An edited copy is never modified. The new version is saved once, under another name.
+2. So is a copy that was only run (only its outputs and metadata changed), but the old file goes to `work/kept/`.
+3. An edited copy goes there too, and its edits are carried into the new version (`migration.py`).
 4. A file that matches neither the record nor the new version counts as edited. A corrupted record counts as empty.
+   A corrupted notebook stays as it is, and so does an exercise without answers, which an instructor must have changed.
 5. A notebook that was dropped from the course stays. One that the learner deleted is reinstalled.
 6. An interrupted update is safe to rerun, because each version is recorded before it's installed and writes are atomic.
 """
 
 import contextlib
-import datetime
 import hashlib
-import itertools
 import json
 import os
 from collections.abc import Collection, Iterator
-from dataclasses import asdict, dataclass, field
 from enum import Enum, auto
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 
 from faultlab.atomic import atomic_path
-from faultlab.workspace import builds
+from faultlab.i18n import _
+from faultlab.workspace import builds, kept, migration
 
 VERSION = 1
 
@@ -37,47 +36,33 @@ class State(Enum):
     WRITTEN_IN = auto()  # edited
 
 
-@dataclass
-class Update:
-    """The result of an update. Copies are identified by name."""
-
-    laid_out: list[str] = field(default_factory=list)  # installed, replaced, or (with `shows_originals`) deleted
-    earlier: dict[str, str] = field(default_factory=dict)  # for each copy that was only run, the path of its backup
-    new: dict[str, str] = field(default_factory=dict)  # for each edited copy, the path of the new version
-
-
-@dataclass
-class Known:
-    versions: dict[str, str] = field(default_factory=dict)  # each installed version's file digest -> cell digest
-    # The digest of the last version that the learner received, either as their copy or under another name.
-    beside: str = ""
+Versions = dict[str, str]  # for each installed version of a notebook, its file's digest -> its cells' digest
 
 
 class Copies:
-    """The learner's copies, in the folder `place`, of the files in `originals`, which are keyed by name.
+    """The learner's copies of the files in `originals`, which are keyed by their paths in the course folder `root`.
 
-    With `shows_originals`, the copies overlay the originals, so an update deletes outdated ones and installs none."""
+    With `shows_originals`, the copies are in `work/` and overlay the originals, so an update installs nothing."""
 
-    def __init__(self, place: Path, record: Path, originals: dict[str, Path], shows_originals: bool = False) -> None:
-        self.place, self.record, self.originals = place, record, originals
+    def __init__(self, root: Path, record: Path, originals: dict[str, Path], shows_originals: bool = False) -> None:
+        self.root, self.record, self.originals = root, record, originals
+        self.place = root / "work" if shows_originals else root
         self.shows_originals = shows_originals
-        self._known: dict[str, Known] = {}
+        self._known: dict[str, Versions] = {}
 
-    def update(self, only: Collection[str] | None = None) -> Update:
-        """Update all copies, or `only` those named. Raises OSError if a write fails, after which it's safe to retry."""
-        result = Update()
+    def update(self, only: Collection[str] | None = None) -> list[str]:
+        """Update all copies, or `only` those named, and return what to tell the learner.
+
+        Raises OSError if a write fails, after which it's safe to retry."""
         names = [name for name in self.originals if only is None or name in only]
         if self.shows_originals:
             names = [name for name in names if (self.place / name).is_file()]
             if not names:
-                return result
+                return []
         latest = {name: self.originals[name].read_bytes() for name in names}
         with self._recording(latest):
-            for name, data in latest.items():
-                self._update_copy(name, data, result)
-            if result.new or result.laid_out:
-                self._write_record()
-        return result
+            notes = [self._update_copy(name, data) for name, data in latest.items()]
+        return [note for note in notes if note]
 
     def take(self, name: str) -> Path:
         """Return the path of the learner's copy, creating the copy if necessary."""
@@ -87,8 +72,6 @@ class Copies:
             with self._recording({name: data}):
                 if not path.exists():  # another process may have created it while we waited for the lock
                     _write(path, data, times_from=self.originals[name])
-                    self._known[name].beside = digest(data)
-                    self._write_record()
         return path
 
     def state(self, name: str, path: Path, new: bytes) -> State:
@@ -98,58 +81,45 @@ class Copies:
         except FileNotFoundError:
             return State.MISSING
         cell_digest = digest_of_cells(data)
-        known = self._known.get(name, Known())
+        versions = self._known.get(name, {})
         if data == new or (cell_digest and cell_digest == digest_of_cells(new)):
             return State.CURRENT
-        if digest(data) in known.versions:
+        if digest(data) in versions:
             return State.AS_LAID_OUT
-        return State.ONLY_RUN if cell_digest and cell_digest in known.versions.values() else State.WRITTEN_IN
+        return State.ONLY_RUN if cell_digest and cell_digest in versions.values() else State.WRITTEN_IN
 
-    def _update_copy(self, name: str, latest: bytes, result: Update) -> None:
+    def _update_copy(self, name: str, latest: bytes) -> str:
         path = self.place / name
         state = self.state(name, path, latest)
-        known = self._known[name]
         if state is State.CURRENT:
-            return
+            return ""
         if state is State.WRITTEN_IN:
-            if known.beside != digest(latest):
-                result.new[name] = self._save_new_version(name, latest)
+            return self._migrate(name, latest)
+        note = ""
+        if state is State.ONLY_RUN:
+            previous = self._keep(path)
+            note = _("Updated {name}. Your previous copy, with its outputs, is in {path}.", name=name, path=previous)
+        if self.shows_originals:
+            path.unlink()
         else:
-            if state is State.ONLY_RUN:
-                result.earlier[name] = self._back_up(name)
-            if self.shows_originals:
-                path.unlink()
-            else:
-                _write(path, latest)
-            result.laid_out.append(name)
-        known.beside = digest(latest)
+            _write(path, latest)
+        return note
 
-    def _save_new_version(self, name: str, latest: bytes) -> str:
-        """Save the new version under the first name that holds none of the learner's work, and return that name."""
-        path = PurePosixPath(name)
-        # A file in an exercise's folder would be released along with the exercise.
-        if path.parts[0] != "course":
-            path = _in_subfolder("new", path)
-        for candidate in _numbered(path, "new"):
-            state = self.state(name, self.place / candidate, latest)
-            if state in (State.MISSING, State.AS_LAID_OUT):
-                _write(self.place / candidate, latest)
-            if state not in (State.ONLY_RUN, State.WRITTEN_IN):
-                break
-        return candidate
-
-    def _back_up(self, name: str) -> str:
-        """Copy a file to `earlier/`, adding the date it was last saved to its name, and return the backup's name."""
+    def _migrate(self, name: str, latest: bytes) -> str:
         path = self.place / name
-        data = path.read_bytes()
-        day = datetime.date.fromtimestamp(path.stat().st_mtime)
-        for candidate in _numbered(_in_subfolder("earlier", PurePosixPath(name)), str(day)):
-            backup = self.place / candidate
-            if not backup.exists():
-                _write(backup, data, times_from=path)
-            if backup.read_bytes() == data:
-                break
-        return candidate
+        copy, current = migration.read(path.read_bytes()), migration.read(latest)
+        if not copy or not current or (name.startswith("exercises/") and not migration.has_answers(copy)):
+            return ""
+        if not (result := migration.update(copy, [current])):
+            return ""
+        previous = self._keep(path)
+        _write(path, result.saved(path.name, previous))
+        return result.describe(name, previous)
+
+    def _keep(self, path: Path) -> str:
+        backup = kept.new_path(self.root / "work", path.name, path.suffix)
+        _write(backup, path.read_bytes(), times_from=path)
+        return backup.relative_to(self.root).as_posix()
 
     @contextlib.contextmanager
     def _recording(self, versions: dict[str, bytes]) -> Iterator[None]:
@@ -159,24 +129,24 @@ class Copies:
             self._known = self._read_record()
             before = self._record_text()
             for name, data in versions.items():
-                self._known.setdefault(name, Known()).versions[digest(data)] = digest_of_cells(data)
+                self._known.setdefault(name, {})[digest(data)] = digest_of_cells(data)
             if self._record_text() != before or not self.record.exists():
                 self._write_record()
             yield
 
-    def _read_record(self) -> dict[str, Known]:
+    def _read_record(self) -> dict[str, Versions]:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError, AttributeError):
             record = json.loads(self.record.read_text(encoding="utf-8"))
             if record["version"] == VERSION:
                 entries = record["notebooks"].items()
-                return {name: Known(dict(entry["versions"]), str(entry["beside"])) for name, entry in entries}
+                return {name: dict(entry["versions"]) for name, entry in entries}
         return {}
 
     def _write_record(self) -> None:
         _write(self.record, self._record_text().encode())
 
     def _record_text(self) -> str:
-        notebooks = {name: asdict(known) for name, known in sorted(self._known.items())}
+        notebooks = {name: {"versions": versions} for name, versions in sorted(self._known.items())}
         return json.dumps({"version": VERSION, "notebooks": notebooks}, indent=1) + "\n"
 
 
@@ -194,18 +164,6 @@ def digest_of_cells(data: bytes) -> str:
         return ""
     nonempty = [(kind, text, attachments) for kind, text, attachments in cells if text.strip() or attachments]
     return digest(json.dumps(nonempty, sort_keys=True).encode())
-
-
-def _in_subfolder(folder: str, path: PurePosixPath) -> PurePosixPath:
-    """course/en/x.ipynb -> course/<folder>/en/x.ipynb"""
-    return PurePosixPath(path.parts[0], folder, *path.parts[1:])
-
-
-def _numbered(path: PurePosixPath, label: str) -> Iterator[str]:
-    """Yield x-label.ipynb, x-label-2.ipynb, x-label-3.ipynb, and so on."""
-    yield path.with_stem(f"{path.stem}-{label}").as_posix()
-    for number in itertools.count(2):
-        yield path.with_stem(f"{path.stem}-{label}-{number}").as_posix()
 
 
 def _write(path: Path, data: bytes, times_from: Path | None = None) -> None:

@@ -6,12 +6,11 @@ instead (`chapters.py`). Either way, `copies.py` has the rules for updates.
 """
 
 import os
-from collections.abc import Iterator
 from pathlib import Path
 
 from faultlab.i18n import N_, _
 from faultlab.workspace import builds, material
-from faultlab.workspace.copies import Copies, Update
+from faultlab.workspace.copies import Copies
 
 RECORD = ".faultlab.json"
 NAME = "faultlab"  # the subfolder to use when the current directory isn't empty
@@ -49,7 +48,7 @@ def ready(root: Path | None = None, with_exercises: bool = True) -> tuple[Path, 
         return root, []  # an instructor's own course
     try:
         copies = own_chapters(root) if material.is_clone(root) else _installed_copies(root, with_exercises)
-        update = copies.update()
+        updates = copies.update()
     except OSError as error:
         text = _(
             "Can't write the course files to {path}: {why}. Check the folder's permissions and the free disk space.",
@@ -60,12 +59,12 @@ def ready(root: Path | None = None, with_exercises: bool = True) -> tuple[Path, 
             raise LayoutError(text) from error
         return root, [text]
     notes = [_("Set up the course in {folder}.", folder=root)] if is_new else []
-    return root, [*notes, *_describe(update)]
+    return root, [*notes, *updates]
 
 
 def own_chapters(clone: Path) -> Copies:
     record = clone / "work" / "course" / ".chapters.json"
-    return Copies(clone / "work", record, material.chapters(clone), shows_originals=True)
+    return Copies(clone, record, material.chapters(clone), shows_originals=True)
 
 
 def _installed_copies(root: Path, with_exercises: bool) -> Copies:
@@ -89,13 +88,3 @@ def _choose_new_folder(cwd: Path) -> Path:
 
 def _is_empty(folder: Path) -> bool:
     return all(path.name.startswith(".") or (path / "pyvenv.cfg").is_file() for path in folder.iterdir())
-
-
-def _describe(update: Update) -> Iterator[str]:
-    for name, new_path in update.new.items():
-        text = N_("Didn't update {name} because you've edited it. The new version is saved as {new}.")
-        yield _(text, name=name, new=new_path)
-    if update.earlier:
-        folders = sorted({str(Path(path).parent) for path in update.earlier.values()})
-        text = N_("Updated {names}. Your previous copies, including their outputs, are saved in {where}.")
-        yield _(text, names=", ".join(update.earlier), where=", ".join(folders))

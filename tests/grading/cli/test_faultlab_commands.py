@@ -122,7 +122,7 @@ def test_a_learner_s_copy_is_never_overwritten(graded):
     path = solve(graded, "# mine")
     assert "already exists" in faultlab("fetch", "counter")
     assert "# mine" in path.read_text()
-    assert "Moved your previous copy to" in faultlab("fetch", "counter", "--again")
+    assert "Moved your previous copy to" in faultlab("fetch", "counter", "--start-over")
     kept = list((graded.root / "work" / "kept").glob("counter-*/counter.ipynb"))
     assert len(kept) == 1 and "# mine" in kept[0].read_text()
     assert "# mine" not in path.read_text()

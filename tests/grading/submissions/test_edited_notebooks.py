@@ -285,10 +285,11 @@ def test_text_from_an_earlier_release_is_not_taken_for_the_learners(notebook, fr
         if cell["cell_type"] == "markdown" and cell["id"] != WRITTEN:
             cell["source"] = f"Earlier wording of {cell['id']}. {PROSE * 3}"
             cell["id"] = build.cell_id(NAME, nbformat.v4.new_markdown_cell(cell["source"]), {})
+            del cell["metadata"]["faultlab"]
             if from_colab:
                 cell["metadata"]["id"] = cell.pop("id")
     examined = notebook.examine()
-    assert examined.doubtful == [] and "different version" in examined.findings[0]
+    assert examined.doubtful == [] and examined.findings == [sanitize.OUT_OF_DATE]
     # Only the question that the learner answered remains, next to the current one.
     assert sum("Earlier wording" in source for source in sources(examined)) == 1
     assert len(sources(examined)) == len(notebook.cells) + 1

@@ -4,9 +4,10 @@ import json
 
 import pytest
 
-from autograder.submissions import _untouched, sanitize
+from autograder.submissions import sanitize
 from autograder.workflow.course import trusted_in
 from faultlab.authoring.build import ROOT
+from faultlab.workspace import untouched
 from tests.grading.conftest import RIGHT, assignment
 
 RELEASED = sorted([*ROOT.glob("exercises/*/*/*.ipynb"), *ROOT.glob("tests/compatibility/*/*/exercises/*/*/*.ipynb")])
@@ -16,13 +17,13 @@ def test_every_released_starter_is_recognized_until_it_is_edited():
     for path in RELEASED:
         for cell in json.loads(path.read_bytes())["cells"]:
             if cell["metadata"].get("nbgrader", {}).get("solution"):
-                assert _untouched.is_untouched(cell), (path, cell["id"])
-                assert not _untouched.is_untouched(cell | {"source": [*cell["source"], "x"]})
+                assert untouched.is_untouched(cell), (path, cell["id"])
+                assert not untouched.is_untouched(cell | {"source": [*cell["source"], "x"]})
 
 
 @pytest.mark.parametrize("points", [None, "many", [], pytest.param(10**400, id="huge")])
 def test_corrupted_metadata_counts_as_an_edit(points):
-    assert not _untouched.is_starter("code", "", {"checksum": "", "grade": True, "grade_id": "a", "points": points})
+    assert not untouched.is_starter("code", "", {"checksum": "", "grade": True, "grade_id": "a", "points": points})
 
 
 def test_an_edited_copy_below_the_tests_beats_a_translated_starter():

@@ -110,5 +110,5 @@ def test_a_failed_fetch_leaves_the_learners_copy_in_place(course, monkeypatch):
     before = notebook.read_bytes()
     monkeypatch.setattr(shutil, "copytree", full_disk)
     with pytest.raises(OSError, match="No space"):
-        learner.fetch(course, "counter", again=True)
+        learner.fetch(course, "counter", start_over=True)
     assert notebook.read_bytes() == before and not (course.work / "kept").exists()

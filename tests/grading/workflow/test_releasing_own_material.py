@@ -11,7 +11,7 @@ from autograder._lab.own_run import OwnRun
 from autograder.judge import confined
 from autograder.judge.job import Job
 from autograder.submissions import _released_files, files
-from autograder.workflow import releasing, sources
+from autograder.workflow import releasing, sources, updating
 from autograder.workflow.check import run_notebook
 from autograder.workflow.course import Course
 from faultlab.authoring import _lint, _origin, _warnings
@@ -97,7 +97,7 @@ def test_every_submission_runs_with_exactly_the_released_files(root, monkeypatch
     assert jobs[-1].files == jobs[0].files
 
 
-def test_work_that_was_graded_without_a_released_file_is_regraded_once(root, monkeypatch):
+def test_work_that_was_graded_without_a_released_file_is_regraded_only_on_request(root, monkeypatch):
     faultlab("build")
     solve(root, "grading/submitted/ann")
     with monkeypatch.context() as earlier_release:
@@ -107,8 +107,58 @@ def test_work_that_was_graded_without_a_released_file_is_regraded_once(root, mon
     del saved["submission"]["sandbox_files"]
     record(root, "ann").write_text(json.dumps(saved))
     assert score(root, "ann") == 0
-    assert "without some of the released files: ann" in faultlab("grade", "sums")
-    assert score(root, "ann") == 10 and "Skipped 1" in faultlab("grade", "sums")
+    assert "changed after grading: extra/b.txt, helpers.py. The grades of ann" in faultlab("grade", "sums")
+    assert score(root, "ann") == 0
+    faultlab("grade", "sums", "--again")
+    assert score(root, "ann") == 10
+
+
+@pytest.mark.parametrize(("is_upgraded", "expected"), [(False, 20), (True, 10)])
+def test_new_points_regrade_by_themselves_only_under_the_same_rules(root, is_upgraded, expected):
+    faultlab("build")
+    solve(root, "grading/submitted/ann")
+    faultlab("grade", "sums")
+    if is_upgraded:
+        saved = json.loads(record(root, "ann").read_bytes())
+        record(root, "ann").write_text(json.dumps(saved | {"versions": {"checks": "an earlier release's"}}))
+    write(root, {"solutions/sums.md": SOURCE.replace('"points": 10', '"points": 20')})
+    assert ("an earlier version of Faultlab graded ann" in faultlab("grade", "sums")) is is_upgraded
+    assert score(root, "ann") == expected
+    faultlab("grade", "sums", "--again")
+    assert score(root, "ann") == 20
+
+
+def test_fetching_again_carries_the_work_into_the_new_version(root):
+    write(root, {"build/source/en/sums/starter.py": "# YOUR CODE HERE"})
+    faultlab("build")
+    faultlab("fetch", "sums")
+    solve(root, "work", contents={"starter.py": "mine = 1", "notes.txt": "my own"})
+    folder = root / "work/sums"
+    before = (folder / "sums.ipynb").read_bytes()
+    assert "is up to date" in faultlab("fetch", "sums", "--again") and not (root / "work/kept").exists()
+    changes = {"build/source/en/sums/extra/b.txt": "3\n6\n", "build/source/en/sums/new.txt": "1"}
+    write(root, {"solutions/sums.md": SOURCE.replace("# Sums", "# Sums\n\nA hint."), **changes})
+    faultlab("build")
+
+    output = faultlab("fetch", "sums", "--again")
+    assert all(part in output for part in ("Updated sums.ipynb", "Replaced extra/b.txt", "Added new.txt"))
+    hint, answer, *_rest = nbformat.read(folder / "sums.ipynb", 4).cells
+    assert "A hint." in hint.source and answer.source.endswith(SOLUTION)
+    texts = [(folder / name).read_text() for name in ("starter.py", "notes.txt", "extra/b.txt")]
+    assert texts == ["mine = 1", "my own", "3\n6\n"]
+    [kept] = root.glob("work/kept/sums-*")
+    assert ((kept / "sums.ipynb").read_bytes(), (kept / "extra/b.txt").read_text()) == (before, "4\n5\n")
+    assert "is up to date" in faultlab("fetch", "sums", "--again")
+
+
+def test_opening_an_exercise_never_replaces_a_file_that_may_be_the_learners(root):
+    faultlab("build")
+    faultlab("fetch", "sums")
+    solve(root, "work", contents={"helpers.py": "mine = 1"})
+    write(root, {"solutions/sums.md": SOURCE.replace("# Sums", "# Totals")})
+    faultlab("build")
+    [note] = updating.update(Course(root), "sums")
+    assert note.startswith("Updated sums.ipynb") and (root / "work/sums/helpers.py").read_text() == "mine = 1"
 
 
 def test_a_starter_keeps_the_students_edits_and_released_files_dont_use_up_the_limits(root, monkeypatch):

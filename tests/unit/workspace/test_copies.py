@@ -3,19 +3,23 @@
 import json
 from concurrent.futures import ThreadPoolExecutor
 
+import nbformat
 import pytest
 
+from faultlab.authoring.notebooks import cell_id
 from faultlab.workspace.copies import Copies
 
 NAME = "course/en/one.ipynb"
 
 
 def notebook(*texts, output="", **cell):
-    """A notebook's file: a cell for each text, and the output that a run leaves in the first."""
+    """A notebook's file: the course's cell, any of the reader's, and the output that a run leaves in the first."""
     cells = [{"cell_type": "code", "source": text, "metadata": {}, "outputs": [], **cell} for text in texts]
+    cells[0]["id"] = cell_id("one", nbformat.from_dict(cells[0]), {})
     if output:
         cells[0]["outputs"] = [{"output_type": "stream", "name": "stdout", "text": output}]
-    return json.dumps({"cells": cells, "metadata": {"ran": output}, "nbformat": 4, "nbformat_minor": 5}).encode()
+    metadata = {"ran": output, "faultlab": {"source": "course/src/one.md"}}
+    return json.dumps({"cells": cells, "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}).encode()
 
 
 class Reader:
@@ -45,6 +49,12 @@ class Reader:
     def update(self):
         return self.copies().update()
 
+    def sources(self, name=NAME):
+        return [cell["source"] for cell in json.loads(self.read(name))["cells"]]
+
+    def kept(self):
+        return [path.read_bytes() for path in sorted(self.place.glob("work/kept/*"))]
+
     def names(self):
         return {p.relative_to(self.place).as_posix() for p in self.place.rglob("*") if p.is_file()} - {".record.json"}
 
@@ -65,60 +75,39 @@ def test_a_copy_as_it_was_laid_out_is_replaced(reader):
 @pytest.mark.parametrize("ran", [notebook("v1", output="42"), notebook("v1", "", output="an empty cell at the end")])
 def test_a_copy_that_was_only_run_is_replaced_and_kept(reader, ran):
     reader.write(ran)
-    done = reader.publish(notebook("v2"))
+    [note] = reader.publish(notebook("v2"))
     assert reader.read() == notebook("v2")
-    assert reader.read(done.earlier[NAME]) == ran
-    assert done.earlier[NAME].startswith("course/earlier/en/one-")
+    assert reader.kept() == [ran] and "work/kept/one-" in note
 
 
 def test_two_runs_of_one_day_are_both_kept(reader):
     for version in (1, 2):
         reader.write(notebook(f"v{version}", output="x"))
         reader.publish(notebook(f"v{version + 1}"))
-    kept = {reader.read(name) for name in reader.names() if "earlier" in name}
-    assert kept == {notebook("v1", output="x"), notebook("v2", output="x")}
+    assert set(reader.kept()) == {notebook("v1", output="x"), notebook("v2", output="x")}
 
 
-@pytest.mark.parametrize(
-    "written",
-    [
-        notebook("v1 and my thoughts"),
-        notebook("v1", "mine"),
-        notebook("v1", attachments={"picture.png": {"image/png": "aGk="}}),
-        b"no notebook at all",
-        b"",
-    ],
-)
-def test_a_copy_in_which_the_reader_wrote_stays_and_the_new_version_lies_beside(reader, written):
+def test_an_edited_copy_is_updated_once_and_kept(reader):
+    reader.write(notebook("v1", "mine"))
+    [note] = reader.publish(notebook("v2"))
+    assert sorted(reader.sources()) == ["mine", "v2"]
+    notice = json.loads(reader.read())["metadata"]["faultlab_update"]
+    assert reader.read(notice["kept"]) == notebook("v1", "mine") and notice["kept"] in note
+    assert reader.update() == [] and len(reader.kept()) == 1
+
+
+@pytest.mark.parametrize("written", [b"no notebook at all", b""])
+def test_a_corrupted_copy_stays(reader, written):
     reader.write(written)
-    done = reader.publish(notebook("v2"))
+    reader.publish(notebook("v2"))
     assert reader.read() == written
-    assert done.new == {NAME: "course/en/one-new.ipynb"}
-    assert reader.read("course/en/one-new.ipynb") == notebook("v2")
-
-
-def test_a_new_version_is_put_beside_once(reader):
-    reader.write(notebook("mine"))
-    reader.publish(notebook("v2"))
-    (reader.place / "course/en/one-new.ipynb").unlink()
-    assert not reader.update().new
-    assert reader.names() == {NAME}
-
-
-def test_what_the_reader_wrote_into_the_new_version_stays_too(reader):
-    reader.write(notebook("mine"))
-    reader.publish(notebook("v2"))
-    reader.write(notebook("v2 and mine"), "course/en/one-new.ipynb")
-    assert reader.publish(notebook("v3")).new == {NAME: "course/en/one-new-2.ipynb"}
-    assert reader.read("course/en/one-new.ipynb") == notebook("v2 and mine")
 
 
 @pytest.mark.parametrize("damage", [None, b"", b"{", b"[]", b'{"version": 1, "notebooks": 7}', b'{"version": 99}'])
 def test_without_a_sound_record_everything_may_be_the_reader_s(reader, damage):
     reader.record.unlink() if damage is None else reader.record.write_bytes(damage)
     reader.publish(notebook("v2"))
-    assert reader.read() == notebook("v1")
-    assert reader.read("course/en/one-new.ipynb") == notebook("v2")
+    assert (reader.sources(), reader.kept()) == (["v2"], [notebook("v1")])
 
 
 def test_what_the_course_no_longer_has_stays(reader):
@@ -129,17 +118,16 @@ def test_what_the_course_no_longer_has_stays(reader):
 
 def test_what_the_reader_removed_is_laid_out_again(reader):
     (reader.place / NAME).unlink()
-    assert reader.update().laid_out == [NAME]
+    reader.update()
     assert reader.read() == notebook("v1")
 
 
-def test_the_new_version_of_an_exercise_is_not_handed_out_with_the_reader_s(reader):
-    name = "exercises/en/cap/cap.ipynb"
+def test_an_exercise_that_the_instructor_sent_is_not_replaced(reader):
+    name = "exercises/en/one/one.ipynb"
     reader.publish(notebook("task"), name)
-    reader.write(notebook("my task"), name)
-    done = reader.publish(notebook("task 2"), name)
-    assert done.new[name] == "exercises/new/en/cap/cap-new.ipynb"
-    assert [p.name for p in (reader.place / name).parent.iterdir()] == ["cap.ipynb"]
+    reader.write(notebook("the instructor's task"), name)
+    assert reader.publish(notebook("task 2"), name) == []
+    assert reader.read(name) == notebook("the instructor's task")
 
 
 def test_an_update_that_was_interrupted_anywhere_is_finished_by_the_next(reader, monkeypatch):
@@ -152,7 +140,7 @@ def test_an_update_that_was_interrupted_anywhere_is_finished_by_the_next(reader,
     write = copies._write
     for stop in range(20):
         reader.write(notebook(f"v{stop + 1}", output="x"), names[1])
-        reader.write(notebook("mine"), names[2])
+        reader.write(notebook(f"v{stop + 1}", "mine"), names[2])
         for name in names:
             (reader.published / name).write_bytes(notebook(f"v{stop + 2}"))
         left = iter(range(stop))
@@ -170,9 +158,9 @@ def test_an_update_that_was_interrupted_anywhere_is_finished_by_the_next(reader,
             finished = False
         monkeypatch.setattr(copies, "_write", write)
         reader.update()
-        assert [reader.read(name) for name in names] == [notebook(f"v{stop + 2}")] * 2 + [notebook("mine")]
-        assert reader.read("course/en/written-new.ipynb") == notebook(f"v{stop + 2}")
-        assert notebook(f"v{stop + 1}", output="x") in {reader.read(n) for n in reader.names() if "earlier" in n}
+        assert [reader.read(name) for name in names[:2]] == [notebook(f"v{stop + 2}")] * 2
+        assert sorted(reader.sources(names[2])) == ["mine", f"v{stop + 2}"]
+        assert {notebook(f"v{stop + 1}", output="x"), notebook(f"v{stop + 1}", "mine")} <= set(reader.kept())
         if finished:
             break
     assert finished and stop > 4
@@ -199,8 +187,7 @@ def test_updates_at_once_do_no_harm(reader):
     with ThreadPoolExecutor(8) as pool:
         list(pool.map(lambda _: reader.update(), range(16)))
     assert reader.read() == notebook("v2")
-    kept = [reader.read(name) for name in reader.names() if "earlier" in name]
-    assert kept == [notebook("v1", output="x")]
+    assert reader.kept() == [notebook("v1", output="x")]
 
 
 def test_where_originals_are_shown_only_what_was_taken_is_copied(tmp_path):
@@ -208,24 +195,16 @@ def test_where_originals_are_shown_only_what_was_taken_is_copied(tmp_path):
     (reader.published / "course/en").mkdir(parents=True)
     (reader.published / NAME).write_bytes(notebook("v1"))
     copies = reader.copies(shows_originals=True)
-    assert not copies.update().laid_out
+    assert copies.update() == []
     assert not reader.place.exists()
     assert copies.take(NAME).read_bytes() == notebook("v1")
-    reader.write(notebook("v1", output="x"))
+    reader.write(notebook("v1", output="x"), f"work/{NAME}")
     assert copies.take(NAME).read_bytes() == notebook("v1", output="x")
     (reader.published / NAME).write_bytes(notebook("v2"))
-    done = copies.update()
-    assert reader.names() == {done.earlier[NAME]}, "the original is seen again"
+    copies.update()
+    assert len(reader.names()) == len(reader.kept()) == 1, "the original is seen again"
 
 
-@pytest.mark.parametrize("in_a_clone", [False, True])
-def test_editing_a_copy_announces_no_update_until_there_is_one(tmp_path, in_a_clone):
-    reader = Reader(tmp_path)
-    reader.publish(notebook("first"))
-    if in_a_clone:
-        reader.record.unlink()
-        (reader.place / NAME).unlink()
-        reader.copies(shows_originals=True).take(NAME)
-    reader.write(notebook("mine"))
-    assert reader.copies(shows_originals=in_a_clone).update().new == {} and reader.names() == {NAME}
-    assert NAME in reader.publish(notebook("second")).new
+def test_editing_a_copy_announces_no_update_until_there_is_one(reader):
+    reader.write(notebook("v1", "mine"))
+    assert reader.update() == [] and reader.names() == {NAME}

@@ -1,5 +1,6 @@
 """Which folder a command means, and where the course is laid out."""
 
+import json
 from pathlib import Path
 
 import pytest
@@ -94,10 +95,12 @@ def test_a_folder_that_cannot_be_written_is_told_in_one_line(installed, monkeypa
 def test_what_an_update_did_is_told(installed):
     root, _told = layout.ready()
     (root / layout.RECORD).write_text("{}")
-    (root / "course/en/index.ipynb").write_text("my own words")
-    _root, told = layout.ready()
-    new = "course/en/index-new.ipynb"
-    assert told == [f"Didn't update course/en/index.ipynb because you've edited it. The new version is saved as {new}."]
+    path = root / "course/en/index.ipynb"
+    outdated = json.loads(path.read_bytes())
+    del outdated["cells"][0], outdated["metadata"]["faultlab"]["edition"]
+    path.write_text(json.dumps(outdated))
+    _root, [told] = layout.ready()
+    assert told.startswith("Updated course/en/index.ipynb to the current version") and "work/kept/index-" in told
 
 
 def test_messages_name_the_gradebook_even_where_the_configuration_of_the_course_is_broken(monkeypatch, tmp_path):

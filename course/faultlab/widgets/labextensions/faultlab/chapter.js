@@ -13,7 +13,6 @@ import { keepPredictions } from "./predictions.js";
 import { Reading } from "./reading.js";
 
 const TOUR_ANSWER = /check_payments|def pay\(/;
-const SCOPED_SOLUTION = /receipts\[customer, key\]/;
 const PLAIN_VIEW_KEY = "faultlab-plain-chapters";
 const recordVisit = (body) => post("visit", body).catch(console.warn);
 
@@ -98,10 +97,7 @@ export class Chapter {
     const { sharedModel } = this.tourCell.model;
     const has = (pattern) => pattern.test(sharedModel.getSource());
     const insert = (text, at = 0) => sharedModel.updateSource(at, at, text);
-    // An earlier copy of the tour doesn't scope keys to customers, and its own solution must still pass.
-    const isScoped = this.panel.content.widgets.some((cell) => SCOPED_SOLUTION.test(cell.model.sharedModel.source));
-    const call = isScoped ? "check_payments(pay, shared_keys=True)" : "check_payments(pay)";
-    if (!has(/^check_payments\(/m)) insert(`\n\n\n${call}`, sharedModel.source.length);
+    if (!has(/^check_payments\(/m)) insert("\n\n\ncheck_payments(pay)", sharedModel.source.length);
     if (has(/\breceipts\b/) && !has(/^\s*receipts\b[^[\n.]*=/m)) insert("receipts = {}\n\n\n");
     if (!has(/import check_payments/)) insert("from faultlab.widgets._tour import check_payments\n\n");
     return this.autoRun.run(this.tourCell);

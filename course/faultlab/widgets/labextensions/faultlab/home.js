@@ -4,12 +4,11 @@ import { recall, remember } from "./_preferences.js";
 import { showRequestedEarly } from "./_requested.js";
 import { action, button, h, meter, note, redraw } from "./dom.js";
 import { config, hasTabs, inCourse, jupyter, post, requestedPath, translator } from "./host.js";
-import { CHAPTER, FIRST_TOPIC, HOME, openChapter, openExercise, openHome, TOUR } from "./navigation.js";
+import { CHAPTER, FIRST_TOPIC, HOME, LANGUAGE_NAMES, openChapter, openExercise, openHome, otherLanguage, TOUR } from "./navigation.js";
 import { setInterfaceLanguage } from "./interface-language.js";
 import { picture } from "./home-picture.js";
 
 const REFERENCE_PAGES = ["on-call", "grading", "troubleshooting", "glossary", "reading-list"];
-const LANGUAGE_NAMES = { en: "English", ru: "Русский" };
 // A server that's started in another language opens in that one, whatever was chosen before.
 const LANGUAGE_KEY = `faultlab-language ${config.language}`;
 
@@ -101,7 +100,7 @@ function page(course, say) {
 }
 
 function languageSwitch(say) {
-  const lang = Object.keys(LANGUAGE_NAMES).find((language) => language !== say.language);
+  const lang = otherLanguage(say.language);
   const onclick = () => {
     remember(LANGUAGE_KEY, lang);
     openHome(lang);

@@ -9,6 +9,8 @@ import { scrollAndHold } from "./place.js";
 export const HOME = "faultlab:home";
 export const TOUR = "start-here";
 export const FIRST_TOPIC = "3.2-resilience";  // the chapter and exercise that follow the tour
+export const LANGUAGE_NAMES = { en: "English", ru: "Русский" };
+export const otherLanguage = (language) => (language === "ru" ? "en" : "ru");
 export const CHAPTER = /^course\/(en|ru)\/([\w.-]+)\.ipynb$/;
 const EXERCISE = /^work\/(3\.[1-8]-[\w-]+|capstone-(?:banking|ledger))\//;
 const EXERCISE_LINK = /\/work\/([\w.-]+)\/\1\.ipynb$/;
@@ -39,18 +41,31 @@ export const openExercise = (name, say) => withErrorDialog(say("cantOpen"), say,
   await openFile(path);
 });
 
+const switchLanguage = (panel, name, language, say) => withErrorDialog(say("cantOpen"), say, async () => {
+  const { context } = panel;
+  const path = inCourse(context.path);
+  await context.save();
+  // The kernel speaks the old language.
+  await context.sessionContext.shutdown();
+  await jupyter.documents.closeFile(context.path);
+  await post("translate", { name, language }).finally(() => openFile(path));
+});
+
 export function addLinks(panel, say) {
   panel.node.addEventListener("click", (event) => followLink(event, say), { capture: true });
   if (!hasTabs) return;
   const name = CHAPTER.exec(inCourse(panel.context.path))?.[2];
   const hasExercise = panel.content.widgets.some((cell) => sourceOf(cell).includes(`/work/${name}/`));
   // An exercise has a chapter of the same name, except that the capstone's halves share one.
-  const chapter = EXERCISE.exec(inCourse(panel.context.path))?.[1].replace("ledger", "banking");
+  const exercise = EXERCISE.exec(inCourse(panel.context.path))?.[1];
+  const chapter = exercise?.replace("ledger", "banking");
+  const lang = otherLanguage(say.language);
   const section = () => chapterSection(panel.content.widgets.slice(0, panel.content.activeCellIndex + 1));
   const node = h("div", {},
     tool(say("home"), () => openHome(say.language)),
     hasExercise && tool(say("exercise"), () => openExercise(name, say)),
-    chapter && tool(say("chapter"), () => openChapter(chapter, say, section())));
+    chapter && tool(say("chapter"), () => openChapter(chapter, say, section())),
+    exercise && tool(lang.toUpperCase(), () => switchLanguage(panel, exercise, lang, say), { lang, title: LANGUAGE_NAMES[lang] }));
   panel.toolbar.insertItem(0, "faultlab-home", new jupyter.Widget({ node }));
 }
 

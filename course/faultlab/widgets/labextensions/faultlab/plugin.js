@@ -10,6 +10,7 @@ import { config, inCourse, isOnHub, jupyter, translator } from "./host.js";
 import { autosaveDocuments } from "./saving/autosave.js";
 import { holdUnrequestedDialogs } from "./saving/dialogs.js";
 import { reportOffline, serverFiles } from "./saving/server-files.js";
+import { announceUpdate } from "./update-notice.js";
 
 const GRADE = "faultlab:check-and-grade";
 const RUN_IN_PLACE = "faultlab:run-in-place";
@@ -47,6 +48,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   holdUnrequestedDialogs();
 
   forEachNotebook(guard);
+  forEachNotebook(announceUpdate);
   forEachNotebook(openExplanations);
   const controllers = new WeakMap();
   forEachPanel((panel) => {
