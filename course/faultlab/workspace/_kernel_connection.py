@@ -7,6 +7,7 @@ and Jupyter Server's retry interval isn't configurable.
 
 import asyncio
 from functools import wraps
+from typing import Any
 
 from jupyter_server.services.kernels.connection.channels import ZMQChannelsWebsocketConnection as Connection
 
@@ -22,16 +23,17 @@ def retry_nudges_sooner() -> None:
     nudge = Connection.nudge
 
     @wraps(nudge)
-    def nudge_and_retry(connection: Connection) -> asyncio.Future[None]:
-        connected = nudge(connection)
-        if connected.done():  # the kernel is busy, so it wasn't nudged
+    def nudge_and_retry(connection: Connection, *arguments: Any, **options: Any) -> Any:
+        connected = nudge(connection, *arguments, **options)
+        # A busy kernel isn't nudged. Anything but a future comes from a version that we don't know how to speed up.
+        if not asyncio.isfuture(connected) or connected.done():
             return connected
         task = asyncio.create_task(retry_until(connected, connection))
         retrying.add(task)
         task.add_done_callback(retrying.discard)
         return connected
 
-    Connection.nudge = nudge_and_retry  # type: ignore[method-assign, assignment]
+    Connection.nudge = nudge_and_retry  # type: ignore[method-assign]
 
 
 async def retry_until(connected: asyncio.Future[None], connection: Connection) -> None:

@@ -113,11 +113,25 @@ def send_at_once(handler: type) -> None:
     opened = handler.open
 
     @wraps(opened)
-    async def open_without_delay(self: Any, *arguments: Any, **options: Any) -> None:
+    def open_without_delay(self: Any, *arguments: Any, **options: Any) -> Any:
         self.set_nodelay(True)
-        await opened(self, *arguments, **options)
+        return opened(self, *arguments, **options)
 
     handler.open = open_without_delay
+
+
+def speed_up_kernel_connections(server: Any) -> None:
+    """These patches rely on Jupyter Server's internals. The course works without them, so a failure is only logged."""
+    try:
+        from jupyter_server.services.kernels.websocket import KernelWebsocketHandler
+
+        send_at_once(KernelWebsocketHandler)
+
+        from faultlab.workspace._kernel_connection import retry_nudges_sooner
+
+        retry_nudges_sooner()
+    except (ImportError, AttributeError) as error:
+        server.log.warning("Notebooks may connect to their kernels more slowly with this Jupyter Server: %s", error)
 
 
 def add_labextensions(server: Any) -> None:
@@ -136,15 +150,10 @@ def _jupyter_server_extension_points() -> list[dict[str, str]]:
 
 
 def _load_jupyter_server_extension(server: Any) -> None:
-    from jupyter_server.services.kernels.websocket import KernelWebsocketHandler
-
-    from faultlab.workspace._kernel_connection import retry_nudges_sooner
-
-    send_at_once(KernelWebsocketHandler)
     follow_course_language()
     show_own_copies(server)
     add_labextensions(server)
-    retry_nudges_sooner()
+    speed_up_kernel_connections(server)
 
 
 def main(arguments: list[str] | None = None) -> int:

@@ -72,6 +72,12 @@ def test_every_requirement_is_locked_with_hashes(lock: Path, requirements: list[
     assert entries and all(line.startswith("    --hash=sha256:") for line in entries)
 
 
+@pytest.mark.parametrize("name", ["jupyter-server", "jupyterlab", "notebook"])
+def test_a_package_that_we_patch_is_held_to_its_locked_minor_version(name: str) -> None:
+    ((major, minor),) = re.findall(rf"^{name}==(\d+)\.(\d+)", LIST.read_text("utf-8"), re.MULTILINE)
+    assert f"{name}>={major}.{minor},<{major}.{int(minor) + 1}" in PROJECT["dependencies"]
+
+
 def test_the_test_tools_are_separate_from_the_learners_packages() -> None:
     assert not locked(LIST) & locked(DEV_LIST)
     # install.py recognizes a contributor's environment by this package.

@@ -5,8 +5,9 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
+from jupyter_server.services.kernels import websocket
 
-from faultlab.workspace import _kernel_connection
+from faultlab.workspace import _kernel_connection, lab
 from faultlab.workspace._kernel_connection import RETRIES, Connection
 
 
@@ -54,3 +55,20 @@ def test_a_connection_that_needs_no_nudge_gets_no_retries():
     connection = connect(retries_needed=0)
     connection.kernel_manager.connect_control.assert_not_called()
     connection.session.send.assert_not_called()
+
+
+def test_a_nudge_that_returns_no_future_is_left_alone():
+    assert Connection.nudge(SimpleNamespace(connected=None)) is None
+
+
+@pytest.mark.parametrize("missing", ["nudge", "open", "KernelWebsocketHandler"])
+def test_the_extension_loads_if_a_patched_name_is_gone(monkeypatch, missing):
+    handler = type("Handler", (), {"open": lambda self: None})
+    monkeypatch.setattr(websocket, "KernelWebsocketHandler", handler)
+    monkeypatch.delattr({"nudge": Connection, "open": handler}.get(missing, websocket), missing)
+    for name in ("follow_course_language", "show_own_copies", "add_labextensions"):
+        monkeypatch.setattr(lab, name, Mock())
+    server = Mock()
+    lab._load_jupyter_server_extension(server)
+    lab.add_labextensions.assert_called_once_with(server)
+    assert missing in str(server.log.warning.call_args.args[-1])
