@@ -124,7 +124,7 @@ def test_the_settings_table_has_every_setting_of_the_judge():
 
 def test_the_compatibility_page_names_the_current_version():
     version = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]["version"]
-    assert f"This is version {version}," in TEXTS["docs/compatibility.md"]
+    assert f"This is version {version}." in TEXTS["docs/compatibility.md"]
 
 
 @pytest.mark.parametrize("name", TEXTS)
