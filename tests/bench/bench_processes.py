@@ -22,7 +22,7 @@ from pathlib import Path
 import goals
 
 from faultlab.live import EtcdCluster, EtcdError, NodeCluster
-from faultlab.live.etcd_cluster import installed
+from faultlab.live.etcd_cluster import etcd_program
 from faultlab.live.nodes.disk import Disk
 from faultlab.models.raft import Raft
 
@@ -160,7 +160,9 @@ def bench_failover() -> None:
 
 def main() -> int:
     goals.at_most(f"bytes per write, {LENGTHS[-1]:,} log entries vs. {LENGTHS[0]:,}", bench_disk(), 2)
-    if not installed():
+    try:
+        etcd_program()
+    except OSError:
         goals.skip("etcd isn't installed. To compare with it, run `python -m faultlab.live.programs`.")
         return goals.exit_status()
     with NodeCluster(dict.fromkeys("ABC", Raft)) as nodes, EtcdCluster() as etcd:

@@ -28,10 +28,10 @@ from typing import Any
 import goals
 import simpy
 
-from faultlab.models.two_phase_commit import specified
 from faultlab.sim import Constant, Network, Node, Scenario, World, explore
 from faultlab.sim.node import CANCEL, SEND, TIMER, Context
 from faultlab.sim.plain import literal
+from tests.two_phase_commit import specified
 
 ROUNDS, MESSAGES = 9, 60_000
 PROMELA = Path(__file__).with_name("two_phase_commit.pml")

@@ -1,4 +1,4 @@
-/* Gray and Lamport's TwoPhase specification for N resource managers, as `faultlab.models.two_phase_commit` has it.
+/* Gray and Lamport's TwoPhase specification for N resource managers, as tests/two_phase_commit.py has it.
    Each action is one indivisible step of a single process, so SPIN stores exactly the specification's states. */
 
 #define WORKING 0

@@ -23,7 +23,10 @@ from pathlib import Path
 from typing import Any
 
 import faultlab
-from faultlab import build, widgets
+from faultlab import widgets
+from faultlab.authoring.markdown import LANGUAGES, read_source
+from faultlab.authoring.notebooks import generate_config, in_language
+from faultlab.authoring.notebooks import released as released_copy
 from faultlab.sim import Node
 
 ROOT = Path(faultlab.__file__).resolve().parents[2]
@@ -33,10 +36,7 @@ UNTOUCHED, EDITED = "course/en/untouched.ipynb", "course/en/edited.ipynb"
 
 def notebooks(folder: str) -> dict[str, Any]:
     """The notebooks of text sources, in English, with the answers."""
-    return {
-        path.stem: build.in_language(build.read_source(path, ROOT), "en")
-        for path in sorted((ROOT / folder).glob("*.md"))
-    }
+    return {path.stem: in_language(read_source(path, ROOT), "en") for path in sorted((ROOT / folder).glob("*.md"))}
 
 
 def solved(notebook: Any) -> list[dict[str, Any]]:
@@ -135,8 +135,8 @@ def course(root: Path) -> None:
     import nbformat
 
     instructor = small_assignment()
-    released = build.released(instructor, build.generate_config(ROOT), SMALL)
-    for language in build.LANGUAGES:
+    released = released_copy(instructor, generate_config(ROOT), SMALL)
+    for language in LANGUAGES:
         place = root / "exercises" / language / SMALL / f"{SMALL}.ipynb"
         place.parent.mkdir(parents=True)
         released.metadata["faultlab"]["language"] = language
@@ -204,7 +204,7 @@ def copies(root: Path) -> None:
     """Copy two notebooks for a reader, who then edits one."""
     import nbformat
 
-    from faultlab.copies import Copies
+    from faultlab.workspace.copies import Copies
 
     root.mkdir()
     original = root / "original.ipynb"

@@ -7,14 +7,14 @@ import shutil
 
 import pytest
 
-from autograder.course import Course
 from autograder.lms.records import Records
+from autograder.workflow.course import Course
 from faultlab import widgets
-from faultlab.copies import Copies
 from faultlab.sim.history import linearizable
 from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
+from faultlab.workspace.copies import Copies
 from tests.compatibility.courses import faultlab, restore_databases, rows_of
 from tests.compatibility.record import EDITED, UNTOUCHED, Keeper, numbers_shown
 from tests.compatibility.releases import each_saved, read_json

@@ -14,10 +14,10 @@ import pytest
 from faultlab.models.commit import Cost, TCommit, cost, names, promises
 from faultlab.models.paxos_commit import ALONE, CO_LOCATED, LEADER_AT_ACCEPTOR, paxos_commit
 from faultlab.models.paxos_commit import machines as paxos_machines
-from faultlab.models.two_phase_commit import TwoPhase, specified, two_phase_commit
-from faultlab.models.two_phase_commit import machines as two_phase_machines
 from faultlab.sim.explore import explore
 from faultlab.sim.search import breadth_first
+from tests.two_phase_commit import TwoPhase, specified, two_phase_commit
+from tests.two_phase_commit import machines as two_phase_machines
 
 
 def test_transaction_commit_of_3_rms_has_the_34_states_of_tlc():

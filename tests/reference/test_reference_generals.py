@@ -10,7 +10,8 @@ from itertools import combinations
 
 import pytest
 
-from faultlab.models.generals import all_lies, generals, messages, messages_of_last_round, opposite, oral
+from faultlab.models.generals import generals, messages_of_last_round, opposite, oral
+from tests.generals import all_lies, messages
 
 # (n, m): all messages, and those of the last round.
 COUNTS = {(4, 1): (9, 6), (7, 2): (156, 120), (10, 3): (3_609, 3_024)}

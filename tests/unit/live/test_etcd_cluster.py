@@ -33,7 +33,6 @@ from faultlab.live.etcd_cluster import (
     NO_LEADER,
     MemberStatus,
     RoleChange,
-    installed,
     parse_log,
     parse_refusal,
     parse_status,
@@ -255,7 +254,6 @@ def without_etcd(monkeypatch, no_downloads):
 
 
 def test_without_etcd_the_recorded_run_is_shown(without_etcd):
-    assert not installed()
     run = failover_recording()
     assert run.events == Recording.load().events and "etcd isn't installed" in run.because
     assert failover_recording(live=False) == Recording.load()

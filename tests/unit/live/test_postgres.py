@@ -464,9 +464,6 @@ def test_root_is_told_when_nobody_cannot_access_the_programs(nowhere, monkeypatc
     downloaded = fake(POSTGRESQL.folder, "echo 'postgres (PostgreSQL) 18.1'")
     with pytest.raises(OSError, match=f"can't access {downloaded.parent}. Set FAULTLAB_PROGRAMS"):
         binaries.programs()
-    (tmp_path / "room").mkdir()
-    copy = binaries.readable(downloaded, tmp_path / "room")
-    assert copy.is_relative_to(tmp_path / "room") and (copy / "initdb").exists()
 
 
 @pytest.mark.slow

@@ -12,7 +12,6 @@ from faultlab.models.backup import (
     chain,
     damaged,
     grandfather_father_son,
-    needed,
     recovery,
     replay,
     week,
@@ -101,8 +100,3 @@ def test_a_hundred_backups_reach_back_seven_years_on_any_day():
         kept = grandfather_father_son(range(today + 1), today)
         assert len(kept) < 100
         assert today - min(kept) >= 7 * 365
-
-
-def test_what_a_kept_backup_builds_on_is_kept_too():
-    assert needed(week(INCREMENTAL), ["3"]) == {"0", "1", "2", "3"}
-    assert needed(week(DIFFERENTIAL), ["3", "5"]) == {"0", "3", "5"}

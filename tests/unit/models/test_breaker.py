@@ -9,9 +9,10 @@ from hypothesis import strategies as st
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.models.breaker import (
     CLOSED,
-    EVENTS,
     HALF_OPEN,
     OPEN,
+    PROBE_FAILED,
+    PROBE_SUCCEEDED,
     RECOVERY_ELAPSED,
     STATES,
     THRESHOLD_REACHED,
@@ -25,9 +26,11 @@ from faultlab.models.breaker import (
     StateMachine,
     drive,
     service_failure,
-    traffic,
 )
-from faultlab.sim import VirtualClock
+from faultlab.sim import VirtualClock, stream
+
+EVENTS = (THRESHOLD_REACHED, RECOVERY_ELAPSED, PROBE_SUCCEEDED, PROBE_FAILED)
+
 
 WAY_TO = {CLOSED: (), OPEN: (THRESHOLD_REACHED,), HALF_OPEN: (THRESHOLD_REACHED, RECOVERY_ELAPSED)}
 
@@ -544,6 +547,17 @@ def test_the_naive_breaker_stays_half_open_when_its_probe_fails():
     assert breaker.state == HALF_OPEN
 
 
+def traffic(seed, duration_s, rate_per_s, outages):
+    """Poisson arrivals, which fail during an outage."""
+    arrivals = stream(seed, "arrivals")
+    calls, at_s = [], arrivals.expovariate(rate_per_s)
+    while at_s < duration_s:
+        fails = any(start <= at_s < end for start, end in outages)
+        calls.append(Call(at_s, 0.02, HTTPError(503) if fails else None))
+        at_s += arrivals.expovariate(rate_per_s)
+    return calls
+
+
 def test_driving_reports_each_call_and_a_ribbon_without_gaps():
     calls = traffic(seed=1, duration_s=120, rate_per_s=10, outages=[(20, 60)])
     result = drive(CircuitBreaker, calls, until_s=120)
@@ -564,8 +578,3 @@ def test_driving_passes_on_an_error_of_the_breakers_own():
 
     with pytest.raises(AttributeError):
         drive(lambda clock: Broken(), [Call(1.0)])
-
-
-def test_the_same_seed_gives_the_same_traffic():
-    assert [c.at_s for c in traffic(3)] == [c.at_s for c in traffic(3)]
-    assert [c.at_s for c in traffic(3)] != [c.at_s for c in traffic(4)]

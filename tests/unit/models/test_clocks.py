@@ -6,9 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from faultlab.models import clocks
-from faultlab.models.clocks import LOCAL, RECEIVE, SEND, Event, VectorClock, possible_order, stamps, trace_stamps
-from faultlab.models.raft import Raft
-from faultlab.sim import simulate
+from faultlab.models.clocks import LOCAL, RECEIVE, SEND, Event, VectorClock, possible_order, stamps
 
 vectors = st.dictionaries(st.sampled_from("ABCD"), st.integers(0, 4)).map(VectorClock)
 
@@ -121,16 +119,6 @@ def test_messages_that_cannot_have_been_are_refused():
         stamps([Event("B", RECEIVE, "m")])
     with pytest.raises(ValueError, match="sent twice"):
         stamps([Event("A", SEND, "m"), Event("B", SEND, "m")])
-
-
-def test_a_run_s_clocks_agree_with_its_causal_past():
-    trace = simulate(dict.fromkeys("ABC", Raft), 0.6, seed=4)
-    made = trace_stamps(trace)
-    assert len(made) > 40
-    for index, stamp in made.items():
-        past = trace.causal_past(index)
-        for other, earlier in made.items():
-            assert (earlier.vector < stamp.vector) == (other in past), (other, index)
 
 
 def test_concurrent_pairs_are_those_that_no_message_joins():

@@ -29,15 +29,6 @@ from faultlab.models.paxos_commit import (
     paxos_commit,
 )
 from faultlab.models.paxos_commit import machines as paxos_machines
-from faultlab.models.two_phase_commit import (
-    INIT,
-    TM,
-    TransactionManager,
-    TwoPhase,
-    TwoPhaseResourceManager,
-    two_phase_commit,
-)
-from faultlab.models.two_phase_commit import machines as two_phase_machines
 from faultlab.sim.explore import explore
 from faultlab.sim.faults import crash, drop, random_faults, restart
 from faultlab.sim.latency import Constant, Uniform
@@ -45,6 +36,15 @@ from faultlab.sim.properties import OK, VIOLATED, always, eventually, judge, sna
 from faultlab.sim.scenario import Client, Network
 from faultlab.sim.search import breadth_first, play
 from faultlab.sim.world import simulate
+from tests.two_phase_commit import (
+    INIT,
+    TM,
+    TransactionManager,
+    TwoPhase,
+    TwoPhaseResourceManager,
+    two_phase_commit,
+)
+from tests.two_phase_commit import machines as two_phase_machines
 
 RMS = names("r", 2)
 APP = [Client("app", [("commit",)], to="r1", timeout_s=60)]

@@ -28,7 +28,7 @@ from faultlab.models.dr_plan import (
     mistake,
     run_book,
 )
-from faultlab.models.failover import Step, without
+from faultlab.models.failover import Step
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM
 
 OWNERS = {
@@ -49,6 +49,17 @@ def plan(way=WARM, **changed):
     """One way for everything, with a runbook that is practised."""
     choices = {name: Choice(way, 60, 60, 60) for name in PLATFORM}
     return replace(Plan(choices, RUNBOOK, 0.5, ttl_min=1, drill_d=30, restore_d=30), **changed)
+
+
+def without(steps, name):
+    """The steps without one: what came after it comes after what it came after."""
+    gone = next(step for step in steps if step.name == name)
+    left = []
+    for step in steps:
+        if step.name != name:
+            after = dict.fromkeys(a for before in step.after for a in (gone.after if before == name else (before,)))
+            left.append(Step(step.name, step.minutes, tuple(after), step.owner, step.best, step.worst))
+    return tuple(left)
 
 
 def changed(name, **values):

@@ -13,12 +13,10 @@ from faultlab.models.failover import (
     Step,
     critical_path,
     moved_share,
-    percentile,
     runbook_graph,
     schedule,
     spread,
     total,
-    without,
 )
 from tests.sampling import examples
 
@@ -82,18 +80,14 @@ def test_a_runbook_that_cannot_be_followed_is_refused(steps, why):
 
 
 def test_likely_durations_add_up_to_less_than_the_likely_whole():
-    assert percentile(spread(IN_TURN), 5) > total(schedule(IN_TURN))
+    totals = spread(IN_TURN)
+    assert totals[len(totals) // 20] > total(schedule(IN_TURN))
 
 
 def test_another_duration_of_one_step_deals_nothing_else_anew():
     fixed = Step("decide", 0, best=0, worst=0)
     a, b = (spread([Step("check", 3, ("decide",)), fixed, Step("tell", minutes)], 50) for minutes in (0.01, 0.02))
     assert a == b
-
-
-def test_a_step_that_is_left_out_hands_on_what_it_waited_for():
-    left = {step.name: step.after for step in without(TOGETHER, "fence")}
-    assert left["promote"] == ("decide", "compare positions")
 
 
 def test_clients_follow_within_the_lifetime_of_an_address_apart_from_those_that_stretch_it():

@@ -1,6 +1,8 @@
 """The Byzantine generals, oral and signed, against every lie; and the two generals, against every loss."""
 
+from collections import Counter
 from itertools import combinations, pairwise, product
+from typing import Any
 
 import pytest
 
@@ -10,17 +12,12 @@ from faultlab.models.generals import (
     ORDERS,
     RETREAT,
     Outcome,
-    all_lies,
     camps,
-    every_run,
     generals,
     majority,
     opposite,
     oral,
-    oral_runs,
-    rules_for_three,
     signed,
-    signed_runs,
 )
 from faultlab.models.two_generals import (
     ALONE,
@@ -28,22 +25,21 @@ from faultlab.models.two_generals import (
     NOBODY,
     A,
     B,
+    Rules,
     all_heard,
     attackers,
-    chances,
     ends,
     every_rule,
     hears,
-    measured,
-    messengers_needed,
     surviving_rules,
-    together,
     two_generals,
 )
+from faultlab.sim import Constant, Network, Property, Snapshot, always, simulate, sometimes
 from faultlab.sim.explore import explore
 from faultlab.sim.faults import drop
 from faultlab.sim.properties import OK, VIOLATED
 from faultlab.sim.world import simulate
+from tests.generals import all_lies, chances, every_run, oral_runs, signed_runs
 
 # Oral messages
 
@@ -88,11 +84,6 @@ def test_with_three_generals_a_traitor_of_either_rank_does_harm():
     assert broken[("L1",)] and broken[("L2",)]
     # A false commander cannot divide these two: both hear the same two words. That rule costs IC2, as above.
     assert broken[(COMMANDER,)] == []
-
-
-def test_no_rule_whatever_saves_three_generals_from_one_traitor():
-    tried, surviving = rules_for_three()
-    assert tried == 4 * 4 * 16 * 16 and surviving == []
 
 
 def test_six_generals_are_too_few_for_two_traitors_and_seven_withstand_the_same_attempts():
@@ -258,6 +249,36 @@ def test_each_of_the_three_demands_can_be_met_without_the_others(last):
     assert {(True, True, False), (True, False, True), (False, True, True)} <= set(map(demands, every_rule(last)))
 
 
+def together(last: int, rules: Rules) -> list[Property]:
+    """What is wanted, for the model checker; it is asked of states in which no message is on its way."""
+
+    def coordinated(s: Snapshot) -> Any:
+        who = attackers(rules, (s[A].heard, s[B].heard))
+        return bool(s.flying) or len(who) != 1 or f"general {who[0]} attacks alone"
+
+    def told(s: Snapshot) -> Any:
+        return bool(s.flying) or B not in attackers(rules, (s[A].heard, s[B].heard)) or s[B].heard > 0
+
+    return [
+        always("nobody attacks alone", coordinated),
+        always("B attacks only if he was told to", told),
+        sometimes("both attack", lambda s: not s.flying and len(attackers(rules, (s[A].heard, s[B].heard))) == 2),
+    ]
+
+
+def measured(last: int, messengers: int, loss: float, runs: int, seed: int = 1) -> dict[str, float]:
+    """The same as shares of `runs` simulated runs."""
+    nodes, rules = two_generals(last, messengers), all_heard(last)
+    counted: Counter[str] = Counter()
+    for number in range(runs):
+        network = Network(Constant(0.1), loss=loss)
+        final = simulate(nodes, last + 1.0, seed=seed * 1_000_003 + number, network=network)
+        states = final.state(len(final) - 1)
+        who = attackers(rules, (states[A]["heard"], states[B]["heard"]))
+        counted[(NOBODY, ALONE, BOTH)[len(who)]] += 1
+    return {what: counted[what] / runs for what in (BOTH, ALONE, NOBODY)}
+
+
 @pytest.mark.parametrize("last", range(1, 7))
 def test_under_the_natural_rule_the_loss_of_the_last_message_makes_one_attack_alone(last):
     result = explore(two_generals(last), together(last, all_heard(last)), losses=1, stop_early=False, audit=last == 3)
@@ -288,22 +309,6 @@ def test_simulated_chances_agree_with_the_formula(last, messengers, loss):
     for what in (BOTH, ALONE, NOBODY):
         p = expected[what]
         assert seen[what] == pytest.approx(p, abs=4 * (p * (1 - p) / runs) ** 0.5 + 1e-9), what
-
-
-def test_more_messengers_make_the_lonely_attack_rarer_and_never_impossible():
-    shares = [chances(1, n, 0.5)[ALONE] for n in range(1, 40)]
-    assert shares == [0.5**n for n in range(1, 40)] and min(shares) > 0
-    # A longer chain of acknowledgements only loses attacks.
-    assert chances(9, 1, 0.5)[BOTH] < chances(2, 1, 0.5)[BOTH] < chances(1, 1, 0.5)[BOTH]
-
-
-def test_the_number_of_messengers_for_a_probability():
-    for loss, most in product((0.1, 0.5, 0.9), (0.3, 0.01, 1e-9)):
-        needed = messengers_needed(loss, most)
-        assert loss**needed <= most * (1 + 1e-6) and (needed == 1 or loss ** (needed - 1) > most)
-    assert [messengers_needed(0.5, 0.25), messengers_needed(0.5, 0.001)] == [2, 10]
-    with pytest.raises(ValueError, match="no number of messengers"):
-        messengers_needed(0.5, 0)
 
 
 def test_a_protocol_has_a_message_and_a_messenger():

@@ -5,20 +5,9 @@ from itertools import combinations, product
 
 import pytest
 
-from faultlab.models.generals import (
-    ATTACK,
-    COMMANDER,
-    ORDERS,
-    RETREAT,
-    all_lies,
-    camps,
-    generals,
-    oral,
-    oral_runs,
-    signed,
-    signed_runs,
-)
+from faultlab.models.generals import ATTACK, COMMANDER, ORDERS, RETREAT, camps, generals, oral, signed
 from faultlab.models.generals_lies import Plot, breaking, oral_plots, signed_plots, withstands, worst
+from tests.generals import all_lies, oral_runs, signed_runs
 
 
 def cases(count, most):

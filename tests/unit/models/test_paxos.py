@@ -8,23 +8,15 @@ import pytest
 from faultlab.models import paxos as px
 from faultlab.models.commit import names
 from faultlab.models.paxos import (
-    ADOPTED,
-    ALONE,
     BOTH_ASK_P1,
     DONE,
-    DUEL,
-    DUEL_MENDED,
     IDLE,
     LEFT_OUT,
-    LOST_PROMISE,
     NO_BALLOT,
     PHASES,
     PREPARING,
-    PRESETS,
     PROPOSING,
-    RESTARTED,
     STAGES,
-    STEADY,
     TWO,
     WAITING,
     Acceptor,
@@ -38,7 +30,6 @@ from faultlab.models.paxos import (
     asked,
     ballot_spoken_of,
     ballots,
-    broken,
     chosen,
     clients,
     crashed,
@@ -54,9 +45,9 @@ from faultlab.models.paxos import (
     safety,
     safety_of_fields,
     search,
-    termination,
     votes,
 )
+from faultlab.sim import Finding, eventually
 from faultlab.sim.cluster import Budget, Cluster
 from faultlab.sim.explore import explore
 from faultlab.sim.faults import crash, delay, drop, partition, random_faults, restart
@@ -65,6 +56,7 @@ from faultlab.sim.node import Node
 from faultlab.sim.properties import OK, VIOLATED, NodeView, Snapshot, judge, sometimes
 from faultlab.sim.scenario import Client, Network
 from faultlab.sim.world import simulate
+from tests.paxos_runs import ADOPTED, ALONE, DUEL, DUEL_MENDED, LATENCY_S, LOST_PROMISE, PRESETS, RESTARTED, STEADY
 
 ACCEPTORS = names("a", 3)
 SILENT = partial(Acceptor, nacks=False)
@@ -73,6 +65,12 @@ START, BALLOTS, ADOPT = "two proposers, from the start", "one proposer, two ball
 REPORTED = "two values are reported, and the higher is chosen"
 PROPOSER_RESTARTS = "a proposer restarts in phase 2"
 RESTARTS = "an acceptor restarts between promise and accept"
+
+
+def broken(trace, properties):
+    """Which `always` properties a trace breaks, judged by all that happened in it."""
+    looks = [(p, p.look(remembered(trace))) for p in properties]
+    return [Finding(p.name, p.kind, VIOLATED, because) for p, (holds, because) in looks if holds is False]
 
 
 def run(nodes, *values, until_s=10.0, faults=(), seed=1, network=STEADY):
@@ -111,7 +109,7 @@ def test_without_failures_one_ballot_chooses_the_value_with_the_messages_of_the_
 
 
 def test_a_value_is_known_after_two_round_trips():
-    assert [event.at_s for event in ALONE.run().of("reply")] == [pytest.approx(4 * px.LATENCY_S)]
+    assert [event.at_s for event in ALONE.run().of("reply")] == [pytest.approx(4 * LATENCY_S)]
 
 
 def test_any_two_quorums_have_a_member_in_common_and_smaller_ones_need_not():
@@ -206,7 +204,8 @@ def test_one_proposer_keeps_its_promises_on_a_network_that_forgets(losses, dupli
 
 
 def test_with_one_proposer_and_no_faults_every_run_ends_with_an_answer():
-    assert explore(paxos(1), [termination(ACCEPTORS)], clients=px.ONE, timers=0).ok
+    termination = eventually("a value is chosen and told", lambda s: bool(chosen(s, ACCEPTORS) and s.replies))
+    assert explore(paxos(1), [termination], clients=px.ONE, timers=0).ok
 
 
 def test_one_acceptor_that_is_down_stops_nobody_and_two_stop_everybody():
@@ -273,7 +272,7 @@ def test_a_lost_promise_costs_nothing_if_a_majority_is_left():
 
 def test_an_acceptor_that_restarts_between_promise_and_accept_keeps_its_promise():
     trace = RESTARTED.run()
-    assert trace.state(trace.index_at(2.6 * px.LATENCY_S))["a1"]["promised"] == B1
+    assert trace.state(trace.index_at(2.6 * LATENCY_S))["a1"]["promised"] == B1
     assert "a1" in ballots(trace)[0].accepted_by and answers(trace) == ["x"]
 
 

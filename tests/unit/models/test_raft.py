@@ -42,12 +42,13 @@ from faultlab.models.raft_stages import (
     FIGURE_8,
     HIGH_TERM,
     MINORITY_PARTITION,
+    NEW_LEADER,
     OLD_TERM,
-    PRESETS,
+    ONE_CABLE,
     SPLIT_VOTE,
     STALE_LEADER,
+    asking,
     busy_leader,
-    deposed,
     figure_8,
     leader,
     old_answers,
@@ -1026,6 +1027,9 @@ def last(trace, field):
     return [fields.get(field) for fields in trace.state(len(trace) - 1).values()]
 
 
+PRESETS = (ONE_CABLE, NEW_LEADER, SPLIT_VOTE, STALE_LEADER, MINORITY_PARTITION, OLD_TERM, HIGH_TERM, FIGURE_8)
+
+
 @pytest.mark.parametrize("preset", PRESETS, ids=lambda preset: preset.title)
 def test_every_preset_keeps_the_promises_and_every_node_of_it_handles_without_failing(preset):
     trace = preset.run()
@@ -1097,6 +1101,25 @@ def two_timeouts(kind):
 
 
 RUNS_MAX = 4
+
+
+def deposed(nodes, **more):
+    """Three nodes. A has led, and has been deposed by C's question for votes; B is down, and C lacks Ann's entry, which
+    A and B have. Only A can be elected."""
+    script = [
+        ("timeout", "A"),
+        ("talk", "A B C"),
+        ("ask", "ann", "A"),
+        ("talk", "A B"),
+        ("crash", "B"),
+        ("silence",),
+        ("timeout", "C"),
+        ("talk", "A C"),
+        ("silence",),
+    ]
+    return staged(nodes, script, asking("ann"), **more)
+
+
 CHECKS = {
     "one timeout": one_timeout,
     "two timeouts": two_timeouts,

@@ -11,7 +11,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from faultlab.models.clocks import trace_stamps
+from faultlab.models import clocks
+from faultlab.models.raft import Raft
 from faultlab.sim import (
     Client,
     Exponential,
@@ -27,7 +28,7 @@ from faultlab.sim import (
     restart,
     simulate,
 )
-from faultlab.sim.trace import CHECKPOINT_EVERY, GONE, Event
+from faultlab.sim.trace import AT_NODE, CHECKPOINT_EVERY, GONE, Event, Trace
 from tests.sampling import examples
 
 NAMES = ["A", "B", "C"]
@@ -225,6 +226,36 @@ def test_ancestors_in_the_happens_before_graph_are_the_causal_past(seed, kinds):
     for index in graph:
         assert graph.nodes[index]["event"] == trace[index]
         assert nx.ancestors(graph, index) == trace.causal_past(index) & set(graph)
+
+
+def trace_stamps(trace: Trace) -> dict[int, clocks.Stamp]:
+    """Lamport and vector timestamps for each node event in a trace, keyed by event index.
+
+    Every event ticks the clock, even if one handler produces several. Clients don't count as processes. A duplicated
+    message carries the timestamp of the original send.
+    """
+    origin: dict[int, object] = {}
+    events, indexes = [], []
+    for index, row in enumerate(trace.rows):
+        _at_s, kind, node, _other, number, detail = row
+        if kind == "duplicate":
+            origin[number] = origin.get(detail, detail)
+        if kind not in AT_NODE or not node:
+            continue
+        form = {"send": clocks.SEND, "deliver": clocks.RECEIVE}.get(kind, clocks.LOCAL)
+        events.append(clocks.Event(node, form, str(origin.get(number, number)) if form != clocks.LOCAL else ""))
+        indexes.append(index)
+    return dict(zip(indexes, clocks.stamps(events), strict=True))
+
+
+def test_a_run_s_clocks_agree_with_its_causal_past():
+    trace = simulate(dict.fromkeys("ABC", Raft), 0.6, seed=4)
+    made = trace_stamps(trace)
+    assert len(made) > 40
+    for index, stamp in made.items():
+        past = trace.causal_past(index)
+        for other, earlier in made.items():
+            assert (earlier.vector < stamp.vector) == (other in past), (other, index)
 
 
 def test_the_graph_has_a_path_exactly_where_the_vector_clocks_are_ordered():

@@ -1,7 +1,5 @@
 """Only success is true, and a property never reports a proof, counterexample, or witness that it doesn't have."""
 
-from dataclasses import replace
-
 import pytest
 
 from faultlab import i18n, said
@@ -11,6 +9,7 @@ from faultlab.sim.cluster import Cluster
 from faultlab.sim.history import Operation, Verdict, causal, linearizable, sequential
 from faultlab.sim.properties import Snapshot
 from faultlab.widgets.results import result_card
+from tests.generals import all_lies
 
 GOOD, BAD, UNKNOWN = (Verdict("model", status, f"it is {status}") for status in ("ok", "violated", "unknown"))
 KINDS = (always, sometimes, eventually)
@@ -222,10 +221,9 @@ def test_a_predicate_that_hides_the_missing_history_proves_nothing():
     assert finding.status == "open" and "with history=True" in finding.because
 
 
-def test_the_generals_results_are_true_only_on_success_and_a_failure_is_still_detected():
-    broken = generals.all_lies(3, 1)
-    assert generals.all_lies(4, 1) and not broken and broken.failure
-    assert not replace(broken.failure, is_counterexample=False)
+def test_an_outcome_of_the_generals_is_true_only_on_success():
+    failure = all_lies(3, 1).failure
+    assert generals.oral(4, 1) and failure is not None and not failure
 
 
 def test_a_pair_of_timeouts_is_true_only_if_it_fits():

@@ -159,7 +159,7 @@ def test_what_a_class_gets_wrong_is_said_in_one_line_and_lane_a_goes_on(cls):
 
 
 def test_a_class_that_blocks_itself_is_stopped(monkeypatch):
-    from faultlab.widgets import panel
+    from faultlab.widgets.kit import panel
 
     limit = panel.time_limit
     monkeypatch.setattr(panel, "time_limit", lambda: limit(wait_s=0.2))

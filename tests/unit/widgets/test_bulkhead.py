@@ -9,15 +9,7 @@ import pytest
 from faultlab.i18n import use_language
 from faultlab.models.bulkhead import SERVED, erlang_b, office_day, one_pool, simulate, three_pools
 from faultlab.widgets import bulkhead as widget
-from faultlab.widgets.bulkhead import (
-    API,
-    DURATION_S,
-    HUNG,
-    at_steps,
-    bulkhead_panel,
-    measured_blocking,
-    run,
-)
+from faultlab.widgets.bulkhead import API, DURATION_S, at_steps, bulkhead_panel, measured_blocking
 
 DESIGN = {
     "pools": [
@@ -38,16 +30,6 @@ def lane(view, key):
     return next(one for one in view["lanes"] if one["key"] == key)
 
 
-def bars(design, **day):
-    """The bars of each pool, which the released `run` still returns."""
-    return run("own", "Own", design, office_day(**day), 1).bars
-
-
-def bar_seconds(kinds):
-    """The length of all bars; each slot is [slot, gap, length, gap, length, ...] in hundredths of a second."""
-    return sum(sum(line[2::2]) for lines in kinds.values() for line in lines) / 100
-
-
 def test_the_default_run_is_the_office_day_of_the_chapter(view):
     for key, design in (("own", three_pools()), ("shared", one_pool())):
         api = simulate(design, office_day(), seed=1).classes[API]
@@ -55,28 +37,11 @@ def test_the_default_run_is_the_office_day_of_the_chapter(view):
     assert lane(view, "own")["api"][0] == 0 < lane(view, "shared")["api"][0]
 
 
-def test_the_bars_are_as_long_as_the_threads_were_busy(view):
-    for one, design in zip(view["lanes"], (three_pools(), one_pool()), strict=True):
-        for pool, kinds in zip(one["pools"], bars(design).values(), strict=True):
+def test_a_pools_threads_are_idle_whenever_they_are_not_busy(view):
+    for one in view["lanes"]:
+        for pool in one["pools"]:
             busy_s = pool["busy_mean"] * DURATION_S
-            assert bar_seconds(kinds) == pytest.approx(busy_s, rel=0.25, abs=1)
             assert pool["idle_thread_s"] == pytest.approx(pool["threads"] * DURATION_S - busy_s, abs=3)
-
-
-def test_bars_of_one_thread_do_not_overlap():
-    for design in (three_pools(), one_pool()):
-        for pool, kinds in zip(design.pools, bars(design).values(), strict=True):
-            for line in (line for lines in kinds.values() for line in lines):
-                assert 0 <= line[0] < pool.threads
-                assert min(line[1:]) >= 0
-
-
-def test_hanging_reports_are_shown_as_such_only_during_the_hang():
-    for line in bars(three_pools())["reports"][HUNG]:
-        start = line[1] / 100
-        assert start >= 10
-        assert sum(line[1:]) / 100 == pytest.approx(30, abs=0.02)
-    assert HUNG not in bars(three_pools(), reports_hang=None)["reports"]
 
 
 def test_counts_at_the_cursor_are_those_of_that_moment():

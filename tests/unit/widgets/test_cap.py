@@ -13,7 +13,7 @@ from faultlab.sim.history import VIOLATED, Operation, linearizable
 from faultlab.sim.node import Node
 from faultlab.widgets import cap_panel
 from faultlab.widgets.cap import STORIES, cuts
-from faultlab.widgets.cap_account import (
+from faultlab.widgets.cap.account import (
     NOT_THERE,
     contradiction,
     held_of,

@@ -234,7 +234,6 @@ def test_a_wrong_clock_is_said_on_the_card_and_at_each_change():
     view = view_of("clock")
     assert [one["clock"] for one in view["regions"]] == ["", "clock 5 s slow"]
     assert [one["saved"] for one in view["picture"]["apart"]] == ["Saved at 3 s", "Saved at −1 s"]
-    assert module.moments({"at_s": 4, "clock_s": -1}) == ["4 s", "timestamp −1 s"]
 
 
 @pytest.mark.parametrize(

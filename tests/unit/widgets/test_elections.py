@@ -72,7 +72,7 @@ def test_no_more_than_a_bounded_number_of_curves_is_kept(monkeypatch):
     monkeypatch.setattr(elections, "_TIMES", {})
     monkeypatch.setattr(elections, "KEPT_MAX", 3)
     for seed in range(5):
-        elections.run_more((0.15, 0.3), 15, seed)
+        list(elections._next_run((0.15, 0.3), 15, seed))
     assert [key[2] for key in elections._TIMES] == [2, 3, 4]
 
 
@@ -123,7 +123,7 @@ def test_the_quickest_range_is_the_one_with_the_smallest_median(whole):
 @pytest.mark.slow
 def test_on_a_slow_network_short_timeouts_elect_nobody():
     for _run in range(elections.HOPELESS_RUNS):
-        elections.run_more(LEVELS_S[1], elections.SLOW_BROADCAST_MS, 1)
+        list(elections._next_run(LEVELS_S[1], elections.SLOW_BROADCAST_MS, 1))
     panel = elections_panel(broadcast_ms=elections.SLOW_BROADCAST_MS, slice_s=0.0, **FEW)
     assert panel.view["answers"]["slow"]["answer"] == "never"
     assert elections_panel(**FEW).complete().view["answers"]["slow"]["answer"] == "soon"

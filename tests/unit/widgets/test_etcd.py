@@ -11,7 +11,7 @@ import pytest
 from faultlab.i18n import use_language
 from faultlab.live.etcd_run import KILL, OK, READ, RESTART, ROLE, TIMEOUT, WRITE, Event, Recording
 from faultlab.widgets import etcd_panel
-from faultlab.widgets.etcd import DOWN, alone_answer, gap_answer, lane, lost_answer
+from faultlab.widgets.etcd import DOWN, _lane, alone_answer, gap_answer, lost_answer
 
 RUN = Recording.load()
 PRESETS = {p["name"]: p["params"] for p in etcd_panel(RUN).spec["presets"]}
@@ -73,7 +73,7 @@ def test_what_was_carried_out_decides_the_third_question():
 
 @pytest.mark.parametrize("name", RUN.members)
 def test_the_lane_of_a_member_has_no_holes_and_it_is_down_from_its_kill_until_it_speaks_again(name):
-    drawn = lane(RUN, name)
+    drawn = _lane(RUN, name)
     stretches = drawn["stretches"]
     assert stretches[0][0] == 0 and stretches[-1][1] == RUN.end_s
     assert all(before[1] == after[0] for before, after in pairwise(stretches))

@@ -8,18 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from faultlab.models.generals import (
-    ATTACK,
-    COMMANDER,
-    RETREAT,
-    all_lies,
-    messages,
-    messages_of_last_round,
-    oral_runs,
-    signed_runs,
-)
+from faultlab.models.generals import ATTACK, COMMANDER, RETREAT, messages_of_last_round
 from faultlab.widgets import generals as module
 from faultlab.widgets import generals_panel
+from tests.generals import all_lies, messages, oral_runs, signed_runs
 from tests.unit.widgets.helpers import ask
 
 WIDGETS = Path(module.__file__).parent

@@ -73,5 +73,10 @@ def test_the_learners_function_gets_each_value_under_its_key(key):
         return given[key], 100
 
     panel = objectives_panel(worst, every=12, log="hour", speed=200)
-    old = objectives.as_in_the_exercise(objectives.policy(panel.params))
+    policy = objectives.policy(panel.params)
+    old = {
+        "every": policy.every_h, "takes": policy.takes_h, "log_every": policy.log_every_h,
+        "size": policy.size_gb, "speed": policy.restore_gb_h, "log_size": policy.log_gb_h, "replay": policy.replay_gb_h,
+        "notice": policy.notice_h, "decide": policy.decide_h, "check": policy.check_h,
+    }  # fmt: skip
     assert seen[-1] == (old if key in old else {RENAMED_KEYS[name]: value for name, value in old.items()})

@@ -12,9 +12,9 @@ from faultlab.models import paxos as model
 from faultlab.models.paxos import Acceptor, Proposer
 from faultlab.sim.faults import crash
 from faultlab.sim.node import Node
-from faultlab.sim.trace import Finding
 from faultlab.widgets import paxos_panel
-from faultlab.widgets.paxos import INVARIANTS, flow, name_of, presets, reason, told
+from faultlab.widgets.paxos import flow, name_of, presets
+from tests import paxos_runs
 
 VIEW_BYTES_MAX = 200_000
 # What came true in each scenario: (question, answer), and the invariants that fall.
@@ -67,12 +67,12 @@ def test_a_scenario_that_does_not_exist_is_said_in_one_line():
 
 
 def test_the_panel_agrees_with_the_runs_of_the_model():
-    """The same stories stand in `models/paxos.py`; the panel only gives up later, and looks for a shorter time."""
+    """The same stories are in `paxos_runs.py`; the panel only gives up later, and looks for a shorter time."""
     for name, mine in (
-        ("alone", model.ALONE),
-        ("lost", model.LOST_PROMISE),
-        ("adopted", model.ADOPTED),
-        ("restarted", model.RESTARTED),
+        ("alone", paxos_runs.ALONE),
+        ("lost", paxos_runs.LOST_PROMISE),
+        ("adopted", paxos_runs.ADOPTED),
+        ("restarted", paxos_runs.RESTARTED),
     ):
         rows = mine.run().rows
         until = max(i for i, row in enumerate(rows) if row[1] == "deliver") + 1
@@ -302,18 +302,8 @@ def test_the_reasons_of_every_violation_are_told_in_russian(monkeypatch):
     assert len(said) == 7
 
 
-def test_a_reason_that_is_not_known_stands_for_itself():
-    assert reason("something about (2, 'p1') and 'x'") == "something about (2, 'p1') and 'x'"
-    assert told(Finding("of mine", "always", "ok")).name == "of mine"
-
-
-def test_every_property_of_the_model_has_a_name_in_the_panel():
-    names = {p.name for p in (*model.safety(["a1"], "x"), *model.progress(["a1"]))}
-    assert INVARIANTS.keys() == names
-
-
 def test_the_flow_of_a_finished_trace_needs_no_panel():
-    trace = model.ALONE.run()
+    trace = paxos_runs.ALONE.run()
     drawn = flow(trace, model.ballots(trace), ["a1", "a2", "a3"])
     assert drawn["majority"] == 2 and len(drawn["messages"]) == model.messages(3)
 

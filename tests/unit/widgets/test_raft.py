@@ -8,7 +8,7 @@ from faultlab.models import raft, raft_properties
 from faultlab.models.raft import Raft
 from faultlab.sim.node import Node
 from faultlab.widgets import raft_panel
-from faultlab.widgets.raft import EVENT_WORDS, FLAWS, PROMISES, STORIES, log_changes, turns
+from faultlab.widgets.raft import FLAWS, PROMISES, STORIES, log_changes
 
 BROKEN_BY = {
     ("figure_8", "5.4.2"): {"Leader Completeness", "State Machine Safety", "Durability"},
@@ -116,6 +116,40 @@ def test_the_changes_of_the_logs_add_up_to_the_logs_of_the_trace(name):
             assert [entry[0] for entry in logs[place]] == [term for term, _command in log]
 
 
+def turns(trace, table):
+    """Every turn of a node between roles: [event, node's place, from, what happened or None, to].
+
+    None: no row of the table leads from the one role to the other.
+    """
+    places = {name: i for i, name in enumerate(trace.nodes)}
+    states = {name: {} for name in trace.nodes}
+    found = []
+    for event, row in enumerate(trace.rows):
+        name = row[2]
+        if row[1] in ("crash", "start"):
+            states[name] = {}
+        changed = trace.changes.get(event, {})
+        before = states.get(name, {})
+        if name not in places:
+            continue
+        states[name] = now = {**before, **changed} if changed else before
+        old, new = before.get("role"), now.get("role")
+        ran_out = row[1] == "timer" and row[5] == raft.ELECTION
+        if old is None or (old == new and not ran_out):
+            continue
+        what = _cause(ran_out, new, before.get("term") != now.get("term"))
+        found.append([event, places[name], old, what if table.get((old, what)) == new else None, new])
+    return found
+
+
+def _cause(ran_out: bool, new: str | None, new_term: bool) -> str:
+    if ran_out:
+        return raft.TIMEOUT
+    if new == raft.FOLLOWER:
+        return raft.HIGHER_TERM if new_term else raft.LEADER_HEARD
+    return raft.MAJORITY
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("pre_vote", [False, True])
 @pytest.mark.parametrize("name", STORIES)
@@ -136,17 +170,6 @@ def test_all_rows_of_the_table_are_taken_in_one_scenario_or_another():
             seen |= {(old, what) for _event, _who, old, what, _new in shown}
     seen |= {(old, what) for _e, _w, old, what, _n in turns(raft_panel().trace, raft.TRANSITIONS)}
     assert seen == set(raft.TRANSITIONS)
-
-
-def test_a_turn_that_is_not_in_the_table_has_no_name():
-    class Usurper(Raft):
-        def receive_append_entries(self, ctx, leader, *rest):
-            super().receive_append_entries(ctx, leader, *rest)
-            if ctx.name == "B":
-                self.role = "leader"
-
-    found = turns(raft_panel(Usurper, preset="free", timeouts="staged").trace, raft.TRANSITIONS)
-    assert [1, "follower", None, "leader"] in [turn[1:] for turn in found]
 
 
 def test_a_turn_is_told_by_what_set_it_off():
@@ -352,12 +375,11 @@ def test_a_broken_promise_is_told_in_the_learners_language(russian):
     assert "Полнота лидера" in panel.view["summary"]
 
 
-def test_every_promise_that_is_judged_has_words_and_every_event_and_role_too():
+def test_every_promise_that_is_judged_has_words_and_every_role_too():
     panel = raft_panel()
     words = panel.spec["words"]
     assert set(words["promises"]) == {f.name for f in raft_properties.over_time(panel.trace)}
     for table in (raft.TRANSITIONS, raft.PRE_VOTE_TRANSITIONS):
-        assert {event for _role, event in table} <= set(EVENT_WORDS)
         assert {role for role, _event in table} | set(table.values()) <= set(words["roles"])
 
 

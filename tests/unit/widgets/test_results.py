@@ -14,7 +14,6 @@ from faultlab.sim import Node, always, eventually, explore, sometimes
 from faultlab.sim.search import Bounds, Result
 from faultlab.sim.trace import Finding
 from faultlab.widgets import result_card
-from faultlab.widgets.results import STOPPED, translated
 
 
 class Ping(Node):
@@ -196,12 +195,6 @@ def test_a_determinism_warning_keeps_its_values_in_russian():
     assert not set(english_words(text)) - {"self", "ctx", "send"}, text
     numbers = re.findall(r"\d+\.\d+", warning)
     assert len(numbers) >= 2 and all(number in text for number in numbers)
-
-
-def test_the_released_translated_function_still_works():
-    stopped = search(Endless, depth_max=3).stopped
-    assert russian(lambda: translated(stopped, STOPPED)) == "model checker достиг предельной глубины в 3 шага"
-    assert translated("7 moons", ((r"(?P<n>\d+) moons", "moons: {n}"),)) == "moons: 7"
 
 
 def test_a_sentence_that_is_not_known_is_shown_as_it_is():

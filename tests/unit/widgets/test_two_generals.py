@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from faultlab.models.two_generals import ALONE, BOTH, NOBODY, A, B, all_heard, chances, every_rule
+from faultlab.models.two_generals import ALONE, BOTH, NOBODY, A, B, all_heard, every_rule
 from faultlab.widgets import two_generals as module
 from faultlab.widgets import two_generals_panel
+from tests.generals import chances
 from tests.unit.widgets.helpers import ask
 
 WIDGETS = Path(module.__file__).parent

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from faultlab.widgets import panel
+from faultlab.widgets.kit import panel
 
 pytestmark = pytest.mark.slow
 

@@ -18,8 +18,8 @@ from faultlab.sim.node import label
 from faultlab.sim.plain import literal
 from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import GONE, KINDS, Trace
-from faultlab.widgets import panel, player, trace_panel, world_panel
-from faultlab.widgets.panel import hidden_list, outcome, preset, question
+from faultlab.widgets.kit import panel, player, trace_panel, world_panel
+from faultlab.widgets.kit.panel import hidden_list, outcome, preset, question
 from tests.sampling import examples
 
 HOSTILE = "</script><img src=x onerror=alert(1)>\u2028\u2029'\"&<!--"
