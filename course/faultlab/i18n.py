@@ -176,7 +176,3 @@ def percent(share: float, digits: int = 0) -> str:
 
 def years(count: float) -> str:
     return ngettext("{n} year", "{n} years", round(count, 1))
-
-
-# Kept for compatibility.
-FEW_YEARS = {1: "1 year", 2: "2 years", 3: "3 years", 4: "4 years"}

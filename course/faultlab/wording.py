@@ -114,7 +114,3 @@ def _translate(value: Value) -> str:
     except (ArithmeticError, KeyError, TypeError, ValueError):
         pass
     return english(value)
-
-
-# Kept for compatibility.
-NAMES, SENTENCES, PHRASES = tuple(TITLES), (), ()

@@ -10,7 +10,8 @@ from faultlab.i18n import speaking
 from faultlab.sim import Client, Network, Node, always, crash, cut, judge, partition, random_faults, restart, simulate
 from faultlab.sim.plain import literal
 from faultlab.sim.trace import KINDS, Trace
-from faultlab.widgets.kit import modules, player, world_panel
+from faultlab.widgets import world_panel
+from faultlab.widgets.kit import modules, player
 
 NAMES = "ABCD"
 HOSTILE = "</script><img src=x onerror=\"document.title='broken'\">\u2028"

@@ -4,16 +4,14 @@ import ast
 import re
 from dataclasses import replace
 
-import networkx as nx
 import pytest
 from psycopg.errors import SerializationFailure
 
 from faultlab.live.postgres.lab import FIRST, SECOND, PostgresLab
 from faultlab.models.cap_register import APRegister, CPRegister, NaiveRegister
-from faultlab.models.consistency_hierarchy import consistency_hierarchy
 from faultlab.models.pacelc import ONE_WAY_MS, SYSTEMS, Conditions, Design, one_way_ms, quantile, simulate_design
 from faultlab.sim import Client, Node, partition, simulate
-from faultlab.sim.history import IMPLIES, causal_memory, linearizable
+from faultlab.sim.history import causal_memory, linearizable
 from faultlab.widgets import cash_machine_panel
 from faultlab.widgets.two_worlds import REFUSED, RIGHT, SILENT, WRONG, two_worlds
 from tests.notebooks.cells import _cells, defined, prose, required
@@ -124,19 +122,11 @@ def test_three_offline_atms_overdraw_the_account_by_less_than_their_limits():
     )
 
 
-def test_the_hierarchy_agrees_with_the_history_checkers():
-    # The checkers' name for Jepsen's "causal" is "causal memory".
-    graph = nx.relabel_nodes(consistency_hierarchy(), {"causal": "causal memory"})
-    assert all(weaker in IMPLIES[stronger] for stronger, weaker in graph.edges)
-    assert nx.descendants(graph, "linearizable") == set(graph) - {"linearizable"}
-
-
 @pytest.mark.parametrize(("reads_at", "status"), [("A", "ok"), ("C", "violated")])
 def test_an_available_store_is_causal_in_a_partition_only_if_the_client_sticks_to_its_replica(reads_at, status):
     clients = [Client("post", [("write", "x", 1)], "A", 1.0), Client("reload", [("read", "x")], reads_at, 2.0)]
     trace = simulate(dict.fromkeys("ABC", APRegister), 3.0, clients=clients, faults=partition("A B | C", 0.5))
     assert causal_memory([replace(op, client="ann") for op in trace.history()]).status == status
-    assert consistency_hierarchy().nodes["causal"]["availability"] == "sticky"
 
 
 @with_each_lab

@@ -17,7 +17,6 @@ from faultlab.live.nodes import recording
 from faultlab.live.postgres.lab import PostgresLab
 from faultlab.live.programs import ETCD
 from faultlab.models import paxos as px
-from faultlab.models.connectivity import connectivity
 from faultlab.models.naive_election import FirstToNotice, OneVote, elect
 from faultlab.models.raft import Raft
 from faultlab.models.raft_elections import election_times
@@ -244,14 +243,6 @@ def test_the_leader_is_undisturbed_with_pre_vote_or_with_the_third_node_fully_is
     isolated = replace(ONE_CABLE, scenario=replace(ONE_CABLE.scenario, faults=partition("A B | C", 2.0)))
     for trace in (ONE_CABLE.run(pre_vote=True), isolated.run()):
         assert len(elections(trace)) == 1 and trace.at(9)["A"]["role"] == "leader"
-
-
-def test_the_connectivity_graph_has_the_links_that_work_at_that_moment():
-    trace = ONE_CABLE.run()
-    assert len(connectivity(trace, 1).edges) == 3
-    assert sorted(connectivity(trace, 3).edges) == [("A", "B"), ("B", "C")]
-    healed = HIGH_TERM.run()
-    assert [connectivity(healed, at_s).degree("E") for at_s in (0.5, 1.5, 2.5)] == [4, 0, 4]
 
 
 @pytest.mark.server

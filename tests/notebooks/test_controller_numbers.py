@@ -18,7 +18,7 @@ from faultlab.live.redis_server import RedisServer
 from faultlab.models.takeover import CONTROLLER, HastyController, safety, servers
 from faultlab.sim import Client, explore
 from faultlab.widgets import balancing_panel, map_reduce_panel, replication_panel, task_queue_panel
-from faultlab.widgets.balancing.__init__ import Setting, played
+from faultlab.widgets.balancing import Setting, _simulate
 from tests.notebooks.cells import _cells, defined, prose
 from tests.notebooks.postgres import shown, with_each_lab
 from tests.servers import require
@@ -123,7 +123,7 @@ def test_the_broken_workers_share_of_requests_while_the_fault_lasts():
     setting = Setting(*(params[name] for name in Setting._fields))
 
     def percent(rule, failure_s=0):
-        served = played(rule, setting, failure_s).served
+        served = _simulate(rule, setting, failure_s).served
         during = [one for one in served if 0 <= one.at_s - setting.from_s < setting.lasts_s]
         return 100 * sum(one.worker == setting.troubled for one in during) / len(during)
 

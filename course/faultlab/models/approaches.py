@@ -23,7 +23,6 @@ from typing import NamedTuple
 from faultlab.models.replication import SERVERS, Server
 from faultlab.models.takeover import CONTROLLER, MAJORITY, Controller
 from faultlab.sim import Client, Context, Network, Node, Scenario, Trace, Uniform, World, partition
-from faultlab.sim._error_text import error_text
 from faultlab.sim.plain import Plain
 
 ONE, MAJORITY_ONE, SEVERAL, QUORUM = "one primary", "one primary, majority", "several primaries", "quorum"
@@ -154,16 +153,6 @@ class Write(NamedTuple):
 
     at_s: float
     lost: bool
-
-
-def acknowledged_writes(design: str, seed: int = 1) -> list[Write]:
-    """Return the writes that clients saw succeed in one run with the partition. `design` is a key of `WAYS`."""
-    if design not in WAYS:
-        known = ", ".join(map(repr, WAYS))
-        raise ValueError(error_text("unknown design {design}; valid values: {known}", design=repr(design), known=known))
-    writes, reads = _history(_run(design, seed, outage=True))
-    final_list = reads[-1].value
-    return [Write(write.end_s, lost=write.value not in final_list) for write in writes]
 
 
 def _run(design: str, seed: int, outage: bool) -> Trace:

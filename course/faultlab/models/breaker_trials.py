@@ -72,7 +72,3 @@ def count_admitted(make_breaker: MakeBreaker, callers: int, after_s: float = 31.
     clock.advance(after_s)
     send_calls()
     return admitted
-
-
-# Notebooks from earlier releases import these names.
-ribbons, crowd = print_states, count_admitted

@@ -35,16 +35,12 @@ from operator import itemgetter
 from typing import Any
 
 from faultlab.errors import BulkheadFullError
-from faultlab.models._bulkhead.records import LOST as LOST
-from faultlab.models._bulkhead.records import OUTCOMES as OUTCOMES
-from faultlab.models._bulkhead.records import REJECTED as REJECTED
 from faultlab.models._bulkhead.records import SERVED as SERVED
 from faultlab.models._bulkhead.records import TIMED_OUT as TIMED_OUT
 from faultlab.models._bulkhead.records import Arrival as Arrival
 from faultlab.models._bulkhead.records import ClassResult as ClassResult
 from faultlab.models._bulkhead.records import Design as Design
 from faultlab.models._bulkhead.records import Machine as Machine
-from faultlab.models._bulkhead.records import PoolResult as PoolResult
 from faultlab.models._bulkhead.records import PoolSpec as PoolSpec
 from faultlab.models._bulkhead.records import RequestClass as RequestClass
 from faultlab.models._bulkhead.records import Result as Result

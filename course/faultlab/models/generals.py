@@ -109,11 +109,9 @@ class Outcome:
     decisions: Mapping[str, str]  # By lieutenant, including traitors.
     conclusions: Mapping[tuple[Path, str], Conclusion] = field(default_factory=dict)  # OM only, by (path, lieutenant).
     known: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # SM only: the orders each lieutenant has seen.
-    # Makes a failed outcome truthy, so that `if verdict.failure:` detects it. Only the retired `Verdict` API sets it.
-    is_counterexample: bool = field(default=False, compare=False, repr=False)
 
     def __bool__(self) -> bool:
-        return self.holds or self.is_counterexample
+        return self.holds
 
     @property
     def loyal_decisions(self) -> dict[str, str]:

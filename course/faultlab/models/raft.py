@@ -76,7 +76,6 @@ TIMEOUT = "election timeout"
 MAJORITY = "votes of a majority"
 LEADER_HEARD = "heard from the leader of this term"
 HIGHER_TERM = "saw a higher term"
-EVENTS = (TIMEOUT, MAJORITY, LEADER_HEARD, HIGHER_TERM)
 
 # The whole machine of roles: the paper's Figure 4. The picture in the chapter and in the panel is drawn from it.
 TRANSITIONS = {

@@ -24,7 +24,7 @@ Figure 16.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 
 from faultlab.models.raft import Raft
 from faultlab.sim.faults import crash
@@ -107,9 +107,3 @@ def _election_steps(
             return
         yield None
     yield math.inf
-
-
-def share_elected(times_s: Iterable[float], by_s: float) -> float:
-    """The fraction of runs that elected a leader within `by_s` seconds: one point on the curve in Figure 16."""
-    counted = list(times_s)
-    return sum(s <= by_s for s in counted) / len(counted)

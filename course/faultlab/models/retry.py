@@ -146,22 +146,6 @@ class PlusMinus:
         return wait_s * (1 - self.share), min(self.cap_s, wait_s * (1 + self.share))
 
 
-@dataclass(frozen=True)
-class NaivePlusMinus:
-    """`PlusMinus` with a deliberate bug: it adds jitter after the cap, so waits reach `cap_s * (1 + share)`."""
-
-    share: float = 0.25
-    base_s: float = 1.0
-    cap_s: float = 60.0
-
-    def delay(self, attempt: int, previous_s: float | None, rng: random.Random) -> float:
-        return rng.uniform(*self.bounds(attempt))
-
-    def bounds(self, attempt: int) -> tuple[float, float]:
-        wait_s = doubled(self.base_s, attempt, self.cap_s)
-        return wait_s * (1 - self.share), wait_s * (1 + self.share)
-
-
 STRATEGIES: dict[str, Callable[[float, float], Delays]] = {
     "fixed": lambda base_s, cap_s: Fixed(min(base_s, cap_s)),
     "exponential": Exponential,

@@ -1,7 +1,6 @@
 """The patterns together: what their order does, and how a system stays overloaded by itself.
 
-`compose` stacks the patterns around a function of yours. The rest of the file is a simulation: clients with a stack
-each, in front of a service that can be slow, down, or simply full.
+Each simulated client has a stack of patterns, in front of a service that can be slow, down, or simply full.
 
 The service
 1. `workers` requests are worked on at once, for `service_s` on average (exponential); up to `queue` more wait in
@@ -40,7 +39,7 @@ from collections import deque
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import islice
-from typing import Any, Protocol
+from typing import Any
 
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.models.breaker import OPEN, BreakerConfig, CircuitBreaker
@@ -52,12 +51,6 @@ from faultlab.sim._error_text import error_text
 _QUEUED_MAX = 100
 
 # Around a function of yours
-
-
-class Pattern(Protocol):
-    """A breaker, a retry, a bulkhead, a timeout: anything that calls an operation in its own way."""
-
-    def call(self, operation: Callable[[], Any]) -> Any: ...
 
 
 class Timeout:
@@ -77,23 +70,6 @@ class Timeout:
         if self._clock() - started_s > self._limit_s:
             raise TimeoutError(f"took longer than {self._limit_s:g} s")
         return value
-
-
-def compose(order: Sequence[str], patterns: Mapping[str, Pattern], operation: Callable[[], Any]) -> Callable[[], Any]:
-    """`operation` with the patterns of `order` around it, the outermost first.
-
-        compose(["retry", "breaker"], {"retry": retry, "breaker": breaker}, fetch)()  # retry.call(breaker.call(fetch))
-
-    ValueError for a name that is unknown or comes twice.
-    """
-    _check_order(order, patterns)
-    for name in reversed(order):
-        operation = _around(patterns[name], operation)
-    return operation
-
-
-def _around(pattern: Pattern, operation: Callable[[], Any]) -> Callable[[], Any]:
-    return lambda: pattern.call(operation)
 
 
 def _check_order(order: Sequence[str], known: Mapping[str, Any] | Sequence[str]) -> None:

@@ -19,11 +19,10 @@ Barroso, "The Tail at Scale", 2013, for tail latency under fan-out.
 """
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import pairwise
 
-from faultlab.errors import DeadlineExceededError
 from faultlab.sim import stream
 from faultlab.sim._error_text import error_text
 
@@ -101,11 +100,6 @@ def _compare(outer: Level, inner: Level) -> Finding:
     orphan_s = max(0.0, inner.takes_s - outer.timeout_s)
     never_fires = inner.name if kind == TOO_LONG else None
     return Finding(kind, outer.name, inner.name, outer.timeout_s, inner.takes_s, orphan_s, never_fires)
-
-
-def first_to_fire(chain: Sequence[Level]) -> Level:
-    """The level that times out first when the innermost call hangs. A tie goes to the innermost level."""
-    return min(reversed(chain), key=lambda level: level.timeout_s)
 
 
 ANSWERED, FAILED, TIMED_OUT = "answered", "failed", "timed out"
@@ -210,44 +204,6 @@ class _CallSimulator:
         return self.durations_s.pop(0) if len(self.durations_s) > 1 else self.durations_s[0]
 
 
-class Deadline:
-    """The time at which the caller stops waiting. Pass it down the stack instead of giving each level its own timeout.
-
-        deadline = Deadline.after(clock, 2.0)
-        reply = query(timeout_s=deadline.remaining_s())      # for a library that takes a timeout
-        send(headers={"timeout": deadline.remaining_s()})    # the receiver rebuilds it with `Deadline.after`
-        step = deadline.child(0.5, reserve_s=0.1)            # for a substep, leaving time to respond
-
-    A child never outlasts its parent, so a level can't grant more time than it has."""
-
-    __slots__ = ("_clock", "at_s")
-
-    def __init__(self, clock: Callable[[], float], at_s: float) -> None:
-        self._clock = clock
-        self.at_s = at_s
-
-    @classmethod
-    def after(cls, clock: Callable[[], float], duration_s: float) -> "Deadline":
-        return cls(clock, clock() + duration_s)
-
-    def remaining_s(self) -> float:
-        return max(0.0, self.at_s - self._clock())
-
-    @property
-    def expired(self) -> bool:
-        return self._clock() >= self.at_s
-
-    def child(self, timeout_s: float | None = None, reserve_s: float = 0.0) -> "Deadline":
-        """Return a deadline at most `timeout_s` from now, and at least `reserve_s` before this one."""
-        latest_s = self.at_s - reserve_s
-        return Deadline(self._clock, latest_s if timeout_s is None else min(latest_s, self._clock() + timeout_s))
-
-    def check(self) -> None:
-        """Raise DeadlineExceededError if the deadline has passed. Call this before each expensive step."""
-        if self.expired:
-            raise DeadlineExceededError()
-
-
 @dataclass(frozen=True)
 class Latency:
     """A log-normal latency distribution, in which the fraction `tail_share` of calls average `tail_s` longer."""
@@ -279,12 +235,6 @@ def timeout_for(samples_s: Sequence[float], false_share: float) -> float:
     ordered = sorted(samples_s)
     rank = math.ceil(len(ordered) * (1 - false_share) - 1e-9)  # the epsilon absorbs floating-point error
     return ordered[max(rank, 1) - 1]
-
-
-def mean_wait_s(samples_s: Sequence[float], timeout_s: float, dead_share: float = 0.0) -> float:
-    """Return the mean time that a caller waits, if the fraction `dead_share` of calls never get a response."""
-    mean_if_alive_s = sum(min(sample_s, timeout_s) for sample_s in samples_s) / len(samples_s)
-    return (1 - dead_share) * mean_if_alive_s + dead_share * timeout_s
 
 
 def fan_out_share(slow_share: float, calls: int) -> float:

@@ -31,8 +31,7 @@ from faultlab.sim.codec import Classes, has_stand_ins, pack, unpack
 from faultlab.sim.host import HANDLERS, Host, Outcome, Step
 from faultlab.sim.messages import msg
 from faultlab.sim.plain import literal, rebuilt, shown
-from faultlab.sim.shipping import NoSource as NoSource
-from faultlab.sim.shipping import shipped as shipped
+from faultlab.sim.shipping import NoSource, shipped
 from faultlab.sim.state import visible
 from faultlab.sim.text import fingerprint
 
@@ -46,16 +45,11 @@ HASH_SEEDS = ("1729", "4104")
 Job = tuple[Any, list[Step], list[Outcome]]
 
 
-def suspect(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], str]:
-    """Audit a cluster that has been searched, and return (warnings, reason).
-
-    `reason` says why the steps couldn't be rerun in other processes, or is "" if that worked or wasn't tried. Nodes
-    in the grader's sandbox are rerun there, and in extra processes if their stepper has an `elsewhere` method."""
-    return audit(cluster, sample_max)[:2]
-
-
 def audit(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], str, bool]:
-    """Like `suspect`, but also return whether a handler depends on a dict's insertion order."""
+    """Audit a searched cluster. Return the warnings, a reason, and whether a handler depends on a dict's order.
+
+    The reason says why the steps couldn't be rerun in other processes, or is "" if that worked or wasn't tried. Nodes
+    in the grader's sandbox are rerun there, and in extra processes if their stepper has an `elsewhere` method."""
     order_matters = False
     problems: list[str] = []
     jobs: list[Job] = []

@@ -24,20 +24,13 @@ from faultlab.sim._error_text import error_text
 from faultlab.sim._handler_typos import Typo
 from faultlab.sim._property_errors import ERROR
 from faultlab.sim.audit import audit as audit_of
-from faultlab.sim.cluster import AGAIN as AGAIN  # re-exported for compatibility
-from faultlab.sim.cluster import CRASH as CRASH  # re-exported for compatibility
-from faultlab.sim.cluster import DELIVER as DELIVER  # re-exported for compatibility
-from faultlab.sim.cluster import FIFO as FIFO  # re-exported for compatibility
-from faultlab.sim.cluster import FIRE as FIRE  # re-exported for compatibility
-from faultlab.sim.cluster import LASTING as LASTING  # re-exported for compatibility
-from faultlab.sim.cluster import LOSE as LOSE  # re-exported for compatibility
-from faultlab.sim.cluster import MUST as MUST  # re-exported for compatibility
-from faultlab.sim.cluster import NETWORKS as NETWORKS  # re-exported for compatibility
-from faultlab.sim.cluster import NO_FAILURE, UNORDERED, Budget, Cluster, Stepper
-from faultlab.sim.cluster import REQUEST as REQUEST  # re-exported for compatibility
-from faultlab.sim.cluster import RESTART as RESTART  # re-exported for compatibility
-from faultlab.sim.cluster import State as State  # re-exported for compatibility
-from faultlab.sim.cluster import rename as rename  # re-exported for compatibility
+from faultlab.sim.cluster import (
+    NO_FAILURE,
+    UNORDERED,
+    Budget,
+    Cluster,
+    Stepper,
+)
 from faultlab.sim.handler_errors import HandlerError, location
 from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog

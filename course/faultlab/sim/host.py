@@ -39,7 +39,6 @@ LINE_CHARS_MAX = 300
 TRACEBACK_CHARS_MAX = 4_000
 _TEXT_CHARS_MAX = 1_000  # of an exception's message, or of one entry in its traceback
 HERE = os.path.dirname(__file__)  # tracebacks omit the leading frames from this directory
-KEPT_AS = "(kept as)"  # unused; earlier releases exported it
 
 
 class Abort(Exception):

@@ -14,7 +14,7 @@ socket, a file, a generator, a reference cycle, or a dict key that's compared by
 """
 
 import marshal
-from collections import Counter, OrderedDict, defaultdict
+from collections import OrderedDict, defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from operator import is_
 from typing import Any
@@ -24,9 +24,8 @@ from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.parsing import parse
 from faultlab.sim.parts import ENUM, FUNCTION, METHOD, NAME, OWN, Parts, SteadyDefaults, Unsupported, layout, take_apart
 from faultlab.sim.standins import StandIn, put_together
-from faultlab.sim.text import NAN as NAN
+from faultlab.sim.text import NAN, readable
 from faultlab.sim.text import literal as literal
-from faultlab.sim.text import readable
 
 # These need neither a copy nor a check. A float isn't among them, because it may be NaN.
 ATOMS = frozenset({type(None), bool, int, str})
@@ -51,22 +50,15 @@ class Visited(list[Any]):
     translatable = False
 
 
-def plain(value: Plain, depth: int = 0, met: list[type] | None = None) -> Plain:
-    """Return a deep copy of `value` with the same types. Raises TypeError if it isn't supported.
-
-    Only code for earlier releases passes `met`. Subclasses are then copied as their built-in base and listed there."""
+def plain(value: Plain, depth: int = 0) -> Plain:
+    """Return a deep copy of `value` with the same types. Raises TypeError if it isn't supported."""
     visited = Visited()
     visited.translatable = True
     try:
-        copy = copied(value, depth, visited)
+        return copied(value, depth, visited)
     except Unsupported as error:
         path, reason = explain(error)
         raise TypeError(f"value{path}: {reason}" if path else reason) from None
-    if met is None:
-        return copy
-    from faultlab.sim import legacy
-
-    return legacy.without_kinds(copy, met)
 
 
 def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plain:
@@ -312,23 +304,3 @@ def from_literal(text: str) -> Plain:
         return copied(parse(text))
     except (SyntaxError, TypeError, ValueError, OverflowError, MemoryError, RecursionError) as error:
         raise ValueError(f"not a valid literal: {text[:80]!r}") from error
-
-
-# Only programs written for earlier releases use the rest. `sim` also runs in the sandbox, so it can't use `_compat`.
-
-KINDS = "None, bool, int, float, str, list, tuple, set, and dict"
-BASES = (OrderedDict, dict, list, set, tuple, int, float, str)
-KNOWN = {kind.__name__: kind for kind in (*BASES, bool, defaultdict, Counter)}
-Known = Callable[[str], Any]
-
-
-def kinds(value: Plain, known: Known) -> Plain:
-    from faultlab.sim import legacy
-
-    return legacy.kinds(value, known)
-
-
-def with_kinds(value: Plain, lost: Plain, known: Known) -> Any:
-    from faultlab.sim import legacy
-
-    return legacy.with_kinds(value, lost, known)

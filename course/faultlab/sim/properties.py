@@ -176,7 +176,7 @@ class Snapshot:
     `trace.at(t)`, it also reads as a dict of the nodes.
 
     `replies` has the replies that clients have received so far, as (request, result). `failure` describes a handler's
-    exception, or is "". `flying` and `told` are the older names of `in_flight` and `client_events`.
+    exception, or is "".
     """
 
     __slots__ = ("_nodes", "failure", "flying", "replies", "told")

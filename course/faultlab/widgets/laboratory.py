@@ -74,9 +74,3 @@ def _suspicion(trace: Trace) -> Json:
         return {"main": outcome("nobody", _("At 2 s, C doesn't suspect anyone."))}
     because = _("At 2 s, C suspects {names}, because their heartbeats stopped arriving.", names=listed(suspects))
     return {"main": outcome("both" if len(suspects) > 1 else "one", because)}
-
-
-# Notebooks from earlier releases import these names.
-bet_on_pongs, bet_on_suspicion = predict_pongs, predict_suspects
-
-__all__ = ["bet_on_pongs", "bet_on_suspicion", "predict_pongs", "predict_suspects"]

@@ -3,7 +3,7 @@
 import pytest
 
 from faultlab.models import approaches
-from faultlab.models.approaches import MAJORITY_ONE, ONE, QUORUM, SEVERAL, WAYS, acknowledged_writes, compare
+from faultlab.models.approaches import MAJORITY_ONE, ONE, QUORUM, SEVERAL, WAYS, compare
 
 
 @pytest.fixture(scope="module")
@@ -29,17 +29,6 @@ def test_a_quorum_reads_nothing_old_and_loses_updates_all_the_same(found):
 
 def test_without_an_outage_one_primary_loses_nothing():
     assert compare(ONE, seeds=1, outage=False).missing == 0
-
-
-def test_an_asynchronous_primary_loses_exactly_the_writes_it_acknowledges_while_isolated():
-    writes = acknowledged_writes(ONE)
-    assert all(write.lost == (write.at_s >= 10) for write in writes)
-    assert {write.lost for write in acknowledged_writes(MAJORITY_ONE)} == {False}
-
-
-def test_an_unknown_design_is_rejected_with_the_valid_ones():
-    with pytest.raises(ValueError, match="valid values: 'one primary', "):
-        acknowledged_writes("two primaries")
 
 
 def test_several_primaries_converge_after_the_partition_heals():

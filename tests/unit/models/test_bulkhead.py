@@ -8,9 +8,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from faultlab.errors import BulkheadFullError
+from faultlab.models._bulkhead.records import LOST, REJECTED
 from faultlab.models.bulkhead import (
-    LOST,
-    REJECTED,
     SERVED,
     TIMED_OUT,
     Bulkhead,

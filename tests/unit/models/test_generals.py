@@ -34,7 +34,7 @@ from faultlab.models.two_generals import (
     surviving_rules,
     two_generals,
 )
-from faultlab.sim import Constant, Network, Property, Snapshot, always, simulate, sometimes
+from faultlab.sim import Constant, Network, Property, Snapshot, always, sometimes
 from faultlab.sim.explore import explore
 from faultlab.sim.faults import drop
 from faultlab.sim.properties import OK, VIOLATED

@@ -14,7 +14,6 @@ from faultlab.models.retry import (
     Exponential,
     Fixed,
     FullJitter,
-    NaivePlusMinus,
     PlusMinus,
     Retry,
     RetryBudget,
@@ -94,12 +93,6 @@ def test_jitter_still_spreads_when_the_cap_is_reached(kind):
     assert at_the_cap < 150
     if kind is not DecorrelatedJitter:
         assert at_the_cap == 0
-
-
-def test_jitter_that_is_added_after_the_cap_exceeds_it():
-    naive = NaivePlusMinus(0.25, 1, 10)
-    chosen = [waits(naive, 8, random.Random(seed))[-1] for seed in range(200)]
-    assert 12 < max(chosen) <= 12.5
 
 
 def test_decorrelated_jitter_grows_with_the_wait_before():

@@ -1,16 +1,11 @@
 """Stacks of patterns: composition around a function, and the simulation in front of a service."""
 
-import random
-from itertools import permutations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
-from faultlab.models.breaker import BreakerConfig, CircuitBreaker
-from faultlab.models.bulkhead import Bulkhead
-from faultlab.models.retry import Fixed, Retry, RetryPolicy
+from faultlab.models.breaker import BreakerConfig
+from faultlab.models.retry import Fixed, RetryPolicy
 from faultlab.models.stack import (
     PATTERN_NAMES,
     Case,
@@ -18,7 +13,6 @@ from faultlab.models.stack import (
     ServiceModel,
     Timeout,
     Workload,
-    compose,
     herd,
     orders,
     overload,
@@ -33,38 +27,6 @@ DOWN = ServiceModel(outages=((0.0, 1000.0),))
 # Around a function
 
 
-def layers(clock, attempts=3, failure_threshold=5):
-    return {
-        "retry": Retry(RetryPolicy(attempts, Fixed(0.1), idempotent=True), clock, clock.sleep, random.Random(1)),
-        "breaker": CircuitBreaker(clock, BreakerConfig(failure_threshold=failure_threshold)),
-        "bulkhead": Bulkhead(1),
-        "timeout": Timeout(clock, 1.0),
-    }
-
-
-@pytest.mark.parametrize("order", list(permutations(["retry", "breaker", "bulkhead", "timeout"])))
-def test_in_any_order_a_result_comes_through(order):
-    clock = VirtualClock()
-    assert compose(order, layers(clock), lambda: "answer")() == "answer"
-
-
-@pytest.mark.parametrize(("order", "calls_to_open"), [(("breaker", "retry"), 15), (("retry", "breaker"), 5)])
-def test_a_breaker_outside_retry_counts_requests_and_one_inside_counts_attempts(order, calls_to_open):
-    clock, calls = VirtualClock(), []
-
-    def failing():
-        calls.append(clock())
-        raise HTTPError(503)
-
-    patterns = layers(clock)
-    stacked = compose(order, patterns, failing)
-    for _ in range(10):
-        with pytest.raises((HTTPError, CircuitOpenError)):
-            stacked()
-    assert patterns["breaker"].state == "OPEN"
-    assert len(calls) == calls_to_open
-
-
 def test_an_operation_that_took_too_long_counts_as_a_timeout():
     clock = VirtualClock()
     with pytest.raises(TimeoutError):
@@ -74,8 +36,6 @@ def test_an_operation_that_took_too_long_counts_as_a_timeout():
 
 @pytest.mark.parametrize("order", [["retry", "retry"], ["cache"]])
 def test_an_order_with_an_unknown_or_a_double_name_is_refused(order):
-    with pytest.raises(ValueError):
-        compose(order, layers(VirtualClock()), lambda: None)
     with pytest.raises(ValueError):
         run(order)
 
@@ -299,10 +259,3 @@ def test_in_any_stack_each_request_ends_at_most_once_and_the_same_seed_repeats_i
 @given(any_order, st.integers(0, 100))
 def test_every_stack_gets_the_same_requests(order, seed):
     assert Case(tuple(order)).run(seed).demand == run((), seed=seed).demand
-
-
-def test_a_bulkhead_error_reaches_the_caller_of_a_composition():
-    bulkhead = Bulkhead(1)
-    stacked = compose(["bulkhead"], {"bulkhead": bulkhead}, lambda: bulkhead.call(lambda: "inner"))
-    with pytest.raises(BulkheadFullError):
-        stacked()

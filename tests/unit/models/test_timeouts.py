@@ -6,7 +6,6 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from faultlab.errors import DeadlineExceededError
 from faultlab.models.timeouts import (
     ANSWERED,
     FAILED,
@@ -16,16 +15,13 @@ from faultlab.models.timeouts import (
     TIMED_OUT,
     TOO_LONG,
     TOO_MANY_ATTEMPTS,
-    Deadline,
     Latency,
     Level,
     analyse,
     call_tree,
     false_timeout_share,
-    mean_wait_s,
     timeout_for,
 )
-from faultlab.sim import VirtualClock
 
 levels = st.builds(Level, st.just("x"), st.floats(0.1, 60), st.integers(1, 3), st.floats(0, 5))
 chains = st.lists(levels, min_size=1, max_size=4)
@@ -144,36 +140,13 @@ def test_where_every_pair_fits_nothing_is_wasted_when_the_work_hangs(chain):
 # Deadlines
 
 
-def test_a_deadline_runs_down_and_never_below_zero():
-    clock = VirtualClock()
-    deadline = Deadline.after(clock, 2)
-    clock.advance(1.5)
-    assert (deadline.remaining_s(), deadline.expired) == (0.5, False)
-    deadline.check()
-    clock.advance(0.5)
-    assert (deadline.remaining_s(), deadline.expired) == (0, True)
-    with pytest.raises(DeadlineExceededError):
-        deadline.check()
-
-
-@given(st.floats(0, 100), st.none() | st.floats(0, 200), st.floats(0, 10), st.floats(0, 50))
-def test_a_child_never_outlives_its_parent(duration_s, timeout_s, reserve_s, later_s):
-    clock = VirtualClock()
-    parent = Deadline.after(clock, duration_s)
-    clock.advance(later_s)
-    child = parent.child(timeout_s, reserve_s)
-    assert child.at_s <= parent.at_s - reserve_s
-    assert timeout_s is None or child.remaining_s() <= timeout_s + 1e-9
-
-
 # How long is long enough
 
 
-def test_a_short_timeout_gives_up_on_the_living_and_a_long_one_waits_for_the_dead():
+def test_a_short_timeout_gives_up_on_the_living():
     samples_s = Latency().samples()
     assert false_timeout_share(samples_s, 0.1) == pytest.approx(0.5, abs=0.05)
     assert false_timeout_share(samples_s, 30) == 0
-    assert mean_wait_s(samples_s, 30, dead_share=0.1) > 5 * mean_wait_s(samples_s, 1, dead_share=0.1)
 
 
 @given(st.lists(st.floats(0.001, 100), min_size=1, max_size=50), st.floats(0, 0.99))
@@ -181,8 +154,7 @@ def test_the_timeout_for_a_share_keeps_to_it(samples_s, share):
     assert false_timeout_share(samples_s, timeout_for(samples_s, share)) <= share + 1e-9
 
 
-@given(st.lists(st.floats(0.001, 100), min_size=1), st.floats(0.01, 50), st.floats(0, 50), st.floats(0, 1))
-def test_a_longer_timeout_never_has_more_false_ones_nor_a_shorter_wait(samples_s, timeout_s, more_s, dead_share):
+@given(st.lists(st.floats(0.001, 100), min_size=1), st.floats(0.01, 50), st.floats(0, 50))
+def test_a_longer_timeout_never_has_more_false_ones(samples_s, timeout_s, more_s):
     longer_s = timeout_s + more_s
     assert false_timeout_share(samples_s, longer_s) <= false_timeout_share(samples_s, timeout_s)
-    assert mean_wait_s(samples_s, longer_s, dead_share) >= mean_wait_s(samples_s, timeout_s, dead_share) - 1e-9

@@ -10,9 +10,10 @@ from functools import partial
 import pytest
 
 from faultlab.sim import Node, always, explore, sometimes
-from faultlab.sim.audit import NoSource, other_processes, shipped, suspect
+from faultlab.sim.audit import audit, other_processes
 from faultlab.sim.host import Host
 from faultlab.sim.search import Bounds
+from faultlab.sim.shipping import NoSource, shipped
 
 
 class Ping(Node):
@@ -134,7 +135,7 @@ def test_a_search_keeps_the_order_of_dicts_only_if_a_handler_depends_on_it():
     assert [finding.status for finding in result.findings[:2]] == ["ok", "ok"]
     assert result.trace("B").state(len(result.trace("B")) - 1)["C"]["decided"] == "B"
     sorted_search = explore(dict.fromkeys("ABC", Firstcomer), audit=False).cluster
-    assert "C.on_timer('decide') depends on a dict's insertion order" in suspect(sorted_search)[0][0]
+    assert "C.on_timer('decide') depends on a dict's insertion order" in audit(sorted_search)[0][0]
     for network in ("unordered", "fifo"):
         assert not explore(dict.fromkeys("ABC", Broadcasts), network=network).cluster.dict_order
 
@@ -342,6 +343,6 @@ def test_of_a_large_search_a_sample_is_computed_again():
             return super().step(step)
 
     cluster.steppers = [Watched(Ping)] * 4
-    assert suspect(cluster, sample_max=10)[0] == []
+    assert audit(cluster, sample_max=10)[0] == []
     assert len(cluster.moves) > 30
     assert 10 <= len(made) <= 60

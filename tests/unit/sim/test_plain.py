@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from faultlab.sim.plain import DEPTH_MAX, KNOWN, from_literal, in_order, kinds, literal, plain, with_kinds
+from faultlab.sim.plain import DEPTH_MAX, from_literal, in_order, literal, plain
 from tests.sampling import examples
 
 floats = st.floats(allow_nan=False)
@@ -147,10 +147,6 @@ class Level(IntEnum):
     HIGH = 3
 
 
-def known(name):
-    return globals().get(name) or KNOWN.get(name)
-
-
 def extended(inside):
     several, named = st.lists(inside, max_size=3), st.dictionaries(keys, inside, max_size=3)
     acks = named.map(lambda items: Acks(Seen, items))
@@ -178,63 +174,12 @@ def told(value):
     return f"{kind.__name__} {getattr(value, 'default_factory', '')} {items!r}"
 
 
-@settings(max_examples=examples(150), deadline=None)
-@given(wide)
-def test_what_extends_plain_data_is_the_same_again_when_its_classes_are_told_in_plain_data(value):
-    met = []
-    bare, classes = plain(value, 0, met), kinds(value, known)
-    assert bare == value and literal(value) == literal(from_literal(literal(value)))
-    assert kinds(bare, known) is None and bool(met) == (classes is not None)
-    if met:
-        # As far as text, in whatever order the dicts are filled there.
-        bare, classes = in_order(from_literal(literal(bare))), in_order(from_literal(literal(classes)))
-        assert told(with_kinds(bare, classes, known)) == told(value)
-
-
 @few
 @given(wide)
 def test_a_copy_of_what_extends_plain_data_is_of_its_classes_and_shares_nothing(value):
     copy = plain(value)
     assert told(copy) == told(value)
     assert not set(mutable_parts(copy)) & set(mutable_parts(value))
-
-
-def with_attribute():
-    log = Log()
-    log.base = 3
-    return log
-
-
-def local():
-    class Local(dict):
-        pass
-
-    return Local()
-
-
-@pytest.mark.parametrize(
-    ("value", "advice"),
-    [
-        (defaultdict(lambda: 0), r"use defaultdict\(int\) or setdefault"),
-        (with_attribute(), "Log is not plain data, because it has its own attributes; move them to self"),
-        (local(), "Local is not plain data; define the class at the top level, or use a dict"),
-    ],
-)
-def test_what_would_not_come_back_as_it_was_is_refused_with_what_to_write_instead(value, advice):
-    with pytest.raises(TypeError, match=advice):
-        kinds([value], known)
-    assert plain([value], 0, []) == [value]  # a network carries the data in it
-
-
-def test_a_class_that_another_one_hides_by_its_name_is_refused():
-    with pytest.raises(TypeError, match="Votes is not plain data; define the class"):
-        kinds(Votes({}), {"Votes": Log}.get)
-
-
-@pytest.mark.parametrize("value", [{Entry(1, "x")}, {Entry(1, "x"): 2}])
-def test_a_named_tuple_that_is_a_key_cannot_be_told_apart_from_a_tuple_and_is_refused(value):
-    with pytest.raises(TypeError, match="Entry is not plain data as a dict key or set element"):
-        kinds(value, known)
 
 
 def test_a_list_that_contains_itself_is_refused_with_a_reason():

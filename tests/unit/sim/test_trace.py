@@ -28,7 +28,7 @@ from faultlab.sim import (
     restart,
     simulate,
 )
-from faultlab.sim.trace import AT_NODE, CHECKPOINT_EVERY, GONE, Event, Trace
+from faultlab.sim.trace import AT_NODE, CHECKPOINT_EVERY, GONE, Event
 from tests.sampling import examples
 
 NAMES = ["A", "B", "C"]

@@ -105,7 +105,8 @@ def test_shares_waits_and_percentiles_are_those_of_the_model():
     many = answers(0.03, 1.5, 7)
     for timeout_s in (0.02, 0.3, 4.0):
         assert many.false_share(timeout_s) == pytest.approx(model.false_timeout_share(many.samples_s, timeout_s))
-        assert many.wait_s(timeout_s, 0.05) == pytest.approx(model.mean_wait_s(many.samples_s, timeout_s, 0.05))
+        living_s = sum(min(s, timeout_s) for s in many.samples_s) / len(many.samples_s)
+        assert many.wait_s(timeout_s, 0.05) == pytest.approx(0.95 * living_s + 0.05 * timeout_s)
     for share in (0.5, 0.01, 0.001, 0):
         assert many.slower_than(share) == model.timeout_for(many.samples_s, share)
 

@@ -1,4 +1,4 @@
-"""Keys that belong to their callers, as in revision 2 of the ledger's contract.
+"""Keys that belong to their callers.
 
 Each account numbers its requests from 1, so a key is shared by several accounts. An entry doesn't name its caller, so
 the requests that share a key get different amounts, which lets the audit tell their entries apart.

@@ -25,8 +25,8 @@ BALANCES = "SELECT account::text, sum(amount)::bigint FROM entries GROUP BY 1"
 class Traffic:
     """The threads and their records, timed by `time.monotonic`. Killing the service ends any call in progress."""
 
-    def __init__(self, stack: Stack, seed: int, shares_keys: bool = False) -> None:
-        self._stack, self._seed, self._shares_keys = stack, seed, shares_keys
+    def __init__(self, stack: Stack, seed: int) -> None:
+        self._stack, self._seed = stack, seed
         self.completed: list[workload.Request] = []
         self.errors: list[tuple[str, str]] = []  # the method and the exception
         self.samples: list[tuple[float, dict[str, int]]] = []  # the time, and each account's balance
@@ -69,7 +69,7 @@ class Traffic:
 
     def _run_client(self, client: int) -> None:
         requests = workload.requests(self._seed, client)
-        for request in _callers.with_shared_keys(requests, client) if self._shares_keys else requests:
+        for request in _callers.with_shared_keys(requests, client):
             if self._finishing.wait(THINK_S):
                 return
             self._send(request)

@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import sys
 from dataclasses import replace
 
 from faultlab.i18n import _
@@ -23,8 +22,7 @@ def payment_drill(
 
     The class must follow the contract of the ledger capstone. It runs once with synchronous replication, and once with
     asynchronous replication and a lagging standby. The `naive` class runs on the synchronous setup, for comparison.
-    If the calling notebook declares `_CONTRACT_REVISIONS = {"ledger": 2}`, different accounts use the same keys, and
-    the processor must get `f"{account}:{key}"`. Otherwise, every key is unique and goes to the processor unchanged.
+    Different accounts use the same keys, so the processor must get `f"{account}:{key}"`.
 
     Each run has about `seconds` of load, plus the time for restarts. The default is `FAULTLAB_DRILL_SECONDS`, or 8.
     `seed` selects the requests and the processor's faults, but the timing still varies. If the drill can't run or
@@ -39,20 +37,12 @@ def payment_drill(
     if naive:
         services[NAIVE] = naive
     report = DrillReport(sources=tuple(map(fingerprint, defining_cells(service))), seed=seed)
-    report = _run(services, seconds, report, _scopes_keys(sys._getframe(1).f_globals))
+    report = _run(services, seconds, report)
     runs = sorted(report.runs, key=lambda run: SETUPS.index(run.setup))
     return replace(report, runs=tuple(runs), problem=" ".join(report.problem.split())[:TEXT_CHARS_MAX])
 
 
-def _scopes_keys(notebook: dict[str, object]) -> bool:
-    """Read the declaration that `checks/judging/_revisions.py` describes. This package can't import the checks."""
-    match notebook.get("_CONTRACT_REVISIONS"):
-        case {"ledger": int(revision)}:
-            return revision >= 2
-    return False
-
-
-def _run(services: dict[str, type], seconds: float, report: DrillReport, shares_keys: bool) -> DrillReport:
+def _run(services: dict[str, type], seconds: float, report: DrillReport) -> DrillReport:
     # A browser has none of the libraries behind these imports.
     import psycopg
 
@@ -69,7 +59,7 @@ def _run(services: dict[str, type], seconds: float, report: DrillReport, shares_
                 def show(step: str, title: str = title) -> None:
                     progress.show(f"{title}: {step}")
 
-                scenario = Scenario(ship({"service": cls}, None), setup, report.seed, cleanup, show, shares_keys)
+                scenario = Scenario(ship({"service": cls}, None), setup, report.seed, cleanup, show)
                 runs = (*report.runs, scenario.run(cls.__name__, seconds))
                 machine = scenario.stack.lab.made_on()
                 report = replace(report, runs=runs, software=machine["software"], cores=machine["cores"])

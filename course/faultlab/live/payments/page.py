@@ -16,7 +16,6 @@ from faultlab.live.payments.summary import FAILED, LOSS, PASSED, Summary, Table,
 COLORS = {PASSED: _html.GREEN, FAILED: _html.VERMILLION, LOSS: _html.DARK_ORANGE}
 CELL = "padding:.25em .6em;border:0;border-bottom:1px solid #8884;background:none;max-width:none;white-space:normal"
 TEXT_WIDTH = 100
-ROW = '<tr style="background:none">'  # Only earlier releases use this.
 
 
 def as_html(summary: Summary, runs: Sequence[Run]) -> str:

@@ -31,20 +31,14 @@ class Scenario:
     """Starts the processes, and leaves stopping them to `cleanup`. `show` gets a few words about each step."""
 
     def __init__(
-        self,
-        code: bytes,
-        setup: str,
-        seed: int,
-        cleanup: contextlib.ExitStack,
-        show: Callable[[str], None],
-        shares_keys: bool = False,
+        self, code: bytes, setup: str, seed: int, cleanup: contextlib.ExitStack, show: Callable[[str], None]
     ) -> None:
-        self._setup, self._show, self._shares_keys = setup, show, shares_keys
+        self._setup, self._show = setup, show
         show(_("starting the servers"))
         threads = cleanup.enter_context(contextlib.ExitStack())  # Entered first, so the processes die before the join.
         started_s = time.monotonic()
         self.stack = Stack(code, synchronous=setup != runs.ASYNC, seed=seed, cleanup=cleanup)
-        self._traffic = Traffic(self.stack, seed, shares_keys)
+        self._traffic = Traffic(self.stack, seed)
         threads.callback(self._traffic.join)
         cleanup.callback(self._traffic.abort)
         self._watchdog = Watchdog(self.stack, self._traffic, time.monotonic() - started_s)
@@ -210,8 +204,6 @@ class Scenario:
     def _requests_and_entries(self) -> tuple[list[Request], list[tuple[str, str, int]]]:
         """Return the completed requests and then read the ledger. In both, a key identifies one request."""
         requests = [*self._opening, *self._traffic.completed]
-        if not self._shares_keys:
-            return requests, self._entries()
         return _callers.with_unique_keys(requests), _callers.attribute(self._entries(), requests)
 
     def _entries(self) -> list[tuple[str, str, int]]:

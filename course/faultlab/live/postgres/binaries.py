@@ -120,6 +120,3 @@ def _output(*command: Path | str, **options: Any) -> str:
         message = (result.stderr or result.stdout).strip() or f"exit code {result.returncode}"
         raise OSError(message.splitlines()[-1])
     return result.stdout
-
-
-_said = _output  # `legacy` imports this name.

@@ -181,10 +181,6 @@ class PoolResult:
         """Idle thread-seconds. These are the cost of isolation, since no other pool could use them."""
         return self.threads * self.duration_s - self.busy_slot_s
 
-    @property
-    def utilisation(self) -> float:
-        return self.busy_slot_s / (self.threads * self.duration_s)
-
 
 @dataclass
 class Result:

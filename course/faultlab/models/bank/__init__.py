@@ -16,7 +16,6 @@ depends on individual payments, so `money` follows a sample of them, one in ever
     reads       the consistency that customers get when replicas serve reads
     stores      backups and standbys for each data store
     failback    the order of steps for returning to the original region
-    graph       the dependency graph of features and components
 """
 
 from faultlab.models.bank.money import Payment

@@ -21,7 +21,6 @@ JPDC 17, 1993; G. Lowe, "Testing for linearizability", CCPE 29(4), 2017; A. Horn
 from collections.abc import Hashable, Sequence
 
 from faultlab.sim.history.backtracking import Backtracking
-from faultlab.sim.history.merging import earliest_points as earliest_points
 from faultlab.sim.history.merging import merged
 from faultlab.sim.history.operations import History, Operation, in_call_order, moments, named
 from faultlab.sim.history.register_sweep import RegisterSweep

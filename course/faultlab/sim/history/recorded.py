@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from faultlab.sim.history.operations import Operation
-from faultlab.sim.history.values import frozen
 
 CALL, REPLY, REFUSE = "call", "reply", "refuse"
 
@@ -73,6 +72,3 @@ def _group_attempts(entries: Iterable[Entry]) -> dict[str, _Request]:
             if not request.open_attempts:
                 request.ended, request.returned_s = number, at_s
     return requests
-
-
-flat = frozen  # the name in earlier releases

@@ -11,7 +11,6 @@ from faultlab.sim.messages import joined, msg, nmsg
 from faultlab.sim.truth import inconclusive
 
 OK, VIOLATED, UNKNOWN = "ok", "violated", "unknown"
-STATUSES = (OK, VIOLATED, UNKNOWN)
 
 STEPS_MAX = 1_000_000  # a few seconds of searching
 

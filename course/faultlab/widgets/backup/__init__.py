@@ -444,9 +444,3 @@ def backup_panel(plan_restore: PlanRestore | None = None, **params: Any) -> Back
 
     `params` sets the controls, as in `backup_panel(log=True, damage=unreadable(WED))`."""
     return BackupPanel(plan_restore, **params)
-
-
-# Names from earlier releases.
-checked = _parse_damage
-planned = _call_plan_restore
-only = _sole_winner

@@ -472,10 +472,3 @@ def balancing_panel(balancer: Callable[..., Any] | None = None, **params: Any) -
     `params` sets the controls, as in `balancing_panel(trouble="slow", load=90)`, and an unknown one raises ValueError.
     `reveal=True` skips the prediction."""
     return BalancingPanel(balancer, **params)
-
-
-# Names from earlier releases.
-dealt = _workload
-played = _simulate
-measured = _metrics
-meanwhile = _during_fault

@@ -10,7 +10,6 @@ A learner's design (the exercise's `BULKHEAD`) replaces the dedicated pools. The
 """
 
 from bisect import bisect_right
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
@@ -83,24 +82,16 @@ class Run:
     """A simulated design, reduced to what the picture needs.
 
     `result` omits the per-request records. Instead, `busy` has the threads in use at each step by (pool, workload),
-    `waiting` has each pool's queue length at each step, and `lost` has each lost request's (workload, arrival time).
-    `bars` is kept for compatibility, and the panel leaves it empty."""
+    `waiting` has each pool's queue length at each step, and `lost` has each lost request's (workload, arrival time)."""
 
     key: str
     name: str
     design: Design
     scenario: Scenario
     result: Result
-    bars: dict[str, dict[int, list[list[int]]]]
     busy: dict[tuple[str, str], list[int]]
     waiting: dict[str, list[int]]
     lost: list[tuple[str, float]]
-
-
-def _run_without_busy_and_lost(
-    self: Run, key: str, name: str, design: Design, scenario: Scenario, result: Result, bars: Any, waiting: Any
-) -> None:
-    Run.__init__(self, key, name, design, scenario, result, bars, _busy(result), waiting, _lost(result))
 
 
 def _run(key: str, name: str, design: Design, scenario: Scenario, seed: int) -> Run:
@@ -131,18 +122,7 @@ def _cached_run(
     waiting = {}
     for pool in totals.pools:
         waiting[pool] = at_steps([(from_s, to_s) for queue, from_s, to_s in simulation.waits if queue == pool])
-    return Run(key, name, design, scenario, totals, bars={}, busy=busy, waiting=waiting, lost=lost)
-
-
-def _busy(result: Result) -> dict[tuple[str, str], list[int]]:
-    occupied: dict[tuple[str, str], list[tuple[float, float]]] = defaultdict(list)
-    for pool, _slot, from_s, to_s, kind, _fate in result.slots:
-        occupied[pool, kind].append((from_s, to_s))
-    return {pool_and_kind: at_steps(intervals) for pool_and_kind, intervals in occupied.items()}
-
-
-def _lost(result: Result) -> list[tuple[str, float]]:
-    return [(kind, at_s) for kind, at_s, fate, _latency in result.requests if fate != SERVED]
+    return Run(key, name, design, scenario, totals, busy=busy, waiting=waiting, lost=lost)
 
 
 @lru_cache(maxsize=4)
@@ -213,7 +193,6 @@ def _pool_view(run: Run, pool: PoolSpec) -> dict[str, Json]:
         "threads": pool.threads,
         "queue": pool.queue,
         "classes": [CLASSES.index(kind) for kind in workloads],
-        "bars": run.bars.get(pool.name, {}),
         "busy": [run.busy.get((pool.name, kind), [0] * (STEPS + 1)) for kind in workloads],
         "waiting": run.waiting[pool.name],
         "busy_mean": round(usage.busy_slot_s / DURATION_S, 1),
@@ -446,10 +425,9 @@ def _erlang_curve(threads: int, load: float) -> dict[str, Json]:
     }
 
 
-def first_lost_s(one: Run | Result, kind: str) -> float | None:
+def first_lost_s(one: Run, kind: str) -> float | None:
     """Return the arrival time of a workload's first lost request, if it has one."""
-    lost = one.lost if isinstance(one, Run) else _lost(one)
-    return min((at_s for name, at_s in lost if name == kind), default=None)
+    return min((at_s for name, at_s in one.lost if name == kind), default=None)
 
 
 def moments(

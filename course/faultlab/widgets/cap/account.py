@@ -279,10 +279,6 @@ class Account:
         """The calls that nodes which have not failed refused or left without an answer."""
         return [i for i, one in enumerate(self.seen) if one.status in (REFUSED, OPEN)]
 
-    @property
-    def to_living(self) -> int:
-        return sum(one.status != DOWN for one in self.seen)
-
     def text(self, index: int) -> str:
         one = self.seen[index]
         return f"{one.node} {one.text}"
@@ -400,8 +396,3 @@ class Account:
 
 def _apart_in_time(one: Operation, other: Operation) -> bool:
     return any(a.returned_s is not None and a.returned_s < b.called_s for a, b in ((one, other), (other, one)))
-
-
-# Unused here, but part of an earlier release's API.
-UNKNOWN_TEXT = "?"
-NOT_KNOWN = (UNKNOWN_TEXT, "")

@@ -21,7 +21,7 @@ A panel doesn't survive a kernel restart. For pages that need no kernel, see `pa
 """
 
 import gc
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
@@ -30,13 +30,13 @@ import anywidget
 import traitlets
 
 from faultlab.i18n import _, language
-from faultlab.widgets.kit import _styles, modules
-
-# These three constants are re-exported for compatibility.
-from faultlab.widgets.kit.learner import LEARNER_TIME_MAX_S as LEARNER_TIME_MAX_S
-from faultlab.widgets.kit.learner import LEARNER_WAIT_MAX_S as LEARNER_WAIT_MAX_S
-from faultlab.widgets.kit.learner import PACKAGE as PACKAGE
-from faultlab.widgets.kit.learner import LearnerTimeout, explain, learner_location, time_limit
+from faultlab.widgets.kit import _styles
+from faultlab.widgets.kit.learner import (
+    LearnerTimeout,
+    explain,
+    learner_location,
+    time_limit,
+)
 from faultlab.widgets.kit.parts import (
     SEED_MAX,
     Json,
@@ -135,19 +135,6 @@ def shell_labels() -> dict[str, str]:
     }
 
 
-def _picture_of(parts: Path | Iterable[str]) -> Path:
-    """Return the picture module for a list of script names. Only the last one matters, since it imports the rest."""
-    if isinstance(parts, Path):
-        return parts
-    *_imported, name = parts
-    return HERE / "player" / "player.js" if name == "player" else WIDGETS / name / "picture.js"
-
-
-def script(parts: Iterable[str]) -> str:
-    """Return a panel's JavaScript without the widget entry point. It defines `mountPanel` and `picture`."""
-    return modules.joined([HERE / "shell.js", _picture_of(parts)], "")
-
-
 def front_end(picture: Path) -> str:
     """Bundle the shell, a picture module, and their style sheets into an anywidget script."""
     return _styles.widget_script([HERE / "shell.js", picture], "({ model, el }) => mountPanel(model, el, picture)")
@@ -197,8 +184,6 @@ class Panel(anywidget.AnyWidget):
 
     topic = ""
     picture: Path | None = None
-    # Another way to set `picture`: by the name of a built-in one, as in `parts = ("breaker",)`.
-    parts: tuple[str, ...] = ()
     # Control values for `page.record` to use when the defaults take too long to compute.
     recorded_with: Mapping[str, Json] = {}
 
@@ -208,16 +193,10 @@ class Panel(anywidget.AnyWidget):
 
     def __init_subclass__(cls, **kwargs: Any) -> None:
         topic_picture = WIDGETS / cls.topic / "picture.js"
-        if isinstance(cls.__dict__.get("parts"), tuple | list) and cls.parts and "picture" not in cls.__dict__:
-            cls.picture = _picture_of(cls.parts)
-        elif cls.topic and topic_picture.exists():
+        if cls.topic and topic_picture.exists():
             cls.picture = topic_picture
-            cls.parts = (cls.topic,)
         if cls.picture and "_esm" not in cls.__dict__:
             cls._esm = front_end(cls.picture)
-        elif not hasattr(cls, "_css") and cls.picture:
-            # A subclass's own script may not include the style sheets.
-            cls._css = style(cls.picture)
         super().__init_subclass__(**kwargs)
 
     def __init__(self, *, seed: int = 1, reveal: bool = False, **params: Json) -> None:

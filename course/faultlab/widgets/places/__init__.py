@@ -394,9 +394,3 @@ def places_panel(**params: Any) -> PlacesPanel:
 
     The disasters are "zone", "region", "mistake", "damage", and "ransom"."""
     return PlacesPanel(**params)
-
-
-# Names from earlier releases.
-money = price
-measured = _compare_with_objective
-how = _describe_schedule

@@ -23,8 +23,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
 
-from faultlab.i18n import N_, _
-from faultlab.i18n import percent as percent  # an earlier release defined it here
+from faultlab.i18n import N_, _, percent
 from faultlab.models.pbs import Wars, consistent_at, k_staleness, trials
 from faultlab.models.quorum_store import NO_STAMP, QuorumStore, preference_list
 from faultlab.sim.faults import Fault, crash, restart

@@ -277,8 +277,3 @@ def when_back(back_min: float) -> dict[str, str]:
 def strategies_panel(**params: Any) -> StrategiesPanel:
     """Show the panel. `params` set the controls, as in `usd_hour=100_000`. An invalid one raises ValueError."""
     return StrategiesPanel(**params)
-
-
-# Names from earlier releases.
-duration = rough_minutes
-told = _describe_recovery

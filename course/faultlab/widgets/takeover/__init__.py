@@ -561,10 +561,3 @@ def takeover_panel(controller: Callable[[], Node] | None = None, **params: Any) 
 
     `params` set the controls, as in `what="cut"`. An invalid one raises ValueError."""
     return TakeoverPanel(controller, **params)
-
-
-# Names from earlier releases.
-played = _simulate
-led = _promotions
-written = _writes
-decided = _controller_actions

@@ -541,10 +541,3 @@ def vector_clock_panel(
         events = _lay_out(columns)
         params = {"events": events, "n": len(columns), "pair": events[-2:]} | params
     return VectorClockPanel(clock, **params)
-
-
-# Names from earlier releases.
-chosen = _selected_pair
-drawn = _without_vectors
-placed = _lay_out
-written = _format_vector

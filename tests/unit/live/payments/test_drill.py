@@ -1,6 +1,5 @@
 """The drill on real processes: correct services audit clean, broken ones get one line, and nothing stays behind."""
 
-import json
 import os
 import re
 import sys
@@ -30,7 +29,7 @@ CLASS_CELLS = [
     if cell.cell_type == "code" and re.search("^class ", cell.source, re.MULTILINE)
 ]
 REFERENCE = "\n".join(CLASS_CELLS)
-SETUP = 'from faultlab.live import payment_drill\n_CONTRACT_REVISIONS = {"ledger": 2}'
+SETUP = "from faultlab.live import payment_drill"
 
 
 @pytest.fixture
@@ -44,9 +43,9 @@ def temporary(monkeypatch):
         assert not os.listdir(folder)
 
 
-def run(code, setup=SETUP):
+def run(code):
     names = {"__name__": "notebook"}
-    exec(f"{setup}\n{code}", names)
+    exec(f"{SETUP}\n{code}", names)
     me = psutil.Process()
     before = set(me.children(recursive=True)), set(threading.enumerate())
     report = eval("payment_drill(PaymentService, seconds=1)", names)
@@ -197,14 +196,6 @@ def test_a_wrong_service_fails_the_audit(temporary, method, finding):
 @pytest.mark.parametrize("path", sorted(ANSWERS.glob("capstone-ledger/*/*.py")), ids=lambda path: path.stem)
 def test_every_correct_solution_audits_clean(temporary, path):
     report = run(path.read_text(encoding="utf-8"))
-    assert report, report
-
-
-@thorough
-def test_a_copy_from_before_keys_belonged_to_callers_audits_clean(temporary):
-    cells = json.loads((ROOT / "tests/compatibility/61bdc56/solved.json").read_text("utf-8"))["capstone-ledger"]
-    code = "\n".join(cell["source"] for cell in cells if cell["metadata"].get("nbgrader", {}).get("solution"))
-    report = run(code, setup=SETUP.splitlines()[0])
     assert report, report
 
 

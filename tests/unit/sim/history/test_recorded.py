@@ -6,7 +6,8 @@ import pytest
 
 from faultlab.sim import Client, Network, Node, Uniform, always, crash, explore, simulate
 from faultlab.sim.history import Register, checked, linearizable
-from faultlab.sim.history.recorded import flat, recorded
+from faultlab.sim.history.recorded import recorded
+from faultlab.sim.history.values import frozen
 
 
 def test_a_call_and_its_answer_are_one_operation():
@@ -84,7 +85,7 @@ def test_a_second_answer_changes_nothing():
 
 
 def test_sets_and_dicts_become_tuples_in_a_fixed_order():
-    assert flat({"b": {2, 1}, "a": [1, {"k": 2}]}) == (("a", (1, (("k", 2),))), ("b", (1, 2)))
+    assert frozen({"b": {2, 1}, "a": [1, {"k": 2}]}) == (("a", (1, (("k", 2),))), ("b", (1, 2)))
 
 
 class LocalCopy(Node):

@@ -18,7 +18,8 @@ from faultlab.sim.node import label
 from faultlab.sim.plain import literal
 from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import GONE, KINDS, Trace
-from faultlab.widgets.kit import panel, player, trace_panel, world_panel
+from faultlab.widgets import trace_panel, world_panel
+from faultlab.widgets.kit import panel, player
 from faultlab.widgets.kit.panel import hidden_list, outcome, preset, question
 from tests.sampling import examples
 

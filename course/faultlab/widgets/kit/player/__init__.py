@@ -47,7 +47,6 @@ from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
 
 SCRIPT = Path(__file__).parent / "player.js"
-PARTS = ("trace", "space", "player")
 TEXT_MAX = 2000
 FAULTS_MAX = 200
 NAMES_MAX = 127  # an index into the nodes and clients is sent as a signed byte
@@ -364,7 +363,6 @@ class PlayerPanel(Panel):
 
     topic = ""
     picture = SCRIPT
-    parts: tuple[str, ...] = PARTS
     first_fields: tuple[str, ...] = ()
     role_fields: tuple[str, ...] = ROLE_FIELDS
     hide_after_s = 0.0
@@ -516,7 +514,6 @@ class TracePanel(Panel):
 
     topic = "player"
     picture = SCRIPT
-    parts: tuple[str, ...] = PARTS
 
     def __init__(
         self,
