@@ -1,4 +1,4 @@
-"""Rejects an assignment that would release an answer, or whose rubric doesn't add up.
+"""Rejects an assignment that would release an answer, whose rubric doesn't add up, or whose imports don't work.
 
 These checks run before a build writes output, and again before a release. Reading a source doesn't run them, so an
 assignment that an earlier version of Faultlab built can still be graded.
@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from faultlab.authoring import _headers, _regions, _rubric, assignments, edits, markdown, notebooks, supporting
+from faultlab.authoring import _headers, _regions, _rubric, assignments, edits, imports, markdown, notebooks, supporting
 from faultlab.authoring.markdown import LANGUAGES, BuildError, relative
 from faultlab.i18n import N_, _
 
@@ -154,6 +154,8 @@ def _cell_mistakes(cells: Sequence[Any], config: Config, is_handwritten: bool) -
             yield _Mistake(index, None, message)
         for row, message in _regions.problems(cell.source.split("\n"), cell.metadata.get("nbgrader", {}), regions):
             yield _Mistake(index, row, message)
+        if cell.cell_type == "code":
+            yield from (_Mistake(index, row, message) for row, message in imports.problems(cell.source))
 
 
 def _rubric_mistakes(cells: dict[int, Any]) -> Iterator[_Mistake]:

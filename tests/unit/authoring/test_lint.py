@@ -281,3 +281,22 @@ def test_a_builds_report_is_translated(capsys, check, expected):
     with speaking("ru"):
         build.show(build.Report(written=["a.ipynb"], stale=["b.ipynb"], unchanged=3), check)
     assert capsys.readouterr().out.splitlines() == expected
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("from faultlab.models._raft import Raft", "no faultlab.models._raft. Import faultlab.models.raft instead."),
+        ("from faultlab.models import (retry as r,  # a, b\n  _raft)", "Import faultlab.models.raft instead."),
+        ("from faultlab.sim import Node, Nod", "no faultlab.sim.Nod. Use a name from the API reference instead."),
+        ("import faultlab.legacy", "no faultlab.legacy."),
+    ],
+)
+def test_an_import_that_this_version_lacks_is_reported_at_its_line(tmp_path, line, message):
+    found = problem(tmp_path, SOURCE.replace("def triple", f"{line}\ndef triple"))
+    assert found.startswith(place("def triple")) and message in found
+
+
+def test_a_source_that_declares_contract_revisions_still_builds(tmp_path):
+    lines = 'from faultlab.widgets import raft_panel as panel\n_CONTRACT_REVISIONS = {"raft": 2}\n'
+    assert problem(tmp_path, SOURCE.replace("def triple", f"{lines}def triple")) == ""
