@@ -6,7 +6,7 @@ import pytest
 
 from faultlab.authoring import build
 from faultlab.checks import demo
-from faultlab.checks.judging.cell import parse_test
+from faultlab.checks.judging._test_cells import parse_test
 from faultlab.models import raft_story
 from tests.notebooks.predictions import prediction_for
 

@@ -1,6 +1,6 @@
 """A step's own checks catch a skipped instruction, in exercise 3.7 and the bank capstone.
 
-Each task's mutants.toml covers finished answers. These tests cover unfinished ones, old copies, and ungraded reviews.
+Each task's mutants.toml covers finished answers. These tests cover unfinished ones and ungraded reviews.
 """
 
 import re

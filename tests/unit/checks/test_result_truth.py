@@ -4,7 +4,6 @@ from dataclasses import replace
 
 from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
 from faultlab.checks.exercises.cap.strategy_report import Entry, strategy_report
-from faultlab.checks.exercises.resilience.retry import Played
 from faultlab.checks.judging import card
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
 from faultlab.checks.judging.subject import Outcome, RemoteError
@@ -24,7 +23,6 @@ def test_a_record_with_a_success_flag_follows_it():
     for ok in (True, False):
         records = [
             Outcome(None, None if ok else RemoteError(("ValueError",), "no")),
-            Played(ok, 1, 0.0),
             Served("worker", 0.0, 1.0, ok),
             Finding("need", ok, 1, 1),
             Read(0.0, "A", 1, "" if ok else "monotonic reads"),
@@ -41,10 +39,8 @@ def test_a_report_is_false_if_anything_is_missed_unreadable_or_not_written():
     assert not strategy_report({})
 
 
-def test_a_sheet_stores_its_status_and_still_accepts_it_as_a_sign_in_the_title():
-    assert Sheet._problem("invalid") == Sheet("✗ invalid", ())
-    assert Sheet._blank("no plan") == Sheet("○ no plan", ())
-    assert not Sheet("✗ invalid", ()) and not Sheet("○ no plan", ())
+def test_a_sheet_stores_its_status():
+    assert not Sheet._problem("invalid") and not Sheet._blank("no plan")
     assert not replace(Sheet._problem("invalid"), title="reworded")
     assert Sheet("✓ valid", ())
 

@@ -19,16 +19,9 @@ Running checks
     subject     the RPC client for the learner's code; `servant` is the server, and `scripts` has its stubs
 """
 
-# The `X as X` imports are for compatibility with earlier releases.
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, STATUS_NAMES, WRONG, Verdict
-from faultlab.checks.judging.card import PLAYER_PX as PLAYER_PX
 from faultlab.checks.judging.cell import CheckFailed, check
 from faultlab.checks.judging.engine import register_spec
-from faultlab.checks.judging.play import EVENTS_AFTER as EVENTS_AFTER
-from faultlab.checks.judging.play import SHRINK_RUNS_MAX as SHRINK_RUNS_MAX
-from faultlab.checks.judging.play import SHRINK_SECONDS_MAX as SHRINK_SECONDS_MAX
-from faultlab.checks.judging.play import TRACE_CHARS_MAX as TRACE_CHARS_MAX
-from faultlab.checks.judging.play import TRACE_EVENTS_MAX as TRACE_EVENTS_MAX
 from faultlab.checks.judging.play import judge
 from faultlab.checks.judging.registry import Check, Schedule, find, names, register
 from faultlab.checks.judging.spec import EVERY_RULE, Raises, Result, Spec, operation

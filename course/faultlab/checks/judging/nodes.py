@@ -32,7 +32,6 @@ from faultlab.sim.state import SHARED, TIMERS
 from faultlab.sim.world import WorldContext
 
 GUESSES_MAX = 24  # the most future steps that one request runs speculatively
-NOT_WRITTEN = "NotImplementedError in "  # unused; earlier releases exported it
 
 
 class Remote:

@@ -32,7 +32,6 @@ from typing import Any
 
 from faultlab import errors
 from faultlab.checks.judging import _sharing
-from faultlab.checks.judging._lane_pool import NO_THREAD_S as NO_THREAD_S
 from faultlab.checks.judging._lane_pool import LanePool
 from faultlab.checks.judging.wire import CASE_FILE, _exception_parts, encode, learner_frames
 from faultlab.sim import _unwinding, lanes, ticks

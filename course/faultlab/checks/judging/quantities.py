@@ -16,9 +16,7 @@ import re
 import unicodedata
 from typing import Any
 
-from faultlab._format import brief as brief
-from faultlab._format import duration, latency
-from faultlab._format import percent_down as percent_down
+from faultlab._format import brief, duration
 from faultlab.i18n import N_, _
 
 MINUTE_S, HOUR_S, DAY_S = 60.0, 3600.0, 86400.0
@@ -180,6 +178,3 @@ def _require_zero(amount: float, written: Any) -> float:
 
 def _as_written(value: Any) -> str:
     return " ".join(value[:SHOWN_CHARS_MAX].split()) if isinstance(value, str) else brief(value)
-
-
-spoken, seconds_up = duration, latency  # the names in earlier releases

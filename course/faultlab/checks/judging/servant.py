@@ -16,22 +16,16 @@ both, so what a learner sees is what the grader sees:
 4. Every call runs in a thread of its own (a *lane*), so that the judge can hold one call inside a callback while
    another goes on. In a browser, where a lane is dear, a call that is alone runs in place, and the judge answers its
    callbacks from there.
-5. A call can be bounded in the lines of Python that it goes through: that counts work without a clock, so it says the
-   same on a busy machine. Code that means to can defeat it; all that it wins is to be slow.
-6. Steps of a node (`faultlab.sim.host`) arrive in batches (`shapes._pack_step`). Each fails alone; what would be too
+5. Steps of a node (`faultlab.sim.host`) arrive in batches (`shapes._pack_step`). Each fails alone; what would be too
    large for one answer, or takes too long, is left to the next. Values are rebuilt with the learner's classes here,
    and as inert stand-ins in the judge. A world's nodes keep their state here, so only changes cross (`world_steps.py`).
-7. A callback with a script (`scripts.py`) is answered here, and the next message reports the call.
-8. A call with "repeat": [times, callbacks] is made again as long as nothing comes of it that the judge must see: it
-   made exactly so many scripted callbacks, and raised no error of its own. The answer is that of the last call, and
-   says in "before" how many went before it.
+6. A callback with a script (`scripts.py`) is answered here, and the next message reports the call.
 
 Only the standard library and `faultlab.sim` are used: this file is copied into the sandbox. It believes nothing and
 decides nothing; scores are made elsewhere.
 
 Messages to the servant
-    {"op": "call", "id", "target", "method", "args", "kwargs"}   method "" calls the target itself; with "lines_max", it
-                                                                 raises TooManyLines beyond so many lines of Python;
+    {"op": "call", "id", "target", "method", "args", "kwargs"}   method "" calls the target itself;
                                                                  with "makes", its result is an object, as of a class
     {"op": "get", "id", "target", "attribute"}                   reads an attribute
     {"op": "value", "id", "target"}                              the object itself as plain data
@@ -48,7 +42,7 @@ Messages from the servant
     {"ev": "done", "id", "value"} or {..., "error"}              a call ended
     {"ev": "done", "id", "outcomes"} or {..., "error"}           outcomes, packed, of the first one or more of the steps
 Any message to the servant may have "now", the trial's time. Any from it may have "scripted", the calls that scripts
-have answered since the last one, each as [lane, ask, handle, args].
+have answered since the last one, each as [handle, args].
 """
 
 from __future__ import annotations
@@ -59,43 +53,30 @@ import queue
 import sys
 import threading
 import time
-from collections import Counter, OrderedDict, defaultdict
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
 from faultlab.checks.judging._constants import constants_in
-from faultlab.checks.judging._lane_pool import NO_THREAD_S as NO_THREAD_S
 from faultlab.checks.judging._lane_pool import start_lane
 from faultlab.checks.judging._leftovers import Leftovers
 from faultlab.checks.judging.scripts import Script, Scripts
 from faultlab.checks.judging.shapes import _unpack_step
 from faultlab.checks.judging.transfer import opaque
-from faultlab.checks.judging.wire import CONTAINERS as CONTAINERS
-from faultlab.checks.judging.wire import DATA as DATA
-from faultlab.checks.judging.wire import DEPTH_MAX as DEPTH_MAX
-from faultlab.checks.judging.wire import FORMATTED_MAX as FORMATTED_MAX
-from faultlab.checks.judging.wire import ITEMS_MAX as ITEMS_MAX
-from faultlab.checks.judging.wire import TEXT_MAX as TEXT_MAX
-from faultlab.checks.judging.wire import TRACEBACK_CHARS_MAX as TRACEBACK_CHARS_MAX
-from faultlab.checks.judging.wire import VIEWS as VIEWS
-from faultlab.checks.judging.wire import Message as Message
-from faultlab.checks.judging.wire import decode as decode
-from faultlab.checks.judging.wire import describe_exception as describe_exception
-from faultlab.checks.judging.wire import encode as encode
-from faultlab.checks.judging.wire import exception_class as exception_class
-from faultlab.checks.judging.wire import learner_frames as learner_frames
+from faultlab.checks.judging.wire import (
+    Message,
+    decode,
+    describe_exception,
+    encode,
+    exception_class,
+)
 from faultlab.sim import lanes, ticks
 from faultlab.sim._compact import Encoder
-from faultlab.sim.codec import INT_BITS_MAX as INT_BITS_MAX
-from faultlab.sim.codec import KEYS_MAX as KEYS_MAX
-from faultlab.sim.codec import PACK_DEPTH_MAX as PACK_DEPTH_MAX
-from faultlab.sim.codec import PACK_ROOM as PACK_ROOM
-from faultlab.sim.codec import TOO_LARGE_NUMBER as TOO_LARGE_NUMBER
-from faultlab.sim.codec import Classes
-from faultlab.sim.codec import NotPlain as NotPlain
-from faultlab.sim.codec import pack as pack
-from faultlab.sim.codec import unpack as unpack
+from faultlab.sim.codec import (
+    PACK_ROOM,
+    Classes,
+    pack,
+)
 from faultlab.sim.limit import TimeLimit, Watchdog, _place_of
 
 # One answer to steps ends when it has used so much room, or taken so many seconds.
@@ -103,11 +84,7 @@ ANSWER_ROOM, ANSWER_SECONDS = 1_000_000, 0.5
 IDLE_S = 1.0  # after which a lane without work ends
 # After so many answers by scripts the judge is asked all the same: an endless loop must come to a halt without it.
 SCRIPTED_MAX = 256
-REPEAT_S = 0.01  # well below the silence that the judge takes for a blocked lane
 LIMIT_S = 10.0 / ticks.SLOWER
-
-# Taken now: a learner may put a clock of their own in its place.
-_monotonic = time.monotonic
 
 
 class TooManyLines(RuntimeError):
@@ -117,7 +94,8 @@ class TooManyLines(RuntimeError):
 def bounded(function: Callable[[], Any], lines_max: int) -> Any:
     """The result of `function`; TooManyLines as soon as it has gone through more lines of Python than `lines_max`.
 
-    A loop that C runs (`x in list`, `dict(other)`) is one line.
+    That counts work without a clock, so it says the same on a busy machine. A loop that C runs (`x in list`,
+    `dict(other)`) is one line. Code that means to can defeat it; all that it wins is to be slow.
     """
     left = lines_max
 
@@ -161,7 +139,7 @@ class Servant:
         self._deliver = send
         self._scripts = Scripts()
         self._scripted: list[list[Any]] = []
-        self._unasked = self._callbacks = 0
+        self._unasked = 0
         self._sending = threading.RLock()
         self._lookup = lookup
         self._objects: dict[int, Any] = {}
@@ -262,14 +240,14 @@ class Servant:
             elif message["op"] == "constants":
                 answer["outcomes"] = constants_in(self._reference(message["target"]))
             else:
-                answer["value"] = self._carry_out(message, answer)
+                answer["value"] = self._carry_out(message)
         except _TooLate:
             raise
         except BaseException as error:
             answer["error"] = describe_exception(error, self._keep)
         return answer
 
-    def _carry_out(self, message: Message, answer: Message) -> Any:
+    def _carry_out(self, message: Message) -> Any:
         """What comes of a call, of reading an attribute or the object itself, encoded."""
         if message["op"] == "program":
             from faultlab.checks.judging.program import Program
@@ -284,29 +262,8 @@ class Servant:
         function = getattr(target, message["method"]) if message["method"] else target
         args = [decode(a, self._reference) for a in message["args"]]
         kwargs = {k: decode(v, self._reference) for k, v in message["kwargs"].items()}
-        if "lines_max" in message:
-            result = bounded(lambda: function(*args, **kwargs), message["lines_max"])
-        elif "repeat" in message:
-            result = self._repeat(lambda: function(*args, **kwargs), *message["repeat"], answer)
-        else:
-            result = function(*args, **kwargs)
+        result = function(*args, **kwargs)
         return encode(result, self._keep, made="makes" in message or isinstance(function, type))
-
-    def _repeat(self, call: Callable[[], Any], times: int, callbacks: int, answer: Message) -> Any:
-        """Rule 8."""
-        until_s = _monotonic() + REPEAT_S
-        for before in range(1, times):
-            expected = self._callbacks + callbacks
-            try:
-                result = call()
-            except Exception as error:
-                if not hasattr(error, "_faultlab_ask") or self._callbacks != expected or _monotonic() > until_s:
-                    raise
-            else:
-                if self._callbacks != expected or _monotonic() > until_s:
-                    return result
-            answer["before"] = before
-        return call()
 
     def _steps(self, target: Message, steps: Sequence[Any]) -> list[Any]:
         """The outcomes of the first steps, packed: as many as one answer holds, and at least one."""
@@ -405,14 +362,13 @@ class Servant:
             given = [encode(a, self._keep) for a in args]
             reply = script(args) if script and not kwargs and scripts is self._scripts else None
             is_event = script is not None and spec[0] != "clock"
-            self._callbacks += is_event
             self._unasked += 1
             if reply is None or self._unasked > SCRIPTED_MAX:
                 named = {k: encode(v, self._keep) for k, v in kwargs.items()}
                 reply = self._ask({"ask": ask, "id": lane, "handle": handle, "args": given, "kwargs": named})
             elif is_event:
                 with self._sending:
-                    self._scripted.append([lane, ask, handle, given])
+                    self._scripted.append([handle, given])
             if "error" in reply:
                 raise self._build(reply["error"], ask)
             return decode(reply["value"], self._reference)
@@ -433,7 +389,3 @@ class Servant:
         error = exception_class(spec["type"])(*arguments, **keywords)
         error._faultlab_ask = ask
         return error
-
-
-# Unused here, but part of an earlier release's API.
-DICTS = (Counter, OrderedDict, defaultdict)

@@ -13,9 +13,6 @@ from faultlab.i18n import N_, _
 
 Found = TypeVar("Found")  # a parsed plan
 
-# Kept for compatibility.
-GREEN, VERMILLION = _html.GREEN, _html.VERMILLION
-
 
 @dataclass(frozen=True)
 class Row:
@@ -42,12 +39,6 @@ class Sheet:
     rows: Sequence[Row] = ()
     last: str = ""
     _status: _html.Status | None = field(default=None, repr=False, kw_only=True)
-
-    def __post_init__(self) -> None:
-        # For compatibility, a caller may also give the status as the title's first character.
-        for status in (_html.FAILED, _html.BLANK):
-            if self._status is None and self.title.startswith(status.sign):
-                object.__setattr__(self, "_status", status)
 
     @classmethod
     def _problem(cls, text: str) -> "Sheet":

@@ -10,7 +10,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, NamedTuple, TypeVar
 
-from faultlab._format import seconds as seconds
 from faultlab._format import shorten
 from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging.subject import RemoteError

@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 
 from faultlab.checks.judging import _sql_threads
 from faultlab.checks.judging._sql_batches import numbers_in
-from faultlab.checks.judging._sql_state import OBJECTS_MAX as OBJECTS_MAX
 from faultlab.checks.judging._sql_state import ProcessState
 from faultlab.checks.judging.sql_client import Connection
 
@@ -20,8 +19,6 @@ RETRIES_MAX, ESCAPES_MAX = 4, 64
 # Nothing else runs while a call sleeps, and a check repeats a conflict dozens of times. A realistic backoff would only
 # use up the check's time limit. It isn't zero, so that a loop with a deadline doesn't use up its steps instead.
 SLEEP_MAX_S = 0.01
-# Unused here, but part of an earlier release's API.
-LOCK_TYPES = frozenset({"lock", "Lock", "RLock", "Condition", "Semaphore", "BoundedSemaphore"})
 
 _real_sleep = time.sleep
 _current = threading.local()

@@ -24,12 +24,14 @@ from typing import Any, Protocol
 
 from faultlab.checks.judging import outcomes
 from faultlab.checks.judging._constants import LARGEST as _LARGEST
-from faultlab.checks.judging.servant import PACK_ROOM, TEXT_MAX, Message, Servant, decode, encode
+from faultlab.checks.judging.servant import Servant
 from faultlab.checks.judging.shapes import _pack_step
+from faultlab.checks.judging.wire import TEXT_MAX, Message, decode, encode
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
 from faultlab.sim import host, lanes
 from faultlab.sim._compact import Decoder
+from faultlab.sim.codec import PACK_ROOM
 
 # What a callback of a check may raise in the learner's code; anything else is a mistake of the check.
 ANSWERABLE = (FaultlabError, OSError, ValueError, LookupError, ArithmeticError, TypeError, AttributeError, RuntimeError)
@@ -190,7 +192,6 @@ class Pending:
         self.outcome: Outcome | None = None
         self.held: str | None = None
         self.arguments: list[Any] = []  # what it passed to the gate that holds it
-        self.before = 0  # of a repeated call: how often it was made before the one whose outcome this is
         self._ask: int | None = None
 
     def settle(self) -> str:
@@ -219,8 +220,7 @@ class Pending:
 class Subject:
     """Calls into a learner's code over a `Channel`. `watch(kind, **what)` is told of everything that happens, for the
     story. `elsewhere(target, steps)` has steps run by other processes with the same code, each with another hash seed,
-    if there are such. `clock` is the trial's. The scripts (`scripts.py`) of quiet callbacks are always sent, the others
-    only if `scripted`: a call that hangs reports nothing, and its story then lacks the last callbacks.
+    if there are such. `clock` is the trial's.
     """
 
     def __init__(
@@ -238,15 +238,11 @@ class Subject:
         self._handle_numbers = itertools.count(1)  # never used again: a thread that outlived its trial may still call
         self._handles: dict[int, Any] = {}
         self._pending: dict[int, Pending] = {}
-        self.asks = 0
         self.clock: Callable[[], float] | None = None
-        self.scripted = False
         # Whether a world may run handlers ahead of time. In a notebook, their output would be confusing.
         self.runs_ahead = not isinstance(channel, LocalChannel)
         # Results that later checks of the same code can reuse. Whoever changes the code must clear this.
         self.memo: dict[Any, Any] = {}
-        # The contract revisions that the learner's notebook declares (`_revisions.py`), or None without a notebook.
-        self._revisions: Mapping[str, int] | None = None
         self._tally: Counter[str] = Counter()  # what the hidden cases have put the code through (`_stress.py`)
         self._used = True
         if isinstance(channel, LocalChannel):
@@ -282,10 +278,6 @@ class Subject:
         label = _call_shown(target, method, args, kwargs)
         return self._wait(self._begin(self._call(method, args, kwargs), target, label))
 
-    def bounded(self, lines_max: int, target: Ref, method: str = "", *args: Any) -> Outcome:
-        """`attempt`, and the error is a TooManyLines if the call goes through more lines of Python than that."""
-        return self._wait(self._begin({**self._call(method, args, {}), "lines_max": lines_max}, target, method))
-
     def new(self, target: Ref, *args: Any, **kwargs: Any) -> Any:
         """Call a class, or a function that makes objects, for an object: it is a Ref also if it extends dict."""
         message = {**self._call("", args, kwargs), "makes": True}
@@ -308,24 +300,6 @@ class Subject:
         return self._begin(
             self._call(method, args, kwargs), target, _call_shown(target, method, args, kwargs), waits=False
         )
-
-    def start_repeating(self, times: int, target: Ref, method: str, callback: Callable[[], Any]) -> Pending:
-        """`start`, and the call is made up to so many times, as long as each one calls the scripted `callback` once and
-        raises no error of its own. It may stop sooner: see `Pending.before`."""
-        message = {**self._call(method, [callback], {}), "repeat": [times, 1]}
-        return self._begin(message, target, _call_shown(target, method, [callback], {}), waits=False)
-
-    def repeat(self, times: int, target: Ref, method: str) -> None:
-        """Call a method without arguments so many times, as one event of the story; SubjectError if it raises."""
-        label, watch = f"{method}()" + (f" × {times}" if times > 1 else ""), self.watch
-        try:
-            while times > 0:
-                pending = self._begin({**self._call(method, [], {}), "repeat": [times, 0]}, target, label)
-                self._value(self._wait(pending))
-                times -= pending.before + 1
-                self.watch = lambda kind, **what: None
-        finally:
-            self.watch = watch
 
     def run_program(self, lines: Sequence[str], objects: Mapping[str, Ref], *options: Any) -> Any:
         """Run a whole test case in one message. `options` and the result are those of `program.Program`."""
@@ -488,7 +462,6 @@ class Subject:
             outcome = self._outcome(message, of_steps) if kind == "done" else None
             asked = self._asked(message) if kind == "ask" else None
             scripted = [self._reported(*call) for call in message["scripted"]] if "scripted" in message else []
-            before = max(0, int(message["before"])) if "before" in message else 0
         except NOT_AN_ANSWER as error:
             raise _no_answer() from error
         for call in scripted:
@@ -497,7 +470,7 @@ class Subject:
             pending = self._pending.pop(lane, None)
             if pending is None:
                 return
-            pending.outcome, pending.before = outcome, before
+            pending.outcome = outcome
             if not of_steps and pending.number > 0:
                 self.watch("done", lane=lane, label=pending.label, outcome=outcome)
         elif asked is not None:
@@ -508,32 +481,21 @@ class Subject:
         kwargs = {k: self._decode(v) for k, v in message["kwargs"].items()}
         return int(message["ask"]), int(message["handle"]), args, kwargs
 
-    def _reported(self, lane: Any, ask: Any, handle: Any, args: Any) -> tuple[int | None, int, int, list[Any]]:
-        return None if lane is None else int(lane), int(ask), int(handle), [self._decode(a) for a in args]
+    def _reported(self, handle: Any, args: Any) -> tuple[int, list[Any]]:
+        return int(handle), [self._decode(a) for a in args]
 
-    def _replay(self, lane: int | None, ask: int, handle: int, args: list[Any]) -> None:
-        """Run a callback that its script has answered already, for the check and for the story."""
-        name, function = self._handles.get(handle, ("", None))
+    def _replay(self, handle: int, args: list[Any]) -> None:
+        """Run a callback that its script has answered already, so that the check sees the call."""
+        _name, function = self._handles.get(handle, ("", None))
         if function is None:
             return
         if getattr(function, "script", None) is None:
             raise _no_answer()
-        self.asks = ask
-        quiet = getattr(function, "quiet", False)
-        if not quiet:
-            self.watch("ask", lane=lane, name=name, args=args)
-        try:
-            value = function(*args)
-        except ANSWERABLE as error:
-            if not quiet:
-                self.watch("reply", lane=lane, name=name, value=None, error=error)
-        else:
-            if not quiet:
-                self.watch("reply", lane=lane, name=name, value=value, error=None)
+        with suppress(*ANSWERABLE):
+            function(*args)
 
     def _answer(self, lane: int | None, ask: int, handle: int, args: list[Any], kwargs: dict[str, Any]) -> None:
         name, function = self._handles.get(handle, ("", None))
-        self.asks = ask
         if function is None:
             # A callback of an earlier trial, called by a thread that outlived it.
             self._channel.send(
@@ -604,16 +566,10 @@ class Subject:
 
     def _script(self, callback: Any) -> Message:
         script = getattr(callback, "script", None)
-        if script is None or self.clock is None or not (self.scripted or getattr(callback, "quiet", False)):
+        if script is None or self.clock is None:
             return {}
         if script[0] == "clock" and callback is not self.clock:
             return {}
-        if script[0] == "outcomes":
-            replies = [
-                {"error": _raise_by_name(o, self._encode)} if isinstance(o, Exception) else {"value": self._encode(o)}
-                for o in script[1]
-            ]
-            script = ("outcomes", replies, *script[2:])
         return {"script": script}
 
     def _handle(self, name: str, function: Any) -> int:

@@ -38,7 +38,7 @@ def transmit(value: Any, caller: str = "copy") -> Any:
     def reject(_item: Any) -> NoReturn:
         raise rejection
 
-    # Answers written for earlier releases may hold a view such as `dict.items()`, which arrives as a list.
+    # A view such as `dict.items()` arrives as a list.
     return decode(encode(value, reject), reject)
 
 

@@ -12,7 +12,6 @@ from contextlib import contextmanager
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, NoReturn
 
-from faultlab._html import status_of
 from faultlab.checks.judging.side_by_side import SideBySide
 from faultlab.checks.judging.story import Story
 from faultlab.checks.judging.subject import Gate, Outcome, Pending, Ref, RemoteError, Subject, SubjectError
@@ -70,7 +69,6 @@ class Trial:
         self._loses_money = False  # see `_money.py`
         subject.watch = self._watch
         subject.clock = self.clock
-        subject.scripted = hidden
 
     @cached_property
     def rng(self) -> random.Random:
@@ -168,19 +166,6 @@ class Trial:
         is_comparable = type(got) is type(expected) or {type(got), type(expected)} == {int, float}
         if not is_comparable or got != expected:
             self.fail(_("{what}: expected {expected}, got {got}.", what=what, expected=repr(expected), got=repr(got)))
-
-    def part_of(self, found: Iterable[tuple[bool, str]], needs_first: bool = False) -> float:
-        """Log each (is met, description) pair, and return the fraction that's met.
-
-        Fails if none is met or, with `needs_first`, if the first one isn't. Only earlier releases' checks use this."""
-        criteria = list(found)
-        for met, description in criteria:
-            self.note(f"{status_of(met).sign} {description}")
-        missed = [description for met, description in criteria if not met]
-        if len(missed) == len(criteria) or (needs_first and not criteria[0][0]):
-            self.fail(missed[0])
-        self.remark = " ".join(missed)
-        return 1 - len(missed) / len(criteria)
 
     def note(self, text: str) -> None:
         self.story.add(self.clock(), 0, "note", text)

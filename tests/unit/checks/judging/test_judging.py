@@ -13,7 +13,6 @@ from hypothesis import strategies as st
 
 from faultlab.checks import judging
 from faultlab.checks.judging import servant
-from faultlab.checks.judging.servant import NotPlain, decode, encode
 from faultlab.checks.judging.subject import (
     Gate,
     LocalChannel,
@@ -24,7 +23,9 @@ from faultlab.checks.judging.subject import (
     SubjectLost,
     named,
 )
+from faultlab.checks.judging.wire import decode, encode
 from faultlab.errors import HTTPError
+from faultlab.sim.codec import NotPlain
 from tests.sampling import examples
 
 
@@ -271,7 +272,7 @@ def test_an_error_of_the_judge_arrives_as_its_class_and_is_recognised_when_it_co
     subject = subject_of(learner)
     error = subject.attempt(named("0"), "", send).error
     assert error.type == "HTTPError" and error.attrs == {"status": 503, "retry_after_s": 2.0}
-    assert error.raised_by == subject.asks
+    assert error.raised_by == 1
 
 
 def test_an_exception_of_the_learner_comes_with_the_learners_own_frames():
@@ -439,10 +440,9 @@ def test_a_call_is_bounded_in_lines_and_says_the_same_each_time():
                 total += i
             return total
 
-    subject = subject_of(Walks)
-    ref = subject.call(named("0"))
-    assert subject.bounded(300, ref, "walk", 100).value == 4950
-    assert {subject.bounded(300, ref, "walk", 10**9).error.type for _time in range(3)} == {"TooManyLines"}
+    assert servant.bounded(lambda: Walks().walk(100), 300) == 4950
+    with pytest.raises(servant.TooManyLines):
+        servant.bounded(lambda: Walks().walk(10**9), 300)
 
 
 def test_a_notebook_that_checks_again_and_again_collects_no_threads(monkeypatch):

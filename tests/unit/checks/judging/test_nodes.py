@@ -9,7 +9,6 @@ import pytest
 
 from faultlab.checks import judging
 from faultlab.checks.judging.nodes import Remote, remote_factory
-from faultlab.checks.judging.servant import INT_BITS_MAX, KEYS_MAX, PACK_DEPTH_MAX, PACK_ROOM, NotPlain, pack, unpack
 from faultlab.checks.judging.shapes import _pack_step, _unpack_step
 from faultlab.checks.judging.subject import LocalChannel, Subject, SubjectError, SubjectLost, named
 from faultlab.sim import (
@@ -26,6 +25,7 @@ from faultlab.sim import (
     skew,
     sometimes,
 )
+from faultlab.sim.codec import INT_BITS_MAX, KEYS_MAX, PACK_DEPTH_MAX, PACK_ROOM, NotPlain, pack, unpack
 from faultlab.sim.explore import explore
 from faultlab.sim.host import Host
 from faultlab.sim.properties import _ignoring_messages

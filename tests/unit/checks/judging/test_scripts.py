@@ -1,4 +1,4 @@
-"""Scripted callbacks and repeated calls save messages, and change no verdict."""
+"""Scripted callbacks save messages, and change no verdict."""
 
 import pytest
 
@@ -13,6 +13,18 @@ class Counted(LocalChannel):
     def send(self, message):
         self.sent += 1
         super().send(message)
+
+
+def test_a_store_that_accepts_anything_sees_every_call_without_being_asked():
+    saved = []
+
+    def save(value):
+        saved.append(value)
+
+    save.script = ("accept",)
+    channel = Counted({"f": lambda save: [save({"n": n}) for n in range(3)]})
+    assert Trial(Subject(channel), [], 0, True).call(named("f"), "", save) == [None] * 3
+    assert (saved, channel.sent) == ([{"n": 0}, {"n": 1}, {"n": 2}], 1)
 
 
 def test_a_loop_on_the_clock_has_to_ask_the_judge_now_and_then():
@@ -31,7 +43,7 @@ def test_the_clock_of_a_trial_that_is_over_answers_no_more():
     assert subject.attempt(named("read")).error.message == "this trial is over"
 
 
-@pytest.mark.parametrize("scripted", [7, [7], [[1, 1]], [[1, 1, [], []]], [[1, 1, 1, 7]], [[1, 1, 1, []]]])
+@pytest.mark.parametrize("scripted", [7, [7], [[1]], [[[], []]], [[1, 7]], [[1, []]]])
 def test_a_report_that_no_script_made_is_no_answer(scripted):
     class Forger:
         def send(self, message):

@@ -241,22 +241,6 @@ Look = Callable[[Mapping[str, NodeView], Trace], bool]
 Reached = tuple[Callable[[Snapshot], bool], str]
 
 
-def _ran_without_twice(
-    t: Trial,
-    step: str,
-    seed: int | str,
-    until_s: float,
-    nodes: int = 5,
-    rough: bool = False,
-    faults: Faults = (),
-    clients: Iterable[Client] = (),
-    latency: Uniform = LATENCY,
-    done: Look | None = None,
-    made_by: Factory | None = None,
-) -> tuple[Trace, Trace]:
-    return ran(t, step, seed, until_s, nodes, rough, False, faults, clients, latency, done, made_by)
-
-
 def ran(
     t: Trial,
     step: str,

@@ -14,7 +14,6 @@ from typing import Any
 
 from faultlab.checks.exercises.consensus import _raft_scripts as do
 from faultlab.checks.exercises.consensus._raft_scripts import A_LEADS, ALL, SILENCE
-from faultlab.checks.exercises.consensus._raft_scripts import FIVE as FIVE
 from faultlab.models import raft_stages as stages
 from faultlab.sim.scenario import Client
 

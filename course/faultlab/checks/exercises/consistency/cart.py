@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 from typing import Any, ClassVar
 
-from faultlab.checks.exercises.consistency import cart_tests as cart_tests  # registers its checks
+from faultlab.checks.exercises.consistency import cart_tests  # noqa: F401  # registers its checks
 from faultlab.checks.exercises.consistency._histories import Histories, Lines, repeat
 from faultlab.checks.judging import Code, Result, operation, register_spec
 from faultlab.checks.judging._hard_cases import HardCases, Isolation

@@ -61,13 +61,8 @@ class Cluster:
         if self._awaited and self._awaited[0] == moment and node in self._awaited[1]:
             self._awaited, self.that_node = None, node
 
-    def reliable_since(self, source: str, target: str) -> float:
-        """Return the time since which both nodes have been up and the link has lost nothing, or else infinity."""
-        self.refresh_links()
-        return self._reliable_since.get((source, target), math.inf)
-
     def connected_since(self, one: str, other: str) -> float:
-        """Like `reliable_since`, for both directions."""
+        """Return the time since which both nodes have been up and neither link has lost anything, or else infinity."""
         self.refresh_links()
         return max(self._reliable_since.get(link, math.inf) for link in ((one, other), (other, one)))
 

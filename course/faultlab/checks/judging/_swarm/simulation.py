@@ -61,7 +61,6 @@ class Call:
     payload: Plain
     at_s: float
     event: int
-    is_heard: bool  # whether the node was running or paused, rather than down
     outcome: str = ""  # "reply" or "refuse"
     value: Plain = None
     done_s: float = 0.0
@@ -192,7 +191,7 @@ class Simulation(Cluster):
             client = "" if f"c{number}" in self._busy_clients else f"c{number}"
             number += 1
         request = f"{client}.{len(self.calls) + 1}"
-        call = Call(request, client, node, payload, self.now_s, self.world.events, not self.world.is_down(node))
+        call = Call(request, client, node, payload, self.now_s, self.world.events)
         self.calls[request] = call
         self._busy_clients.add(client)
         self.world.request(client, request, node, payload)
