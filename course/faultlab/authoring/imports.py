@@ -4,6 +4,7 @@ import difflib
 import re
 from collections.abc import Iterator
 from functools import cache
+from importlib import import_module
 from pathlib import Path
 
 from faultlab.i18n import _
@@ -21,19 +22,19 @@ def modules() -> dict[str, Path]:
 
 
 def problems(code: str) -> Iterator[tuple[int, str]]:
-    """Yield the index of each such line, and a message. Importing the modules to find out would take seconds."""
+    """Yield the index of each such line, and a message."""
     for match in IMPORT.finditer(code):
         module = match[1] or match[3]
         names = NAME.findall(re.sub(r"#.*", "", match[2] or ""))
-        if module in modules():
-            words = set(re.findall(r"\w+", modules()[module].read_text("utf-8")))
-            missing = [
-                f"{module}.{name}" for name in names if name not in words and f"{module}.{name}" not in modules()
-            ]
-        else:
-            missing = [module]
+        missing = [f"{module}.{name}" for name in names if not _has(module, name)] if module in modules() else [module]
         for name in missing:
             yield code.count("\n", 0, match.start()), _message(name)
+
+
+def _has(module: str, name: str) -> bool:
+    # Importing every module would take seconds, so a name that appears in the file is trusted.
+    is_mentioned = re.search(rf"\b{name}\b", modules()[module].read_text("utf-8"))
+    return bool(is_mentioned) or f"{module}.{name}" in modules() or hasattr(import_module(module), name)
 
 
 def _message(name: str) -> str:
