@@ -12,6 +12,7 @@ from faultlab.checks import _replay, judging
 from faultlab.checks.exercises.consensus import _replay as demos
 from faultlab.checks.judging import _result, _sidebar, engine, registry
 from faultlab.checks.judging._pictures import PROGRAMS, PROTOCOLS, SHOWCASES, UNDRAWN
+from faultlab.checks.judging.batches import Batch
 from faultlab.widgets._replay import showcases
 from faultlab.widgets._replay.traces import scenes_panel
 from tests.answers import REPLAYED_BUGS, answers, tasks
@@ -164,8 +165,11 @@ def test_a_test_cells_call_never_reaches_a_hidden_case(topic, monkeypatch):
         reached.append(arguments)
         return []
 
+    class Recorded(Batch):
+        cases = record
+
     for name, check in list(registry.CHECKS.items()):
-        monkeypatch.setitem(registry.CHECKS, name, replace(check, generate=record, _batch_cases=record))
+        monkeypatch.setitem(registry.CHECKS, name, replace(check, generate=record, batches=[Recorded()]))
     monkeypatch.setattr(engine.Engine, "_generate", record)
     assert _replay.failure(cell_of(mutant.meant), scope_of(topic, mutant.name)).tone == "failed"
     for check in SHOWCASES:

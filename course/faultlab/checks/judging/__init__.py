@@ -8,6 +8,7 @@ Writing checks
     spec        object and function tasks, as a model of the contract; `templates` parses the lines of a test case
     runs        protocols: model checking and seeded runs
     schema      plans; `scoring` grades them, `quantities` parses their durations, and `sheet` shows the results
+    batches     costly hidden cases that several checks share; `_swarm` has random fault schedules
     trial       the low-level API for hand-written checks
 Running checks
     registry    finds a check by name

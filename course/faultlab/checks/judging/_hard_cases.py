@@ -1,6 +1,6 @@
 """What a `Spec` can add to its ordinary test cases: long runs, awkward values, and tests for shared state.
 
-These come in batches (`Check._batch_cases`), so adding some leaves each seed's ordinary cases as they were.
+These come in batches (`engine.SpecBatch`), so adding some leaves each seed's ordinary cases as they were.
 """
 
 import random

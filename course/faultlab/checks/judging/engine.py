@@ -10,7 +10,7 @@
 
 import ast
 import random
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache, partial
@@ -20,9 +20,10 @@ from typing import Any, TypeVar
 from faultlab._format import seconds
 from faultlab.checks.judging import _hard_cases, _sharing
 from faultlab.checks.judging._sharing import TWIN
+from faultlab.checks.judging.batches import Batch, Finding, once
 from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.evidence import shared
-from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.checks.judging.registry import CHECKS, Check, add
 from faultlab.checks.judging.spec import EVERY_RULE, Call, Operation, Result, Spec, StopCase, Violation
 from faultlab.checks.judging.subject import NOT_AN_ANSWER, RemoteError, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import _MINIMIZED, NotHere, Trial
@@ -50,10 +51,6 @@ class Original(list[str]):
 
 class _Hard(Original):
     """One of a batch's hard cases."""
-
-    def __init__(self, lines: Iterable[str], batch: int) -> None:
-        super().__init__(lines)
-        self.batch_number = batch
 
 
 class _Oversized(_Hard):
@@ -84,23 +81,26 @@ class Findings:
     broken: dict[bool, set[str]] = field(default_factory=dict)  # rules to blame, by whether hidden cases count
     hangs: int = 0
     hopeless: Schedule | None = None  # a case that hangs and fails every check, so nothing else needs to run
-    _hard_failures: dict[int, _Hard | None] = field(default_factory=dict)  # the first one of each batch
 
 
 def register_spec(spec: SpecType) -> SpecType:
     """Register a check for each of the specification's rules."""
+    add_spec(spec, lambda check: check)
+    return spec
+
+
+def add_spec(spec: type[Spec], adapt: Callable[[Check], Check]) -> None:
+    """Like `register_spec`, but register what `adapt` makes of each check."""
     engine = Engine(spec)
+    batch = SpecBatch(engine, {f"{spec.topic}.{rule}": rule for rule in spec.rules})
     for rule, title in spec.rules.items():
         name = f"{spec.topic}.{rule}"
         rule_examples = engine.examples.get(rule)
         if not rule_examples:
             raise ValueError(f"check {name!r} has no example")
-        if name in CHECKS and CHECKS[name].run.__module__ != spec.__module__:
-            raise ValueError(f"check {name!r} is registered twice")
         run = partial(engine.judge, rule)
         run.__module__ = spec.__module__
-        _ENGINES[name] = engine
-        CHECKS[name] = Check(
+        check = Check(
             name=name,
             title=title,
             run=run,
@@ -111,9 +111,33 @@ def register_spec(spec: SpecType) -> SpecType:
             pool=engine.pool,
             simplify=engine.simplify,
             parse=engine.parse,
-            _batch_cases=engine._batch if spec._hard_cases or spec._isolation else None,
+            batches=[batch] if spec._hard_cases or spec._isolation else [],
         )
-    return spec
+        add(adapt(check))
+        _ENGINES[name] = engine
+
+
+class SpecBatch(Batch):
+    """A specification's hard cases. `rules` has the rule of each check that runs them, by the check's name."""
+
+    def __init__(self, engine: "Engine", rules: Mapping[str, str]) -> None:
+        self.checks = list(rules)
+        self._engine, self._rules = engine, rules
+
+    def cases(self, check: str, number: int) -> Iterable[Schedule]:
+        return self._engine._batch(number)
+
+    def search(self, t: Trial, check: str, case: Schedule) -> Finding | None:
+        failure = once(t, (self._engine, t.seed), partial(self._engine._first_hard_failure, t, t.seed))
+        if case is not failure and not isinstance(failure, _Oversized):
+            return None
+        return Finding(self.checks, partial(self._report, self._rules[check], failure))
+
+    def _report(self, rule: str, failure: Schedule, t: Trial) -> float | None:
+        """The engine decides whether this rule is to blame, as it does for any other case."""
+        if isinstance(failure, _Oversized):
+            t.minimal_case, t.cause = list(failure), _MINIMIZED
+        return self._engine.judge(rule, t, failure)
 
 
 def _case_lines(text: str) -> list[str]:
@@ -193,10 +217,10 @@ class Engine:
         # Cases that reveal shared state go first, because it can also cause any other failure.
         if isolation := self.spec._isolation:
             ordinary = partial(self.generate, rng)
-            cases += [_Hard(lines, batch) for lines in isolation.cases(ordinary, rng)]
+            cases += [_Hard(lines) for lines in isolation.cases(ordinary, rng)]
         for generator, count in self.spec._hard_cases:
             rng = random.Random(f"{self.pool}/batch {batch}/{getattr(generator, '__name__', generator)}")
-            cases += [_Hard(self._generate(rng.getrandbits(64), generator), batch) for _case in range(count)]
+            cases += [_Hard(self._generate(rng.getrandbits(64), generator)) for _case in range(count)]
         return cases
 
     def _hidden(self) -> list[Schedule]:
@@ -383,15 +407,8 @@ class Engine:
             raise NotHere(N_("This test case was saved in a format that can't be replayed. Grade the answer again."))
         findings = self._findings(t)
         known = findings.reports.get(tuple(case)) if isinstance(case, Original) else None
-        if known and not (known.violations or known.lost or findings.hopeless or isinstance(case, _Hard)):
+        if known and not (known.violations or known.lost or findings.hopeless):
             return None  # it ran for an earlier check, and broke no rule
-        if isinstance(case, _Hard):
-            failure = self._first_hard_failure(t, case.batch_number)
-            if isinstance(failure, _Oversized):
-                case, t.cause = failure, _MINIMIZED
-                t.minimal_case = list(case)
-            elif case is not failure:
-                return None
         is_pasted = isinstance(case, Pasted)
         is_rule_example = case in self.examples[rule]
         if hopeless := findings.hopeless:
@@ -423,21 +440,17 @@ class Engine:
         return None
 
     def _first_hard_failure(self, t: Trial, batch: int) -> _Hard | None:
-        failures = self._findings(t)._hard_failures
-        if batch not in failures:
-            failures[batch] = None  # if the batch loses the learner's process, only this check pays
-            if not any(self.report(t, example).violations for example in self.visible):
-                cases = chain(self._batch(batch), self._oversized(t, batch))
-                failing = (case for case in cases if self.report(t, case).violations)
-                failures[batch] = next(failing, None)
-        return failures[batch]
+        if any(self.report(t, example).violations for example in self.visible):
+            return None
+        cases = chain(self._batch(batch), self._oversized(t, batch))
+        return next((case for case in cases if self.report(t, case).violations), None)
 
     def _oversized(self, t: Trial, batch: int) -> Iterator[_Oversized]:
         constants = t.subject._constants(t.objects[0]) if self.spec._beyond else []
         for beyond in self.spec._beyond:
             if size := beyond.size_for(constants):
                 texts = getattr(self.spec(), beyond.generator)(random.Random(batch), size)
-                yield _Oversized(_case_lines("\n".join(texts)), batch)
+                yield _Oversized(_case_lines("\n".join(texts)))
 
     def _broken_rules(self, t: Trial) -> set[str]:
         """Return a small set of rules that explains every violation, starting with the visible cases."""

@@ -6,13 +6,14 @@ import itertools
 import json
 import re
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
 from faultlab.checks.judging import _money
+from faultlab.checks.judging.batches import Batch
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, PARTLY, RIGHT, WRONG, Schedule, Verdict
-from faultlab.checks.judging.registry import Check
+from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.side_by_side import bounded
 from faultlab.checks.judging.subject import Ref, Subject, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import _MINIMIZED, TOO_SLOW, Failed, NotHere, Trial
@@ -29,7 +30,7 @@ EVENTS_AFTER = 40
 TRACE_EVENTS_MAX = 6_000
 TRACE_CHARS_MAX = 2_000_000
 
-_Play = tuple[Schedule, int, bool]  # a test case, its seed, and whether it's hidden
+_Play = tuple[Schedule, int, bool, Batch | None]  # a test case, its seed, whether it's hidden, and its batch
 
 
 def judge(
@@ -56,17 +57,34 @@ def judge(
     return verdict
 
 
+def all_pass(
+    t: Trial, names: Iterable[str], *, hidden: bool = False, objects: Mapping[str, Sequence[Ref]] | None = None
+) -> bool:
+    """Whether these checks pass their examples and, with `hidden`, their hidden cases.
+
+    Until they do, a batch's failure most likely comes from a mistake that they already charge for, or from a step that
+    isn't written yet. Each check gets its entry in `objects`, or else the trial's objects."""
+    for name in names:
+        arguments = t.objects if objects is None else objects[name]
+        verdict = judge(CHECKS[name], t.subject, arguments, hidden=hidden, shorten=False)
+        if verdict.lost:
+            raise SubjectLost(verdict.message)
+        if verdict.status not in (RIGHT, NOT_HERE):
+            return False
+    return True
+
+
 def _plays(check: Check, subject: Subject, seeds: Sequence[int]) -> Iterator[_Play]:
     for index, example in enumerate(check.examples):
-        yield example, index, False
+        yield example, index, False, None
     for seed in seeds:
         for case in check.hidden_cases(seed):
             if not check.pool:  # a pool's cases are counted where they run, which is only once
                 subject._tally["cases"] += 1
-            yield case, seed, True
-    if seeds and check._batch_cases is not None:
-        for case in check._batch_cases(seeds[0]):
-            yield case, seeds[0], True
+            yield case, seed, True, None
+    for batch in check.batches if seeds else ():
+        for case in batch.cases(check.name, seeds[0]):
+            yield case, seeds[0], True, batch
 
 
 def _judge_plays(
@@ -102,9 +120,15 @@ def _costliest(first: Verdict, later: Iterable[Verdict]) -> Verdict:
 
 
 def play_once(
-    check: Check, subject: Subject, objects: Sequence[Ref], schedule: Schedule, seed: int, hidden: bool
+    check: Check,
+    subject: Subject,
+    objects: Sequence[Ref],
+    schedule: Schedule,
+    seed: int,
+    hidden: bool,
+    batch: Batch | None = None,
 ) -> Verdict:
-    """The verdict on one schedule."""
+    """The verdict on one schedule, which may be one of the cases of `batch`."""
     verdict = Verdict(check.name, WRONG, schedule=schedule, seed=seed, hidden=hidden, title=check.title)
     trial = None
     try:
@@ -112,7 +136,7 @@ def play_once(
         trial = Trial(subject, objects, seed, hidden)
         verdict.story = trial.story
         with checking():
-            result = check.run(trial, schedule)
+            result = check.run(trial, schedule) if batch is None else batch.run(trial, check.name, schedule)
     except Failed as failure:
         verdict.message = str(failure)
     except NotHere as reason:

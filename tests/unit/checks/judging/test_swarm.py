@@ -81,9 +81,11 @@ class Counting(Simulation):
 
 @pytest.fixture(autouse=True)
 def total_checks():
+    batches = [checks.SimulationBatch(Counting)]
     for rule in RULES:
-        register(f"total.{rule}", title=rule, examples=[["cluster(2)", "increment()"]])(lambda t, case: None)
-    checks.register_simulation(Counting)
+        register(f"total.{rule}", title=rule, examples=[["cluster(2)", "increment()"]], batches=batches)(
+            lambda t, case: None
+        )
     yield
     for rule in RULES:
         del registry.CHECKS[f"total.{rule}"]

@@ -6,7 +6,7 @@ from typing import ClassVar
 
 from faultlab._format import seconds
 from faultlab.checks.exercises._safeguards.practice import decision, ungraded
-from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging import Result, Spec, operation
 from faultlab.i18n import N_, _
 
 RULE = "rpo"
@@ -33,7 +33,6 @@ def example(*lines: str) -> str:
 
 
 @ungraded
-@register_spec
 class LagGuardSpec(Spec):
     topic = "lag_guard"
     objects = ("LagGuard",)

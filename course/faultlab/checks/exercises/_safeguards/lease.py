@@ -10,7 +10,7 @@ from typing import ClassVar
 
 from faultlab._format import seconds
 from faultlab.checks.exercises._safeguards.practice import decision, ungraded
-from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging import Result, Spec, operation
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
 
@@ -41,7 +41,6 @@ def example(skew: float, *lines: str) -> str:
 
 
 @ungraded
-@register_spec
 class LeaseSpec(Spec):
     topic = "lease"
     objects = ("Lease", "WAIT_S")

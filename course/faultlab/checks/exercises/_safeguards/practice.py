@@ -3,9 +3,9 @@
 from dataclasses import replace
 from typing import TypeVar
 
-from faultlab.checks.judging import Result, Spec, find
+from faultlab.checks.judging import Check, Result, Spec, find
 from faultlab.checks.judging._in_kernel import judge_here
-from faultlab.checks.judging.registry import CHECKS
+from faultlab.checks.judging.engine import add_spec
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import _
 
@@ -15,12 +15,14 @@ SpecType = TypeVar("SpecType", bound=type[Spec])
 
 
 def ungraded(spec: SpecType) -> SpecType:
-    """Add a registered specification's generated cases to its examples, since no grader will ever run them."""
-    for rule in spec.rules:
-        check = CHECKS[f"{spec.topic}.{rule}"]
-        generated = [case for seed in range(SEEDS) for case in check.hidden_cases(seed)]
-        CHECKS[check.name] = replace(check, examples=[*check.examples, *generated], generate=None, hidden=0)
+    """Register a specification with its generated cases among its examples, since no grader will ever run them."""
+    add_spec(spec, _without_hidden_cases)
     return spec
+
+
+def _without_hidden_cases(check: Check) -> Check:
+    generated = [case for seed in range(SEEDS) for case in check.hidden_cases(seed)]
+    return replace(check, examples=[*check.examples, *generated], generate=None, hidden=0)
 
 
 def decision(spec: Spec, rule: str, method: str, result: Result) -> bool:

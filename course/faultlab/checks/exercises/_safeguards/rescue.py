@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import ClassVar
 
 from faultlab.checks.exercises._safeguards.practice import ungraded
-from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging import Result, Spec, operation
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
 
@@ -22,7 +22,6 @@ def call(east: Orders, west: Orders) -> str:
 
 
 @ungraded
-@register_spec
 class RescueSpec(Spec):
     topic = "rescue"
     objects = ("rescue",)

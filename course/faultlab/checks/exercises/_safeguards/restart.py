@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from typing import ClassVar
 
 from faultlab.checks.exercises._safeguards.practice import decision, ungraded
-from faultlab.checks.judging import Result, Spec, operation, register_spec
+from faultlab.checks.judging import Result, Spec, operation
 from faultlab.i18n import N_, _
 from faultlab.models.fencing import MISSES, FencingController
 
@@ -35,7 +35,6 @@ def example(*lines: str) -> str:
 
 
 @ungraded
-@register_spec
 class RestartSpec(Spec):
     topic = "restart"
     objects = ("may_send",)

@@ -1,10 +1,9 @@
-"""Adds a batch of long fault schedules to the breaker's checks.
+"""A batch of long fault schedules for the breaker's checks.
 
 The checks share the batch, which finds at most one failure. That failure counts only if all their examples pass,
 because until then it most likely comes from a mistake that they already charge for.
 """
 
-from dataclasses import replace
 from functools import partial
 from typing import NamedTuple, NoReturn
 
@@ -14,14 +13,13 @@ from faultlab.checks.judging import Schedule, Trial
 from faultlab.checks.judging._minimize import minimize
 from faultlab.checks.judging._payment_world import OUTCOMES, World
 from faultlab.checks.judging._swarm import limits, lines
+from faultlab.checks.judging.batches import Finding, ScheduleBatch
 from faultlab.checks.judging.evidence import shared
-from faultlab.checks.judging.play import judge
-from faultlab.checks.judging.registry import CHECKS, Check
-from faultlab.checks.judging.subject import SubjectLost
+from faultlab.checks.judging.play import all_pass
 from faultlab.checks.judging.trial import _MINIMIZED
 from faultlab.i18n import N_, _
 
-RULES = ("recovers", "opens", "restarts", "doubles_nothing", "loses_nothing")
+CHECKS = [f"resilience.{rule}" for rule in ("recovers", "opens", "restarts", "doubles_nothing", "loses_nothing")]
 STEPS = [
     "processor",
     "pay",
@@ -36,60 +34,49 @@ SHRINK_RUNS_MAX, SHRINK_CALLS_MAX = 150, 200_000
 LARGE = 250  # with this many payments or seconds in one step, running out of time may only mean slow code
 
 
-class Batch(list[str]):
-    """The test case that stands for all the schedules of one batch."""
-
-    def __init__(self, number: int) -> None:
-        super().__init__()
-        self.number = number
-
-
 class Failure(NamedTuple):
     schedule: list[str]
     violation: Violation
 
 
-def register_schedules() -> None:
-    for name in STEPS:
-        lines.step(getattr(World, name))  # the sandbox doesn't have this decorator
-    for rule in RULES:
-        check = CHECKS[f"resilience.{rule}"]
-        run = partial(_run, rule, check)
-        run.__module__ = check.run.__module__
-        CHECKS[check.name] = replace(check, run=run, parse=_parse, _batch_cases=lambda n: [Batch(n)])
+for _name in STEPS:
+    lines.step(getattr(World, _name))  # the sandbox doesn't have this decorator
+
+
+class BreakerBatch(ScheduleBatch):
+    checks = CHECKS
+
+    def search(self, t: Trial, check: str, case: Schedule) -> Finding | None:
+        failure = shared(t, ("PaymentBreaker", t.seed), partial(_investigate, t, t.seed))
+        if failure is None:
+            return None
+        return Finding([f"resilience.{rule}" for rule in _blame(failure)], partial(_report, failure))
+
+    def is_own(self, case: Schedule) -> bool:
+        return bool(case) and isinstance(case[0], str)
+
+    def replay(self, t: Trial, check: str, case: Schedule) -> None:
+        violation, _calls = _breaker_monitor.run(t, _steps(case))
+        if violation is not None:
+            _report(Failure(case, violation), t)
+
+    def parse(self, text: str) -> Schedule:
+        schedule = lines.split(text)
+        for name, args, keywords in _steps(schedule):
+            if name == "processor" and not all(map(_is_processor_setting, (*args, *keywords.values()))):
+                message = N_("The processor's outcomes are {outcomes}, and its latency can be at most {limit} s.")
+                raise ValueError(_(message, outcomes=", ".join(OUTCOMES), limit=_breaker_schedules.LATENCY_S_MAX))
+        return schedule
 
 
 def _steps(schedule: list[str]) -> list[lines.Step]:
     return [lines.parse(World, line) for line in schedule]
 
 
-def _parse(text: str) -> Schedule:
-    schedule = lines.split(text)
-    for name, args, keywords in _steps(schedule):
-        if name == "processor" and not all(map(_is_processor_setting, (*args, *keywords.values()))):
-            message = N_("The processor's outcomes are {outcomes}, and its latency can be at most {limit} s.")
-            raise ValueError(_(message, outcomes=", ".join(OUTCOMES), limit=_breaker_schedules.LATENCY_S_MAX))
-    return schedule
-
-
 def _is_processor_setting(value: str | float) -> bool:
     if isinstance(value, str):
         return bool(value.split()) and set(value.split()) <= set(OUTCOMES)
     return value <= _breaker_schedules.LATENCY_S_MAX
-
-
-def _run(rule: str, check: Check, t: Trial, case: Schedule) -> float | None:
-    if isinstance(case, Batch):
-        failure = shared(t, ("PaymentBreaker", case.number), partial(_investigate, t, case.number))
-        if failure is not None and rule in _blame(failure):
-            _report(t, failure)
-    elif case and isinstance(case[0], str):
-        violation, _calls = _breaker_monitor.run(t, _steps(case))
-        if violation is not None:
-            _report(t, Failure(case, violation))
-    else:
-        return check.run(t, case)
-    return None
 
 
 def _investigate(t: Trial, batch: int) -> Failure | None:
@@ -104,7 +91,7 @@ def _investigate(t: Trial, batch: int) -> Failure | None:
             if first or _is_large(schedule):
                 break
             return failure  # each further run could cost a timeout
-        if first is None and not _examples_pass(t):
+        if first is None and not all_pass(t, CHECKS):
             return None
         if violation.kind in (LOST, DUPLICATED):
             return _shrink(t, failure)
@@ -117,22 +104,12 @@ def _exceed_limits(t: Trial) -> Failure | None:
     for schedule in _breaker_schedules.beyond(limits.candidates(t)):
         violation, _calls = _breaker_monitor.run(t, _steps(schedule))
         if violation is not None:
-            return Failure(schedule, violation) if violation.kind != HANG and _examples_pass(t) else None
+            return Failure(schedule, violation) if violation.kind != HANG and all_pass(t, CHECKS) else None
     return None
 
 
 def _is_large(schedule: list[str]) -> bool:
     return any(step.name in ("pay", "wait") and step.args[0] >= LARGE for step in _steps(schedule))
-
-
-def _examples_pass(t: Trial) -> bool:
-    for rule in RULES:
-        verdict = judge(CHECKS[f"resilience.{rule}"], t.subject, t.objects, shorten=False)
-        if verdict.lost:
-            raise SubjectLost(verdict.message)
-        if not verdict:
-            return False
-    return True
 
 
 def _shrink(t: Trial, failure: Failure) -> Failure:
@@ -172,7 +149,7 @@ def _blame(failure: Failure) -> tuple[str, ...]:
     return ("restarts" if needs_restart else "loses_nothing",)
 
 
-def _report(t: Trial, failure: Failure) -> NoReturn:
+def _report(failure: Failure, t: Trial) -> NoReturn:
     schedule, violation = failure
     t.minimal_case, t.cause = schedule, _MINIMIZED
     t.log[:] = violation.log or [[line, ""] for line in schedule]

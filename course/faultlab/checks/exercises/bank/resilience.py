@@ -11,7 +11,7 @@ from functools import partial
 from typing import Any
 
 from faultlab._format import brief, duration, percent_down, percent_up
-from faultlab.checks.exercises.bank._breaker_swarm import register_schedules
+from faultlab.checks.exercises.bank._breaker_swarm import BreakerBatch
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._rules.bulkheads import month_requirements, short_queues
 from faultlab.checks.exercises.bank.bank_design import my_bank
@@ -19,7 +19,7 @@ from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
 from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
 from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
-from faultlab.checks.judging import Failed, Schedule, Trial, register
+from faultlab.checks.judging import Failed, Schedule, Trial, registry
 from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import parse_plan
@@ -38,6 +38,8 @@ __all__ = ["bulkhead_report", "my_bank"]
 HIDDEN = 2  # short hidden test cases per check, besides the long schedules of `_breaker_swarm.py`
 TOLERANCE_S = 1e-6  # for comparing retry delays
 _BASE_DELAY_S = 0.1  # the longest delay before the first retry
+
+register = partial(registry.register, batches=[BreakerBatch()])
 
 
 # The circuit breaker
@@ -227,9 +229,6 @@ def _outages_with_restarts(rng: random.Random) -> Schedule:
 )
 def restarts(t: Trial, schedule: Schedule) -> None:
     _require_all_paid(t, schedule)
-
-
-register_schedules()
 
 
 # The retry policy

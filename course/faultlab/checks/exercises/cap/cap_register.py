@@ -28,8 +28,8 @@ from faultlab.checks.exercises.cap._ap_swarm import APCrashSimulation, APSimulat
 from faultlab.checks.exercises.cap._cp_swarm import CPCrashSimulation, CPSimulation
 from faultlab.checks.exercises.cap._linearizability import describe_stale_read, first_nonlinearizable
 from faultlab.checks.exercises.cap.register_trace import Entry, Replicas, _key, _value, out_of_touch, stopped_sending
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._swarm.checks import register_simulation
+from faultlab.checks.judging import Schedule, Trial, registry
+from faultlab.checks.judging._swarm.checks import SimulationBatch
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations, same
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by
 from faultlab.checks.judging.nodes import Remote
@@ -66,6 +66,9 @@ SLACK_S = 0.05  # the tolerance for timers
 
 Ask = tuple[float, str, Plain]  # a client request: (time, node, call)
 _FaultList = list[Fault | Faults]
+
+SIMULATIONS = (APSimulation, APCrashSimulation, CPSimulation, CPCrashSimulation)
+register = partial(registry.register, batches=[*map(SimulationBatch, SIMULATIONS)])
 
 
 def read(at_s: float, node: str, key: str = "x") -> Ask:
@@ -1238,7 +1241,3 @@ def ap_storm(t: Trial, schedule: Schedule) -> None:
         _expect_immediate_replies(t, trace, ops)
         final_reads = [op for op in ops if op.at_s >= _FINAL_READS_S]
         _expect_later_wins(t, trace, ops, final=_expect_agreement(t, trace, final_reads, healed_s=STORM_S))
-
-
-for _simulation in (APSimulation, APCrashSimulation, CPSimulation, CPCrashSimulation):
-    register_simulation(_simulation)

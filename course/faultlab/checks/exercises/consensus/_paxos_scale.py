@@ -163,9 +163,9 @@ def _outage(ballots: int) -> Case:
 
 STEP_1 = ("paxos.adopt", "paxos.answer")
 STEP_2 = (*STEP_1, "paxos.ballots", "paxos.majority", "paxos.retry")
-SUITES = {
-    "paxos.adopt": Suite(PRELUDE, _proposals, STEP_1),
-    "paxos.answer": Suite(PRELUDE, _responses, STEP_1),
-    "paxos.ballots": Suite(PRELUDE, _restarts, STEP_2),
-    "paxos.retry": Suite(PRELUDE, _outages, STEP_2, _outage),
-}
+SUITES = [
+    Suite("paxos.adopt", PRELUDE, _proposals, STEP_1),
+    Suite("paxos.answer", PRELUDE, _responses, STEP_1),
+    Suite("paxos.ballots", PRELUDE, _restarts, STEP_2),
+    Suite("paxos.retry", PRELUDE, _outages, STEP_2, _outage),
+]

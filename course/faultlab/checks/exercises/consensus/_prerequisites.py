@@ -3,10 +3,8 @@
 from collections.abc import Iterable
 
 from faultlab.checks.exercises.consensus.raft_view import ELECTION, RAFT, REPLICATION
-from faultlab.checks.judging.card import NOT_HERE, RIGHT
-from faultlab.checks.judging.play import judge
-from faultlab.checks.judging.registry import CHECKS
-from faultlab.checks.judging.subject import SubjectLost, named
+from faultlab.checks.judging import play
+from faultlab.checks.judging.subject import named
 from faultlab.checks.judging.trial import Trial
 
 # Steps 1 to 8 of the Raft task: the class that each one's checks take, and their names.
@@ -30,11 +28,5 @@ def through_raft_step(step: int) -> list[str]:
 def all_pass(t: Trial, checks: Iterable[str], hidden: bool = False) -> bool:
     # Each check gets the class that it grades, or a mistake that only a subclass has would cost nothing anywhere.
     is_from_notebook = t.objects[0] in map(named, CLASSES.values())
-    for name in checks:
-        objects = [named(CLASSES[name])] if is_from_notebook else t.objects
-        verdict = judge(CHECKS[name], t.subject, objects, hidden=hidden, shorten=False)
-        if verdict.lost:
-            raise SubjectLost(verdict.message)
-        if verdict.status not in (RIGHT, NOT_HERE):
-            return False
-    return True
+    objects = {name: [named(kind)] for name, kind in CLASSES.items()} if is_from_notebook else None
+    return play.all_pass(t, checks, hidden=hidden, objects=objects)

@@ -382,8 +382,8 @@ def _session(parts: list[Requests], failovers: int = 0) -> Case:
     return Case(len(commands) + failovers, call, expected, text, details, history if failovers else "")
 
 
-SUITES = {
-    check: Suite(PRELUDE, cases, through_raft_step(step), _many_clients if cases is _sessions else None)
+SUITES = [
+    Suite(check, PRELUDE, cases, through_raft_step(step), _many_clients if cases is _sessions else None)
     for check, cases, step in (
         ("raft.election_safety", _quorums, 2),
         ("raft.split_vote", _outages, 2),
@@ -393,4 +393,4 @@ SUITES = {
         ("raft.durability", _commits, 6),
         ("raft.sessions", _sessions, 7),
     )
-}
+]

@@ -5,17 +5,17 @@ class, and play the part of all the other nodes. They're sorted by size, so the 
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from random import Random
-from typing import NamedTuple
+from typing import NamedTuple, NoReturn
 
 from faultlab._format import shorten
 from faultlab.checks.exercises.consensus import _prerequisites, _probes
 from faultlab.checks.judging import Schedule, Trial
 from faultlab.checks.judging._swarm import limits
 from faultlab.checks.judging._swarm.workload import OVERSHOOT
-from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.checks.judging.batches import Batch, Finding
 from faultlab.i18n import _
 from faultlab.sim.plain import Plain
 
@@ -72,33 +72,28 @@ class Case(NamedTuple):
     history: str = ""  # anything else that the node went through, already translated
 
 
-@dataclass(frozen=True)
-class Suite:
+@dataclass
+class Suite(Batch):
+    """The batch of one check."""
+
+    check: str
     prelude: str  # defines the cases' functions, and `is_supported()`
-    cases: Callable[[Random], Iterable[Case]]
+    generate: Callable[[Random], Iterable[Case]]
     prerequisites: Sequence[str]
     beyond: Callable[[int], Case] | None = None  # makes a case of this size, to exceed a number in the learner's code
 
+    def __post_init__(self) -> None:
+        self.checks = [self.check]
 
-def extend(name: str, suite: Suite) -> None:
-    """Add the suite to a registered check's hidden cases."""
-    check = CHECKS[name]
+    def cases(self, check: str, number: int) -> Iterable[Schedule]:
+        return [[[AT_SCALE, number]]]
 
-    def batch_cases(seed: int) -> list[Schedule]:
-        others = check._batch_cases(seed) if check._batch_cases else ()
-        return [*others, [[AT_SCALE, seed]]]
+    def is_own(self, case: Schedule) -> bool:
+        return len(case) == 1 and isinstance(case[0], list) and case[0][:1] == [AT_SCALE]
 
-    run = partial(_run, check, suite)
-    run.__module__ = check.run.__module__
-    CHECKS[name] = replace(check, run=run, hidden=max(1, check.hidden), _batch_cases=batch_cases)
-
-
-def _run(check: Check, suite: Suite, t: Trial, schedule: Schedule) -> float | None:
-    match schedule:
-        case [[name, seed]] if name == AT_SCALE:
-            _run_suite(suite, t, Random(f"{check.name}/{seed}"))
-            return None
-    return check.run(t, schedule)
+    def search(self, t: Trial, check: str, case: Schedule) -> Finding | None:
+        ((_name, number),) = case
+        return _search(self, t, Random(f"{check}/{number}"))
 
 
 def _results(t: Trial, cases: Sequence[Case], prelude: str) -> Iterator[tuple[Case, Plain]]:
@@ -110,11 +105,11 @@ def _results(t: Trial, cases: Sequence[Case], prelude: str) -> Iterator[tuple[Ca
         start += len(chunk)
 
 
-def _run_suite(suite: Suite, t: Trial, rng: Random) -> None:
+def _search(suite: Suite, t: Trial, rng: Random) -> Finding | None:
     prelude = DRIVER + suite.prelude
     if _probes.evaluate(t, "is_supported()", prelude) is not True:
-        return
-    cases = list(suite.cases(rng))
+        return None
+    cases = list(suite.generate(rng))
     if suite.beyond and (reachable := [limit for limit in limits.candidates(t) if limit in LIMITS]):
         cases.append(suite.beyond(max(reachable) + OVERSHOOT))
     cases.sort(key=lambda case: case.size)
@@ -129,8 +124,14 @@ def _run_suite(suite: Suite, t: Trial, rng: Random) -> None:
             case [None, [[*types], str(message), *_more, str(traceback)], _calls] if "Exception" in types:
                 outcome = _("Your code raised {error}.", error=f"{types[0]}: {message}")
             case _:
-                return  # slow code breaks no rule, and the larger cases would run out of time too
-        if _prerequisites.all_pass(t, suite.prerequisites):
-            t.traceback = traceback
-            t.fail(f"{_(case.text, **case.details)} {outcome} {case.history}".rstrip())
-        return
+                return None  # slow code breaks no rule, and the larger cases would run out of time too
+        if not _prerequisites.all_pass(t, suite.prerequisites):
+            return None
+        failure = f"{_(case.text, **case.details)} {outcome} {case.history}".rstrip()
+        return Finding(suite.checks, partial(_report, failure, traceback))
+    return None
+
+
+def _report(message: str, traceback: str, t: Trial) -> NoReturn:
+    t.traceback = traceback
+    t.fail(message)

@@ -18,7 +18,7 @@ from contextlib import suppress
 from functools import partial
 from typing import NoReturn
 
-from faultlab.checks.exercises.consensus import _paxos_retries, _paxos_scale, _paxos_swarm, _probes, _scale
+from faultlab.checks.exercises.consensus import _paxos_retries, _paxos_scale, _paxos_swarm, _probes
 from faultlab.checks.exercises.consensus.causes import blame, sample_run
 from faultlab.checks.exercises.consensus.paxos_rules import (
     ANSWER,
@@ -48,8 +48,8 @@ from faultlab.checks.exercises.consensus.paxos_rules import (
     words,
 )
 from faultlab.checks.exercises.consensus.searching import memo, remote, search
-from faultlab.checks.judging import Failed, Schedule, Trial, register
-from faultlab.checks.judging._swarm.checks import register_simulation
+from faultlab.checks.judging import Failed, Schedule, Trial, registry
+from faultlab.checks.judging._swarm.checks import SimulationBatch
 from faultlab.checks.judging.nodes import Remote
 from faultlab.checks.judging.runs import Nodes, run, sound, wrong
 from faultlab.checks.judging.subject import Ref
@@ -82,6 +82,9 @@ from faultlab.sim.plain import Plain
 from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.search import Bounds
 from faultlab.sim.trace import Trace
+
+SIMULATIONS = (_paxos_swarm.AcceptorSimulation, _paxos_swarm.ProposerSimulation)
+register = partial(registry.register, batches=[*map(SimulationBatch, SIMULATIONS), *_paxos_scale.SUITES])
 
 # The judge's nodes
 
@@ -853,9 +856,3 @@ def _one_outcome(t: Trial, trace: Trace, values: Sequence[Plain]) -> None:
         t.keep(trace, broken - 1)
         _unsafe(t, trace, said[promise_.name], _submitted(t, trace))
         wrong(t, trace, said[promise_.name], broken - 1)
-
-
-register_simulation(_paxos_swarm.AcceptorSimulation)
-register_simulation(_paxos_swarm.ProposerSimulation)
-for _name, _suite in _paxos_scale.SUITES.items():
-    _scale.extend(_name, _suite)

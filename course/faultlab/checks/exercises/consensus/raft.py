@@ -33,7 +33,6 @@ from faultlab.checks.exercises.consensus import (
     _raft_steps,
     _raft_swarm,
     _raft_timers,
-    _scale,
     raft_decisions,
     raft_diagnosis,
     raft_view,
@@ -53,8 +52,8 @@ from faultlab.checks.exercises.consensus.raft_view import (
     role_in,
 )
 from faultlab.checks.exercises.consensus.searching import _OnDemand, memo, remote, search
-from faultlab.checks.judging import Failed, Schedule, Trial, register, runs
-from faultlab.checks.judging._swarm.checks import register_simulation
+from faultlab.checks.judging import Failed, Schedule, Trial, registry, runs
+from faultlab.checks.judging._swarm.checks import SimulationBatch
 from faultlab.checks.judging.nodes import Remote, RemoteNode
 from faultlab.checks.judging.shapes import bare
 from faultlab.checks.judging.subject import SubjectError, SubjectLost
@@ -94,6 +93,8 @@ LOOK_EVERY_S = 0.1
 HANDLERS_MAX = 8_000
 QUESTION = ("request_vote", 1, 0, 0)
 BOUNDS = Bounds(states_max=40_000, seconds_max=40.0)
+
+register = partial(registry.register, batches=[SimulationBatch(_raft_swarm.RaftSimulation), *_raft_scale.SUITES])
 
 
 # Searches, stories
@@ -1490,8 +1491,3 @@ def recovery(t: Trial, _name: str, seed: int) -> None:
             end=number(calm_s + LEADER_WITHIN_S, 1),
         )
         runs.wrong(t, trace, said, trace.index_at(calm_s + LEADER_WITHIN_S))
-
-
-register_simulation(_raft_swarm.RaftSimulation)
-for _name, _suite in _raft_scale.SUITES.items():
-    _scale.extend(_name, _suite)

@@ -10,13 +10,14 @@ fault changes.
 import random
 from collections import Counter
 from collections.abc import Collection, Sequence
+from functools import partial
 from itertools import pairwise
 from typing import Any, NamedTuple, NoReturn
 
 from faultlab.checks.exercises.disaster_recovery._failover_swarm import FailoverSimulation
 from faultlab.checks.exercises.disaster_recovery.failover_trace import PROMOTE, STEPS, USE, Run, Step
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._swarm.checks import register_simulation
+from faultlab.checks.judging import Schedule, Trial, registry
+from faultlab.checks.judging._swarm.checks import SimulationBatch
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, shared
 from faultlab.checks.judging.runs import Nodes, sound, wrong
 from faultlab.checks.judging.scoring import at_most
@@ -57,6 +58,8 @@ _TOO_LATE = N_(
     "The first unanswered ping went out at {since} s, so the failover was due at {due} s (±0.5 s), but it "
     "started at {at} s."
 )
+
+register = partial(registry.register, batches=[SimulationBatch(FailoverSimulation)])
 
 
 def _world(t: Trial, faults: Sequence[Fault], until_s: float, seed: int = 1) -> World:
@@ -469,6 +472,3 @@ def again(t: Trial, schedule: Schedule) -> None:
 
 def _restart_faults(at_s: float) -> list[Fault]:
     return [crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + _REBOOT_S)]
-
-
-register_simulation(FailoverSimulation)

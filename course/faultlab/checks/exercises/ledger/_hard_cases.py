@@ -5,7 +5,7 @@ of this task and the earlier ones pass, and so do the hidden cases before it.
 """
 
 import copy
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
 from random import Random
@@ -25,25 +25,19 @@ from faultlab.checks.judging.trial import TOO_SLOW
 SHRINK_RUNS_MAX = 60
 
 
-class HardCase(list[str]):
-    def __init__(self, lines: Iterable[str], batch: int) -> None:
-        super().__init__(lines)
-        self.batch = batch
-
-
-def batch_cases(rule: str, batch: int) -> Iterator[HardCase]:
+def batch_cases(rule: str, batch: int) -> Iterator[list[str]]:
     for lines in COMBINATIONS.get(rule, ()):
-        yield HardCase(lines, batch)
+        yield list(lines)
     if rule in LENGTHS:
-        yield HardCase(Workload(rule, Random(f"ledger.{rule}/batch {batch}")).generate(), batch)
+        yield Workload(rule, Random(f"ledger.{rule}/batch {batch}")).generate()
 
 
-def find_failure(rule: str, trial: Trial, case: HardCase) -> tuple[list[str], Violation] | None:
+def find_failure(rule: str, trial: Trial, case: list[str]) -> tuple[list[str], Violation] | None:
     """Return the minimized case and its violation, if this check pays for one."""
     trial.subject._tally["cases"] += 1
     try:
         violation = _violation(trial, case)
-        if violation is None or _is_charged_elsewhere(rule, trial, case.batch):
+        if violation is None or _is_charged_elsewhere(rule, trial, trial.seed):
             return None
     except SubjectError:
         return None  # A method isn't written yet, which its own check reports.

@@ -11,9 +11,8 @@ tasks that inherit it.
 """
 
 import copy
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
 from typing import NoReturn, cast
 
@@ -25,8 +24,9 @@ from faultlab.checks.exercises.ledger.generators import GENERATORS
 from faultlab.checks.exercises.ledger.replay import Violation
 from faultlab.checks.exercises.ledger.responses import RETURN_VALUES
 from faultlab.checks.exercises.ledger.runner import ever_waits, first_violation
-from faultlab.checks.judging import Failed, Schedule, Trial, _money, register
-from faultlab.checks.judging.registry import CHECKS
+from faultlab.checks.judging import Failed, Schedule, Trial, _money
+from faultlab.checks.judging.batches import Batch, Finding
+from faultlab.checks.judging.registry import Check, add
 from faultlab.checks.judging.side_by_side import printable
 from faultlab.checks.judging.subject import Ref, SubjectError
 from faultlab.checks.judging.trial import _MINIMIZED, TOO_SLOW
@@ -69,14 +69,27 @@ CLASSES = {
 NEED_LOCKS = ("lost_update", "deadlock")
 
 
+class LedgerBatch(Batch):
+    def __init__(self, rule: str) -> None:
+        self.checks = [f"ledger.{rule}"]
+        self._rule = rule
+
+    def cases(self, check: str, number: int) -> Iterable[Schedule]:
+        return _hard_cases.batch_cases(self._rule, number)
+
+    def search(self, t: Trial, check: str, case: Schedule) -> Finding | None:
+        failure = _hard_cases.find_failure(self._rule, t, case)
+        return None if failure is None else Finding(self.checks, partial(_report_hard_case, *failure))
+
+
+def _report_hard_case(lines: list[str], violation: Violation, trial: Trial) -> NoReturn:
+    trial.minimal_case = lines
+    trial.cause = TOO_SLOW if violation.cause == TOO_SLOW else _MINIMIZED
+    trial._loses_money = violation._loses_money
+    _fail(trial, violation)
+
+
 def run(rule: str, trial: Trial, lines: Schedule) -> None:
-    if isinstance(lines, _hard_cases.HardCase):
-        if failure := _hard_cases.find_failure(rule, trial, lines):
-            trial.minimal_case, found = failure
-            trial.cause = TOO_SLOW if found.cause == TOO_SLOW else _MINIMIZED
-            trial._loses_money = found._loses_money
-            _fail(trial, found)
-        return
     try:
         steps = parse(lines)
     except ValueError:
@@ -223,7 +236,15 @@ def _controls_concurrency(trial: Trial, steps: Sequence[Step]) -> bool:
 
 
 for _rule, _title in TITLES.items():
-    _name = f"ledger.{_rule}"
-    register(_name, title=_title, examples=EXAMPLES[_rule], generate=GENERATORS[_rule], hidden=1)(partial(run, _rule))
-    CHECKS[_name] = replace(CHECKS[_name], parse=lines_of, _batch_cases=partial(_hard_cases.batch_cases, _rule))
-    _money.TASKS[_name] = _class_name(_rule)
+    _check = Check(
+        f"ledger.{_rule}",
+        _title,
+        partial(run, _rule),
+        examples=[list(case) for case in EXAMPLES[_rule]],
+        generate=GENERATORS[_rule],
+        hidden=1,
+        parse=lines_of,
+        batches=[LedgerBatch(_rule)],
+    )
+    add(_check)
+    _money.TASKS[_check.name] = _class_name(_rule)

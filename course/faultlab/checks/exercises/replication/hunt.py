@@ -13,8 +13,8 @@ from typing import Any
 from faultlab.checks.exercises.replication._hunt_specs import RULE, SPECS
 from faultlab.checks.exercises.replication.cases import CASES, HOLDS, Call, Case, Event, Impossible
 from faultlab.checks.judging import Check, Schedule, Trial, register
-from faultlab.checks.judging.engine import Engine
-from faultlab.checks.judging.registry import CHECKS
+from faultlab.checks.judging.engine import Engine, SpecBatch
+from faultlab.checks.judging.registry import add
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.spec import show
 from faultlab.i18n import N_, _
@@ -165,7 +165,7 @@ for _name, _case in CASES.items():
     _engine = Engine(SPECS[_name])
     register(f"hunt.{_name}", title=TITLES[_name][0], examples=[[]])(partial(_check_schedule, _case))
     # `register` doesn't take `parse`, which reads a test case that's written as text.
-    CHECKS[f"hunt.{_name}_repaired"] = Check(
+    _repaired = Check(
         name=f"hunt.{_name}_repaired",
         title=TITLES[_name][1],
         run=partial(_check_repair, _case, _engine),
@@ -173,5 +173,6 @@ for _name, _case in CASES.items():
         generate=partial(_generate, _name),
         hidden=HIDDEN,
         parse=partial(_parse_case, _case, _engine),
-        _batch_cases=_engine._batch,
+        batches=[SpecBatch(_engine, {f"hunt.{_name}_repaired": RULE})],
     )
+    add(_repaired)

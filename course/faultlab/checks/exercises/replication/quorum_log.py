@@ -12,12 +12,13 @@ check, and open the trace at the given event. The hidden cases are in `_log_swar
 import random
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from functools import partial
 from itertools import pairwise
 
 from faultlab._format import brief
 from faultlab.checks.exercises.replication._log_swarm import REPEATS_A_SECOND_MAX, LogSimulation
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._swarm.checks import register_simulation
+from faultlab.checks.judging import Schedule, Trial, registry
+from faultlab.checks.judging._swarm.checks import SimulationBatch
 from faultlab.checks.judging.calls import READ, WRITE, Op, operations
 from faultlab.checks.judging.evidence import Cause, event_at, seconds, sent_by, trigger
 from faultlab.checks.judging.runs import explain, run, wrong
@@ -38,6 +39,8 @@ STEADY = Network(Constant(0.01))
 QUICK = Network(Uniform(0.005, 0.05))
 VALUES = ("one", 0, "", "one", False, 2, "one")  # includes duplicates and falsy values
 Ask = tuple[float, str, Plain]  # a client request: (time, node, call)
+
+register = partial(registry.register, batches=[SimulationBatch(LogSimulation)])
 
 
 def read(at_s: float, node: str) -> Ask:
@@ -516,6 +519,3 @@ def _crash_with_unreplicated_entry(t: Trial) -> None:
     for op in ops:
         if op.call[0] == READ:
             _expect_log(t, trace, op, ["a", "b"] if op.at_s < last_write.at_s else ["a", "b", "c"])
-
-
-register_simulation(LogSimulation)

@@ -22,8 +22,8 @@ from faultlab._format import brief
 from faultlab.checks.exercises.replication._sealing import bad_sealing
 from faultlab.checks.exercises.replication._takeover_swarm import TakeoverSimulation
 from faultlab.checks.exercises.replication.takeover_trace import RESEND_S, Run
-from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._swarm.checks import register_simulation
+from faultlab.checks.judging import Schedule, Trial, registry
+from faultlab.checks.judging._swarm.checks import SimulationBatch
 from faultlab.checks.judging.evidence import Cause, event_at, received_by, seconds, shared, times
 from faultlab.checks.judging.runs import explain, sound, wrong
 from faultlab.checks.judging.subject import Ref, SubjectError
@@ -52,6 +52,8 @@ _EARLY_CREDIT = 0.5  # for replacing a successor too early, which must cost less
 _STEADY = Constant(0.01)  # the default latency
 BOUNDS = Bounds(states_max=12_000)
 ONE_PRIMARY, NOTHING_LOST = "one primary for each epoch", "nothing acknowledged is lost"
+
+register = partial(registry.register, batches=[SimulationBatch(TakeoverSimulation)])
 
 
 def _invariants() -> list[Property]:
@@ -700,6 +702,3 @@ def _crash_after_each_promotion(t: Trial) -> None:
         at_s, leader = _expect_failover(t, trace, dead_s=at_s, whose=leader)
         at_s += 0.001  # the new primary's response is still in flight
         faults.append([crash(CONTROLLER, at_s), restart(CONTROLLER, at_s + 0.2)])
-
-
-register_simulation(TakeoverSimulation)

@@ -6,7 +6,7 @@
     simulation  the base class of a task's monitors, which see every event
     limits      finds how long a run must be to exceed a limit in the learner's code
     shrinking   minimizes a failing schedule
-    checks      adds a simulation to a task's checks, and decides which of them a failure costs
+    checks      makes a simulation a batch, and decides which checks a failure costs
 
 docs/contributing/exercises.md explains how to use them.
 """

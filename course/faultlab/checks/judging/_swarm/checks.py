@@ -1,4 +1,4 @@
-"""Adds a `Simulation` to a task's checks, which share one batch of schedules.
+"""The batch of schedules that a `Simulation` gives a task's checks.
 
 - A batch finds at most one failure, so one mistake costs only the checks that `Simulation.blame` names.
 - The failure counts only if the examples of all those checks pass. Until then, it most likely comes from a mistake that
@@ -7,57 +7,50 @@
 
 import random
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
 from functools import partial
-from typing import TypeVar
 
 from faultlab.checks.judging._swarm import limits, lines
 from faultlab.checks.judging._swarm.captions import caption
 from faultlab.checks.judging._swarm.shrinking import Failure, shrink
 from faultlab.checks.judging._swarm.simulation import SHARED_STATE, Simulation
-from faultlab.checks.judging.card import NOT_HERE, RIGHT, Schedule
+from faultlab.checks.judging.batches import Finding, ScheduleBatch, once
+from faultlab.checks.judging.card import Schedule
 from faultlab.checks.judging.evidence import shared
-from faultlab.checks.judging.play import judge
-from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.checks.judging.play import all_pass
 from faultlab.checks.judging.runs import wrong
-from faultlab.checks.judging.subject import SubjectLost
 from faultlab.checks.judging.trial import _MINIMIZED, Trial
 
-SimulationType = TypeVar("SimulationType", bound=type[Simulation])
 FAILURES_MAX = 4  # how long to keep looking for a safety violation, after one of another kind
 # For the schedules that aim at the numbers in the learner's code. They must end well within a check's time limit.
 LIMITS_HANDLERS = 25_000
 
 
-class Batch(list[str]):
-    """The test case that stands for all the schedules of one batch."""
+class SimulationBatch(ScheduleBatch):
+    def __init__(self, simulation: type[Simulation]) -> None:
+        self.checks = simulation.checks
+        self._simulation = simulation
 
-    def __init__(self, number: int) -> None:
-        super().__init__()
-        self.number = number
+    def search(self, t: Trial, check: str, case: Schedule) -> Finding | None:
+        return _finding(self._simulation, t)
 
+    def is_own(self, case: Schedule) -> bool:
+        return bool(case) and isinstance(case[0], str) and case[0].startswith("cluster(")
 
-@dataclass
-class Finding:
-    is_started: bool = False
-    failure: Failure | None = None
-    blamed: Sequence[str] = ()
+    def replay(self, t: Trial, check: str, case: Schedule) -> float | None:
+        try:
+            violation = self._simulation(t).run(case)
+        except lines.InvalidStep as error:
+            t.fail(str(error))
+        return None if violation is None else _report(self._simulation, Failure(case, violation), t)
 
-
-def register_simulation(simulation: SimulationType) -> SimulationType:
-    """Extend the checks that the class names, which must be registered already. Each can then also run a schedule."""
-    for name in simulation.checks:
-        check = CHECKS[name]
-        run = partial(_run, simulation, check)
-        run.__module__ = check.run.__module__
-        CHECKS[name] = replace(
-            check,
-            run=run,
-            hidden=max(1, check.hidden),
-            parse=partial(_parse, simulation),
-            _batch_cases=lambda number: [Batch(number)],
-        )
-    return simulation
+    def parse(self, text: str) -> Schedule:
+        schedule = lines.split(text)
+        owner: type = self._simulation
+        for line in schedule:
+            lines.parse(owner, line)
+        if not self.is_own(schedule):
+            raise self._simulation.no_cluster()
+        return schedule
 
 
 def generate(simulation: type[Simulation], batch: int, number: int) -> lines.Lines:
@@ -65,44 +58,8 @@ def generate(simulation: type[Simulation], batch: int, number: int) -> lines.Lin
     return simulation.workload(rng, number).schedule()
 
 
-def _parse(simulation: type[Simulation], text: str) -> Schedule:
-    schedule = lines.split(text)
-    owner: type = simulation
-    for line in schedule:
-        lines.parse(owner, line)
-    if not _is_schedule(schedule):
-        raise simulation.no_cluster()
-    return schedule
-
-
-def _is_schedule(case: Schedule) -> bool:
-    return bool(case) and isinstance(case[0], str) and case[0].startswith("cluster(")
-
-
-def _run(simulation: type[Simulation], check: Check, t: Trial, case: Schedule) -> float | None:
-    if isinstance(case, Batch):
-        finding = _finding(simulation, t, case.number)
-        if finding.failure is not None and check.name in finding.blamed:
-            return _report(simulation, t, finding.failure)
-        return None
-    if not _is_schedule(case):
-        return check.run(t, case)
-    try:
-        violation = simulation(t).run(case)
-    except lines.InvalidStep as error:
-        t.fail(str(error))
-    if violation is not None:
-        return _report(simulation, t, Failure(case, violation))
-    return None
-
-
-def _finding(simulation: type[Simulation], t: Trial, batch: int) -> Finding:
-    finding = shared(t, (simulation.__name__, batch), Finding)
-    # If the batch lost the learner's process, only the check that ran it pays.
-    if not finding.is_started:
-        finding.is_started = True
-        _investigate(simulation, t, batch, finding)
-    return finding
+def _finding(simulation: type[Simulation], t: Trial) -> Finding | None:
+    return once(t, (simulation.__name__, t.seed), partial(_investigate, simulation, t))
 
 
 def _failures(simulation: type[Simulation], t: Trial, batch: int) -> Iterator[tuple[Simulation, Failure]]:
@@ -130,34 +87,33 @@ def _failures(simulation: type[Simulation], t: Trial, batch: int) -> Iterator[tu
             return
 
 
-def _investigate(simulation: type[Simulation], t: Trial, batch: int, finding: Finding) -> None:
+def _investigate(simulation: type[Simulation], t: Trial) -> Finding | None:
     failures: list[Failure] = []
-    required = [
-        name for name in (*simulation.prerequisites, *simulation.checks) if name not in simulation.optional_checks
-    ]
+    # The later checks go first, because they're the ones that an unfinished solution fails.
+    latest_first = reversed([*simulation.prerequisites, *simulation.checks])
+    required = [name for name in latest_first if name not in simulation.optional_checks]
     only_check = ""  # set if the examples fail, but a safety violation would still cost this check
-    for run, failure in _failures(simulation, t, batch):
-        if simulation.builds_on and _finding(simulation.builds_on, t, batch).failure:
-            return
-        if not failures and (simulation.is_charged_elsewhere(t) or not _examples_pass(required, t)):
+    for run, failure in _failures(simulation, t, t.seed):
+        if simulation.builds_on and _finding(simulation.builds_on, t):
+            return None
+        if not failures and (simulation.is_charged_elsewhere(t) or not all_pass(t, required)):
             only_check = run.safety_check()
             if not only_check:
-                return
+                return None
         failures.append(failure)
         if failure.violation.is_safety or failure.violation.is_hang or len(failures) == FAILURES_MAX:
             break
-    if failures:
-        worst = max(failures, key=lambda failure: (failure.violation.is_safety, -failure.violation.credit))
-        if only_check and not worst.violation.is_safety:
-            return
-        finding.failure = shrink(simulation, t, worst)
-        if only_check:
-            finding.blamed = [only_check]
-            return
-        schedule, violation = finding.failure
-        monitor = simulation(t)
-        is_shared_state = violation.rule == SHARED_STATE
-        finding.blamed = [monitor.shared_state_check()] if is_shared_state else monitor.blame(violation, schedule)
+    worst = max(failures, key=lambda failure: (failure.violation.is_safety, -failure.violation.credit), default=None)
+    if worst is None or (only_check and not worst.violation.is_safety):
+        return None
+    shrunk = shrink(simulation, t, worst)
+    blamed = [only_check] if only_check else _blame(simulation(t), shrunk)
+    return Finding(blamed, partial(_report, simulation, shrunk))
+
+
+def _blame(monitor: Simulation, failure: Failure) -> Sequence[str]:
+    schedule, violation = failure
+    return [monitor.shared_state_check()] if violation.rule == SHARED_STATE else monitor.blame(violation, schedule)
 
 
 def _needs_skipped_work(run: Simulation, failure: Failure) -> bool:
@@ -165,21 +121,10 @@ def _needs_skipped_work(run: Simulation, failure: Failure) -> bool:
         return False
     blamed = run.blame(failure.violation, failure.schedule[: failure.violation.line + 1])
     optional = (name for name in blamed if name in run.optional_checks)
-    return not all(shared(run.t, ("examples", name), partial(_examples_pass, [name], run.t)) for name in optional)
+    return not all(shared(run.t, ("examples", name), partial(all_pass, run.t, [name])) for name in optional)
 
 
-def _examples_pass(names: Sequence[str], t: Trial) -> bool:
-    # The later checks go first, because they're the ones that an unfinished solution fails.
-    for name in reversed(names):
-        verdict = judge(CHECKS[name], t.subject, t.objects, shorten=False)
-        if verdict.lost:
-            raise SubjectLost(verdict.message)
-        if verdict.status not in (RIGHT, NOT_HERE):
-            return False
-    return True
-
-
-def _report(simulation: type[Simulation], t: Trial, failure: Failure) -> float:
+def _report(simulation: type[Simulation], failure: Failure, t: Trial) -> float:
     schedule, violation = failure
     t.minimal_case, t.cause = schedule, _MINIMIZED
     steps_run = [*schedule, "recover()"][: violation.line + 1]

@@ -19,10 +19,10 @@ def answers(task_name):
     return task, {candidate.name: candidate for candidate in loading.candidates(task)}
 
 
-def play(check, answer, case):
+def play(check, answer, case, batch=None):
     task, candidates = answers(check.partition(".")[0])
     subject = Subject(LocalChannel(submission(candidates[answer])))
-    return play_once(judging.find(check), subject, [*map(named, task.objects[check])], case, 0, True)
+    return play_once(judging.find(check), subject, [*map(named, task.objects[check])], case, 0, True, batch)
 
 
 @pytest.mark.slow
@@ -34,8 +34,8 @@ def play(check, answer, case):
     ],
 )
 def test_a_failure_is_short_names_its_rule_and_replays(check, mutant, rule):
-    (batch,) = judging.find(check)._batch_cases(0)
-    verdict = play(check, mutant, batch)
+    (batch,) = judging.find(check).batches
+    verdict = play(check, mutant, [], batch)
     assert verdict.message.startswith(rule) and len(verdict.schedule) <= 15
     assert play(check, mutant, verdict.schedule).message == verdict.message
     assert play(check, "reference", verdict.schedule).status == judging.RIGHT

@@ -44,7 +44,7 @@ def test_generated_cases_exercise_every_rule_and_the_reference_passes(spec):
     subject = Subject(LocalChannel({"Answer": reference(spec.topic, spec.objects[0])}))
     name = f"{spec.topic}.{next(iter(spec.rules))}"
     cases = [case for seed in range(10) for case in judging.find(name).hidden_cases(seed)]
-    for case in [*cases, *judging.find(name)._batch_cases(0)]:
+    for case in [*cases, *judging.find(name).batches[0].cases(name, 0)]:
         assert judging.judge(with_schedule(name, list(case)), subject, [named("Answer")])
     reports = [report for findings in subject.memo.values() for report in findings.reports.values()]
     assert not any(report.violations or report.stopped for report in reports)
