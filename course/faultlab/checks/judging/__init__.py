@@ -14,7 +14,7 @@ Running checks
     registry    finds a check by name
     custom      loads an instructor's own checks
     engine      turns a specification into checks; `program` runs their test cases next to the learner's code
-    play        runs a check's test cases and shrinks a failure
+    play        runs a check's test cases; `shrinker` minimizes a failure
     card        shows the verdict; `story` draws the calls of a hand-written check, and `side_by_side` draws SQL
     cell        `check` in a notebook; `_test_cells` parses the same call for the grader
     subject     the RPC client for the learner's code; `servant` is the server, and `scripts` has its stubs

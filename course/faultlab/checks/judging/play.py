@@ -14,6 +14,7 @@ from faultlab.checks.judging import _money
 from faultlab.checks.judging.batches import Batch
 from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, PARTLY, RIGHT, WRONG, Schedule, Verdict
 from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.checks.judging.shrinker import OutOfBudget, Shrinker
 from faultlab.checks.judging.side_by_side import bounded
 from faultlab.checks.judging.subject import Ref, Subject, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import _MINIMIZED, TOO_SLOW, Failed, NotHere, Trial
@@ -214,28 +215,27 @@ def _shrink(check: Check, subject: Subject, objects: Sequence[Ref], verdict: Ver
     """Make the test case shorter and simpler, as long as the same check still fails with the same cause."""
     end = time.monotonic() + SHRINK_SECONDS_MAX
     # A case that can be simplified is a program, which runs in one message, so many more runs are affordable.
-    runs_left = SHRINK_RUNS_MAX * (5 if check.simplify else 1)
+    runs_max = SHRINK_RUNS_MAX * (5 if check.simplify else 1)
 
-    def still_fails(case: Schedule) -> bool:
-        nonlocal verdict, runs_left
-        if (check.simplify and not case) or runs_left <= 0 or time.monotonic() > end:
-            return False
+    def attempt(case: Schedule) -> Schedule | None:
+        nonlocal verdict
+        if time.monotonic() > end:
+            raise OutOfBudget
+        if check.simplify and not case:
+            return None
         again = play_once(check, subject, objects, case, verdict.seed or 0, verdict.hidden)
-        runs_left = 0 if again.lost else runs_left - 1
-        is_same_kind = (again.cause, again.loses_money) == (verdict.cause, verdict.loses_money)
-        if again.status == WRONG and not again.lost and is_same_kind:
-            verdict = again
-        return verdict is again
+        if again.lost:
+            raise OutOfBudget
+        if again.status != WRONG or (again.cause, again.loses_money) != (verdict.cause, verdict.loses_money):
+            return None
+        verdict = again
+        return case
 
-    while True:
-        before = case = verdict.schedule or []
-        for size in (size for size in (1024, 256, 64, 16, 4, 1) if size == 1 or len(case) >= 4 * size):
-            position = len(case) - size
-            while position >= 0:
-                shorter = case[:position] + case[position + size :]
-                case = shorter if still_fails(shorter) else case
-                position = min(position, len(case)) - size
-        while check.simplify and any(map(still_fails, check.simplify(case))):
-            case = verdict.schedule or []
-        if case == before or not check.simplify:
-            return verdict
+    shrinker = Shrinker(verdict.schedule or [], attempt, runs_max=runs_max)
+    shrinker.shrink(sizes=_few_sizes, simpler_cases=check.simplify or (lambda case: ()), repeat=bool(check.simplify))
+    return verdict
+
+
+def _few_sizes(length: int) -> list[int]:
+    """A learner waits for these runs, and most cases are short."""
+    return [size for size in (1024, 256, 64, 16, 4) if length >= 4 * size] + [1]

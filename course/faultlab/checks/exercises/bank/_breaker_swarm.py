@@ -10,12 +10,12 @@ from typing import NamedTuple, NoReturn
 from faultlab.checks.exercises.bank import _breaker_monitor, _breaker_schedules
 from faultlab.checks.exercises.bank._breaker_monitor import DUPLICATED, HANG, LOST, OPENING, RECOVERY, Violation
 from faultlab.checks.judging import Schedule, Trial
-from faultlab.checks.judging._minimize import minimize
 from faultlab.checks.judging._payment_world import OUTCOMES, World
 from faultlab.checks.judging._swarm import limits, lines
 from faultlab.checks.judging.batches import Finding, ScheduleBatch
 from faultlab.checks.judging.evidence import shared
 from faultlab.checks.judging.play import all_pass
+from faultlab.checks.judging.shrinker import OutOfBudget, Shrinker
 from faultlab.checks.judging.trial import _MINIMIZED
 from faultlab.i18n import N_, _
 
@@ -30,7 +30,7 @@ STEPS = [
     "restart",
     "open_another_breaker",
 ]
-SHRINK_RUNS_MAX, SHRINK_CALLS_MAX = 150, 200_000
+SHRINK_RUNS_MAX, SHRINK_CALLS_MAX = 400, 200_000
 LARGE = 250  # with this many payments or seconds in one step, running out of time may only mean slow code
 
 
@@ -115,24 +115,19 @@ def _is_large(schedule: list[str]) -> bool:
 def _shrink(t: Trial, failure: Failure) -> Failure:
     calls_left = SHRINK_CALLS_MAX
 
-    def still_fails(schedule: list[str]) -> bool:
+    def attempt(schedule: list[str]) -> list[str] | None:
         nonlocal failure, calls_left
         if calls_left <= 0:
-            return False
+            raise OutOfBudget
         violation, calls = _breaker_monitor.run(t, _steps(schedule))
         calls_left = 0 if violation and violation.kind == HANG else calls_left - calls
-        if violation is not None and violation.kind == failure.violation.kind:
-            failure = Failure(schedule, violation)
-        return failure.schedule is schedule
+        if violation is None or violation.kind != failure.violation.kind:
+            return None
+        failure = Failure(schedule, violation)
+        return schedule
 
-    minimize(failure.schedule, still_fails, SHRINK_RUNS_MAX)
-    for position in range(len(failure.schedule)):
-        before, after = failure.schedule[:position], failure.schedule[position + 1 :]
-        is_simpler = True
-        while is_simpler:
-            candidates = lines.simpler(World, failure.schedule[position], ())
-            is_simpler = any(still_fails([*before, line, *after]) for line in candidates)
-    minimize(failure.schedule, still_fails, SHRINK_RUNS_MAX)
+    shrinker = Shrinker(failure.schedule, attempt, runs_max=SHRINK_RUNS_MAX)
+    shrinker.shrink(simpler_steps=lambda line: lines.simpler(World, line, ()))
     return failure
 
 

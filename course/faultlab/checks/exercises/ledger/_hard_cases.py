@@ -16,9 +16,9 @@ from faultlab.checks.exercises.ledger.cases import parse
 from faultlab.checks.exercises.ledger.replay import Violation
 from faultlab.checks.exercises.ledger.runner import first_violation
 from faultlab.checks.judging import Trial, _money
-from faultlab.checks.judging._minimize import minimize
 from faultlab.checks.judging.evidence import shared
 from faultlab.checks.judging.registry import CHECKS
+from faultlab.checks.judging.shrinker import Shrinker
 from faultlab.checks.judging.subject import SubjectError, named
 from faultlab.checks.judging.trial import TOO_SLOW
 
@@ -71,14 +71,14 @@ def _is_defined(trial: Trial) -> bool:
 
 
 def _shrink(trial: Trial, lines: list[str], violation: Violation) -> tuple[list[str], Violation]:
-    def still_fails(shorter: list[str]) -> bool:
+    def attempt(shorter: list[str]) -> list[str] | None:
         nonlocal violation
         with suppress(ValueError):  # the case has lost an account that it needs
             found = _violation(trial, shorter)
             if found and (found.cause, found._loses_money) == (violation.cause, violation._loses_money):
                 violation = found
-                return True
-        return False
+                return shorter
+        return None
 
-    lines = minimize(lines, still_fails, SHRINK_RUNS_MAX)
+    lines = Shrinker(lines, attempt, runs_max=SHRINK_RUNS_MAX).shrink()
     return lines, violation
