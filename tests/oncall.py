@@ -10,7 +10,7 @@ from faultlab.models._oncall.drill import replay
 from faultlab.models._oncall.incidents import EXPERT, built_in
 from faultlab.models._oncall.responder import DIAGNOSIS_S, good_response
 from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.system import MODEL, PARTITIONS, PARTNERS, RPO_S
+from faultlab.models._oncall.system import PARTITIONS, PARTNERS, RPO_S
 
 HARMLESS_LEVERS = [
     *(f"rollback {change}" for change in CHANGE_IDS),
@@ -41,10 +41,10 @@ BLIND = {
 }
 
 
-def scenario_at(incident, target, model=MODEL):
+def scenario_at(incident, target):
     """A scenario with this target, and without any settings that only some seeds have."""
     for seed in count():
-        scenario = choose(incident, seed, model=model)
+        scenario = choose(incident, seed)
         if scenario.target == target and not (scenario.settings and scenario.incident.settings_chance < 1):
             return scenario
 

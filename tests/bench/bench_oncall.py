@@ -16,8 +16,7 @@ import goals
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 
 from faultlab.models._oncall.drill import replay
-from faultlab.models._oncall.incidents import built_in
-from faultlab.models._oncall.scenario import choose
+from faultlab.models._oncall.scenario import candidates, choose
 from faultlab.models._oncall.system import DRILL_S
 from tests.oncall import BLIND, debrief, expert_scenarios, is_solved, memorized_scripts, scenario_at, share_reaching_80
 from tests.oncall_simpy import PerRequest, steps_of
@@ -90,7 +89,7 @@ def compare_with_simpy() -> None:
 
 
 def scenarios(seeds: int) -> list:
-    return [choose(name, seed) for name in built_in(model=1) for seed in range(1000, 1000 + seeds)]
+    return [choose(kind.name, seed) for kind in candidates("any", None) for seed in range(1000, 1000 + seeds)]
 
 
 def measure_fairness() -> None:

@@ -163,8 +163,8 @@ def test_a_reload_keeps_the_run_and_the_next_drill_is_one_that_has_not_been_play
     click(drill, "next")
     assert "drill=easy" in visitor.url
 
-    # A link from before there were models.
+    # Opening a link replays its actions.
     visitor.goto(f"{site}/en/on-call.html#drill=hard&seed=6&actions=10:00+failover")
     click(drill, "shared")
     expect(drill.locator(".oc-score b")).to_have_text("73")
-    expect(drill.locator(".oc-results tbody tr").last.locator("td")).to_have_text(["0", "0", "0"])
+    expect(drill.locator(".oc-results tbody tr").last.locator("td")).to_have_text(["2,249", "0", "2,337"])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import NotRequired, TypedDict
+from typing import TypedDict
 
 from faultlab.models._oncall import incidents
 from faultlab.models._oncall.actions import minutes, parse_log
@@ -11,7 +11,6 @@ from faultlab.models._oncall.debrief import debrief_of
 from faultlab.models._oncall.drill import replay
 from faultlab.models._oncall.responder import good_response
 from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.system import MODEL
 
 # Every key of the format.
 INCIDENTS = """\
@@ -48,7 +47,6 @@ class Run(TypedDict):
     seed: int
     file: str  # The file of incidents, or "" for the built-in ones.
     actions: list[str]
-    model: NotRequired[int]  # Release 0.4.0 had only model 1, and didn't record it.
 
 
 class Result(TypedDict):
@@ -59,7 +57,7 @@ class Result(TypedDict):
 
 def play(run: Run, folder: Path) -> Result:
     known = incidents.load(folder / run["file"]) if run["file"] else None
-    scenario = choose(run["drill"], run["seed"], known, run.get("model", 1))
+    scenario = choose(run["drill"], run["seed"], known)
     debrief = debrief_of(replay(scenario, parse_log(run["actions"])))
     return {"incident": scenario.incident.name, "score": debrief.score, "effects": debrief.effects}
 
@@ -73,7 +71,6 @@ def slow_response(drill: str, seed: int, file: Path | None = None) -> Run:
         "seed": seed,
         "file": file.name if file else "",
         "actions": ["0:05 restart workers", *actions],
-        "model": MODEL,
     }
 
 
@@ -86,5 +83,5 @@ def record(folder: Path) -> None:
     drills = ["guided", "easy", "medium", "hard", *incidents.built_in()]
     runs = [slow_response(drill, seed) for seed, drill in enumerate(drills, start=1)]
     runs.append(slow_response("easy", 1, file))
-    runs.append({"drill": "medium", "seed": 7, "file": "", "actions": EVERY_VERB, "model": MODEL})
+    runs.append({"drill": "medium", "seed": 7, "file": "", "actions": EVERY_VERB})
     write(folder / "logs.json", [{"run": run, "result": play(run, folder)} for run in runs])

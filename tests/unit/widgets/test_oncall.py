@@ -1,6 +1,5 @@
 """The drill's panel, without a browser."""
 
-import ast
 import json
 
 import pytest
@@ -12,8 +11,6 @@ from faultlab.models._oncall.scenario import choose
 from faultlab.models._oncall.system import COMPONENTS
 from faultlab.widgets import oncall_drill
 from tests.oncall import scenario_at
-
-STARTER = 'DRILL_1 = {"seed": None, "actions": []}  # mine'
 
 
 def shown(panel, **state):
@@ -63,15 +60,11 @@ def test_the_postmortem_has_the_timeline_in_order():
     assert [event.split()[0] for _time, event in rows] == ["Change", "First", "Page:", "Roll", "Errors"]
 
 
-def test_an_answer_cell_gets_the_run_unless_it_has_a_better_one():
-    panel, over = oncall_drill("easy", answer="DRILL_1"), {"elapsed_s": 1800, "tab": "debrief"}
-    log = [str(action) for action in good_response(choose("easy", 8, model=1)).actions]
-    cell = shown(panel, seed=8, actions=log, cell=STARTER, **over)["answer"]["cell"]
-    assert ast.literal_eval(cell.partition("= ")[2]) == {"seed": 8, "actions": log} and cell.endswith("# mine")
-    assert shown(panel, seed=9, cell=cell, **over)["answer"] == {
-        "note": "DRILL_1 keeps your earlier run, which scored 100."
-    }
-    assert shown(panel, seed=9, cell="", **over)["answer"]["code"] == 'DRILL_1 = {"seed": 9, "actions": []}'
+@pytest.mark.parametrize("stored", [{"model": 1}, {"model": 2}, {"answer": "DRILL_1"}])
+def test_a_stored_run_replays_like_a_new_one(stored):
+    run = {"seed": 6, "actions": ["10:00 failover"]}
+    over = {"elapsed_s": 1800, "tab": "debrief", **run}
+    assert shown(oncall_drill("hard", **run, **stored), **over, **stored) == shown(oncall_drill("hard", **run), **over)
 
 
 @pytest.mark.parametrize(
@@ -82,10 +75,6 @@ def test_an_answer_cell_gets_the_run_unless_it_has_a_better_one():
         ({"seed": "7"}, "whole number"),
         ({"drill": "any", "actions": ["0:00 failover"]}, "needs the seed"),
         ({"actions": ["later"]}, "Line 1"),
-        ({"drill": "expert", "seed": 3, "actions": ["0:00 failover"]}, "needs the model"),
-        ({"model": 3}, "from 1 to 2"),
-        ({"drill": "expert", "model": 1}, "Unknown drill 'expert'"),
-        ({"answer": "DRILL_1", "model": 2}, "only model 1"),
         ({"file": "missing.toml"}, "missing.toml: No such file"),
     ],
 )
@@ -124,11 +113,6 @@ def test_a_false_alarm_keeps_firing_and_lost_writes_come_to_light():
     assert not shown(oncall_drill("false-alarm", seed=1), elapsed_s=400)["is_resolved"]
     view = shown(oncall_drill("replica-lag", seed=1), elapsed_s=400, actions=["0:00 failover"])
     assert view["is_resolved"] and "disappeared" in view["hint"]["text"]
-
-
-def test_a_graded_drill_has_no_senior_engineer():
-    topics = [prompt["topic"] for prompt in shown(oncall_drill("easy", answer="DRILL_1"), tab="team")["prompts"]]
-    assert "support" in topics and "senior" not in topics
 
 
 def test_a_new_drill_is_a_kind_that_the_learner_has_not_played():

@@ -18,5 +18,4 @@ every action, follow from queues, retries, a cache, and replication. The engine 
     effects     judges each action by replaying the drill without it
     debrief     scores a run against doing nothing and against that runbook
     cleanup     finds the mitigations that a run left in place
-    answers     replays an action log from an older copy of exercise 3.8
 """

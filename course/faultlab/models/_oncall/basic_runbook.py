@@ -1,4 +1,4 @@
-"""The runbook for an incident with one fault. It's all of model 1's good response, so its decisions can't change.
+"""The runbook for an incident with one fault.
 
 Its rules go from the most specific evidence to the least, because saturation and retries look the same whatever caused
 them. The thresholds are an operator's rules of thumb, such as "three times the usual traffic", rather than constants of

@@ -54,7 +54,6 @@ class Clue:
 
 @dataclass(frozen=True)
 class Debrief:
-    model: int
     yours: Outcome
     nothing: Outcome  # the same scenario with no actions
     good: Outcome  # the same scenario handled by `responder.good_response`
@@ -71,7 +70,7 @@ class Debrief:
     def has_no_benchmark(self) -> bool:
         """Whether the runbook is no use against a lasting outage, which can happen with an instructor's incident."""
         is_useless = self.nothing.budget_spent - self.good.budget_spent < NEGLIGIBLE
-        return self.model > 1 and is_useless and self.nothing.mitigated_s is None
+        return is_useless and self.nothing.mitigated_s is None
 
     @property
     def saved(self) -> float:
@@ -91,7 +90,7 @@ class Debrief:
 
     @property
     def is_loss_avoidable(self) -> bool:
-        return _is_loss_avoidable(self.model, self.yours, self.good)
+        return _is_loss_avoidable(self.yours, self.good)
 
     @property
     def score(self) -> int:
@@ -101,8 +100,8 @@ class Debrief:
         return max(0, round(100 * self.saved) - self.penalty - unfinished_points)
 
 
-def _is_loss_avoidable(model: int, yours: Outcome, good: Outcome) -> bool:
-    is_acceptable = model > 1 and good.has_failover and yours.lost_s <= RPO_S
+def _is_loss_avoidable(yours: Outcome, good: Outcome) -> bool:
+    is_acceptable = good.has_failover and yours.lost_s <= RPO_S
     return yours.lost_writes > 0 and not is_acceptable
 
 
@@ -110,17 +109,16 @@ def debrief_of(drill: Drill) -> Debrief:
     no_response = replay(drill.scenario, []) if drill.actions else drill
     good_drill = good_response(drill.scenario)
     yours, good = outcome(drill), outcome(good_drill)
-    model = drill.scenario.model
     verdicts = judge_actions(drill, good.actions, is_mitigated=yours.mitigated_s is not None)
     effects = [verdict.effect for verdict in verdicts]
     needless_actions = sum(verdict.is_penalized for verdict in verdicts)
-    if _is_loss_avoidable(model, yours, good):
+    if _is_loss_avoidable(yours, good):
         effects = [
             HURT if action.verb == "failover" else effect for action, effect in zip(yours.actions, effects, strict=True)
         ]
-    is_unfinished = model > 1 and not _stays_fixed(drill, yours) and _stays_fixed(good_drill, good)
+    is_unfinished = not _stays_fixed(drill, yours) and _stays_fixed(good_drill, good)
     nothing, clue = outcome(no_response), _find_clue(no_response)
-    return Debrief(model, yours, nothing, good, clue, effects, needless_actions, is_unfinished)
+    return Debrief(yours, nothing, good, clue, effects, needless_actions, is_unfinished)
 
 
 def _stays_fixed(drill: Drill, result: Outcome) -> bool:

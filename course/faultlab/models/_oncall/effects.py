@@ -11,7 +11,7 @@ from faultlab.models._oncall.system import HEALTHY, STEP_S
 HELPED, NO_EFFECT, HURT = "helped", "no effect", "hurt"
 # Reasonable attempts that didn't help. They cost no points, only whatever error budget they spent.
 NOT_ENOUGH, REDUNDANT = "not enough", "redundant"
-HELPED_AT_FIRST, TOO_EARLY, UNDONE = "helped at first", "too early", "undone"  # Since model 2.
+HELPED_AT_FIRST, TOO_EARLY, UNDONE = "helped at first", "too early", "undone"
 BACKFIRED, UNDONE_TOO_SOON = "backfired", "undone too soon"  # HELPED_AT_FIRST and UNDONE, if the run is worse for them.
 HARMFUL = (HURT, TOO_EARLY, BACKFIRED, UNDONE_TOO_SOON)
 
@@ -32,10 +32,9 @@ def judge_actions(drill: Drill, good_actions: list[Action], is_mitigated: bool) 
     effects, costs = _replay_without_each(drill, good_settings)
     # The good response's commands are free, as often as it uses them, and so is rolling back the culprit.
     free_uses = Counter(action.command for action in good_actions)
-    if drill.scenario.model > 1:
-        free_uses |= Counter([f"rollback {drill.scenario.culprit_id}"])
+    free_uses |= Counter([f"rollback {drill.scenario.culprit_id}"])
     # If the outage never ended, so is a first try at the right setting with the wrong value.
-    untried_settings = set() if is_mitigated or drill.scenario.model == 1 else set(good_settings)
+    untried_settings = set() if is_mitigated else set(good_settings)
 
     verdicts = []
     premature_switches = set()
@@ -52,7 +51,7 @@ def judge_actions(drill: Drill, good_actions: list[Action], is_mitigated: bool) 
             effect = UNDONE_TOO_SOON
         elif effect == HELPED_AT_FIRST and is_clear_harm:
             effect = BACKFIRED
-        elif effect == HURT and is_repeated and drill.scenario.model > 1:
+        elif effect == HURT and is_repeated:
             effect = TOO_EARLY
             premature_switches.add(action.switch)
         elif effect in (NO_EFFECT, HURT) and is_free and not is_clear_harm:
@@ -73,7 +72,6 @@ def _replay_without_each(drill: Drill, good_settings: set[str]) -> tuple[list[st
     An action that didn't help stays out of later replays, so only one of two redundant actions counts. An undo stays
     in, because the action that it undid is judged by the time that it was in place."""
     actions = drill.actions
-    is_model_1 = drill.scenario.model == 1
     effects, costs = [HELPED] * len(actions), [0.0] * len(actions)
     test_order = sorted(range(len(actions)), key=lambda index: (actions[index].setting in good_settings, -index))
     kept, best = list(range(len(actions))), drill
@@ -81,15 +79,15 @@ def _replay_without_each(drill: Drill, good_settings: set[str]) -> tuple[list[st
         without = replay(drill.scenario, [actions[index] for index in kept if index != tested])
         saved = budget_spent(without) - budget_spent(best)
         costs[tested] = -saved
-        if not is_model_1 and is_undo(drill, tested):
+        if is_undo(drill, tested):
             effects[tested] = UNDONE
             continue
         if saved > NEGLIGIBLE:
             continue
-        if not is_model_1 and _saved_writes(actions[tested], best, without):
+        if _saved_writes(actions[tested], best, without):
             effects[tested] = BACKFIRED if _hurt_after_failover(best, without) else HELPED
             continue
-        if not is_model_1 and _helped_at_first(actions[tested], best, without):
+        if _helped_at_first(actions[tested], best, without):
             effects[tested] = HELPED_AT_FIRST
         else:
             effects[tested] = HURT if saved < -NEGLIGIBLE else NO_EFFECT

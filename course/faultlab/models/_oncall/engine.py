@@ -35,7 +35,6 @@ class Bank:
     def __init__(self, scenario: Scenario, start_s: int = 0) -> None:
         """Start in a steady state at `start_s`, which must be before the first fault."""
         self._scenario = scenario
-        self.model = scenario.model
         self._rng = stream(scenario.seed, "traffic")
         self.controls = Controls(scenario.changes, scenario.settings)
         self._faults = Faults(scenario, self.controls)
@@ -65,8 +64,7 @@ class Bank:
         for fault in self._faults.all:
             if self.now_s == fault.onset_s or self._strikes_again(fault):
                 self._strike(fault)
-        if self.model > 1:
-            self._start_new_processes(instances_before)
+        self._start_new_processes(instances_before)
 
         databases = self._step_databases()
         partitions = self._settle_payments()
@@ -77,9 +75,8 @@ class Bank:
 
     @property
     def unreplicated_writes(self) -> int:
-        # Since model 2, lag is measured in seconds of the usual write traffic, so it's proportional to the writes.
-        commits_per_s = self._commits_per_s if self.model == 1 else self._usual_commits_per_s
-        return int(commits_per_s * self.lag_s)
+        # Lag is measured in seconds of the usual write traffic, so it's proportional to the writes.
+        return int(self._usual_commits_per_s * self.lag_s)
 
     def start(self, action: Action) -> None:
         # A failover fences the primary first, and whatever it hasn't shipped by then is gone.
@@ -122,7 +119,7 @@ class Bank:
             self.controls.apply(Action(0, "drain", (fault.target,)))
 
     def _strikes_again(self, fault: Fault) -> bool:
-        if fault.effect != "poison" or not fault.culprit_id or self.model == 1:
+        if fault.effect != "poison" or not fault.culprit_id:
             return False
         return (self.now_s - fault.onset_s) % POISON_EVERY_S == 0 and self._faults.severity(fault, self.now_s) > 0
 
@@ -254,9 +251,7 @@ class Bank:
         overhead = 0.0
         for leak in self._leaks:
             if leak.target == name:
-                # In model 1, rolling back a leak's cause also ended its slowdown, although the memory stayed full.
-                size = self._fault_size("leak", name) if self.model == 1 else leak.size
-                overhead = size * self._memory[name].pressure
+                overhead = leak.size * self._memory[name].pressure
         return overhead
 
     def _step_zone(self, service: str, name: str, requests_per_s: float, work_s: float, dependency: Dependency) -> Zone:
@@ -314,8 +309,7 @@ class Bank:
         for name, service in frame.services.items():
             self._served_per_s[name] = (self._served_per_s[name] + service.served_per_s) / 2
         payments = frame.services["payments"]
-        transfers_per_s = payments.served_per_s if self.model == 1 else payments.distinct_served_per_s
-        self._commits_per_s = transfers_per_s * payments.correct
+        self._commits_per_s = payments.distinct_served_per_s * payments.correct
 
         reads_per_s = frame.services["accounts"].served_per_s * (1 - frame.databases[frame.reads_from].failed)
         filled = reads_per_s * (1 - self._cache_hit_ratio) / system.CACHE_KEYS
@@ -325,15 +319,15 @@ class Bank:
         if not self.controls.has_failed_over:
             self._replicate()
         for leak in self._leaks:
-            has_stopped = self.model > 1 and self._faults.is_over(leak, self.now_s)
+            has_stopped = self._faults.is_over(leak, self.now_s)
             if self.now_s > leak.onset_s - leak.fills_s and not has_stopped:
                 self._memory[leak.target].leak(_leaked_per_s(leak) * STEP_S)
 
     def _replicate(self) -> None:
         shortfall = self._fault_size("lag", "replica")
         replayed = 1 - shortfall if shortfall else REPLAY_SPEED
-        # With fewer writes, a slow replica can catch up. In model 1, it couldn't.
-        written = 1.0 if self.model == 1 else self._commits_per_s / self._usual_commits_per_s
+        # With fewer writes, a slow replica can catch up.
+        written = self._commits_per_s / self._usual_commits_per_s
         in_flight_s = written * (system.NORMAL_LAG_S + DISK_LAG_S * self._fault_size("disk", "primary"))
         self.lag_s = max(in_flight_s, self.lag_s + (written - replayed) * STEP_S)
 

@@ -13,7 +13,6 @@ from faultlab.models._oncall.system import (
     DATABASE_CORES,
     DEPENDENCY_S,
     INSTANCES_PER_ZONE,
-    MODEL,
     PARTITIONS,
     PARTNERS,
     SERVICES,
@@ -91,11 +90,8 @@ class Incident(FaultKind):
 
 
 @cache
-def built_in(model: int = MODEL) -> dict[str, Incident]:
-    if model > 1:
-        return load(Path(__file__).with_name("incidents.toml"))
-    incidents = {name: incident for name, incident in built_in().items() if incident.level != EXPERT}
-    return incidents | load(Path(__file__).with_name("model_1.toml"))
+def built_in() -> dict[str, Incident]:
+    return load(Path(__file__).with_name("incidents.toml"))
 
 
 def load(path: Path) -> dict[str, Incident]:

@@ -4,7 +4,6 @@ It gets the graphs, the change log, and the settings, and never the incident.
 """
 
 from faultlab.models._oncall.actions import parse_command
-from faultlab.models._oncall.basic_runbook import BasicRunbook
 from faultlab.models._oncall.drill import Drill
 from faultlab.models._oncall.runbook import Runbook
 from faultlab.models._oncall.scenario import Scenario
@@ -17,8 +16,7 @@ RECHECK_S = 30
 
 def good_response(scenario: Scenario) -> Drill:
     drill = Drill(scenario)
-    runbook_class = BasicRunbook if scenario.model == 1 else Runbook
-    runbook = runbook_class(drill.telemetry, drill.bank.controls)
+    runbook = Runbook(drill.telemetry, drill.bank.controls)
     drill.advance_to(DIAGNOSIS_S)
     while drill.elapsed_s < DRILL_S:
         wait_s = RECHECK_S

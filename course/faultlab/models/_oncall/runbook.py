@@ -1,4 +1,4 @@
-"""Model 2's runbook. It checks whether the usual lever is safe and sufficient before it turns to `BasicRunbook`."""
+"""The runbook. It checks whether the usual lever is safe and sufficient before it turns to `BasicRunbook`."""
 
 from faultlab.models._oncall.basic_runbook import BasicRunbook
 from faultlab.models._oncall.controls import Controls

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from faultlab.models._oncall.actions import CHANGE_IDS, Action
 from faultlab.models._oncall.changes import Change, numbered, recent_changes, with_earlier_deploy
 from faultlab.models._oncall.incidents import EXPERT, LEVELS, Incident, built_in
-from faultlab.models._oncall.system import COMPONENTS, MODEL, STEP_S
+from faultlab.models._oncall.system import COMPONENTS, STEP_S
 from faultlab.sim._error_text import error_text
 from faultlab.sim.streams import stream
 
@@ -38,7 +38,6 @@ class Scenario:
 
     The fields from `target` to `lasts_s` describe the incident's first fault."""
 
-    model: int
     incident: Incident
     seed: int
     target: str  # What the fault hits, such as a service, a zone, or a partner.
@@ -75,22 +74,21 @@ class Scenario:
         return text.replace("{target}", self.target)
 
 
-def choose(drill: str, seed: object, incidents: Mapping[str, Incident] | None = None, model: int = MODEL) -> Scenario:
-    """The scenario for a seed. `drill` is "guided", "any", a level, or an incident's name. Raises ValueError."""
+def choose(drill: str, seed: object, incidents: Mapping[str, Incident] | None = None, model: int = 2) -> Scenario:
+    """The scenario for a seed. `drill` is "guided", "any", a level, or an incident's name. Raises ValueError.
+
+    `model` has no effect."""
     if type(seed) is not int or not 0 <= seed <= SEED_MAX:
         raise ValueError(error_text("The seed must be a whole number from 0 to {max}.", max=SEED_MAX))
-    if type(model) is not int or not 1 <= model <= MODEL:
-        raise ValueError(error_text("The model must be a whole number from 1 to {max}.", max=MODEL))
-    incident = stream(seed, "incident").choice(candidates(drill, incidents, model))
+    incident = stream(seed, "incident").choice(candidates(drill, incidents))
 
-    # Every model draws the same numbers in the same order, so that a seed keeps its outage.
+    # Keep the order of these draws, so that a stored run's seed keeps its outage.
     rng = stream(seed, "scenario", incident.name)
     target_index = rng.choice(range(len(incident.targets)))
     target = incident.targets[target_index]
     onset_s = rng.randrange(8 * 60, 13 * 60, STEP_S)  # Late enough to give the graphs a healthy baseline.
-    changes, culprit_id = _choose_changes(rng, incident, target, onset_s, model)
+    changes, culprit_id = _choose_changes(rng, incident, target, onset_s)
     return Scenario(
-        model=model,
         incident=incident,
         seed=seed,
         target=target,
@@ -107,10 +105,10 @@ def choose(drill: str, seed: object, incidents: Mapping[str, Incident] | None = 
     )
 
 
-def _choose_changes(rng: Random, incident: Incident, target: str, onset_s: int, model: int) -> tuple[list[Change], str]:
+def _choose_changes(rng: Random, incident: Incident, target: str, onset_s: int) -> tuple[list[Change], str]:
     """Return the change log, and the ID of the change that caused the incident ("" if none did)."""
     began_s = onset_s - STEP_S
-    has_leak = incident.effect == "leak" and model > 1
+    has_leak = incident.effect == "leak"
     caused_s = onset_s - incident.fills_s if has_leak else began_s
     suspect = incident.changed or target
     culprit = None
@@ -143,13 +141,13 @@ def _choose_second_fault(rng: Random, incident: Incident, target_index: int, fir
     )
 
 
-def candidates(drill: str, incidents: Mapping[str, Incident] | None, model: int = MODEL) -> list[Incident]:
+def candidates(drill: str, incidents: Mapping[str, Incident] | None) -> list[Incident]:
     """The incidents that a seed picks from. Without an instructor's `incidents`, they're among the built-in ones."""
     if drill == GUIDED:
-        return [built_in(model)[_GUIDED_INCIDENT]]
+        return [built_in()[_GUIDED_INCIDENT]]
     if drill == ANY and not incidents:  # Beginners play this one, so it leaves out the compound incidents.
-        return [incident for incident in built_in(model).values() if incident.level != EXPERT]
-    incidents = incidents or built_in(model)
+        return [incident for incident in built_in().values() if incident.level != EXPERT]
+    incidents = incidents or built_in()
     matching = [incident for incident in incidents.values() if drill and drill in (ANY, incident.level, incident.name)]
     if not matching:
         levels = [level for level in LEVELS if any(incident.level == level for incident in incidents.values())]

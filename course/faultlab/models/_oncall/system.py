@@ -10,10 +10,6 @@ from dataclasses import dataclass
 
 from faultlab.models.bank import demand
 
-# The version of the simulation and its scoring. A stored run names its version, and must keep its score, so any change
-# to a result needs a new one. A run that doesn't name a version was played on model 1.
-MODEL = 2
-
 STEP_S = 10
 DRILL_S = 30 * 60
 

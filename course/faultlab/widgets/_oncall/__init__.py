@@ -14,9 +14,8 @@ from faultlab.models._oncall.actions import Action, parse_log
 from faultlab.models._oncall.debrief import Debrief, debrief_of
 from faultlab.models._oncall.drill import HISTORY_STEP_S, Drill
 from faultlab.models._oncall.scenario import ANY, GUIDED, SEED_MAX, candidates, choose
-from faultlab.models._oncall.system import DRILL_S, MODEL, STEP_S
+from faultlab.models._oncall.system import DRILL_S, STEP_S
 from faultlab.widgets._oncall import report, words
-from faultlab.widgets._oncall.answer import record_run
 from faultlab.widgets._oncall.screen import Screen
 from faultlab.widgets.kit.learner import explain
 from faultlab.widgets.kit.panel import Panel
@@ -29,39 +28,34 @@ class _DrillPanel(Panel):
     topic = "_oncall"
 
     def __init__(
-        self, drill: str, seed: int | None, actions: Sequence[str], file: Path | None, answer: str, model: int | None
+        self, drill: str, seed: int | None, actions: Sequence[str], file: Path | None, model: int | None
     ) -> None:
         self._incidents = incidents.load(file) if file else None
-        self._options: Json = {"drill": drill, "is_random": seed is None, "actions": list(actions), "answer": answer}
+        self._options: Json = {"drill": drill, "is_random": seed is None, "actions": list(actions)}
         self._options |= {"file": str(file) if file else None, "model": model}
-        self._model = MODEL if model is None else model
-        self._cache_key: tuple[str, int, int] | None = None  # the drill, seed, and model of the run in `_screen`
+        self._cache_key: tuple[str, int] | None = None  # the drill and seed of the run in `_screen`
         self._debrief: Debrief | None = None
         first_seed = GUIDED_SEED if seed is None else seed
         # Raise now, in the cell, if the arguments are wrong.
         parse_log(actions)
-        if actions and model is None and not file and drill not in (GUIDED, *_drills_of_model_1()):
-            choose(drill, first_seed)  # A misspelled drill has its own message.
-            raise ValueError(_("This action log needs the model of its run, as in model={n}.", n=MODEL))
-        self._replay(drill, first_seed, self._model, actions=[], elapsed_s=0)
+        self._replay(drill, first_seed, actions=[], elapsed_s=0)
         super().__init__(seed=first_seed)
 
     def describe(self) -> Json:
         limits = {"step_s": STEP_S, "end_s": DRILL_S, "seed_max": SEED_MAX, "history_step_s": HISTORY_STEP_S}
-        drills = {"kinds": self._kinds_by_level(), "latest_model": MODEL}
         return {
             "title": _("On-call drill"),
             "controls": [],
             "words": words.words(),
+            "kinds": self._kinds_by_level(),
             **limits,
-            **drills,
             **self._options,
         }
 
     def _kinds_by_level(self) -> dict[str, list[str]]:
-        known = self._incidents or incidents.built_in(self._model)
+        known = self._incidents or incidents.built_in()
         kinds = {level: [name for name in known if known[name].level == level] for level in incidents.LEVELS}
-        kinds[ANY] = [incident.name for incident in candidates(ANY, self._incidents, self._model)]
+        kinds[ANY] = [incident.name for incident in candidates(ANY, self._incidents)]
         return {level: names for level, names in kinds.items() if names}
 
     def _view_of(self, spec: Mapping[str, Any], values: Mapping[str, Any]) -> Json:
@@ -75,42 +69,34 @@ class _DrillPanel(Panel):
         name = params.get("drill", self._options["drill"])
         actions = parse_log(params.get("actions", []))
         elapsed_s = params.get("elapsed_s")  # None until the learner starts the drill
-        model = params.get("model", self._model)
-        seed = self._unplayed_seed(name, params["seed"], model, params.get("avoid", []))
-        drill = self._replay(name, seed, model, actions, elapsed_s or 0)
+        seed = self._unplayed_seed(name, params["seed"], params.get("avoid", []))
+        drill = self._replay(name, seed, actions, elapsed_s or 0)
         if elapsed_s is None:
             return self._screen.briefing()
-        view = self._screen.view(params, is_guided=name == GUIDED, is_graded=bool(self._options["answer"]))
+        view = self._screen.view(params, is_guided=name == GUIDED)
         if drill.elapsed_s == DRILL_S:
             self._debrief = self._debrief or debrief_of(drill)
             view["debrief"] = report.view(drill, self._debrief, self._screen, params, is_guided=name == GUIDED)
-            if variable := self._options["answer"]:
-                view["answer"] = record_run(variable, name, drill, self._debrief, params.get("cell", ""))
         return view
 
-    def _unplayed_seed(self, name: str, seed: int, model: int, played: list[str]) -> int:
+    def _unplayed_seed(self, name: str, seed: int, played: list[str]) -> int:
         """Return the first seed from `seed` on whose kind of incident isn't in `played`, if the drill has any such."""
-        if played and any(incident.name not in played for incident in candidates(name, self._incidents, model)):
-            while choose(name, seed, self._incidents, model).incident.name in played:
+        if played and any(incident.name not in played for incident in candidates(name, self._incidents)):
+            while choose(name, seed, self._incidents).incident.name in played:
                 seed = (seed + 1) % SEED_MAX
         return seed
 
-    def _replay(self, name: str, seed: int, model: int, actions: list[Action], elapsed_s: int) -> Drill:
+    def _replay(self, name: str, seed: int, actions: list[Action], elapsed_s: int) -> Drill:
         """Return the drill after these actions, continuing the cached run if this one extends it."""
-        if self._cache_key != (name, seed, model) or not _can_resume(self._screen.drill, actions, elapsed_s):
-            self._screen: Screen = Screen(Drill(choose(name, seed, self._incidents, model)))
-            self._cache_key = (name, seed, model)
+        if self._cache_key != (name, seed) or not _can_resume(self._screen.drill, actions, elapsed_s):
+            self._screen: Screen = Screen(Drill(choose(name, seed, self._incidents)))
+            self._cache_key = (name, seed)
             self._debrief = None
         drill = self._screen.drill
         for action in actions[len(drill.actions) :]:
             drill.act(action)
         drill.advance_to(elapsed_s)
         return drill
-
-
-def _drills_of_model_1() -> list[str]:
-    known = incidents.built_in(model=1)
-    return [ANY, *known, *(incident.level for incident in known.values())]
 
 
 def _can_resume(drill: Drill, actions: list[Action], elapsed_s: int) -> bool:
@@ -134,15 +120,12 @@ def oncall_drill(
     `drill` is ``"guided"`` (the default), ``"any"``, a level (``"easy"``, ``"medium"``, ``"hard"``, or ``"expert"``),
     or the name of an incident, such as ``"retry-storm"``. The same `seed` always gives the same outage, and without
     one, every drill is new. `actions` is the action log of a run with that seed, which the panel offers to show.
-    `model` is the version of the simulation. By default, you play the latest, and `actions` is replayed on version 1.
-    `file` is a TOML file of your own incidents, which replace the built-in ones. In older copies of exercise 3.8,
-    `answer` names the variable that records your best run."""
+    `file` is a TOML file of your own incidents, which replace the built-in ones. `answer` and `model` have no effect.
+    Saved notebooks and shared runs may pass them."""
     if drill is None:
         drill = ANY if file else GUIDED
     if drill == GUIDED and seed is None:
         seed = GUIDED_SEED
     if actions and seed is None:
         raise ValueError(_("An action log needs the seed of its run."))
-    if answer and model not in (None, 1):
-        raise ValueError(_("A drill that records an answer can use only model 1."))
-    return _DrillPanel(drill, seed, actions, Path(file) if file else None, answer, 1 if answer else model)
+    return _DrillPanel(drill, seed, actions, Path(file) if file else None, model)

@@ -44,10 +44,9 @@ class Message(NamedTuple):
     is_own: bool = False
 
 
-def prompts(drill: Drill, written: Written, component: str, is_graded: bool) -> list[dict[str, Any]]:
+def prompts(drill: Drill, written: Written, component: str) -> list[dict[str, Any]]:
     labels = {f"owner {component}": _("Ask the owner of {name}", name=component), "support": _("Ask support")}
-    if not is_graded:
-        labels["senior"] = _("Escalate to a senior engineer")
+    labels["senior"] = _("Escalate to a senior engineer")
     labels |= {name: _(text) for name, text in STATUSES.items()}
     asked_s = {topic: at_s for at_s, topic in written}
     buttons = []
@@ -99,8 +98,8 @@ def _has_recent_status(written: Written, now_s: int) -> bool:
 
 
 def is_loss_noticed(drill: Drill) -> bool:
-    """Whether a failover lost more than the bank plans to reconcile. Model 1 doesn't allow for any loss."""
-    return drill.bank.lost_writes > 0 and (drill.scenario.model == 1 or drill.bank.lost_s > RPO_S)
+    """Whether a failover lost more than the bank plans to reconcile."""
+    return drill.bank.lost_writes > 0 and drill.bank.lost_s > RPO_S
 
 
 def _message_and_reply(drill: Drill, at_s: int, topic: str) -> list[Message]:

@@ -1,6 +1,5 @@
 // The debrief: the cause, the first clue, and the learner's run beside doing nothing and a good response.
 
-import { codeToCopy } from "../kit/_dom.js";
 import { fill } from "../kit/drawing.js";
 import { chart } from "./chart.js";
 import { actionId, button, el, SCROLLBAR_PX } from "./format.js";
@@ -48,25 +47,24 @@ function marks(report, words) {
 }
 
 function nextSteps(drill) {
-  const { view, words, spec, state } = drill;
+  const { view, words, state } = drill;
   const save = () => download(`postmortem-${state.seed}.md`, `${view.debrief.postmortem}\n${drill.shareText}\n`);
-  const again = () => drill.start(state.drill, { seed: state.seed, model: state.model });
+  const again = () => drill.start(state.drill, { seed: state.seed });
   return el("div", { class: "fl-buttons" },
     button(words.next, () => drill.startNext(), { class: "oc-primary", ...actionId("next") }),
-    // A graded drill can't be repeated, because the debrief has given its cause away.
-    !spec.answer && button(words.again, again, actionId("again")),
-    !spec.answer && button(words.choose, () => drill.chooseLevel(), actionId("choose")),
+    button(words.again, again, actionId("again")),
+    button(words.choose, () => drill.chooseLevel(), actionId("choose")),
     button(words.postmortem, save, actionId("postmortem")));
 }
 
 export function debrief(drill, panelWidth) {
-  const { view: { debrief: report, answer }, words, spec } = drill;
+  const { view: { debrief: report }, words, spec } = drill;
   const width = drill.isNarrow ? panelWidth : Math.floor((panelWidth - SCROLLBAR_PX - GAP_PX) / 2);
-  const size = { width, height: answer ? 96 : 110, hasValues: false };
+  const size = { width, height: 110, hasValues: false };
   const clue = chart(drill, report.clue, { ...size, clueS: report.clue_s });
-  const progress = progressIn(spec, spec.answer ? spec.drill : null);
-  const notes = [progress.total > 1 && fill(words.handled, progress), report.model_note].filter(Boolean);
-  const heading = el("p", {}, el("span.cause", {}, report.title), notes.map((note) => el("small", {}, ` · ${note}`)));
+  const progress = progressIn(spec);
+  const note = progress.total > 1 && el("small", {}, ` · ${fill(words.handled, progress)}`);
+  const heading = el("p", {}, el("span.cause", {}, report.title), note);
   const score = el("p.score", {}, el("small", {}, words.score), " ", el("b", {}, String(report.score)));
   return el("div.debrief", {},
     el("div.summary", {}, el("div", {}, heading, el("p", {}, report.cause)), score),
@@ -74,7 +72,5 @@ export function debrief(drill, panelWidth) {
       el("div.pair", {}, clue, chart(drill, report.comparison, size)),
       el("div.pair", {}, marks(report, words), el("div.lesson", {}, outcomes(report), el("p", {}, report.verdict))),
       lesson(report, drill)),
-    answer && el("p.answer", { role: "status" }, answer.note),
-    answer?.code && codeToCopy(answer.code, drill.spec.answer, 2),
     nextSteps(drill));
 }

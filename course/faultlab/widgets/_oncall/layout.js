@@ -37,7 +37,7 @@ function otherDrills(drill, heading) {
 // The opening screen. A random or linked drill hasn't been simulated yet, so it has no alert to show.
 function briefing(drill, innerPx) {
   const { words, view } = drill;
-  const { drill: kind, seed, model, actions } = drill.offeredDrill;
+  const { drill: kind, seed, actions } = drill.offeredDrill;
   const isPaged = seed !== null && !drill.linkedDrill;
   const isGuided = kind === "guided";
   // A colleague who opens a link should play first, but a line of code with actions is there to show them.
@@ -48,8 +48,8 @@ function briefing(drill, innerPx) {
     const attributes = { class: isPrimary ? "oc-primary" : "fl-link", "aria-disabled": String(!!drill.state) };
     return button(label, () => drill.state || drill.start(...args), { ...attributes, ...actionId(name) });
   }
-  const play = startButton(isPaged ? words.start_guided : words.start, "start", kind, { seed, model });
-  const showRun = actions.length > 0 && startButton(words.shared_run, "shared", kind, { seed, model, actions });
+  const play = startButton(isPaged ? words.start_guided : words.start, "start", kind, { seed });
+  const showRun = actions.length > 0 && startButton(words.shared_run, "shared", kind, { seed, actions });
   const pager = el("div.pager", { "data-paged": isPaged },
     el("small", {}, isPaged ? pagedAt(drill) : drill.spec.title),
     el("p.cause", {}, isPaged ? view.alert : words.on_call),
@@ -57,7 +57,7 @@ function briefing(drill, innerPx) {
     showsRunFirst ? showRun : play,
     el("small", {}, isGuided ? words.five_minutes : words.pausable),
     showsRunFirst ? play : showRun,
-    !drill.spec.answer && otherDrills(drill, isGuided ? words.skip : words.levels));
+    otherDrills(drill, isGuided ? words.skip : words.levels));
   if (isPaged) return el("div.briefing", {}, pager, chart(drill, view.charts[0], size));
   return el("div.briefing", {}, pager, serviceMap(drill, Math.min(size.width, MAP_MAX_PX), { isPreview: true }));
 }

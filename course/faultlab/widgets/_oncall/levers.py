@@ -24,7 +24,7 @@ def levers(component: str, bank: Bank) -> list[Json]:
         }
         return [_timeout_lever(controls, component, fallbacks[component])]
     if component in ("primary", "replica"):
-        return _database_levers(controls, bank.unreplicated_writes, has_rpo=bank.model > 1)
+        return _database_levers(controls, bank.unreplicated_writes)
     if component == "cache":
         restart = button(controls, "restart cache", _("Restart"))
         return [_lever(_("Process"), _("The cache is kept only in memory."), [restart])]
@@ -106,12 +106,11 @@ def _reads_lever(controls: Controls) -> Json:
     return _lever(_("Read from"), _("The connections of accounts move too."), options)
 
 
-def _database_levers(controls: Controls, unreplicated: int, has_rpo: bool) -> list[Json]:
+def _database_levers(controls: Controls, unreplicated: int) -> list[Json]:
     is_done = controls.has_failed_over
     failover = button(controls, "failover", _("Fail over"), is_on=True if is_done else None, enabled=not is_done)
     failover["confirm"] = _("Click again to confirm")
     at_risk = number(unreplicated)
     help_text = _("Stops writes for a minute, and can't be undone. Commits that it would lose now: {n}.", n=at_risk)
-    if has_rpo:
-        help_text += " " + _("If you must fail over, the RPO allows {n} s of lag.", n=number(RPO_S))
+    help_text += " " + _("If you must fail over, the RPO allows {n} s of lag.", n=number(RPO_S))
     return [_reads_lever(controls), _lever(_("Promote the replica"), help_text, [failover])]

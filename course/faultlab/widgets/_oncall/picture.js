@@ -1,6 +1,6 @@
 // The drill's state and its clock. It replaces the kit's shell, because it has no prediction and no scenarios.
 
-import { answerCell, merge, panelRoot } from "../kit/_dom.js";
+import { merge, panelRoot } from "../kit/_dom.js";
 import { isNarrow } from "../kit/drawing.js";
 import { makeLink } from "../kit/link.js";
 import { timeAt } from "./chart.js";
@@ -12,7 +12,6 @@ import { codeFor, isDrillsPage, isOnSite, linkTo, readLink, showInAddress } from
 const REAL_MS_PER_STEP = 2000;
 const REAL_MS_PER_FAST_STEP = 250;
 const UNMEASURED_WIDTH_PX = 846;
-const UNVERSIONED_MODEL = 1;  // what an action log was played on, if it doesn't say
 
 class Drill {
   // The request that's sent to Python, or null before the drill starts.
@@ -86,8 +85,8 @@ class Drill {
   }
 
   get offeredDrill() {
-    const { drill, seed, is_random: isRandom, actions, model } = this.spec;
-    return this.linkedDrill ?? { drill, seed: isRandom ? null : seed, actions, model };
+    const { drill, seed, is_random: isRandom, actions } = this.spec;
+    return this.linkedDrill ?? { drill, seed: isRandom ? null : seed, actions };
   }
 
   #followLink = () => {
@@ -100,12 +99,11 @@ class Drill {
   };
 
   // Without a `seed`, picks one at random. With `actions`, goes straight to the debrief of that shared run.
-  start(drill, { seed = null, model = this.spec.model, actions = null } = {}) {
+  start(drill, { seed = null, actions = null } = {}) {
     const avoid = seed === null ? playedKinds(this.spec) : [];
     seed ??= 1 + Math.floor(Math.random() * this.spec.seed_max);
-    model ??= actions ? UNVERSIONED_MODEL : this.spec.latest_model;
     const screen = { component: "gateway", split: "", tab: "graphs", query: "", range_s: 0, pinned: null };
-    this.state = { drill, seed, model, avoid, elapsed_s: 0, actions: [], written: [], ...screen };
+    this.state = { drill, seed, avoid, elapsed_s: 0, actions: [], written: [], ...screen };
     // The guided drill's clock waits for the first action, so that reading the hints costs nothing.
     this.isPlaying = drill !== "guided";
     this.isFast = false;
@@ -116,8 +114,7 @@ class Drill {
     else this.update({});
   }
 
-  // An answer cell takes runs of only its own level.
-  startNext() { this.start(this.spec.answer ? this.spec.drill : nextLevel(this.spec, this.state?.drill)); }
+  startNext() { this.start(nextLevel(this.spec, this.state?.drill)); }
 
   chooseLevel() {
     this.linkedDrill = null;
@@ -190,7 +187,7 @@ class Drill {
     this.commandToConfirm = null;
     // The guided drill has named its cause already.
     const guess = this.state.drill === "guided" ? "" : null;  // null asks for a diagnosis, and "" skips that
-    const request = { elapsed_s: this.spec.end_s, tab: "debrief", cell: this.#cell.text, guess };
+    const request = { elapsed_s: this.spec.end_s, tab: "debrief", guess };
     this.update({ ...request, ...changes });
   }
 
@@ -232,8 +229,6 @@ class Drill {
     this.fit();
   }
 
-  get #cell() { return answerCell(this.root, this.spec.answer); }
-
   #receive(view) {
     if (!this.state) return;
     if (view.error) {
@@ -254,8 +249,6 @@ class Drill {
     saveRun(this.spec, this.state);
     this.view = view;
     this.status = "";
-    const cell = view.answer?.cell && this.#cell;
-    if (cell?.write && cell.text === this.state.cell) cell.write(view.answer.cell);
     this.#schedule();
     this.fit();
     if (this.needsFocus) this.#takeFocus();

@@ -8,8 +8,7 @@
  * @property {boolean} is_random
  * @property {string[]} actions
  * @property {string | null} file
- * @property {string} answer
- * @property {number | null} model
+ * @property {number | null} model  Only tells cells apart in the key of a stored run.
  * @property {Record<string, string[]>} kinds  The names of each level's incidents, easiest level first.
  */
 /**
@@ -42,9 +41,12 @@ const storage = () => Reflect.get(globalThis, "faultlabDrillStorage") ?? inJupyt
 // If storage is blocked or full, values last as long as the page.
 const unsaved = new Map();
 
-/** The key leaves out the language, so that switching it keeps the run too. @param {Spec} spec */
-const runKey = ({ drill, seed, is_random: isRandom, actions, file, answer, model }) =>
-  `${storage().scope}faultlab-drill ${JSON.stringify([document.body.dataset.page, drill, isRandom || seed, actions, file, answer, model])}`;
+/**
+ * The key leaves out the language, so that switching it keeps the run too. Stored keys have an empty sixth field.
+ * @param {Spec} spec
+ */
+const runKey = ({ drill, seed, is_random: isRandom, actions, file, model }) =>
+  `${storage().scope}faultlab-drill ${JSON.stringify([document.body.dataset.page, drill, isRandom || seed, actions, file, "", model])}`;
 
 /** @param {Spec} spec */
 export function savedRun(spec) {

@@ -8,7 +8,7 @@ from faultlab.models._oncall.actions import minutes
 from faultlab.models._oncall.debrief import UNFINISHED_POINTS, Debrief, Outcome
 from faultlab.models._oncall.drill import Drill
 from faultlab.models._oncall.incidents import EXPERT, built_in
-from faultlab.models._oncall.system import MODEL, RPO_S, STEP_S
+from faultlab.models._oncall.system import RPO_S, STEP_S
 from faultlab.widgets._oncall import marks, words
 from faultlab.widgets._oncall.channel import STATUSES
 from faultlab.widgets._oncall.effect_texts import describe_effects
@@ -39,7 +39,6 @@ def view(drill: Drill, debrief: Debrief, screen: Screen, params: Mapping[str, An
         "effects": describe_effects(drill, debrief),
         "score": debrief.score,
         "verdict": verdict(debrief),
-        "model_note": _model_note(drill),
         "columns": list(runs),
         "rows": rows,
         "good": "; ".join(good_log) or _("Do nothing"),
@@ -65,20 +64,12 @@ def _marks(drill: Drill, debrief: Debrief, params: Mapping[str, Any], is_guided:
     return [diagnosis, marks.status_updates(drill, written), *of_actions]
 
 
-def _model_note(drill: Drill) -> str:
-    if drill.scenario.model == MODEL:
-        return ""
-    return _("This run uses model {n} of the simulation, so that it keeps its score.", n=drill.scenario.model)
-
-
 def _loss_verdict(debrief: Debrief) -> str:
     text = ngettext(
         "The failover lost {n} acknowledged write, so this run scores 0.",
         "The failover lost {n} acknowledged writes, so this run scores 0.",
         debrief.yours.lost_writes,
     )
-    if debrief.model == 1:
-        return text
     if not debrief.good.has_failover:
         return text + " " + _("This outage didn't need a failover.")
     lag_s, rpo_s = number(debrief.yours.lost_s, 1), number(RPO_S)
@@ -148,7 +139,7 @@ def _diagnoses(drill: Drill) -> dict[str, str]:
     actual = drill.scenario.incident
     title = _localized(drill, actual.title)
     options = {}
-    for name, incident in built_in(drill.scenario.model).items():
+    for name, incident in built_in().items():
         if (incident.level == EXPERT) == (actual.level == EXPERT) and _localized(drill, incident.title) != title:
             options[name] = _localized(drill, incident.title)
     return options | {actual.name: title}

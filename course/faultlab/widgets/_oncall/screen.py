@@ -50,7 +50,7 @@ class Screen:
         signal = "probes" if self.drill.alert == "probes" else "errors"
         return self._shared_fields() | {"charts": [self.chart("gateway", signal, "")]}
 
-    def view(self, params: Mapping[str, Any], is_guided: bool, is_graded: bool) -> Json:
+    def view(self, params: Mapping[str, Any], is_guided: bool) -> Json:
         drill = self.drill
         tab = params.get("tab", "graphs")
         component = params.get("component", "gateway")
@@ -93,7 +93,7 @@ class Screen:
             view["traces"] = self._traces()
         elif tab == "team":
             view["messages"] = [message._asdict() for message in conversation]
-            view["prompts"] = channel.prompts(drill, written, component, is_graded)
+            view["prompts"] = channel.prompts(drill, written, component)
         return view
 
     def _status_hint(self, conversation: list[channel.Message]) -> Json:

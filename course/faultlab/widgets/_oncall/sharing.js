@@ -1,4 +1,4 @@
-// Sharing a drill. On the site, a link has its name, seed, model, and actions. In a notebook, a line of Python does.
+// Sharing a drill. On the site, a link has its name, seed, and actions. In a notebook, a line of Python does.
 
 export const isOnSite = (host) => Boolean(host.closest("[data-cell]"));
 
@@ -8,14 +8,11 @@ export function readLink() {
   if (!query.has("drill")) return null;
   const numeric = (text) => (/^\d+$/.test(text) ? Number(text) : text);
   const actions = query.get("actions")?.split(",").filter(Boolean) ?? [];
-  const link = { drill: query.get("drill"), seed: numeric(query.get("seed")), actions };
-  return query.has("model") ? { ...link, model: numeric(query.get("model")) } : link;
+  return { drill: query.get("drill"), seed: numeric(query.get("seed")), actions };
 }
 
-export function linkTo({ drill, seed, model, actions }) {
+export function linkTo({ drill, seed, actions }) {
   const query = new URLSearchParams({ drill, seed });
-  // Before the actions, so that a truncated link can't lose it and be replayed on the wrong model.
-  if (model) query.set("model", model);
   if (actions.length) query.set("actions", actions.join(","));
   return new URL(`on-call.html#${String(query).replaceAll("%3A", ":").replaceAll("%2C", ",")}`, location.href).href;
 }
@@ -27,8 +24,8 @@ export function showInAddress(run) {
   if (isDrillsPage()) history.replaceState(null, "", run ? linkTo({ ...run, actions: [] }) : location.pathname);
 }
 
-export function codeFor({ drill, seed, model, actions }, file) {
-  const args = [JSON.stringify(drill), `seed=${seed}`, `model=${model}`];
+export function codeFor({ drill, seed, actions }, file) {
+  const args = [JSON.stringify(drill), `seed=${seed}`];
   if (actions.length) args.push(`actions=${JSON.stringify(actions)}`);
   if (file) args.push(`file=${JSON.stringify(file)}`);
   return `from faultlab.widgets import oncall_drill; oncall_drill(${args.join(", ")})`;

@@ -1,4 +1,4 @@
-"""What model 2 corrects, and why each expert incident takes more than its usual lever."""
+"""What rollbacks and failovers do over time, and why each expert incident takes more than its usual lever."""
 
 from dataclasses import replace
 
@@ -25,18 +25,6 @@ def rollback_of_deploy(scenario):
     return f"0:00 rollback {Drill(scenario).bank.controls.deploy_of(scenario.target).id}"
 
 
-def test_a_seed_has_the_same_outage_in_every_model():
-    for drill in ("any", "easy", "medium", "hard"):
-        for seed in range(40):
-            old, new = choose(drill, seed, model=1), choose(drill, seed)
-            assert new.incident.name == old.incident.name
-            if new.incident.name == "memory-leak":
-                new = replace(new, changes=old.changes)
-            elif new.incident.name == "failing-primary":
-                new = replace(new, incident=old.incident, size=old.size)
-            assert replace(new, model=1) == old
-
-
 def test_a_rollback_frees_leaked_memory_as_it_replaces_the_processes():
     scenario = choose("hard", 504209)
     drill = played(scenario, rollback_of_deploy(scenario))
@@ -44,12 +32,6 @@ def test_a_rollback_frees_leaked_memory_as_it_replaces_the_processes():
     assert memory_at(drill, 60) == pytest.approx((full + NORMAL_MEMORY) / 2, abs=0.01)
     assert memory_at(drill, 120) == pytest.approx(NORMAL_MEMORY, abs=0.01)
     assert debrief(scenario, rollback_of_deploy(scenario)).effects == ["helped"]
-
-
-def test_model_1_still_penalizes_that_rollback():
-    scenario = choose("hard", 504209, model=1)
-    report = debrief(scenario, rollback_of_deploy(scenario), f"3:00 restart {scenario.target}")
-    assert (report.effects, report.score) == (["no effect", "helped"], 85)
 
 
 def test_new_instances_start_with_fresh_memory():
