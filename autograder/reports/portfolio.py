@@ -54,7 +54,7 @@ class Exhibit:
     naive design. In it, `own("name")` is the learner's variable of that name, or None.
 
     `documents` lists the cells to render instead of showing their code. It maps a cell's ID to the learner's variable
-    and the function in `faultlab.checks.exercises.bank.documents` that draws it."""
+    and the function in `faultlab.checks.documents` that draws it."""
 
     topic: str
     recordings: str

@@ -165,7 +165,7 @@ def _is_learner_work(cell: Mapping[str, Any], released: set[str]) -> bool:
 
 def _render_document(draw: str, data: Any) -> str:
     """Render a learner's document with the function named `draw`. Returns "" if it's invalid, so the code is shown."""
-    from faultlab.checks.exercises.bank import documents
+    from faultlab.checks import documents
 
     try:
         document = getattr(documents, draw)(data)

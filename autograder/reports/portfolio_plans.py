@@ -55,7 +55,7 @@ BULKHEADS = Plan(
 )
 STORES = Plan(
     "STORES", N_("Backups and standbys"),
-    N_("How each data store is protected, on a budget of $12,000 a month. A standby takes over from a failed server. "
+    N_("How each data store is protected, on a budget of $11,350 a month. A standby takes over from a failed server. "
        "Backups and an archive of the write-ahead log (WAL) can undo an accidental deletion."),
     {
         "accounts": N_("Customer accounts"), "transactions": N_("Transactions"), "sessions": N_("Login sessions"),

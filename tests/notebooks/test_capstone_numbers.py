@@ -12,7 +12,8 @@ import psycopg
 import pytest
 
 from autograder.reports.portfolio import EXHIBITS
-from faultlab.checks.exercises.bank.cap import cap_report
+from faultlab.checks.cap import cap_report
+from faultlab.checks.exercises.bank._inherited import PLANS
 from faultlab.live.postgres.failover_play import stick
 from faultlab.live.postgres.lab import FIRST, SECOND, PostgresLab
 from faultlab.models._saga import LOSS_RATE, REJECTION_RATES, Outcome, place_orders
@@ -158,8 +159,8 @@ def test_the_limits_that_the_projects_figures_imply_are_the_ones_that_pass():
     highest = (10_000 - 1_000) // cut.EMPTIED
     passes = {}
     for limit in (lowest - 1, lowest, highest, highest + 1):
-        report = cap_report({"balances": {"writes": limit, "stale_reads": True, "merge": "sum"}})
-        passes[limit] = all(row.met for row in report.sheets[0].rows)
+        report = cap_report(PLANS["CAP"] | {"balances": {"writes": limit, "stale_reads": True, "merge": "sum"}})
+        passes[limit] = "✓ ATMs" in str(report)
     assert list(passes.values()) == [False, True, True, False]
 
 

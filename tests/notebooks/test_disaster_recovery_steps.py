@@ -9,11 +9,11 @@ import pytest
 from autograder.manual_grading import rubric
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
+from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.exercises._safeguards.solutions import SOLUTIONS
 from faultlab.checks.exercises.disaster_recovery._delays import at_night
 from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
 from faultlab.checks.exercises.disaster_recovery._starter import STARTER
-from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.cell import LATEST
 from faultlab.checks.judging.subject import LocalChannel, Subject, named

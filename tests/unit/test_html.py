@@ -14,8 +14,8 @@ from autograder.reports.progress import Progress, Sorry
 from faultlab import markup
 from faultlab._html import join, tag, with_code
 from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
-from faultlab.checks.exercises.cap.strategy_report import strategy_report
 from faultlab.checks.judging.card import WRONG, Verdict
+from faultlab.checks.judging.design_report import design_report
 from faultlab.checks.judging.sheet import Row, Sheet
 from faultlab.checks.judging.side_by_side import side_by_side_html
 from faultlab.checks.judging.story import Event, Story
@@ -27,6 +27,7 @@ from faultlab.plots import chart, draw_graph, draw_sequence
 from faultlab.sim import Node, always, explore
 from faultlab.sim.history import Operation
 from faultlab.widgets import _tour, result_card
+from faultlab.widgets._workbench.view import Design, Lane, Requirement, Span, View
 from faultlab.widgets.kit.page import Recording, host
 
 HOSTILE = "\"'><xss>&lt;"
@@ -53,11 +54,10 @@ def side_by_side(text):
     return side_by_side_html({"setup": text, "columns": [text, text], "rows": rows, "table": table, "wrong": [2]})
 
 
-def strategies(text):
-    report = strategy_report({"trade": {"copies": ["eu", "us", "oce"], "read": 2, "write": 2}}, "trade", "score")
-    report.entries[0].kind = replace(report.entries[0].kind, name=text)
-    report.entries[1].problem = text
-    return report.to_html()
+def plan_report(text):
+    lane = Lane(text, [Span(text, 0, 1)])
+    view = View(text, [], [], [Requirement(text, text, text, is_met=False)], [lane])
+    return design_report(Design({"scenario": text}, lambda *_: view), "plan")._repr_mimebundle_()["text/html"]
 
 
 def leader_drill(text):
@@ -107,7 +107,7 @@ RENDERERS = {
     "side by side": side_by_side,
     "summary": lambda text: Summary([{"title": text, "checks": {"a": 1}, "manual": 1}], {"a": card(text)}).to_html(),
     "sheet": lambda text: Sheet(text, [text], [Row([text], True), Row([text], False, text)], text).to_html(),
-    "strategies": strategies,
+    "plan report": plan_report,
     "search": lambda text: result_card(search(text), text).html,
     "leader drill": leader_drill,
     "payment drill": lambda text: payment_drill(text).to_html(),

@@ -1,6 +1,6 @@
 """The checks that grade the exercises: `exercises` defines them, and `judging` runs them.
 
-The other public modules here are aliases of the topics that notebooks import reports and diagrams from.
+The other public modules here have the reports and diagrams that notebooks import.
 """
 
 from faultlab.checks._designs import design_panel

@@ -1,7 +1,9 @@
-"""An alias of `exercises.bank.cap`, so that notebooks can use a shorter import."""
+"""The report on the bank's partition policies (capstone, task 1)."""
 
-import sys
+from faultlab.checks.exercises.bank._design.partitions import CAP
+from faultlab.checks.judging.design_report import DesignReport, design_report
 
-from faultlab.checks.exercises.bank import cap
 
-sys.modules[__name__] = cap
+def cap_report(data: object) -> DesignReport:
+    """Simulate a ten-minute partition with the policies in `CAP`."""
+    return design_report(CAP, data)

@@ -1,7 +1,22 @@
-"""An alias of `exercises.cap.cap_strategy`, so that notebooks can use a shorter import."""
+"""The report on the replication strategies (exercise 3.1, task 1)."""
 
-import sys
+from functools import partial
 
-from faultlab.checks.exercises.cap import cap_strategy
+from faultlab.checks.exercises.cap._design import kind_view
+from faultlab.checks.judging.design_report import DesignReport, design_report
+from faultlab.i18n import _
+from faultlab.models.cap_strategy import KINDS
+from faultlab.widgets._workbench.view import Design
 
-sys.modules[__name__] = cap_strategy
+
+def strategy_report(strategies: object, *names: str, seed: int = 1) -> DesignReport:
+    """Simulate each strategy once, as in `strategy_report(CAP_STRATEGY, "trade", seed=7)`.
+
+    `names` selects kinds of data, and defaults to all of them. An unknown name raises ValueError, but an invalid
+    strategy appears in the report with its error."""
+    for name in names:
+        if name not in KINDS:
+            message = _("Unknown kind of data {name}. Choose from: {kinds}.", name=repr(name), kinds=", ".join(KINDS))
+            raise ValueError(message)
+    design = Design({name: name for name in names or KINDS}, partial(kind_view, seed=seed))
+    return design_report(design, strategies)

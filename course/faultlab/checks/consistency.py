@@ -1,7 +1,9 @@
-"""An alias of `exercises.bank.consistency`, so that notebooks can use a shorter import."""
+"""The report on the bank's read routing (capstone, task 4)."""
 
-import sys
+from faultlab.checks.exercises.bank._design.reads import CONSISTENCY
+from faultlab.checks.judging.design_report import DesignReport, design_report
 
-from faultlab.checks.exercises.bank import consistency
 
-sys.modules[__name__] = consistency
+def reads_report(data: object) -> DesignReport:
+    """Show whether each route in `CONSISTENCY` meets its requirements."""
+    return design_report(CONSISTENCY, data)

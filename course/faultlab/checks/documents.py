@@ -1,7 +1,6 @@
-"""An alias of `exercises.bank.documents`, so that notebooks can use a shorter import."""
+"""Draws the capstone's architecture, runbook, and test plan (task 5)."""
 
-import sys
+from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
+from faultlab.checks.exercises.bank.document_sheets import show_runbook, show_tests
 
-from faultlab.checks.exercises.bank import documents
-
-sys.modules[__name__] = documents
+__all__ = ["draw_architecture", "show_runbook", "show_tests"]

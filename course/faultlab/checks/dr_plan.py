@@ -1,7 +1,6 @@
-"""An alias of `exercises.disaster_recovery.dr_plan`, so that notebooks can use a shorter import."""
+"""Reviews disaster recovery plans, for chapter 3.4 and its exercise."""
 
-import sys
+from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
+from faultlab.checks.exercises.disaster_recovery.runbooks import System, contradictions
 
-from faultlab.checks.exercises.disaster_recovery import dr_plan
-
-sys.modules[__name__] = dr_plan
+__all__ = ["System", "contradictions", "dr_report"]

@@ -1,7 +1,15 @@
-"""An alias of `exercises.bank.recovery`, so that notebooks can use a shorter import."""
+"""The reports on the bank's backups and failover (capstone, task 3)."""
 
-import sys
+from faultlab.checks.exercises.bank._design.failover import RECOVERY
+from faultlab.checks.exercises.bank._design.stores import STORES
+from faultlab.checks.judging.design_report import DesignReport, design_report
 
-from faultlab.checks.exercises.bank import recovery
 
-sys.modules[__name__] = recovery
+def store_report(data: object) -> DesignReport:
+    """Show each store's downtime and data loss under `STORES`, and the total cost."""
+    return design_report(STORES, data)
+
+
+def recovery_report(data: object) -> DesignReport:
+    """Show how `RECOVERY` handles an ordinary month, a crash, and a regional outage."""
+    return design_report(RECOVERY, data)

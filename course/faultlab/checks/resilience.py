@@ -1,7 +1,12 @@
-"""An alias of `exercises.bank.resilience`, so that notebooks can use a shorter import."""
+"""The report on the bank's bulkheads, and the bank built from the learner's answers (capstone, task 2)."""
 
-import sys
+from faultlab.checks.exercises.bank._design.bulkheads import BULKHEADS
+from faultlab.checks.exercises.bank.bank_design import my_bank
+from faultlab.checks.judging.design_report import DesignReport, design_report
 
-from faultlab.checks.exercises.bank import resilience
+__all__ = ["bulkhead_report", "my_bank"]
 
-sys.modules[__name__] = resilience
+
+def bulkhead_report(data: object) -> DesignReport:
+    """Show how `BULKHEADS` handles an ordinary month, a traffic surge, and slow dependencies."""
+    return design_report(BULKHEADS, data)

@@ -7,7 +7,7 @@ import pytest
 
 from autograder.calibration import mutation
 from faultlab.checks import judging
-from faultlab.checks.exercises.backup.plan_report import backup_report
+from faultlab.checks.exercises.backup._design import view
 from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.models.objectives import RENAMED_KEYS
@@ -65,7 +65,7 @@ def test_the_old_reference_plan_means_the_same_as_the_current_one():
     current["alerts"] = {"transactions": "15 min", "profiles": "6 h", "documents": "6 h", "audit_log": "1 day"}
     assert not set(current) & set(OLD_PLAN)
     assert plan_in(OLD_PLAN) == plan_in(current)
-    assert str(backup_report(OLD_PLAN)) == str(backup_report(current))
+    assert view(OLD_PLAN, "retention").requirements == view(current, "retention").requirements
 
 
 @pytest.mark.parametrize(
@@ -83,8 +83,8 @@ def test_errors_quote_the_current_names(plan, message):
 
 
 def test_a_rollback_shows_up_as_data_loss_even_though_the_rpo_is_met():
-    ransomware = backup_report(OLD_PLAN).sheets[0].rows[4]
-    assert ransomware.met and ransomware.cells[2:] == ("14 d", "0 s / 2 d")
+    transactions, *_others, to_redo = view(OLD_PLAN, "ransomware").lanes
+    assert (transactions.lost_s, to_redo.lost_s) == (0, 14 * 86_400)
     assert places_panel(disaster="damage").view["loss"]["text"] == "0 s + 7 days rolled back"
 
 

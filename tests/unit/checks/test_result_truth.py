@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from faultlab.checks.cap_strategy import strategy_report
 from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
-from faultlab.checks.exercises.cap.strategy_report import Entry, strategy_report
 from faultlab.checks.judging import card
 from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
 from faultlab.checks.judging.subject import Outcome, RemoteError
@@ -43,12 +43,6 @@ def test_a_sheet_stores_its_status():
     assert not Sheet._problem("invalid") and not Sheet._blank("no plan")
     assert not replace(Sheet._problem("invalid"), title="reworded")
     assert Sheet("✓ valid", ())
-
-
-def test_a_strategy_is_true_if_it_ran_and_met_every_need():
-    kind = strategy_report({}).entries[0].kind
-    assert Entry(kind, result=object(), found=[Finding("need", True, 1, 1)])
-    assert not Entry(kind, result=object(), found=[Finding("need", False, 1, 2)])
 
 
 def test_a_run_of_the_bank_is_true_if_it_meets_every_requirement():

@@ -15,10 +15,10 @@ import pytest
 from autograder.calibration import loading
 from faultlab import widgets
 from faultlab.checks import judging
-from faultlab.checks.exercises.bank.resilience import my_bank
 from faultlab.checks.judging import cell
 from faultlab.checks.judging.registry import CHECKS, Check
 from faultlab.checks.judging.subject import Subject
+from faultlab.checks.resilience import my_bank
 from faultlab.sim.limit import HandlerTimeout, TimeLimit, Watchdog
 from faultlab.widgets.kit import learner
 from tests.sampling import sampled

@@ -8,7 +8,6 @@ import pytest
 
 from autograder.calibration.loading import tasks
 from faultlab.checks import judging
-from faultlab.checks.backup_plan import backup_report
 from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.judging.quantities import duration_s
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -156,18 +155,15 @@ def test_the_card_and_the_report_name_a_lack_of_capacity():
         assert "capacity is 30% and a warm standby needs 50%" in text
 
 
-def test_the_report_shows_a_broken_retention_law():
+def test_the_card_shows_a_broken_retention_law():
     plan = changed("backup_plan", ("backups", "profiles", 1, "retention"), "6 years")
-    assert "✗ profiles: monthly backups are retained for 6 years." in str(backup_report(plan))
-    assert not backup_report(plan)
+    assert "profiles: monthly backups are retained for 6 years." in verdicts("backup_plan", plan)["years"].message
 
 
-def test_a_report_is_false_if_the_plan_is_only_over_budget():
-    assert dr_report(_reference("dr_plan")) and backup_report(_reference("backup_plan"))
+def test_a_report_charges_for_the_budget_only_in_the_scenarios_that_deal_with_it():
     report = dr_report(changed("dr_plan", ("region", "capacity"), "100%"))
-    *others, costs = report.sheets
-    assert all(others) and costs.last.startswith("✗")
-    assert not report
+    assert "".join(section.status.sign for section in report.sections) == "✓✓✓✗✗"
+    assert "✗ Monthly cost with downtime" in str(report)
 
 
 @pytest.mark.parametrize(

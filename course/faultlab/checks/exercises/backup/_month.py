@@ -1,4 +1,4 @@
-"""The limits on a backup plan's ordinary month, shared by the checks, the report, and the workbench."""
+"""The limits on a backup plan's ordinary month, shared by the checks and the workbench."""
 
 import math
 from collections.abc import Callable

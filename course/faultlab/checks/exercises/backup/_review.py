@@ -1,4 +1,4 @@
-"""The design-review rules of a backup plan, shared by the checks, the report, and the workbench.
+"""The design-review rules of a backup plan, shared by the checks and the workbench.
 
 Each function returns a message for every rule that a dataset breaks. The limits that come from simulating normal
 operation are in `_month.py`, and the limit on overspending is in `_waste.py`.

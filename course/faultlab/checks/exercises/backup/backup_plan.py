@@ -12,7 +12,7 @@ from faultlab._format import price
 from faultlab.checks.exercises.backup import _grading, _review, _rules, plan_report
 from faultlab.checks.exercises.backup._starter import STARTER as _STARTER
 from faultlab.checks.exercises.backup._targets import DISASTER_NAMES
-from faultlab.checks.exercises.backup.plan_report import backup_report, retention, simulate
+from faultlab.checks.exercises.backup.plan_report import retention, simulate
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, plan_in, public_name
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._shares import score_shares
@@ -20,8 +20,6 @@ from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
 from faultlab.i18n import N_, _
 from faultlab.models.backup_plan import BANK, Plan, bill, total_usd_month
-
-__all__ = ["backup_report"]
 
 ORDINARY = ["zone", "region", "mistake", "damage"]  # the disasters that each dataset's own check covers
 

@@ -1,18 +1,14 @@
-"""The objectives of a backup plan, and the explanations that its cards and its report share."""
+"""The explanations that a backup plan's cards and its workbench share."""
 
-from typing import Any
-
-from faultlab._format import duration, price
-from faultlab.checks.exercises.backup import _month, _review, _rules, _waste
-from faultlab.checks.exercises.backup._targets import DAY_H, DISASTER_NAMES, YEARS, needs_of, recovery_of
-from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, parse, public_name
-from faultlab.checks.judging.quantities import HOUR_S, lost
+from faultlab._format import duration
+from faultlab.checks.exercises.backup import _review, _rules
+from faultlab.checks.exercises.backup._targets import DAY_H, YEARS, needs_of, recovery_of
+from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, public_name
+from faultlab.checks.judging.quantities import HOUR_S
 from faultlab.checks.judging.recovery_targets import Recovery
-from faultlab.checks.judging.schema import ValidationError
-from faultlab.checks.judging.sheet import Report, Row, Sheet
 from faultlab.i18n import N_, _, number, years
 from faultlab.models import backup_plan as model
-from faultlab.models.backup_plan import BANK, DISASTERS, Outcome, Plan
+from faultlab.models.backup_plan import BANK, Outcome, Plan
 
 STEPS = {
     "notice": N_("detection"), "work out what to do": N_("improvising without a first_action"),
@@ -78,70 +74,3 @@ def total_cost(plan: Plan) -> str:
         usd=number(usd),
         budget=number(_review.BUDGET_USD_MONTH),
     )
-
-
-def backup_report(data: Any) -> Report:
-    """Show how each dataset fares in each disaster, and what the plan costs."""
-    try:
-        parsed = parse(data)
-    except ValidationError as error:
-        return Report([Sheet._problem(str(error))])
-    plan, errors = (parsed.plan, parsed.errors) if parsed else (Plan({}), {})
-    sheets = []
-    for name in BANK:
-        if plan.copies.get(name):
-            sheets.append(_dataset_sheet(plan, name))
-            sheets += [Sheet._problem(why) for why in _violations(plan, name)]
-            sheets.append(_month_sheet(plan, name))
-        elif name in errors:
-            sheets.append(Sheet._problem(str(errors[name])))
-        else:
-            sheets.append(Sheet._blank(f"{public_name(name)}: " + _("no backups yet")))
-    if parsed and not errors:
-        sheets.append(_cost_sheet(plan, _review.BUDGET_USD_MONTH))
-        sheets += [Sheet._problem(why) for why in _waste.overspending(plan)]
-        testing = _month.restore_test_time(plan)
-        if not testing.is_met:
-            sheets.append(Sheet._problem(testing.consequence))
-    return Report(sheets)
-
-
-def _violations(plan: Plan, name: str) -> list[str]:
-    return [
-        *_review.recovery_violations(plan, name),
-        *_review.history_violations(plan, name),
-        *_review.waste_violations(plan, name),
-        *_review.ransomware_violations(plan, name),
-        *_review.bad_backup_violations(plan, name),
-    ]
-
-
-def _month_sheet(plan: Plan, name: str) -> Sheet:
-    rows = []
-    for measure in _month.measures(plan, name):
-        cells = (measure.label, f"{measure.show(measure.actual)} / {measure.show(measure.limit)}")
-        rows.append(Row(cells, measure.is_met, "" if measure.is_met else measure.consequence))
-    return Sheet(_("{name} in an ordinary month", name=public_name(name)), ("", _("result / limit")), rows)
-
-
-def _dataset_sheet(plan: Plan, name: str) -> Sheet:
-    rows = []
-    for key, disaster in DISASTERS.items():
-        recovery, why = simulate(plan, name, key)
-        downtime, loss = recovery.cells()
-        # A restore also rolls back everything written since the incident began, which the RPO doesn't cover.
-        total_loss = lost(disaster.since_h * HOUR_S + recovery.loss_s)
-        rows.append(Row((_(DISASTER_NAMES[key]), downtime, total_loss, loss), recovery.met, why))
-    columns = (_("disaster"), _("downtime / RTO"), _("total data loss"), _("loss before the incident / RPO"))
-    is_legal, evidence = retention(plan, name)
-    return Sheet(public_name(name), columns, rows)._with_requirement(is_legal, evidence)
-
-
-def _cost_sheet(plan: Plan, budget: int) -> Sheet:
-    rows = []
-    for name, copy, cost in model.bill(plan):
-        storage = "" if copy.kind == model.STANDBY else copy.store.name
-        rows.append(Row((public_name(name), public_name(copy.kind), LOCATIONS[copy.place], storage, price(cost))))
-    columns = (_("dataset"), _("kind"), _("location"), _("storage class"), "$")
-    is_affordable = model.total_usd_month(plan) <= budget
-    return Sheet(_("Cost per month"), columns, rows)._with_requirement(is_affordable, total_cost(plan))

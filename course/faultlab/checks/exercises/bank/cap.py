@@ -1,18 +1,16 @@
 """Checks for `CAP`, the bank's policies for a network partition (capstone, task 1). There are no hidden test cases."""
 
-from functools import lru_cache, partial
-from typing import Any
+from functools import lru_cache
 
 from faultlab._format import percent_down
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._rules.overdrafts import OVERDRAFT_BUDGET_USD
 from faultlab.checks.exercises.bank.bank_plans import choice_in
-from faultlab.checks.exercises.bank.requirements import combined, sheet_of, weakest
+from faultlab.checks.exercises.bank.requirements import weakest
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.checks.judging.scoring import Requirement, all_of, at_least, at_most, safety, target
-from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _, number
 from faultlab.models.bank.cut import AUDIT, BALANCES, FRAUD, HISTORY, KINDS, PREFERENCES, Choice, Outcome, cut
 
@@ -89,13 +87,3 @@ def _register(kind: str) -> None:
 
 for _kind in KINDS:
     _register(_kind)
-
-
-def cap_report(data: Any) -> Report:
-    """Simulate a ten-minute partition with the policies in `CAP`."""
-
-    def report(kind: str) -> Report:
-        parse = partial(choice_in, kind=kind)
-        return report_of(data, parse, lambda policy: [sheet_of(kind, _requirements(kind, policy))])
-
-    return combined(map(report, KINDS))

@@ -9,13 +9,11 @@ from faultlab._format import percent_up
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank.bank_plans import route_in
 from faultlab.checks.exercises.bank.profile_merge import _TIE, ProfileMerge, _check_ties
-from faultlab.checks.exercises.bank.requirements import sheet_of
 from faultlab.checks.judging import Schedule, Trial, register, register_spec
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement, target
-from faultlab.checks.judging.sheet import Report, report_of
 from faultlab.i18n import N_, _
 from faultlab.models.bank.reads import play
 from faultlab.sim.history import VIOLATED, Verdict, linearizable, monotonic_reads, read_your_writes
@@ -94,11 +92,6 @@ def reads(t: Trial, schedule: Schedule) -> float:
     if len(set(results.values())) == 1 and not results[names[0]].met:
         t.fail(results[names[0]].text)  # the plan as a whole is invalid, so every read has the same error
     return score_shares(t, [replace(results[name], is_safety=NEEDS[name] is MONEY) for name in names])
-
-
-def reads_report(data: Any) -> Report:
-    """Show whether each route in `CONSISTENCY` meets its requirements."""
-    return report_of(data, _verdicts, lambda results: [sheet_of(_("Read routing"), dict.fromkeys(results.values()))])
 
 
 register_spec(ProfileMerge)

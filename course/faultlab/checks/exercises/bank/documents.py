@@ -4,13 +4,9 @@ from collections.abc import Callable
 from typing import Any
 
 from faultlab.checks.exercises.bank.bank_documents import Document, architecture_in, runbook_in, tests_in
-from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
-from faultlab.checks.exercises.bank.document_sheets import show_runbook, show_tests
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging.schema import parse_plan
 from faultlab.i18n import N_, ngettext
-
-__all__ = ["draw_architecture", "show_runbook", "show_tests"]
 
 
 def complete(t: Trial, read_in: Callable[[Any], Document | None]) -> None:

@@ -3,7 +3,6 @@
 import datetime
 from calendar import FRIDAY
 from dataclasses import replace
-from functools import partial
 from itertools import pairwise
 from math import ceil, inf
 from typing import Any
@@ -20,21 +19,19 @@ from faultlab.checks.exercises.bank._rules.failover import (
 )
 from faultlab.checks.exercises.bank._rules.stores import BUDGET_USD, no_waste, often_enough, worst_in_month
 from faultlab.checks.exercises.bank.bank_plans import keeping_in, model_choice, recovery_in, store_in
-from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
+from faultlab.checks.exercises.bank.requirements import weakest
 from faultlab.checks.judging import Schedule, Trial, register
-from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.quantities import MINUTE_S, against
 from faultlab.checks.judging.schema import ValidationError, at, invalid, list_of, parse_plan
 from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
-from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.models.bank import stores
 from faultlab.models.bank.demand import CUT, DATABASE, REGION, STUTTER, Fault
 from faultlab.models.bank.failback import COMPARE, FOLLOW, MINUTES, PROMOTE, SAVE, SEND, STOP, fail_back
 from faultlab.models.bank.money import FORGOTTEN
 from faultlab.models.bank.play import RPO_S, RTO_S, SOUND, Run, play
-from faultlab.models.bank.recovery import CLIENTS, NOTICE, Recovery, Takeover, roles
+from faultlab.models.bank.recovery import Recovery, Takeover, roles
 
 
 def _downtime(down_s: float, rto_s: float, weight: float = 1.0) -> Requirement:
@@ -119,23 +116,6 @@ def money(t: Trial, schedule: Schedule) -> float:
     return score_shares(t, [weakest([budget, *waste, *schedules], summary=budget.text)])
 
 
-def store_report(data: Any) -> Report:
-    """Show each store's downtime and data loss under `STORES`, and the total cost."""
-
-    def sheets(protections: dict[str, stores.Keeping]) -> list[Sheet]:
-        requirements = []
-        for name in stores.STORES:
-            requirements += store_requirements(name, protections.get(name, stores.Keeping()))
-        budget = _budget(protections)
-        objectives = sheet_of(_("Recovery objectives and cost"), [*requirements, budget])
-        month = []
-        for name, protection in protections.items():
-            month += [worst_in_month(name, protection, store_requirements), no_waste(name, protection)]
-        return [objectives, sheet_of(_(ORDINARY_MONTH), month)]
-
-    return report_of(data, keeping_in, sheets)
-
-
 # Failover
 
 FAULT_S, UNTIL_S = 60, 900  # when the fault strikes, and when the run ends
@@ -217,31 +197,6 @@ def region(t: Trial, schedule: Schedule) -> float:
     recovery = parse_plan(t, lambda data: recovery_in(data, "region"))
     month = alerting(recovery.region, "region", server_takeover(t.value(t.objects[0])))
     return score_shares(t, [*region_requirements(recovery), weakest(month, RTO_WEIGHT)])
-
-
-def recovery_report(data: Any) -> Report:
-    """Show the results of both failover checks for `RECOVERY`, and a timeline of each failover."""
-    sheets = partial(_failover_sheets, server=server_takeover(data))
-    return report_of(data, recovery_in, sheets)
-
-
-def _failover_sheets(recovery: Recovery, server: Takeover | None) -> list[Sheet]:
-    def timeline(title: str, fault: str) -> Sheet:
-        names = {NOTICE: "detect", CLIENTS: "redirect"}
-        phases = roles(recovery, [Fault(fault, 0)]).phases
-        rows = [Row((names.get(name, name), duration(start_s), duration(end_s))) for name, start_s, end_s in phases]
-        return Sheet(title, (_("Phase"), _("Starts at"), _("Ends at")), rows)
-
-    crash, outage = server_requirements(recovery), region_requirements(recovery)
-    crash.append(lossless_crash(recovery))
-    month = [*alerting(recovery.server, "server"), *alerting(recovery.region, "region", server), patching(recovery)]
-    return [
-        sheet_of(_("Primary crash and stall"), crash),
-        sheet_of(_("Regional outage and partition"), outage),
-        sheet_of(_(ORDINARY_MONTH), month),
-        timeline(_("Timeline of the server failover"), DATABASE),
-        timeline(_("Timeline of the regional failover"), REGION),
-    ]
 
 
 # Failback

@@ -1,9 +1,8 @@
-"""Helpers for combining and showing the requirements of the capstone's plans."""
+"""Combines the requirements of the capstone's plans."""
 
 from collections.abc import Iterable
 
 from faultlab.checks.judging.scoring import Requirement, all_of
-from faultlab.checks.judging.sheet import Report, Row, Sheet
 
 
 def weakest(requirements: Iterable[Requirement], weight: float = 1.0, summary: str = "") -> Requirement:
@@ -14,13 +13,3 @@ def weakest(requirements: Iterable[Requirement], weight: float = 1.0, summary: s
     targets = sorted(requirements, key=lambda target: target.credit)
     missed = " ".join(target.text for target in targets if not target.met)
     return all_of(targets, missed or summary or " ".join(target.text for target in targets), weight)
-
-
-def sheet_of(title: str, requirements: Iterable[Requirement]) -> Sheet:
-    return Sheet(title, ("",), [Row((requirement.text,), requirement.met) for requirement in requirements])
-
-
-def combined(reports: Iterable[Report]) -> Report:
-    """Merge the reports for a plan whose entries are parsed separately. A shared error appears only once."""
-    by_title = {sheet.title: sheet for report in reports for sheet in report.sheets}
-    return Report(list(by_title.values()))

@@ -10,21 +10,18 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from faultlab._format import brief, duration, percent_down, percent_up
+from faultlab._format import brief, duration, percent_up
 from faultlab.checks.exercises.bank._breaker_swarm import BreakerBatch
 from faultlab.checks.exercises.bank._inherited import skip_if_untouched
 from faultlab.checks.exercises.bank._rules.bulkheads import month_requirements, short_queues
-from faultlab.checks.exercises.bank.bank_design import my_bank
 from faultlab.checks.exercises.bank.bank_plans import bulkheads_in, pool_key
 from faultlab.checks.exercises.bank.bank_run import TheirDesk, delay_of, demand_right
 from faultlab.checks.exercises.bank.processor import BURST, PAY, REFUSES, RESTART, SILENT, WAIT, WORKS, Processor
-from faultlab.checks.exercises.bank.requirements import sheet_of, weakest
+from faultlab.checks.exercises.bank.requirements import weakest
 from faultlab.checks.judging import Failed, Schedule, Trial, registry
-from faultlab.checks.judging._design_parts import ORDINARY_MONTH
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import parse_plan
-from faultlab.checks.judging.scoring import Requirement, at_least, at_most, safety, target
-from faultlab.checks.judging.sheet import Report, Sheet, report_of
+from faultlab.checks.judging.scoring import Requirement, at_most, safety, target
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.models.bank import demand
 from faultlab.models.bank.demand import CONNECTIONS, LINES, SERVICES, Fault
@@ -32,8 +29,6 @@ from faultlab.models.bank.desk import BATCH
 from faultlab.models.bank.flow import CONNECTION, DEADLOCK, REFUSED, TIMEOUT, Bulkheads
 from faultlab.models.bank.money import NOT_ENTERED
 from faultlab.models.bank.play import ATTEMPTS, NAIVE, SOUND, Run, database_retry, play
-
-__all__ = ["bulkhead_report", "my_bank"]
 
 HIDDEN = 2  # short hidden test cases per check, besides the long schedules of `_breaker_swarm.py`
 TOLERANCE_S = 1e-6  # for comparing retry delays
@@ -334,8 +329,6 @@ MOBILE_SURGE = [Fault(demand.SURGE, 30, 120)]
 GOOD = 0.99  # the required success rate
 CALM_S = 20  # when normal load is measured, before any fault starts
 UNTIL_S = 330
-# Pools that were never sized still serve most requests, so the credit has to run out well above zero.
-NO_CREDIT_SUCCESS = 0.75
 
 
 def run_bulkheads(bulkheads: Bulkheads, faults: list[Fault]) -> Run:
@@ -347,16 +340,6 @@ def served(run: Run, line: str) -> float:
     """Return the fraction of a workload's requests that succeeded."""
     arriving = sum(second.arriving[line] for second in run.seconds)
     return 1 - sum(second.given_up[line] for second in run.seconds) / arriving
-
-
-def success_rates(run: Run, workloads: Iterable[str], goal: float, zero_at: float = 0.0) -> list[Requirement]:
-    """Return one requirement per workload, worst first."""
-    template = N_("Success rate of {workload}: {actual} (required: at least {goal}).")
-    requirements = []
-    for rate, name in sorted((served(run, name), name) for name in workloads):
-        text = _(template, workload=pool_key(name), actual=percent_down(rate), goal=percent_down(goal))
-        requirements.append(at_least(rate, goal, text, zero_at=zero_at))
-    return requirements
 
 
 def all_checked(run: Run) -> Requirement:
@@ -384,12 +367,6 @@ def _connections(bulkheads: Bulkheads) -> Requirement:
     return at_most(total, CONNECTIONS, text)
 
 
-def surge_requirements(bulkheads: Bulkheads) -> list[Requirement]:
-    """Simulate the mobile app sending eight times its usual traffic."""
-    others = [name for name in LINES if name != "mobile"]
-    return success_rates(run_bulkheads(bulkheads, MOBILE_SURGE), others, GOOD, NO_CREDIT_SUCCESS)
-
-
 def _worst_failure_rate(run: Run, workloads: Iterable[str], goal: float) -> Requirement:
     rate, name = max((1 - served(run, name), name) for name in workloads)
     text = N_("Highest failure rate: {actual}, in {workload} (limit: {limit}).")
@@ -414,20 +391,6 @@ def _cascade_shares(bulkheads: Bulkheads) -> list[Requirement]:
             [connections, *month_requirements(bulkheads)], summary=_("The pools and timeouts suit a normal month.")
         ),
         all_checked(run),
-    ]
-
-
-def bulkhead_report(data: Any) -> Report:
-    """Show how `BULKHEADS` handles normal load, slow dependencies, and a traffic surge."""
-    return report_of(data, bulkheads_in, _bulkhead_sheets)
-
-
-def _bulkhead_sheets(bulkheads: Bulkheads) -> list[Sheet]:
-    run = run_bulkheads(bulkheads, CASCADE)
-    return [
-        sheet_of(_("Mobile traffic surge"), [_connections(bulkheads), *surge_requirements(bulkheads)]),
-        sheet_of(_("Slow dependencies"), [*success_rates(run, LINES, GOOD), short_queues(run), all_checked(run)]),
-        sheet_of(_(ORDINARY_MONTH), month_requirements(bulkheads)),
     ]
 
 

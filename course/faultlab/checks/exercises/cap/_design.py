@@ -71,8 +71,11 @@ TOPIC_LABELS = {"partition": N_("Failures, any region isolated"), "settings": N_
 
 
 def _view(plan: Any, name: str) -> ui.View:
-    if name == "month":
-        return _month(plan)
+    return _month(plan) if name == "month" else kind_view(plan, name)
+
+
+def kind_view(plan: Any, name: str, seed: int | None = None) -> ui.View:
+    """Show one kind of data. Without a `seed`, the requests come from the check's examples."""
     kind = review.KINDS[name]
     strategy = strategy_in(plan, kind)
     group = _group(kind, strategy, plan.get(name, {}))
@@ -81,7 +84,7 @@ def _view(plan: Any, name: str) -> ui.View:
         zones = [ui.Zone(region, [ui.Box(_("Replica"), state="absent")]) for region in kind.system.regions]
         missing = ui.Requirement(_("Replicas"), "0", "≥ 1", is_met=False)
         return ui.View(summary, [group], zones, [missing])
-    view = replace(_simulate(kind, strategy, language()), groups=[group])
+    view = replace(_simulate(kind, strategy, seed, language()), groups=[group])
     return _beyond_run(view, kind, strategy)
 
 
@@ -91,7 +94,7 @@ def _month(plan: Any) -> ui.View:
         kind = review.KINDS[name]
         strategy = strategy_in(plan, kind)
         if strategy is None:
-            return _view(plan, name)  # which asks for a replica
+            return kind_view(plan, name)  # which asks for a replica
         strategies[kind] = strategy
         groups.append(replace(_group(kind, strategy, plan[name]), note=""))
     return _month_view.view(strategies, groups)
@@ -131,11 +134,11 @@ def _group(kind: Kind, strategy: Strategy | None, entry: dict[str, Any]) -> ui.G
 
 
 @lru_cache(maxsize=32)
-def _simulate(kind: Kind, strategy: Strategy, _language: str) -> ui.View:
+def _simulate(kind: Kind, strategy: Strategy, only_seed: int | None, _language: str) -> ui.View:
     """Show the first run that misses a requirement, or else the last. `_language` is only part of the cache key."""
     # A redraw has time for one run. Runs with a cache are cheaper and vary more, so they get every visible seed.
     seeds = SEEDS + MORE_SEEDS.get(kind.name, []) if strategy.cache_s else SEEDS[:1]
-    for seed in seeds:
+    for seed in seeds if only_seed is None else [only_seed]:
         result = model.simulate(kind, strategy, seed)
         findings = review.findings(result)
         if not all(findings):

@@ -1,4 +1,4 @@
-"""Grades a strategy. The checks, the workbench, and `strategy_report` all use this.
+"""Grades a strategy. The checks and the workbench both use this.
 
 A check has two shares, partitions and normal operation. Each earns as much as its weakest requirement, because
 even a single replica meets most of them.

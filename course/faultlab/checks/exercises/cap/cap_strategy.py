@@ -11,7 +11,6 @@ from faultlab.checks.exercises.cap import _starter
 from faultlab.checks.exercises.cap import _strategy_review as review
 from faultlab.checks.exercises.cap._strategy_rules import SINGLE_ORIGIN, TOO_MANY_REPLICAS
 from faultlab.checks.exercises.cap.strategies import strategy_in
-from faultlab.checks.exercises.cap.strategy_report import strategy_report as strategy_report
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._shares import part_earned, score_shares
 from faultlab.checks.judging.schema import parse_plan

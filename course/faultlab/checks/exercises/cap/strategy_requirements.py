@@ -1,4 +1,4 @@
-"""Turns what the simulator measured into scored requirements, for the checks and the report of exercise 3.1, task 1."""
+"""Turns what the simulator measured into scored requirements (exercise 3.1, task 1)."""
 
 import math
 from dataclasses import replace

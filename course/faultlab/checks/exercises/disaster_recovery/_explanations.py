@@ -1,4 +1,4 @@
-"""The objectives of a disaster recovery plan, and the explanations that its cards and its report share."""
+"""The objectives of a disaster recovery plan, and the explanations that its cards and its workbench share."""
 
 import math
 from dataclasses import replace

@@ -17,17 +17,13 @@ from faultlab.checks.exercises.disaster_recovery._recovery_rules import (
 )
 from faultlab.checks.exercises.disaster_recovery._runbook_rules import runbook_rules
 from faultlab.checks.exercises.disaster_recovery._starter import STARTER
-from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import Read, plan_in
-from faultlab.checks.exercises.disaster_recovery.runbooks import System, contradictions
 from faultlab.checks.judging import Schedule, Trial, register
 from faultlab.checks.judging._shares import score_shares
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement
 from faultlab.i18n import N_
 from faultlab.models.dr_plan import PLATFORM
-
-__all__ = ["System", "contradictions", "dr_report"]
 
 
 def _parse_unless_starter(t: Trial, parse: Callable[[object], Read | None], *, lenient: bool) -> Read:

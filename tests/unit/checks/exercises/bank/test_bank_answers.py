@@ -6,7 +6,7 @@ import pytest
 
 from faultlab.checks import judging
 from faultlab.checks.exercises.bank.audit import USUAL
-from faultlab.checks.exercises.bank.resilience import my_bank
+from faultlab.checks.resilience import my_bank
 from faultlab.models.bank.demand import SILENCE, Fault
 from faultlab.models.bank.desk import ASK, PaymentBreaker
 from faultlab.models.bank.money import ACTIONS_MAX

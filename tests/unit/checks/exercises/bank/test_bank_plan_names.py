@@ -8,9 +8,9 @@ import pytest
 from faultlab.checks.exercises.bank import bank_documents, bank_plans, recovery
 from faultlab.checks.exercises.bank.bank_documents import runbook_in
 from faultlab.checks.exercises.bank.consistency import NEEDS
-from faultlab.checks.exercises.bank.resilience import bulkhead_report, my_bank
 from faultlab.checks.judging import RIGHT, find, judge
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.checks.resilience import bulkhead_report, my_bank
 from faultlab.workspace.material import ROOT
 from tests.compatibility.plans import reference_plans
 
@@ -125,7 +125,7 @@ def test_a_message_about_an_old_plan_quotes_current_names(check, plan, quoted):
 
 def test_the_bulkhead_report_names_pools_as_the_plan_does():
     report = str(bulkhead_report(OLD["BULKHEADS"]))
-    assert "of atm:" in report and "of call_center:" in report and "cash" not in report
+    assert "atm: success" in report and "call_center: success" in report and "cash" not in report
 
 
 def test_an_automatic_regional_failover_passes_both_the_recovery_check_and_the_runbook_check():

@@ -7,10 +7,10 @@ import pytest
 
 from faultlab.checks import judging
 from faultlab.checks._designs import design_of
+from faultlab.checks.cap_strategy import strategy_report
 from faultlab.checks.exercises.cap._starter import STARTER
 from faultlab.checks.exercises.cap._strategy_review import KINDS
 from faultlab.checks.exercises.cap.strategies import strategy_in
-from faultlab.checks.exercises.cap.strategy_report import strategy_report
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import _cap_month as month
 from faultlab.models.cap_strategy import ANSWERED, READ, Cut, simulate
@@ -58,7 +58,7 @@ def test_an_unsound_design_loses_points(name, changes, fraction, explanation):
     plan = {name: RIGHT[name] | changes}
     new = verdict(name, plan)
     assert new.fraction == fraction
-    assert explanation in new.to_text() and explanation in str(strategy_report(plan, name))
+    assert explanation in new.to_text()
     assert not strategy_report(plan, name)
     assert not all(row.is_met for row in workbench(name, plan).requirements)
 

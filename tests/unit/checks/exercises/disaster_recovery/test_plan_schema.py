@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from faultlab.checks.exercises.disaster_recovery.plan_report import dr_report
+from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.widgets.failover import own_steps
@@ -43,10 +43,10 @@ def test_old_and_current_keys_give_the_same_plan():
 
 
 def test_feedback_on_an_old_plan_uses_the_current_step_names():
-    report = repr(dr_report(OLD))
-    assert "notify starts at minute 0, but detect doesn't finish until minute 2." in report
-    assert "scale_up" in report
-    assert not re.search(r"\b(notice|start(?! \(min)|check|tell)\b", report)
+    report = str(dr_report(OLD))
+    assert report == str(dr_report(CURRENT)) and "no fence step" in report
+    drawn = dr_report(OLD)._repr_mimebundle_()["text/html"]
+    assert "<b>scale_up</b>" in drawn and not re.search("<b>(notice|start|check|tell)</b>", drawn)
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from faultlab.checks.exercises.bank._inherited import PLANS
 from faultlab.checks.exercises.bank.bank_plans import _OLD_KEYS
 from faultlab.checks.judging._design_parts import as_typed
 from faultlab.checks.judging.quantities import DAY_S
+from faultlab.checks.judging.schema import anything, map_of
 from faultlab.i18n import _
 from faultlab.models.bank._month import DAYS
 from faultlab.widgets._workbench.view import Action, Choice, Design, Group, Option, Path, Requirement, Span, View
@@ -36,11 +37,15 @@ def design(name: str, scenarios: Mapping[str, str], draw: Callable[[Any, str], V
     def view(plan: Any, scenario: str) -> View:
         # A blank store is simply unprotected. Elsewhere, setting one key of a blank part would make it invalid.
         filled = plan if name == "STORES" else _fill_blanks(plan, PLANS[name])
+        if filled == plan:
+            return as_typed(draw(plan, scenario), plan, _OLD_KEYS)
+        map_of(anything, PLANS[name], renamed=_OLD_KEYS)(plan, name)  # raises if a part is missing because of a typo
         rendered = draw(filled, scenario)
-        if filled != plan:
-            fill_button = Action((), _("Fill in the inherited settings"), filled)
-            return replace(rendered, groups=[Group(_("Part of this plan is blank"), [], actions=[fill_button])])
-        return as_typed(rendered, plan, _OLD_KEYS)
+        fill_button = Action((), _("Fill in the inherited settings"), filled)
+        group = Group(_("Part of this plan is blank"), [], actions=[fill_button])
+        # The inherited settings may meet a requirement, but the checks give no credit for a blank.
+        blank = yes_or_no(_("Every setting is filled in"), False)
+        return replace(rendered, groups=[group], requirements=[blank, *rendered.requirements])
 
     return Design(scenarios, view)
 
