@@ -17,6 +17,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
+from faultlab.checks.judging.quantities import DAY_S, HOUR_S, MINUTE_S, duration_s
 from faultlab.i18n import _, number, plural_forms
 from faultlab.models import dr_plan
 from faultlab.models import failover as model
@@ -76,7 +77,7 @@ def own_steps(steps: Iterable[Any] | Mapping[str, Any]) -> tuple[Step, ...]:
     else:
         runbook = tuple(steps)
         if _is_plan_runbook(runbook):
-            return own_steps(dict(map(_from_plan_step, runbook)))
+            return own_steps(_parse_step(*_from_plan_step(entry)) for entry in runbook)
     for step in runbook:
         if not isinstance(step, Step):
             message = _(
@@ -99,12 +100,28 @@ def _is_plan_runbook(steps: object) -> bool:
     return all(isinstance(step, Mapping) and ("step" in step or "do" in step) for step in steps)
 
 
-def _graded_plan(data: Any) -> dr_plan.Plan | None:
-    """Parse a `DR_PLAN` the way the checks do. Return None if it's blank or has no runbook."""
-    from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
+def _graded_plan(data: Mapping[str, Any]) -> dr_plan.Plan | None:
+    """Read the settings of a `DR_PLAN` that decide how long its failover takes. Return None if it has no runbook."""
+    runbook = data.get("runbook")
+    if not runbook:
+        return None
+    if not _is_plan_runbook(runbook):
+        raise ValueError(_("The plan's “runbook” must be a list of dicts, each with a “step”."))
+    # As in the checks, an automated step has no owner, and all the manual ones that lack an owner fall to one person.
+    steps = tuple(
+        replace(step, owner="" if step.name in dr_plan.ALONE else step.owner.strip().lower() or "?")
+        for step in own_steps(runbook)
+    )
+    ttl_s = _plan_duration_s(data.get("region"), ["ttl"], default=HOUR_S)
+    # "practice" and "failover" are the keys in plans from earlier releases.
+    drills_s = _plan_duration_s(data.get("testing", data.get("practice")), ["drills", "failover"], default=math.inf)
+    return dr_plan.Plan({}, steps, ttl_min=ttl_s / MINUTE_S, drill_d=drills_s / DAY_S)
 
-    parsed = plan_in(data)
-    return parsed.plan if parsed and parsed.plan.runbook else None
+
+def _plan_duration_s(section: object, keys: Sequence[str], default: float) -> float:
+    if not isinstance(section, Mapping):
+        return default
+    return next((duration_s(section[key]) for key in keys if key in section), default)
 
 
 def _graded_steps(plan: dr_plan.Plan) -> list[Step]:

@@ -9,9 +9,14 @@ import pytest
 from autograder.calibration.loading import tasks
 from faultlab.checks import judging
 from faultlab.checks.dr_plan import dr_report
+from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.quantities import duration_s
+from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.widgets import failover_panel
+from tests.answers import answers
+from tests.compatibility.plans import reference_plans
+from tests.compatibility.releases import RELEASES
 
 
 @cache
@@ -186,3 +191,35 @@ def test_the_panel_agrees_with_the_runbook_check(path, value, minutes):
 def test_the_panel_takes_a_blank_plan_or_just_the_runbook():
     assert failover_panel({"components": {}, "runbook": []}).view == failover_panel().view
     assert "RTO in 100% of runs" in failover_panel(_reference("dr_plan")["runbook"]).view["summary"]
+
+
+def test_the_panel_reads_the_same_runbook_ttl_and_drills_as_the_checks():
+    plans = [reference_plans(release).get("DR_PLAN") for release in RELEASES]
+    for answer in answers("dr_plan"):
+        exec(answer.code, names := {})
+        plans.append(names["DR_PLAN"])
+    compared = 0
+    for plan in plans:
+        try:
+            parsed = plan_in(plan)
+        except ValidationError:
+            continue
+        if parsed and parsed.plan.runbook:
+            shown, graded = failover_panel(plan).plan, parsed.plan
+            assert (shown.runbook, shown.ttl_min, shown.drill_d) == (graded.runbook, graded.ttl_min, graded.drill_d)
+            compared += 1
+    assert compared > 50
+
+
+@pytest.mark.parametrize(
+    ("path", "value", "message"),
+    [
+        (("region", "ttl"), 60, "no unit"),
+        (("runbook",), ["detect"], "list of dicts"),
+        (("runbook", 1, "step"), "detect", "detect|notice"),
+        (("runbook", 1, "step"), "reboot", "Unknown step"),
+    ],
+)
+def test_the_panel_rejects_a_plan_that_it_cannot_time(path, value, message):
+    with pytest.raises(ValueError, match=message):
+        failover_panel(changed("dr_plan", path, value))
