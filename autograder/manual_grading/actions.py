@@ -9,7 +9,7 @@ from typing import Any
 
 from autograder.grades import _score_log, enrollment, status
 from autograder.grades._set_aside import SetAside
-from autograder.manual_grading import _rubric_notes, questions, rendering, rubric, scores, shared
+from autograder.manual_grading import questions, rendering, rubric, scores, shared
 from autograder.manual_grading.questions import Answer, Question
 from autograder.manual_grading.scores import Entry
 from autograder.submissions import files, student_ids
@@ -54,10 +54,8 @@ def describe(course: Course, question: Question) -> Json:
     notebook = sources.instructor_notebook(course, question.assignment, language())
     return {
         "points": question.points,
-        "prompt": rendering.cells(_rubric_notes.hidden(question).prompt()),
-        "rubric": [
-            {**asdict(item), "html": rendering.markdown(item.text)} for item in _rubric_notes.criteria(question)
-        ],
+        "prompt": rendering.cells(question.prompt()),
+        "rubric": [{**asdict(item), "html": rendering.markdown(item.text)} for item in question.criteria()],
         "model": rendering.cells(questions.model_answer(question, notebook["cells"] if notebook else [])),
     }
 
@@ -111,12 +109,11 @@ def save(course: Course, question: Question, student: str, version: str, grade: 
     `grader`, the history records a learner's self-assessment."""
     score, earned, comment = _validated(question, grade)
     members = _teams(course, question.assignment).get(student, [])
-    noted = _rubric_notes.needed(course, question, student) if members else set()
     with scores.transaction(course) as connection:
         if not (before := scores.read_locked(connection, question, members)):
             raise _unavailable_error(student)
         answer = _team_answer(course, question, before)
-        text = rubric.join_comment(comment, earned, _rubric_notes.criteria(question, answer.language, noted))
+        text = rubric.join_comment(comment, earned, question.criteria(answer.language))
         after = [
             entry._replace(score=score, comment=text, needs_grade=score is None and entry.auto_score is None)
             for entry in before
@@ -246,15 +243,8 @@ def _version(answer: Answer, team: list[Entry]) -> str:
 def _answer_and_grade(course: Course, question: Question, answer: Answer, team: list[Entry]) -> Json:
     offered = _with_earlier_grades(course, question, team)
     shown = next((entry for entry in [*team, *offered] if entry.score is not None), offered[0])
-    noted = _rubric_notes.needed(course, question, team[0].student)
-    comment, earned = rubric.split_comment(shown.comment, _rubric_notes.criteria(question, answer.language, noted))
+    comment, earned = rubric.split_comment(shown.comment, question.criteria(answer.language))
     notes = list(answer.notes)
-    if noted:
-        text = N_(
-            "This student's copy of the exercise has a different version of the rubric. If an item wasn't in their "
-            "version, grade by the note in parentheses after it."
-        )
-        notes.append(_(text))
     if len({(entry.score, entry.comment) for entry in team}) > 1:
         score_texts = {entry.student: "–" if entry.score is None else number(entry.score, 2) for entry in team}
         grades = ", ".join(f"{student}: {score}" for student, score in score_texts.items())
@@ -268,7 +258,6 @@ def _answer_and_grade(course: Course, question: Question, answer: Answer, team: 
         "answer": {
             "digest": answer.digest,
             "notes": notes,
-            "criteria": [rendering.markdown(item.text) for item in _rubric_notes.criteria(question, noted=noted)],
             "submission": shown.notebook_id,
             **{part: rendering.cells(getattr(answer, part)) for part in ("cells", "nearby", "code")},
         },

@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import Any
 
-from autograder.manual_grading import rubric
 from autograder.submissions import _question_title, files
 from autograder.workflow.course import Course, CourseError
+from faultlab.authoring import _rubric
 from faultlab.authoring._markers import SOLUTION_MARKER
 from faultlab.i18n import _, language
 from faultlab.workspace import untouched
@@ -50,10 +50,10 @@ class Question:
         above = cells[max(position - 1, 0) : position]
         return [cell for cell in above if cell["cell_type"] == "markdown" and not _is_graded(cell)]
 
-    def criteria(self, in_language: str | None = None) -> list[rubric.Criterion]:
+    def criteria(self, in_language: str | None = None) -> list[_rubric.Criterion]:
         """Return the rubric. It's translated only if the translation awards the same points in the same order."""
-        default = rubric.parse("".join(map(_source, self.prompt())), self.points)
-        translated = rubric.parse("".join(map(_source, self.prompt(in_language))), self.points)
+        default = _rubric.parse("".join(map(_source, self.prompt())), self.points)
+        translated = _rubric.parse("".join(map(_source, self.prompt(in_language))), self.points)
         return translated if [item.points for item in translated] == [item.points for item in default] else default
 
 

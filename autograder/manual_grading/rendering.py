@@ -8,7 +8,7 @@ from nbconvert.filters.markdown_mistune import MarkdownWithMath
 
 from autograder.nbgrader_ext.markdown_html import Renderer
 from faultlab._format import shorten
-from faultlab.authoring import _dollars
+from faultlab.authoring import _dollars, _rubric
 
 # TeX macros that set links, CSS, or attributes, load code, or change how later formulas look.
 UNSAFE_TEX = re.compile(
@@ -70,6 +70,7 @@ def _preformatted(text: str) -> str:
 
 
 def markdown(source: str, attachments: dict[str, Any] | None = None) -> str:
+    source = _rubric.without_comments(source)  # only the instructor's: the sanitizer has defused a learner's
     # The sanitizer defuses tags with a zero-width space, which would break "a<b" in a formula.
     source = _dollars.restore(source.replace("<\u200b", "<"))
     try:

@@ -3,20 +3,14 @@
 The earned points are stored as the last lines of nbgrader's comment, such as "✓ 3/3 How you sized the pools". That way
 they're saved in the same transaction as the score, move with the gradebook, and appear in the student's feedback.
 
-Every copy is scored against the current release's table, and saved points are matched by position. So a criterion that
-replaces another keeps its place and points, and says what earlier copies asked for in `<!-- rubric: ... -->`. The
-notebook hides that note. The grading view and the feedback show it only for an earlier copy.
+Every copy is scored against the installed table. Saved points are matched by their labels, or else by position, so a
+criterion that replaces another keeps its place and points.
 """
 
 import re
 from collections.abc import Sequence
 
-# The rubric's parser is part of this module's public interface.
-from faultlab.authoring._rubric import NUMBER as NUMBER
-from faultlab.authoring._rubric import TABLE as TABLE
-from faultlab.authoring._rubric import TOPIC as TOPIC
-from faultlab.authoring._rubric import Criterion as Criterion
-from faultlab.authoring._rubric import parse as parse
+from faultlab.authoring._rubric import Criterion
 
 EARNED = re.compile(r"[✓◐✗] (?P<earned>\d+(?:\.\d+)?)/(?P<possible>\d+(?:\.\d+)?) (?P<label>.+)")
 

@@ -5,7 +5,7 @@ import symtable
 import nbformat
 import pytest
 
-from autograder.manual_grading import rendering, rubric
+from autograder.manual_grading import rendering
 from faultlab.authoring.build import ROOT
 
 EXTENSION = ROOT / "course/faultlab/widgets/labextensions/faultlab"
@@ -17,7 +17,6 @@ PREREQUISITES = """async (sources) => {
   const cells = sources.map(cellOf);
   return prerequisites(cells.at(-1), cells.slice(0, -1), () => false).map((cell) => cells.indexOf(cell));
 }"""
-WORDING = """async ([html, source]) => (await import("/assessment.js")).wording(html, [cellOf(source)]).textContent"""
 
 
 def serve(route):
@@ -60,16 +59,6 @@ def test_any_cell_finds_its_definitions_after_a_restart(page, name):
         used = global_names(symtable.symtable(source, "cell", "exec")) - assigned[index]
         rerun = [assigned[one] for one in page.evaluate(PREREQUISITES, sources[: index + 1])]
         assert (used & available).difference(*rerun) == set(), source
-
-
-@pytest.mark.parametrize(("language", "note"), [("en", "in copies without"), ("ru", "в копиях без")])
-@pytest.mark.parametrize(("name", "points"), [("3.4-disaster-recovery", [14]), ("capstone-banking", [5, 10])])
-def test_only_an_earlier_copy_sees_the_notes_on_replaced_criteria(page, name, points, language, note):
-    rubrics = [source for source in sources_of(name, language, "markdown") if "<!-- rubric:" in source]
-    for source, total in zip(rubrics, points, strict=True):
-        rows = [rendering.markdown(one.text) for one in rubric.parse(source, total)]
-        assert any(note in page.evaluate(WORDING, [html, "An earlier rubric"]) for html in rows)
-        assert not any(note in page.evaluate(WORDING, [html, source]) for html in rows)
 
 
 def test_a_criterion_starts_with_a_capital_unless_it_starts_with_code(page):

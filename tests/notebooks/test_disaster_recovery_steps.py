@@ -6,7 +6,6 @@ from contextlib import suppress
 
 import pytest
 
-from autograder.manual_grading import rubric
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
 from faultlab.checks.dr_plan import dr_report
@@ -421,22 +420,3 @@ def test_the_answers_to_the_plan_predictions():
     plan = plan_in(fixed("drill", "outage", "deletion")).plan
     assert model.mistake(plan)["database"].down_min == 43
     assert [model.lose_region(one)["app"].down_min for one in (plan, at_night(plan))] == [13, 16]
-
-
-@pytest.mark.parametrize(
-    ("language", "earlier"),
-    [
-        (
-            "en",
-            "to fence;fails;promote;verify;escalate;measure;too high;skipped;Which;writes;rejoins;can't;should;next",
-        ),
-        ("ru", "изолировать;вышло;сделать;проверить;кому;измерить;велик;нельзя;Какой;данными;строй;Чего;им;ждать"),
-    ],
-    ids=["en", "ru"],
-)
-def test_every_criterion_of_the_earlier_rubric_keeps_its_checkbox_and_its_saved_score(language, earlier):
-    criteria, words = rubric.parse(cell("<!-- rubric:", language), 14), earlier.split(";")
-    assert all(word in one.text and "<!--" not in one.text for word, one in zip(words, criteria, strict=True))
-    earned = [1, 0] * 7
-    saved = rubric.join_comment("Good.", earned, [rubric.Criterion(word, 1, "", 0) for word in words])
-    assert rubric.split_comment(saved, criteria) == ("Good.", earned)

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 TABLE = re.compile(r"^ *\|?(?: *:?-+:? *\|)+(?: *:?-+:? *)?\n((?:.*\|.*(?:\n|$))+)", re.MULTILINE)
 NUMBER = re.compile(r"\d+(?:[.,]\d+)?")
 TOPIC = re.compile(r"\*\*(.+?):\*\* *(.+)")
-_NOTE = re.compile(r" ?<!-- rubric: (.+?) -->")  # hidden in the notebook, but part of the criterion's text
+_COMMENT = re.compile(r" ?<!--.*?-->")
 # A question can also have a table of data, so a rubric has to say what it is: in its header, its rows, or its title.
 POINTS_WORD = re.compile(r"\b(?:points?|pts?|marks?|балл\w*|очк(?:и|а|о|ов))\b", re.IGNORECASE)
 RUBRIC_WORD = re.compile(r"\b(?:rubric|criteri(?:on|a)|grading|критери\w+|рубрик\w+)\b", re.IGNORECASE)
@@ -31,15 +31,16 @@ class Criterion:
 
 def parse(question: str, points: float) -> list[Criterion]:
     """Return the criteria in the last table that adds up to `points`, or an empty list if no table does."""
-    for table in reversed(TABLE.findall(_NOTE.sub(r" (\1)", question))):
+    for table in reversed(TABLE.findall(without_comments(question))):
         criteria = [criterion for row, line in enumerate(table.splitlines()) for criterion in _criteria(line, row)]
         if math.isclose(sum(criterion.points for criterion in criteria), points):
             return criteria
     return []
 
 
-def without_notes(question: str) -> str:
-    return _NOTE.sub("", question)
+def without_comments(question: str) -> str:
+    """Remove the one-line HTML comments, which a notebook doesn't show."""
+    return _COMMENT.sub("", question)
 
 
 def _criteria(line: str, row: int) -> list[Criterion]:
@@ -69,7 +70,7 @@ def mismatches(question: str, points: float) -> Iterator[tuple[int, float]]:
         return
     for table in TABLE.finditer(question):
         lines_above = question[: table.start()].split("\n")[:-1]
-        rows = _NOTE.sub(r" (\1)", table[1]).splitlines()
+        rows = without_comments(table[1]).splitlines()
         criteria = [criterion for row, line in enumerate(rows) for criterion in _criteria(line, row)]
         if lines_above and criteria and _is_rubric(lines_above, rows):
             yield len(lines_above) - 1, sum(criterion.points for criterion in criteria)

@@ -95,18 +95,17 @@ def test_a_grade_reaches_the_gradebook_and_the_feedback_in_the_students_language
     assert tiny.grades()["bob"]["status"] == "manual grading pending"
 
 
-@pytest.mark.parametrize(("wording", "shown"), [("The cost", "The cost"), ("The size", "The cost (or size)")])
-def test_only_an_earlier_copy_is_graded_with_the_rubrics_notes(tiny, ask, save, wording, shown):
-    path = tiny.root / "grading" / "submitted" / "ann" / "counter" / "counter.ipynb"
-    path.write_text(path.read_text().replace("The cost<!-- rubric: or size -->", wording))
+def test_a_comment_in_the_rubric_is_hidden(ask):
     assert "or size" not in json.dumps(ask("question"))
-    opened = ask("open", student="ann")
-    assert opened["answer"]["criteria"][1].strip() == f"<p>{shown}</p>"
-    assert bool(opened["answer"]["notes"]) == (wording != shown)
-    save(opened, 5, earned=[3, 2])
-    assert ask("open", student="ann")["grade"]["earned"] == [3, 2]
+
+
+def test_a_grade_that_was_recorded_with_other_wording_opens_unchanged(tiny, ask):
     with tiny.course().api.gradebook as gradebook:
-        assert gradebook.find_comment("why", "counter", "counter", "ann").comment.endswith(f"2/2 {shown}")
+        gradebook.find_grade("why", "counter", "counter", "ann").manual_score = 4
+        comment = gradebook.find_comment("why", "counter", "counter", "ann")
+        comment.manual_comment = "Almost.\n\n✓ 3/3 Why\n◐ 1/2 The cost (or size)"
+        gradebook.db.commit()
+    assert ask("open", student="ann")["grade"] == {"score": 4, "earned": [3, 1], "comment": "Almost."}
 
 
 def test_exactly_one_of_several_simultaneous_saves_wins(tiny, database, ask, save):

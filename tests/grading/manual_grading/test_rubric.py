@@ -1,19 +1,17 @@
 """Rubric tables become checkboxes, and the earned points survive a round trip through nbgrader's comment."""
 
-import shutil
-from types import SimpleNamespace
-
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from autograder.manual_grading import _rubric_notes, questions, rubric
+from autograder.manual_grading import questions, rubric
 from autograder.workflow.course import Course
+from faultlab.authoring._rubric import mismatches, parse
 from faultlab.authoring.build import ROOT, read_source, with_summary
 from faultlab.i18n import LANGUAGES
 
 TABLE = "Explain.\n\n| What | Points |\n|---|---|\n| Why | 3 |\n| **Cost:** money; time | 2 |"
-CRITERIA = rubric.parse(TABLE, 5)
+CRITERIA = parse(TABLE, 5)
 # As released in 9a5f952. Saved scores are matched to criteria by position, so these can't change.
 POINTS = {
     "cap_strategy-reasons": [5] * 3,
@@ -43,18 +41,6 @@ def test_every_released_rubric_adds_up_to_its_points_in_both_languages(monkeypat
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_no_current_copy_gets_a_note_about_earlier_ones(language, tmp_path, monkeypatch):
-    monkeypatch.setenv("FAULTLAB_ROOT", str(ROOT))
-    course = Course(ROOT)
-    shutil.copytree(ROOT / "exercises" / language, tmp_path / "submitted" / "ann")
-    for name in course.assignments():
-        for question in questions.questions_in(course, name):
-            assert _rubric_notes.needed(SimpleNamespace(grading=tmp_path), question, "ann") == set()
-            text = " ".join(criterion.text for criterion in _rubric_notes.criteria(question, language))
-            assert not any(note in text for note in ("in copies", "earlier copies", "в копиях")), question.name
-
-
-@pytest.mark.parametrize("language", LANGUAGES)
 def test_the_bonus_has_ten_one_point_steps_in_four_categories(language):
     cells = with_summary(read_source(ROOT / "solutions" / "capstone-banking.md", ROOT), language).cells
     criteria = questions.Question("", "", "bonus-text", {language: cells}).criteria()
@@ -73,13 +59,13 @@ def test_the_bonus_has_ten_one_point_steps_in_four_categories(language):
     ],
 )
 def test_table_formats(text, points, expected):
-    assert [(c.label, c.points) for c in rubric.parse(text, points)] == expected
+    assert [(c.label, c.points) for c in parse(text, points)] == expected
 
 
 @settings(deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(st.text("|-: \n;ab12.,*\\"), st.integers(0, 12))
 def test_any_text_has_either_no_rubric_or_one_that_adds_up(text, points):
-    criteria = rubric.parse(f"| a | b |\n|-|-|\n{text}", points)
+    criteria = parse(f"| a | b |\n|-|-|\n{text}", points)
     assert not criteria or sum(c.points for c in criteria) == pytest.approx(points)
 
 
@@ -95,5 +81,11 @@ def test_edits_to_the_comment_or_the_rubric_lose_nothing():
     assert stored == "Good.\n\n◐ 2/3 Why\n✗ 0/1 Cost: money\n✓ 1/1 Cost: time"
     assert rubric.split_comment(f"{stored}\nAdded in Formgrader.", CRITERIA)[1] == [2, 0, 1]
     assert rubric.split_comment(stored, CRITERIA[::-1]) == ("Good.", [1, 0, 2])
-    assert rubric.split_comment(stored, rubric.parse(TABLE.replace("Why", "How"), 5)) == ("Good.", [2, 0, 1])
-    assert rubric.split_comment(stored, rubric.parse(TABLE.replace("; ", ", "), 5)) == (stored, None)
+    assert rubric.split_comment(stored, parse(TABLE.replace("Why", "How"), 5)) == ("Good.", [2, 0, 1])
+    assert rubric.split_comment(stored, parse(TABLE.replace("; ", ", "), 5)) == (stored, None)
+
+
+def test_a_comment_in_a_table_is_no_part_of_the_rubric():
+    commented = TABLE.replace("money", "money<!-- rubric: or size; or weight -->")
+    assert parse(commented, 5) == CRITERIA
+    assert list(mismatches(commented, 6)) == list(mismatches(TABLE, 6)) == [(2, 5)]

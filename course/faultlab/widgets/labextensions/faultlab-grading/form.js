@@ -20,7 +20,7 @@ export class GradeForm {
     Object.assign(this, { labels, number, question, onEdit, onComments, reusable: [] });
     this.rows = question.rubric.map((criterion, i) => ({
       check: element("input", { type: "checkbox", tabIndex: -1, onchange: () => this.toggle(i) }),
-      wording: element("span"),
+      wording: element("span", { innerHTML: criterion.html }),
       field: this.pointsField(labels.partial, criterion.points, (value, field) => this.earn(i, value ?? 0, field)),
     }));
     this.score = this.pointsField(labels.score, question.points, (score, field) => this.edit({ score }, field));
@@ -70,11 +70,6 @@ export class GradeForm {
     showValue(this.comment, grade.comment);
     const isAdjusted = grade.earned && roundedSum(grade.earned) !== grade.score;
     this.total.textContent = isAdjusted ? this.withPoints("rubricTotal", roundedSum(grade.earned)) : "";
-  }
-
-  // An answer from an earlier copy of the exercise has notes on the criteria that have changed since.
-  showCriteria(criteria) {
-    this.rows.forEach(({ wording }, i) => { wording.innerHTML = criteria?.[i] ?? this.question.rubric[i].html; });
   }
 
   showReusable(comments) {

@@ -272,7 +272,6 @@ export class GradingView {
 
   showAnswer(answer) {
     const { parts } = this;
-    this.form.showCriteria(answer?.criteria);
     this.showCells(parts.answer, answer?.cells);
     for (const name of ["nearby", "code"]) {
       parts[name].hidden = !answer?.[name];

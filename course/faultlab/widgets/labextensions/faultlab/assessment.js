@@ -2,7 +2,6 @@
 
 import { action, h, muted, note } from "./dom.js";
 import { config } from "./host.js";
-import { sourceOf } from "./outline.js";
 
 export function assessmentForm(exercise, { id }) {
   const { say, grader } = exercise;
@@ -38,7 +37,7 @@ export function assessmentForm(exercise, { id }) {
     // The server renders the rubric and the model answer from the course's own files.
     const rows = rubric.criteria.map(({ topic, html }, index) => [
       topic && topic !== rubric.criteria[index - 1]?.topic && h("b", {}, topic),
-      h("label", {}, fields[index], capitalized(wording(html, exercise.panel.content.widgets))),
+      h("label", {}, fields[index], capitalized(h("span", { innerHTML: html }))),
     ]);
     form.replaceChildren(h("div", {},
       muted(say(config.role === "solo" ? "rubricHint" : "rubricHintPractice")),
@@ -49,15 +48,6 @@ export function assessmentForm(exercise, { id }) {
 
   load().catch(fail);
   return form;
-}
-
-// A revised criterion ends with a note for learners who have an older copy of the notebook. A current copy has the
-// note's text in a comment, and then the note is removed.
-export function wording(html, cells) {
-  const span = h("span", { innerHTML: html });
-  const notes = cells.map(sourceOf).join("\n").matchAll(/<!-- rubric: (.+?) -->/g);
-  for (const [, text] of notes) span.innerHTML = span.innerHTML.replace(` (${text})`, "");
-  return span;
 }
 
 /**
