@@ -44,7 +44,8 @@ def course_files() -> Files:
     package = package_files(ROOT / "course" / "faultlab")
     files = {name: data for name, data in package.items() if not name.endswith(".po")}
     files["faultlab/locale/ru.json"] = json.dumps([*i18n._entries("ru").items()], ensure_ascii=False).encode()
-    files["page_runtime.py"] = (tools.HERE / "page" / "runtime.py").read_bytes()
+    for name in ("runtime.py", "updates.py"):
+        files[f"page_{name}"] = (tools.HERE / "page" / name).read_bytes()
     return files
 
 

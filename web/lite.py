@@ -5,6 +5,7 @@
 1. Chapters and exercises keep their repository paths, so links between them work.
 2. Chapters link to their exercises, and exercises say how to submit from a browser (`exercises.py`).
 3. Once a reader edits a notebook, the browser stores it under the same path, and that copy hides the site's.
+   `page/updates.js` brings it up to date when it's opened.
 4. `notebooks/extension` adds autosave, a way to stop a cell, and links to the site's pages.
 """
 
@@ -19,6 +20,7 @@ from faultlab.authoring.badge import with_site_links
 from faultlab.authoring.build import ROOT
 from faultlab.i18n import _, speaking
 from faultlab.workspace.lab import LABEXTENSIONS
+from faultlab.workspace.untouched import site_cell_id
 from web import _sidebar, outline, tools
 from web.chapters import is_figure
 from web.exercises import adapt_exercise
@@ -68,7 +70,7 @@ def adapt_chapter(notebook: dict[str, Any], name: str, language: str) -> dict[st
             # If matplotlib can't be downloaded, Run All should still reach the rest of the chapter.
             cells.append(cell | {"metadata": cell["metadata"] | {"tags": [*tags, "raises-exception"]}})
         elif "installed-only" not in tags:
-            cells.append(cell | {"source": with_site_links("".join(cell["source"]))})
+            cells.append(_rewritten(cell, "addresses", with_site_links("".join(cell["source"]))))
         elif exercises:
             with speaking(language):
                 label = _("Open the exercise")
@@ -76,8 +78,24 @@ def adapt_chapter(notebook: dict[str, Any], name: str, language: str) -> dict[st
                 f"[{label}: {outline.exercise_label(item, language)}](../../{outline.exercise_path(item, language)})"
                 for item in exercises
             ]
-            cells.append(cell | {"source": "\n\n".join(links)})
+            cells.append(_rewritten(cell, "links", "\n\n".join(links)))
     return notebook | {"cells": cells}
+
+
+def _rewritten(cell: dict[str, Any], name: str, source: str) -> dict[str, Any]:
+    # An ID that matches the text tells a later update that the reader hasn't edited this cell.
+    is_changed = source != "".join(cell["source"])
+    return cell | {"source": source, "id": site_cell_id(name, source) if is_changed else cell["id"]}
+
+
+def editions() -> dict[str, str]:
+    """Return each notebook's edition by path, so that a page can tell that a copy is current without a download."""
+    patterns = ("course/en/*.ipynb", "course/ru/*.ipynb", "exercises/*/*/*.ipynb")
+    paths = sorted(path for pattern in patterns for path in ROOT.glob(pattern))
+    return {
+        path.relative_to(ROOT).as_posix(): json.loads(path.read_bytes())["metadata"]["faultlab"]["edition"]
+        for path in paths
+    }
 
 
 def kernel_script(site: Path) -> str:
@@ -144,6 +162,7 @@ def settings() -> dict[str, object]:
         "enableMemoryStorage": True,
         **{f"{kind}StorageDrivers": STORAGE_DRIVERS for kind in ("contents", "settings", "workspaces")},
         "words": tools.in_each_language(ui_strings),
+        "editions": editions(),
         "faultlabLearner": _sidebar.settings(),
         "chapters": {notebook: name for name in outline.names() for notebook in (name, *outline.exercises(name))},
     }
@@ -161,6 +180,11 @@ def ui_strings() -> dict[str, str]:
         "startOverTitle": _("Start this notebook over?"),
         "startOverBody": _("You'll get a fresh notebook. Any edits and grade will move to a copy in Your work."),
         "startOverFailed": _("Couldn't start over, so nothing was changed. Check your connection and try again."),
+        "updating": _("Updating this notebook to the current version…"),
+        "updateFailed": _("Couldn't update this notebook, so some cells may not run. Reload the page to try again."),
+        "moving": _("Bringing your work over from the other language…"),
+        "moveFailed": _("Couldn't bring your work over, so it's still in the other language. Reload to try again."),
+        "skip": _("Skip"),
         "cancel": _("Cancel"),
         "close": _("Close"),
         "storageFailed": _("This browser's storage is full or blocked."),

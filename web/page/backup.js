@@ -48,7 +48,7 @@ function isFile(file) {
 }
 
 // A notebook that's stored as text or base64 still opens as a notebook, so it has to be merged as one.
-function decodeNotebook(file) {
+export function decodeNotebook(file) {
   const isNotebook = file.type === "notebook" || /\.ipynb$/i.test(file.path);
   if (!isNotebook || typeof file.content !== "string") return file;
   try {

@@ -10,7 +10,7 @@ const EXERCISE = /^exercises\/(?:en|ru)\/([\w.-]+)\/\1\.ipynb$/;
 
 export const canStartOver = (path) => CHAPTER.test(path) || EXERCISE.test(path);
 
-async function fetchOriginal(path) {
+export async function fetchOriginal(path) {
   try {
     const response = await fetch(new URL(`../files/${path}`, import.meta.url), { cache: "no-cache" });
     const content = await response.json();

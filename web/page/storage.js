@@ -27,24 +27,39 @@ function openDatabase(name, version) {
 }
 
 // Resolve to a Map of every saved file by path, and atomically save the records that `change` returns for that Map.
+// Its second argument removes a file by path.
 // Autosave takes the same lock, so a notebook in another tab can't overwrite a change that it hasn't seen.
 export function withFiles(change = null) {
   return navigator.locks?.request(FILES_LOCK, () => transact(change)) ?? transact(change);
 }
 
+async function openFiles() {
+  const database = await openDatabase(DATABASE);
+  if (database.objectStoreNames.contains(FILE_STORE)) return database;
+  database.close();
+  return openDatabase(DATABASE, database.version + 1);  // only a version upgrade can add a store
+}
+
+// Resolve to the file at each path, or undefined. The other files aren't read, however large they are.
+export async function readFiles(paths) {
+  const database = await openFiles();
+  return new Promise((resolve, reject) => {
+    const transaction = database.transaction(FILE_STORE);
+    const requests = paths.map((path) => transaction.objectStore(FILE_STORE).get(path));
+    transaction.oncomplete = () => resolve(requests.map(({ result }) => result));
+    transaction.onabort = () => reject(transaction.error);
+  }).finally(() => database.close());
+}
+
 async function transact(change) {
-  let database = await openDatabase(DATABASE);
-  if (!database.objectStoreNames.contains(FILE_STORE)) {
-    database.close();
-    database = await openDatabase(DATABASE, database.version + 1);  // only a version upgrade can add a store
-  }
+  const database = await openFiles();
   return new Promise((resolve, reject) => {
     const transaction = database.transaction(FILE_STORE, change ? "readwrite" : "readonly");
     const store = transaction.objectStore(FILE_STORE);
     let files;
     store.getAll().onsuccess = ({ target }) => {
       files = new Map(target.result.filter(Boolean).map((file) => [file.path, file]));
-      for (const file of change?.(files) ?? []) store.put(file, file.path);
+      for (const file of change?.(files, (path) => store.delete(path)) ?? []) store.put(file, file.path);
     };
     transaction.oncomplete = () => resolve(files);
     transaction.onabort = () => reject(transaction.error);

@@ -1,6 +1,7 @@
 // Runs Python in a worker, so that the page stays responsive and can terminate a cell that hangs.
 //
 // A message is { run: cell, source, wantsOutput } or { ask: panel, params }. It gets an { answer } from runtime.py.
+// A message { update } gets its answer from updates.py.
 // The worker also posts { ready } once Python has started, and { failed, absent } if it can't start or it crashes.
 
 let absent = false;  // whether the site was built without Python
@@ -38,7 +39,8 @@ globalThis.onmessage = async ({ data }) => {
   }
 };
 
-async function handle({ python, page }, { run: cell, source, wantsOutput, ask: panel, params }) {
+async function handle({ python, page }, { run: cell, source, wantsOutput, ask: panel, params, update }) {
+  if (update !== undefined) return python.pyimport("page_updates").update(update);
   if (panel !== undefined) return page.ask(panel, params);
   // Download missing packages from the site or the CDN. If that fails, the cell reports an ImportError.
   const imports = page.missing_imports(source);

@@ -2,6 +2,7 @@
 
 import { exerciseOf } from "../../../assets/progress.js";
 import { canStartOver } from "../../../assets/start-over.js";
+import { translationOf } from "../../../assets/updates.js";
 import { download } from "../../faultlab/saving/document.js";
 import { element, pageLanguage, settings, words } from "./settings.js";
 import { offerStartOver } from "./reset.js";
@@ -22,13 +23,20 @@ function brand(language) {
   return link;
 }
 
-// Each language has its own copy of a notebook, so this opens another file.
-function languageLink(path, language) {
+// Each language has its own file. Opening it moves the work there from storage, which needs the latest edits first.
+function languageLink(context, language) {
   const other = language === "ru" ? "en" : "ru";
-  const search = new URLSearchParams({ path: path.replace(`/${language}/`, `/${other}/`) });
+  const search = new URLSearchParams({ path: translationOf(context.path) });
   const textContent = other.toUpperCase();
   const ariaLabel = `${textContent}: ${LANGUAGE_NAMES[other]}`;
-  return element("a", { href: `../notebooks/index.html?${search}`, lang: other, hreflang: other, textContent, ariaLabel });
+  const href = `../notebooks/index.html?${search}`;
+  function onclick(event) {
+    if (!context.model.dirty || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    // If that fails, autosave reports the error and offers a download.
+    context.save().then(() => location.assign(href), console.warn);
+  }
+  return element("a", { href, lang: other, hreflang: other, textContent, ariaLabel, onclick });
 }
 
 export function addNavigation(shell, { Dialog, Widget }) {
@@ -49,7 +57,7 @@ export function addNavigation(shell, { Dialog, Widget }) {
       link("work", words.work),
       exerciseOf(path) && button(words.download, () => download(context)),
       canStartOver(path) && button(words.startOver, () => offerStartOver(context, Dialog)),
-      canStartOver(path) && languageLink(path, language),
+      canStartOver(path) && languageLink(context, language),
     ];
     node.replaceChildren(...items.filter(Boolean));
   }

@@ -8,6 +8,7 @@ import { offerRestart } from "./interrupt.js";
 import { addNavigation, allowPageLinks } from "./navigation.js";
 import { honorStopOnError } from "./queue.js";
 import { words } from "./settings.js";
+import { updateBeforeOpening } from "./update.js";
 
 // Matches a full run of a check. A call with `case=` or `seed=` only reproduces one failure, so it isn't progress.
 const CHECK_CALL = /^check\("([^"]+)"[\w\s,]*\)\s*$/;
@@ -24,6 +25,7 @@ export const plugin = (jupyter) => ({
     function createNew(_widget, context) {
       if (adapted.has(context)) return;
       adapted.add(context);
+      updateBeforeOpening(context);
       allowPageLinks(context);
       offerRestart(context.sessionContext, jupyter);
       recordChecks(context);
