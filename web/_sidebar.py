@@ -4,7 +4,8 @@ import json
 from pathlib import Path
 
 from autograder._lab import labels
-from faultlab.authoring.build import ASSIGNMENTS, ROOT, read_source
+from faultlab.authoring.build import ROOT, read_source
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.i18n import speaking
 from web import outline, tools
 

@@ -1,7 +1,8 @@
 """Self-assessment of written answers. A solo learner's score goes in the gradebook, like an instructor's would."""
 
 from autograder._lab import Json, results
-from autograder.manual_grading import actions, questions, rendering
+from autograder.manual_grading import actions, questions
+from autograder.nbgrader_ext import markdown_html
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import _, language
 
@@ -11,7 +12,7 @@ VIEW = "results-sidebar"  # identifies the sidebar as the holder of a lease on a
 def criteria(question: questions.Question) -> list[Json]:
     if not (rubric := question.criteria(language())):
         return [{"topic": "", "html": _("Points"), "points": question.points}]
-    return [{"topic": item.topic, "html": rendering.markdown(item.text), "points": item.points} for item in rubric]
+    return [{"topic": item.topic, "html": markdown_html.render(item.text), "points": item.points} for item in rubric]
 
 
 def assess(course: Course, name: str, body: Json) -> Json:

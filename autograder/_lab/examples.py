@@ -10,7 +10,7 @@ from contextlib import redirect_stdout, suppress
 
 from autograder._lab import Json
 from faultlab.checks.judging import _stress, custom
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.checks.judging.engine import _ENGINES
 from faultlab.checks.judging.registry import find
 from faultlab.checks.judging.subject import LocalChannel, Subject, named

@@ -17,7 +17,7 @@ from autograder import errors
 from autograder._lab import Json, actions, markers, opening, saving
 from autograder._lab.jobs import Jobs
 from autograder.grades.enrollment import EnrollmentError
-from autograder.grades.syllabus import SyllabusError
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import activation, settings
 from autograder.workflow import learner
 from autograder.workflow.course import Course, CourseError

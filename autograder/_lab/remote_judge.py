@@ -12,7 +12,7 @@ from autograder.judge._ahead import CellRuns, EarlyJudge, EarlyVerdict
 from autograder.judge.job import Job, Settings, fewer_collections
 from autograder.sandbox import NoSandbox
 from faultlab.checks.judging import Check, find
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.live._child import Parent, PythonChild
 
 MAIN = "import sys; sys.path[:] = sys.argv[1:]; from autograder._lab.remote_judge import serve; serve()"

@@ -10,7 +10,7 @@ from autograder.judge.job import Settings
 from autograder.judge.runner import Cell
 from faultlab.checks.exercises import TOPICS
 from faultlab.checks.judging import _warm_up, custom, find
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 
 LOCAL = 0  # the number of the judge in this process, which is the only one with the checks' servers running
 SLOW_DEMOS_S = 0.25  # anything faster isn't worth planning around

@@ -18,11 +18,11 @@ from autograder._lab.channel import Channel
 from autograder._lab.pool import POOL
 from autograder._lab.stress import stress
 from autograder.grades import enrollment
-from autograder.grades.syllabus import SyllabusError
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.judge import _progress
 from autograder.judge.job import fewer_collections
-from autograder.submissions import instructions, preflight
-from autograder.workflow import grading_state, instructor, learner, releasing, terms
+from autograder.submissions import preflight, sanitize
+from autograder.workflow import _locking, grading_state, instructor, learner, releasing, sources, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.checks.judging import Verdict, _sidebar
 from faultlab.i18n import _, use_language
@@ -37,7 +37,7 @@ def prepare(course: Course, name: str, channel: Channel) -> list[str]:
     from autograder._lab.own_run import OwnRun
 
     with _grading_lock(course, channel):
-        instructor.register(course, name)
+        sources.register(course, name)
         releasing.release(course, name)
     OwnRun(course, name, say=lambda _line: None).warm_up()
     gc.freeze()  # keeps the garbage collector from rescanning everything that was just loaded
@@ -58,7 +58,7 @@ def grade(
             channel.send(check=grade_id, result=_sidebar.describe(verdict))
 
     with _grading_lock(course, channel):
-        instructor.register(course, name)
+        sources.register(course, name)
         student = grading_state.student_id(course, None)
         grading_state._require_enrolled(course, student)
         run = OwnRun(course, name, say=lambda _line: None)
@@ -70,7 +70,7 @@ def grade(
         instructor.collect(course, name)
         run.grade([student], again=True, whole_class=False)
     # These don't apply here: the sidebar shows the learner's own instructions, and says where to start.
-    irrelevant = (_(instructions._OTHER_VERSION), _(preflight._NO_ANSWERS))
+    irrelevant = (_(sanitize.OUT_OF_DATE), _(preflight._NO_ANSWERS))
     return [warning for warning in warnings if warning not in irrelevant]
 
 
@@ -78,7 +78,7 @@ def grade(
 def _grading_lock(course: Course, channel: Channel) -> Iterator[None]:
     with contextlib.ExitStack() as stack:
         with channel.interruptible():  # covers only the wait, so the caller decides what else can be canceled
-            stack.enter_context(instructor.lock(course, wait=lambda: channel.send(phase="waiting")))
+            stack.enter_context(_locking.lock(course, wait=lambda: channel.send(phase="waiting")))
         terms.require_finished(course)
         yield
 

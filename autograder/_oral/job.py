@@ -14,7 +14,7 @@ from autograder.judge.job import Job, fewer_collections
 from autograder.judge.runner import WorkerFailed
 from faultlab.checks import judging
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Check, custom
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.i18n import _, speaking
 
 QUESTIONS = 3  # per sheet

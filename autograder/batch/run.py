@@ -60,9 +60,7 @@ class Run:
             forced = self._students_to_resume(regrade, students, again) or forced
         todo = [s for s in students if s in forced or grading_state.needs_grading(course, assignment, s)]
         without_feedback = self._update_already_graded(sorted(set(students) - set(todo)))
-        # A `Course` from an earlier release keeps the notes from `collect` itself.
-        version_notes = self.version_notes or getattr(course, "told", {})
-        for remark in instructor.submission_notes(course, assignment, todo, version_notes):
+        for remark in instructor.submission_notes(course, assignment, todo, self.version_notes):
             self.say(remark)
         total = len(todo) + len(without_feedback)
         for student in without_feedback:

@@ -19,8 +19,9 @@ from pathlib import Path
 from nbformat import NotebookNode
 
 from autograder.calibration.loading import SOLUTION_BLOCK, Task
-from faultlab.authoring.build import ASSIGNMENTS, in_language, read_source
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.authoring.build import in_language, read_source
+from faultlab.authoring.markdown import ASSIGNMENTS
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.workspace.material import ROOT
 
 STEP_COMMENT = re.compile(r"# Step (\d+):")

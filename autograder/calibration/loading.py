@@ -32,8 +32,9 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from faultlab.authoring.build import ASSIGNMENTS, BuildError, read_source
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.authoring.build import BuildError, read_source
+from faultlab.authoring.markdown import ASSIGNMENTS
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.workspace.material import ROOT, STAFF_COPY
 
 EVERY = "*"

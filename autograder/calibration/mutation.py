@@ -34,19 +34,8 @@ from multiprocessing import get_context
 from pathlib import Path
 
 from autograder.calibration import _catch_rate, _rounds, penalties, snippets
-from autograder.calibration.harness import ANSWER_TIMEOUT_S as ANSWER_TIMEOUT_S
-from autograder.calibration.harness import AVAILABLE as AVAILABLE
-from autograder.calibration.harness import SETTLE_S as SETTLE_S
-from autograder.calibration.harness import Bench as Bench
-from autograder.calibration.harness import available as available
-from autograder.calibration.harness import submission as submission
-from autograder.calibration.loading import EVERY as EVERY
-from autograder.calibration.loading import Candidate as Candidate
-from autograder.calibration.loading import GateError as GateError
-from autograder.calibration.loading import Task as Task
-from autograder.calibration.loading import candidates as candidates
-from autograder.calibration.loading import substitute as substitute
-from autograder.calibration.loading import tasks as tasks
+from autograder.calibration.harness import Bench
+from autograder.calibration.loading import EVERY, Candidate, GateError, Task, candidates, tasks
 from faultlab.checks import judging
 from faultlab.console import show_everything
 from faultlab.live.progress import ProgressLine

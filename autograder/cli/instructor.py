@@ -11,12 +11,12 @@ from autograder.workflow import (
     _late_days,
     _other_copies,
     _scores,
+    _team_feedback,
     _team_scores,
     grading_state,
     instructor,
     learner,
     sources,
-    teams,
     terms,
 )
 from autograder.workflow.course import Course, CourseError
@@ -92,7 +92,7 @@ def grade(
     if db and instructor.move_gradebook(course, db):
         text = N_("Moved the gradebook to {name}. All commands and Formgrader will use it from now on.")
         echo(_(text, name=course.database))
-    instructor.register(course, assignment)
+    sources.register(course, assignment)
     _convert_times(course, assignment)
     _collect_and_grade(course, assignment, student, again=again, jobs=jobs, cluster=cluster)
 
@@ -174,7 +174,7 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
         raise CourseError(_("--extend and --student must be used together, as in `--extend 3d --student ann`."))
     extension = None if extend is None else deadlines._parse_span(extend)
     course = _lock(Course())
-    instructor.register(course, assignment)
+    sources.register(course, assignment)
     _convert_times(course, assignment)
     if due is not None and (note := deadlines.set_due(course, assignment, due)):
         echo(note, err=True)
@@ -218,8 +218,6 @@ def overview(assignment: str) -> None:
 )
 @click.argument("path", required=False, type=click.Path(dir_okay=False, path_type=Path))
 @click.option("--total", is_flag=True, help=N_("Export final course grades, one row per student."))
-# The old name of --total. It keeps its column and file names, which scripts and LMS mappings rely on.
-@click.option("--block", is_flag=True, hidden=True)
 @click.option(
     "--for",
     "target",
@@ -236,7 +234,6 @@ def overview(assignment: str) -> None:
 @click.option("--worksheet", is_flag=True, help=N_("Fill in Moodle's grading worksheet. Requires --assignment."))
 def export(
     path: Path | None,
-    block: bool,
     target: str | None,
     assignment: str | None,
     pages: bool = False,
@@ -249,24 +246,22 @@ def export(
     course = Course()
     course.require_staff()
     terms.require_finished(course)
-    if total or block:
+    if total:
         _anonymous.require_revealed(course)
     if worksheet:
-        if not assignment or block or total or pages or target not in (None, "moodle"):
+        if not assignment or total or pages or target not in (None, "moodle"):
             raise CourseError(
                 _("--worksheet exports one assignment for Moodle, as in `--worksheet --assignment NAME`.")
             )
         written, remarks = _worksheet_export.export_worksheet(_lock(course), assignment, path)
         remarks += exporting._dropped_note(course)
     elif pages:
-        if not assignment or block or total or target not in (None, "moodle"):
+        if not assignment or total or target not in (None, "moodle"):
             raise CourseError(_("--feedback exports one assignment for Moodle, as in `--feedback --assignment NAME`."))
         written, remarks = export_feedback(_lock(course), assignment, path)
         remarks += exporting._dropped_note(course)
-    elif total:
-        written, remarks = exporting._export(course, path, target, assignment, exporting._TOTAL)
     else:
-        written, remarks = exporting.export_grades(course, path, target, assignment, block)
+        written, remarks = exporting.export_grades(course, path, target, assignment, total)
         if target == "moodle" and assignment in course.assignments():
             remarks.append(_(_worksheet_export.PREFER_WORKSHEET))
     echo(str(path or course.shown(written)))
@@ -372,7 +367,7 @@ def _report_problems(course: Course, assignment: str, students: list[str], faile
         echo(_(text, names=", ".join(misplaced)), err=True)
     graded = [name for name in students if name not in failed]
     imported = [name for name in graded if not grading_state.came_by_exchange(course, assignment, name)]
-    if undeliverable := [name for name in imported if not teams.can_deliver(course, assignment, name)]:
+    if undeliverable := [name for name in imported if not _team_feedback.can_deliver(course, assignment, name)]:
         names = ", ".join(undeliverable[:NAMES_SHOWN_MAX])
         if len(undeliverable) > NAMES_SHOWN_MAX:
             names = _("{names} and {n} more", names=names, n=len(undeliverable) - NAMES_SHOWN_MAX)

@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from sqlite3 import Error as Error
 from typing import Any
 
 ADDRESS = "gradebook.url"  # the name of the file in `grading/` that holds the database URL, if `--db` set one

@@ -13,7 +13,6 @@ from pathlib import Path
 
 from autograder.grades import _calendar, final_grade
 from autograder.grades.final_grade import CAPSTONE, Scheme, Weight
-from autograder.grades.syllabus_file import SyllabusError as SyllabusError
 from autograder.grades.syllabus_file import Table, read, suggestion
 from faultlab.i18n import N_, _, number
 

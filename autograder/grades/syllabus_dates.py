@@ -11,7 +11,8 @@ from typing import Any
 from autograder.grades import _calendar
 from autograder.grades._extensions import Extensions
 from autograder.grades.status import _late, _Time
-from autograder.grades.syllabus import FILE, Syllabus, SyllabusError
+from autograder.grades.syllabus import FILE, Syllabus
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.grades.text import Row
 from autograder.submissions.files import _read_json_object, _write_json_object
 from faultlab.i18n import N_, _

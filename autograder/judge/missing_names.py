@@ -57,9 +57,3 @@ def is_of_newer_python(error: str, python: str) -> bool:
         return False
     is_newer = int(python.split(".")[1]) > sys.version_info.minor
     return is_newer and NEWER.search(error) is not None
-
-
-def cause(name: str, failures: Mapping[int, str], sources: Mapping[int, str]) -> str:
-    """Return the error of the `failed_cell`, or "" if there's none. Kept for earlier releases."""
-    position = failed_cell(name, failures, sources)
-    return "" if position is None else failures[position]

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from autograder._context import override
 from autograder.sandbox import launch, seccomp
-from faultlab.checks.judging.cell import NotATest, parse_test
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.i18n import _
 from faultlab.live.postgres import binaries, untrusted
 from faultlab.live.postgres.untrusted import limits

@@ -28,17 +28,16 @@ from typing import Any, Protocol
 from autograder._context import override
 from autograder.judge import _progress, asserts, missing_names, postgres
 from autograder.judge.hangs import HangMonitor
-from autograder.judge.private import Private as Private
+from autograder.judge.private import Private
 from autograder.sandbox._fair_time import Deadline
 from autograder.sandbox.process import deeper_than
 from autograder.sandbox.statements import statements
-from autograder.sandbox.watch import patience as patience
+from autograder.sandbox.watch import patience
 from faultlab.authoring import plain_tests
 from faultlab.checks import judging
 from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money
+from faultlab.checks.judging._test_cells import NotATest, parse_test
 from faultlab.checks.judging.card import NOT_HERE
-from faultlab.checks.judging.cell import NotATest as NotATest
-from faultlab.checks.judging.cell import parse_test as parse_test
 from faultlab.checks.judging.evidence import _PURE_RESULTS
 from faultlab.checks.judging.story import Event, Story
 from faultlab.checks.judging.subject import Ref, Subject, SubjectLost, named

@@ -9,8 +9,9 @@ from collections import defaultdict
 from autograder.lms import records
 from autograder.lms._planning import Planner
 from autograder.lms._review import Arrival, Review, file_problem
-from autograder.lms.placing import Outcome, place, state_of, version_of
+from autograder.lms.placing import Outcome, place, version_of
 from autograder.submissions._provenance import Origin
+from autograder.submissions.swapping import state_of
 from autograder.workflow import _reassigning, _regrouping, _team_choice, _team_extensions, deadlines
 from autograder.workflow.course import Course
 

@@ -12,7 +12,7 @@ from autograder.lms._time_sheet import MINUTE_S
 from autograder.submissions import _provenance
 from autograder.submissions.files import TIMESTAMP
 from autograder.submissions.timestamps import time_in
-from autograder.workflow import _late_days, _team_extensions, deadlines, grading_state, instructor, teams
+from autograder.workflow import _late_days, _team_extensions, deadlines, grading_state, sources, teams
 from autograder.workflow._schedule import Schedule
 from autograder.workflow.course import Course
 from faultlab.atomic import atomic_write
@@ -160,7 +160,7 @@ class TimeChanges:
         """Grant the extensions, and update the penalties of work that's already graded. Returns notes."""
         course, assignment, due = self._course, self._review.assignment, self._before.due
         if self._granted and due:
-            instructor.register(course, assignment)
+            sources.register(course, assignment)
             spans = {student: _calendar.between(due, end, self._before.zone) for student, end in self._granted.items()}
             _team_extensions.grant_own(course, assignment, spans)
         # Even if no time has changed now, an interrupted import may have changed one.

@@ -29,8 +29,7 @@ from typing import Any
 
 from autograder.lms import skipping
 from autograder.lms.canvas_names import UUID
-from autograder.lms.skipping import LITTER as LITTER
-from autograder.lms.skipping import Parts as Parts
+from autograder.lms.skipping import Parts
 from autograder.lms.text import OF_FILE_NAMES, encoding_of
 from autograder.submissions import sanitize
 from autograder.workflow.course import CourseError

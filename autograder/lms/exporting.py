@@ -42,7 +42,6 @@ MOODLE_KEYS = (
     ("login", "Username", N_("Username")),
     ("number", "ID number", N_("ID number")),
 )
-BLOCK = "block"  # a column title for the course total (`final_grade.Block`)
 # Not translated, because an LMS maps columns by their titles.
 _TOTAL = "Course total"
 # Neither LMS can import into its own total, so ours arrives as one more grade. In Moodle, an overridden weight of 100
@@ -89,19 +88,11 @@ class Grades:
 
 
 def export_grades(
-    course: Course, path: Path | None, target: str | None, assignment: str | None = None, whole: bool = False
+    course: Course, path: Path | None, target: str | None, assignment: str | None = None, is_total: bool = False
 ) -> tuple[Path, list[str]]:
     """Write the table for the format `target`, and return its path and any notes for the instructor.
 
-    It covers one `assignment` or, by default, all of them. With `whole`, it has the course total instead."""
-    return _export(course, path, target, assignment, total=BLOCK if whole else None)
-
-
-def _export(
-    course: Course, path: Path | None, target: str | None, assignment: str | None, total: str | None
-) -> tuple[Path, list[str]]:
-    """`total` is the title of the course total's column, or None to export assignments."""
-    is_total = total is not None
+    It covers one `assignment` or, by default, all of them. With `is_total`, it has the course total instead."""
     if assignment and is_total:
         raise CourseError(_("The course total covers all assignments, so it can't be used with --assignment."))
     record = _grades.for_export(course, assignment)
@@ -128,9 +119,9 @@ def _export(
         values = _total_table(record) if is_total else _assignment_table(record)
         table = [[_cell(value, decimal_mark) for value in row] for row in values]
     else:
-        table = _lms_table(course, record, target, total, remarks)
+        table = _lms_table(course, record, target, is_total, remarks)
     if path is None:
-        name = {BLOCK: BLOCK, _TOTAL: "total", None: assignment or "all"}[total]
+        name = "total" if is_total else assignment or "all"
         path = course.grading / "export" / f"{target}-{name}.csv"
         path.parent.mkdir(parents=True, exist_ok=True)
     # Excel needs a byte order mark to recognize UTF-8, and both LMSs ignore it.
@@ -261,15 +252,15 @@ def _total_table(record: ClassGrades) -> Table:
     return table
 
 
-def _lms_table(course: Course, record: ClassGrades, target: str, total_title: str | None, remarks: list[str]) -> Table:
+def _lms_table(course: Course, record: ClassGrades, target: str, is_total: bool, remarks: list[str]) -> Table:
     records = Records.read(course)
-    rows = [dict(row) for row in (_rows_for_totals(record) if total_title else record.rows)]
+    rows = [dict(row) for row in (_rows_for_totals(record) if is_total else record.rows)]
     people_by_id = {row["student_id"]: records._person(row["student_id"], row) for row in rows}
     conflicts: list[str] = []
     rows = case_variants.merge(rows, people_by_id, course.grading / "submitted", conflicts)
     remarks += conflicts
     merged = ClassGrades.from_rows(rows, record.scheme)
-    grades = _final_totals(merged, total_title, remarks) if total_title else _final_scores(merged)
+    grades = _final_totals(merged, _TOTAL, remarks) if is_total else _final_scores(merged)
     if not grades.scores:
         text = N_(
             "There's nothing to export because no submission is fully graded yet. Run `faultlab progress` to "
@@ -278,8 +269,8 @@ def _lms_table(course: Course, record: ClassGrades, target: str, total_title: st
         raise CourseError(conflicts[0] if conflicts else _(text))
     people = [people_by_id[student] for student in sorted(grades.scores)]
     table, matched = _moodle(people, grades, remarks) if target == "moodle" else _canvas(people, grades)
-    if total_title:
-        remarks.append(_(_DOUBLE_COUNTING["moodle" if target == "moodle" else "canvas"], column=total_title))
+    if is_total:
+        remarks.append(_(_DOUBLE_COUNTING["moodle" if target == "moodle" else "canvas"], column=_TOTAL))
     if unmatched := sorted(grades.scores.keys() - {person.id for person in matched}):
         text = N_(
             "Skipped students that {lms} wouldn't be able to identify: {names}. Import your {lms} roster with "

@@ -10,17 +10,11 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from autograder.lms import _applying, _timing, _worksheet
-from autograder.lms._import_times import Plan as Plan
 from autograder.lms._planning import Planner
-from autograder.lms._report import DROPPED as DROPPED
-from autograder.lms._report import NAMES_MAX as NAMES_MAX
-from autograder.lms._report import NOT_LISTED as NOT_LISTED
-from autograder.lms._report import OUTCOMES as OUTCOMES
-from autograder.lms._report import Report as Report
-from autograder.lms._report import report_outcomes
+from autograder.lms._report import Report, report_outcomes
 from autograder.lms.archives import File, files_of
 from autograder.submissions.files import finish_swaps
-from autograder.workflow import instructor, terms
+from autograder.workflow import _locking, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
@@ -47,7 +41,7 @@ def import_work(
     worksheet = (_worksheet.read(times) if times else None) or (_worksheet.read(roster) if roster else None)
     roster = roster or (worksheet.path if worksheet else None)
     report = Report()
-    with instructor.lock(course, wait), _scratch_folder(course) as scratch:
+    with _locking.lock(course, wait), _scratch_folder(course) as scratch:
         terms.require_finished(course)
         finish_swaps(course.grading / "submitted")
         tables = {os.path.abspath(path) for path in (roster, times) if path}

@@ -12,15 +12,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from autograder.lms.archives import ARCHIVE, NOTEBOOK, File, Parts
-from autograder.lms.canvas_names import SUFFIX, earlier_names
+from autograder.lms.canvas_names import earlier_names
 from autograder.lms.layouts import Parcel
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize, timestamps
 from autograder.workflow.course import Course, CourseError, trusted_in
 from faultlab._format import first_few
 from faultlab.i18n import N_, _
-
-AGAIN = SUFFIX  # a name from earlier releases
 
 
 @dataclass

@@ -9,14 +9,11 @@
 
 from pathlib import Path
 
-from autograder.lms._outcomes import CHANGES_WORK, build_folder, outcome_of
-from autograder.lms._outcomes import Outcome as Outcome
-from autograder.lms._outcomes import version_of as version_of
+from autograder.lms._outcomes import CHANGES_WORK, Outcome, build_folder, outcome_of, version_of
 from autograder.lms.notebooks import Work
 from autograder.submissions import _provenance
 from autograder.submissions._provenance import Origin
 from autograder.submissions.swapping import _free_place, swap
-from autograder.submissions.swapping import state_of as state_of
 
 
 def place(work: Work, target: Path, scratch: Path, before: list[str], force: bool, group: str = "") -> Outcome:

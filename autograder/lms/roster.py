@@ -51,10 +51,6 @@ _VAGUE_IDS = {"uid", "sid", "user", "userid", "studentno", "matriculationnumber"
 FIELDS |= _FALLBACK_FIELDS
 PARTICIPANT = re.compile(r"(?:participant|участник) ?(\d+)", re.IGNORECASE)
 NOTHING = {"-", "–", "—", "N/A", "n/a", "#N/A", "#Н/Д", "NULL", "null", "нет"}  # these count as empty
-# Only earlier releases use these two.
-EMAIL = ADDRESS
-NO_TEAM = re.compile(r"Default group|Группа по умолчанию|.*, so unable to make submissions\.")
-CANVAS_OWN = _canvas_rows.MARKS
 # A row that isn't a student: a divider, a comment, or a total.
 NOBODY = re.compile(r"\W*|#(?![\dNН]).*|(total|итого|всего)[\W\d]*", re.IGNORECASE)
 DESTROYED = re.compile(r"^\d([.,]\d+)?E\+\d+$|\?\?|\ufffd", re.IGNORECASE)  # a corrupted value (rule 2)

@@ -12,6 +12,7 @@ from autograder.grades._set_aside import SetAside
 from autograder.manual_grading import questions, rendering, rubric, scores, shared
 from autograder.manual_grading.questions import Answer, Question
 from autograder.manual_grading.scores import Entry
+from autograder.nbgrader_ext import markdown_html
 from autograder.submissions import files, student_ids
 from autograder.workflow import grading_state, sources
 from autograder.workflow.course import Course, CourseError
@@ -55,7 +56,7 @@ def describe(course: Course, question: Question) -> Json:
     return {
         "points": question.points,
         "prompt": rendering.cells(question.prompt()),
-        "rubric": [{**asdict(item), "html": rendering.markdown(item.text)} for item in question.criteria()],
+        "rubric": [{**asdict(item), "html": markdown_html.render(item.text)} for item in question.criteria()],
         "model": rendering.cells(questions.model_answer(question, notebook["cells"] if notebook else [])),
     }
 

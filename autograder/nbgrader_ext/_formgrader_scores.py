@@ -9,7 +9,7 @@ from nbgrader.apps import NbGraderAPI
 
 from autograder.grades._record import Grade
 from autograder.grades.enrollment import EnrollmentError
-from autograder.grades.syllabus import SyllabusError
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import _grades
 
 

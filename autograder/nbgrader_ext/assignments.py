@@ -12,6 +12,7 @@ from typing import Any
 from nbgrader.exchange.default import ExchangeFetchAssignment, ExchangeList, ExchangeReleaseAssignment
 
 from autograder.grades import syllabus
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import publishing, source_hooks
 from autograder.submissions import _released_files, timestamps
 from autograder.submissions import files as submission_files
@@ -34,7 +35,7 @@ class Release(ExchangeReleaseAssignment):
             if not syllabus.load(root / syllabus.FILE)._offers(name, is_shared):
                 self.fail(_("Can't release {name} because course.toml doesn't use it.", name=name))
             publishing.publish_syllabus(root, exchange)
-        except syllabus.SyllabusError as error:
+        except SyllabusError as error:
             # On a private exchange, submitting requires a release, and a typo mustn't stop that.
             if is_shared:
                 self.fail(str(error))

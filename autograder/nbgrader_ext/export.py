@@ -8,6 +8,7 @@ from nbgrader.plugins import CsvExportPlugin
 
 from autograder.grades import _compute, enrollment, syllabus, syllabus_dates
 from autograder.grades.status import Folders, as_text
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.grades.text import Row
 from faultlab.atomic import output_path
 from faultlab.i18n import _
@@ -52,7 +53,7 @@ class StatusExport(CsvExportPlugin):
             course_syllabus = syllabus.load(Path(folders.root, syllabus.FILE))
             record = _compute.class_grades(gradebook, folders, course_syllabus, sorted(assignments))
             dropped = enrollment.Enrollment.read(grading).dropped
-        except (enrollment.EnrollmentError, syllabus.SyllabusError) as error:
+        except (enrollment.EnrollmentError, SyllabusError) as error:
             raise SystemExit(str(error)) from error
         if record.outdated:
             raise SystemExit(syllabus_dates.outdated_note(record.outdated))

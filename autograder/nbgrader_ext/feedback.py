@@ -15,7 +15,7 @@ from nbgrader.preprocessors import GetGrades
 
 from autograder.grades import _entered, _page_summary, _submission_times, score_summary, status
 from autograder.grades._record import Grade
-from autograder.grades.syllabus import SyllabusError
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import _grades
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries

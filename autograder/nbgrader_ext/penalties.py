@@ -12,6 +12,7 @@ from nbgrader.preprocessors import AssignLatePenalties
 
 from autograder.grades import _calendar, _submission_times, syllabus
 from autograder.grades.syllabus_dates import Applied
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import _grades
 
 
@@ -39,7 +40,7 @@ def require_valid_syllabus(exporter: Any) -> None:
                 shares_late_days = assignment.name in course_syllabus._free_days_limits
                 if shares_late_days or fnmatchcase(assignment.name, coursedir.assignment_id):
                     Applied(root / "grading", course_syllabus, assignment.name).check(assignment.duedate)
-    except syllabus.SyllabusError as error:
+    except SyllabusError as error:
         converter.log.error(str(error))
         raise NbGraderException(str(error)) from None
 

@@ -40,37 +40,23 @@ from nbgrader.utils import is_grade, is_solution
 from traitlets import Bool, Float, Integer, Unicode
 
 from autograder import sandbox
-from autograder.grades.status import GRADED as GRADED
-from autograder.grades.status import NOT_GRADED as NOT_GRADED
-from autograder.grades.status import NOT_SUBMITTED as NOT_SUBMITTED
-from autograder.grades.status import PENDING as PENDING
-from autograder.grades.status import RECORD as RECORD
-from autograder.grades.status import STATUSES as STATUSES
-from autograder.grades.status import UNGRADABLE as UNGRADABLE
-from autograder.grades.status import WAITING as WAITING
-from autograder.grades.status import has_changed
-from autograder.grades.status import is_complete as is_complete
-from autograder.grades.status import rows as rows  # the name that earlier releases gave it
-from autograder.grades.status import status_of as status_of
-from autograder.judge.job import Job, Judged, Settings
-from autograder.judge.job import versions as versions
+from autograder.grades.status import (
+    has_changed,
+    is_complete,
+)
+from autograder.judge.job import Job, Judged, Settings, versions
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, grader_error
 from autograder.nbgrader_ext import _own_work, penalties
 from autograder.nbgrader_ext._points import points_by_cell
 from autograder.nbgrader_ext.exchange import (
-    Collect as Collect,  # where a course's own configuration may still look for it
+    expected_notebooks,
 )
-from autograder.nbgrader_ext.exchange import expected_notebooks as expected_notebooks
-from autograder.nbgrader_ext.export import StatusExport as StatusExport  # likewise
-from autograder.nbgrader_ext.feedback import FeedbackExporter as FeedbackExporter  # likewise
-from autograder.nbgrader_ext.feedback import GetScores as GetScores  # likewise
-from autograder.nbgrader_ext.recording import SaveVerdicts as SaveVerdicts  # as Collect
 from autograder.nbgrader_ext.recording import answers_in
 from autograder.sandbox import backends, watch
 from autograder.submissions import _released_files, sanitize, timestamps
 from autograder.submissions import files as submission_files
-from autograder.submissions.files import settle_names as settle_names
+from autograder.submissions.files import settle_names
 from faultlab import i18n
 from faultlab.authoring import plain_tests
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict, custom

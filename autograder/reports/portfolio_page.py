@@ -18,7 +18,7 @@ from autograder.reports.portfolio_tables import UNSET, Table
 from autograder.submissions.notebook_cells import without_snippets
 from autograder.workflow.check import Checked
 from faultlab.authoring._markers import STEP_NUMBER
-from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict, _revisions
+from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict
 from faultlab.i18n import N_, _, language, ngettext
 from faultlab.widgets.kit import theme
 from faultlab.workspace.untouched import BUILT_ID, is_untouched
@@ -108,18 +108,15 @@ def sections(
     def to_piece(cell: Mapping[str, Any], heading: str, error: str) -> Piece:
         name = cell_name(cell)
         if cell["cell_type"] != "code":
-            return Piece(_cell_html.render_markdown(cell, checked.files), heading, cell=name, kind=TEXT)
+            return Piece(_cell_html.render_markdown(cell), heading, cell=name, kind=TEXT)
         if drawn.get(name):
             return Piece(drawn[name], "" if name in PLANS else heading, trouble=error, cell=name, kind=PLAN)
         code = _cell_html.listing(without_snippets(cell["source"]), (starters or {}).get(name, ()))
         remark = ""
-        if name == "ledger-idempotency" and revisions.get("ledger", 1) >= 2:
+        if name == "ledger-idempotency":
             remark = _("Keys are scoped to the paying account, so one customer's key can't block another's payment.")
         return Piece(code, heading, trouble=error, cell=name, _remark=remark)
 
-    revisions = _revisions.declared_in(
-        cell["source"] for cell in checked.notebook["cells"] if cell["cell_type"] == "code"
-    )
     outline = _Outline([Section("")])
     code_index = -1  # of the latest code cell, counting only code cells
     for cell in checked.notebook["cells"]:
@@ -234,10 +231,3 @@ def counted(found: Iterable[Section]) -> tuple[int, int]:
     """Return the number of checks that passed, and the total."""
     verdicts = [verdict for section in found for verdict in section.verdicts]
     return sum(1 for verdict in verdicts if verdict.status == RIGHT), len(verdicts)
-
-
-# Names from earlier releases.
-COURSES_OWN, drawn = BUILT_ID, _render_document
-IMAGES, IMAGE_BYTES_MAX, UNANSWERED = _cell_html.IMAGES, _cell_html.IMAGE_BYTES_MAX, _cell_html.UNANSWERED
-coloured, listing = _cell_html.highlight, _cell_html.listing
-rendered, picture = _cell_html.render_markdown, _cell_html.data_url

@@ -7,36 +7,26 @@ import nbgrader or run a learner's code. For exercises that haven't been submitt
 import csv
 import datetime
 import os
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
-from urllib.parse import quote
 
-from markupsafe import Markup
-
-from autograder import errors
 from autograder.grades import _full_credit, _timezones, final_grade, syllabus_dates
 from autograder.grades import status as grade_status
 from autograder.grades._entered import remarks_of, score_of
 from autograder.grades._record import ClassGrades
 from autograder.grades._score_log import login_name
 from autograder.grades.final_grade import DEFAULT, Points, Scheme
-from autograder.grades.syllabus import Syllabus, SyllabusError
+from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Cells, Row, aligned, points_of
-from autograder.grades.text import span as span  # compatibility alias
 from autograder.reports import _class_table, syllabus_summary
 from autograder.reports.last_run import LastRun, last_run
 from autograder.submissions.files import notebook_named
 from autograder.submissions.student_ids import Spellings
 from autograder.workflow import _grades, _scores
-from autograder.workflow.course import Course, CourseError
-from faultlab import _html
-from faultlab._html import tag
+from autograder.workflow.course import Course
 from faultlab.atomic import output_path
-from faultlab.i18n import N_, _, ngettext, number, use_language
-from faultlab.sim import ticks
+from faultlab.i18n import N_, _, ngettext, number
 
 FIRST = "3.2-resilience"  # the recommended first chapter, as in the course's index
 # The statuses that are waiting for autograding, and those waiting for manual grading.
@@ -45,8 +35,6 @@ FOR_A_PERSON = (grade_status.UNGRADABLE, grade_status.WAITING, grade_status.PEND
 _REVIEW = N_("Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Formgrader → Manual Grading.")
 _GRADE_ANSWERS = N_("Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Grade Written Answers.")
 _SELF_ASSESS = N_("To score your written answers in {names}, use the Results sidebar in JupyterLab.")
-GREEN = _html.GREEN
-CODE = re.compile("`([^`]+)`")
 
 
 def summary(course: Course, student: str | None = None) -> str:
@@ -106,23 +94,6 @@ def _is_instructor(course: Course, students: set[str]) -> bool:
         return False
     has_class = (course.root / "course.toml").exists() or (course.grading / "lms.json").exists()
     return has_class and not any((course.work / name).is_dir() for name in course.assignments())
-
-
-def where_am_i(language: str | None = None) -> "Progress | Sorry":
-    """Return the current user's progress for display in a notebook, in English ("en") or Russian ("ru")."""
-    if language:
-        use_language(language)
-    if ticks.NEEDED:  # a browser, which has neither commands nor a gradebook
-        text = N_(
-            "Your work is stored in this browser. To save a copy, choose File → Download. Start with chapter {name}."
-        )
-        return Sorry(_(text, name=FIRST))
-    try:
-        return _own_progress(Course())
-    except (CourseError, SyllabusError) as error:
-        return Sorry(str(error))
-    except Exception as error:  # a course's own configuration can raise anything
-        return Sorry(errors.of(error, Path("grading/gradebook.db")))
 
 
 def _own_progress(course: Course) -> "Progress | Sorry":
@@ -387,9 +358,6 @@ class Progress:
         # Early in the term, this is usually work that isn't due yet, which the learner shouldn't take for optional.
         return _("dropped from the total") if exercise.score else _("dropped while it has no score")
 
-    def begun(self) -> list[str]:
-        return [f"{exercise.name}: {exercise.state}" for exercise in self.exercises if exercise.state]
-
     def __str__(self) -> str:
         feedback = [_("Feedback for {name}:", name=name) + f" {path}" for name, path in self.feedback]
         if self.is_graded:
@@ -404,25 +372,6 @@ class Progress:
                 lines += ["", aligned(begun, "<<"), ""]
         heading = syllabus_summary.lines(self.syllabus, self._dues)
         return "\n".join([*heading, *lines, *feedback, *self.steps()]).rstrip()
-
-    def to_html(self) -> str:
-        steps = []
-        for name, path in self.feedback:
-            link = tag("a", path.rpartition("/")[2], href=f"../../{quote(path)}")  # relative to course/<language>/
-            steps.append(tag("p", _("Feedback for {name}:", name=name), " ", link))
-        steps += map(_line, self.steps())
-        if self.is_graded:
-            areas, exercises = self.tables()
-            parts = [_bold(self.result()), _bar(self.grade), *steps, _table(areas, "<>>>>"), _table(exercises, "<>>><")]
-        else:
-            parts = [_bold(_("Nothing has been graded yet.")), *map(_line, self.begun()), *steps]
-        if not self.syllabus.is_default:
-            table = _table(*syllabus_summary.table(self.syllabus, self._dues))
-            parts += [_bold(_("Syllabus")), table, *map(_line, syllabus_summary.rules(self.syllabus))]
-        return str(_html.without_math(parts))
-
-    def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
-        return {"text/plain": str(self), "text/html": self.to_html()}
 
 
 def of_one(course: Course, rows: Iterable[Row], is_theirs: bool = True) -> Progress:
@@ -465,44 +414,6 @@ class Sorry:
     def __str__(self) -> str:
         return self.why.replace("`", "")
 
-    def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
-        return {"text/plain": str(self), "text/html": str(_html.without_math(_line(self.why)))}
-
 
 def _or_dash(points: float) -> str:
     return number(points, 1) if points else "–"
-
-
-def _bold(line: str) -> Markup:
-    return tag("p", tag("b", line))
-
-
-def _line(line: str) -> Markup:
-    return tag("p", _html.with_code(line, CODE))
-
-
-def _table(rows: Sequence[Cells], alignments: str) -> Markup:
-    """Return a table whose first row and column are headers. `alignments` has a "<" or ">" for each column."""
-    styles = ["text-align:right" if align == ">" else "text-align:left" for align in alignments]
-    header = [tag("th", title, scope="col", style=style) for title, style in zip(rows[0], styles, strict=True)]
-    body = []
-    for label, *values in rows[1:]:
-        cells = [tag("td", value, style=style) for value, style in zip(values, styles[1:], strict=True)]
-        body.append(tag("tr", tag("th", label, scope="row", style=styles[0]), cells))
-    return _html.table(body, tag("tr", header))
-
-
-def _bar(grade: final_grade.Block) -> Markup:
-    """Draw the course total as a bar with the pass mark on it. Screen readers skip it, since the tables repeat it."""
-    total, pass_mark = grade.total, grade.scheme.pass_mark
-    maximum = final_grade.POINTS + grade.scheme.bonus
-    earned, waiting, needed = (f"{100 * points / maximum:.2f}%" for points in (total.earned, total.waiting, pass_mark))
-    hatched = f"repeating-linear-gradient(135deg,{GREEN} 0 2px,transparent 2px 6px)"
-    marker_style = f"position:absolute;left:{needed};top:-.3em;bottom:-.3em;border-left:3px solid;padding-left:.3em"
-    parts = [
-        tag("div", style=f"width:{earned};background:{GREEN}"),
-        tag("div", style=f"width:{waiting};background:{hatched}"),
-        tag("div", number(pass_mark, 2), style=f"{marker_style};line-height:2em"),
-    ]
-    style = "position:relative;max-width:44em;height:1.4em;margin:1em 0;border:1px solid;display:flex"
-    return tag("div", parts, aria_hidden="true", style=style)

@@ -26,8 +26,6 @@ from autograder.sandbox.backends import (
     probe,
 )
 from autograder.sandbox.box import BUBBLEWRAP, HASH_SEED, LANDLOCK, NONE, Sandbox
-from autograder.sandbox.box import OTHER_TASKS as OTHER_TASKS  # re-exported for compatibility
-from autograder.sandbox.box import UIDS as UIDS  # re-exported for compatibility
 from autograder.sandbox.cells import CellResult, run_cell
 from autograder.sandbox.process import REASONS, Limits, ProcessEnded, SandboxedProcess
 
@@ -42,7 +40,6 @@ __all__ = [
     "Description",
     "Limits",
     "NoSandbox",
-    "NotebookRun",
     "Probe",
     "ProcessEnded",
     "Sandbox",
@@ -53,5 +50,4 @@ __all__ = [
     "describe",
     "probe",
     "run_cell",
-    "run_notebook_cells",
 ]

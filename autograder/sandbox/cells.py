@@ -26,9 +26,6 @@ class CellResult:
     error: dict[str, str] | None = None
     stdout: str = ""
     stderr: str = ""
-    # These two say why a cell was skipped or killed the process. Only `legacy/_notebook_run.py` sets them.
-    ended: str | None = None
-    detail: str = ""
     notes: list[_Note] = field(default_factory=list)
 
 

@@ -175,7 +175,3 @@ def program(host: bool, signals: bool, server: bool = False) -> bytes:
         rules.export_bpf(file)
         file.seek(0)
         return prologue + file.read()
-
-
-# Unused here, but part of an earlier release's API.
-FIOSETOWN, SIOCSPGRP = 0x8901, 0x8902

@@ -48,11 +48,6 @@ def patience() -> float:
     return min(8.0, max(1.0, _expected_load, load_per_cpu))
 
 
-def patience_s(seconds: float) -> float:
-    """Scale a timeout to the current load. Kept for earlier releases."""
-    return seconds * patience()
-
-
 def born(pid: int | str) -> str:
     """Return a process's start time in ticks since boot, to detect a reused PID, or "" if /proc lacks it."""
     with contextlib.suppress(OSError, IndexError):

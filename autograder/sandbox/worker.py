@@ -170,10 +170,8 @@ def error_text(error: BaseException) -> dict[str, str]:
 class Cells:
     """Runs cells in one namespace."""
 
-    def __init__(self, link: Link | None = None, out: Bounded | None = None, err: Bounded | None = None) -> None:
-        if link is not None and not isinstance(link, Link):  # an earlier release's Cells(out, err)
-            link, out, err = None, link, out or err
-        self._link, self._out, self._err = link or types.SimpleNamespace(send=lambda message: None), out, err
+    def __init__(self, link: Link, out: Bounded, err: Bounded) -> None:
+        self._link, self._out, self._err = link, out, err
         # Modules beside the cells may count on IPython too, and are not looked through.
         self.has_modules = False
         self.hang_detector: Any = None
@@ -280,13 +278,6 @@ def find_own_modules_last() -> None:
     # imported by now; the other files beside this one are nobody's library, and a learner may well have a worker.py.
     here, cwd = os.path.dirname(os.path.abspath(__file__)), os.getcwd()
     sys.path[:] = [p for p in sys.path if p not in ("", here, cwd)] + [cwd]
-
-
-def run_program(command: str) -> None:
-    """Run a shell command and print its output. Kept for compatibility: cells use `GraderShell.system`."""
-    done = importlib.import_module(f"{KERNEL}.commands").run(["/bin/sh", "-c", command], None)
-    print(done.stdout, end="")
-    print(done.stderr, end="", file=sys.stderr)
 
 
 def put(name: str, data: str) -> None:

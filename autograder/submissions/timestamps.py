@@ -15,7 +15,6 @@ from faultlab.atomic import atomic_write
 
 # The format that nbgrader's exchange uses, both in timestamp files and in folder names.
 AS_SUBMITTED = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} UTC")
-DAY_FIRST = _time_text.DAY_FIRST  # a name from earlier releases
 
 
 def settle_time(folder: Path) -> datetime.datetime | None:

@@ -27,11 +27,6 @@ class Checked(NamedTuple):
     judgement: Judgement
 
 
-def check_notebook(course: Course, path: Path) -> list[tuple[str, Verdict]]:
-    """Return each visible test's grade ID and verdict, in notebook order. Raises CourseError like `run_notebook`."""
-    return list(run_notebook(course, path).judgement.verdicts.items())
-
-
 def summary_of(checked: Checked) -> Summary:
     cells = checked.notebook["cells"]
     cell_by_id = {cell["metadata"].get("nbgrader", {}).get("grade_id"): cell for cell in cells}

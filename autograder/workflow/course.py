@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from autograder.grades import syllabus
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import steps
 from autograder.submissions import files as submission_files
 from autograder.submissions.accounts import Accounts
@@ -131,7 +132,7 @@ class Course:
     @property
     def syllabus(self) -> syllabus.Syllabus:
         """The course's `course.toml`. Students read the copy in the exchange."""
-        with _as_course_error(syllabus.SyllabusError):
+        with _as_course_error(SyllabusError):
             return syllabus.load((self.exchange if self.role == "student" else self.root) / "course.toml")
 
     def require_staff(self) -> None:

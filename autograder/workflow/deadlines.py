@@ -15,8 +15,9 @@ from nbgrader.api import Assignment, Gradebook, MissingEntry, SubmittedAssignmen
 from autograder.grades import _calendar, _compute, _full_credit, _submission_times, _timezones, status
 from autograder.grades._extensions import Extensions
 from autograder.grades._record import Grade
-from autograder.grades.syllabus import FILE, Syllabus, SyllabusError
+from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.grades.text import Row, aligned
 from autograder.nbgrader_ext.penalties import update_penalty
 from autograder.submissions import _provenance, files, timestamps, versions

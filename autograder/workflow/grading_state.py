@@ -4,6 +4,7 @@ Learner and instructor steps both use it. Where it can, `rows` avoids nbgrader t
 """
 
 import contextlib
+import sqlite3
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -74,7 +75,7 @@ def _gradebook(course: Course, only: tuple[str, str] | None = None) -> Iterator[
             "upgrade` to migrate it."
         )
         raise CourseError(_(text, path=course.database)) from error
-    except gradebook.Error as error:
+    except sqlite3.Error as error:
         raise CourseError(errors.of(error, course.database)) from error
     yield tables
 

@@ -11,7 +11,7 @@ from typing import Any
 from autograder import errors
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import _released_files, files, preflight, sanitize
-from autograder.workflow import _other_copies, enrolled, grading_state, releasing, teams
+from autograder.workflow import _other_copies, _team_feedback, enrolled, grading_state, releasing
 from autograder.workflow.course import Course, CourseError, run_step, trusted_in
 from faultlab.atomic import atomic_folder
 from faultlab.i18n import N_, _
@@ -210,4 +210,4 @@ def fetch_feedback(course: Course, assignment: str) -> None:
     if sent and (course.exchange / "feedback").is_dir():
         # nbgrader needs a student ID, but fetches every page no matter which one it gets.
         run_step(course, course.api.exchange.FetchFeedback, assignment, sent.name.partition("+")[0])
-    teams.fetch_feedback(course, assignment)
+    _team_feedback.fetch_feedback(course, assignment)

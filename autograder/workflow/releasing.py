@@ -4,7 +4,7 @@ import datetime
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from autograder.grades.syllabus import SyllabusError
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import publishing
 from autograder.workflow import _locking, sources
 from autograder.workflow.course import Course, CourseError, _as_course_error, run_step

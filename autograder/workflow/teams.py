@@ -14,9 +14,6 @@ from autograder.submissions import _provenance, files, swapping, timestamps, ver
 from autograder.submissions._provenance import Origin
 from autograder.submissions.student_ids import key
 from autograder.workflow import _regrouping, _team_choice, _team_scores
-from autograder.workflow._team_feedback import can_deliver as can_deliver
-from autograder.workflow._team_feedback import deliver as deliver
-from autograder.workflow._team_feedback import fetch_feedback as fetch_feedback
 from autograder.workflow._unmarked_copies import Authors
 from autograder.workflow.course import Course, run_step
 from faultlab.i18n import N_, _

@@ -22,6 +22,7 @@ from autograder.nbgrader_ext import publishing
 from autograder.submissions import versions
 from autograder.workflow import grading_state, instructor
 from autograder.workflow.course import NAME, Course, CourseError, _reading
+from autograder.workflow.sources import register
 from faultlab.atomic import atomic_folder, atomic_write
 from faultlab.authoring.assignments import markdown_of
 from faultlab.i18n import N_, _
@@ -118,7 +119,7 @@ def _collect_shared(course: Course) -> None:
     """Collect from a shared exchange one last time, because the archive's copy can't prove who submitted what."""
     for assignment in course.assignments():
         if versions.in_exchange(course.exchange / "inbound", assignment):
-            instructor.register(course, assignment)
+            register(course, assignment)
             instructor.collect(course, assignment)
 
 

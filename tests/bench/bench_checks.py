@@ -23,7 +23,8 @@ import stock_nbgrader
 from cost import measure
 from judge_solution import LEDGER, ledger_designs
 
-from faultlab.authoring.build import ASSIGNMENTS, ROOT
+from faultlab.authoring.build import ROOT
+from faultlab.authoring.markdown import ASSIGNMENTS
 
 BUDGETS = {
     "3.1-cap": 14,

@@ -20,7 +20,7 @@ import goals
 from nbgrader.server_extensions.formgrader.formgrader import FormgradeExtension
 
 from autograder.manual_grading import handlers
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course
 from faultlab.authoring.build import ROOT
 
@@ -82,7 +82,7 @@ def main() -> int:
         submitted = course.grading / "submitted" / "s000" / NAME
         submitted.mkdir(parents=True)
         (submitted / f"{NAME}.ipynb").write_text(json.dumps(notebook))
-        instructor.register(course, NAME)
+        sources.register(course, NAME)
         instructor.autograde(course, NAME, "s000")
         results = []
         for students in (range(1, 40), range(40, 400)):

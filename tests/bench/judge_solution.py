@@ -13,6 +13,7 @@ from autograder.judge.job import Job, Settings, fewer_collections
 from autograder.judge.runner import Cell, Limits
 from autograder.workflow.check import cells_of
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import judging
 
 LEDGER = "capstone-ledger"
@@ -26,7 +27,7 @@ def ledger_designs() -> dict[str, str]:
 
 def judge_sandboxed(exercise: str, design: str = "") -> list[str]:
     """Judge the instructor's notebook, or `design` in place of its solution cells. Returns the failed tests."""
-    cells = cells_of(build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / f"{exercise}.md"), "en"))
+    cells = cells_of(build.in_language(build.read_source(build.ROOT / ASSIGNMENTS / f"{exercise}.md"), "en"))
     if design:
         sources = iter([ledger_designs()[design]])
         cells = [Cell(next(sources, "")) if "### BEGIN SOLUTION" in cell.source else cell for cell in cells]

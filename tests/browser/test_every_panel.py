@@ -44,7 +44,7 @@ WIDENED_MAX = 3
 def source_of(name: str) -> str:
     """The folder or the module of a panel's topic."""
     file = Path(getfile(unwrap(getattr(widgets, name))))
-    # As in course/faultlab/widgets/quorum. A retired panel is in `legacy` instead of `widgets`.
+    # As in course/faultlab/widgets/quorum.
     return "/".join(file.relative_to(ROOT).parts[:4])
 
 

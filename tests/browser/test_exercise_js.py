@@ -5,7 +5,7 @@ import symtable
 import nbformat
 import pytest
 
-from autograder.manual_grading import rendering
+from autograder.nbgrader_ext import markdown_html
 from faultlab.authoring.build import ROOT
 
 EXTENSION = ROOT / "course/faultlab/widgets/labextensions/faultlab"
@@ -65,7 +65,7 @@ def test_a_criterion_starts_with_a_capital_unless_it_starts_with_code(page):
     capitalized = """async (innerHTML) => (await import("/assessment.js"))
       .capitalized(Object.assign(document.createElement("span"), { innerHTML })).textContent"""
     items = ["how long it takes", "сколько это займёт", "a *failure*", "`restore` is safe", "p95 latency"]
-    shown = [page.evaluate(capitalized, rendering.markdown(item)).strip() for item in items]
+    shown = [page.evaluate(capitalized, markdown_html.render(item)).strip() for item in items]
     assert shown == ["How long it takes", "Сколько это займёт", "A failure", "restore is safe", "p95 latency"]
 
 

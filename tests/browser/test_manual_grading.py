@@ -10,7 +10,7 @@ import pytest
 from playwright.sync_api import Expect
 
 from autograder.manual_grading import handlers
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -30,7 +30,7 @@ def course(lab, monkeypatch):
     for language in ("en", "ru"):
         shutil.copytree(ROOT / "exercises" / language / NAME, lab.root / "exercises" / language / NAME)
     made = Course(lab.root)
-    instructor.register(made, NAME)
+    sources.register(made, NAME)
     lab.copy(ROOT / "solutions" / f"{NAME}.md", f"solutions/{NAME}.md")
     for student in ("ann", "bob"):
         path = lab.root / lab.copy(made.originals(NAME)[0], f"grading/submitted/{student}/{NAME}/{NAME}.ipynb")

@@ -15,6 +15,7 @@ from typing import Any
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from tests.notebooks.cells import required
 from tests.sampling import THOROUGH
 from tests.site import shared_site
@@ -113,7 +114,7 @@ def ran_together(python: Path, folder: Path, groups: dict[str, list[list[str]]])
 
 def solution(name: str) -> list[str]:
     """The code cells of an exercise's reference solution."""
-    notebook = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / f"{name}.md"), "en")
+    notebook = build.in_language(build.read_source(build.ROOT / ASSIGNMENTS / f"{name}.md"), "en")
     return [cell.source for cell in notebook.cells if cell.cell_type == "code"]
 
 

@@ -8,7 +8,7 @@ import sys
 import pytest
 
 from autograder import errors
-from autograder.judge.missing_names import cause, is_of_newer_python
+from autograder.judge.missing_names import failed_cell, is_of_newer_python
 from autograder.workflow.course import run_step
 from faultlab.console import show_everything
 
@@ -64,15 +64,15 @@ def test_the_first_failure_is_the_cause_and_not_the_last():
         2: "NameError: name 'Counter' is not defined",
         3: "ZeroDivisionError: division by zero",
     }
-    assert cause("Counter", failures, sources) == failures[0]
-    assert cause("Other", {3: failures[3]}, sources) == ""
-    assert cause("Other", failures, {**sources, 0: "from base import *"}) == failures[0]
-    assert cause("Counter", {}, {}) == ""
+    assert failed_cell("Counter", failures, sources) == 0
+    assert failed_cell("Other", {3: failures[3]}, sources) is None
+    assert failed_cell("Other", failures, {**sources, 0: "from base import *"}) == 0
+    assert failed_cell("Counter", {}, {}) is None
 
 
 def test_names_that_miss_each_other_end_the_search():
     failures = {0: "NameError: name 'b' is not defined", 1: "NameError: name 'a' is not defined"}
-    assert cause("a", failures, {0: "a = b", 1: "b = a"}) == failures[0]
+    assert failed_cell("a", failures, {0: "a = b", 1: "b = a"}) == 0
 
 
 @pytest.mark.parametrize(
@@ -118,5 +118,5 @@ def test_a_folder_called_like_a_pattern_is_found_and_a_pattern_stays_one(tmp_pat
 
 def test_a_cell_that_only_uses_an_empty_answer_is_not_blamed_for_it():
     error = "NameError: name 'TESTS' is not defined"
-    assert cause("TESTS", {1: error}, {1: "for test in TESTS: test()"}) == ""
-    assert cause("TESTS", {1: error}, {1: "TESTS = [*TESTS, one_more]"}) == error
+    assert failed_cell("TESTS", {1: error}, {1: "for test in TESTS: test()"}) is None
+    assert failed_cell("TESTS", {1: error}, {1: "TESTS = [*TESTS, one_more]"}) == 1

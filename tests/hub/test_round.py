@@ -295,6 +295,6 @@ def test_running_setup_again_adds_a_student_and_keeps_every_edit(server: Machine
     assert [path.read_text() for path in kept] == before
     name, password = server.path(places.PASSWORDS).read_text().removeprefix(passwords).strip().split(",")
     assert name == "cid"
-    rows = people["prof"].shell("faultlab export --block all.csv > /dev/null && cat all.csv").splitlines()
+    rows = people["prof"].shell("faultlab export --total all.csv > /dev/null && cat all.csv").splitlines()
     assert [row.partition(",")[0] for row in rows[-3:]] == ["ann", "bob", "cid"]
     assert User("cid").log_in(password, "/hub/home").url == f"{URL}/hub/home"

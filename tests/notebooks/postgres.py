@@ -6,6 +6,7 @@ import time
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import language_of
 from faultlab.live.postgres.lab import PostgresLab
 from faultlab.live.postgres.recorded import RecordedLab, recorded_sessions
 
@@ -28,7 +29,7 @@ def wait_until(condition):
 def cells(name):
     """The code of a chapter, without pictures and without the failovers, which `recorded_failovers` has."""
     source = build.read_source(build.ROOT / build.CHAPTERS / f"{name}.md", build.ROOT).notebook.cells
-    code = [cell.source for cell in source if cell.cell_type == "code" and build.language_of(cell) != "ru"]
+    code = [cell.source for cell in source if cell.cell_type == "code" and language_of(cell) != "ru"]
     return [source for source in code if not PICTURE.search(source)]
 
 

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import cache
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 
 # These demos need ungraded work that only the text solves, so their exercises' `test_*_steps.py` check them.
 NEEDS_PRACTICE = ("def send_everything", "try_link({", "game_day();", 'practice="reads"')
@@ -32,7 +33,7 @@ class Prediction:
 
 @cache
 def predictions_of(name: str) -> list[Prediction]:
-    source = build.read_source(build.ROOT / build.ASSIGNMENTS / f"{name}.md")
+    source = build.read_source(build.ROOT / ASSIGNMENTS / f"{name}.md")
     patterns = [pattern for comment in source._prompts.values() for pattern in comment.evidence.values()]
     cells = build.with_summary(source, "en").cells
     demos = [(cell, asked) for cell in cells if (asked := cell.metadata.faultlab.get("prediction"))]

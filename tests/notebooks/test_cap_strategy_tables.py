@@ -7,6 +7,7 @@ import re
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import language_of
 from faultlab.checks.exercises.cap import _strategy_review as review
 from faultlab.checks.exercises.cap import _strategy_rules as rules
 from faultlab.checks.exercises.cap._strategy_review import KINDS
@@ -28,7 +29,7 @@ NUMBERS = ("read_s_max", "write_s_max", "stale_s_max", "age_s_max", "settled_s",
 def cells() -> dict[str, list[str]]:
     """The texts of the assignment in each language."""
     found = build.read_source(build.ROOT / "solutions" / "3.1-cap.md", build.ROOT).notebook.cells
-    return {language: [cell.source for cell in found if build.language_of(cell) == language] for language in LANGUAGES}
+    return {language: [cell.source for cell in found if language_of(cell) == language] for language in LANGUAGES}
 
 
 def text_of(cells: dict[str, list[str]], language: str, heading: str) -> str:

@@ -11,6 +11,7 @@ from statistics import median
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.live import EtcdCluster, kill_leaders
 from faultlab.live.etcd_run import Recording
 from faultlab.live.nodes import recording
@@ -191,7 +192,7 @@ def test_the_drill_usually_misses_a_vote_that_is_not_persisted(cells):
 
 @pytest.mark.thorough
 def test_the_exercises_hasty_subclass_loses_an_acknowledged_write():
-    source = build.read_source(build.ROOT / build.ASSIGNMENTS / "3.5-consensus.md")
+    source = build.read_source(build.ROOT / ASSIGNMENTS / "3.5-consensus.md")
     notebook, names = build.in_language(source, "en"), {"__name__": "__main__", "kill_leaders": lambda node: None}
     for cell in notebook.cells:
         if cell.id in ("raft-1", "raft-2", "raft-3"):

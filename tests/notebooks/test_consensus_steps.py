@@ -5,12 +5,13 @@ import re
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import demo
 from faultlab.checks.judging._test_cells import parse_test
 from faultlab.models import raft_story
 from tests.notebooks.predictions import prediction_for
 
-CELLS = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.5-consensus.md"), "en").cells
+CELLS = build.in_language(build.read_source(build.ROOT / ASSIGNMENTS / "3.5-consensus.md"), "en").cells
 GAP = re.compile(r"(# Step (\d):.*?\n)( *)### BEGIN SOLUTION.*?END SOLUTION", re.DOTALL)
 ANSWERS = {
     "Task 1": ["raft-1", "raft-2", "raft-3"],

@@ -8,6 +8,7 @@ import pytest
 
 from autograder.calibration.loading import mutants
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from tests.answers import tasks
@@ -15,7 +16,7 @@ from tests.answers import tasks
 
 @cache
 def cells():
-    return build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "3.6-consistency.md"), "en").cells
+    return build.in_language(build.read_source(build.ROOT / ASSIGNMENTS / "3.6-consistency.md"), "en").cells
 
 
 def example(title):

@@ -6,6 +6,7 @@ import pytest
 
 from autograder.calibration.loading import alternatives, substitute
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from tests.answers import tasks
@@ -13,7 +14,7 @@ from tests.answers import tasks
 
 @cache
 def cells():
-    path = build.ROOT / build.ASSIGNMENTS / "3.7-controller-responder.md"
+    path = build.ROOT / ASSIGNMENTS / "3.7-controller-responder.md"
     return build.in_language(build.read_source(path), "en").cells
 
 

@@ -8,6 +8,7 @@ from itertools import pairwise
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import language_of
 from web.chapters import defined_and_used, is_figure, read
 
 SOURCES = sorted((build.ROOT / build.CHAPTERS).glob("*.md"))
@@ -32,7 +33,7 @@ def test_every_chapter_has_a_figure_with_code_the_learner_can_see(name):
 @pytest.mark.parametrize("path", SOURCES, ids=lambda path: path.stem)
 def test_the_two_languages_run_the_same_code_apart_from_strings(path):
     for cell, twin in pairwise(build.read_source(path).notebook.cells):
-        if cell.cell_type == "code" and build.language_of(cell) == "en":
+        if cell.cell_type == "code" and language_of(cell) == "en":
             assert without_strings(cell.source) == without_strings(twin.source), cell.source
 
 

@@ -10,6 +10,7 @@ import yaml
 from babel.messages.pofile import read_po
 
 from faultlab.authoring import build, parity
+from faultlab.authoring.markdown import ASSIGNMENTS, language_of
 
 GLOSSARY = yaml.safe_load((build.ROOT / "course" / "glossary.yml").read_text(encoding="utf-8"))
 CATALOGUES = sorted((build.ROOT / "course" / "faultlab" / "locale").glob("*/*.po"))
@@ -17,10 +18,10 @@ CATALOGUES = sorted((build.ROOT / "course" / "faultlab" / "locale").glob("*/*.po
 
 def prose(language: str) -> Iterator[tuple[str, str]]:
     """Everything a learner reads in one language, as (where, text)."""
-    for folder in (build.CHAPTERS, build.ASSIGNMENTS):
+    for folder in (build.CHAPTERS, ASSIGNMENTS):
         for source in build.sources(build.ROOT, folder):
             for index, cell in enumerate(source.notebook.cells):
-                if cell.cell_type == "markdown" and build.language_of(cell) == language:
+                if cell.cell_type == "markdown" and language_of(cell) == language:
                     # A link's address and a name in code are not ours to choose.
                     yield str(source.error(index, "")), re.sub(r"\]\([^)]*\)", "]", parity.without_code(cell.source))
     for path in [

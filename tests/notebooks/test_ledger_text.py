@@ -5,11 +5,12 @@ import re
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import demo
 from faultlab.checks.judging.summary import outline
 from tests.services import postgres  # noqa: F401
 
-SOURCE = build.read_source(build.ROOT / build.ASSIGNMENTS / "capstone-ledger.md")
+SOURCE = build.read_source(build.ROOT / ASSIGNMENTS / "capstone-ledger.md")
 CELLS = build.in_language(SOURCE, "en").cells
 TEXT = "\n".join(cell.source for cell in CELLS if cell.cell_type == "markdown")
 

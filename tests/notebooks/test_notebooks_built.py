@@ -14,12 +14,12 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from faultlab.authoring import build, parity
+from faultlab.authoring import build, markdown, parity
 from tests.sampling import sampled
 
-SOURCES = [build.ROOT / folder for folder in (build.CHAPTERS, build.ASSIGNMENTS)]
+SOURCES = [build.ROOT / folder for folder in (build.CHAPTERS, markdown.ASSIGNMENTS)]
 PATHS = [path for folder in SOURCES for path in sorted(folder.glob("*.md"))]
-ASSIGNMENTS = sorted((build.ROOT / build.ASSIGNMENTS).glob("*.md"))
+ASSIGNMENTS = sorted((build.ROOT / markdown.ASSIGNMENTS).glob("*.md"))
 read_source = cache(build.read_source)
 
 

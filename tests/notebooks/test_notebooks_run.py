@@ -18,11 +18,11 @@ from jupyter_client.manager import start_new_kernel
 from nbclient import NotebookClient
 from nbformat import NotebookNode
 
-from faultlab.authoring import build
+from faultlab.authoring import build, markdown
 from tests.notebooks.predictions import predictions_of, text_of
 from tests.sampling import sampled
 
-ASSIGNMENTS = sorted((build.ROOT / build.ASSIGNMENTS).glob("*.md"))
+ASSIGNMENTS = sorted((build.ROOT / markdown.ASSIGNMENTS).glob("*.md"))
 CASES = [(path, language) for path in ASSIGNMENTS for language in build.LANGUAGES]
 
 pytestmark = pytest.mark.slow

@@ -7,6 +7,7 @@ import pytest
 
 from autograder.calibration.loading import substitute
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import judging
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from tests.answers import tasks
@@ -49,7 +50,7 @@ def judge(check, code, name):
 @cache
 def examples():
     """The code of all the examples without their calls to `demo`, and the function that each call shows."""
-    source = build.read_source(build.ROOT / build.ASSIGNMENTS / "3.8-operations.md")
+    source = build.read_source(build.ROOT / ASSIGNMENTS / "3.8-operations.md")
     cells = [cell.source for cell in build.in_language(source, "en").cells if DEMO.search(cell.source)]
     code = "\n".join(cells)
     return DEMO.sub("", code), dict(DEMO.findall(code))

@@ -10,12 +10,13 @@ from itertools import pairwise
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks._designs import design_of
 from faultlab.widgets import paxos_panel
 from faultlab.widgets._workbench.source import changed, read
 from tests.notebooks.predictions import prediction_for, predictions_of
 
-EXERCISES = sorted(path.stem for path in (build.ROOT / build.ASSIGNMENTS).glob("*.md"))
+EXERCISES = sorted(path.stem for path in (build.ROOT / ASSIGNMENTS).glob("*.md"))
 DESIGN_CALL = re.compile(r'design_panel\("(\w+)", "(\w+)"\)')
 WORKBENCHES = [
     pytest.param(name, prediction, *call.groups(), id="-".join(call.groups()))
@@ -90,7 +91,7 @@ TRIALS = {
 
 @cache
 def released(name, language):
-    source = build.read_source(build.ROOT / build.ASSIGNMENTS / f"{name}.md")
+    source = build.read_source(build.ROOT / ASSIGNMENTS / f"{name}.md")
     return build.with_summary(source, language).cells
 
 

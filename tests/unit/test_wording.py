@@ -30,7 +30,7 @@ from faultlab.wording import TITLES
 from tests.notebooks import test_translations
 
 PACKAGE = ROOT / "course" / "faultlab"
-SOURCES = sorted(path for folder in ("sim", "models", "legacy/_models") for path in (PACKAGE / folder).rglob("*.py"))
+SOURCES = sorted(path for folder in ("sim", "models") for path in (PACKAGE / folder).rglob("*.py"))
 
 W1, W2, R1, R2, R0 = ("write", 1), ("write", 2), ("read", 1), ("read", 2), ("read", None)
 # What each client did, one after the other.

@@ -8,7 +8,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from autograder.calibration import loading, mutation
+from autograder.calibration import harness, loading
 from faultlab.checks import judging
 from faultlab.checks.judging.play import play_once
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
@@ -47,7 +47,7 @@ class Mistakes:
         descriptions: dict[str, list[str]] = {}
         for task, mutant in list(self._mutants.get(check_name, ())):
             try:
-                namespace = mutation.submission(mutant)
+                namespace = harness.submission(mutant)
             except loading.GateError as error:
                 self.skipped.append(error)
                 self._mutants[check_name].remove((task, mutant))

@@ -31,16 +31,11 @@ class Criterion:
 
 def parse(question: str, points: float) -> list[Criterion]:
     """Return the criteria in the last table that adds up to `points`, or an empty list if no table does."""
-    for table in reversed(TABLE.findall(without_comments(question))):
+    for table in reversed(TABLE.findall(_COMMENT.sub("", question))):
         criteria = [criterion for row, line in enumerate(table.splitlines()) for criterion in _criteria(line, row)]
         if math.isclose(sum(criterion.points for criterion in criteria), points):
             return criteria
     return []
-
-
-def without_comments(question: str) -> str:
-    """Remove the one-line HTML comments, which a notebook doesn't show."""
-    return _COMMENT.sub("", question)
 
 
 def _criteria(line: str, row: int) -> list[Criterion]:
@@ -70,7 +65,7 @@ def mismatches(question: str, points: float) -> Iterator[tuple[int, float]]:
         return
     for table in TABLE.finditer(question):
         lines_above = question[: table.start()].split("\n")[:-1]
-        rows = without_comments(table[1]).splitlines()
+        rows = _COMMENT.sub("", table[1]).splitlines()
         criteria = [criterion for row, line in enumerate(rows) for criterion in _criteria(line, row)]
         if lines_above and criteria and _is_rubric(lines_above, rows):
             yield len(lines_above) - 1, sum(criterion.points for criterion in criteria)

@@ -24,16 +24,26 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from faultlab.authoring import _copies, _lint, _thumbnails, assignments, markdown
-from faultlab.authoring.markdown import CHAPTERS, LANGUAGES, ROOT, BuildError, Source, read_source, relative
-from faultlab.authoring.notebooks import as_text, cell_id, generate_config, in_language, with_edition, with_summary
+from faultlab.authoring.markdown import (
+    CHAPTERS,
+    LANGUAGES,
+    ROOT,
+    BuildError,
+    Source,
+    read_source,
+    relative,
+)
+from faultlab.authoring.notebooks import (
+    as_text,
+    cell_id,
+    generate_config,
+    in_language,
+    with_edition,
+    with_summary,
+)
 from faultlab.console import escape_controls, show_everything
 from faultlab.i18n import _
 from faultlab.workspace import builds, layout
-
-# isort: split
-# Re-exported for compatibility.
-from faultlab.authoring.markdown import ASSIGNMENTS, CELL_ID, CYRILLIC, FRONT_MATTER, KNOWN_TAGS, language_of, lint  # noqa: F401
-from faultlab.authoring.notebooks import KERNELSPEC, NBGRADER_DEFAULTS, assignment, released  # noqa: F401
 
 if TYPE_CHECKING:
     from nbformat import NotebookNode

@@ -208,7 +208,7 @@ def nbgrader_problems(cell: NotebookNode, allows_asserts: bool) -> list[str]:
     if cell.cell_type == "code" and language_of(cell):
         return [f"{grade_id} is an nbgrader code cell, which both languages share; remove its language tag"]
     if cell.cell_type == "code" and metadata.get("grade") and not metadata.get("solution"):
-        from faultlab.checks.judging.cell import NotATest, parse_test
+        from faultlab.checks.judging._test_cells import NotATest, parse_test
 
         validate = plain_tests.is_plain if allows_asserts else parse_test
         try:

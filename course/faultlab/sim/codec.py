@@ -23,8 +23,7 @@ from types import MethodType
 from typing import Any
 
 from faultlab.sim import parts as forms
-from faultlab.sim.classes import Classes as Classes
-from faultlab.sim.classes import name_of
+from faultlab.sim.classes import Classes, name_of
 from faultlab.sim.messages import Message, english
 from faultlab.sim.parts import Parts, Unsupported, layout, take_apart
 from faultlab.sim.plain import is_builtin, objects_in

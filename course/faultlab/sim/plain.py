@@ -24,8 +24,7 @@ from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.parsing import parse
 from faultlab.sim.parts import ENUM, FUNCTION, METHOD, NAME, OWN, Parts, SteadyDefaults, Unsupported, layout, take_apart
 from faultlab.sim.standins import StandIn, put_together
-from faultlab.sim.text import NAN, readable
-from faultlab.sim.text import literal as literal
+from faultlab.sim.text import NAN, literal, readable
 
 # These need neither a copy nor a check. A float isn't among them, because it may be NaN.
 ATOMS = frozenset({type(None), bool, int, str})

@@ -10,7 +10,7 @@ import pytest
 from bs4 import BeautifulSoup
 from nbformat.v4 import new_code_cell, new_markdown_cell
 
-from autograder.workflow import instructor
+from autograder.workflow import sources
 from faultlab.i18n import catalogue
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
@@ -195,7 +195,7 @@ def batch(tiny):
         tiny.hand_in(student, notebook)
     tiny.hand_in("other_name", filled(), "Untitled1.ipynb")
     tiny.hand_in("nothing", None, None)
-    instructor.register(tiny.course(), "counter")
+    sources.register(tiny.course(), "counter")
     for step in (["collect", "counter"], ["autograde", "counter"], ["generate_feedback", "counter"], ["export"]):
         done = tiny.nbgrader(*step, timeout=600)
         assert done.returncode == 0, done.stderr[-3000:]

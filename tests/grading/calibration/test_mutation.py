@@ -4,7 +4,7 @@ from itertools import groupby
 
 import pytest
 
-from autograder.calibration import held_out, mutation
+from autograder.calibration import harness, held_out, mutation
 from faultlab.checks import judging
 from tests.answers import answers, tasks
 
@@ -36,11 +36,11 @@ def test_mutants_are_grouped_by_check(task):
 
 
 def test_what_the_grader_withholds_is_withheld_here():
-    names = mutation.submission(mutation.Candidate("x", "from faultlab.models.breaker import CircuitBreaker\n", "*"))
+    names = harness.submission(mutation.Candidate("x", "from faultlab.models.breaker import CircuitBreaker\n", "*"))
     assert "CircuitBreaker" not in names
-    names = mutation.submission(mutation.Candidate("x", "from faultlab import models\n", "*"))
+    names = harness.submission(mutation.Candidate("x", "from faultlab import models\n", "*"))
     assert "models" not in names
-    names = mutation.submission(mutation.Candidate("x", "from faultlab.errors import HTTPError\n"))
+    names = harness.submission(mutation.Candidate("x", "from faultlab.errors import HTTPError\n"))
     assert "HTTPError" in names
 
 
@@ -59,7 +59,7 @@ def test_a_wrong_one_is_stopped_at_its_first_failure_unless_all_of_it_is_wanted(
 
 def test_a_right_one_that_does_not_run_is_a_mistake_of_the_gates():
     with pytest.raises(mutation.GateError, match="failed to run: ZeroDivisionError"):
-        mutation.submission(mutation.Candidate("x", "1 / 0\n"))
+        harness.submission(mutation.Candidate("x", "1 / 0\n"))
 
 
 def test_the_report_counts_what_was_missed():

@@ -14,12 +14,10 @@ from tests.services import postgres  # noqa: F401
 
 CASES = [(task, mutant) for task in tasks().values() for mutant in answers(task.name) if mutant.meant]
 FIRST = {task.title: mutant for task, mutant in reversed(CASES) if mutant.kind != loading.LAZY}
-# It breaks only a rule that was added to its exercise later.
-REVISED = "resets_on_each_vote"
 
 
 def is_sampled(task, mutant):
-    return mutant == FIRST[task.title] or mutant.name == REVISED
+    return mutant == FIRST[task.title]
 
 
 @pytest.mark.parametrize(("task", "mutant"), sampled(CASES, is_sampled, lambda task, m: f"{task.name}-{m.name}"))

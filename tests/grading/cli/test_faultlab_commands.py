@@ -12,7 +12,7 @@ from click.testing import CliRunner
 
 from autograder.cli import main
 from autograder.sandbox import backends
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from tests.commands import faultlab
 from tests.grading import warm
 
@@ -222,7 +222,7 @@ def test_nbgrader_killed_in_the_middle_leaves_nothing_that_a_second_run_does_not
     course = tiny_class(tmp_path, empty_gradebook)
     course.hand_in("anna", course.filled())
     course.hand_in("slow", course.filled(course.RIGHT, more=["import time\ntime.sleep(0.8)"]))
-    instructor.register(course.course(), "counter")
+    sources.register(course.course(), "counter")
     instructor.collect(course.course(), "counter")
     first = warm.start(["nbgrader", "autograde", "counter"], tmp_path, course.environment)
     half = tmp_path / "grading" / "autograded" / "slow" / "counter" / "counter.ipynb"

@@ -9,6 +9,7 @@ from tornado.web import HTTPError
 
 from autograder.grades import _score_log, final_grade, syllabus
 from autograder.grades.enrollment import Enrollment
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.manual_grading import handlers
 from autograder.nbgrader_ext import _score_audit, registration
 from autograder.workflow import _scores, instructor
@@ -93,7 +94,7 @@ def test_scores_and_excusals_reach_every_export(tiny):
     totals = {"ann": "60", "bob": "15", "cat": "75"}
     assert column("total", "--total", "--for", "csv") == totals | {"dan": ""}
     assert column("Course total", "--total", "--for", "canvas") == totals | {"dan": "EX"}
-    assert column("block", "--block", "--for", "moodle") == totals | {"dan": "-"}
+    assert column("Course total", "--total", "--for", "moodle") == totals | {"dan": "-"}
     assert column("counter", "--for", "canvas") == {"ann": "5", "bob": "2.5", "cat": "EX", "dan": "EX"}
     assert column("oral", "--for", "moodle") == {"ann": "15", "bob": "-", "cat": "15", "dan": "-"}
     assert '"Excluded": cat (counter), dan (counter), dan (oral).' in exported("--for", "moodle")[1]
@@ -108,7 +109,7 @@ def test_scores_and_excusals_reach_every_export(tiny):
 
 def test_every_export_names_the_students_it_leaves_out():
     faultlab("drop", "dan")
-    assert column("block", "--block", "--for", "canvas") == {"ann": "30", "bob": "15", "cat": "0"}
+    assert column("Course total", "--total", "--for", "canvas") == {"ann": "30", "bob": "15", "cat": "0"}
     for options in ([], ["--total"], ["--for", "csv"], ["--for", "moodle"], ["--for", "canvas", "--total"]):
         assert "Left out dropped students: dan." in exported(*options)[1]
     assert "no submission or score: cat." in exported("--for", "canvas", "--assignment", "counter")[1]
@@ -300,7 +301,7 @@ def test_changing_or_removing_an_exam_is_reported(tiny):
 )
 def test_a_mistake_in_an_exams_table_is_rejected(tiny, table, problem):
     (tiny.root / "course.toml").write_text(f"[assignments.{table}\n")
-    with pytest.raises(syllabus.SyllabusError) as error:
+    with pytest.raises(SyllabusError) as error:
         syllabus.load(tiny.root / "course.toml")
     assert problem in str(error.value)
 

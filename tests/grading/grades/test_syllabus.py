@@ -9,7 +9,7 @@ import pytest
 
 from autograder.grades import final_grade, status, syllabus
 from autograder.grades.final_grade import CAPSTONE, EXERCISES, LEDGER, block_of
-from autograder.grades.syllabus_file import line_of
+from autograder.grades.syllabus_file import SyllabusError, line_of
 
 TWO = 'use = ["3.2-resilience", "3.5-consensus"]\n'
 TABLE = '[assignments."3.2-resilience"]\n'
@@ -221,7 +221,7 @@ def test_late_policies(load, text, penalties):
     ],
 )
 def test_errors_name_the_file_line_and_key(load, tmp_path, text, expected):
-    with pytest.raises(syllabus.SyllabusError) as error:
+    with pytest.raises(SyllabusError) as error:
         load(text)
     assert str(error.value).startswith(f"{tmp_path / 'course.toml'}:{expected}") and str(error.value).isprintable()
 
@@ -233,11 +233,11 @@ def test_the_file_as_editors_save_it(load, encoding, newline):
 
 
 def test_an_unreadable_or_huge_file_is_an_error(load, tmp_path):
-    with pytest.raises(syllabus.SyllabusError, match="larger than the limit"):
+    with pytest.raises(SyllabusError, match="larger than the limit"):
         load("#" * 100_000)
     (tmp_path / "link.toml").symlink_to("gone")
     for path in (tmp_path / "link.toml", tmp_path):
-        with pytest.raises(syllabus.SyllabusError, match=re.escape(str(path))):
+        with pytest.raises(SyllabusError, match=re.escape(str(path))):
             syllabus.load(path)
 
 
@@ -272,7 +272,7 @@ def test_a_damaged_file_loads_or_gives_one_line(load):
         text = STARTER[:at] + rng.choice([*"\"'[]{}=.,#\n\0-9 \\я", '"""', ""]) + STARTER[at + rng.randint(0, 9) :]
         try:
             scheme = load(text).scheme
-        except syllabus.SyllabusError as error:
+        except SyllabusError as error:
             assert re.fullmatch(r".*course\.toml:\d+: .+", str(error)), text
         else:
             assert sum(area.points for area in scheme.areas if area.key != "bonus") == pytest.approx(100)

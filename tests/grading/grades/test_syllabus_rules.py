@@ -10,6 +10,7 @@ from autograder.grades import _calendar, _drop_lowest, _full_credit, _late_days,
 from autograder.grades._late_charge import LateCharge
 from autograder.grades._record import ClassGrades
 from autograder.grades.final_grade import CAPSTONE, EXERCISES, Points, block_of
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.reports import _class_table, progress
 
 HOMEWORK = """
@@ -113,7 +114,7 @@ def test_a_late_grade_waits_for_ungraded_work_that_may_need_its_days(load, due_d
     ],
 )
 def test_a_rule_that_cannot_work_is_rejected(load, text, error):
-    with pytest.raises(syllabus.SyllabusError, match=error):
+    with pytest.raises(SyllabusError, match=error):
         load(text)
 
 

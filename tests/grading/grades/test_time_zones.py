@@ -7,6 +7,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from autograder.grades import _calendar, _submission_times, _timezones, syllabus
+from autograder.grades.syllabus_file import SyllabusError
 
 ZONES = ["America/New_York", "Europe/London", "Australia/Lord_Howe", "America/Santiago", "Asia/Kathmandu", "UTC"]
 
@@ -147,5 +148,5 @@ def test_a_zone_is_right_in_summer_or_comes_with_a_warning(tmp_path, name, summe
     ],
 )
 def test_a_slip_gets_a_hint(tmp_path, line, hint):
-    with pytest.raises(syllabus.SyllabusError, match=f"course.toml:1: .*{hint}"):
+    with pytest.raises(SyllabusError, match=f"course.toml:1: .*{hint}"):
         load(tmp_path, line)

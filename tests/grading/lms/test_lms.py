@@ -15,7 +15,7 @@ from click.testing import CliRunner
 from autograder.cli import main
 from autograder.grades import status as grade_status
 from autograder.lms import archives, records
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course
 from faultlab.i18n import speaking
 
@@ -311,10 +311,10 @@ def test_canvas_gets_its_own_ids_back(grades):
 
 def test_the_block_waits_for_all_that_was_handed_in(grades):
     written("grading/submitted/007/3.2-resilience/x.ipynb", A)
-    assert "aren't final yet: 007, cy." in faultlab("export", "--for", "moodle", "--block")
-    assert [row[-1] for row in table("moodle-block.csv")] == ["block", "1.6", "0"]
-    faultlab("export", "--for", "csv", "--block")
-    assert [row[-3] for row in table("csv-block.csv")] == ["total", "0", "1.6", "5", "0", "10"]
+    assert "aren't final yet: 007, cy." in faultlab("export", "--for", "moodle", "--total")
+    assert [row[-1] for row in table("moodle-total.csv")] == ["Course total", "1.6", "0"]
+    faultlab("export", "--for", "csv", "--total")
+    assert [row[-3] for row in table("csv-total.csv")] == ["total", "0", "1.6", "5", "0", "10"]
 
 
 def test_a_russian_excel_gets_ids_as_text_and_scores_as_numbers(grades):
@@ -327,7 +327,7 @@ def test_a_russian_excel_gets_ids_as_text_and_scores_as_numbers(grades):
 
 def test_the_plain_export_has_the_bytes_of_the_plugin_and_yields_to_its_settings(course):
     take({"ann.ipynb": A}, *roster("id,name\nann,=Анна\nbob,\n"))
-    instructor.register(course, "counter")
+    sources.register(course, "counter")
     written("grading/autograded/ann/counter/counter.ipynb", '{"metadata": {"faultlab": {"judged": true}}}')
     with course.api.gradebook as gradebook:
         gradebook.add_submission("counter", "ann", timestamp="2026-03-02 20:30:00.5")

@@ -15,7 +15,7 @@ from autograder.lms import archives, records
 from autograder.lms.importing import import_work
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
-from autograder.workflow import instructor
+from autograder.workflow import sources
 from tests.grading.lms.test_lms import (
     CANVAS,
     A,
@@ -324,7 +324,7 @@ def test_an_lms_gets_the_grades_of_both_spellings(monkeypatch):
 def test_work_under_both_spellings_waits_for_the_instructor_to_choose(monkeypatch):
     faultlab("import", *roster(ROSTER))
     with_scores(monkeypatch, ("AB1234", "3.1-cap", 70), ("ab1234", "3.1-cap", 88))
-    for option in ([], ["--block"]):
+    for option in ([], ["--total"]):
         assert "AB1234, ab1234 belong to one student" in faultlab("export", "--for", "moodle", *option, status=1)
     shutil.rmtree("grading/submitted/AB1234/3.1-cap")
     faultlab("export", "--for", "moodle")
@@ -353,10 +353,10 @@ def test_the_moodle_export_names_every_menu_to_set(language, labels, monkeypatch
     assert [label for label in labels if label not in said] == []
 
 
-@pytest.mark.parametrize("options", ["", "--block", "--for csv", "--for moodle", "plugin"])
+@pytest.mark.parametrize("options", ["", "--total", "--for csv", "--for moodle", "plugin"])
 def test_a_full_disk_leaves_the_previous_export_intact(options, course, monkeypatch):
     take({"ann.ipynb": A}, *roster("id,email\nann,a@x.org\n"))
-    instructor.register(course, "counter")
+    sources.register(course, "counter")
     if options == "plugin":
         written("nbgrader_config.py", 'c.ExportApp.plugin_class = "nbgrader.plugins.CsvExportPlugin"')
     elif options:

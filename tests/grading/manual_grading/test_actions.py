@@ -12,7 +12,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell
 
 from autograder.grades import enrollment
 from autograder.manual_grading import handlers, scores, shared
-from autograder.workflow import _scores, grading_state, instructor
+from autograder.workflow import _scores, grading_state, instructor, sources
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 
@@ -38,7 +38,7 @@ def autograded(tiny):
     for language in RUBRICS:
         path = tiny.root / "exercises" / language / "counter" / "counter.ipynb"
         tiny.write(path, with_rubric(tiny.assignment(language)))
-    instructor.register(tiny.course(), "counter")
+    sources.register(tiny.course(), "counter")
     for student, language in (("ann", "en"), ("bob", "ru"), ("cat", "en")):
         submit(tiny, student, tiny.filled(language=language))
     return shutil.copytree(tiny.root / "grading", tiny.root / "snapshot")
@@ -232,7 +232,7 @@ def test_task_cells_and_code_answers_work_without_a_rubric(tiny_class, tmp_path,
     notebook.cells[6].source = "print('tidy', 1 + 1)"
     notebook.cells.append(new_code_cell("print('plotted', 2 + 2)"))
     own.write(tmp_path / "grading/submitted/ann/counter/counter.ipynb", notebook)
-    instructor.register(own.course(), "counter")
+    sources.register(own.course(), "counter")
     instructor.autograde(own.course(), "counter", "ann")
     for name, part, shown in (("style", "cells", "tidy 2"), ("plot", "nearby", "plotted 4")):
         body = {**QUESTION, "name": name, "student": "ann"}

@@ -5,7 +5,7 @@ from bs4 import BeautifulSoup
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from autograder.manual_grading import rendering
+from autograder.nbgrader_ext import markdown_html
 from autograder.submissions.sanitize import harmless
 
 PIECES = [
@@ -14,10 +14,11 @@ PIECES = [
     *("```", "mermaid", "python", "`", "$", "$$", "\\begin{a}", "\\end{a}", "\n", "\n\n", " ", "# ", "|", "-"),
 ]
 ALLOWED = {"href", "target", "rel", "src", "alt", "title", "class", "style", "type", "disabled", "checked", "start"}
+ALLOWED |= {"id", "tabindex", "role", "aria-label"}
 
 
 def page(source):
-    return BeautifulSoup(rendering.markdown(source, {"a": {"image/png": "AAAA"}}), "html.parser")
+    return BeautifulSoup(markdown_html.render(source, {"a": {"image/png": "AAAA"}}), "html.parser")
 
 
 @settings(deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -49,3 +50,8 @@ def test_tex_with_side_effects_is_shown_as_code(tex):
 def test_a_quoted_rubric_is_still_a_table():
     quoted = page("> Explain.\n> \n> | What | Points |\n> |---|---|\n> | Why | 3 |")
     assert [cell.text for cell in quoted.select("blockquote td")] == ["Why", "3"]
+
+
+def test_a_grader_sees_a_learners_comment_but_not_the_instructors():
+    source = "Why <!-- because -->"
+    assert "because" in page(harmless(source)).text and "because" not in page(source).text

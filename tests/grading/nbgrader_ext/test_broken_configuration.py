@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 
 pytestmark = pytest.mark.slow
 
@@ -77,7 +77,7 @@ class Machine:
         self.loader.parent.mkdir()
         self.loader.write_text(LOADERS["current"])
         tiny.hand_in("ann", tiny.filled(more=[f"open({str(self.escaped)!r}, 'w').close()"]))
-        instructor.register(tiny.course(), "counter")
+        sources.register(tiny.course(), "counter")
         instructor.collect(tiny.course(), "counter")
         self.course_file.write_text(f"c.JudgeExecute.private_dir = {str(tiny.root / 'private')!r}\n{FOLDERS}")
 

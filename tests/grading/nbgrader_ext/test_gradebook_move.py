@@ -8,7 +8,7 @@ import sqlalchemy
 from nbgrader.api import Base, Gradebook
 
 from autograder.nbgrader_ext import database
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course, CourseError
 
 # The file operations of a move, in order. The copy is committed between the first two.
@@ -26,7 +26,7 @@ def url(request, tmp_path):
 def one_point(tiny):
     """A gradebook in which ann has one point."""
     course = tiny.course()
-    instructor.register(course, "counter")
+    sources.register(course, "counter")
     with course.api.gradebook as gradebook:
         gradebook.add_student("ann", last_name="Ли")
         gradebook.add_submission("counter", "ann", timestamp="2026-03-02 20:30:00.5")

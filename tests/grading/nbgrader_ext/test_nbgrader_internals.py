@@ -29,7 +29,7 @@ from traitlets.config import Config
 
 from autograder.nbgrader_ext import activation, database, literal_paths, patches, pipeline
 from autograder.nbgrader_ext.exchange import Collect
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from autograder.workflow.course import CourseError
 
 NAME = "<b>Lee</b>\"'<script>alert(1)</script>"
@@ -38,7 +38,7 @@ NAME = "<b>Lee</b>\"'<script>alert(1)</script>"
 @pytest.fixture(scope="module")
 def course(tiny):
     opened = tiny.course()
-    instructor.register(opened, "counter")
+    sources.register(opened, "counter")
     return opened
 
 

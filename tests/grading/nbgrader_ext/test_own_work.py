@@ -8,7 +8,7 @@ import pytest
 from nbgrader.utils import get_username
 
 from autograder.nbgrader_ext import _own_work, pipeline
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from tests.commands import faultlab
 
 pytestmark = pytest.mark.slow
@@ -31,7 +31,7 @@ class Home:
         faultlab("submit", "counter", *options)
 
     def collect(self):
-        instructor.register(self.tiny.course(), "counter")
+        sources.register(self.tiny.course(), "counter")
         instructor.collect(self.tiny.course(), "counter")
 
     def configure(self, line):

@@ -13,7 +13,7 @@ import pytest
 
 from autograder.submissions import timestamps, versions
 from autograder.submissions.accounts import Accounts
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import grading_state, instructor, sources
 from autograder.workflow.course import Course, CourseError, run_step
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as other users")
@@ -123,7 +123,7 @@ def test_a_student_cannot_submit_as_someone_else(hub, monkeypatch):
 
 @pytest.mark.parametrize(("forger", "spelling"), [("ann", "bob"), ("ann", "BOB "), ("Bob", "Bob")])
 def test_a_forged_folder_is_reported_and_never_counts(hub, forger, spelling):
-    instructor.register(hub.staff, "counter")
+    sources.register(hub.staff, "counter")
     hub.hand_make(forger, spelling)
     assert hub.collect()[0] == [] and grading_state.rows(hub.staff) == []
     hub.submit("bob")

@@ -8,7 +8,7 @@ from unittest.mock import Mock
 import pytest
 
 from autograder.grades import score_summary
-from autograder.grades.syllabus import SyllabusError
+from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import _grades
 from autograder.reports import progress
 from autograder.submissions import versions

@@ -10,7 +10,8 @@ from click.testing import CliRunner
 
 from autograder.cli import main
 from autograder.judge.runner import Limits, Private
-from autograder.reports import portfolio, portfolio_page
+from autograder.reports import _cell_html, portfolio, portfolio_page
+from autograder.submissions.sanitize import harmless
 from faultlab.i18n import speaking
 from faultlab.widgets import regions_panel
 from tests.recordings import recordings_in
@@ -83,10 +84,6 @@ def test_only_a_page_that_somebody_has_changed_is_kept(tiny):
     assert [kept.read_text() for kept in (tiny.root / "work" / "kept").glob("page-*.html")] == ["mine"]
 
 
-def test_a_picture_beside_the_notebook_is_found_by_the_address_that_markdown_needs():
-    assert portfolio_page.picture("./my%20plan.png", {}, {"my plan.png": b"x"}) == "data:image/png;base64,eA=="
-
-
 @pytest.mark.parametrize(
     ("content", "arguments", "says"),
     [
@@ -107,7 +104,7 @@ def test_without_a_notebook_there_is_one_line(work, content, arguments, says):
 
 def test_a_listing_keeps_the_code_and_marks_the_learners_lines():
     code = 'class A:\n    text = """<b>\n\n  x"""\n    def given(self):\n        return 1 < 2'
-    block = portfolio_page.listing(code, {"class A:", "def given(self):"})
+    block = _cell_html.listing(code, {"class A:", "def given(self):"})
     assert html.unescape(re.sub("<[^>]*>", "", block)) == code + "\n"
     lines = re.findall(r'class="line( own)?" style="--indent:(\d+)"', block)
     assert lines == [("", "0"), (" own", "4"), (" own", "0"), (" own", "2"), ("", "4"), (" own", "8")]
@@ -131,5 +128,5 @@ def test_titles_lose_the_assignments_numbering(title, shown):
 
 def test_a_written_answer_shows_neither_the_placeholder_nor_hidden_comments():
     with speaking("en"):
-        text = portfolio_page.rendered({"source": "<!-- ask Bob -->\n\nYOUR ANSWER HERE\n\n<b>bold</b>"}, {})
+        text = _cell_html.render_markdown({"source": harmless("<!-- ask Bob -->\n\nYOUR ANSWER HERE\n\n<b>bold</b>")})
     assert "Bob" not in text and "YOUR" not in text and "Not written yet." in text and "&lt;b&gt;bold" in text

@@ -121,13 +121,12 @@ def test_one_half_by_name_without_its_outdated_drill(learners_course, report):
 
 @pytest.mark.sandbox
 @pytest.mark.slow
-@pytest.mark.parametrize("revision", [1, 2])
-def test_only_a_copy_that_scopes_its_keys_says_so(learners_course, report, revision):
-    notebook = learners_course.filled(more=[f'_CONTRACT_REVISIONS = {{"ledger": {revision}}}'])
+def test_the_report_says_how_keys_are_scoped(learners_course, report):
+    notebook = learners_course.filled()
     notebook.cells.append(new_code_cell(BASE, id="ledger-idempotency"))
     _lines, text = report(LEDGER, {LEDGER: notebook})
     assert "Each request carries an idempotency key" in text
-    assert ("Keys are scoped to the paying account" in text) == (revision == 2)
+    assert "Keys are scoped to the paying account" in text
 
 
 @pytest.mark.sandbox

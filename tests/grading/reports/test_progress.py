@@ -17,7 +17,7 @@ from autograder.grades import status as grade_status
 from autograder.grades.final_grade import AREAS, CAPSTONE, LEDGER, Points, block_of
 from autograder.grades.status import rows
 from autograder.reports import last_run, progress
-from autograder.workflow import grading_state, instructor, learner
+from autograder.workflow import grading_state, learner, sources
 from autograder.workflow.course import Course, CourseError, trusted_in
 from faultlab.authoring import build
 from faultlab.checks.judging import RIGHT, STATUS_NAMES, Verdict
@@ -49,7 +49,7 @@ LEARNERS = {
 @pytest.fixture(scope="module")
 def school(tiny):
     """A gradebook with every status that there is."""
-    instructor.register(tiny.course(), "counter")
+    sources.register(tiny.course(), "counter")
     with tiny.course().api.gradebook as gradebook:
         gradebook.add_task_cell("essay", "counter", "counter", max_score=2, cell_type="markdown")
         gradebook.find_assignment("counter").duedate = WHEN
@@ -147,7 +147,6 @@ def test_a_gradebook_that_cannot_be_read_is_told_in_one_line_and_left_alone(scho
             with pytest.raises(CourseError, match=says) as told:
                 grading_state.rows(school.course())
             assert str(path) in str(told.value) and "\n" not in str(told.value)
-            assert says in progress.where_am_i("en")._repr_mimebundle_()["text/html"]
         else:
             assert grading_state.rows(school.course()) == []
         assert (path.read_bytes() if path.exists() else None) == before
@@ -334,8 +333,6 @@ def test_one_learner_sees_exercises_areas_and_what_is_missing(alone):
     assert lines["CAP analysis"][-4:] == ["4", "25", "2.5", "15"]
     assert "4 course points so far. The pass mark for the whole course is 80." in str(found)
     assert "To score your written answers in 3.1-cap" in str(found)
-    page = found.to_html()
-    assert page.count("<table") == 2 and '<th scope="row"' in page and "<code>work/3.1-cap</code>" in page
 
 
 def test_a_last_run_is_reported_once_a_check_has_been_run(alone):
@@ -361,10 +358,6 @@ def test_columns_line_up(alone, language):
     cell_ends = [[cell.end() for cell in re.finditer(r"\S+(?: \S+)*", line)] for line in lines]
     assert len({tuple(ends[1:3]) for ends in cell_ends}) == 1, "points and maximum, across both tables"
     assert len({ends[3] for ends in cell_ends[:3]}) == 1, "scores"
-
-
-def test_names_of_learners_and_assignments_stay_text_in_the_table(alone):
-    assert "<b>own" not in progress.of_one(alone, [graded("<b>own", 0.5)]).to_html()
 
 
 def test_a_class_has_a_line_for_each_assignment_and_one_for_each_block():

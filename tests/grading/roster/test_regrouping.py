@@ -7,7 +7,7 @@ import pytest
 
 from autograder.grades import _score_log
 from autograder.submissions import _provenance
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import grading_state, instructor, sources
 
 STUDENTS = ["ann", "bob", "cat", "dan", "eve"]
 SYLLABUS = '[assignments.counter]\nweight = 10\nteams = true\ndue = "2026-01-01 12:00 +00:00"\n'
@@ -28,7 +28,7 @@ def regroup(school, letters, *arguments):
 
 def collect(school):
     course = school.course()
-    instructor.register(course, "counter")
+    sources.register(course, "counter")
     instructor.collect(course, "counter")
     return school.labels()
 
@@ -166,7 +166,7 @@ def test_an_extension_follows_the_student_who_was_granted_it(school):
 
 
 def test_a_teammates_work_does_not_put_an_excusal_in_doubt(school):
-    instructor.register(school.course(), "counter")
+    sources.register(school.course(), "counter")
     school("score", "counter", "--student", "bob", "--excuse")
     email(school, "ann", 1)
     output = school("grade", "counter", "--jobs", "1") + school("export", "grades.csv")

@@ -12,7 +12,7 @@ import pytest
 
 from autograder.grades import enrollment
 from autograder.lms import roster
-from autograder.workflow import instructor
+from autograder.workflow import instructor, sources
 from autograder.workflow.course import CourseError
 from tests.sampling import examples
 
@@ -179,7 +179,7 @@ def test_a_stored_placeholder_team_is_kept_with_a_warning_until_it_is_regrouped(
     for day, student in enumerate(["s3", "s4"], start=1):
         enrolled.hand_in(student, enrolled.work(student), when=f"2026-01-0{day} 10:00:00")
     course = enrolled.course()
-    instructor.register(course, "counter")
+    sources.register(course, "counter")
     assert "looks like a placeholder" in "".join(instructor.collect(course, "counter").renamed.notes)
     assert enrolled.labels() == {"s3": "s4", "s4": "s4"}
     enrolled.roster("id,team\ns3,TBD\ns4,TBD\n", "--assignment", "counter")

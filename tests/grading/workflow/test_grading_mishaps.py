@@ -207,7 +207,7 @@ def test_an_oversized_notebook_is_reported_with_its_real_size(tmp_path, size, sh
 def test_a_failed_write_leaves_every_report_as_it_was(course, monkeypatch):
     submit(course, course.filled())
     commands = [("grade", "counter"), ("overview", "counter"), ("export", str(course.root / "grades.csv"))]
-    commands.append(("export", "--block", str(course.root / "block.csv")))
+    commands.append(("export", "--total", str(course.root / "block.csv")))
     for command in commands:
         faultlab(*command)
     reports = [

@@ -7,7 +7,8 @@ import pytest
 
 from autograder._lab import home, markers, results
 from autograder.grades import final_grade, syllabus
-from autograder.workflow import grading_state, instructor, releasing
+from autograder.grades.syllabus_file import SyllabusError
+from autograder.workflow import grading_state, releasing, sources
 from autograder.workflow.course import Course
 from faultlab.authoring.build import ROOT
 from tests.answers import tasks
@@ -34,7 +35,7 @@ def course(tmp_path, tiny_class, empty_gradebook, monkeypatch):
     monkeypatch.setenv("FAULTLAB_ROOT", str(made.root))
     monkeypatch.setenv("FAULTLAB_LANGUAGE", "en")
     monkeypatch.chdir(made.root)
-    instructor.register(made.course(), "counter")
+    sources.register(made.course(), "counter")
     with made.course().api.gradebook as gradebook:
         gradebook.add_student("ann")
     return made
@@ -63,7 +64,7 @@ def test_a_weight_makes_it_count_like_a_chapter_exercise(tmp_path, text, worth, 
 
 @pytest.mark.parametrize("text", [f'use = ["{NAME}", "3.1-cap"]', TABLE + "teams = true"])
 def test_naming_it_without_a_weight_asks_for_one(tmp_path, text):
-    with pytest.raises(syllabus.SyllabusError, match="Add a weight"):
+    with pytest.raises(SyllabusError, match="Add a weight"):
         syllabus_of(tmp_path, text)
 
 
@@ -81,7 +82,7 @@ def test_an_upgrade_changes_no_report_or_export(course):
     assert outputs() == before
     assert {row["assignment"] for row in grading_state.rows(course.course())} == {"counter"}
     # Opening it in JupyterLab puts it in the gradebook, which still mustn't make it anyone's missing work.
-    instructor.register(course.course(), NAME)
+    sources.register(course.course(), NAME)
     assert outputs() == before
 
 

@@ -156,7 +156,7 @@ def test_the_worked_example_from_build_to_final_grade(example, monkeypatch):
         grade = gradebook.find_grade("limits-reasons", NAME, NAME, "right")
         grade.manual_score, grade.needs_manual_grade = 3, False
         gradebook.db.commit()
-    faultlab("export", "--block", "final.csv")
+    faultlab("export", "--total", "final.csv")
     with (example / "final.csv").open(encoding="utf-8-sig") as file:
         totals = {row["student_id"]: float(row["total"]) for row in csv.DictReader(file)}
     assert totals == {"right": 38, "wrong": 16, "blank": 0}

@@ -10,7 +10,7 @@ from nbgrader.converters.base import NbGraderException
 
 from autograder.grades import status
 from autograder.reports import progress
-from autograder.workflow import instructor
+from autograder.workflow import sources
 from tests.commands import faultlab
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow, pytest.mark.essential]
@@ -101,10 +101,10 @@ def test_exports_recalculate_stale_penalties(course):
     assert "Updated" not in faultlab("export")
     grade_by_hand(course, 5)
     assert exported()[0]["score"] == "8.0"
-    (block,) = exported("--block")
+    (block,) = exported("--total")
     assert list(block.items())[4:] == [("other", "80.0"), ("total", "80.0"), ("not_graded", "0.0"), ("passed", "yes")]
     write(course, "2026-01-03 14:00", "percent_per_day = 20", top='use = ["counter"]\npass_mark = 61')
-    (block,) = exported("--block", "--for", "csv")
+    (block,) = exported("--total", "--for", "csv")
     assert (block["other"], block["total"], block["passed"]) == ("60", "60", "no")
     (course.root / "course.toml").unlink()
     assert "late penalties may be outdated for counter" in faultlab("progress")
@@ -162,7 +162,6 @@ def test_a_broken_file_stops_grading_but_not_submitting(course):
     message = f"{course.root / 'course.toml'}:2: passmark: Unknown key. Did you mean pass_mark?"
     for command in (["grade", "counter"], ["feedback", "counter"], ["export"], ["progress"]):
         assert faultlab(*command, ok=False) == f"Error: {message}\n"
-    assert str(progress.where_am_i("en")) == message
     with pytest.raises(NbGraderException, match="passmark"):
         autograde(course)
     assert stored(course, "score") == 5
@@ -180,7 +179,7 @@ def test_a_late_submission_gets_a_warning_before_the_gradebook_has_the_date(cour
 
 def test_an_unused_assignment_is_hidden_and_keeps_its_grades(course):
     course.write(course.root / "exercises" / "en" / "second" / "second.ipynb", course.assignment())
-    instructor.register(course.course(), "second")
+    sources.register(course.course(), "second")
     (course.root / "course.toml").write_text('use = ["second"]\nassignments.second.weight = 1')
     assert "counter" not in faultlab("progress")
     assert [row["assignment"] for row in exported()] == ["second"]
@@ -201,7 +200,6 @@ def test_the_progress_page_shows_the_syllabus_before_any_grade(course):
         "Passing score: 80 of 100.",
         "Late work loses 10% of its score for each day or part of a day, up to 100%. Grace period: 15 min.",
     ]
-    assert "2026-01-03 14:00 MSK</td>" in page.to_html()
     assert page.next_step() == "Next, get the assignment with `faultlab fetch counter`."
 
 
@@ -215,7 +213,7 @@ def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, tmp_path
     for state, warnings in ((status.PENDING, []), (status.OUTDATED, ["Grading the latest work may lower the total."])):
         page = progress.of_one(student, [row | {"status": state}])
         assert page.steps() == ["Waiting for your instructor to grade counter.", *warnings]
-    assert 'href="../../work/counter/feedback/a%20b.html"' in page.to_html()
+    assert "Feedback for counter: work/counter/feedback/a b.html" in str(page)
     assert progress.of_one(student, []).steps() == ["No assignments have been released yet."]
 
 
@@ -223,7 +221,7 @@ def test_staff_see_the_class_even_if_it_has_one_student_or_none(course, tmp_path
     write(course)
     configure(course, f'c.Faultlab.role = "staff"\nc.Exchange.root = "{tmp_path_factory.mktemp("exchange")}"')
     assert faultlab("progress").splitlines()[-1].split()[:3] == ["ann", "5", "50"]
-    assert "has 1 student" in str(progress.where_am_i("en"))
+    assert "has 1 student" in str(progress._own_progress(course.course()))
     course.course().gradebook.unlink()
-    for shown in (faultlab("progress"), str(progress.where_am_i("en"))):
+    for shown in (faultlab("progress"), str(progress._own_progress(course.course()))):
         assert shown.strip().endswith("Passing score: 80 of 100.\n\nNothing has been graded yet.")

@@ -7,7 +7,7 @@ import re
 import pytest
 from nbconvert.filters.markdown_mistune import markdown2html_mistune
 
-from autograder.manual_grading import rendering
+from autograder.nbgrader_ext import markdown_html
 from faultlab.authoring import _dollars
 from faultlab.authoring.build import ROOT
 
@@ -19,7 +19,7 @@ def test_each_sign_gets_its_own_element_and_other_renderers_show_no_markup():
     assert (
         markdown2html_mistune(isolated).strip() == "<p>From <span>$</span>1,000 an hour to <span>$</span>100,000.</p>"
     )
-    assert rendering.markdown(isolated).strip() == "<p>From $1,000 an hour to $100,000.</p>"
+    assert markdown_html.render(isolated).strip() == "<p>From $1,000 an hour to $100,000.</p>"
 
 
 @pytest.mark.parametrize("text", [r"`echo \$HOME`", "```sh\necho \\$HOME\n```", r"$x = \$5$", r"$$\$5$$", r"\\$x$"])

@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from faultlab.authoring import _markers, build
+from faultlab.authoring import _markers, build, notebooks
 
 CODE = '```{code-cell} ipython3\n:nbgrader: {"grade_id": "a", "solution": true}\n:tags: [no-stub]\n\n%s\n```\n'
 ANSWER = '+++ {"nbgrader": {"grade_id": "a", "grade": true, "solution": true, "points": 1}}\n\n%s\n'
@@ -23,7 +23,7 @@ def built(tmp_path):
             (tmp_path / folder).mkdir(parents=True)
         (path := tmp_path / "solutions/3.9-toy.md").write_text(text, encoding="utf-8")
         source = build.read_source(path, tmp_path)
-        versions = build.assignment(source, build.generate_config(tmp_path))
+        versions = notebooks.assignment(source, build.generate_config(tmp_path))
         cells = [notebook.cells[0].source for pair in versions.values() for notebook in pair]
         assert source.notebook.cells[0].source == cells[0]
         return cells

@@ -10,6 +10,7 @@ import nbformat
 import pytest
 
 from faultlab.authoring import _answer_files, _warnings, build
+from faultlab.authoring.markdown import language_of
 
 ANSWER = '+++ {"nbgrader": {"grade_id": "%s", "grade": true, "solution": true, "points": %s}}\n\nBecause.\n\n'
 SOURCE = "# Quiz\n\n## Task 1 (4 points)\n\nWhy?\n\n" + ANSWER % ("why", 4)
@@ -68,7 +69,7 @@ def test_the_example_and_the_built_in_headings_have_no_warnings():
     assert _warnings.in_source(build.ROOT / "docs/example", "rate-limiter") == []
     for source in build.sources(build.ROOT, "solutions"):
         for language in build.LANGUAGES:
-            cells = [cell for cell in source.notebook.cells if build.language_of(cell) in (None, language)]
+            cells = [cell for cell in source.notebook.cells if language_of(cell) in (None, language)]
             assert list(_warnings._wrong_points(dict(enumerate(cells)))) == [], source.name
 
 

@@ -78,7 +78,7 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
         ("errors.py", set()),
         ("widgets/_workbench/view.py", set()),
         ("sim", {"networkx", "faultlab.sim"}),
-        ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models", "faultlab._compat"}),
+        ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models"}),
         *((f"checks/judging/{name}.py", IN_SANDBOX) for name in JUDGING_MODULES if name != "sql_client"),
         ("checks/judging/sql_client.py", {"psycopg"}),
     ],
@@ -90,7 +90,7 @@ def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> N
 
 # From the top down. A folder may import only from the layers below it, never from a neighbor in its own layer.
 LAYERS = [
-    ["autograder.legacy", "autograder.nbgrader_config", "faultlab.settings"],
+    ["autograder.nbgrader_config", "faultlab.settings"],
     ["autograder.cli", "autograder._lab"],
     ["autograder.hub", "autograder.manual_grading", "autograder._oral", "autograder._stress"],
     ["autograder.batch", "autograder.lms"],
@@ -100,7 +100,7 @@ LAYERS = [
     ["autograder.grades", "autograder.judge"],
     ["autograder.submissions", "autograder.sandbox"],
     ["autograder._context", "autograder.errors", "autograder.logs"],
-    ["faultlab.legacy", "faultlab.authoring"],
+    ["faultlab.authoring"],
     [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py")],
     ["faultlab.checks._designs", "faultlab.checks._replay"],
     [f"faultlab.checks.exercises.{path.parent.name}" for path in PACKAGE.glob("checks/exercises/*/__init__.py")],
@@ -109,15 +109,9 @@ LAYERS = [
     ["faultlab.live"],
     ["faultlab.models", "faultlab.wording", "faultlab._format"],
     ["faultlab.sim", "faultlab.errors", "faultlab.i18n", "faultlab.atomic", "faultlab.console", "faultlab.markup"],
-    ["faultlab._compat", "faultlab._html"],
+    ["faultlab._html"],
 ]
 DEPTH = {folder: depth for depth, layer in enumerate(LAYERS) for folder in layer}
-# Old copies of exercise 3.5 use today's check names, so those checks have to call the retired ones.
-ALLOWED_UPWARD = {("faultlab.checks.exercises.consensus", "faultlab.legacy")}
-# Instructors may still keep their own mutants in the layout of earlier releases.
-ALLOWED_UPWARD |= {("autograder.calibration", "autograder.legacy")}
-# Exercise 3.4 passes its plan to the failover panel, which must read it exactly as the checks do.
-ALLOWED_UPWARD |= {("faultlab.widgets", "faultlab.checks.exercises.disaster_recovery")}
 
 
 def folder_of(module):
@@ -134,8 +128,7 @@ def test_imports_between_folders_point_down() -> None:
         if (source := folder_of(name)) and (target := folder_of(module))
         if source != target and DEPTH[target] <= DEPTH[source]
     }
-    assert [why for edge, why in upward.items() if edge not in ALLOWED_UPWARD] == []
-    assert upward.keys() == ALLOWED_UPWARD
+    assert not list(upward.values())
 
 
 @pytest.mark.slow

@@ -104,7 +104,7 @@ def test_an_object_is_refused_by_the_name_of_its_class(value):
             function([1, {"a": value}])
 
 
-# Subclasses, and the released helpers for them (`sim/legacy.py`)
+# Subclasses
 
 
 class Votes(dict):

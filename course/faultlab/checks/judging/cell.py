@@ -8,7 +8,6 @@ from types import FrameType
 from typing import Any
 
 from faultlab.checks.judging._in_kernel import find_check, judge_here, with_only_case
-from faultlab.checks.judging._test_cells import NotATest, parse_test  # noqa: F401  # re-exported
 from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
 from faultlab.checks.judging.registry import Check
 from faultlab.i18n import _

@@ -1,7 +1,7 @@
 """Reports on a learner's plan: tables of requirements and results, as HTML in a notebook and as text elsewhere."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from markupsafe import Markup
@@ -47,11 +47,6 @@ class Sheet:
     @classmethod
     def _blank(cls, text: str) -> "Sheet":
         return cls(f"{_html.BLANK.sign} {text}", (), _status=_html.BLANK)
-
-    def _with_requirement(self, met: bool, text: str) -> "Sheet":
-        """Return a copy whose last line reports a requirement on the table as a whole, such as a budget."""
-        status = _html.status_of(met)
-        return replace(self, last=f"{status.sign} {text}", _status=status)
 
     def __bool__(self) -> bool:
         return self._status not in (_html.FAILED, _html.BLANK) and all(self.rows)

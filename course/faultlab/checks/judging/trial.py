@@ -61,7 +61,6 @@ class Trial:
         self.at: int | None = None  # the event at which the card opens `trace`
         self.traceback = ""
         self.remark = ""  # the card's message if the check earns partial credit
-        self._advice = ""  # the card's message if the check passes
         self.log: list[list[str]] = []  # each line of a program that ran, with its outcome
         self.minimal_case: Sequence[str] = ()  # the lines that reproduce the failure, if a program can
         self.side_by_side: SideBySide | None = None

@@ -308,10 +308,10 @@ def test_a_value_that_a_writer_knew_must_not_be_the_last():
         Op("c2", "B", ("read", "x"), 1.0, "reply", "old"),
         Op("c3", "B", ("write", "x", "new"), 1.5, "reply"),
     ]
-    checks.later_wins(t, trace, ops, {"x": "new"})
+    checks._expect_later_wins(t, trace, ops, {"x": "new"})
     with pytest.raises(judging.Failed, match="B already had 'old'"):
-        checks.later_wins(t, trace, ops, {"x": "old"})
-    checks.later_wins(t, trace, [ops[0], ops[2]], {"x": "old"})  # concurrent: either may win
+        checks._expect_later_wins(t, trace, ops, {"x": "old"})
+    checks._expect_later_wins(t, trace, [ops[0], ops[2]], {"x": "old"})  # concurrent: either may win
 
 
 def test_false_is_not_zero():
@@ -319,5 +319,5 @@ def test_false_is_not_zero():
 
 
 def test_a_partition_names_every_node_once():
-    assert checks.apart("ABCDE", "BD") == [["B", "D"], ["A", "C", "E"]]
-    assert checks.apart("AB", "AB") == [["A", "B"]]
+    assert checks._sides("ABCDE", "BD") == [["B", "D"], ["A", "C", "E"]]
+    assert checks._sides("AB", "AB") == [["A", "B"]]

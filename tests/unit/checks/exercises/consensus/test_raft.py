@@ -386,7 +386,7 @@ def test_every_step_of_a_schedule_is_a_known_situation_story_or_run(name):
     made = [case for seed in SEEDS for case in check.hidden_cases(seed)]
     assert made == [case for seed in SEEDS for case in check.hidden_cases(seed)]
     for what, value in (step for schedule in [*check.examples, *made] for step in schedule):
-        if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES | raft._REVISED | _probes.PROBES:
+        if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES | _probes.PROBES:
             assert sorted(value) == list(raft.NAMES)
         else:
             assert type(what) is str and type(value) is int

@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from faultlab.authoring import build
+from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import check, demo, judging
 from faultlab.checks.exercises.ledger.checks import RULES
 from faultlab.checks.judging import CheckFailed, Verdict, cell
@@ -28,7 +29,7 @@ BANK_LOST = 'The bank lost $30.00: the processor paid $30.00 for "b1", but the l
 @pytest.fixture(scope="module")
 def classes() -> dict[str, Any]:
     """The naive classes and the reference solution."""
-    notebook = build.in_language(build.read_source(build.ROOT / build.ASSIGNMENTS / "capstone-ledger.md"), "en")
+    notebook = build.in_language(build.read_source(build.ROOT / ASSIGNMENTS / "capstone-ledger.md"), "en")
     names: dict[str, Any] = {"__name__": "__main__", "demo": lambda *args: None}
     for one in notebook["cells"]:
         if one["cell_type"] == "code" and "\nclass " in f"\n{one['source']}":
