@@ -42,7 +42,7 @@ PYTHON, UV, READY = VENV / "bin" / "python", VENV / "bin" / "uv", VENV / "ready"
 LIST, DEV_LIST = ROOT / "requirements.txt", ROOT / "requirements-dev.txt"
 HUB_LIST = ROOT / "requirements-hub.txt"
 # What students get. The hub's students fetch exercises from the exchange as they're released.
-_PACKAGES = ("autograder", "course/faultlab", "course/_faultlab_pytest", "course/faultlab_launcher")
+_PACKAGES = ("autograder", "course/faultlab", "course/faultlab_pytest", "course/faultlab_launcher")
 HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, "course/en", "course/ru")
 STUDENT_FILES = (*HUB_FILES, "exercises")
 # A checkout may still hold an instructor's own answers in the last two, which must not reach students either.

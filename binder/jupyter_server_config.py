@@ -17,7 +17,7 @@ from jupyterlab_server.handlers import LabHandler
 
 from autograder.workflow.course import Course
 from faultlab.i18n import LANGUAGES, default_language
-from faultlab.workspace._interface_language import follow_course_language
+from faultlab.workspace.interface_language import follow_course_language
 
 PAGE = re.compile(rf"/tree/course/({'|'.join(LANGUAGES)})/")
 

@@ -4,7 +4,7 @@ from functools import cache
 
 from autograder.calibration import loading
 from faultlab.checks.exercises import TOPICS
-from tests.touched import ROOT, touches
+from tests.touched import touches
 
 # A wrong answer for each kind of picture that a failure can be played in.
 REPLAYED_BUGS = {
@@ -42,6 +42,5 @@ def code_of(title: str, name: str) -> str:
 @cache
 def has_task_changed(name: str) -> bool:
     """Whether the change under test includes a task's checks, their helpers, or its exercise."""
-    module = f"course/faultlab/checks/exercises/{TOPICS[name].replace('.', '/')}"
-    helpers = [path.relative_to(ROOT).as_posix() for path in ROOT.glob(f"{module}?*.py")]
-    return touches(f"{module}.py", *helpers, f"{loading.ASSIGNMENTS}/{tasks()[name].assignment}.md")
+    folder = f"course/faultlab/checks/exercises/{TOPICS[name].rpartition('.')[0].replace('.', '/')}/"
+    return touches(folder, f"{loading.ASSIGNMENTS}/{tasks()[name].assignment}.md")

@@ -10,9 +10,9 @@ from typing import NamedTuple
 
 import pytest
 
-from web import _reference
+from web import reference
 
-SOURCES = _reference.SOURCES
+SOURCES = reference.SOURCES
 # One directive can list several names, on consecutive lines.
 DIRECTIVE = re.compile(r"^(?P<indent> *)\.\. (?P<kind>\w+):: (?P<names>.+(?:\n +\w.*)*)", re.MULTILINE)
 OBJECTS = {"function", "class", "exception", "data", "method", "property", "attribute"}
@@ -57,5 +57,5 @@ def built(tmp_path_factory: pytest.TempPathFactory) -> Path:
     with (shared / "api-reference.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not target.exists():
-            _reference.build(target)
+            reference.build(target)
     return target

@@ -132,7 +132,7 @@ def _choose_catalog(file: PurePosixPath, all_uses: list[Use], catalog_of: dict[M
 
 def _new_name(file: PurePosixPath) -> str:
     prefix = "panel-" if file.parent.parent.name == "widgets" else ""
-    return f"{prefix}{file.parent.name.lstrip('_')}.po"
+    return f"{prefix}{file.parent.name}.po"
 
 
 def _empty_entry(message: MessageId, old_translations: dict[str, tuple[str, ...]]) -> str:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from itertools import combinations, count
 
-from faultlab.models._oncall.actions import CHANGE_IDS, parse_log
-from faultlab.models._oncall.debrief import debrief_of, outcome
-from faultlab.models._oncall.drill import replay
-from faultlab.models._oncall.incidents import EXPERT, built_in
-from faultlab.models._oncall.responder import DIAGNOSIS_S, good_response
-from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.system import PARTITIONS, PARTNERS, RPO_S
+from faultlab.models.oncall.actions import CHANGE_IDS, parse_log
+from faultlab.models.oncall.debrief import debrief_of, outcome
+from faultlab.models.oncall.drill import replay
+from faultlab.models.oncall.incidents import EXPERT, built_in
+from faultlab.models.oncall.responder import DIAGNOSIS_S, good_response
+from faultlab.models.oncall.scenario import choose
+from faultlab.models.oncall.system import PARTITIONS, PARTNERS, RPO_S
 
 HARMLESS_LEVERS = [
     *(f"rollback {change}" for change in CHANGE_IDS),

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 
 import simpy
 
-from faultlab.models._oncall.actions import parse_log
-from faultlab.models._oncall.engine import Bank
-from faultlab.models._oncall.frames import Zone
-from faultlab.models._oncall.system import INSTANCES_PER_ZONE, QUEUE_S, RESPONSE_S_MAX, SERVICES, STEP_S
+from faultlab.models.oncall.actions import parse_log
+from faultlab.models.oncall.engine import Bank
+from faultlab.models.oncall.frames import Zone
+from faultlab.models.oncall.system import INSTANCES_PER_ZONE, QUEUE_S, RESPONSE_S_MAX, SERVICES, STEP_S
 
 PAYMENTS = SERVICES["payments"]
 THREADS = PAYMENTS.threads * INSTANCES_PER_ZONE

@@ -3,9 +3,9 @@
 import json
 
 from faultlab.authoring.build import ROOT
-from faultlab.checks._designs import design_of
-from faultlab.widgets._workbench import source
-from faultlab.widgets._workbench.panel import Workbench
+from faultlab.checks.designs import design_of
+from faultlab.widgets.workbench import source
+from faultlab.widgets.workbench.panel import Workbench
 
 MOUNT = """async ([script, spec, text]) => {
   let onMessage;

@@ -8,5 +8,5 @@
 2. `search` indexes the pages.
 3. `python` builds the Python runtime that pages and notebooks share.
 4. `lite` adds JupyterLite, which opens chapters and exercises as notebooks.
-5. `_reference` builds the API reference from `docs/reference`, with Sphinx.
+5. `reference` builds the API reference from `docs/reference`, with Sphinx.
 """

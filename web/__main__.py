@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 from faultlab.authoring.build import LANGUAGES, ROOT
-from web import _reference, lite, outline, pages, python, search
+from web import lite, outline, pages, python, reference, search
 from web.chapters import ChapterError
 from web.tools import SiteError
 
@@ -23,7 +23,7 @@ def main(arguments: list[str] | None = None) -> int:
         pages.write(selected, options.into)
         search.build(options.into)
         if options.reference or not options.only:
-            _reference.build(options.into / "reference")
+            reference.build(options.into / "reference")
         if not options.pages:
             python.build(options.into)
             lite.build(options.into)

@@ -21,8 +21,8 @@ from IPython.core.displaypub import DisplayPublisher
 from IPython.core.interactiveshell import InteractiveShell
 from traitlets.config import Config
 
-from faultlab.authoring._chapter_cells import defined_and_used, is_figure, is_setup
 from faultlab.authoring.build import ROOT
+from faultlab.authoring.chapter_cells import defined_and_used, is_figure, is_setup
 from faultlab.widgets.kit.page import Recording, record
 
 SLOW_CPU_S = 1.0  # CPU time at build time; Python in a browser takes three to four times as long

@@ -5,7 +5,7 @@ from itertools import chain, repeat
 
 from bs4 import BeautifulSoup, Tag
 
-from faultlab.authoring import _thumbnails
+from faultlab.authoring import thumbnails
 from faultlab.authoring.build import LANGUAGES
 from web import outline
 from web.chapters import Cell, Chapter
@@ -63,7 +63,7 @@ def chapter_rows(table: Tag, language: str, predictions: Mapping[str, Sequence[s
         times = chain(exercise_time.split(" + "), repeat(""))  # some exercises have no estimate
         yield {
             "name": name,
-            "has_thumbnail": name in _thumbnails.PICTURES,
+            "has_thumbnail": name in thumbnails.PICTURES,
             "title": title,
             "question": question,
             "time": reading_time,

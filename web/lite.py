@@ -21,7 +21,7 @@ from faultlab.authoring.build import ROOT
 from faultlab.i18n import _, speaking
 from faultlab.workspace.lab import LABEXTENSIONS
 from faultlab.workspace.untouched import site_cell_id
-from web import _sidebar, outline, tools
+from web import outline, sidebar, tools
 from web.chapters import is_figure
 from web.exercises import adapt_exercise
 from web.tools import BUILD, HERE, write_json
@@ -54,7 +54,7 @@ def build(target: Path) -> None:
     shutil.copyfile(ROOT / "course/faultlab/settings/overrides.json", work / "overrides.json")
     tools.run([sys.executable, "-m", "jupyterlite_core", "build"], work, PYTHONPATH=str(tools.TOOLS))
     shutil.copytree(work / "site", target, dirs_exist_ok=True, ignore=shutil.ignore_patterns(*REPLACED_FILES))
-    _sidebar.write_exercises(target / "extensions" / "faultlab" / "exercises")
+    sidebar.write_exercises(target / "extensions" / "faultlab" / "exercises")
     for app in APPS:
         tools.write(target / app / "index.html", app_page(work / "site", app))
     tools.write(target / "python" / "first.mjs", kernel_script(work / "site"))
@@ -163,7 +163,7 @@ def settings() -> dict[str, object]:
         **{f"{kind}StorageDrivers": STORAGE_DRIVERS for kind in ("contents", "settings", "workspaces")},
         "words": tools.in_each_language(ui_strings),
         "editions": editions(),
-        "faultlabLearner": _sidebar.settings(),
+        "faultlabLearner": sidebar.settings(),
         "chapters": {notebook: name for name in outline.names() for notebook in (name, *outline.exercises(name))},
     }
 

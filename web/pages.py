@@ -24,12 +24,12 @@ from pygments import highlight
 from pygments.formatters import HtmlFormatter
 from pygments.lexers import PythonLexer
 
-from faultlab.authoring import _thumbnails
-from faultlab.authoring._chapter_cells import code_cells
+from faultlab.authoring import thumbnails
 from faultlab.authoring.badge import with_site_links
 from faultlab.authoring.build import ROOT
+from faultlab.authoring.chapter_cells import code_cells
 from faultlab.i18n import _, speaking
-from faultlab.widgets.kit import _styles, modules, theme
+from faultlab.widgets.kit import modules, styles, theme
 from faultlab.widgets.kit.page import HERE as KIT
 from faultlab.widgets.kit.page import THEME, Recording
 from faultlab.widgets.kit.panel import WIDGETS
@@ -72,9 +72,9 @@ def write_assets(target: Path) -> None:
     for path in sorted(WIDGETS.rglob("*.js")):
         tools.write(assets / "widgets" / path.relative_to(WIDGETS), path.read_bytes())
     tools.copy([*PAGE_FILES.glob("*.js"), *PAGE_FILES.glob("*.css"), *PAGE_FILES.glob("*.svg")], assets)
-    tools.copy((ROOT / _thumbnails.FOLDER).glob("*.svg"), assets / "thumbnails")
+    tools.copy((ROOT / thumbnails.FOLDER).glob("*.svg"), assets / "thumbnails")
     pictures = sorted(WIDGETS.glob("**/picture.js"))
-    sheets = [_styles.DESIGN, KIT / "theme.css", *modules.styles(pictures), KIT / "page.css"]
+    sheets = [styles.DESIGN, KIT / "theme.css", *modules.styles(pictures), KIT / "page.css"]
     css = "\n".join([theme.css_variables(), *(sheet.read_text("utf-8") for sheet in sheets)])
     tools.write(assets / "panels.css", css)
     tools.write(assets / "theme.js", THEME)

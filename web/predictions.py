@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from faultlab.authoring import _chapter_cells
+from faultlab.authoring import chapter_cells
 from faultlab.widgets.kit.page import Recording
 from faultlab.widgets.kit.parts import defaults_of
 from web.chapters import Cell
@@ -12,7 +12,7 @@ ANY_SEED = {"seed": 0}  # merged into both sides of a comparison, so that the se
 
 def asks_for_prediction(cell: Cell) -> bool:
     if cell.kind == "markdown":
-        return _chapter_cells.asks_for_prediction(cell.source)
+        return chapter_cells.asks_for_prediction(cell.source)
     return any(in_cells([cell]))
 
 

@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import TypedDict
 
 from faultlab.authoring import glossary
-from faultlab.authoring._explanations import END, START
 from faultlab.authoring.build import GLOSSARY, LANGUAGES, ROOT
+from faultlab.authoring.explanations import END, START
 from web import tools
 from web.chapters import read
 from web.terms import entry_anchor

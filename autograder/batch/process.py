@@ -11,11 +11,11 @@ import threading
 import time
 from typing import Protocol, TypeVar
 
-from autograder.batch import _shutdown
+from autograder.batch import shutdown
 from autograder.judge.job import Job, Judged
 from autograder.sandbox import NoSandbox, watch
 from faultlab.i18n import _, ngettext
-from faultlab.live._child import Parent, PythonChild
+from faultlab.live.child import Parent, PythonChild
 
 ATTEMPTS = 3  # per job, if the child crashes
 END_S = 5.0  # how long the child gets to stop its sandboxes and servers
@@ -83,7 +83,7 @@ class JudgeProcess:
 def serve(judges: int) -> None:
     """Run the parent's jobs until it disconnects. This is the child's entry point."""
     watch.expect_load(judges)
-    _shutdown.exit_on_sigterm()
+    shutdown.exit_on_sigterm()
     parent = Parent(on_disconnect=_shut_down)
     gc.freeze()  # Exclude the imported modules from the collection after each job.
     while True:
@@ -102,6 +102,6 @@ def _run(job: Job) -> Judged | NotJudged:
 
 def _shut_down() -> None:
     """Make the main thread exit through its cleanup code, and force the exit if that takes too long."""
-    _shutdown.terminate_main_thread()
+    shutdown.terminate_main_thread()
     time.sleep(END_S)
     os._exit(1)

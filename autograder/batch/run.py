@@ -16,11 +16,11 @@ from autograder.batch.regrade import Regrade
 from autograder.grades.status import RECORD
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, Settings
-from autograder.nbgrader_ext import _own_work, database, pipeline, recording
+from autograder.nbgrader_ext import database, own_work, pipeline, recording
 from autograder.sandbox import backends, watch
-from autograder.submissions import _released_files
+from autograder.submissions import released_files
 from autograder.submissions.notebook_cells import Data, Trusted
-from autograder.workflow import _late_days, deadlines, grading_state, instructor, learner
+from autograder.workflow import deadlines, grading_state, instructor, late_days, learner
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext
 
@@ -99,8 +99,8 @@ class Run:
         return {name: pipeline.released_versions(course, self.assignment, name) for name in self._trusted}
 
     @cached_property
-    def _released(self) -> _released_files.ReleasedFiles:
-        return _released_files.load(self.course.config, self.assignment)
+    def _released(self) -> released_files.ReleasedFiles:
+        return released_files.load(self.course.config, self.assignment)
 
     def _note_changed_files(self, students: list[str]) -> None:
         """Like a changed test, changed data doesn't alter a grade until the instructor asks for it."""
@@ -113,8 +113,8 @@ class Run:
                 "These files changed after grading: {names}. The grades of {students} still use the old ones. To "
                 "update them, run `faultlab grade {name} --again`."
             )
-            files = _released_files.listed(set().union(*changed.values()))
-            self.say(_(text, names=files, students=_released_files.listed(changed), name=self.assignment))
+            files = released_files.listed(set().union(*changed.values()))
+            self.say(_(text, names=files, students=released_files.listed(changed), name=self.assignment))
 
     def _note_changed_tasks(self, students: list[str]) -> None:
         with self.course.api.gradebook as gradebook:
@@ -124,21 +124,21 @@ class Run:
                 "The tasks or points have changed since an earlier version of Faultlab graded {students}. To grade "
                 "that work by the current rules, run `faultlab grade {name} --again`."
             )
-            self.say(_(text, students=_released_files.listed(changed), name=self.assignment))
+            self.say(_(text, students=released_files.listed(changed), name=self.assignment))
 
     def _note_released_files(self) -> None:
         if self._released.withheld:
             text = N_(
                 "The grader doesn't provide unreleased files: {names}. Run `faultlab release {name}` to add them."
             )
-            self.say(_(text, names=_released_files.listed(self._released.withheld), name=self.assignment))
+            self.say(_(text, names=released_files.listed(self._released.withheld), name=self.assignment))
         if self._replaced:
             text = N_(
                 "The released {names} replaced a different copy from {students}. If students should edit a file, list "
                 "it in c.Autograde.exclude_overwriting and regrade with --again."
             )
             names = {name for replaced in self._replaced.values() for name in replaced}
-            self.say(_(text, names=_released_files.listed(names), students=_released_files.listed(self._replaced)))
+            self.say(_(text, names=released_files.listed(names), students=released_files.listed(self._replaced)))
 
     def _grade_all(self, judges: Judges, students: list[str], total: int, regrade: Regrade) -> None:
         start_s = time.monotonic()
@@ -196,15 +196,15 @@ class Run:
         return judges
 
     def _require_sandbox(self, folders: list[Path], needs_postgres: bool) -> None:
-        settings = _own_work.permit(self._settings, self.course.config, folders)
+        settings = own_work.permit(self._settings, self.course.config, folders)
         try:
             name = settings.starter().box_name
         except sandbox.NoSandbox as error:
-            raise CourseError(_own_work.rejection(error, settings, self.course.config, folders)) from error
+            raise CourseError(own_work.rejection(error, settings, self.course.config, folders)) from error
         if needs_postgres and (problem := postgres.problem()):
             raise CourseError(problem)
         if settings != self._settings:  # `permit` waived the sandbox
-            self.say(_own_work.notice())
+            self.say(own_work.notice())
             return
         self.say(backends.explain(name, bool(settings.sandbox)))
         if caution := sandbox.caution(name):
@@ -263,7 +263,7 @@ class Run:
                 continue
             settings = self._settings
             if not self.cluster:  # A cluster's workers aren't the user's own computer.
-                settings = _own_work.permit(settings, self.course.config, [folder])
+                settings = own_work.permit(settings, self.course.config, [folder])
             jobs.append(pipeline.job_of(notebook, beside.files, settings))
         return jobs
 
@@ -280,7 +280,7 @@ class Run:
                 return str(error)
             errors.keep(error, course.log)
             return errors.of(error, course.database)
-        return " ".join([_late_days.score_line(course, assignment, student), *map(course.shown, pages)])
+        return " ".join([late_days.score_line(course, assignment, student), *map(course.shown, pages)])
 
     def _report_outcome(self, student: str, total: int, outcome: str) -> None:
         self.done.append(student)

@@ -6,7 +6,7 @@ from concurrent.futures import ProcessPoolExecutor
 from contextlib import closing
 from multiprocessing import get_context
 
-from autograder.calibration import _rounds
+from autograder.calibration import rounds as calibration_rounds
 from autograder.calibration.loading import Candidate, Task, alternatives
 
 ROUNDS = 100
@@ -14,19 +14,21 @@ ROUNDS = 100
 
 def first_alarm(task: Task, candidate: Candidate, rounds: range) -> str:
     """Describe the first failure, or return "" if there's none."""
-    with closing(_rounds.verdicts(task, candidate, rounds)) as verdicts:
+    with closing(calibration_rounds.verdicts(task, candidate, rounds)) as verdicts:
         for verdict in verdicts:
             if not verdict:
                 return f"{verdict.check}, seed {verdict.seed}: {verdict.message}\n{verdict.snippet}"
     # A batch reports nothing while an example fails, so such an answer would seem to have passed every round.
-    failure = _rounds.failed_example(task, candidate)
+    failure = calibration_rounds.failed_example(task, candidate)
     return "" if failure is None else f"{failure.check}, an example: {failure.message}"
 
 
 def main(arguments: list[str] | None = None) -> int:
     parser = argparse.ArgumentParser(prog="python -m autograder.calibration._soak", description=__doc__)
-    parser.add_argument("--first", type=_rounds.positive, default=1, help="the first round, to continue an earlier run")
-    options = _rounds.parse_options(parser, arguments, ROUNDS)
+    parser.add_argument(
+        "--first", type=calibration_rounds.positive, default=1, help="the first round, to continue an earlier run"
+    )
+    options = calibration_rounds.parse_options(parser, arguments, ROUNDS)
     rounds = range(options.first, options.first + options.rounds)
     alarms = 0
     with ProcessPoolExecutor(options.jobs, mp_context=get_context("spawn")) as pool:

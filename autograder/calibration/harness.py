@@ -11,10 +11,10 @@ from autograder.calibration.loading import Candidate, GateError, Task
 from autograder.judge import postgres
 from autograder.sandbox.watch import patience
 from faultlab.checks import judging
-from faultlab.checks.judging.card import NOT_HERE
+from faultlab.checks.judging.results.card import NOT_HERE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.checks.judging.wire import Message
-from faultlab.sim import _unwinding
+from faultlab.checks.runtime.wire import Message
+from faultlab.sim import unwinding
 from faultlab.sim.limit import _cancel_pending_exception
 
 SETTLE_S = 0.02
@@ -52,7 +52,7 @@ def submission(candidate: Candidate) -> dict[str, Any]:
 
 def stop_threads(names: dict[str, Any]) -> None:
     """Interrupt every thread that's still in a submission's code, so an endless loop doesn't slow down later runs."""
-    for thread_id, frame in _unwinding.current_frames().items():
+    for thread_id, frame in unwinding.current_frames().items():
         if any(caller.f_globals is names for caller, _line in traceback.walk_stack(frame)):
             ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread_id), ctypes.py_object(SystemExit))
     _cancel_pending_exception()

@@ -25,7 +25,7 @@ from pathlib import Path
 
 from autograder.calibration import mutation
 from faultlab.checks import judging
-from faultlab.checks.judging import _money
+from faultlab.checks.judging import money
 
 
 def points_of(task: mutation.Task) -> dict[str, float]:
@@ -64,7 +64,7 @@ def report(task: mutation.Task, answers: list[Path], counts: Counter[str]) -> It
         counts.update((kind, outcome))
         verdicts = {name: judging.Verdict(name, judging.RIGHT, fraction=1.0) for name in points}
         verdicts |= {verdict.check: verdict for verdict in failed}
-        lost = sum(points[name] * (1 - verdict.fraction) for name, verdict in _money.with_penalties(verdicts).items())
+        lost = sum(points[name] * (1 - verdict.fraction) for name, verdict in money.with_penalties(verdicts).items())
         yield f"{task.name}/{kind}/{path.stem}: {outcome}, loses {lost:.3g} of {sum(points.values()):g}"
         yield from (f"    {verdict.check}: {verdict.message}" for verdict in failed)
 

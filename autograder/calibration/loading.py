@@ -34,7 +34,7 @@ from typing import Any
 
 from faultlab.authoring.build import BuildError, read_source
 from faultlab.authoring.markdown import ASSIGNMENTS
-from faultlab.checks.judging._test_cells import NotATest, parse_test
+from faultlab.checks.judging.test_cells import NotATest, parse_test
 from faultlab.workspace.material import ROOT, STAFF_COPY
 
 EVERY = "*"

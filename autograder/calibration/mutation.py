@@ -33,7 +33,7 @@ from functools import partial
 from multiprocessing import get_context
 from pathlib import Path
 
-from autograder.calibration import _catch_rate, _rounds, penalties, snippets
+from autograder.calibration import catch_rate, penalties, rounds, snippets
 from autograder.calibration.harness import Bench
 from autograder.calibration.loading import EVERY, Candidate, GateError, Task, candidates, tasks
 from faultlab.checks import judging
@@ -299,7 +299,7 @@ def main(arguments: list[str] | None = None) -> int:
             with_snippets=options.snippets,
         )
         if options.mechanical > 0:
-            fine &= _catch_rate.run(_rounds.code_tasks(options.only), options.mechanical, jobs=options.jobs)
+            fine &= catch_rate.run(rounds.code_tasks(options.only), options.mechanical, jobs=options.jobs)
     except GateError as error:
         print(error, file=sys.stderr)
         return 2

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from autograder.calibration.harness import Bench
 from autograder.calibration.loading import EVERY, LAZY, SAFETY, Candidate, Task
 from faultlab.checks import judging
-from faultlab.checks.judging import _money
+from faultlab.checks.judging import money
 
 SEEDS_MAX = 2  # hidden seeds per check, for checks without a specification
 CHECKS_MIN = 3  # a task with fewer checks is exempt from the limit
@@ -65,7 +65,7 @@ def measure(task: Task, mutant: Candidate, seeds: int = SEEDS_MAX) -> Penalty:
             verdict = bench.judge(check, range(check.hidden))
         verdicts[name] = verdict
     lost, errors = 0.0, []
-    for name, verdict in _money.with_penalties(verdicts).items():
+    for name, verdict in money.with_penalties(verdicts).items():
         if verdict.status == judging.GRADER_ERROR:
             errors.append(f"{name}: {verdict.message}")
         else:

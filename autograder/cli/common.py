@@ -15,7 +15,7 @@ from autograder import errors
 from autograder.cli.help_pages import TranslatedCommand
 from autograder.grades.enrollment import EnrollmentError
 from autograder.grades.syllabus_file import SyllabusError
-from autograder.workflow import _locking, terms
+from autograder.workflow import locking, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
@@ -70,7 +70,7 @@ def _announce_wait() -> None:
 
 def _lock(course: Course) -> Course:
     """Take the grading lock, which only staff may do, hold it until the command ends, and return the course."""
-    click.get_current_context().with_resource(_locking.lock(course, _announce_wait))
+    click.get_current_context().with_resource(locking.lock(course, _announce_wait))
     terms.require_finished(course)
     return course
 

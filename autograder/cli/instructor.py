@@ -8,15 +8,15 @@ import click
 from autograder.cli.common import _announce_wait, _echo_lines, _lock, assignment_argument, command, echo, student_filter
 from autograder.grades import status
 from autograder.workflow import (
-    _late_days,
-    _other_copies,
-    _scores,
-    _team_feedback,
-    _team_scores,
     grading_state,
     instructor,
+    late_days,
     learner,
+    other_copies,
+    scores,
     sources,
+    team_feedback,
+    team_scores,
     terms,
 )
 from autograder.workflow.course import Course, CourseError
@@ -136,7 +136,7 @@ def _collect_and_grade(
 def feedback(assignment: str, student: str | None) -> None:
     course = Course()
     if course.role == "student":
-        _echo_lines(_scores.feedback_lines(course, assignment))
+        _echo_lines(scores.feedback_lines(course, assignment))
         return
     grading_state._require_enrolled(_lock(course), student)
     students = instructor.select_graded(course, assignment, student)
@@ -168,7 +168,7 @@ def feedback(assignment: str, student: str | None) -> None:
     "--student", "students", multiple=True, help=N_("ID of the student who gets the extension. Can be repeated.")
 )
 def deadline(assignment: str, due: str | None, extend: str | None, students: tuple[str, ...]) -> None:
-    from autograder.workflow import _team_extensions, deadlines
+    from autograder.workflow import deadlines, team_extensions
 
     if (extend is not None) != bool(students):
         raise CourseError(_("--extend and --student must be used together, as in `--extend 3d --student ann`."))
@@ -182,9 +182,9 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
         student_ids = [grading_state.student_id(course, student) for student in students]
         for student in student_ids:
             grading_state._require_enrolled(course, student)
-        if teammates := _team_extensions.grant(course, assignment, student_ids, extension):
+        if teammates := team_extensions.grant(course, assignment, student_ids, extension):
             echo(_("This also applies to their teammates: {names}.", names=", ".join(teammates)))
-    team_notes = _team_extensions.share(course, assignment)
+    team_notes = team_extensions.share(course, assignment)
     _echo_lines(team_notes)
     if due is not None or students or team_notes:
         for pages in instructor.apply_deadline(course, assignment):
@@ -192,7 +192,7 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
         learner.fetch_feedback(course, assignment)
     _echo_lines(deadlines.lines(course, assignment))
     if due is not None or students or team_notes:
-        _echo_lines(_late_days.settle(course))
+        _echo_lines(late_days.settle(course))
 
 
 @command(
@@ -240,20 +240,22 @@ def export(
     total: bool = False,
     worksheet: bool = False,
 ) -> None:
-    from autograder.lms import _anonymous, _reminders, _worksheet_export, exporting
-    from autograder.lms.feedback_zip import export_feedback
+    from autograder.lms.exports import exporting, worksheet_export
+    from autograder.lms.exports.feedback_zip import export_feedback
+    from autograder.lms.imports import reminders
+    from autograder.lms.students import anonymous
 
     course = Course()
     course.require_staff()
     terms.require_finished(course)
     if total:
-        _anonymous.require_revealed(course)
+        anonymous.require_revealed(course)
     if worksheet:
         if not assignment or total or pages or target not in (None, "moodle"):
             raise CourseError(
                 _("--worksheet exports one assignment for Moodle, as in `--worksheet --assignment NAME`.")
             )
-        written, remarks = _worksheet_export.export_worksheet(_lock(course), assignment, path)
+        written, remarks = worksheet_export.export_worksheet(_lock(course), assignment, path)
         remarks += exporting._dropped_note(course)
     elif pages:
         if not assignment or total or target not in (None, "moodle"):
@@ -263,9 +265,9 @@ def export(
     else:
         written, remarks = exporting.export_grades(course, path, target, assignment, total)
         if target == "moodle" and assignment in course.assignments():
-            remarks.append(_(_worksheet_export.PREFER_WORKSHEET))
+            remarks.append(_(worksheet_export.PREFER_WORKSHEET))
     echo(str(path or course.shown(written)))
-    _echo_lines([*remarks, *_reminders.lines(course, assignment)], err=True)
+    _echo_lines([*remarks, *reminders.lines(course, assignment)], err=True)
 
 
 @command(N_("Import submissions from Moodle, Canvas, an archive, or a folder."), name="import")
@@ -295,7 +297,7 @@ def import_(
     timezone: str | None = None,
     dry_run: bool = False,
 ) -> None:
-    from autograder.lms.importing import import_work
+    from autograder.lms.imports.importing import import_work
 
     course = Course()
     course.require_staff()
@@ -319,7 +321,7 @@ def _nothing_to_grade(assignment: str, student: str | None) -> str:
 
 
 def _restore_manual_scores(course: Course, assignment: str, students: list[str]) -> None:
-    if not (restored := _team_scores.restore(course, assignment, students)):
+    if not (restored := team_scores.restore(course, assignment, students)):
         return
     for student, result in instructor.regenerate_feedback(course, assignment, restored):
         if isinstance(result, CourseError):
@@ -329,13 +331,13 @@ def _restore_manual_scores(course: Course, assignment: str, students: list[str])
     echo(_(text, names=", ".join(restored)))
     # These replace the scores that were printed during grading.
     for student in restored:
-        echo(f"{student} ... {_late_days.score_line(course, assignment, student)}")
+        echo(f"{student} ... {late_days.score_line(course, assignment, student)}")
 
 
 def _warn_about_other_copies(course: Course, assignment: str, students: list[str]) -> None:
     """Only someone who studies alone grades the work in their own `work/`."""
     if course.role == "solo" and len(students) == 1 and (course.work / assignment).is_dir():
-        for warning in _other_copies.warnings(course, assignment):
+        for warning in other_copies.warnings(course, assignment):
             echo(_("Warning: {what}", what=warning), err=True)
 
 
@@ -355,11 +357,11 @@ def _convert_times(course: Course, assignment: str) -> None:
 
 def _report_problems(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
     """Report skipped files and feedback that must be sent manually. Raises CourseError if any submission failed."""
-    from autograder.lms import _reminders
+    from autograder.lms.imports import reminders
 
-    _echo_lines(_scores.changed_answer_notes(course, assignment, students))
-    _echo_lines(_scores.after_grading(course, assignment, students))
-    _echo_lines(_reminders.lines(course, assignment), err=True)
+    _echo_lines(scores.changed_answer_notes(course, assignment, students))
+    _echo_lines(scores.after_grading(course, assignment, students))
+    _echo_lines(reminders.lines(course, assignment), err=True)
     if misplaced := instructor.misplaced(course):
         text = N_(
             "Skipped misplaced files: {names}. To grade them, move them to grading/submitted/<student>/<assignment>/."
@@ -367,7 +369,7 @@ def _report_problems(course: Course, assignment: str, students: list[str], faile
         echo(_(text, names=", ".join(misplaced)), err=True)
     graded = [name for name in students if name not in failed]
     imported = [name for name in graded if not grading_state.came_by_exchange(course, assignment, name)]
-    if undeliverable := [name for name in imported if not _team_feedback.can_deliver(course, assignment, name)]:
+    if undeliverable := [name for name in imported if not team_feedback.can_deliver(course, assignment, name)]:
         names = ", ".join(undeliverable[:NAMES_SHOWN_MAX])
         if len(undeliverable) > NAMES_SHOWN_MAX:
             names = _("{names} and {n} more", names=names, n=len(undeliverable) - NAMES_SHOWN_MAX)

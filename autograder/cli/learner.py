@@ -99,7 +99,7 @@ def fetch(assignment: str, language: str | None, again: bool, start_over: bool) 
     help=N_("Test your finished tasks with fresh random seeds for about this long. It doesn't affect your grade."),
 )
 def check(notebook: str | None, show_all: bool = False, stress: int | None = None) -> None:
-    from autograder.cli._stress import stress_test
+    from autograder.cli.stress import stress_test
     from autograder.workflow.check import cards, run_notebook, submit_argument, summary_of, warnings_for
 
     course = Course()
@@ -178,7 +178,7 @@ def progress(student: str | None) -> None:
     course = Course()
     echo(summary(course, student))
     if course.role != "student" and (course.grading / "lms.json").exists():
-        from autograder.lms import _reminders  # only a class with imports should wait for these modules
+        from autograder.lms.imports import reminders  # only a class with imports should wait for these modules
 
-        for line in _reminders.lines(course, None):
+        for line in reminders.lines(course, None):
             echo(line, err=True)

@@ -8,7 +8,7 @@ import click
 from autograder.cli.common import command, echo
 from autograder.grades.text import aligned
 from autograder.nbgrader_ext import publishing
-from autograder.submissions._released_files import listed
+from autograder.submissions.released_files import listed
 from autograder.workflow import releasing, terms
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _

@@ -8,7 +8,7 @@ from autograder.cli.common import _announce_wait, _echo_lines, _lock, command, e
 from autograder.grades.enrollment import Enrollment
 from autograder.submissions import files as submission_files
 from autograder.submissions.student_ids import key
-from autograder.workflow import _locking, terms
+from autograder.workflow import locking, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
@@ -62,7 +62,7 @@ def _known_students(course: Course) -> list[str]:
 @click.argument("name")
 def new_term(name: str) -> None:
     course = Course()
-    with _locking.lock(course, _announce_wait):
+    with locking.lock(course, _announce_wait):
         try:
             notes = terms.start(course, name)
         except KeyboardInterrupt:

@@ -103,7 +103,7 @@ def _run_for_maelstrom(
 ) -> None:
     import asyncio
 
-    from faultlab.live.nodes._adapters import ScaledTimers
+    from faultlab.live.nodes.adapters import ScaledTimers
     from faultlab.live.nodes.maelstrom import TIMEOUT_S, MaelstromNode
 
     if election_timeout_s is not None:

@@ -24,9 +24,9 @@ from fractions import Fraction
 from math import floor
 from typing import Any, NamedTuple
 
-from autograder.grades import _drop_lowest
-from autograder.grades._late_charge import LateCharge
-from autograder.grades._score_log import EXCUSED
+from autograder.grades import lowest_scores
+from autograder.grades.late_charge import LateCharge
+from autograder.grades.score_log import EXCUSED
 from autograder.grades.status import NOT_COLLECTED, NOT_GRADED, NOT_SUBMITTED, OUTDATED, UNGRADABLE, Part
 from faultlab.i18n import N_
 
@@ -238,7 +238,7 @@ def block_of(rows: Iterable[Mapping[str, Any]], scheme: Scheme = DEFAULT) -> Blo
     credits = {name: _credits(row_by_name.get(name), own.cores[name]) for name in weights}
 
     def after_dropping(assumed: Mapping[str, float]) -> Block:
-        dropped = _drop_lowest.choose(weights, assumed, scheme._drop_lowest)
+        dropped = lowest_scores.choose(weights, assumed, scheme._drop_lowest)
         return replace(_add_up(row_by_name, own._dropping(dropped, weights), listed=scheme), _dropped=dropped)
 
     block = after_dropping({name: credit.earned for name, credit in credits.items()})

@@ -7,10 +7,10 @@ import re
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import _calendar, _page_summary, status
-from autograder.grades._late_charge import LateCharge
+from autograder.grades import calendar, page_summary, status
+from autograder.grades.late_charge import LateCharge
 
-VERSION = _page_summary.VERSION
+VERSION = page_summary.VERSION
 # The template puts this tag before anything that a submission controls.
 TAG = re.compile(r'<meta name="faultlab-scores" content="([^"]*)">')
 
@@ -24,10 +24,10 @@ def dumps(submission: Any, zone: datetime.tzinfo = datetime.UTC) -> str:
         "parts": parts,
         "late_submission_penalty": sum(notebook.late_submission_penalty or 0.0 for notebook in submission.notebooks),
         "late": late,
-        "late_span": _calendar.lateness(submission.timestamp, late, zone),
+        "late_span": calendar.lateness(submission.timestamp, late, zone),
         "extension": submission.extension,
     }
-    return _page_summary.dumps(row, status.status_of(submission, complete=True))
+    return page_summary.dumps(row, status.status_of(submission, complete=True))
 
 
 def read(page: Path) -> dict[str, Any]:
@@ -50,7 +50,7 @@ def read(page: Path) -> dict[str, Any]:
         }
         if "late_days" in summary:
             remainder = datetime.timedelta(seconds=summary["late_rest_s"])
-            row["late_span"] = _calendar.Span(int(summary["late_days"]), remainder)
+            row["late_span"] = calendar.Span(int(summary["late_days"]), remainder)
         if charge := summary.get("late_charge"):
             row["late_charge"] = LateCharge(
                 float(charge["percent"]), int(charge["free_days"]), int(charge["free_days_left"])

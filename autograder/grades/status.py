@@ -11,7 +11,7 @@ from collections.abc import Container, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from autograder.grades import _calendar, _submission_times, enrollment
+from autograder.grades import calendar, enrollment, submission_times
 from autograder.submissions import files as submission_files
 from autograder.submissions import versions
 from autograder.submissions.student_ids import Spellings, key
@@ -168,7 +168,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
 
     Students come from the gradebook, the submitted folder, and the exchange. Dropped students are left out."""
     dropped = enrollment.dropped(Path(course.root, "grading"))
-    zone = _submission_times.calendar_zone(Path(course.root))
+    zone = submission_times.calendar_zone(Path(course.root))
     names = {student.id: {name: getattr(student, name) for name in _NAMES} for student in gradebook.students}
     only_assignment, only_student = only or (None, None)
     for assignment in gradebook.assignments:
@@ -193,7 +193,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
                 yield row
                 continue
             _add_grade(row, course, assignment, submission, sent.get(student))
-            row["late_span"] = _calendar.lateness(submission.timestamp, row["late"], zone)
+            row["late_span"] = calendar.lateness(submission.timestamp, row["late"], zone)
             yield row
 
 
@@ -201,7 +201,7 @@ def _recorded_rows(gradebook: Any, course: Folders, student: str, assignments: C
     """Yield one student's `rows` for the work in the gradebook, without scanning the whole class's exchange."""
     if key(student) in enrollment.dropped(Path(course.root, "grading")):
         return
-    zone = _submission_times.calendar_zone(Path(course.root))
+    zone = submission_times.calendar_zone(Path(course.root))
     for assignment in gradebook.assignments:
         if assignment.name not in assignments:
             continue
@@ -211,7 +211,7 @@ def _recorded_rows(gradebook: Any, course: Folders, student: str, assignments: C
             continue
         row = _empty_row(assignment.name, student, {}, assignment.max_score) | {"duedate": assignment.duedate}
         _add_grade(row, course, assignment, submission, sent=None)
-        row["late_span"] = _calendar.lateness(submission.timestamp, row["late"], zone)
+        row["late_span"] = calendar.lateness(submission.timestamp, row["late"], zone)
         yield row
 
 

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from autograder.grades import _calendar, final_grade
+from autograder.grades import calendar, final_grade
 from autograder.grades.final_grade import CAPSTONE, Scheme, Weight
 from autograder.grades.syllabus_file import Table, read, suggestion
 from faultlab.i18n import N_, _, number
@@ -86,7 +86,7 @@ class Late:
         if min(self.percent_per_day, self.max_percent) == 100:
             text = _("Late work gets a score of zero.")
         if grace := datetime.timedelta(minutes=self.grace_minutes):
-            text += " " + _("Grace period: {time}.", time=str(_calendar.Span(0, grace)))
+            text += " " + _("Grace period: {time}.", time=str(calendar.Span(0, grace)))
         return text
 
 
@@ -138,7 +138,7 @@ class Syllabus:
         return rules
 
     def local(self, time: datetime.datetime) -> str:
-        return _calendar.format_time(time, self.timezone)
+        return calendar.format_time(time, self.timezone)
 
 
 def load(path: Path) -> Syllabus:

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import _calendar
-from autograder.grades._extensions import Extensions
+from autograder.grades import calendar
+from autograder.grades.extensions import Extensions
 from autograder.grades.status import _late, _Time
 from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_file import SyllabusError
@@ -113,7 +113,7 @@ def current_rows(rows: Iterable[Row], syllabus: Syllabus, grading: Path) -> tupl
         has_new_rules = extension != row["extension"] or not applied.has_current_penalties
         was_late = row["late"]
         late_by = _late(row["timestamp"], due, extension)
-        span = _calendar.lateness(row["timestamp"], late_by, syllabus.timezone)
+        span = calendar.lateness(row["timestamp"], late_by, syllabus.timezone)
         row |= {"duedate": due, "extension": extension, "late": late_by, "late_span": span}
         if row["raw_score"] is None:
             continue

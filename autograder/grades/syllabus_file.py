@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import _calendar, _timezones
+from autograder.grades import calendar, timezones
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
 
@@ -193,9 +193,9 @@ class Table:
     def timezone(self, key: str) -> datetime.tzinfo | None:
         if (value := self.values.get(key)) is None:
             return None
-        if isinstance(value, str) and (zone := _timezones.find(value)):
+        if isinstance(value, str) and (zone := timezones.find(value)):
             return zone
-        name = _timezones.suggestion(str(value))
+        name = timezones.suggestion(str(value))
         raise self.error(key, _('Unknown time zone. Use a name such as "{name}".', name=name))
 
     def time(self, key: str, zone: datetime.tzinfo | None, default: datetime.time) -> datetime.datetime | None:
@@ -210,10 +210,10 @@ class Table:
             raise self.error(key, _('Expected a date and time, such as "2027-02-14 23:59".'))
         time = value if isinstance(value, datetime.datetime) else datetime.datetime.combine(value, default)
         if time.tzinfo is not None:
-            return _calendar.as_utc(time).replace(microsecond=0)
+            return calendar.as_utc(time).replace(microsecond=0)
         if zone is None:
             raise self.error(key, _('Set the time zone at the top of the file, as in timezone = "Europe/Berlin".'))
-        instants = _calendar.instants(time, zone)
+        instants = calendar.instants(time, zone)
         if len(instants) > 1 and isinstance(value, datetime.datetime):
             text = N_('A clock change skips or repeats this time. Add the UTC offset, as in "{time}".')
             raise self.error(key, _(text, time=f"{time.replace(tzinfo=zone, fold=1):%Y-%m-%d %H:%M %z}"))

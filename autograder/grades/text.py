@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from autograder.grades.status import GRADED, STATUSES
-from faultlab._format import calendar_duration
+from faultlab.formatting import calendar_duration
 from faultlab.i18n import _, number
 
 Row = Mapping[str, Any]

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from autograder.hub import _login, accounts, places
+from autograder.hub import accounts, login, places
 from faultlab.i18n import LANGUAGES
 from faultlab.live import conda
 
@@ -28,7 +28,7 @@ def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None
     c.JupyterHub.cookie_secret_file = str(places.HUB_STATE / "cookie_secret")
     c.ConfigurableHTTPProxy.pid_file = str(places.HUB_STATE / "proxy.pid")
     c.ConfigurableHTTPProxy.command = proxy_command()
-    c.JupyterHub.setdefault("authenticator_class", _login.authenticator_class())
+    c.JupyterHub.setdefault("authenticator_class", login.authenticator_class())
     c.LocalAuthenticator.allowed_groups = {places.STAFF_GROUP, places.STUDENT_GROUP}
 
     c.Spawner.cmd = start_command("student")

@@ -9,7 +9,7 @@ from autograder.hub import places
 from autograder.hub.start import enter_course_folder
 from autograder.sandbox import backends
 from autograder.submissions import student_ids
-from autograder.workflow import _locking, learner, releasing
+from autograder.workflow import learner, locking, releasing
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.console import escape_controls, show_everything
@@ -31,7 +31,7 @@ def prepare(students: list[str]) -> Iterator[str]:
     if problems:
         raise problems[0]
     # Students who never submit still need a row in reports and exports.
-    with _locking.lock(course, _locking.announce_wait), course.api.gradebook as gradebook:
+    with locking.lock(course, locking.announce_wait), course.api.gradebook as gradebook:
         known = {student_ids.key(student.id) for student in gradebook.students}
         for student in students:
             if student_ids.key(student) not in known:

@@ -18,7 +18,7 @@ from autograder import sandbox
 from autograder.judge import confined
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, judge_cells
-from autograder.sandbox import _fair_time
+from autograder.sandbox import fair_time
 from faultlab.checks.judging import custom
 from faultlab.i18n import speaking
 from faultlab.sim.audit import HASH_SEEDS
@@ -48,7 +48,7 @@ class Settings:
         # These exceed the judge's own time limit, so that the judge, not the sandbox, reports a slow submission.
         limits = sandbox.Limits(
             cpu_s=int(self.limits.submission_s) + 10,
-            wall_s=self.limits.submission_s * _fair_time.SLOWDOWN_MAX + 30,
+            wall_s=self.limits.submission_s * fair_time.SLOWDOWN_MAX + 30,
             memory_bytes=self.memory_mib << 20,
         )
         return confined.starter(

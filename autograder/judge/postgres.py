@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
-from autograder._context import override
+from autograder.context import override
 from autograder.sandbox import launch, seccomp
-from faultlab.checks.judging._test_cells import NotATest, parse_test
+from faultlab.checks.judging.test_cells import NotATest, parse_test
 from faultlab.i18n import _
 from faultlab.live.postgres import binaries, untrusted
 from faultlab.live.postgres.untrusted import limits

@@ -25,24 +25,25 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Protocol
 
-from autograder._context import override
-from autograder.judge import _progress, asserts, missing_names, postgres
+from autograder.context import override
+from autograder.judge import asserts, missing_names, postgres
+from autograder.judge import progress as judge_progress
 from autograder.judge.hangs import HangMonitor
 from autograder.judge.private import Private
-from autograder.sandbox._fair_time import Deadline
+from autograder.sandbox.fair_time import Deadline
 from autograder.sandbox.process import deeper_than
 from autograder.sandbox.statements import statements
 from autograder.sandbox.watch import patience
 from faultlab.authoring import plain_tests
 from faultlab.checks import judging
-from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, _money
-from faultlab.checks.judging._test_cells import NotATest, parse_test
-from faultlab.checks.judging.card import NOT_HERE
-from faultlab.checks.judging.evidence import _PURE_RESULTS
-from faultlab.checks.judging.story import Event, Story
+from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict, money
+from faultlab.checks.judging.protocols.evidence import _PURE_RESULTS
+from faultlab.checks.judging.results.card import NOT_HERE
+from faultlab.checks.judging.results.story import Event, Story
 from faultlab.checks.judging.subject import Ref, Subject, SubjectLost, named
+from faultlab.checks.judging.test_cells import NotATest, parse_test
 from faultlab.i18n import N_, _, ngettext
-from faultlab.sim._countdown import TIMER
+from faultlab.sim.countdown import TIMER
 from faultlab.sim.host import Outcome, Step
 
 EVENTS_KEPT_MAX = 300
@@ -394,7 +395,7 @@ def _judge_in_order(
                 progress(cell.grade_id)
                 verdict = runner.judge(cell, position, private=private, hidden=hidden, python=python)
                 judgement.verdicts[cell.grade_id] = verdict
-                _progress.report(cell.grade_id, verdict)
+                judge_progress.report(cell.grade_id, verdict)
     except Exception as error:
         # Rule 5: leave the remaining test cells for manual grading.
         reason = str(error) if isinstance(error, WorkerFailed) else f"{type(error).__name__}: {error}"
@@ -403,7 +404,7 @@ def _judge_in_order(
                 judgement.verdicts[cell.grade_id] = grader_error(cell.grade_id, reason)
     finally:
         runner.drop()
-    judgement.verdicts = _money.with_penalties(judgement.verdicts)
+    judgement.verdicts = money.with_penalties(judgement.verdicts)
     judgement.seconds = time.monotonic() - started_s
     return judgement
 

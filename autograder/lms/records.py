@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from autograder.lms.people import People, Person
+from autograder.lms.students.people import People, Person
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_path
 from faultlab.i18n import _

@@ -1,6 +1,6 @@
 """The Jupyter server extension behind *Grade Written Answers*, a view that grades a class one question at a time.
 
-The front end is `faultlab/widgets/labextensions/faultlab-grading`.
+The front end is `faultlab/lab/faultlab-grading`.
 """
 
 from typing import Any

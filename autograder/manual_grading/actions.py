@@ -7,8 +7,8 @@ from collections.abc import Container
 from dataclasses import asdict
 from typing import Any
 
-from autograder.grades import _score_log, enrollment, status
-from autograder.grades._set_aside import SetAside
+from autograder.grades import enrollment, score_log, status
+from autograder.grades.set_aside import SetAside
 from autograder.manual_grading import questions, rendering, rubric, scores, shared
 from autograder.manual_grading.questions import Answer, Question
 from autograder.manual_grading.scores import Entry
@@ -143,13 +143,13 @@ def _log_changes(
     course: Course, question: Question, before: list[Entry], score: float | None, grader: str, comment: str
 ) -> None:
     changes = [
-        _score_log.Change(
+        score_log.Change(
             assignment=question.assignment,
             student=entry.student,
             old=entry.score,
             new=score,
             points=question.points,
-            by=grader or _score_log.grader_name(),
+            by=grader or score_log.grader_name(),
             source="view" if grader else "self",
             reason=textwrap.shorten(comment, _REASON_CHARS_MAX, placeholder="…"),
             notebook=question.notebook,
@@ -158,7 +158,7 @@ def _log_changes(
         for entry in before
         if entry.score != score
     ]
-    _score_log.append(course.grading / _score_log.CELLS, changes)
+    score_log.append(course.grading / score_log.CELLS, changes)
 
 
 def edit_comments(course: Course, question: Question, add: str, remove: str) -> Json:

@@ -14,7 +14,7 @@ from tornado import web
 from traitlets.config import Config
 
 from autograder import errors
-from autograder.grades import _score_log
+from autograder.grades import score_log
 from autograder.grades.enrollment import EnrollmentError
 from autograder.manual_grading import labels
 from autograder.nbgrader_ext import activation, settings
@@ -55,7 +55,7 @@ class GradingHandler(APIHandler):
         body = self.get_json_body() or {}
         if not isinstance(body, dict):
             raise web.HTTPError(400, "The body must be a JSON object.")
-        grader = _score_log.grader_name(self.current_user)
+        grader = score_log.grader_name(self.current_user)
         status, result = await asyncio.to_thread(respond, self.root, action, body, grader)
         self.set_status(status)
         await self.finish(result)

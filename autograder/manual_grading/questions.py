@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import Any
 
-from autograder.submissions import _question_title, files
+from autograder.submissions import files, question_title
 from autograder.workflow.course import Course, CourseError
-from faultlab.authoring import _rubric
-from faultlab.authoring._markers import SOLUTION_MARKER
+from faultlab.authoring import rubric
+from faultlab.authoring.markers import SOLUTION_MARKER
 from faultlab.i18n import _, language
 from faultlab.workspace import untouched
 
 Cell = dict[str, Any]
-HEADING = _question_title.HEADING
+HEADING = question_title.HEADING
 
 
 @dataclass(frozen=True)
@@ -39,7 +39,7 @@ class Question:
     def title(self) -> str:
         """The nearest heading above the question, without its step number, or else the cell's name."""
         cells = self.released()
-        return _question_title.question_title(cells, _position(cells, self.name)) or self.name
+        return question_title.question_title(cells, _position(cells, self.name)) or self.name
 
     def prompt(self, in_language: str | None = None) -> list[Cell]:
         """Return the cells that state the question: a task cell itself, or the Markdown cell above an answer cell."""
@@ -50,10 +50,10 @@ class Question:
         above = cells[max(position - 1, 0) : position]
         return [cell for cell in above if cell["cell_type"] == "markdown" and not _is_graded(cell)]
 
-    def criteria(self, in_language: str | None = None) -> list[_rubric.Criterion]:
+    def criteria(self, in_language: str | None = None) -> list[rubric.Criterion]:
         """Return the rubric. It's translated only if the translation awards the same points in the same order."""
-        default = _rubric.parse("".join(map(_source, self.prompt())), self.points)
-        translated = _rubric.parse("".join(map(_source, self.prompt(in_language))), self.points)
+        default = rubric.parse("".join(map(_source, self.prompt())), self.points)
+        translated = rubric.parse("".join(map(_source, self.prompt(in_language))), self.points)
         return translated if [item.points for item in translated] == [item.points for item in default] else default
 
 

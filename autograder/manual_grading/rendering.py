@@ -4,7 +4,7 @@ import html
 from typing import Any
 
 from autograder.nbgrader_ext import markdown_html
-from faultlab._format import shorten
+from faultlab.formatting import shorten
 
 OUTPUT_CHARS_MAX = 5_000
 

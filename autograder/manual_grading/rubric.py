@@ -10,7 +10,7 @@ criterion that replaces another keeps its place and points.
 import re
 from collections.abc import Sequence
 
-from faultlab.authoring._rubric import Criterion
+from faultlab.authoring.rubric import Criterion
 
 EARNED = re.compile(r"[✓◐✗] (?P<earned>\d+(?:\.\d+)?)/(?P<possible>\d+(?:\.\d+)?) (?P<label>.+)")
 

@@ -42,7 +42,7 @@ def contribute() -> Config:
     config = for_command(here, app.cli_config, problems)
     if config is None:
         return Config()
-    # A command stops at a broken file. Exiting would stop all of Lab, so there `_taking_turns` stops grading.
+    # A command stops at a broken file. Exiting would stop all of Lab, so there `taking_turns` stops grading.
     is_command = sys.modules["nbgrader.apps.baseapp"].NbGrader.initialized()
     report = app.fail if is_command else app.log.error
     for problem in dict.fromkeys(problems):

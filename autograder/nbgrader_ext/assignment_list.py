@@ -11,7 +11,7 @@ from typing import Any
 
 from traitlets.config import Config
 
-from autograder._context import override
+from autograder.context import override
 from autograder.nbgrader_ext import activation
 
 

@@ -14,9 +14,9 @@ from nbgrader.exchange.default import ExchangeFetchAssignment, ExchangeList, Exc
 from autograder.grades import syllabus
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import publishing, source_hooks
-from autograder.submissions import _released_files, timestamps
 from autograder.submissions import files as submission_files
-from faultlab.authoring import _answer_files
+from autograder.submissions import released_files, timestamps
+from faultlab.authoring import answer_files
 from faultlab.i18n import LANGUAGES, N_, _, default_language
 
 
@@ -47,9 +47,9 @@ class Release(ExchangeReleaseAssignment):
         self._publish(Path(self.src_path), Path(self.dest_path))
         publishing.mark_released(exchange, name)
         self._publish_translations(exchange, name)
-        if withheld := _released_files.load(self.config, name).withheld:
+        if withheld := released_files.load(self.config, name).withheld:
             text = N_("Didn't release {names}. Check `max_file_size` and `include` in nbgrader's configuration.")
-            self._warn(_(text, names=_released_files.listed(withheld)))
+            self._warn(_(text, names=released_files.listed(withheld)))
         if self._tests_solution:
             self._warn_of_answers(exchange, name)
             for warning in source_hooks._solution_warnings(self):
@@ -75,14 +75,14 @@ class Release(ExchangeReleaseAssignment):
                 # The assignment's other notebooks have answer cells too, but their answers were removed.
                 is_notebook = "/" not in name and name.endswith(".ipynb")
                 content = io.BytesIO() if is_notebook else file
-                if _answer_files.is_suspect(name, content):
+                if answer_files.is_suspect(name, content):
                     suspects.append(name)
         if suspects:
             text = N_(
                 "Students get files that may contain answers: {names}. To withdraw one, delete it from build/source/ "
                 "(or from exercises/ if it's only there), and release again."
             )
-            self._warn(_(text, names=_released_files.listed(suspects, limit=20)))
+            self._warn(_(text, names=released_files.listed(suspects, limit=20)))
 
     def _warn(self, warning: str) -> None:
         self.warnings += (warning,)

@@ -27,7 +27,7 @@ from nbgrader.exchange import ExchangeError
 from nbgrader.exchange.default import ExchangeCollect, ExchangeFetchFeedback, ExchangeReleaseFeedback, ExchangeSubmit
 from nbgrader.utils import ignore_patterns, notebook_hash
 
-from autograder.grades import _submission_times, enrollment
+from autograder.grades import enrollment, submission_times
 from autograder.nbgrader_ext import settings
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps, versions
@@ -224,7 +224,7 @@ class Collect(ExchangeCollect):
         folder = self._folder(record)
         if not folder.is_dir() or not os.access(folder, os.R_OK | os.X_OK):
             return not folder.exists()
-        for note in _submission_times.convert(Path(self.coursedir.root), [folder]):
+        for note in submission_times.convert(Path(self.coursedir.root), [folder]):
             self.log.warning("%s", note)
         here = timestamps.settle_time(folder)
         if here == record["timestamp"]:

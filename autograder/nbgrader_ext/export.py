@@ -1,4 +1,4 @@
-"""The plugin for `nbgrader export`. It renders the grade record (`grades/_record.py`)."""
+"""The plugin for `nbgrader export`. It renders the grade record (`grades/record.py`)."""
 
 import csv
 from pathlib import Path
@@ -6,7 +6,7 @@ from pathlib import Path
 from nbgrader.api import Gradebook
 from nbgrader.plugins import CsvExportPlugin
 
-from autograder.grades import _compute, enrollment, syllabus, syllabus_dates
+from autograder.grades import compute, enrollment, syllabus, syllabus_dates
 from autograder.grades.status import Folders, as_text
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.grades.text import Row
@@ -51,7 +51,7 @@ class StatusExport(CsvExportPlugin):
         grading = Path(folders.root, "grading")
         try:
             course_syllabus = syllabus.load(Path(folders.root, syllabus.FILE))
-            record = _compute.class_grades(gradebook, folders, course_syllabus, sorted(assignments))
+            record = compute.class_grades(gradebook, folders, course_syllabus, sorted(assignments))
             dropped = enrollment.Enrollment.read(grading).dropped
         except (enrollment.EnrollmentError, SyllabusError) as error:
             raise SystemExit(str(error)) from error

@@ -13,18 +13,18 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
-from autograder.grades import _entered, _page_summary, _submission_times, score_summary, status
-from autograder.grades._record import Grade
+from autograder.grades import entered, page_summary, score_summary, status, submission_times
+from autograder.grades.record import Grade
 from autograder.grades.syllabus_file import SyllabusError
-from autograder.nbgrader_ext import _grades
+from autograder.nbgrader_ext import grades as nbgrader_ext_grades
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
-from autograder.submissions._question_title import question_title
+from autograder.submissions.question_title import question_title
 from autograder.submissions.sanitize import language_of
 from autograder.submissions.student_ids import key
-from faultlab.checks.judging._money import HALVED
-from faultlab.checks.judging.summary import is_summary_cell
-from faultlab.checks.judging.tasks import tasks_in
+from faultlab.checks.judging.money import HALVED
+from faultlab.checks.judging.results.summary import is_summary_cell
+from faultlab.checks.judging.results.tasks import tasks_in
 from faultlab.i18n import _, language, ngettext, number, speaking
 
 TEMPLATES = Path(__file__).parent / "templates"
@@ -54,11 +54,11 @@ class GetScores(GetGrades):
             score = sum(grade.score for grade in grades.values())
             if record:
                 graded_status = status.status_of(submitted.assignment, complete=True)
-                target["score_summary"] = _page_summary.dumps(record.notebook.row, graded_status)
+                target["score_summary"] = page_summary.dumps(record.notebook.row, graded_status)
             else:
-                zone = _submission_times.calendar_zone(root)
+                zone = submission_times.calendar_zone(root)
                 target["score_summary"] = score_summary.dumps(submitted.assignment, zone)
-        entry = _entered.read(root / "grading").get((target["assignment"], key(target["student"])))
+        entry = entered.read(root / "grading").get((target["assignment"], key(target["student"])))
         if record:
             # An nbgrader plugin may charge each notebook differently, so a stored penalty stands while it's current.
             if abs(record.notebook.penalty - stored_penalty) > 1e-5:
@@ -74,7 +74,9 @@ class GetScores(GetGrades):
     def _record(self, target: dict[str, str]) -> Grade | None:
         """Return None if the work has no score in the course, as for a dropped student, to show what's stored."""
         with contextlib.suppress(SyllabusError):  # the commands that apply course.toml report it
-            grade = _grades.of_student(self.config, target["db_url"], target["assignment"], target["student"])
+            grade = nbgrader_ext_grades.of_student(
+                self.config, target["db_url"], target["assignment"], target["student"]
+            )
             if grade and (grade.notebook.score is not None or grade.notebook.status == status.UNGRADABLE):
                 return grade
         return None

@@ -12,7 +12,7 @@ import importlib
 from types import SimpleNamespace
 from typing import Any
 
-from faultlab.workspace._globs import escape_names
+from faultlab.workspace.globs import escape_names
 
 # Every module of nbgrader that calls `glob.glob`.
 MODULES = (

@@ -13,7 +13,7 @@ from jinja2.runtime import Context
 from nbconvert.filters.markdown_mistune import IPythonRenderer, MarkdownWithMath
 
 from autograder.submissions.images import IMAGE_MB_MAX
-from faultlab.authoring import _dollars
+from faultlab.authoring import dollars
 from faultlab.i18n import N_, _
 from faultlab.markup import scrollable
 
@@ -122,7 +122,7 @@ def render(source: str, attachments: Attachments | None = None, top_heading: int
     """Render anyone's Markdown. HTML in it is shown as text, and the result loads nothing."""
     # The sanitizer defuses tags with a zero-width space, which would break "a<b" in a formula. A comment stays defused,
     # so that a grader sees everything that the learner wrote.
-    source = _dollars.restore(re.sub("<\u200b(?!!--)", "<", source))
+    source = dollars.restore(re.sub("<\u200b(?!!--)", "<", source))
     return _parse(source, Renderer(attachments or {}, top_heading=top_heading))
 
 

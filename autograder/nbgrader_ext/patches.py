@@ -26,26 +26,26 @@ from traitlets import import_item
 
 from autograder.logs import escape_record
 from autograder.nbgrader_ext import (
-    _formgrader_scores,
-    _score_audit,
-    _taking_turns,
     formgrader,
+    formgrader_scores,
     literal_paths,
+    score_audit,
     settings,
     source_hooks,
     stale_edits,
+    taking_turns,
 )
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
 from faultlab.atomic import atomic_write
-from faultlab.authoring import _markers
+from faultlab.authoring import markers
 from faultlab.i18n import N_, _, speaking
 
 
 @cache  # once per process
 def apply() -> None:
     literal_paths.take_names_literally()
-    _markers.extend_nbgrader()
+    markers.extend_nbgrader()
     replace(base, "find_all_files", supporting_files)
     replace(base, "FilesWriter", AtomicFilesWriter)
     # Each of nbgrader's commands logs under its class name, and its Python API logs under "traitlets".
@@ -56,11 +56,11 @@ def apply() -> None:
     api = nbgrader.apps.NbGraderAPI
     replace(api, "get_assignments", source_hooks.before_listing(api.get_assignments))
     for name in ("autograde", "collect", "generate_assignment"):
-        replace(api, name, _taking_turns.button(getattr(api, name)))
+        replace(api, name, taking_turns.button(getattr(api, name)))
     for app in (nbgrader.apps.AutogradeApp, nbgrader.apps.CollectApp, nbgrader.apps.GenerateAssignmentApp):
-        replace(app, "start", _taking_turns.command(app.start))
-    replace(formgrader_base, "NbGraderAPI", _formgrader_scores.PenalizedAPI)
-    put_grade = _score_audit.recording(GradeHandler.put)
+        replace(app, "start", taking_turns.command(app.start))
+    replace(formgrader_base, "NbGraderAPI", formgrader_scores.PenalizedAPI)
+    put_grade = score_audit.recording(GradeHandler.put)
     replace(GradeHandler, "put", stale_edits.rejecting_stale(put_grade, Grade, "manual_score", "extra_credit"))
     replace(CommentHandler, "put", stale_edits.rejecting_stale(CommentHandler.put, Comment, "manual_comment"))
     replace(Validator, "validate", _reporting_duplicates(Validator.validate))

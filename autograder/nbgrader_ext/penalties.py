@@ -10,10 +10,10 @@ from nbgrader.converters.base import BaseConverter, NbGraderException
 from nbgrader.plugins import LateSubmissionPlugin
 from nbgrader.preprocessors import AssignLatePenalties
 
-from autograder.grades import _calendar, _submission_times, syllabus
+from autograder.grades import calendar, submission_times, syllabus
 from autograder.grades.syllabus_dates import Applied
 from autograder.grades.syllabus_file import SyllabusError
-from autograder.nbgrader_ext import _grades
+from autograder.nbgrader_ext import grades
 
 
 def _root(config: Any) -> Path:
@@ -29,7 +29,7 @@ def require_valid_syllabus(exporter: Any) -> None:
     if not isinstance(converter, BaseConverter):
         return
     try:
-        for note in _submission_times.convert(root, map(Path, converter.assignments)):
+        for note in submission_times.convert(root, map(Path, converter.assignments)):
             converter.log.warning("%s", note)
         if not (root / syllabus.FILE).exists():
             return
@@ -55,9 +55,9 @@ class LatePolicy(LateSubmissionPlugin):
         days_late = None  # nbgrader passes only seconds, so look up the dates to count calendar days
         if isinstance(self.parent, AssignLatePenalties):
             submission = self.parent.gradebook.find_submission(self.parent.assignment_id, student_id)
-            days_late = _calendar.between(submission.duedate, submission.timestamp, rules.timezone).days_started
+            days_late = calendar.between(submission.duedate, submission.timestamp, rules.timezone).days_started
             if rules._free_days:
-                grade = _grades.of_student(self.config, self.parent.db_url, self.parent.assignment_id, student_id)
+                grade = grades.of_student(self.config, self.parent.db_url, self.parent.assignment_id, student_id)
                 days_late -= grade.late.free_days if grade else 0
         return rules.late.penalty(score, total_seconds_late, days_late)
 

@@ -47,15 +47,16 @@ from autograder.grades.status import (
 from autograder.judge.job import Job, Judged, Settings, versions
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, grader_error
-from autograder.nbgrader_ext import _own_work, penalties
-from autograder.nbgrader_ext._points import points_by_cell
+from autograder.nbgrader_ext import own_work, penalties
 from autograder.nbgrader_ext.exchange import (
     expected_notebooks,
 )
+from autograder.nbgrader_ext.points import points_by_cell
 from autograder.nbgrader_ext.recording import answers_in
 from autograder.sandbox import backends, watch
-from autograder.submissions import _released_files, sanitize, timestamps
 from autograder.submissions import files as submission_files
+from autograder.submissions import released_files as submissions_released_files
+from autograder.submissions import sanitize, timestamps
 from autograder.submissions.files import settle_names
 from faultlab import i18n
 from faultlab.authoring import plain_tests
@@ -119,9 +120,9 @@ def read_submitted(
     trusted: list[sanitize.Trusted],
     expected: list[str],
     released: Sequence[dict[str, Any]] = (),
-    released_files: _released_files.ReleasedFiles | None = None,
+    released_files: submissions_released_files.ReleasedFiles | None = None,
     text: str | None = None,
-) -> tuple[Any, _released_files.Merged]:
+) -> tuple[Any, submissions_released_files.Merged]:
     """Return the sanitized notebook, with the findings in its metadata, and every file for its sandbox.
 
     `text` is the file's content, if the caller has read it already."""
@@ -130,7 +131,7 @@ def read_submitted(
     if size <= sanitize.BYTES_MAX:
         data = path.read_bytes() if text is None else text.encode()
     notebooks, written_in = [f"{name}.ipynb" for name in expected], _language_in(data)
-    released_files = released_files or _released_files.ReleasedFiles()
+    released_files = released_files or submissions_released_files.ReleasedFiles()
     beside = released_files.merge(path.parent, notebooks, written_in)
     # `has_changed` compares the submission with these, so they can't depend on the release.
     submitted = submission_files.beside(path.parent, notebooks) if released_files.files() else beside
@@ -184,16 +185,16 @@ class SubmissionExporter(NotebookExporter):
         folders = [*map(Path, converter.assignments)]
         try:
             configured = JudgeExecute(parent=self).settings()
-            settings = _own_work.permit(configured, self.config, folders)
+            settings = own_work.permit(configured, self.config, folders)
             name = settings.starter().box_name
         except sandbox.NoSandbox as error:
-            converter.log.error(message := _own_work.rejection(error, configured, self.config, folders))
+            converter.log.error(message := own_work.rejection(error, configured, self.config, folders))
             raise NbGraderException(message) from error
         except ValueError as error:
             converter.log.error(str(error))
             raise NbGraderException(str(error)) from error
         if settings != configured:
-            converter.log.warning(_own_work.notice())
+            converter.log.warning(own_work.notice())
             return
         converter.log.info(backends.explain(name, bool(settings.sandbox)))
         if caution := sandbox.caution(name):
@@ -235,7 +236,7 @@ class SubmissionExporter(NotebookExporter):
             gradebook.db.commit()
         # The second pass reads a folder without what lies beside the notebook.
         released = released_versions(course, about["assignment"], about["notebook"])
-        files = _released_files.load(self.config, about["assignment"])
+        files = submissions_released_files.load(self.config, about["assignment"])
         notebook, self.beside = read_submitted(path, trusted, self._expected, released, files)
         self._submitted = [path.parent]
         examined = notebook.metadata.faultlab.doctor
@@ -374,7 +375,7 @@ class JudgeExecute(NbGraderPreprocessor):
     def _run(self, job: Job) -> Judged:
         # If an earlier job was exempt from the sandbox, that doesn't extend to these files.
         settings = replace(job.settings, unsafe=self.unsafe_no_sandbox)
-        settings = _own_work.permit(settings, self.config, getattr(self.parent, "_submitted", []))
+        settings = own_work.permit(settings, self.config, getattr(self.parent, "_submitted", []))
         return replace(job, settings=settings).run()
 
     def _refuse(self, nb: Any, reason: str) -> Judgement:

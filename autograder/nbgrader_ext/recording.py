@@ -1,7 +1,7 @@
 """Saves the judge's verdicts to the gradebook and to `verdicts.json`.
 
 1. A cell that we failed to judge gets no score, and is flagged for manual grading.
-2. When a written answer changes, its manual score and comment are set aside (`_changed_answers.py`). The answer is
+2. When a written answer changes, its manual score and comment are set aside (`changed_answers.py`). The answer is
    its text, its images, and any text that the learner added around it. If it's the last graded cell, the code below
    it counts too. Where an answer only may have changed, the score stays and is flagged for review. That covers a test,
    whose answer is all the code above it and the supporting files, and a task cell, whose answer could be anywhere.
@@ -19,10 +19,10 @@ from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solut
 
 from autograder.grades.status import RECORD
 from autograder.judge.job import versions
-from autograder.nbgrader_ext._changed_answers import ChangedAnswers
+from autograder.nbgrader_ext.changed_answers import ChangedAnswers
 from autograder.submissions.files import digest
 from faultlab.atomic import atomic_write
-from faultlab.checks.judging.summary import is_summary_cell
+from faultlab.checks.judging.results.summary import is_summary_cell
 
 NO_RESPONSE = "No response."  # as nbgrader writes it
 

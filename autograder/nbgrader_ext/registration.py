@@ -14,8 +14,8 @@ from traitlets.config import Config
 from traitlets.utils.importstring import import_item
 
 from autograder.grades.status import as_text
-from autograder.nbgrader_ext import _score_audit
-from autograder.nbgrader_ext._points import points_by_cell
+from autograder.nbgrader_ext import score_audit
+from autograder.nbgrader_ext.points import points_by_cell
 from autograder.submissions.files import read_notebook
 from faultlab.authoring.plain_tests import visible
 
@@ -97,7 +97,7 @@ def apply_points(gradebook: Gradebook, assignment: str, name: str, notebook: Any
             backup_rows.insert(0, ["assignment", "cell", "student_id", "score", "max_score"])
         with backup.open("a", encoding="utf-8", newline="") as file:
             csv.writer(file).writerows(backup_rows)
-    _score_audit.record_rescaling(backup.parent, rescaled)
+    score_audit.record_rescaling(backup.parent, rescaled)
     gradebook.db.commit()
     return [cell.name for cell in changed]
 

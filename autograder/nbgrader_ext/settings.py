@@ -19,7 +19,7 @@ from pathlib import Path
 from traitlets.config import Config
 from traitlets.config.loader import JSONFileConfigLoader, PyFileConfigLoader
 
-from autograder._context import override
+from autograder.context import override
 from autograder.grades.gradebook import address_in
 from faultlab.i18n import LANGUAGES, N_, _, default_language
 from faultlab.workspace import layout

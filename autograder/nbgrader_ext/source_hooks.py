@@ -8,7 +8,7 @@ from typing import Any
 from nbgrader.converters.base import NbGraderException
 from traitlets import import_item
 
-from faultlab.authoring import _lint, _origin, _warnings
+from faultlab.authoring import lint, origin, source_warnings
 from faultlab.authoring.markdown import BuildError
 from faultlab.i18n import LANGUAGES
 
@@ -36,7 +36,7 @@ def _release_problem(step: Any) -> str:
             _workflow("sources")._require_safe(course, name)
         translations = [root / "exercises" / language / name for language in LANGUAGES]
         for folder in dict.fromkeys([Path(step.src_path), *translations]):
-            _lint.check_release(root, folder, step.config)
+            lint.check_release(root, folder, step.config)
     except (BuildError, _workflow("course.CourseError")) as error:
         return str(error)
     return ""
@@ -48,10 +48,10 @@ def _solution_warnings(step: Any) -> list[str]:
     if course is None:
         return []
     name = step.coursedir.assignment_id
-    warnings = list(_warnings.ignored_files(course.root, name, step.coursedir.ignore))
-    if not _origin.is_unmodified(course.root, name):
-        warnings += _warnings.in_source(course.root, name, _workflow("sources")._own_source_folder(course, name))
-        warnings += _workflow("_reference").warnings(course, name)
+    warnings = list(source_warnings.ignored_files(course.root, name, step.coursedir.ignore))
+    if not origin.is_unmodified(course.root, name):
+        warnings += source_warnings.in_source(course.root, name, _workflow("sources")._own_source_folder(course, name))
+        warnings += _workflow("reference").warnings(course, name)
     return warnings
 
 

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from autograder.submissions import sanitize
 
-# The prefixes of a passed card and of all others. Copied from `faultlab.checks.judging.card`, which is slow to import.
+# The prefixes of a passed card and of all others. Copied from `results/card.py`, which is slow to import.
 RIGHT, OTHERS = "✓ ", ("✗ ", "◐ ", "○ ", "? ")
 
 

@@ -33,7 +33,7 @@ from autograder.workflow.check import Checked, cells_of, original_of, run_notebo
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.authoring import badge
-from faultlab.checks.judging.card import GRADER_ERROR, NOT_HERE
+from faultlab.checks.judging.results.card import GRADER_ERROR, NOT_HERE
 from faultlab.i18n import N_, _, language, ngettext, speaking
 from faultlab.widgets.kit.page import Recording, page
 from faultlab.workspace import kept

@@ -1,6 +1,6 @@
 """Renders a learner's code, plans, written answers, and check results as HTML, grouped by task.
 
-The learner's content is untrusted. `_cell_html` renders their code and Markdown, the templates escape everything else,
+The learner's content is untrusted. `cell_html` renders their code and Markdown, the templates escape everything else,
 and the enclosing page runs only its own script (`faultlab.widgets.kit.page`).
 """
 
@@ -12,12 +12,12 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from autograder.reports import _cell_html, portfolio_texts
+from autograder.reports import cell_html, portfolio_texts
 from autograder.reports.portfolio_plans import PLANS
 from autograder.reports.portfolio_tables import UNSET, Table
 from autograder.submissions.notebook_cells import without_snippets
 from autograder.workflow.check import Checked
-from faultlab.authoring._markers import STEP_NUMBER
+from faultlab.authoring.markers import STEP_NUMBER
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, RIGHT, WRONG, Verdict
 from faultlab.i18n import N_, _, language, ngettext
 from faultlab.widgets.kit import theme
@@ -108,10 +108,10 @@ def sections(
     def to_piece(cell: Mapping[str, Any], heading: str, error: str) -> Piece:
         name = cell_name(cell)
         if cell["cell_type"] != "code":
-            return Piece(_cell_html.render_markdown(cell), heading, cell=name, kind=TEXT)
+            return Piece(cell_html.render_markdown(cell), heading, cell=name, kind=TEXT)
         if drawn.get(name):
             return Piece(drawn[name], "" if name in PLANS else heading, trouble=error, cell=name, kind=PLAN)
-        code = _cell_html.listing(without_snippets(cell["source"]), (starters or {}).get(name, ()))
+        code = cell_html.listing(without_snippets(cell["source"]), (starters or {}).get(name, ()))
         remark = ""
         if name == "ledger-idempotency":
             remark = _("Keys are scoped to the paying account, so one customer's key can't block another's payment.")

@@ -6,8 +6,8 @@ from typing import Any
 from autograder.reports.portfolio_tables import Plan
 from faultlab.checks.exercises.backup import plan_schema as backup
 from faultlab.checks.exercises.bank import bank_plans as bank
-from faultlab.checks.exercises.bank.recovery import DRILLS, FAILBACK_STEPS
-from faultlab.checks.exercises.cap import strategies
+from faultlab.checks.exercises.bank.recovery.checks import DRILLS, FAILBACK_STEPS
+from faultlab.checks.exercises.cap import plan_schema
 from faultlab.i18n import N_
 from faultlab.models.dr_plan import OLD_STEP_KEYS, STEP_NAMES, STRATEGY_NAMES
 
@@ -131,7 +131,7 @@ CAP_STRATEGY = Plan(
         "accept": N_("accept them"), "reject": N_("reject them"), "serve_stale": N_("serve stale data"),
         "mark_stale": N_("serve stale data with a warning"),
     },
-    strategies.OLD_KEYS | _old_names(*strategies.CHOICES.values()),
+    plan_schema.OLD_KEYS | _old_names(*plan_schema.CHOICES.values()),
 )
 POLICIES = Plan(
     "POLICIES", N_("Retry policies"),

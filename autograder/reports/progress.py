@@ -11,19 +11,19 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from autograder.grades import _full_credit, _timezones, final_grade, syllabus_dates
+from autograder.grades import final_grade, full_credit, syllabus_dates, timezones
 from autograder.grades import status as grade_status
-from autograder.grades._entered import remarks_of, score_of
-from autograder.grades._record import ClassGrades
-from autograder.grades._score_log import login_name
+from autograder.grades.entered import remarks_of, score_of
 from autograder.grades.final_grade import DEFAULT, Points, Scheme
+from autograder.grades.record import ClassGrades
+from autograder.grades.score_log import login_name
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Cells, Row, aligned, points_of
-from autograder.reports import _class_table, syllabus_summary
+from autograder.reports import class_table, syllabus_summary
 from autograder.reports.last_run import LastRun, last_run
 from autograder.submissions.files import notebook_named
 from autograder.submissions.student_ids import Spellings
-from autograder.workflow import _grades, _scores
+from autograder.workflow import grades, scores
 from autograder.workflow.course import Course
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, ngettext, number
@@ -46,9 +46,9 @@ def summary(course: Course, student: str | None = None) -> str:
 def _read(course: Course, student: str | None = None) -> tuple[ClassGrades, list[str]]:
     """Return the grades, and any warnings about the course or about `student`."""
     if course.role == "student":
-        return _scores.own_grades(course), []
-    record = _grades.read(course, warn_about=student, with_practice=True)
-    notes = _timezones.warnings(course.syllabus._timezone_name)
+        return scores.own_grades(course), []
+    record = grades.read(course, warn_about=student, with_practice=True)
+    notes = timezones.warnings(course.syllabus._timezone_name)
     if record.outdated:
         notes.append(syllabus_dates.outdated_note(record.outdated))
     return record, [*notes, *record.warnings]
@@ -65,7 +65,7 @@ def _summary(course: Course, record: ClassGrades, student: str | None) -> str:
     if student is None and is_class:
         dues = {row["assignment"]: row["duedate"] for row in rows}
         heading = syllabus_summary.lines(course.syllabus, dues)
-        heading[-1:-1] = _full_credit.policy_notes(course.syllabus)  # above the blank line
+        heading[-1:-1] = full_credit.policy_notes(course.syllabus)  # above the blank line
         return "\n".join([*heading, _class_text(record)])
     if student not in (None, *students):
         text = N_(
@@ -83,8 +83,8 @@ def _class_text(record: ClassGrades) -> str:
         return _("Nothing has been graded yet.")
     # With one score for each student, and no names or totals, a plain list says it all.
     for student in record.students:
-        if len(student.grades) > 1 or student.counted or _class_table.full_name(student):
-            return _class_table.render(record)
+        if len(student.grades) > 1 or student.counted or class_table.full_name(student):
+            return class_table.render(record)
     return of_class(record.rows, record.scheme)
 
 
@@ -136,7 +136,7 @@ def _total(grade: final_grade.Block) -> tuple[str, str]:
         return "", _("excused")
     total = grade.total
     score = _("{score} of {points}", score=number(total.earned, 1), points=final_grade.POINTS)
-    return score, "; ".join(_class_table.total_remarks(grade))
+    return score, "; ".join(class_table.total_remarks(grade))
 
 
 def _outcome(grade: final_grade.Block) -> str:

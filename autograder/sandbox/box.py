@@ -18,8 +18,8 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from autograder.sandbox import cgroup, folders, launch, seccomp, watch
-from autograder.sandbox._spares import Spares
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Limits, ProcessEnded, SandboxedProcess
+from autograder.sandbox.spares import Spares
 from autograder.sandbox.view import View, below, build_course_kit, build_kit, compile_kit, landlock_rules
 
 BUBBLEWRAP, LANDLOCK, NONE = "bubblewrap", "landlock", "none"

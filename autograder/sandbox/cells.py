@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from autograder.sandbox import watch
-from autograder.sandbox._fair_time import Deadline
+from autograder.sandbox.fair_time import Deadline
 from autograder.sandbox.kernel import NOTE_CHARS_MAX, NOTES_MAX
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Message, ProcessEnded, SandboxedProcess
 

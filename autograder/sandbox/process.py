@@ -28,7 +28,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from autograder.sandbox import _fair_time, cgroup, watch
+from autograder.sandbox import cgroup, fair_time, watch
 
 MIB = 1 << 20
 REASONS = (
@@ -390,10 +390,10 @@ class SandboxedProcess:
 
     def _watch(self) -> None:
         turn = 0
-        _fair_time.METER.add(self._popen.pid)
+        fair_time.METER.add(self._popen.pid)
         while not self._ended.is_set():
             self._drain(WATCH_INTERVAL_S)
-            _fair_time.METER.sample()
+            fair_time.METER.sample()
             turn += 1
             if self._popen.poll() is not None:
                 self._drain(0)
@@ -403,10 +403,10 @@ class SandboxedProcess:
             if verdict is not None:
                 self._end(*verdict)
             elif not self._in_use.is_set():
-                _fair_time.METER.remove(self._popen.pid)  # or the whole wait would count as a stall
+                fair_time.METER.remove(self._popen.pid)  # or the whole wait would count as a stall
                 self._in_use.wait()
-                _fair_time.METER.add(self._popen.pid)
-        _fair_time.METER.remove(self._popen.pid)
+                fair_time.METER.add(self._popen.pid)
+        fair_time.METER.remove(self._popen.pid)
 
     def _drain(self, wait_s: float) -> None:
         """Read what was written past the protocol; keep the beginning."""

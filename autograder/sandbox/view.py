@@ -1,7 +1,7 @@
 """The files that a sandboxed process can see: Python, its libraries, and a small *kit* that replaces the course.
 
 1. The kit has the worker, the launcher, `kernel/`, and a stub `faultlab` package, in which only `errors`, `sim`, and
-   the checks' RPC server are real. It has no reference models or hidden checks.
+   `checks.runtime` are real. It has no reference models or hidden checks.
 2. The libraries are the running Python's site-packages, minus `faultlab` and `autograder`. Their `.pth` files aren't
    processed, so an editable install doesn't expose the repository.
 3. Everything is read-only.
@@ -20,27 +20,6 @@ from pathlib import Path
 from autograder.sandbox import folders
 
 HERE = Path(__file__).resolve().parent
-# The only parts of the checks that run next to the learner's code.
-JUDGING_MODULES = (
-    "_lane_pool",
-    "_leftover_threads",
-    "_constants",
-    "_leftovers",
-    "_payment_world",
-    "_sharing",
-    "_sql_batches",
-    "_sql_state",
-    "_sql_threads",
-    "program",
-    "scripts",
-    "servant",
-    "shapes",
-    "sql_client",
-    "sql_service",
-    "transfer",
-    "wire",
-    "world_steps",
-)
 GRADER = HERE.parent
 
 
@@ -88,11 +67,10 @@ def build_kit() -> Path:
     without_caches = shutil.ignore_patterns("__pycache__")
     shutil.copytree(HERE / "stub" / "faultlab", kit / "faultlab", ignore=without_caches)
     shutil.copytree(HERE / "kernel", kit / "kernel", ignore=without_caches)
-    shutil.copytree(course / "sim", kit / "faultlab" / "sim", ignore=without_caches, copy_function=_copy_with_bytecode)
+    for part in ("sim", "checks/runtime"):
+        target = kit / "faultlab" / part
+        shutil.copytree(course / part, target, ignore=without_caches, copy_function=_copy_with_bytecode)
     shutil.copy(course / "errors.py", kit / "faultlab")
-    for name in JUDGING_MODULES:
-        module = Path("checks", "judging", f"{name}.py")
-        _copy_with_bytecode(course / module, kit / "faultlab" / module)
     for name in ("worker.py", "launch.py"):
         shutil.copy(HERE / name, kit)
     for cache in matplotlib_cache().glob("fontlist-*.json"):
@@ -122,7 +100,7 @@ def build_course_kit() -> Path:
 
 def compile_kit(kit: Path) -> None:
     """Precompile the kit. Workers can't write bytecode, so each one would otherwise compile what it imports."""
-    for folder in ("sim", "sim/history", "checks/judging"):
+    for folder in ("sim", "sim/history", "checks/runtime"):
         compileall.compile_dir(kit / "faultlab" / folder, maxlevels=0, quiet=2)
     _make_readable(kit)
 

@@ -11,7 +11,7 @@ beside a learner's code.
    {"ev": "started"} say what time is not the cell's.
 3. {"op": "put", "name", "data"} appends data (base64) to a file in the folder in which the cells run.
 4. {"op": "detect_hangs", "limit_s"}, sent before the first cell, turns on `kernel/hangs.py`.
-5. Every other operation goes to the servant (`faultlab.checks.judging.servant`), which calls the objects that the cells
+5. Every other operation goes to the servant (`faultlab.checks.runtime.servant`), which calls the objects that the cells
    defined.
 6. It ends when its input ends.
 
@@ -315,9 +315,9 @@ def begin() -> tuple[Link, Cells, Any]:
     # The servant needs only a few modules of the simulator. The package's own imports wait for a cell that wants them.
     laboratory = sys.modules["faultlab.sim"] = types.ModuleType("faultlab.sim")
     laboratory.__path__ = [f"{here}/faultlab/sim"]
-    from faultlab.checks.judging.servant import Servant
+    from faultlab.checks.runtime.servant import Servant
 
-    importlib.import_module("faultlab.checks.judging.program")
+    importlib.import_module("faultlab.checks.runtime.program")
     del sys.modules["faultlab.sim"]
     load_kernel(f"{here}/kernel")
     find_own_modules_last()

@@ -23,8 +23,8 @@ from pathlib import Path
 from typing import Any
 
 from autograder.submissions import sanitize
-from faultlab._format import first_few
 from faultlab.atomic import atomic_write
+from faultlab.formatting import first_few
 from faultlab.i18n import N_, _, ngettext
 
 # Enough for modules, tables, and a small data set. The sandbox has room for four times as much.

@@ -9,7 +9,7 @@ import datetime
 import re
 from pathlib import Path
 
-from autograder.submissions import _time_text
+from autograder.submissions import time_text
 from autograder.submissions.files import TIMESTAMP, copies, entries, is_gap, is_notebook
 from faultlab.atomic import atomic_write
 
@@ -44,7 +44,7 @@ def settle_time(folder: Path) -> datetime.datetime | None:
 def written_in(path: Path) -> str:
     """Return the time in a timestamp file, formatted for nbgrader, or "" if there's none. The file isn't changed."""
     try:
-        return f"{time_in(_time_text.read_file(path))} UTC"
+        return f"{time_in(time_text.read_file(path))} UTC"
     except (ValueError, OverflowError):
         return ""
 
@@ -57,12 +57,12 @@ def unreadable(folder: Path) -> Path:
 def time_in(text: str) -> datetime.datetime:
     """Read a stored time, which is in UTC unless it names a zone. Raises ValueError if it's invalid.
 
-    For a time that a person has just written, use `grades._timezones.read`, which knows the course's zone."""
+    For a time that a person has just written, use `grades.timezones.read`, which knows the course's zone."""
     if AS_SUBMITTED.fullmatch(text):
         return datetime.datetime.fromisoformat(text.removesuffix(" UTC"))  # a fast path that avoids dateutil
     from dateutil import tz
 
-    wall, zone_name, offset_s = _time_text.parse(text)
+    wall, zone_name, offset_s = time_text.parse(text)
     if offset_s is not None or zone_name is None:
         return wall - datetime.timedelta(seconds=offset_s or 0)
     zone = tz.gettz(zone_name)

@@ -11,12 +11,13 @@ from typing import Any, NamedTuple
 
 from autograder.judge import confined
 from autograder.judge.runner import Cell, Judgement, Limits, judge_cells
-from autograder.submissions import _released_files, files, preflight, sanitize
-from autograder.workflow import _other_copies
+from autograder.submissions import files, preflight, sanitize
+from autograder.submissions import released_files as submissions_released_files
+from autograder.workflow import other_copies
 from autograder.workflow.course import Course, CourseError, _as_course_error, trusted_in
 from faultlab.checks.judging import custom
-from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, Verdict
-from faultlab.checks.judging.summary import Summary, check_in, outline
+from faultlab.checks.judging.results.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, Verdict
+from faultlab.checks.judging.results.summary import Summary, check_in, outline
 from faultlab.i18n import N_, _
 from faultlab.sim.audit import HASH_SEEDS
 
@@ -59,11 +60,11 @@ def warnings_for(course: Course, path: Path) -> list[str]:
     original = original_of(course, path)
     released = course.released_versions(original.parent.name, original.stem)
     findings = preflight.inspect(path, trusted_in(files.read_notebook(original)), released).findings
-    supporting = _released_files.load(course.config, original.parent.name, course.role == "student")
+    supporting = submissions_released_files.load(course.config, original.parent.name, course.role == "student")
     # The notebook may be in a folder of downloads, so don't warn about the unrelated files that were left out.
     merged = replace(supporting.merge(path.parent, {path.name}, None, links=True), left=[])
     is_in_work = path.resolve().is_relative_to(course.work.resolve())
-    copies = _other_copies.warnings(course, original.parent.name) if is_in_work else []
+    copies = other_copies.warnings(course, original.parent.name) if is_in_work else []
     return [*copies, *findings, *merged.warnings()]
 
 
@@ -94,7 +95,7 @@ def _load(course: Course, path: Path) -> tuple[dict[str, Any], dict[str, bytes]]
     with _as_course_error(ValueError):
         # Not the copy next to `path`, which may be someone else's submission.
         custom.load(custom.read(original.parent / custom.BESIDE_NOTEBOOK))
-    released_files = _released_files.load(course.config, original.parent.name, course.role == "student")
+    released_files = submissions_released_files.load(course.config, original.parent.name, course.role == "student")
     if course.role == "student":
         # Only the instructor's configuration says which files may be edited, so assume that they all may.
         released_files = replace(released_files, starters=frozenset(released_files.files()))

@@ -12,17 +12,17 @@ from typing import Any
 
 from nbgrader.api import Assignment, Gradebook, MissingEntry, SubmittedAssignment
 
-from autograder.grades import _calendar, _compute, _full_credit, _submission_times, _timezones, status
-from autograder.grades._extensions import Extensions
-from autograder.grades._record import Grade
+from autograder.grades import calendar, compute, full_credit, status, submission_times, timezones
+from autograder.grades.extensions import Extensions
+from autograder.grades.record import Grade
 from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.grades.text import Row, aligned
 from autograder.nbgrader_ext.penalties import update_penalty
-from autograder.submissions import _provenance, files, timestamps, versions
+from autograder.submissions import files, provenance, timestamps, versions
 from autograder.submissions.student_ids import Spellings
-from autograder.workflow import _regrouping, enrolled, grading_state
+from autograder.workflow import enrolled, grading_state, regrouping
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _, ngettext
@@ -106,7 +106,7 @@ def _sync_timestamp(course: Course, assignment: str, submission: SubmittedAssign
     """Copy a changed timestamp to work that's already graded, along with the secret that fetches its feedback."""
     student = submission.student_id
     submitted, graded = (course.grading / step / student / assignment for step in ("submitted", "autograded"))
-    _submission_times.convert(course.root, [submitted])
+    submission_times.convert(course.root, [submitted])
     timestamp = timestamps.settle_time(submitted)
     if timestamp == submission.timestamp:
         return
@@ -125,14 +125,14 @@ def _convert_times(course: Course, assignment: str) -> list[str]:
     """Rewrite hand-written timestamps in UTC, and return what staff should know about them and about `timezone`."""
     submitted = course.grading / "submitted"
     folders = [submitted / student / assignment for student in files.students(submitted, assignment)]
-    return [*_timezones.warnings(course.syllabus._timezone_name), *_submission_times.convert(course.root, folders)]
+    return [*timezones.warnings(course.syllabus._timezone_name), *submission_times.convert(course.root, folders)]
 
 
-def _parse_span(text: str) -> _calendar.Span:
+def _parse_span(text: str) -> calendar.Span:
     """Parse an extension. Weeks and days are calendar days, but hours and minutes are elapsed time."""
     total = duration_in(text)
     days = sum(int(count) * {"w": 7, "d": 1}.get(unit, 0) for count, unit in PART.findall(text))
-    return _calendar.Span(days, total - datetime.timedelta(days=days))
+    return calendar.Span(days, total - datetime.timedelta(days=days))
 
 
 def duration_in(text: str) -> datetime.timedelta:
@@ -150,21 +150,21 @@ def set_due(course: Course, assignment: str, text: str) -> str:
     try:
         if not DATE_AND_TIME.match(text):
             raise ValueError(text)
-        reading = _timezones.read(text, syllabus.timezone if syllabus._timezone_name else None)
+        reading = timezones.read(text, syllabus.timezone if syllabus._timezone_name else None)
     except (ValueError, OverflowError) as error:
         message = N_('Invalid due date {text!r}. Include both the date and the time, as in "2026-03-02 22:00 +0300".')
         raise CourseError(_(message, text=text)) from error
     due = reading.times[-1]
     if len(reading.times) > 1:
         message = N_('A clock change skips or repeats this time. Add the UTC offset, as in "{time}".')
-        raise CourseError(_(message, time=f"{_calendar.in_zone(due, reading.zone):%Y-%m-%d %H:%M %z}"))
+        raise CourseError(_(message, time=f"{calendar.in_zone(due, reading.zone):%Y-%m-%d %H:%M %z}"))
     if (configured := syllabus.due(assignment)) and configured != due:
         message = N_("{name} is due {when} in {file}. Change the date there, or remove it to use --due.")
         raise CourseError(_(message, name=assignment, when=syllabus.local(configured), file=FILE))
     with course.api.gradebook as gradebook:
         gradebook.update_or_create_assignment(assignment, duedate=due)
     apply_syllabus(course, assignment)
-    return _timezones.note(text, due, reading)
+    return timezones.note(text, due, reading)
 
 
 def extend(
@@ -178,10 +178,10 @@ def extend(
             "Unknown student {student}. Check the ID, or add the student with `nbgrader db student add {student}`."
         )
         raise CourseError(_(text, student=unknown[0]))
-    _store_extension(course, assignment, students, _calendar.Span(days, extension))
+    _store_extension(course, assignment, students, calendar.Span(days, extension))
 
 
-def _store_extension(course: Course, assignment: str, students: Sequence[str], span: _calendar.Span) -> None:
+def _store_extension(course: Course, assignment: str, students: Sequence[str], span: calendar.Span) -> None:
     with course.api.gradebook as gradebook:
         record = gradebook.find_assignment(assignment)
         if record.duedate is None:
@@ -206,13 +206,13 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
     yield _("{name} is due {when}.", name=assignment, when=when)
     if syllabus.late:
         yield from syllabus._late_rules()
-        yield from _full_credit.policy_notes(syllabus, assignment)
+        yield from full_credit.policy_notes(syllabus, assignment)
         if has_late_plugin(course.config):
             yield _("The late policy in {file} overrides the one in nbgrader_config.py.", file=FILE)
     practice = [] if syllabus.uses(assignment) else [assignment]
     folders = status.Folders(course.config)
     with grading_state._gradebook(course) as gradebook:
-        grades = _compute.class_grades(gradebook, folders, syllabus, [assignment], practice=practice).grades
+        grades = compute.class_grades(gradebook, folders, syllabus, [assignment], practice=practice).grades
     rows = [grade.notebook.row for grade in grades]
     listed = [grade for grade in grades if grade.notebook.row["late"] or grade.notebook.row["extension"]]
     if table := [_table_row(grade, syllabus) for grade in listed]:
@@ -234,7 +234,7 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
 def _table_row(grade: Grade, syllabus: Syllabus) -> tuple[str, ...]:
     row = grade.notebook.row
     submitted = syllabus.local(row["timestamp"]) if row["timestamp"] else "–"
-    extension = str(_calendar.between(row["duedate"], _deadline(row), syllabus.timezone))
+    extension = str(calendar.between(row["duedate"], _deadline(row), syllabus.timezone))
     return row["student_id"], submitted, extension or "–", syllabus.local(_deadline(row)), str(grade)
 
 
@@ -249,11 +249,11 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
         "{student}: a late submission replaced the on-time one from {when}, which is saved in {path}. To count "
         "the new one as on time, run `faultlab deadline` with --extend."
     )
-    team_of = {member: team for team in _regrouping.current_teams(course, assignment) for member in team.members}
+    team_of = {member: team for team in regrouping.current_teams(course, assignment) for member in team.members}
     for row in late:
         student = row["student_id"]
         replaced = versions.replaced(course.grading, student, assignment)
-        earlier = [old for old in replaced if _regrouping.belongs(_provenance.read(old.path), team_of.get(student))]
+        earlier = [old for old in replaced if regrouping.belongs(provenance.read(old.path), team_of.get(student))]
         earlier += sent[student]
         if on_time := [version for version in earlier if version.time <= _deadline(row)]:
             last = max(on_time)

@@ -12,12 +12,12 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import _calendar, score_summary, status
+from autograder.grades import calendar, score_summary, status
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import score_of
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import files, versions
-from autograder.workflow import _team_feedback
+from autograder.workflow import team_feedback
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
@@ -78,7 +78,7 @@ def _own_grade(course: Course, assignment: str, sent: list[versions.Version]) ->
 
 
 def _team_grade(course: Course, assignment: str, sent: list[versions.Version]) -> dict[str, Any]:
-    if not (pages := _team_feedback.fetch_feedback(course, assignment)):
+    if not (pages := team_feedback.fetch_feedback(course, assignment)):
         return {}
     graded_at = datetime.datetime.fromtimestamp(pages[0].stat().st_mtime, datetime.UTC).replace(tzinfo=None)
     return _grade(pages, is_outdated=any(version.time > graded_at for version in sent))
@@ -160,7 +160,7 @@ def _describe_lateness(
     if first_sent <= deadline:
         text = N_("The deadline was {due}, but this work hasn't changed since {when}, so it's still on time.")
         return _(text, due=due, when=syllabus.local(first_sent))
-    warning = _(late_text, due=due, time=_calendar.between(deadline, first_sent, syllabus.timezone))
+    warning = _(late_text, due=due, time=calendar.between(deadline, first_sent, syllabus.timezone))
     if late_replaces and sent[0].time <= deadline:
         warning += " " + _("This replaces your on-time submission. To undo that, submit the earlier version again.")
     return warning

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from autograder import errors
-from autograder.grades import _submission_times, enrollment, gradebook, status
+from autograder.grades import enrollment, gradebook, status, submission_times
 from autograder.submissions import files, student_ids, timestamps
 from autograder.workflow import enrolled
 from autograder.workflow.course import _INVALID_ID, NAME, Course, CourseError
@@ -97,7 +97,7 @@ def needs_grading(course: Course, assignment: str, student: str) -> bool:
     graded, submitted = (course.grading / step / student / assignment for step in ("autograded", "submitted"))
     expected = course.expected(assignment)
     try:
-        _submission_times.convert(course.root, [submitted])
+        submission_times.convert(course.root, [submitted])
         timestamps.settle_time(submitted)
         if not status.is_complete(graded, expected) or status.has_changed(submitted, graded, expected):
             return True

@@ -14,7 +14,7 @@ from typing import Any
 from autograder import errors
 from autograder.grades import enrollment, gradebook
 from autograder.submissions import files, student_ids, timestamps
-from autograder.workflow import _team_feedback, grading_state, teams
+from autograder.workflow import grading_state, team_feedback, teams
 from autograder.workflow.course import Course, CourseError, run_step
 from faultlab.i18n import N_, _
 
@@ -101,7 +101,7 @@ def give_feedback(course: Course, assignment: str, student: str) -> list[Path]:
     marked_ns = marker.stat().st_mtime_ns
     run_step(course, GenerateFeedback, assignment, student, force=True)
     run_step(course, course.api.exchange.ReleaseFeedback, assignment, student)
-    _team_feedback.deliver(course, assignment, student)
+    team_feedback.deliver(course, assignment, student)
     # A grader may have saved a score in the meantime, which these pages don't have.
     with contextlib.suppress(FileNotFoundError):
         if marker.stat().st_mtime_ns == marked_ns:

@@ -10,8 +10,8 @@ from typing import Any
 
 from autograder import errors
 from autograder.nbgrader_ext import publishing
-from autograder.submissions import _released_files, files, preflight, sanitize
-from autograder.workflow import _other_copies, _team_feedback, enrolled, grading_state, releasing
+from autograder.submissions import files, preflight, released_files, sanitize
+from autograder.workflow import enrolled, grading_state, other_copies, releasing, team_feedback
 from autograder.workflow.course import Course, CourseError, run_step, trusted_in
 from faultlab.atomic import atomic_folder
 from faultlab.i18n import N_, _
@@ -124,8 +124,8 @@ def submit(
         raise CourseError(_(text, path=course.shown(folder), name=assignment))
     student = grading_state.id_or_username(student) if student or course.role == "solo" else course.user
     originals = files.notebooks(released_folder)
-    supporting = _released_files.load(course.config, assignment, course.role == "student")
-    findings = _other_copies.warnings(course, assignment, just_saved=as_clicked is not None)
+    supporting = released_files.load(course.config, assignment, course.role == "student")
+    findings = other_copies.warnings(course, assignment, just_saved=as_clicked is not None)
     findings += supporting.merge(folder, {original.name for original in originals}, None, links=True).warnings()
     for original in originals:
         path = files.notebook_named(folder, original.stem) or folder / original.name
@@ -210,4 +210,4 @@ def fetch_feedback(course: Course, assignment: str) -> None:
     if sent and (course.exchange / "feedback").is_dir():
         # nbgrader needs a student ID, but fetches every page no matter which one it gets.
         run_step(course, course.api.exchange.FetchFeedback, assignment, sent.name.partition("+")[0])
-    _team_feedback.fetch_feedback(course, assignment)
+    team_feedback.fetch_feedback(course, assignment)

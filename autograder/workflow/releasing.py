@@ -6,7 +6,7 @@ from pathlib import Path
 
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import publishing
-from autograder.workflow import _locking, sources
+from autograder.workflow import locking, sources
 from autograder.workflow.course import Course, CourseError, _as_course_error, run_step
 from faultlab.authoring import assignments
 from faultlab.i18n import LANGUAGES, N_, _, default_language
@@ -26,7 +26,7 @@ def release_now(course: Course, assignment: str) -> list[str]:
     """Rebuild an assignment and release it, whatever its date, replacing any earlier release. Returns warnings."""
     _publish_syllabus(course)
     require_used(course, assignment)
-    with _locking.lock(course, _locking.announce_wait):
+    with locking.lock(course, locking.announce_wait):
         sources.register(course, assignment)
         sources._require_safe(course, assignment)  # the step checks this too, but its error would point to the log
         step = run_step(course, course.api.exchange.ReleaseAssignment, assignment, "*", force=True)
@@ -93,7 +93,7 @@ def prepare_all(course: Course, on_error: Callable[[Exception], None]) -> None:
     def attempt(step: Callable[..., object], *arguments: str) -> bool:
         try:
             # JupyterLab is already open, so its button may be preparing the same exercise.
-            with _locking.lock(course, wait=lambda: None):
+            with locking.lock(course, wait=lambda: None):
                 step(course, *arguments)
         except Exception as error:
             on_error(error)

@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from autograder.submissions import files as submission_files
-from autograder.workflow import _locking
+from autograder.workflow import locking
 from autograder.workflow.course import NAME, Course, CourseError, _as_course_error
 from faultlab.atomic import atomic_path
-from faultlab.authoring import _lint, _origin, assignments, edits
+from faultlab.authoring import assignments, edits, lint, origin
 from faultlab.authoring.markdown import ASSIGNMENTS, BuildError
-from faultlab.checks.judging.summary import check_in
+from faultlab.checks.judging.results.summary import check_in
 from faultlab.console import escape_controls
 from faultlab.i18n import LANGUAGES, N_, _, default_language
 from faultlab.workspace import builds, layout
@@ -61,7 +61,7 @@ def prepare_formgrader(course: Course) -> None:
 def _prepare_without_waiting(course: Course, assignment: str) -> None:
     """Waiting for the grading lock would stall the Jupyter server."""
     try:
-        with _locking.lock_within(course, timeout_s=0):
+        with locking.lock_within(course, timeout_s=0):
             prepare(course, assignment)
     except TimeoutError:
         _build(course, assignment, with_solutions=True)  # enough for Formgrader to list it
@@ -144,11 +144,11 @@ def _checked_plan(course: Course, assignment: str) -> assignments.Plan:
     try:
         plan = assignments.plan(root, assignment, config)
     except BuildError:
-        _lint.check_source(root, assignment, config)  # unlike nbgrader's errors, this names the line
+        lint.check_source(root, assignment, config)  # unlike nbgrader's errors, this names the line
         raise
     released = {path: data for path, data in plan.files.items() if path.startswith("exercises/")}
     if not all(assignments.is_current(root / path, data) for path, data in released.items()):
-        _lint.check_source(root, assignment, config)
+        lint.check_source(root, assignment, config)
     return plan
 
 
@@ -156,9 +156,9 @@ def _require_safe(course: Course, assignment: str) -> None:
     """Raise CourseError if an assignment's source would release an answer, or has a rubric that doesn't add up."""
     with _as_course_error(BuildError):
         if folder := _own_source_folder(course, assignment):
-            _lint.check_notebooks(course.root, folder, course.config)
-        elif not _origin.is_unmodified(course.root, assignment):
-            _lint.check_source(course.root, assignment, course.config)
+            lint.check_notebooks(course.root, folder, course.config)
+        elif not origin.is_unmodified(course.root, assignment):
+            lint.check_source(course.root, assignment, course.config)
 
 
 def _own_source_folder(course: Course, assignment: str) -> Path | None:

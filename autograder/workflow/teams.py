@@ -1,21 +1,21 @@
 """Team submissions: every member gets a copy of the team's latest work, and so a grade and feedback of their own.
 
 A copy keeps the submission's time but not its secret, which belongs to the member who submitted. Work that a copy
-replaces moves to `grading/replaced/`, and comes back if the student leaves the team (`_regrouping.py`).
+replaces moves to `grading/replaced/`, and comes back if the student leaves the team (`regrouping.py`).
 """
 
 import datetime
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.grades._team_names import is_placeholder
 from autograder.grades.enrollment import Enrollment, Team
-from autograder.submissions import _provenance, files, swapping, timestamps, versions
-from autograder.submissions._provenance import Origin
+from autograder.grades.team_names import is_placeholder
+from autograder.submissions import files, provenance, swapping, timestamps, versions
+from autograder.submissions.provenance import Origin
 from autograder.submissions.student_ids import key
-from autograder.workflow import _regrouping, _team_choice, _team_scores
-from autograder.workflow._unmarked_copies import Authors
+from autograder.workflow import regrouping, team_choice, team_scores
 from autograder.workflow.course import Course, run_step
+from autograder.workflow.unmarked_copies import Authors
 from faultlab.i18n import N_, _
 
 
@@ -38,14 +38,14 @@ def share(course: Course, assignment: str, blocked: dict[str, str] | None = None
     """Copy each team's latest work and its extension to its members. Returns notes for the instructor.
 
     If it's unclear which work is the latest, each member is added to `blocked` with the reason."""
-    from autograder.workflow import _team_extensions
+    from autograder.workflow import team_extensions
 
-    notes = _regrouping.settle(course, assignment)
+    notes = regrouping.settle(course, assignment)
     if notes and (course.exchange / "inbound").is_dir():
         # A former team's copy may have kept the student's own work from being collected.
         run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
     notes += _share_work(course, assignment, {} if blocked is None else blocked)
-    return notes + _team_extensions.share(course, assignment)
+    return notes + team_extensions.share(course, assignment)
 
 
 def _share_work(course: Course, assignment: str, blocked: dict[str, str]) -> list[str]:
@@ -141,9 +141,9 @@ def _share_within(
         eligible = _starting_work(eligible, superseded)
     # A correction, or a return to earlier work, counts even though its timestamp isn't the latest.
     changed = [work for work in eligible if work.state != team.shared.get(work.member)]
-    chosen = [work for work in eligible if _team_choice.is_chosen(work.folder, team.members)]
+    chosen = [work for work in eligible if team_choice.is_chosen(work.folder, team.members)]
     candidates = chosen or changed or eligible
-    if not _team_choice.has_clear_latest((work.fingerprint, work.timestamp) for work in candidates):
+    if not team_choice.has_clear_latest((work.fingerprint, work.timestamp) for work in candidates):
         text = N_(
             "{team}: {names} submitted different work, and its times don't show which is the latest. Import the times "
             "with --times, or choose whose counts by importing it with --student."
@@ -159,25 +159,25 @@ def _share_within(
         sender = author if author and author not in receivers else source.member
         notes.append(_(text, team=team.name, student=sender, names=", ".join(receivers)))
     if changed and author != source.member:
-        _provenance.write(source.folder, source.origin)  # the next correction is compared with this one
+        provenance.write(source.folder, source.origin)  # the next correction is compared with this one
     for member, work in receivers.items():
         is_same_work = work.fingerprint == source.fingerprint
         if is_new_team and not is_same_work:
-            _team_scores.withdraw(course, assignment, member)
+            team_scores.withdraw(course, assignment, member)
         else:
-            _team_scores.save(course, assignment, member, restore_later=is_new_team)
-        kept = _regrouping.copy(course, source.folder, work.folder, source.origin)
+            team_scores.save(course, assignment, member, restore_later=is_new_team)
+        kept = regrouping.copy(course, source.folder, work.folder, source.origin)
         if kept and not (is_same_work and work in eligible):
             notes.append(_("{student}: the earlier work was moved to {path}.", student=member, path=course.shown(kept)))
     team.shared = {work.member: work.state for work in all_work} | dict.fromkeys(receivers, source.state)
-    _team_choice.forget(work.folder for work in chosen)
+    team_choice.forget(work.folder for work in chosen)
     return notes
 
 
 def _work_of(member: str, folder: Path) -> _Work:
     state = swapping.state_of(folder)
     fingerprint, _space, timestamp = state.partition(" ")
-    return _Work(member, folder, _provenance.read(folder) or Origin(author=member), state, fingerprint, timestamp)
+    return _Work(member, folder, provenance.read(folder) or Origin(author=member), state, fingerprint, timestamp)
 
 
 def _starting_work(eligible: list[_Work], superseded: set[str]) -> list[_Work]:

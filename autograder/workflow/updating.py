@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import cast
 
-from autograder.submissions import _released_files, files
+from autograder.submissions import files, released_files
 from autograder.workflow.course import Course
 from faultlab.atomic import atomic_folder, atomic_write
 from faultlab.authoring import supporting
@@ -44,9 +44,9 @@ def update(course: Course, assignment: str, language: str | None = None, with_fi
             notes.append(result.describe(path.name, course.shown(backup / path.name)))
     if replaced:
         text = N_("Replaced {names} with the released version. Your previous files are in {path}.")
-        notes.append(_(text, names=_released_files.listed(replaced), path=course.shown(backup)))
+        notes.append(_(text, names=released_files.listed(replaced), path=course.shown(backup)))
     if added := [name for path in new_files if (name := path.relative_to(folder).as_posix()) not in replaced]:
-        notes.append(_("Added {names}.", names=_released_files.listed(added)))
+        notes.append(_("Added {names}.", names=released_files.listed(added)))
     return notes
 
 
@@ -74,7 +74,7 @@ def _new_files(course: Course, assignment: str, language: str | None, replaces: 
     from faultlab.checks.judging.custom import BESIDE_NOTEBOOK  # slow to import
 
     source, folder = course.released(assignment, language), course.work / assignment
-    starters = _released_files.load(course.config, assignment, course.role == "student").starters
+    starters = released_files.load(course.config, assignment, course.role == "student").starters
     for original in supporting.files_in(source):
         name = original.relative_to(source)
         is_notebook = original in files.notebooks(source)

@@ -1,10 +1,10 @@
-"""Helpers for code that keeps its HTML in plain strings. New code should use `faultlab._html`, which escapes text."""
+"""Helpers for code that keeps its HTML in plain strings. New code should use `html_tags`, which escapes text."""
 
 from markupsafe import Markup
 
-from faultlab import _html
+from faultlab import html_tags
 
 
 def scrollable(content: str, style: str = "") -> str:
     """Wrap HTML in a box that scrolls if it overflows. `content` isn't escaped."""
-    return str(_html.scrollable(Markup(content), style=style))
+    return str(html_tags.scrollable(Markup(content), style=style))

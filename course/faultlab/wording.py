@@ -7,7 +7,7 @@ because code uses them as keys in every language (`result.trace("agreement")`); 
 """
 
 from faultlab.i18n import N_, _, catalogue, language, ngettext, number, plural_forms
-from faultlab.sim import _error_text
+from faultlab.sim import error_text
 from faultlab.sim.messages import Message, Value, english
 
 # A learner may give their own property a generic name such as "consistency", so those names keep their wording.
@@ -89,7 +89,7 @@ def said(text: str) -> str:
     return _(TITLES[text]) if text in TITLES else text
 
 
-_error_text.translate = said  # `sim` can't import this module, so the hook is installed from here
+error_text.translate = said  # `sim` can't import this module, so the hook is installed from here
 
 
 def _translate(value: Value) -> str:

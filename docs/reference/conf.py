@@ -1,4 +1,4 @@
-"""Sphinx settings. Build with `make reference`, because `web/_reference.py` prepares the sources first."""
+"""Sphinx settings. Build with `make reference`, because `web/reference.py` prepares the sources first."""
 
 import sys
 from importlib import metadata
@@ -8,7 +8,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 project = "Faultlab"
 release = metadata.version("faultlab")
-extensions = ["sphinx.ext.autodoc", "myst_parser", "sphinx_click", "_extension"]
+extensions = ["sphinx.ext.autodoc", "myst_parser", "sphinx_click", "extension"]
 templates_path = ["_templates"]
 
 default_role = "code"

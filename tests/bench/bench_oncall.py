@@ -15,9 +15,9 @@ import goals
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 
-from faultlab.models._oncall.drill import replay
-from faultlab.models._oncall.scenario import candidates, choose
-from faultlab.models._oncall.system import DRILL_S
+from faultlab.models.oncall.drill import replay
+from faultlab.models.oncall.scenario import candidates, choose
+from faultlab.models.oncall.system import DRILL_S
 from tests.oncall import BLIND, debrief, expert_scenarios, is_solved, memorized_scripts, scenario_at, share_reaching_80
 from tests.oncall_simpy import PerRequest, steps_of
 

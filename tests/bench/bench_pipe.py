@@ -21,7 +21,7 @@ import goals
 
 from autograder.judge import confined
 from autograder.judge.runner import GuardedChannel
-from faultlab.checks.judging.nodes import Remote, remote_factory
+from faultlab.checks.judging.protocols.nodes import Remote, remote_factory
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.sim import Scenario, World
 from faultlab.sim.explore import explore

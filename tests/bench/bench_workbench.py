@@ -14,7 +14,7 @@ import goals
 
 sys.path.append(str(Path(__file__).resolve().parents[2]))
 
-from faultlab.checks._designs import MODULES, design_of
+from faultlab.checks.designs import MODULES, design_of
 from tests.panels import in_page
 from tests.workbench import starter_of
 

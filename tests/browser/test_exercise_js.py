@@ -8,7 +8,7 @@ import pytest
 from autograder.nbgrader_ext import markdown_html
 from faultlab.authoring.build import ROOT
 
-EXTENSION = ROOT / "course/faultlab/widgets/labextensions/faultlab"
+EXTENSION = ROOT / "course/faultlab/lab/faultlab"
 EXERCISES = sorted(path.stem for path in (ROOT / "solutions").glob("*.md"))
 PAGE = """<script id="jupyter-config-data" type="application/json">{}</script>
 <script>window.cellOf = (source) => ({ model: { sharedModel: { getSource: () => source } } });</script>"""

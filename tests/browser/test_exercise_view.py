@@ -10,7 +10,7 @@ import nbformat
 import pytest
 
 from faultlab.authoring.build import ROOT
-from faultlab.checks.exercises._safeguards.solutions import LEASE
+from faultlab.checks.exercises.disaster_recovery.safeguards.solutions import LEASE
 from faultlab.i18n import LANGUAGES
 from tests import axe
 from tests.answers import REPLAYED_BUGS, answers, code_of, tasks

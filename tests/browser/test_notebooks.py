@@ -15,12 +15,12 @@ from pathlib import Path
 import nbformat
 import pytest
 
-from faultlab.authoring._chapter_cells import code_cells
+from faultlab.authoring.chapter_cells import code_cells
 from faultlab.checks.judging import RIGHT
 from faultlab.i18n import LANGUAGES
 from tests import reading
-from tests._figures import assert_notebook_figures_fit
 from tests.answers import code_of
+from tests.figures import assert_notebook_figures_fit
 from tests.outputs import PATIENCE_S, assert_chapter_ran, assert_first_draft_is_judged, cards, compared, word
 from tests.panels import act_and_wait, explore
 

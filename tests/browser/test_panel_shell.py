@@ -125,8 +125,8 @@ def test_panels_share_one_copy_of_the_common_style_rules(notebook_page):
 
 # anywidget stops waiting for a widget's script after 2 s.
 SLOW_WIDGETS = f"""
-from faultlab.checks._designs import design_of
-from faultlab.widgets._workbench import panel as workbench, source
+from faultlab.checks.designs import design_of
+from faultlab.widgets.workbench import panel as workbench, source
 from faultlab.widgets.regions import RegionsPanel
 
 def slow(widget_class):

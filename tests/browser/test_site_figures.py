@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests._figures import assert_figures_fit
+from tests.figures import assert_figures_fit
 from tests.sampling import sampled
 from web import outline
 from web.chapters import read

@@ -179,7 +179,7 @@ def test_each_site_inherits_the_drills_played_once_and_a_backup_has_them(page):
     expect(drill).to_contain_text("Bringing back your drill")
     expect(easy_level("/course/")).to_contain_text("(1/4)")
     drill.evaluate("""async ({ faultlab: { spec } }) => {
-      const { markPlayed, playedKinds } = await import("../assets/widgets/_oncall/progress.js");
+      const { markPlayed, playedKinds } = await import("../assets/widgets/oncall/progress.js");
       for (const kind of playedKinds({ file: "my/own.toml" })) markPlayed(spec, kind);
     }""")
     expect(easy_level("/course/")).to_contain_text("(2/4)")

@@ -6,7 +6,7 @@ from itertools import product
 import pytest
 
 import faultlab
-from faultlab.checks._designs import MODULES, design_of
+from faultlab.checks.designs import MODULES, design_of
 from tests import axe
 from tests.journeys import expect
 from tests.sampling import sampled

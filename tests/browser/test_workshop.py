@@ -29,9 +29,9 @@ def clone(tmp_path_factory: pytest.TempPathFactory) -> Path:
     guide = (ROOT / "docs" / "contributing" / "panels.md").read_text("utf-8")
     text = guide.partition("## Example panel")[2].partition("\n## ")[0]
     widgets = root / "course" / "faultlab" / "widgets"
-    (widgets / "_copies").mkdir()
+    (widgets / "copies").mkdir()
     for language, code in re.findall(r"```(\w+)\n(.*?)```", text, re.DOTALL):
-        (widgets / "_copies" / FILES[language]).write_text(code, "utf-8")
+        (widgets / "copies" / FILES[language]).write_text(code, "utf-8")
     exports = re.search(r'Add `(".*",)` to `_TOPICS`', text)[1]
     listed = (widgets / "__init__.py").read_text("utf-8").replace("_TOPICS = {", f"_TOPICS = {{\n    {exports}", 1)
     (widgets / "__init__.py").write_text(listed, "utf-8")
@@ -59,7 +59,7 @@ def page(clone: Path, browser) -> Iterator[object]:
 
 
 def test_a_panel_is_made_anew_when_a_source_changes_and_a_mistake_is_told_with_its_line(clone, page):
-    picture = clone / "course" / "faultlab" / "widgets" / "_copies" / "picture.js"
+    picture = clone / "course" / "faultlab" / "widgets" / "copies" / "picture.js"
     written = picture.read_text("utf-8")
     page.locator('[data-option="99"]').click()
     page.locator(".fl-finding", has_text="Correct. The service is available 99.0% of the time.").wait_for()

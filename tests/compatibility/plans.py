@@ -7,7 +7,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from faultlab.checks._designs import MODULES
+from faultlab.checks.designs import MODULES
 
 PLANS = "|".join([*MODULES, "CALENDAR", "ARCHITECTURE", "RUNBOOK", "TESTS"])
 

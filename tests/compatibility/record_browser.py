@@ -15,11 +15,12 @@ from typing import Any
 from playwright.sync_api import Browser, Page, sync_playwright
 
 import faultlab
-from faultlab.checks.judging import Verdict, _sidebar
+from faultlab.checks.judging import Verdict
+from faultlab.checks.judging.results import sidebar
 
 SCRIPTS = Path(faultlab.__file__).resolve().parents[2] / "web" / "page"
-WIDGETS = Path(faultlab.__file__).resolve().parent / "widgets"
-FOLDERS = {"faultlab": WIDGETS / "labextensions" / "faultlab", "oncall": WIDGETS / "_oncall"}
+PACKAGE = Path(faultlab.__file__).resolve().parent
+FOLDERS = {"faultlab": PACKAGE / "lab" / "faultlab", "oncall": PACKAGE / "widgets" / "oncall"}
 NOTEBOOK = "exercises/en/3.2-resilience/3.2-resilience.ipynb"
 CELL = {"cell_type": "code", "source": "answer = 'ж'", "metadata": {}, "outputs": [], "execution_count": None}
 # JupyterLite's record of each kind of file: its path, type, format, and content.
@@ -117,7 +118,7 @@ def record(folder: Path) -> None:
     with chromium() as browser, site() as origin:
         page = open_page(browser, origin)
         verdict = Verdict("breaker.threshold", "right", fraction=1.0, title="Opens at the threshold")
-        assert page.evaluate(GRADE, [NOTEBOOK, json.dumps(_sidebar.describe(verdict))]) == {"end": "done"}
+        assert page.evaluate(GRADE, [NOTEBOOK, json.dumps(sidebar.describe(verdict))]) == {"end": "done"}
         (folder / "drill-link.txt").write_text(f"on-call.html{page.evaluate(LINK, DRILL)}\n", encoding="utf-8")
         backup = page.evaluate(WORK, [list(file) for file in FILES])
         (state,) = page.context.storage_state(indexed_db=True)["origins"]

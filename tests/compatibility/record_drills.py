@@ -5,12 +5,12 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TypedDict
 
-from faultlab.models._oncall import incidents
-from faultlab.models._oncall.actions import minutes, parse_log
-from faultlab.models._oncall.debrief import debrief_of
-from faultlab.models._oncall.drill import replay
-from faultlab.models._oncall.responder import good_response
-from faultlab.models._oncall.scenario import choose
+from faultlab.models.oncall import incidents
+from faultlab.models.oncall.actions import minutes, parse_log
+from faultlab.models.oncall.debrief import debrief_of
+from faultlab.models.oncall.drill import replay
+from faultlab.models.oncall.responder import good_response
+from faultlab.models.oncall.scenario import choose
 
 # Every key of the format.
 INCIDENTS = """\

@@ -5,9 +5,9 @@ import shutil
 
 import pytest
 
-from autograder._oral.preparation import saved_seed
-from autograder.reports import _score_history
-from autograder.submissions import _provenance
+from autograder.oral.preparation import saved_seed
+from autograder.reports import score_history
+from autograder.submissions import provenance
 from autograder.workflow import grading_state
 from autograder.workflow.course import Course
 from tests.compatibility.courses import faultlab, restore_databases, rows_of
@@ -40,7 +40,7 @@ def test_the_export_has_the_same_grades(root):
 
 def test_the_score_logs_keep_their_history_and_accept_more(root):
     faultlab("score", "midterm", "18", "--student", "ada", "--by", "grace")
-    history = _score_history.changes(Course(root))
+    history = score_history.changes(Course(root))
     assert {change.by for change in history} == {"grace"}
     assert {
         (change.student, change.cell, change.old, change.new, change.source, change.reason) for change in history
@@ -58,8 +58,8 @@ def test_the_score_logs_keep_their_history_and_accept_more(root):
 
 def test_a_team_copy_is_told_from_its_authors_work(saved):
     submitted = saved / "grading" / "submitted"
-    assert _provenance.read(submitted / "bob" / NAME).author == "ada"
-    assert _provenance.read(submitted / "ada" / NAME) is None
+    assert provenance.read(submitted / "bob" / NAME).author == "ada"
+    assert provenance.read(submitted / "ada" / NAME) is None
 
 
 def test_an_extension_stays_two_calendar_days_when_the_due_date_moves(root):

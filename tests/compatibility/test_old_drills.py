@@ -2,7 +2,7 @@
 
 import pytest
 
-from faultlab.models._oncall import incidents
+from faultlab.models.oncall import incidents
 from tests.compatibility.record_drills import play
 from tests.compatibility.releases import each_saved, read_json
 from tests.sampling import THOROUGH

@@ -23,7 +23,7 @@ from autograder.judge.runner import Private
 from autograder.reports.overview.page import Overview
 from autograder.workflow.course import Course
 from faultlab.authoring import build
-from faultlab.checks.judging.story import Story
+from faultlab.checks.judging.results.story import Story
 from faultlab.i18n import catalogue
 from faultlab.sim.trace import Trace
 from tests import axe

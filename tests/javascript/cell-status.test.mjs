@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { statesOf } from "../../course/faultlab/widgets/labextensions/faultlab/cell-status.js";
+import { statesOf } from "../../course/faultlab/lab/faultlab/cell-status.js";
 
-/** @typedef {import("../../course/faultlab/widgets/labextensions/faultlab/cell-status.js").Facts} Facts */
+/** @typedef {import("../../course/faultlab/lab/faultlab/cell-status.js").Facts} Facts */
 
 /**
  * A published cell that ran as number `count`.

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { clockOf, sayNumber } from "../../course/faultlab/widgets/kit/_shorthands.js";
+import { clockOf, sayNumber } from "../../course/faultlab/widgets/kit/shorthands.js";
 import { fill, logScale, scale, ticks } from "../../course/faultlab/widgets/kit/drawing.js";
 
 test("a scale maps a value to its pixel and back, even if the pixels run upward", () => {

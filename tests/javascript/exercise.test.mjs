@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { designIn } from "../../course/faultlab/widgets/labextensions/faultlab/_goals.js";
-import { readStructure } from "../../course/faultlab/widgets/labextensions/faultlab/_structure.js";
-import { definitionsIn, prerequisites } from "../../course/faultlab/widgets/labextensions/faultlab/demos.js";
-import { providedCode } from "../../course/faultlab/widgets/labextensions/faultlab/_provided.js";
+import { designIn } from "../../course/faultlab/lab/faultlab/goals.js";
+import { readStructure } from "../../course/faultlab/lab/faultlab/structure.js";
+import { definitionsIn, prerequisites } from "../../course/faultlab/lab/faultlab/demos.js";
+import { providedCode } from "../../course/faultlab/lab/faultlab/provided.js";
 
 /**
  * @param {string} source

@@ -9,9 +9,9 @@ import {
   merge,
   snapshotOf,
   withArrivedCells,
-} from "../../course/faultlab/widgets/labextensions/faultlab/saving/merge.js";
+} from "../../course/faultlab/lab/faultlab/saving/merge.js";
 
-/** @import { Snapshot } from "../../course/faultlab/widgets/labextensions/faultlab/saving/merge.js" */
+/** @import { Snapshot } from "../../course/faultlab/lab/faultlab/saving/merge.js" */
 
 /** @param {Record<string, string>} sources */
 const notebook = (sources) =>

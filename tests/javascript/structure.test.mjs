@@ -5,11 +5,11 @@ import { randomUUID } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { resultInText } from "../../course/faultlab/widgets/labextensions/faultlab/_fallback.js";
-import { structureOf } from "../../course/faultlab/widgets/labextensions/faultlab/_structure.js";
-import { isScratch, pendingDemo, planName } from "../../course/faultlab/widgets/labextensions/faultlab/demos.js";
-import { blankLines, sectionsOf } from "../../course/faultlab/widgets/labextensions/faultlab/outline.js";
-import { stepsOf } from "../../course/faultlab/widgets/labextensions/faultlab/steps.js";
+import { resultInText } from "../../course/faultlab/lab/faultlab/fallback.js";
+import { structureOf } from "../../course/faultlab/lab/faultlab/structure.js";
+import { isScratch, pendingDemo, planName } from "../../course/faultlab/lab/faultlab/demos.js";
+import { blankLines, sectionsOf } from "../../course/faultlab/lab/faultlab/outline.js";
+import { stepsOf } from "../../course/faultlab/lab/faultlab/steps.js";
 
 /** @typedef {{ id: string, cell_type: "code" | "markdown", source: string, metadata: Record<string, any> }} Saved */
 

@@ -13,7 +13,7 @@ from tests.javascript.linters import INTERFACES, ROOT
 WIDGETS = "course/faultlab/widgets"
 # The files that predate the rules. Lower this number when you rewrite or delete one.
 EXEMPT_COUNT = 163
-IMPORT = f'import {{ clockOf }} from "./{WIDGETS}/kit/_shorthands.js";\n\n'
+IMPORT = f'import {{ clockOf }} from "./{WIDGETS}/kit/shorthands.js";\n\n'
 # By file name: source with one mistake, and part of the expected message.
 MISTAKES = {
     "scripts/untyped.js": ("export const double = (n) => 2 * n;\n", "implicitly has an 'any' type"),
@@ -40,8 +40,8 @@ def project(tmp_path_factory):
         shutil.copy(ROOT / name, root / name)
     subprocess.run(["git", "init", "-q"], cwd=root, check=True)
     guide = (ROOT / "docs/contributing/panels.md").read_text("utf-8")
-    (root / WIDGETS / "_copies").mkdir()
-    (root / WIDGETS / "_copies/picture.js").write_text(re.search(r"```js\n(.*?)```", guide, re.DOTALL)[1], "utf-8")
+    (root / WIDGETS / "copies").mkdir()
+    (root / WIDGETS / "copies/picture.js").write_text(re.search(r"```js\n(.*?)```", guide, re.DOTALL)[1], "utf-8")
     for name, (source, _message) in MISTAKES.items():
         (root / name).parent.mkdir(exist_ok=True)
         (root / name).write_text(source, "utf-8")
@@ -62,7 +62,7 @@ def test_a_mistake_in_a_new_file_is_reported_with_the_file(report, name):
 
 @pytest.mark.slow
 def test_the_guides_example_passes_and_the_older_files_are_exempt(report):
-    assert not [line for line in report if "_copies" in line or "/kit/" in line]
+    assert not [line for line in report if "copies" in line or "/kit/" in line]
 
 
 @pytest.mark.slow

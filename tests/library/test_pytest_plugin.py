@@ -13,7 +13,7 @@ def test_fails():
     assert 1 == 2
 
 def test_nothing_was_loaded():
-    assert [name for name in sys.modules if "faultlab" in name] == ["_faultlab_pytest"]
+    assert [name for name in sys.modules if "faultlab" in name] == ["faultlab_pytest"]
 """
 
 pytestmark = [pytest.mark.slow, pytest.mark.essential]
@@ -83,5 +83,5 @@ def test_a_project_without_the_simulator_neither_imports_it_nor_looks_different(
 
 
 def test_the_simulator_does_not_import_pytest(environment, tmp_path):
-    code = "import sys, faultlab.sim._failure_report; print([name for name in sys.modules if 'pytest' in name])"
+    code = "import sys, faultlab.sim.failure_report; print([name for name in sys.modules if 'pytest' in name])"
     assert environment.run(tmp_path, environment.python, "-c", code) == "[]\n"

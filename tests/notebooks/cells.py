@@ -6,7 +6,7 @@ import ast
 from functools import cache
 from typing import Any
 
-from faultlab.authoring import _dollars, _explanations, build
+from faultlab.authoring import build, dollars, explanations
 
 FOLDED = "jp-MarkdownHeadingCollapsed"
 LITERATURE = "## Further reading", "## Что почитать"
@@ -14,8 +14,8 @@ LITERATURE = "## Further reading", "## Что почитать"
 
 @cache
 def prose(chapter: str, language: str = "en") -> str:
-    texts = [_dollars.restore(cell.source) for cell in _cells(chapter, language) if cell.cell_type == "markdown"]
-    return " ".join(" ".join(_explanations.unfold(text).split()) for text in texts)
+    texts = [dollars.restore(cell.source) for cell in _cells(chapter, language) if cell.cell_type == "markdown"]
+    return " ".join(" ".join(explanations.unfold(text).split()) for text in texts)
 
 
 def defined(chapter: str, *variables: str) -> dict[str, Any]:

@@ -11,12 +11,12 @@ import pytest
 from autograder.calibration import mutation
 from faultlab.authoring import build
 from faultlab.checks import judging
-from faultlab.checks.exercises.backup import _review
-from faultlab.checks.exercises.backup._design import SCENARIOS, view
-from faultlab.checks.exercises.backup._starter import STARTER
+from faultlab.checks.exercises.backup.backup_plan import review
+from faultlab.checks.exercises.backup.backup_plan.starter import STARTER
+from faultlab.checks.exercises.backup.backup_plan.workbench import SCENARIOS, view
 from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.models import backup_plan as model
-from faultlab.widgets._workbench import source
+from faultlab.widgets.workbench import source
 from tests.answers import answers, tasks
 from tests.compatibility.plans import reference_plans
 
@@ -511,7 +511,7 @@ def test_a_broken_ransomware_margin_names_the_entry_that_it_needs():
     plan = play(finished(), "ransomware", ["Transactions: log archive/Immutable/No"])
     spare = {"kind": "full", "location": "other_region", "interval": "1 day", "retention": "90 days"}
     plan = source.changed(plan, ("backups", "transactions"), [spare, *plan["backups"]["transactions"]])
-    (violation,) = _review.ransomware_violations(plan_in(plan), "transactions")
+    (violation,) = review.ransomware_violations(plan_in(plan), "transactions")
     assert violation.startswith("Transactions (log archive, second region, 35 d): The attacker can delete it")
 
 

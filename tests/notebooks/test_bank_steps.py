@@ -9,16 +9,16 @@ import nbformat
 import pytest
 
 from faultlab.authoring import build
-from faultlab.checks._designs import design_of
-from faultlab.checks.exercises.bank import _inherited
-from faultlab.checks.exercises.bank._inherited import PLANS
+from faultlab.checks.designs import design_of
+from faultlab.checks.exercises.bank import inherited
 from faultlab.checks.exercises.bank.bank_design import my_bank
-from faultlab.checks.exercises.bank.resilience import CASCADE
+from faultlab.checks.exercises.bank.inherited import PLANS
+from faultlab.checks.exercises.bank.resilience.checks import CASCADE
 from faultlab.checks.judging.cell import CheckFailed
 from faultlab.models.bank.demand import Fault
 from faultlab.models.bank.play import NAIVE, SOUND, play
 from faultlab.widgets import bank_panel
-from faultlab.widgets._workbench.source import changed, value_at
+from faultlab.widgets.workbench.source import changed, value_at
 from tests.compatibility.plans import reference_plans
 from tests.unit.checks.exercises.bank.plans import verdict_on
 
@@ -101,7 +101,7 @@ def test_an_inherited_plan_is_unattempted_and_would_score_zero_anyway(name, monk
     assert plan == PLANS[name]
     assert not any(is_met(name, plan, scenario) for scenario in design_of(name).scenarios)
     assert all(verdict_on(check, plan).status == verdict_on(check, type(plan)()).status for check in CHECKS[name])
-    monkeypatch.setitem(_inherited.PLANS, name, answer(name))
+    monkeypatch.setitem(inherited.PLANS, name, answer(name))
     assert not any(verdict_on(check, plan).fraction for check in CHECKS[name])
 
 

@@ -11,9 +11,9 @@ import pytest
 from autograder.calibration.loading import ANSWERS, tasks_of
 from faultlab.authoring import build
 from faultlab.checks import judging
-from faultlab.checks.exercises.cap._design import CAP_STRATEGY as DESIGN
-from faultlab.checks.exercises.cap._starter import STARTER
-from faultlab.checks.exercises.cap.strategies import strategy_in
+from faultlab.checks.exercises.cap.cap_strategy.starter import STARTER
+from faultlab.checks.exercises.cap.cap_strategy.workbench import CAP_STRATEGY as DESIGN
+from faultlab.checks.exercises.cap.plan_schema import strategy_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models.cap_strategy import KINDS
 from faultlab.sim import Client, simulate

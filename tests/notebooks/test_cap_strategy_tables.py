@@ -8,11 +8,10 @@ import pytest
 
 from faultlab.authoring import build
 from faultlab.authoring.markdown import language_of
-from faultlab.checks.exercises.cap import _strategy_review as review
-from faultlab.checks.exercises.cap import _strategy_rules as rules
-from faultlab.checks.exercises.cap._strategy_review import KINDS
-from faultlab.checks.exercises.cap.strategies import strategy_in
-from faultlab.models import _cap_month as month
+from faultlab.checks.exercises.cap.cap_strategy import review, rules
+from faultlab.checks.exercises.cap.cap_strategy.review import KINDS
+from faultlab.checks.exercises.cap.plan_schema import strategy_in
+from faultlab.models import cap_month as month
 from faultlab.models.cap_strategy import CDN, CLINIC, EXAMPLE, GAME, Kind, Needs, System, shortfalls, simulate
 
 LANGUAGES = ("en", "ru")

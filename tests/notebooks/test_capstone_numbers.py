@@ -13,16 +13,16 @@ import pytest
 
 from autograder.reports.portfolio import EXHIBITS
 from faultlab.checks.cap import cap_report
-from faultlab.checks.exercises.bank._inherited import PLANS
+from faultlab.checks.exercises.bank.inherited import PLANS
 from faultlab.live.postgres.failover_play import stick
 from faultlab.live.postgres.lab import FIRST, SECOND, PostgresLab
-from faultlab.models._saga import LOSS_RATE, REJECTION_RATES, Outcome, place_orders
-from faultlab.models._unconfirmed import Rules
 from faultlab.models.bank import cut
 from faultlab.models.bank.demand import DATABASE, LINES, MEAN_USD, SAMPLE, Fault
 from faultlab.models.bank.money import MADE, OUTSIDE
 from faultlab.models.bank.play import AVAILABILITY, NAIVE, RPO_S, SOUND, YEAR_MIN, play
 from faultlab.models.bank.recovery import CONFIRM_S, FAR, LAG_S
+from faultlab.models.saga import LOSS_RATE, REJECTION_RATES, Outcome, place_orders
+from faultlab.models.unconfirmed import Rules
 from tests.notebooks.cells import defined, prose, required
 from tests.notebooks.postgres import wait_until, with_each_lab
 

@@ -7,7 +7,7 @@ import pytest
 from faultlab.authoring import build
 from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import demo
-from faultlab.checks.judging._test_cells import parse_test
+from faultlab.checks.judging.test_cells import parse_test
 from faultlab.models import raft_story
 from tests.notebooks.predictions import prediction_for
 

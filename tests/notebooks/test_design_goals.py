@@ -8,12 +8,12 @@ import re
 
 import pytest
 
-from autograder.calibration._steps import sections_of
 from autograder.calibration.harness import Bench, submission
 from autograder.calibration.loading import Candidate
+from autograder.calibration.steps import sections_of
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
-from faultlab.checks._designs import MODULES, design_of
+from faultlab.checks.designs import MODULES, design_of
 from tests.answers import answers, tasks
 from tests.sampling import sampled
 

@@ -9,11 +9,11 @@ import pytest
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
 from faultlab.checks.dr_plan import dr_report
-from faultlab.checks.exercises._safeguards.solutions import SOLUTIONS
-from faultlab.checks.exercises.disaster_recovery._delays import at_night
-from faultlab.checks.exercises.disaster_recovery._design import DR_PLAN
-from faultlab.checks.exercises.disaster_recovery._starter import STARTER
+from faultlab.checks.exercises.disaster_recovery.dr_plan.delays import at_night
+from faultlab.checks.exercises.disaster_recovery.dr_plan.starter import STARTER
+from faultlab.checks.exercises.disaster_recovery.dr_plan.workbench import DR_PLAN
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
+from faultlab.checks.exercises.disaster_recovery.safeguards.solutions import SOLUTIONS
 from faultlab.checks.judging.cell import LATEST
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import dr_plan as model

@@ -6,7 +6,7 @@ from itertools import pairwise
 import pytest
 
 from faultlab.authoring import build
-from faultlab.authoring._explanations import FOLDED, START, fold, unfold
+from faultlab.authoring.explanations import FOLDED, START, fold, unfold
 from tests.notebooks.cells import _cells
 
 CHAPTERS = sorted(path.stem for path in (build.ROOT / build.CHAPTERS).glob("*.md"))

@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from faultlab.authoring import _explanations, build
+from faultlab.authoring import build, explanations
 from tests.notebooks.cells import required
 
 WORDS_MAX = 5500
@@ -25,7 +25,7 @@ def minutes(chapter: str) -> float:
 
 
 def words(text: list[str]) -> int:
-    return sum(len(_explanations.unfold(source).split()) for source in text)
+    return sum(len(explanations.unfold(source).split()) for source in text)
 
 
 @pytest.mark.parametrize("chapter", CHAPTERS)

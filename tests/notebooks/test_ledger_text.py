@@ -7,7 +7,7 @@ import pytest
 from faultlab.authoring import build
 from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import demo
-from faultlab.checks.judging.summary import outline
+from faultlab.checks.judging.results.summary import outline
 from tests.services import postgres  # noqa: F401
 
 SOURCE = build.read_source(build.ROOT / ASSIGNMENTS / "capstone-ledger.md")

@@ -11,9 +11,9 @@ import pytest
 
 from faultlab.authoring import build
 from faultlab.authoring.markdown import ASSIGNMENTS
-from faultlab.checks._designs import design_of
+from faultlab.checks.designs import design_of
 from faultlab.widgets import paxos_panel
-from faultlab.widgets._workbench.source import changed, read
+from faultlab.widgets.workbench.source import changed, read
 from tests.notebooks.predictions import prediction_for, predictions_of
 
 EXERCISES = sorted(path.stem for path in (build.ROOT / ASSIGNMENTS).glob("*.md"))

@@ -19,7 +19,7 @@ from urllib3.exceptions import MaxRetryError, ProtocolError
 
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.live import HTTPServer
-from faultlab.live._ports import hold_port
+from faultlab.live.ports import hold_port
 from faultlab.live.postgres.lab import PostgresLab
 from faultlab.models import stack
 from faultlab.models.backoff import PUBLISHED, average

@@ -8,11 +8,11 @@ import pytest
 
 from autograder.calibration.loading import SOLUTION_BLOCK
 from faultlab.authoring.build import ROOT, read_source
-from faultlab.checks.exercises.resilience._design import BULKHEAD
-from faultlab.checks.exercises.resilience._starter import STARTER
-from faultlab.checks.exercises.resilience.bulkhead import SCENARIOS
-from faultlab.checks.judging._in_kernel import find_check, judge_here
-from faultlab.widgets._workbench.source import changed
+from faultlab.checks.exercises.resilience.bulkhead.checks import SCENARIOS
+from faultlab.checks.exercises.resilience.bulkhead.starter import STARTER
+from faultlab.checks.exercises.resilience.bulkhead.workbench import BULKHEAD
+from faultlab.checks.judging.in_kernel import find_check, judge_here
+from faultlab.widgets.workbench.source import changed
 
 CELLS = [one.source for one in read_source(ROOT / "solutions/3.2-resilience.md", ROOT).notebook.cells]
 

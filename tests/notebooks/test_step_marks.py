@@ -10,7 +10,7 @@ from contextlib import nullcontext
 import pytest
 
 from autograder.calibration.loading import SOLUTION_BLOCK, substitute
-from faultlab.checks.exercises.bank._reviews import review_architecture, review_runbook
+from faultlab.checks.exercises.bank.documents.reviews import review_architecture, review_runbook
 from faultlab.checks.judging import CheckFailed
 from tests.answers import answers, tasks
 

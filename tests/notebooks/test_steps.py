@@ -8,7 +8,7 @@ import nbformat
 import pytest
 
 from faultlab.authoring.build import ROOT
-from faultlab.checks._designs import MODULES, design_of
+from faultlab.checks.designs import MODULES, design_of
 
 RELEASED = sorted(ROOT.glob("exercises/*/*/*.ipynb"))
 INNERMOST_DETAILS = re.compile(r"<details>(?:(?!<details>).)*?</details>", re.DOTALL)

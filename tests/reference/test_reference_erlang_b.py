@@ -8,8 +8,8 @@ import math
 
 import pytest
 
-from faultlab.models._bulkhead.records import REJECTED
 from faultlab.models.bulkhead import Design, PoolSpec, RequestClass, Scenario, erlang_b, simulate
+from faultlab.models.bulkhead.records import REJECTED
 
 VALUES = [(5, 3, 0.11005), (10, 5, 0.01838), (10, 8, 0.12166), (20, 16, 0.06441)]
 

@@ -12,23 +12,23 @@ from bs4 import BeautifulSoup
 from autograder.grades import final_grade
 from autograder.reports.progress import Progress, Sorry
 from faultlab import markup
-from faultlab._html import join, tag, with_code
 from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
-from faultlab.checks.judging.card import WRONG, Verdict
-from faultlab.checks.judging.design_report import design_report
-from faultlab.checks.judging.sheet import Row, Sheet
-from faultlab.checks.judging.side_by_side import side_by_side_html
-from faultlab.checks.judging.story import Event, Story
-from faultlab.checks.judging.summary import Summary
+from faultlab.checks.judging.plans.design_report import design_report
+from faultlab.checks.judging.plans.sheet import Row, Sheet
+from faultlab.checks.judging.results.card import WRONG, Verdict
+from faultlab.checks.judging.results.side_by_side import side_by_side_html
+from faultlab.checks.judging.results.story import Event, Story
+from faultlab.checks.judging.results.summary import Summary
+from faultlab.html_tags import join, tag, with_code
 from faultlab.live.nodes import report as nodes
 from faultlab.live.payments import chart as payments_chart
 from faultlab.live.payments import results as payments
 from faultlab.plots import chart, draw_graph, draw_sequence
 from faultlab.sim import Node, always, explore
 from faultlab.sim.history import Operation
-from faultlab.widgets import _tour, result_card
-from faultlab.widgets._workbench.view import Design, Lane, Requirement, Span, View
+from faultlab.widgets import result_card, tour
 from faultlab.widgets.kit.page import Recording, host
+from faultlab.widgets.workbench.view import Design, Lane, Requirement, Span, View
 
 HOSTILE = "\"'><xss>&lt;"
 PAYMENTS = Path(__file__).parent / "live" / "payments" / "sample.json"
@@ -113,7 +113,7 @@ RENDERERS = {
     "payment drill": lambda text: payment_drill(text).to_html(),
     "payment timeline": lambda text: payments_chart.timeline(payment_drill(text).runs),
     "architecture": architecture,
-    "tour": lambda text: _tour.Card(text, [_tour.Call(_tour.Request(text, text, 5), [], text, None)])._repr_html_(),
+    "tour": lambda text: tour.Card(text, [tour.Call(tour.Request(text, text, 5), [], text, None)])._repr_html_(),
     "recording": recording,
     "progress": progress,
     "no progress": lambda text: Sorry(text)._repr_mimebundle_()["text/html"],

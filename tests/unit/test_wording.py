@@ -16,8 +16,8 @@ import pytest
 
 from faultlab import i18n, said
 from faultlab.authoring.build import CHAPTERS, ROOT
-from faultlab.checks.judging.outcomes import outcome_of
-from faultlab.checks.judging.servant import PACK_ROOM, pack
+from faultlab.checks.judging.protocols.outcomes import outcome_of
+from faultlab.checks.runtime.servant import PACK_ROOM, pack
 from faultlab.models import raft_properties
 from faultlab.sim import Node, Scenario, Trace, World, always, explore, judge
 from faultlab.sim.history import MODELS, Operation, converged
@@ -126,7 +126,7 @@ def calls(*names: str) -> Iterator[tuple[str, ast.Call]]:
 
 def test_every_message_gets_its_values_and_renders_in_russian() -> None:
     """Most messages need a broken protocol to appear, so each call site is rebuilt from its source."""
-    found = [item for item in calls("msg", "nmsg", "error_text") if not item[0].startswith("_error_text.py")]
+    found = [item for item in calls("msg", "nmsg", "error_text") if not item[0].startswith("error_text.py")]
     assert len(found) > 80
     for place, call in found:
         plural = ast.unparse(call.func) == "nmsg"

@@ -1,4 +1,4 @@
-// Gives the on-call drill (widgets/_oncall/progress.js) this site's storage, on a page or in a notebook.
+// Gives the on-call drill (widgets/oncall/progress.js) this site's storage, on a page or in a notebook.
 //
 //   faultlab/progress/drill/FILE/KIND    the learner has played this kind of incident
 //
@@ -14,7 +14,7 @@ const OLD_RUN_PREFIX = "faultlab-drill ";
 /** @param {string | null} file */
 const prefixFor = (file) => `faultlab/progress/drill/${encodeURIComponent(file ?? "")}/`;
 
-/** @type {import("../../course/faultlab/widgets/_oncall/progress.js").DrillStorage} */
+/** @type {import("../../course/faultlab/widgets/oncall/progress.js").DrillStorage} */
 const storage = {
   scope: SCOPE,
   played(file) {

@@ -26,7 +26,7 @@ const withLock = (action) => navigator.locks?.request(FILES_LOCK, action) ?? act
  * @param {Contents} contents
  * @param {{ storage: Promise<Store> }} drive
  * @param {string} failureText
- * @returns {import("../../course/faultlab/widgets/labextensions/faultlab/saving/autosave.js").Files}
+ * @returns {import("../../course/faultlab/lab/faultlab/saving/autosave.js").Files}
  */
 export function notebookFiles(contents, drive, failureText) {
   /** @param {string} path */

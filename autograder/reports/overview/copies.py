@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from autograder.reports.overview import similarity
 from autograder.submissions.notebook_cells import without_snippets
-from faultlab.checks.judging.tasks import HEADING, POINTS
+from faultlab.checks.judging.results.tasks import HEADING, POINTS
 from faultlab.i18n import _
 
 Cell = Mapping[str, Any]

@@ -11,15 +11,15 @@ import jinja2
 
 from autograder.calibration import loading
 from autograder.grades import enrollment
-from autograder.grades._record import Grade
+from autograder.grades.record import Grade
 from autograder.reports.overview import copies, similarity
 from autograder.reports.overview.mistakes import Mistakes
 from autograder.submissions import files as submission_files
-from autograder.workflow import _grades, sources
+from autograder.workflow import grades, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.checks.judging import NOT_ATTEMPTED, PARTLY, STATUS_NAMES, WRONG
-from faultlab.checks.judging.tasks import tasks_in
+from faultlab.checks.judging.results.tasks import tasks_in
 from faultlab.i18n import LANGUAGES, N_, _, language, ngettext, number
 from faultlab.workspace.untouched import is_untouched
 
@@ -62,7 +62,7 @@ class Overview:
         self.mistakes = Mistakes(assignment)
         self.learners: list[dict[str, Any]] = []
         self.others: dict[str, list[str]] = {}  # the students who are left out of the statistics, by reason
-        for grade in _grades.read(course, assignment).grades:
+        for grade in grades.read(course, assignment).grades:
             if reason := self._add_or_explain(grade):
                 self.others.setdefault(reason, []).append(grade.student)
         self.learners.sort(key=lambda row: (row["score"], row["student_id"]))

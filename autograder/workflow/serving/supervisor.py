@@ -14,16 +14,16 @@ from pathlib import Path
 from typing import NoReturn
 
 from autograder.workflow.course import CourseError
-from autograder.workflow.serving._damage import DamagedDisks, MajorityCluster
+from autograder.workflow.serving.damage import DamagedDisks, MajorityCluster
 from autograder.workflow.serving.loading import Loaded
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _, number
-from faultlab.live._ports import hold_port
-from faultlab.live.nodes._adapters import ScaledTimers, WithStandIns, needs_stand_ins
+from faultlab.live.nodes.adapters import ScaledTimers, WithStandIns, needs_stand_ins
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP
 from faultlab.live.nodes.cluster import NodeCluster
 from faultlab.live.nodes.errors import ClusterError, _UnusableDiskError
 from faultlab.live.nodes.redis_front_end import RedisFrontEnd
+from faultlab.live.ports import hold_port
 from faultlab.live.programs import VALKEY
 from faultlab.live.server import HOST
 from faultlab.sim.node import Factory, Node

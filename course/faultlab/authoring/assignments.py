@@ -16,7 +16,8 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.atomic import atomic_write
-from faultlab.authoring import _copies, edits, notebooks, supporting
+from faultlab.authoring import copies as authoring_copies
+from faultlab.authoring import edits, notebooks, supporting
 from faultlab.authoring.edits import Version, source_folder
 from faultlab.authoring.markdown import ASSIGNMENTS, LANGUAGES, BuildError, nbgrader_problems, read_source, relative
 from faultlab.i18n import N_, _
@@ -169,7 +170,7 @@ def _compare_with_upstream(root: Path, plan: Plan, markdown: Path) -> None:
     """Say once that an update changed a built-in source that the instructor has a copy of."""
     installed = material.assignment_source(plan.name)
     has_copy = markdown != installed and (root / layout.RECORD).is_file() and installed.is_file()
-    upstream = _copies.file_digest(installed) if has_copy else ""
+    upstream = authoring_copies.file_digest(installed) if has_copy else ""
     if upstream and plan.entry.upstream not in ("", upstream):
         text = N_("An update changed the built-in {name}, but your copy in {own} is still used. The new one is {new}.")
         plan.notes.append(_(text, name=plan.name, own=relative(markdown, root), new=installed))
@@ -209,10 +210,12 @@ def apply(root: Path, made: Plan, with_solutions: bool, reset: bool = False) -> 
                 (root / folder / file).unlink()
         written[folder] = digest
     supporting.remove_old_checks(root, made.digests, made.files)
-    copied, notes_on_data = _copies.update(root, made._data, made.entry._copied, partial(_backup_path, root, now=now))
+    copied, notes_on_data = authoring_copies.update(
+        root, made._data, made.entry._copied, partial(_backup_path, root, now=now)
+    )
     for path, data in made.files.items():
         if not path.startswith(tuple(skipped)) and not is_current(root / path, data):
-            _copies.write(root / path, data)
+            authoring_copies.write(root / path, data)
     entry = replace(made.entry, written=written, edits=made.edited, fingerprint=fingerprint(root, made.name))
     builds.write(root, made.name, replace(entry, _copied=copied))
     return notes + notes_on_data
@@ -231,7 +234,7 @@ def _back_up(root: Path, plan: Plan, folder: str, on_disk: Version, was_saved_al
         return  # they're the ones that ship with the course
     for path in (f"{folder}/{file}" for file in on_disk):
         backup = shutil.copy2(root / path, _backup_path(root, path, datetime.datetime.now()))
-        yield _(_copies.REBUILT, path=path, copy=relative(Path(backup), root))
+        yield _(authoring_copies.REBUILT, path=path, copy=relative(Path(backup), root))
 
 
 def _is_committed(root: Path, path: str) -> bool:
@@ -251,9 +254,9 @@ def restore_edits(root: Path) -> None:
     """Restore edited notebooks and data if all of `build/source` is gone. Deleting just one file discards it."""
     if not (root / SOURCES).exists():
         for entry in builds.read(root).values():
-            _copies.restore_sources(root, entry._copied or {})
+            authoring_copies.restore_sources(root, entry._copied or {})
             for path, text in entry.edits.items():
-                _copies.write(root / path, text)
+                authoring_copies.write(root / path, text)
 
 
 def is_current(path: Path, data: bytes) -> bool:
@@ -265,5 +268,5 @@ def fingerprint(root: Path, name: str) -> str:
     folders = [root / place / language / name for place in (SOURCES, "exercises") for language in LANGUAGES]
     paths = [root / ASSIGNMENTS / f"{name}.md", material.assignment_source(name), root / "nbgrader_config.py"]
     paths += [*(root / "checks").glob("*.py"), *(path for folder in folders for path in supporting.files_in(folder))]
-    parts = sorted(f"{relative(path, root)} {_copies.file_digest(path)}" for path in paths if path.is_file())
+    parts = sorted(f"{relative(path, root)} {authoring_copies.file_digest(path)}" for path in paths if path.is_file())
     return hashlib.sha256("\n".join(parts).encode(errors="replace")).hexdigest()

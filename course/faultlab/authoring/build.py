@@ -6,7 +6,7 @@
 
 1. A cell with a language tag appears only in that language. Other cells, such as code, appear in both.
 2. Builds are reproducible: notebooks have no outputs or timestamps, and cell IDs are derived from the content.
-3. nbgrader's cells differ between languages only in the wording of answers (`_markers.py`), so one gradebook fits both.
+3. nbgrader's cells differ between languages only in the wording of answers (`markers.py`), so one gradebook fits both.
 4. An invalid source fails the build with a one-line error that names the file and, where possible, the line or cell.
 5. An instructor's hand-edited notebook takes precedence over its source (`assignments.py`).
 
@@ -23,7 +23,7 @@ from itertools import product
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import _copies, _lint, _thumbnails, assignments, markdown
+from faultlab.authoring import assignments, copies, lint, markdown, thumbnails
 from faultlab.authoring.markdown import (
     CHAPTERS,
     LANGUAGES,
@@ -82,7 +82,7 @@ def _plans(root: Path, config: Any = None) -> list[assignments.Plan]:
     if names and config is None:
         config = generate_config(root)
     for name in names:
-        _lint.check_source(root, name, config)
+        lint.check_source(root, name, config)
     return [assignments.plan(root, name, config) for name in names]
 
 
@@ -128,7 +128,7 @@ def build_instructors_version(text: Path, root: Path) -> None:
     source = read_source(text, text.parents[1])
     for language in LANGUAGES:
         folder = root / assignments.SOURCES / language / source.name
-        _copies.write(folder / f"{source.name}.ipynb", as_text(with_summary(source, language)))
+        copies.write(folder / f"{source.name}.ipynb", as_text(with_summary(source, language)))
 
 
 def build_all(root: Path | str = ROOT, check: bool = False, config: Any = None) -> Report:
@@ -139,7 +139,7 @@ def build_all(root: Path | str = ROOT, check: bool = False, config: Any = None) 
     with builds.lock(root):
         if not check:
             assignments.restore_edits(root)
-        chapters = {name: text.encode() for name, text in _chapters(root).items()} | _thumbnails.files(root)
+        chapters = {name: text.encode() for name, text in _chapters(root).items()} | thumbnails.files(root)
         plans = _plans(root, config)
         files = chapters | {name: data for plan in plans for name, data in plan.files.items()}
         edited = {name for plan in plans for name in plan.edited}
@@ -150,7 +150,7 @@ def build_all(root: Path | str = ROOT, check: bool = False, config: Any = None) 
         if check:
             return report
         for name in chapters.keys() & report.written:
-            _copies.write(root / name, chapters[name])
+            copies.write(root / name, chapters[name])
         for plan in plans:
             report.notes += assignments.apply(root, plan, with_solutions=True, reset=True)
         for name in report.stale:
@@ -187,7 +187,7 @@ def main(arguments: list[str] | None = None) -> int:
     options = parser.parse_args(arguments)
     show_everything()
     try:
-        _lint.check_totals(options.root)
+        lint.check_totals(options.root)
         report = build_all(options.root, options.check)
     except BuildError as error:
         print(error, file=sys.stderr)

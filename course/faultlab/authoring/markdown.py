@@ -10,7 +10,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from faultlab.authoring import _headers, _markers, _predictions, plain_tests
+from faultlab.authoring import headers, markers, plain_tests, predictions
 
 if TYPE_CHECKING:
     from nbformat import NotebookNode
@@ -48,7 +48,7 @@ class Source:
     # The Russian text of each cell with translation markers, by index. `notebook` has the English text.
     _russian: dict[int, str] = field(default_factory=dict, init=False)
     # The comment that was removed from each cell that asks for a prediction, by index.
-    _prompts: dict[int, _predictions.Comment] = field(default_factory=dict, init=False)
+    _prompts: dict[int, predictions.Comment] = field(default_factory=dict, init=False)
 
     @property
     def name(self) -> str:
@@ -83,7 +83,7 @@ def read_source(path: Path, root: Path = ROOT) -> Source:
     source = Source(path, notebook, notebook.metadata["source_map"], root)
     for index, cell in enumerate(notebook.cells):
         if not isinstance(cell.metadata.get("nbgrader", {}), dict):
-            raise source.error(index, _headers.misplaced())
+            raise source.error(index, headers.misplaced())
     if source.is_custom:
         _share_untranslated(notebook.cells)
     _split_languages(source, text.split("\n"))
@@ -97,7 +97,7 @@ def _extract_predictions(source: Source) -> None:
         if cell.cell_type != "markdown":
             continue
         try:
-            cell.source, comment = _predictions.split(cell.source)
+            cell.source, comment = predictions.split(cell.source)
         except ValueError as error:
             raise source.error(index, str(error)) from error
         if comment:
@@ -128,11 +128,11 @@ def _split_languages(source: Source, lines: list[str]) -> None:
     for index, cell in enumerate(source.notebook.cells):
         try:
             if cell.cell_type == "code":
-                english, russian = _markers.split_code(cell.source)
+                english, russian = markers.split_code(cell.source)
             else:
                 is_answer = "solution" in cell.metadata.get("nbgrader", {})
-                english, russian = _markers.split_answer(cell.source, is_answer)
-        except _markers.MisplacedMarker as error:
+                english, russian = markers.split_answer(cell.source, is_answer)
+        except markers.MisplacedMarker as error:
             row, message = error.args
             # The header's length is unknown, so search for the row's text from the earliest line that it could be on.
             text = cell.source.split("\n")[row].strip()
@@ -208,7 +208,7 @@ def nbgrader_problems(cell: NotebookNode, allows_asserts: bool) -> list[str]:
     if cell.cell_type == "code" and language_of(cell):
         return [f"{grade_id} is an nbgrader code cell, which both languages share; remove its language tag"]
     if cell.cell_type == "code" and metadata.get("grade") and not metadata.get("solution"):
-        from faultlab.checks.judging._test_cells import NotATest, parse_test
+        from faultlab.checks.judging.test_cells import NotATest, parse_test
 
         validate = plain_tests.is_plain if allows_asserts else parse_test
         try:

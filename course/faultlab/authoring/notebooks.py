@@ -7,7 +7,7 @@ import hashlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from faultlab.authoring import _dollars, _explanations, _markers, _structure
+from faultlab.authoring import dollars, explanations, markers, structure
 from faultlab.authoring.markdown import CYRILLIC, LANGUAGES, ROOT, BuildError, Source, language_of
 from faultlab.i18n import _, speaking
 from faultlab.workspace import migration
@@ -33,7 +33,7 @@ def in_language(source: Source, language: str) -> NotebookNode:
         _tidy_metadata(cell)
         # The gradebook has the checksums of nbgrader's cells, so their text has to stay as it was released.
         if cell.cell_type == "markdown" and "nbgrader" not in cell.metadata:
-            cell.source = _explanations.fold(_dollars.isolate(cell.source), language)
+            cell.source = explanations.fold(dollars.isolate(cell.source), language)
         cell.id = cell_id(source.name, cell, seen)
         if cell.cell_type == "code":
             cell.outputs, cell.execution_count = [], None
@@ -50,7 +50,7 @@ def with_summary(source: Source, language: str) -> NotebookNode:
     notebook = in_language(source, language)
     if source.is_custom and not any(map(language_of, source.notebook.cells)):
         notebook.metadata.faultlab.language = language = written_in(notebook)
-    _structure.add(source, language, notebook.cells)
+    structure.add(source, language, notebook.cells)
     return _append_summary(notebook, source.name, language)
 
 
@@ -63,12 +63,12 @@ def written_in(notebook: NotebookNode) -> str:
 
 def with_current_summary(edited: NotebookNode, name: str) -> NotebookNode:
     """Return a copy of an edited notebook whose summary, if it has one, lists its current tasks and points."""
-    from faultlab.checks.judging.summary import is_summary_cell
+    from faultlab.checks.judging.results.summary import is_summary_cell
 
     notebook = copy.deepcopy(edited)
     notebook.cells = [c for c in notebook.cells if "nbgrader" in c.metadata or not is_summary_cell(c.source)]
-    if not _structure.is_intact(notebook.cells):
-        _structure.remove(notebook.cells)
+    if not structure.is_intact(notebook.cells):
+        structure.remove(notebook.cells)
     if len(notebook.cells) == len(edited.cells):
         return notebook
     return _append_summary(notebook, name, notebook.metadata.get("faultlab", {}).get("language", "en"))
@@ -77,7 +77,7 @@ def with_current_summary(edited: NotebookNode, name: str) -> NotebookNode:
 def _append_summary(notebook: NotebookNode, name: str, language: str) -> NotebookNode:
     from nbformat.v4 import new_code_cell, new_markdown_cell
 
-    from faultlab.checks.judging import summary
+    from faultlab.checks.judging.results import summary
 
     tasks = summary.outline(notebook.cells)
     if any(task["checks"] for task in tasks):
@@ -86,9 +86,9 @@ def _append_summary(notebook: NotebookNode, name: str, language: str) -> Noteboo
         hidden = {"jupyter": {"source_hidden": True}}
         for cell in (new_markdown_cell(introduction), new_code_cell(code, metadata=hidden)):
             cell.id = cell_id(name, cell, {})
-            if _structure.KEY in notebook.cells[0].metadata:
+            if structure.KEY in notebook.cells[0].metadata:
                 heading = {"starts": "section"} if cell.cell_type == "markdown" else {}
-                cell.metadata[_structure.KEY] = {"key": cell.id, "role": "summary", **heading}
+                cell.metadata[structure.KEY] = {"key": cell.id, "role": "summary", **heading}
             notebook.cells.append(cell)
     return notebook
 
@@ -142,7 +142,7 @@ def released(instructor: NotebookNode, config: Any, name: str) -> NotebookNode:
     from nbconvert.exporters import NotebookExporter
     from nbgrader.converters import GenerateAssignment
 
-    _markers.extend_nbgrader()
+    markers.extend_nbgrader()
     exporter = NotebookExporter(config=config)
     for preprocessor in GenerateAssignment(config=config).preprocessors:
         exporter.register_preprocessor(preprocessor)

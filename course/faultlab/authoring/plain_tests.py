@@ -19,7 +19,7 @@ def is_plain(source: str, needs_assertion: bool = True) -> bool:
     """Return whether a test cell is a plain test, or False if it's a `check` call. Raises NotATest if it's neither.
 
     `check` does nothing in the sandbox, so a malformed call that ran there as a plain test would always pass."""
-    from faultlab.checks.judging._test_cells import NotATest, parse_test
+    from faultlab.checks.judging.test_cells import NotATest, parse_test
 
     try:
         parse_test(source)

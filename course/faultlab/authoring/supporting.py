@@ -14,7 +14,7 @@ _PRIVATE_CHECK = N_("checks/{file} goes to students, but it has the private chec
 def checks_for(root: Path, name: str, version: edits.Version) -> tuple[dict[str, bytes], list[str]]:
     """Return the files from `checks/` that an assignment's test cells use, by released path, and any warnings."""
     from faultlab.checks.judging import custom
-    from faultlab.checks.judging.summary import check_in
+    from faultlab.checks.judging.results.summary import check_in
 
     cells = [cell for cell in edits._cells(version) if edits.role_of(cell)]
     called = {check for cell in cells if cell.metadata.nbgrader.get("grade") and (check := check_in(cell))}

@@ -1,7 +1,7 @@
 """The report on the bank's partition policies (capstone, task 1)."""
 
-from faultlab.checks.exercises.bank._design.partitions import CAP
-from faultlab.checks.judging.design_report import DesignReport, design_report
+from faultlab.checks.exercises.bank.workbench.partitions import CAP
+from faultlab.checks.judging.plans.design_report import DesignReport, design_report
 
 
 def cap_report(data: object) -> DesignReport:

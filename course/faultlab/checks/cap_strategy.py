@@ -2,11 +2,11 @@
 
 from functools import partial
 
-from faultlab.checks.exercises.cap._design import kind_view
-from faultlab.checks.judging.design_report import DesignReport, design_report
+from faultlab.checks.exercises.cap.cap_strategy.workbench import kind_view
+from faultlab.checks.judging.plans.design_report import DesignReport, design_report
 from faultlab.i18n import _
 from faultlab.models.cap_strategy import KINDS
-from faultlab.widgets._workbench.view import Design
+from faultlab.widgets.workbench.view import Design
 
 
 def strategy_report(strategies: object, *names: str, seed: int = 1) -> DesignReport:

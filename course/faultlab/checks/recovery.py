@@ -1,8 +1,8 @@
 """The reports on the bank's backups and failover (capstone, task 3)."""
 
-from faultlab.checks.exercises.bank._design.failover import RECOVERY
-from faultlab.checks.exercises.bank._design.stores import STORES
-from faultlab.checks.judging.design_report import DesignReport, design_report
+from faultlab.checks.exercises.bank.workbench.failover import RECOVERY
+from faultlab.checks.exercises.bank.workbench.stores import STORES
+from faultlab.checks.judging.plans.design_report import DesignReport, design_report
 
 
 def store_report(data: object) -> DesignReport:

@@ -44,12 +44,12 @@ from typing import Any, Self
 
 from faultlab.errors import FaultlabError
 from faultlab.i18n import N_, _
-from faultlab.live._ports import free_ports
-from faultlab.live._watchdog import Watchdog, is_alive
 from faultlab.live.browser import IN_BROWSER
 from faultlab.live.conda import _NoBuild
-from faultlab.live.programs import ETCD, _fallback
+from faultlab.live.ports import free_ports
+from faultlab.live.programs import ETCD, fallback
 from faultlab.live.server import HOST
+from faultlab.live.watchdog import Watchdog, is_alive
 
 LEADER, FOLLOWER, CANDIDATE, PRE_CANDIDATE = "leader", "follower", "candidate", "pre-candidate"
 NO_LEADER, DOWN = "no leader", "down"  # the other values of `MemberStatus.role`
@@ -101,7 +101,7 @@ class RoleChange:
 def etcd_program() -> Path:
     """Return the etcd on PATH if it's recent enough, or else conda-forge's, downloaded on first use. Raises OSError."""
     system_etcd = None if IN_BROWSER or os.name != "posix" else shutil.which("etcd")
-    if system_etcd and not _fallback.is_skipped(system_etcd):
+    if system_etcd and not fallback.is_skipped(system_etcd):
         with contextlib.suppress(OSError, subprocess.TimeoutExpired):
             _version(system_etcd)
             return Path(system_etcd)
@@ -253,7 +253,7 @@ class EtcdCluster:
         """Start every member and wait until they all respond. Raises OSError if etcd is missing or can't start."""
         if self._members:
             raise RuntimeError(_("The etcd cluster is already running. Call stop() before starting it again."))
-        _fallback.start_first_working(etcd_program, self._start)
+        fallback.start_first_working(etcd_program, self._start)
 
     def _start(self, program: Path) -> None:
         self.version = _version(program)

@@ -39,7 +39,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from faultlab.live._ports import hold_port
+from faultlab.live.ports import hold_port
 from faultlab.live.server import HOST, LoopService, Service, Step, is_number, reset
 
 CHUNK_BYTES = 65536

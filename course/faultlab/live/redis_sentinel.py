@@ -36,12 +36,12 @@ from pathlib import Path
 from typing import Any
 
 from faultlab.i18n import N_, _, language, ngettext
-from faultlab.live._ports import free_ports
-from faultlab.live._watchdog import Watchdog, is_alive
 from faultlab.live.browser import IN_BROWSER, say_recorded
+from faultlab.live.ports import free_ports
 from faultlab.live.postgres.steps import table
-from faultlab.live.programs import _fallback, redis_program
+from faultlab.live.programs import fallback, redis_program
 from faultlab.live.server import HOST, TIMEOUT_S
+from faultlab.live.watchdog import Watchdog, is_alive
 
 RECORDED = Path(__file__).with_name("redis_failover.json")
 NAME = "counter"  # the Sentinels' name for the primary
@@ -124,7 +124,7 @@ def sentinel_failover(stuck_s: float = 0.3, min_replicas_to_write: int = 0) -> S
     else:
         with ExitStack() as stack:
             try:
-                primary, sentinels = _fallback.start_first_working(
+                primary, sentinels = fallback.start_first_working(
                     redis_program, lambda program: stack.enter_context(_running(program, min_replicas_to_write))
                 )
             except OSError as error:

@@ -26,11 +26,11 @@ from typing import Any
 
 from faultlab.errors import RedisError
 from faultlab.i18n import _
-from faultlab.live._ports import free_ports
-from faultlab.live._watchdog import Watchdog, is_alive
-from faultlab.live.programs import _fallback, find_redis
+from faultlab.live.ports import free_ports
+from faultlab.live.programs import fallback, find_redis
 from faultlab.live.progress import ProgressLine
 from faultlab.live.server import HOST, PATIENCE_S, Service, caused_by
+from faultlab.live.watchdog import Watchdog, is_alive
 
 PORTS_TRIED = 5
 
@@ -68,16 +68,16 @@ class RedisServer(Service):
             raise RuntimeError("RedisServer is already running. Call stop() before starting it again.")
         if not self._fake and (program := self._program):
             try:
-                _fallback.start_first_working(self._find, self._start_real)
+                fallback.start_first_working(self._find, self._start_real)
             except OSError as error:
                 ProgressLine("").finish(_("{problem}. Using a Redis emulator instead.", problem=error))
-                _fallback.skip(program)  # or every test case would try it and repeat the notice
+                fallback.skip(program)  # or every test case would try it and repeat the notice
                 self._fake = True
         if self._fake:
             self._start_fake()
 
     def _find(self) -> Path:
-        if self._program is not None and _fallback.is_skipped(self._program):
+        if self._program is not None and fallback.is_skipped(self._program):
             self._program = find_redis()
         if self._program is None:
             raise OSError(_("no other Redis or Valkey is installed"))

@@ -19,8 +19,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from faultlab.i18n import _, ngettext, number
-from faultlab.live._child import Parent, PythonChild
 from faultlab.live.browser import IN_BROWSER
+from faultlab.live.child import Parent, PythonChild
 from faultlab.live.postgres.steps import OneLine, table
 from faultlab.live.turns import take_turns
 

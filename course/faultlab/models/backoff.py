@@ -28,7 +28,7 @@ from dataclasses import dataclass, field
 
 from faultlab.models.retry import DecorrelatedJitter, Delays, EqualJitter, Exponential, Fixed, FullJitter
 from faultlab.sim import Loop, stream
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 # The published set-up: base 5 ms, cap 2 s. Its first wait is already 2^1 times the base, hence 10 ms; decorrelated
 # jitter starts at the base.

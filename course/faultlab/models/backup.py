@@ -21,7 +21,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 if TYPE_CHECKING:
     from networkx import DiGraph

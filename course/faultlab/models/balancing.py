@@ -29,7 +29,7 @@ from heapq import heappop, heappush
 from math import ceil, inf
 from typing import NamedTuple, Protocol
 
-from faultlab.models._poisson import arrival_times
+from faultlab.models.poisson import arrival_times
 from faultlab.sim.streams import stream
 
 FAIL_S = 0.002  # How long a failing worker takes to return an error.

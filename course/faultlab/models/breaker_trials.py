@@ -14,7 +14,7 @@ from contextlib import suppress
 from faultlab.errors import CircuitOpenError, HTTPError
 from faultlab.models.breaker import AnyBreaker, Call, drive
 from faultlab.sim import VirtualClock
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 FAILURES = 5  # Enough consecutive failures to open a breaker.
 ANSWERS = {"F": HTTPError(503), "4": HTTPError(404), ".": None}

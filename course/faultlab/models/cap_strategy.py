@@ -43,8 +43,8 @@ from functools import cached_property, lru_cache, reduce
 from itertools import chain, permutations
 from typing import Any
 
-from faultlab.models._poisson import arrival_times
 from faultlab.models.pacelc import ONE_WAY_MS
+from faultlab.models.poisson import arrival_times
 from faultlab.sim import Loop, stream
 
 REFUSE, SERVE, MARK, ACCEPT = "refuse", "serve", "mark", "accept"

@@ -31,7 +31,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from faultlab.models.clocks import VectorClock
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 
 @dataclass(frozen=True)

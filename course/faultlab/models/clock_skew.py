@@ -7,7 +7,7 @@ replicate instantly, so none are concurrent, and every write ought to replace th
 import random
 
 from faultlab.models.crdt import LWWRegister
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 
 def lost_write_rate(skew_ms: float, interval_ms: float, writes: int = 2_000, seed: int = 1) -> float:

@@ -37,7 +37,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 BEFORE, AFTER, EQUAL, CONCURRENT = "before", "after", "equal", "concurrent"
 LOCAL, SEND, RECEIVE = "local", "send", "receive"

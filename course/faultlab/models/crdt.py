@@ -36,7 +36,7 @@ from dataclasses import dataclass, field
 from typing import Any, get_args
 
 from faultlab.models.clocks import VectorClock
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 # A dot uniquely identifies an update by its replica and that replica's sequence number.
 Dot = tuple[str, int]

@@ -23,7 +23,7 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from faultlab.models._dr_steps import HarmlessStep
+from faultlab.models.dr_steps import HarmlessStep
 from faultlab.models.failover import Step, Timed, critical_path, schedule
 from faultlab.models.region_loss import ACTIVE, BACKUP, LOAD_GB_MIN, PILOT, WARM
 

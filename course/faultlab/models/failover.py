@@ -20,7 +20,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.streams import stream
 
 if TYPE_CHECKING:

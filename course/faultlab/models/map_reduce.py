@@ -22,7 +22,7 @@ from itertools import pairwise
 from typing import Any, NamedTuple, TypeVar
 
 from faultlab.sim import Loop, stream
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 Item = TypeVar("Item")
 _Task = tuple[str, int]  # (MAP or REDUCE, index)

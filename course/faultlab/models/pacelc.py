@@ -37,8 +37,8 @@ from functools import cached_property, lru_cache
 from itertools import accumulate, product
 from typing import NamedTuple
 
-from faultlab.models._poisson import arrival_times
-from faultlab.sim._error_text import error_text
+from faultlab.models.poisson import arrival_times
+from faultlab.sim.error_text import error_text
 from faultlab.sim.streams import stream
 
 REGIONS = ("eu", "us", "asia", "oce")

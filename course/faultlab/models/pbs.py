@@ -30,7 +30,7 @@ import random
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 # Draws a latency in milliseconds.
 Draw = Callable[[random.Random], float]

@@ -26,7 +26,7 @@ Lakshman, P. Malik, "Cassandra", 2010; Apache Cassandra's documentation on consi
 from typing import Any
 from zlib import crc32
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.node import Context, Node
 from faultlab.sim.plain import Plain
 

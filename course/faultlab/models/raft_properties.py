@@ -37,7 +37,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import combinations
 from typing import Any
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.messages import msg, nmsg
 from faultlab.sim.plain import Plain
 from faultlab.sim.properties import ALWAYS, OK, VIOLATED, NodeView, Property, Snapshot, always, eventually, sometimes

@@ -24,7 +24,7 @@ from functools import cache
 from itertools import pairwise
 
 from faultlab.models.failover import moved_share
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 BACKUP, PILOT, WARM, ACTIVE = WAYS = ("backup", "pilot", "warm", "active")
 PATIENCE_MIN = 0.5  # the clients' request timeout, in minutes

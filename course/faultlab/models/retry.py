@@ -27,7 +27,7 @@ from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from faultlab.errors import HTTPError
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 
 class Delays(Protocol):

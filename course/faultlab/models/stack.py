@@ -45,7 +45,7 @@ from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.models.breaker import OPEN, BreakerConfig, CircuitBreaker
 from faultlab.models.retry import Exponential, Fixed, FullJitter, Retry, RetryBudget, RetryPolicy
 from faultlab.sim import Loop, stream
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 # The longest queue that the panel draws. Recording all of a huge queue in every bin would take quadratic time.
 _QUEUED_MAX = 100

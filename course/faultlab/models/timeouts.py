@@ -24,7 +24,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from faultlab.sim import stream
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 
 @dataclass(frozen=True)

@@ -4,8 +4,8 @@
 diagram. All three follow the page's theme. `svg` embeds a figure in a page.
 """
 
-from faultlab.plots._sequence import draw_sequence
 from faultlab.plots.charts import chart
 from faultlab.plots.graphs import draw_graph
+from faultlab.plots.sequence import draw_sequence
 
 __all__ = ["chart", "draw_graph", "draw_sequence"]

@@ -19,11 +19,11 @@ from typing import TYPE_CHECKING
 
 from markupsafe import Markup
 
-from faultlab import _html
-from faultlab._html import tag
+from faultlab import html_tags
+from faultlab.html_tags import tag
 from faultlab.i18n import _
 from faultlab.plots import svg
-from faultlab.plots._shapes import FONT_PX, text_size
+from faultlab.plots.shapes import FONT_PX, text_size
 from faultlab.widgets.kit.theme import css_variables
 
 if TYPE_CHECKING:
@@ -73,7 +73,7 @@ class _Rendered:
             size = {"width": width, "height": height, "viewBox": f"0 0 {width} {height:g}"}
             parts.append(tag("svg", body, role="img", aria_label=self.title, **size))
         style = tag("style", Markup(css_variables(".fl-chart") + CSS + self.css))
-        return str(style + _html.without_math(parts, class_="fl-chart"))
+        return str(style + html_tags.without_math(parts, class_="fl-chart"))
 
 
 @contextmanager
@@ -114,7 +114,7 @@ def _draw(figure: Figure, axes: Axes, width_px: float, height_px: float) -> tupl
     """Render the figure at one width. Return its markup and its height, which grows if it needs a legend."""
     from matplotlib.layout_engine import ConstrainedLayoutEngine
 
-    from faultlab.plots._labels import label_lines
+    from faultlab.plots.labels import label_lines
 
     def lay_out(height: float) -> None:
         figure.set_size_inches(width_px / figure.dpi, height / figure.dpi)

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING
 
 from markupsafe import Markup
 
-from faultlab._html import tag
+from faultlab.html_tags import tag
 from faultlab.i18n import _
 from faultlab.plots import svg
-from faultlab.plots._shapes import Node, edge, wrap
 from faultlab.plots.charts import _NARROW_PX, WIDTH_PX, _Rendered
+from faultlab.plots.shapes import Node, edge, wrap
 
 if TYPE_CHECKING:
     from networkx import Graph

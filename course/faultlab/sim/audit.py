@@ -25,9 +25,9 @@ from random import Random
 from types import ModuleType
 from typing import Any
 
-from faultlab.sim._error_text import truncate
 from faultlab.sim.cluster import FIFO, Cluster
 from faultlab.sim.codec import Classes, has_stand_ins, pack, unpack
+from faultlab.sim.error_text import truncate
 from faultlab.sim.host import HANDLERS, Host, Outcome, Step
 from faultlab.sim.messages import msg
 from faultlab.sim.plain import literal, rebuilt, shown

@@ -10,7 +10,7 @@ early, late, or never.
 
 import math
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 
 class VirtualClock:

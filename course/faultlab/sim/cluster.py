@@ -28,14 +28,14 @@ from functools import lru_cache, partial
 from itertools import chain, permutations, takewhile
 from typing import Any, Protocol, TypeVar
 
-from faultlab.sim._error_text import error_text
-from faultlab.sim._handler_typos import Typo, handler_typos
-from faultlab.sim._property_errors import Vocabulary
+from faultlab.sim.error_text import error_text
+from faultlab.sim.handler_typos import Typo, handler_typos
 from faultlab.sim.host import HANDLERS, Host, Outcome, Step
 from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import CANCEL, NOTE, REFUSE, REPLY, SEND, TIMER, Factory, is_called
 from faultlab.sim.plain import ATOMS, Plain, for_reading, in_order, is_builtin, literal, plain, rebuilt, shown
 from faultlab.sim.properties import NodeView, Responses, Snapshot
+from faultlab.sim.property_errors import Vocabulary
 from faultlab.sim.scenario import Client, Scenario, with_real_calls
 from faultlab.sim.search import Action
 from faultlab.sim.state import same, visible
@@ -598,7 +598,7 @@ class Cluster:
         inputs = (self._inputs.items[what] for _local, what in self.moves)
         return handler_typos(self._classes(), ((self.names[node], HANDLERS[event[0]]) for node, event in inputs))
 
-    # Fairness (`sim/_livelock.py`)
+    # Fairness (`sim/livelock.py`)
 
     def _obligation(self, action: Action) -> Hashable:
         # A message may be unhashable, but equal messages on a link are one object in `_inputs`.

@@ -11,7 +11,7 @@
    says so.
 4. To save states, the search first ignores the insertion order of dicts. If the audit finds a handler that depends on
    it, or a counterexample doesn't replay with the real order, the search is repeated with the order preserved.
-5. A node with a misspelled handler ignores its events, so a search of it proves nothing (`sim/_handler_typos.py`).
+5. A node with a misspelled handler ignores its events, so a search of it proves nothing (`sim/handler_typos.py`).
 """
 
 from __future__ import annotations
@@ -19,10 +19,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from faultlab.sim import _arguments, search
-from faultlab.sim._error_text import error_text
-from faultlab.sim._handler_typos import Typo
-from faultlab.sim._property_errors import ERROR
+from faultlab.sim import arguments, search
 from faultlab.sim.audit import audit as audit_of
 from faultlab.sim.cluster import (
     NO_FAILURE,
@@ -31,7 +28,9 @@ from faultlab.sim.cluster import (
     Cluster,
     Stepper,
 )
+from faultlab.sim.error_text import error_text
 from faultlab.sim.handler_errors import HandlerError, location
+from faultlab.sim.handler_typos import Typo
 from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.messages import joined, msg
@@ -48,6 +47,7 @@ from faultlab.sim.properties import (
     _judge,
     always,
 )
+from faultlab.sim.property_errors import ERROR
 from faultlab.sim.scenario import Client
 from faultlab.sim.search import Action, Bounds, BrokenSymmetry, Result
 from faultlab.sim.trace import Trace
@@ -161,18 +161,18 @@ def explore(
     held to rule 3. For the rest see `Cluster` and `Budget`. "No handler fails" is a property of every exploration.
     A declared symmetry that turns out not to hold is named among the suspicions, and the search is made without it.
     """
-    _arguments.check_nodes(nodes)
-    may_crash = _arguments.crashable_nodes(crashable, nodes, crashes)
-    _arguments.check_crash_options(crashes, crashable=may_crash, empty_disks=empty_disks)
+    arguments.check_nodes(nodes)
+    may_crash = arguments.crashable_nodes(crashable, nodes, crashes)
+    arguments.check_crash_options(crashes, crashable=may_crash, empty_disks=empty_disks)
     budget = Budget(losses, duplicates, crashes, timers, empty_disks, restarts, may_crash)
     limits = replace(bounds or Bounds(), **({} if depth_max is None else {"depth_max": depth_max}))
     no_failure = _ignoring_messages(always(NO_FAILURE, lambda s: s.failure or True))
-    every = (*_arguments.listed_properties(properties), no_failure)
+    every = (*arguments.listed_properties(properties), no_failure)
     hosts = {factory: Host(factory) for factory in nodes.values()}
     running = {name: (steppers or {}).get(name) or hosts[factory] for name, factory in nodes.items()}
     options = {"budget": budget, "network": network, "clients": tuple(clients), "prefix": prefix, "history": history}
 
-    groups, suspicions = _arguments.symmetry_groups(symmetry, nodes), []
+    groups, suspicions = arguments.symmetry_groups(symmetry, nodes), []
 
     def search_once(dict_order: bool) -> tuple[Cluster, Result]:
         cluster = Cluster(nodes, **options, symmetry=groups, steppers=running, dict_order=dict_order)

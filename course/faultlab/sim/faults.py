@@ -23,7 +23,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, fields
 from typing import Any
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.streams import stream
 
 CRASH, RESTART, PAUSE, RESUME = "crash", "restart", "pause", "resume"

@@ -11,7 +11,7 @@ import warnings
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.messages import joined
 
 # Captures the file, the line number, and the source (if any) of `  File "a.py", line 7, in f\n    x += 1`.

@@ -23,8 +23,8 @@ from collections.abc import Iterable, Mapping
 from functools import cached_property
 from random import Random
 
-from faultlab.sim._error_text import error_text, in_english
 from faultlab.sim.classes import Classes
+from faultlab.sim.error_text import error_text, in_english
 from faultlab.sim.limit import HandlerTimeout
 from faultlab.sim.messages import Message, english, msg, to_json
 from faultlab.sim.node import Context, Factory, Node, demand_end, fired

@@ -28,7 +28,7 @@ from dataclasses import dataclass
 from types import FrameType, TracebackType
 from typing import Any, TypeVar
 
-from faultlab.sim import _unwinding, lanes, ticks
+from faultlab.sim import lanes, ticks, unwinding
 
 WORK_S = 1.0  # the default limit on CPU time
 WAIT_S = 8.0  # the default limit on wall-clock time
@@ -113,7 +113,7 @@ class Watchdog:
         self._interruptions += 1
         self._to_raise = self._error
         if self._interruptions > 1:  # the handler swallowed the first exception
-            self._to_raise = _unwinding.uncatchable(self._error, self._caller)
+            self._to_raise = unwinding.uncatchable(self._error, self._caller)
             self._replaced_trace = True
         self._signal_pending = self.stopped = True
         if self._signal is not None:
@@ -273,8 +273,8 @@ class TimeLimit:
 
 def _place_of(thread: threading.Thread) -> TracebackType | None:
     """Build a traceback from another thread's current stack."""
-    frame = _unwinding.current_frames().get(thread.ident or 0)
+    frame = unwinding.current_frames().get(thread.ident or 0)
     traceback = None
-    for caller in _unwinding.stack(frame):
+    for caller in unwinding.stack(frame):
         traceback = TracebackType(traceback, caller, caller.f_lasti, caller.f_lineno)
     return traceback

@@ -31,7 +31,7 @@ import random
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Iterable
 from typing import Any
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.messages import english, msg
 from faultlab.sim.parts import ENUM, NAME, OBJECT, TUPLE, Own, Unsupported, short_name, take_apart
 from faultlab.sim.plain import ATOMS, SCALARS, Plain, checked, copied, is_builtin, rejection

@@ -19,7 +19,7 @@ from collections.abc import Callable, Iterable, Iterator
 from operator import is_
 from typing import Any
 
-from faultlab.sim._error_text import error_text, truncate
+from faultlab.sim.error_text import error_text, truncate
 from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.parsing import parse
 from faultlab.sim.parts import ENUM, FUNCTION, METHOD, NAME, OWN, Parts, SteadyDefaults, Unsupported, layout, take_apart

@@ -13,7 +13,7 @@
 6. A value that is true whatever it holds, such as a generator or a function that wasn't called, is a mistake. It
    violates an `always` and leaves the other kinds open.
 7. A predicate that raises, or that reads a field that no node ever has, is neither ok nor violated. Its status is
-   "error", and the reason gives the line (`sim/_property_errors.py`).
+   "error", and the reason gives the line (`sim/property_errors.py`).
 
 The three kinds are those of stateright (always, sometimes, eventually). The same property is checked by the model
 checker, in every state that it reaches, and on a trace, after every event.
@@ -38,9 +38,14 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-from faultlab.sim._error_text import error_text
-from faultlab.sim._handler_typos import Typo, handler_typos
-from faultlab.sim._property_errors import (
+from faultlab.sim.error_text import error_text
+from faultlab.sim.handler_typos import Typo, handler_typos
+from faultlab.sim.history.operations import Operation
+from faultlab.sim.history.recorded import recorded
+from faultlab.sim.history.verdict import UNKNOWN, Verdict
+from faultlab.sim.messages import Message, joined, msg
+from faultlab.sim.plain import Plain, for_reading
+from faultlab.sim.property_errors import (
     DISK_KEY,
     ERROR,
     FIELD,
@@ -54,11 +59,6 @@ from faultlab.sim._property_errors import (
     note_miss,
     raised,
 )
-from faultlab.sim.history.operations import Operation
-from faultlab.sim.history.recorded import recorded
-from faultlab.sim.history.verdict import UNKNOWN, Verdict
-from faultlab.sim.messages import Message, joined, msg
-from faultlab.sim.plain import Plain, for_reading
 from faultlab.sim.trace import GONE, Finding, Trace
 from faultlab.sim.truth import doubts, inconclusive
 

@@ -13,8 +13,8 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from faultlab.sim import latency as latencies
-from faultlab.sim._error_text import error_text
 from faultlab.sim.codec import Classes, has_stand_ins, revived
+from faultlab.sim.error_text import error_text
 from faultlab.sim.faults import Fault, Schedule, flat
 from faultlab.sim.latency import Latency, Uniform
 from faultlab.sim.messages import msg

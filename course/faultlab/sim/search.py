@@ -13,7 +13,7 @@ A model is a set of initial states and a function from a state to its successors
 6. `always` and `sometimes` are decided by single states. `eventually` belongs to whole runs: its bit travels with the
    state, so a state that is reached with and without it counts twice. A run may end where no action that must happen
    is left: faults never must. A run that loops forever is a counterexample too, if the loop is fair
-   (`sim/_livelock.py`). 1 and 2 look for such loops among the states they've expanded; 3 doesn't.
+   (`sim/livelock.py`). 1 and 2 look for such loops among the states they've expanded; 3 doesn't.
 7. A state in which a predicate is inconclusive (`sim/properties.py`, rule 5) decides nothing, and the property stays
    open even if the search is exhausted, unless another state decides it.
 
@@ -31,11 +31,10 @@ from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, Protocol
 
-from faultlab.sim._container_memory import nearly_full_limit_mib
-from faultlab.sim._countdown import countdown
-from faultlab.sim._error_text import error_text
-from faultlab.sim._livelock import Component, components, livelock, needs_fairness, needs_timers, out_of_timers
-from faultlab.sim._property_errors import ERROR, Evaluator, Vocabulary, in_check
+from faultlab.sim.container_memory import nearly_full_limit_mib
+from faultlab.sim.countdown import countdown
+from faultlab.sim.error_text import error_text
+from faultlab.sim.livelock import Component, components, livelock, needs_fairness, needs_timers, out_of_timers
 from faultlab.sim.messages import joined, msg, nmsg
 from faultlab.sim.properties import (
     ALWAYS,
@@ -48,6 +47,7 @@ from faultlab.sim.properties import (
     _IgnoresMessages,
     distinct,
 )
+from faultlab.sim.property_errors import ERROR, Evaluator, Vocabulary, in_check
 from faultlab.sim.trace import Finding, all_ok, step_count
 from faultlab.sim.truth import inconclusive
 

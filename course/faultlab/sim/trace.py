@@ -45,8 +45,8 @@ from dataclasses import dataclass, field, replace
 from types import MappingProxyType, MethodType
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from faultlab.sim._error_text import error_text
 from faultlab.sim.codec import Classes, revived
+from faultlab.sim.error_text import error_text
 from faultlab.sim.handler_errors import HandlerError, with_location
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import CALL, REFUSE, REPLY, recorded

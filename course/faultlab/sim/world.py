@@ -29,7 +29,7 @@ from types import MethodType
 from typing import Any
 from warnings import warn_explicit
 
-from faultlab.sim import _arguments, _error_text
+from faultlab.sim import arguments, error_text
 from faultlab.sim import faults as fault
 from faultlab.sim.faults import Fault, Schedule
 from faultlab.sim.handler_errors import HandlerWarning, warn
@@ -732,9 +732,9 @@ def simulate(
     line, and `trace.errors` has the tracebacks. A `World` records the same errors without a warning.
     A misspelled handler and a mistake in a property get the same kind of warning.
     """
-    _arguments.check_nodes(nodes)
-    _arguments.check_simulation(until_s, network)
-    watched = _arguments.listed_properties(properties)
+    arguments.check_nodes(nodes)
+    arguments.check_simulation(until_s, network)
+    watched = arguments.listed_properties(properties)
     scenario = Scenario(until_s, seed=seed, network=network, faults=faults, clients=clients, events_max=events_max)
     world = World(nodes, scenario, states=states).run()
     trace = world.trace(title)
@@ -742,10 +742,10 @@ def simulate(
     if not states:
         world._warn_about_state()
     for typo in _handler_typos(trace):
-        warn_explicit(_error_text.translate(typo.warning), HandlerWarning, typo.file, typo.line)
+        warn_explicit(error_text.translate(typo.warning), HandlerWarning, typo.file, typo.line)
     if watched:
         trace = judge(trace, watched)
     # `trace.violated` doesn't list these, so they could pass for success.
     for mistake in trace._mistakes():
-        warn_explicit(_error_text.translate(mistake), HandlerWarning, "<simulate>", 0)
+        warn_explicit(error_text.translate(mistake), HandlerWarning, "<simulate>", 0)
     return trace

@@ -55,7 +55,7 @@ _TOPICS = {
     "map_reduce_panel": "map_reduce",
     "takeover_panel": "takeover",
     "bank_panel": "bank",
-    "oncall_drill": "_oncall",
+    "oncall_drill": "oncall",
     "approaches_table": "comparisons",
     "backoff_table": "comparisons",
     "overload_table": "comparisons",

@@ -81,7 +81,7 @@ declare namespace Faultlab {
     };
   }
 
-  /** What a cell is to its exercise: the `faultlab` metadata that `authoring/_structure.py` writes. */
+  /** What a cell is to its exercise: the `faultlab` metadata that `authoring/structure.py` writes. */
   interface Structure {
     /** The cell's ID when it was built. A learner's own cell has none. */
     key?: string;
@@ -106,7 +106,7 @@ declare namespace Faultlab {
     heading?: string;
   }
 
-  /** See `authoring/_predictions.py`. In an older copy, it has no members. */
+  /** See `authoring/predictions.py`. In an older copy, it has no members. */
   interface Prediction {
     choices?: string[];
     answer?: number;

@@ -7,9 +7,9 @@ Each answer is read from the trace, so it stays correct when the learner changes
 
 from faultlab.i18n import _, ngettext
 from faultlab.sim.trace import Trace
-from faultlab.widgets.kit._answers import option_for
+from faultlab.widgets.kit.answers import option_for
 from faultlab.widgets.kit.panel import Json, outcome, question
-from faultlab.widgets.kit.player._story import listed
+from faultlab.widgets.kit.player.story import listed
 
 # The most pongs that match the options "stuck" and "half". A run without message loss has 50.
 STUCK_MAX, HALF_MAX = 2, 40

@@ -9,25 +9,25 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from faultlab import _html
-from faultlab._html import tag
+from faultlab import html_tags
+from faultlab.html_tags import tag
 from faultlab.i18n import N_, _, ngettext
-from faultlab.sim._property_errors import ERROR
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import warnings_of
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
+from faultlab.sim.property_errors import ERROR
 from faultlab.sim.search import Result
 from faultlab.sim.trace import Finding
 from faultlab.wording import said
 
 _SUSPICIOUS = "suspicious"
 _STATUSES = {
-    OK: _html.PASSED,
-    VIOLATED: _html.FAILED,
-    OPEN: _html.UNKNOWN,
-    ERROR: _html.WARNING,
-    _SUSPICIOUS: _html.WARNING,
+    OK: html_tags.PASSED,
+    VIOLATED: html_tags.FAILED,
+    OPEN: html_tags.UNKNOWN,
+    ERROR: html_tags.WARNING,
+    _SUSPICIOUS: html_tags.WARNING,
 }
 SIGNS = {name: status.sign for name, status in _STATUSES.items()}
 COLOURS = {name: status.color for name, status in _STATUSES.items()}
@@ -153,17 +153,17 @@ class ResultCard:
         rows = []
         for finding in self.result.findings:
             cells = [tag("b", SIGNS[finding.status]), tag("b", said(finding.name)), self.meaning(finding)]
-            rows.append(_html.row(cells, style="vertical-align:top;padding:.1em .9em .1em 0"))
+            rows.append(html_tags.row(cells, style="vertical-align:top;padding:.1em .9em .1em 0"))
         parts = [
             tag("div", tag("b", SIGNS[self.status], " ", self.verdict)),
-            _html.paragraph(self.searched),
-            _html.table(rows, style="margin:0;border:0"),
+            html_tags.paragraph(self.searched),
+            html_tags.table(rows, style="margin:0;border:0"),
         ]
-        parts += [_html.paragraph(SIGNS[_SUSPICIOUS], " ", warning) for warning in self.warnings()]
+        parts += [html_tags.paragraph(SIGNS[_SUSPICIOUS], " ", warning) for warning in self.warnings()]
         if step := self.next_step():
             instruction, code = step
-            parts.append(_html.paragraph(instruction, " ", tag("code", code)))
-        return str(_html.card(COLOURS[self.status], parts))
+            parts.append(html_tags.paragraph(instruction, " ", tag("code", code)))
+        return str(html_tags.card(COLOURS[self.status], parts))
 
     def __repr__(self) -> str:
         return self.text

@@ -8,7 +8,7 @@
 4. Installing the project puts three files of `faultlab/settings` into its environment (pyproject.toml, `shared-data`):
    the switch for that extension, Lab's settings (no news popup over the first page), and the loader of the nbgrader
    configuration. There is nothing to run after an installation, and `pip uninstall` takes them away.
-5. The server extension also registers the front-end extensions in `widgets/labextensions`: the learner's
+5. The server extension also registers the front-end extensions in `lab`: the learner's
    home screen, button, and sidebar, and the view of `autograder.manual_grading`.
 """
 
@@ -29,18 +29,18 @@ from typing import Any
 
 import faultlab_launcher
 from faultlab.i18n import LANGUAGES, _, default_language, speaking
-from faultlab.workspace import _terminal, isolation, layout
-from faultlab.workspace._interface_language import follow_course_language
+from faultlab.workspace import isolation, layout, terminal
 from faultlab.workspace.chapters import show_own_copies
+from faultlab.workspace.interface_language import follow_course_language
 
 ROOT = Path(__file__).resolve().parents[3]
-LABEXTENSIONS = Path(__file__).resolve().parents[1] / "widgets" / "labextensions"
+LABEXTENSIONS = Path(__file__).resolve().parents[1] / "lab"
 _SHUTDOWN_TIMEOUT_S = 10
 
 
 def lab_command(language: str, arguments: tuple[str, ...] = (), root: Path = ROOT) -> list[str]:
     """The command line that opens the index in `language`; `arguments` go to JupyterLab as they are."""
-    command = [sys.executable, "-P", "-m", "faultlab.workspace._server", f"--ServerApp.root_dir={root}"]
+    command = [sys.executable, "-P", "-m", "faultlab.workspace.server", f"--ServerApp.root_dir={root}"]
     command.append(f"--LabApp.default_url=/lab/tree/course/{language}/index.ipynb")
     if hasattr(os, "geteuid") and os.geteuid() == 0:
         command.append("--allow-root")
@@ -60,10 +60,10 @@ def lab_environment(language: str) -> dict[str, str]:
 def open_lab(language: str | None = None, arguments: tuple[str, ...] = (), root: Path = ROOT) -> int:
     """Open the course in JupyterLab and stay until it is closed; returns the exit status."""
     language = language or default_language()
-    if not _terminal.wants_jupyter_output(arguments):
+    if not terminal.wants_jupyter_output(arguments):
         with speaking(language):
             print(_("Starting the course..."), flush=True)
-        arguments = (_terminal.QUIET_OPTION, *arguments)
+        arguments = (terminal.QUIET_OPTION, *arguments)
     # With -y, one Ctrl+C stops the server without a prompt. Without encryption, every kernel prints a warning.
     arguments = ("-y", *arguments)
     if not any("transport_encryption" in argument for argument in arguments):
@@ -127,7 +127,7 @@ def speed_up_kernel_connections(server: Any) -> None:
 
         send_at_once(KernelWebsocketHandler)
 
-        from faultlab.workspace._kernel_connection import retry_nudges_sooner
+        from faultlab.workspace.kernel_connection import retry_nudges_sooner
 
         retry_nudges_sooner()
     except (ImportError, AttributeError) as error:

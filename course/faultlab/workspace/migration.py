@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 from typing import NotRequired, TypedDict
 
-from faultlab._format import first_few
+from faultlab.formatting import first_few
 from faultlab.i18n import N_, _, speaking
 from faultlab.workspace import definitions, untouched
 

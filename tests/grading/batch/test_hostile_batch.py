@@ -317,7 +317,7 @@ def test_the_feedback_speaks_the_language_of_the_notebook(batch):
 def test_a_record_holds_what_a_verdict_rests_on_and_repeats_it(batch):
     from autograder.judge.private import Private
     from faultlab.checks import judging
-    from faultlab.checks.judging.story import Story
+    from faultlab.checks.judging.results.story import Story
     from faultlab.checks.judging.subject import LocalChannel, Subject, named
 
     record = batch.record("wrong")

@@ -36,7 +36,7 @@ def test_closing_in_the_middle_of_a_job_is_not_reported_as_a_crash(tmp_path):
 
 SIGTERM_IN_A_FINALIZER = """
 import signal, time, weakref
-from autograder.batch._shutdown import exit_on_sigterm
+from autograder.batch.shutdown import exit_on_sigterm
 exit_on_sigterm()
 try:
     weakref.finalize(set(), signal.raise_signal, signal.SIGTERM)

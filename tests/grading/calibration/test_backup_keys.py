@@ -7,7 +7,7 @@ import pytest
 
 from autograder.calibration import mutation
 from faultlab.checks import judging
-from faultlab.checks.exercises.backup._design import view
+from faultlab.checks.exercises.backup.backup_plan.workbench import view
 from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.models.objectives import RENAMED_KEYS

@@ -6,14 +6,14 @@ from collections import Counter
 
 import pytest
 
-from autograder.calibration import _catch_rate, _soak
-from autograder.calibration._catch_rate import Outcome
+from autograder.calibration import _soak, catch_rate
+from autograder.calibration.catch_rate import Outcome
 from autograder.calibration.loading import Candidate
 from tests.answers import tasks
 
 # It forks, which is only safe in a process of its own. The check passes its seed, so round 2 tries 2000 and 2001.
 TOY = """
-from autograder.calibration import _catch_rate, loading
+from autograder.calibration import catch_rate, loading
 from faultlab.checks import judging
 
 @judging.register("toy.same", title="Returns its argument", examples=[[0]], generate=lambda rng: [0], hidden=2)
@@ -22,7 +22,7 @@ def same(t, case):
 
 task = loading.Task("a", "toy", "", {"toy.same": ["same"]})
 for bad in (0, 1, 2001, 3000):
-    print(_catch_rate.classify(task, f"def same(n): return n + (n == {bad})", rounds=2).name)
+    print(catch_rate.classify(task, f"def same(n): return n + (n == {bad})", rounds=2).name)
 """
 
 
@@ -36,12 +36,12 @@ def test_a_mutant_is_classified_by_the_first_stage_that_fails_it():
 def test_the_goal_leaves_out_mutants_that_may_be_correct(missed, crashed, meets_goal):
     counts = Counter({Outcome.EXAMPLES: 90, Outcome.HIDDEN: 8, Outcome.SURVIVED: 500})
     counts.update({Outcome.MISSED: missed, Outcome.CRASHED: crashed})
-    assert _catch_rate.report_rate(counts) is meets_goal
+    assert catch_rate.report_rate(counts) is meets_goal
 
 
 def test_a_larger_sample_extends_a_smaller_one():
     task = tasks()["objectives"]
-    assert _catch_rate.sample(task, 3) == _catch_rate.sample(task, None)[:3]
+    assert catch_rate.sample(task, 3) == catch_rate.sample(task, None)[:3]
 
 
 def test_the_soak_reports_a_failure_with_its_fresh_seed():
@@ -57,7 +57,7 @@ def test_the_soak_reports_an_answer_whose_failing_examples_silence_its_batches()
     assert "an example" in _soak.first_alarm(task, idle, range(1, 2))
 
 
-@pytest.mark.parametrize("command", [_catch_rate, _soak])
+@pytest.mark.parametrize("command", [catch_rate, _soak])
 def test_an_unknown_task_is_reported_in_one_line(command, capsys):
     with pytest.raises(SystemExit):
         command.main(["--only", "nothing"])

@@ -1,4 +1,4 @@
-"""A step earns its check mark only when it's done. `autograder/calibration/_step_audit.py` explains what a gap is."""
+"""A step earns its check mark only when it's done. `autograder/calibration/step_audit.py` explains what a gap is."""
 
 import re
 import subprocess
@@ -6,9 +6,9 @@ import sys
 
 import pytest
 
-from autograder.calibration import _step_audit, harness, loading
-from autograder.calibration._omissions import omissions
-from autograder.calibration._steps import Outline
+from autograder.calibration import harness, loading, step_audit
+from autograder.calibration.omissions import omissions
+from autograder.calibration.steps import Outline
 from faultlab.checks import judging
 from tests.answers import tasks
 from tests.sampling import sampled
@@ -70,7 +70,7 @@ def test_a_written_step_passes_hidden_cases_while_later_steps_are_unwritten(task
 @pytest.mark.parametrize("task", sampled(SEPARABLE_TASKS, lambda task: task == "resolution"))
 def test_every_gap_has_been_reviewed(task):
     # The audit forks, which is only safe in a process of its own.
-    command = [sys.executable, "-m", _step_audit.__name__, "--gaps-only", "--only", tasks()[task].title]
+    command = [sys.executable, "-m", step_audit.__name__, "--gaps-only", "--only", tasks()[task].title]
     audit = subprocess.run(command, capture_output=True, text=True)
     assert audit.returncode == 0, audit.stderr
     gaps = re.findall(r"^  gap +[^:]+: (.+)$", audit.stdout, re.MULTILINE)
@@ -81,11 +81,11 @@ def test_every_gap_has_been_reviewed(task):
 
 # Step 1 keeps only its check of `tick`, so `receive` is first tested in step 2.
 MISPLACED_CHECKS = """
-from autograder.calibration import _step_audit, _steps, loading
+from autograder.calibration import step_audit, steps, loading
 
 (task,) = (task for task in loading.tasks_of("3.6-consistency") if task.name == "vector_clock")
-_steps.Section.owner = lambda section, check, position: 1 if check == "vector_clock.tick" else 2
-print(*_step_audit.Audit(task).findings(), sep="\\n")
+steps.Section.owner = lambda section, check, position: 1 if check == "vector_clock.tick" else 2
+print(*step_audit.Audit(task).findings(), sep="\\n")
 """
 
 
@@ -112,5 +112,5 @@ def test_later_steps_are_left_as_the_starter_code_has_them():
 
 
 def test_an_unknown_task_is_reported_in_one_line(capsys):
-    assert _step_audit.main(["--only", "nothing"]) == 2
+    assert step_audit.main(["--only", "nothing"]) == 2
     assert capsys.readouterr().err == "No task matches 'nothing'. Check the --only pattern.\n"

@@ -5,7 +5,7 @@ import tomllib
 import pytest
 
 from autograder.calibration import harness, loading
-from autograder.calibration._steps import Outline
+from autograder.calibration.steps import Outline
 from faultlab.checks import judging
 from tests.answers import tasks
 

@@ -7,12 +7,12 @@ from types import SimpleNamespace
 import pytest
 from tornado.web import HTTPError
 
-from autograder.grades import _score_log, final_grade, syllabus
+from autograder.grades import final_grade, score_log, syllabus
 from autograder.grades.enrollment import Enrollment
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.manual_grading import handlers
-from autograder.nbgrader_ext import _score_audit, registration
-from autograder.workflow import _scores, instructor
+from autograder.nbgrader_ext import registration, score_audit
+from autograder.workflow import instructor, scores
 from tests.commands import faultlab
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
@@ -128,7 +128,7 @@ def test_a_later_submission_is_reported_until_the_entry_is_confirmed(tiny):
 
 
 def test_an_import_is_all_or_nothing_and_can_be_repeated(tiny):
-    sheet, log = tiny.root / "oral.csv", tiny.root / "grading" / _score_log.ENTERED
+    sheet, log = tiny.root / "oral.csv", tiny.root / "grading" / score_log.ENTERED
     sheet.write_text("student_id,score\nann,15\nbbo,12\n")
     assert "Line 3: Unknown student 'bbo'" in faultlab("score", "oral", "--from", "oral.csv", ok=False)
     sheet.write_text("student_id,Counter (417)\nann,5\n")
@@ -187,7 +187,7 @@ def test_the_history_names_whoever_changed_a_cell(tiny):
     with tiny.course().api.gradebook as gradebook:
         user = SimpleNamespace(username="ta2", name="Tom")
         handler = SimpleNamespace(gradebook=gradebook, coursedir=tiny, current_user=user, get_json_body=dict)
-        _score_audit.recording(put)(handler, gradebook.find_grade("why", "counter", "counter", "ann").id)
+        score_audit.recording(put)(handler, gradebook.find_grade("why", "counter", "counter", "ann").id)
         doubled = tiny.assignment()
         doubled.cells[5].metadata.nbgrader.points = 10
         registration.apply_points(gradebook, "counter", "counter", doubled, tiny.root / "grading" / "rescaled.csv")
@@ -195,7 +195,7 @@ def test_the_history_names_whoever_changed_a_cell(tiny):
         "2 → 3 of 5 ta1 (grading view) Vague",
         "3 → 4 of 5 ta2 (Formgrader)",
         "(extra credit) 1 ta2 (Formgrader)",
-        f"4 → 8 of 10 {_score_log.grader_name()} (points changed) 5 → 10",
+        f"4 → 8 of 10 {score_log.grader_name()} (points changed) 5 → 10",
     ]
 
 
@@ -205,14 +205,14 @@ def test_the_history_merges_one_graders_clicks_on_an_answer(tiny):
         details = {"cell": "why", "time": f"2026-01-05T10:{minute:02}:00+00:00"}
         for student in ("ann", "bob"):
             old = score - 1 if score else None
-            change = _score_log.Change("counter", student, old, score, 5, grader, "view", **details)
-            _score_log.append(tiny.root / "grading" / _score_log.CELLS, [change])
+            change = score_log.Change("counter", student, old, score, 5, grader, "view", **details)
+            score_log.append(tiny.root / "grading" / score_log.CELLS, [change])
     shown = [line.partition("/why ")[2].removesuffix(" (grading view)") for line in history("--student", "bob")]
     assert shown == ["2 of 5 ta1", "2 → 3 of 5 ta1", "3 → 4 of 5 ta2", "4 → 5 of 5 ta1"]
 
 
 def test_formgrader_rejects_a_score_that_is_not_a_finite_number(tiny):
-    put = _score_audit.recording(lambda *_arguments: pytest.fail("The score was saved."))
+    put = score_audit.recording(lambda *_arguments: pytest.fail("The score was saved."))
     with tiny.course().api.gradebook as gradebook:
         for body in ({"manual_score": "1e999"}, {"extra_credit": "nan"}, {"manual_score": [1]}):
             handler = SimpleNamespace(gradebook=gradebook, coursedir=tiny, get_json_body=body.copy)
@@ -232,7 +232,7 @@ def test_a_student_on_a_hub_gets_their_own_scores_without_the_reason(tiny, monke
     faultlab("score", "oral", "--student", "cat", "5")
     course = tiny.course()
     monkeypatch.setattr(type(course), "role", "staff")
-    assert _scores.publish(course) == {"cat"}
+    assert scores.publish(course) == {"cat"}
     [mailbox] = (course.exchange / "feedback").glob("*.json")
     assert "coached" not in mailbox.read_text()
     [sent] = (course.exchange / "inbound").glob("ann+*")

@@ -7,10 +7,10 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from jupyter_server.auth.identity import IdentityProvider, User
 
-from autograder.grades import _entered, _score_log, final_grade
-from autograder.grades._score_log import EXCUSED, Change
+from autograder.grades import entered, final_grade, score_log
 from autograder.grades.enrollment import EnrollmentError
 from autograder.grades.final_grade import CAPSTONE, EXERCISES, LEDGER, Weight
+from autograder.grades.score_log import EXCUSED, Change
 from autograder.grades.status import Part, _empty_row
 from autograder.grades.syllabus import Syllabus
 
@@ -20,49 +20,49 @@ def change(student, new=5.0, assignment="oral", points=10):
 
 
 def students(path):
-    return [one.student for one in _score_log.read(path)]
+    return [one.student for one in score_log.read(path)]
 
 
 def test_a_crash_at_any_byte_loses_only_the_whole_last_import(tmp_path, monkeypatch):
     monkeypatch.setattr("os.fsync", lambda _file: None)
     path = tmp_path / "log"
-    first = _score_log.dumps([change("ann")]) + b"\n"
-    second = _score_log.dumps([change("bob"), change("cat")])
+    first = score_log.dumps([change("ann")]) + b"\n"
+    second = score_log.dumps([change("bob"), change("cat")])
     for end in range(len(second) + 1):
         path.write_bytes(first + second[:end])
         kept = ["ann", "bob", "cat"] if end == len(second) else ["ann"]
         assert students(path) == kept
-        _score_log.append(path, [change("dan")])
+        score_log.append(path, [change("dan")])
         assert students(path) == [*kept, "dan"]
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}]", b"}"), (b"5.0", b'"five"'), (b"5.0", b"NaN"), (b'"ann"', b"7")])
 def test_a_corrupted_line_is_an_error_and_not_a_missing_score(tmp_path, old, new):
     path = tmp_path / "log"
-    path.write_bytes(_score_log.dumps([change("ann")]).replace(b": " + old, b": " + new).replace(old, new) + b"\n")
+    path.write_bytes(score_log.dumps([change("ann")]).replace(b": " + old, b": " + new).replace(old, new) + b"\n")
     with pytest.raises(EnrollmentError, match="log:1 is corrupted"):
-        _score_log.read(path)
+        score_log.read(path)
 
 
 @pytest.mark.parametrize("value", [float("inf"), float("nan"), "five"])
 def test_a_line_that_could_not_be_read_back_is_never_written(tmp_path, value):
-    _score_log.append(tmp_path / "log", [change("ann")])
+    score_log.append(tmp_path / "log", [change("ann")])
     with pytest.raises(ValueError, match="invalid score"):
-        _score_log.append(tmp_path / "log", [change("bob"), change("cat", value)])
+        score_log.append(tmp_path / "log", [change("bob"), change("cat", value)])
     assert students(tmp_path / "log") == ["ann"]
 
 
 def test_an_infinite_score_that_formgrader_once_saved_can_be_read_and_corrected(tmp_path):
     path, infinity = tmp_path / "log", float("inf")
-    path.write_bytes(_score_log.dumps([Change("a", "ann", 2, infinity, 5, "ta", "formgrader", cell="why")]) + b"\n")
-    _score_log.append(path, [Change("a", "ann", infinity, 3, 5, "ta", "formgrader", cell="why")])
-    assert [(one.old, one.new) for one in _score_log.read(path)] == [(2, None), (None, 3)]
+    path.write_bytes(score_log.dumps([Change("a", "ann", 2, infinity, 5, "ta", "formgrader", cell="why")]) + b"\n")
+    score_log.append(path, [Change("a", "ann", infinity, 3, 5, "ta", "formgrader", cell="why")])
+    assert [(one.old, one.new) for one in score_log.read(path)] == [(2, None), (None, 3)]
 
 
 def test_concurrent_graders_lose_nothing(tmp_path):
     names = [f"s{n}" for n in range(40)]
     with ThreadPoolExecutor(8) as pool:
-        list(pool.map(lambda name: _score_log.append(tmp_path / "log", [change(name)] * 100), names))
+        list(pool.map(lambda name: score_log.append(tmp_path / "log", [change(name)] * 100), names))
     assert sorted(students(tmp_path / "log")) == sorted(names * 100)
 
 
@@ -70,17 +70,17 @@ def test_a_grader_is_named_by_their_login_or_else_their_account(monkeypatch):
     for name in ("JUPYTERHUB_USER", "SUDO_USER"):
         monkeypatch.delenv(name, raising=False)
     handler = IdentityProvider()  # only its log is used
-    assert _score_log.grader_name(IdentityProvider().generate_anonymous_user(handler)) == getpass.getuser()
-    assert _score_log.grader_name(User("ta1", "Tom Adams")) == "ta1"
+    assert score_log.grader_name(IdentityProvider().generate_anonymous_user(handler)) == getpass.getuser()
+    assert score_log.grader_name(User("ta1", "Tom Adams")) == "ta1"
 
 
 def grade(scores, scheme=final_grade.DEFAULT):
     capstone = _empty_row(CAPSTONE, "ann", {}, 110)
     capstone["parts"] = [Part("cap-plan", 0, 100, True), Part("bonus-text", 0, 10, True)]
-    entries = _entered.in_effect(
+    entries = entered.in_effect(
         change("ann", value, name, 110 if name == CAPSTONE else 100) for name, value in scores.items()
     )
-    return final_grade.block_of(_entered.apply([capstone], {"ann": {}}, entries, Syllabus()), scheme)
+    return final_grade.block_of(entered.apply([capstone], {"ann": {}}, entries, Syllabus()), scheme)
 
 
 def test_a_capstone_score_is_spread_over_its_areas_before_it_earns_a_bonus():

@@ -6,12 +6,12 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from autograder.grades import _calendar, _drop_lowest, _full_credit, _late_days, status, syllabus
-from autograder.grades._late_charge import LateCharge
-from autograder.grades._record import ClassGrades
+from autograder.grades import calendar, full_credit, late_days, lowest_scores, status, syllabus
 from autograder.grades.final_grade import CAPSTONE, EXERCISES, Points, block_of
+from autograder.grades.late_charge import LateCharge
+from autograder.grades.record import ClassGrades
 from autograder.grades.syllabus_file import SyllabusError
-from autograder.reports import _class_table, progress
+from autograder.reports import class_table, progress
 
 HOMEWORK = """
 use = ["a", "b", "c"]
@@ -40,7 +40,7 @@ def row(name, score, ungraded=0, **fields):
 
 def late(name, due_day, days):
     due, by = datetime(2030, 1, due_day), timedelta(days=days)
-    span = _calendar.Span(by.days, by % timedelta(days=1))
+    span = calendar.Span(by.days, by % timedelta(days=1))
     return row(name, 100, duedate=due, timestamp=due + by, late=by, late_span=span)
 
 
@@ -53,7 +53,7 @@ def test_the_dropped_scores_are_the_best_of_all_combinations():
         weights = {name: rng.choice([0.5, 1, 2, 30]) for name in "abcdef"[: rng.randint(1, 6)]}
         credits = {name: rng.choice([0, 1, rng.random()]) for name in weights}
         count = rng.randint(1, 3)
-        kept = weights.keys() - _drop_lowest.choose(weights, credits, count)
+        kept = weights.keys() - lowest_scores.choose(weights, credits, count)
         assert len(kept) == max(1, len(weights) - count)
         assert average(kept) == pytest.approx(max(map(average, itertools.combinations(weights, len(kept)))))
 
@@ -91,14 +91,14 @@ def test_dropping_leaves_the_capstone_and_the_bonus_alone(load):
 )
 def test_free_days_go_to_the_first_work_that_they_help(load, policy, rows, charges):
     rules = load(f"{HOMEWORK}[late]\nfree_days = 3\n{policy}")
-    assert [charged["late_charge"] for charged in _late_days.charge(rows, rules, ())] == charges
+    assert [charged["late_charge"] for charged in late_days.charge(rows, rules, ())] == charges
 
 
 @pytest.mark.parametrize(("due_day", "is_final"), [(1, False), (20, True)])
 def test_a_late_grade_waits_for_ungraded_work_that_may_need_its_days(load, due_day, is_final):
     rules = load(f"{HOMEWORK}[late]\nfree_days = 3\npercent_per_day = 10")
     ungraded = row("a", 0, status=status.NOT_GRADED, duedate=datetime(2030, 1, due_day))
-    rows = _late_days.mark_unsettled(_late_days.charge([late("b", 10, 2)], rules, ()), [ungraded], rules)
+    rows = late_days.mark_unsettled(late_days.charge([late("b", 10, 2)], rules, ()), [ungraded], rules)
     assert ClassGrades.from_rows(rows, rules.scheme).grades[0].is_final == is_final
 
 
@@ -142,7 +142,7 @@ def test_a_pass_is_announced_only_if_grading_cannot_lower_the_total(load, fields
     rows, scheme = [row("b", 100), row("exam", 100), row("c", 90, **fields)], load(HOMEWORK).scheme
     own = progress.Progress([], [], block_of(rows, scheme), is_theirs=False)
     assert own.grade.passed
-    for text in (_class_table.render(ClassGrades.from_rows(rows, scheme)), " ".join([own.result(), *own.steps()])):
+    for text in (class_table.render(ClassGrades.from_rows(rows, scheme)), " ".join([own.result(), *own.steps()])):
         assert ("course passed" in text.lower()) == is_settled
         assert ("may lower the total" in text) != is_settled
 
@@ -158,20 +158,20 @@ def test_a_pass_is_announced_only_if_grading_cannot_lower_the_total(load, fields
     ],
 )
 def test_staff_learn_how_many_late_days_full_credit_absorbs(load, text, phrase):
-    notes = _full_credit.policy_notes(load(text))
+    notes = full_credit.policy_notes(load(text))
     assert phrase in notes[0] if phrase else not notes
 
 
 def test_staff_learn_whose_penalty_cost_nothing(load):
     scores = {"ann": 80, "bob": 79}
     rows = [row("3.1-cap", score, late_submission_penalty=9, student_id=id_) for id_, score in scores.items()]
-    note, advice = _full_credit.absorbed_notes(ClassGrades.from_rows(rows, load("").scheme))
+    note, advice = full_credit.absorbed_notes(ClassGrades.from_rows(rows, load("").scheme))
     assert note.endswith(": ann.") and "full_credit = 100" in advice
 
 
 def test_the_class_table_has_a_row_for_each_student(load):
     rows = [row("a", 0), row("b", 50, ungraded=10), row("c", 50, late_submission_penalty=5)]
-    table = _class_table.render(ClassGrades.from_rows(rows, load("drop_lowest = 1" + HOMEWORK).scheme))
+    table = class_table.render(ClassGrades.from_rows(rows, load("drop_lowest = 1" + HOMEWORK).scheme))
     assert table.splitlines()[:6] == [
         "Student  Full name        a        b        c  Course total",
         "                    of 100   of 100   of 100         of 100",

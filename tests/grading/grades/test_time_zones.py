@@ -6,7 +6,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from autograder.grades import _calendar, _submission_times, _timezones, syllabus
+from autograder.grades import calendar, submission_times, syllabus, timezones
 from autograder.grades.syllabus_file import SyllabusError
 
 ZONES = ["America/New_York", "Europe/London", "Australia/Lord_Howe", "America/Santiago", "Asia/Kathmandu", "UTC"]
@@ -33,7 +33,7 @@ def load(folder, text):
     ],
 )
 def test_the_length_of_a_day(zone, start, hours):
-    assert _calendar.add_days(utc(start), 1, ZoneInfo(zone)) - utc(start) == datetime.timedelta(hours=hours)
+    assert calendar.add_days(utc(start), 1, ZoneInfo(zone)) - utc(start) == datetime.timedelta(hours=hours)
 
 
 @pytest.mark.parametrize("zone", [ZoneInfo(name) for name in ZONES], ids=ZONES)
@@ -42,10 +42,10 @@ def test_a_span_leads_back_to_its_end_and_counts_the_days_that_started(zone):
     for _case in range(1500):
         start = utc("2026-01-01") + datetime.timedelta(minutes=30 * generator.randrange(17_520))
         end = start + datetime.timedelta(minutes=30 * generator.randrange(1, 500))
-        span = _calendar.between(start, end, zone)
+        span = calendar.between(start, end, zone)
         assert span.after(start, zone) == end
         days = span.days_started
-        assert _calendar.add_days(start, days - 1, zone) < end <= _calendar.add_days(start, days, zone)
+        assert calendar.add_days(start, days - 1, zone) < end <= calendar.add_days(start, days, zone)
 
 
 @pytest.mark.parametrize("zone", [ZoneInfo(name) for name in ZONES], ids=ZONES)
@@ -53,7 +53,7 @@ def test_a_printed_time_can_be_typed_back(zone):
     generator = random.Random(52)
     for _case in range(200):
         time = utc("2026-01-01") + datetime.timedelta(minutes=generator.randrange(525_600))
-        assert _timezones.read(_calendar.format_time(time, zone), zone).times == [time]
+        assert timezones.read(calendar.format_time(time, zone), zone).times == [time]
 
 
 def test_any_text_is_read_or_rejected(tmp_path):
@@ -74,7 +74,7 @@ def test_any_text_is_read_or_rejected(tmp_path):
     ]
     load(tmp_path, 'timezone = "Asia/Tokyo"')
     for _case in range(500):
-        found = _submission_times.read(" ".join(generator.choices(words, k=generator.randint(1, 4))), tmp_path)
+        found = submission_times.read(" ".join(generator.choices(words, k=generator.randint(1, 4))), tmp_path)
         assert found is None or found[0].tzinfo is None
 
 
@@ -101,7 +101,7 @@ def test_any_text_is_read_or_rejected(tmp_path):
 )
 def test_written_times(tmp_path, zone, text, expected, has_note):
     load(tmp_path, f'timezone = "{zone}"')
-    time, note = _submission_times.read(text, tmp_path)
+    time, note = submission_times.read(text, tmp_path)
     assert (time, bool(note)) == (utc(expected), has_note)
 
 
@@ -123,7 +123,7 @@ def test_written_times(tmp_path, zone, text, expected, has_note):
 def test_a_zone_is_right_in_summer_or_comes_with_a_warning(tmp_path, name, summer_hours, warning):
     zone = load(tmp_path, f'timezone = "{name}"').timezone
     assert zone.utcoffset(utc("2026-07-01")) == datetime.timedelta(hours=summer_hours)
-    assert [warning in line for line in _timezones.warnings(name)] == ([True] if warning else [])
+    assert [warning in line for line in timezones.warnings(name)] == ([True] if warning else [])
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from nbgrader.preprocessors import ClearHiddenTests
 from autograder.judge import confined
 from autograder.judge.runner import Cell, Limits, judge_cells
 from faultlab.authoring import plain_tests
-from faultlab.checks.judging._test_cells import NotATest
+from faultlab.checks.judging.test_cells import NotATest
 
 TEST = """expected = 4
 assert double(2) == expected, "two doubled"

@@ -11,7 +11,7 @@ import pytest
 
 from autograder.judge import confined, runner
 from autograder.judge.runner import Cell, Limits, judge_cells
-from autograder.sandbox import _fair_time, watch
+from autograder.sandbox import fair_time, watch
 from faultlab.checks import judging
 from faultlab.checks.judging import registry
 from faultlab.sim import search
@@ -62,10 +62,10 @@ def test_a_stall_does_not_cut_a_search_short(monkeypatch):
     def run(t, _case):
         book = search._Book(None, [], search.Bounds(seconds_max=0.5), False)
         time.sleep(0.55)
-        _fair_time.METER.stalled_s += 10
+        fair_time.METER.stalled_s += 10
         t.expect(not book.out_of_bounds(1), "the search stopped")
 
-    monkeypatch.setattr(_fair_time.METER, "stalled_s", _fair_time.METER.stalled_s)  # restores it afterward
+    monkeypatch.setattr(fair_time.METER, "stalled_s", fair_time.METER.stalled_s)  # restores it afterward
     monkeypatch.setitem(registry.CHECKS, "busy.search", judging.Check("busy.search", "", run, [[]]))
     cells = [Cell("x = 1"), Cell('check("busy.search", x)', "search")]
     verdict = judge_cells(cells, confined.starter(unsafe=True)).verdicts["search"]
@@ -79,14 +79,14 @@ def test_a_stall_does_not_cut_a_search_short(monkeypatch):
 )
 def test_only_waiting_for_a_cpu_moves_a_deadline(monkeypatch, cpu_share, is_runnable, load, expires_after_s):
     now_s = 0.0
-    meter = _fair_time.StallMeter()
+    meter = fair_time.StallMeter()
     clocks = SimpleNamespace(monotonic=lambda: now_s, process_time=lambda: 0.0)
     machine = SimpleNamespace(usage=lambda _root: watch.Usage(cpu_s=now_s * cpu_share), patience=lambda: load)
     for name, fake in {"METER": meter, "time": clocks, "watch": machine}.items():
-        monkeypatch.setattr(_fair_time, name, fake)
+        monkeypatch.setattr(fair_time, name, fake)
     monkeypatch.setattr(meter, "_wants_cpu", lambda: is_runnable)
     meter.add(root=0)
-    deadline = _fair_time.Deadline(4)
+    deadline = fair_time.Deadline(4)
     while deadline.left_s() > 0:
         now_s += 0.25
         meter.sample()

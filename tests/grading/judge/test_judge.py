@@ -19,7 +19,7 @@ from autograder.judge.runner import (
 )
 from faultlab.checks import judging
 from faultlab.checks.judging import registry
-from faultlab.checks.judging.story import Event, Story
+from faultlab.checks.judging.results.story import Event, Story
 from faultlab.checks.judging.subject import LocalChannel, SubjectLost
 
 

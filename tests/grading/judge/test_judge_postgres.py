@@ -13,7 +13,7 @@ from autograder.judge import confined, postgres
 from autograder.judge.runner import Cell, Limits, judge_cells
 from autograder.sandbox import backends
 from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, registry
-from faultlab.checks.judging.card import NOT_HERE
+from faultlab.checks.judging.results.card import NOT_HERE
 from faultlab.checks.judging.trial import NotHere
 from faultlab.live.postgres import binaries, untrusted
 from faultlab.live.postgres.untrusted.instance import PORT, Instance

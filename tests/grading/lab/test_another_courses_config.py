@@ -2,7 +2,7 @@
 
 import pytest
 
-from autograder._lab import actions
+from autograder.lab import actions
 from autograder.nbgrader_ext import settings
 from autograder.workflow import learner
 from autograder.workflow.course import CourseError

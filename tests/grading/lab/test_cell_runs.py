@@ -4,10 +4,10 @@ import nbformat
 import pytest
 from jupyter_client.manager import run_kernel
 
-from autograder._lab.cell_runs import MIME
+from autograder.lab.cell_runs import MIME
 
 pytestmark = pytest.mark.slow
-ANNOUNCE = "from autograder._lab.cell_runs import announce_runs; announce_runs()"
+ANNOUNCE = "from autograder.lab.cell_runs import announce_runs; announce_runs()"
 
 
 @pytest.fixture(scope="module")

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
-from autograder._lab import examples
+from autograder.lab import examples
 from faultlab.authoring.build import ROOT, read_source
-from faultlab.checks.judging import _sidebar
-from faultlab.checks.judging._in_kernel import find_check, judge_here
+from faultlab.checks.judging.in_kernel import find_check, judge_here
+from faultlab.checks.judging.results import sidebar
 from tests.answers import tasks
 
 
@@ -68,7 +68,7 @@ def test_a_bug_that_reaches_a_later_placeholder_is_explained_only_to_the_sidebar
     assert judge(breaker_with(3), "open")
     verdict = judge(breaker_with(3).replace("wait_s > 0", "wait_s < 0"), "open")
     assert verdict.status == "not attempted"
-    assert "expected CircuitOpenError" in _sidebar.describe(verdict)["log"][-1][1]
+    assert "expected CircuitOpenError" in sidebar.describe(verdict)["log"][-1][1]
     assert "breaker.call" not in verdict.to_text() + verdict.to_html()
 
 
@@ -77,4 +77,4 @@ def test_a_hang_comes_with_its_line(tmp_path, code):
     path = tmp_path / "answer.py"
     path.write_text(f"class CircuitBreaker:\n    def __init__(self, clock):\n        {code}\n")
     verdict = judge(compile(path.read_text(), path, "exec"), "answers")
-    assert _sidebar.describe(verdict)["crash"] == {"line": 3, "code": code, "isSyntax": False, "isHang": True}, verdict
+    assert sidebar.describe(verdict)["crash"] == {"line": 3, "code": code, "isSyntax": False, "isHang": True}, verdict

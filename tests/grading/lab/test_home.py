@@ -7,9 +7,9 @@ import shutil
 
 import pytest
 
-from autograder._lab import actions, home, labels, markers, results
 from autograder.grades import status
-from autograder.grades._record import ClassGrades
+from autograder.grades.record import ClassGrades
+from autograder.lab import actions, home, labels, markers, results
 from autograder.reports import progress
 from autograder.workflow import grading_state
 from autograder.workflow.course import Course, CourseError

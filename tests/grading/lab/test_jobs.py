@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from autograder._lab import jobs
+from autograder.lab import jobs
 
 
 @pytest.mark.parametrize(("platform", "advice"), [("win32", "grade it in WSL"), ("darwin", "try again")])

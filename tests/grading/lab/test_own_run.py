@@ -5,8 +5,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from autograder._lab import worker
 from autograder.judge.job import Job
+from autograder.lab import worker
 from autograder.workflow import grading_state, learner
 from autograder.workflow.course import CourseError
 

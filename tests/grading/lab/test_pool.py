@@ -7,11 +7,11 @@ from dataclasses import replace
 import psutil
 import pytest
 
-from autograder._lab import pool, scheduler
 from autograder.calibration import loading
-from autograder.judge import _ahead, _cores, _progress
+from autograder.judge import ahead, cores, progress
 from autograder.judge.job import Job, Settings
 from autograder.judge.runner import Cell, Limits
+from autograder.lab import pool, scheduler
 
 SETTINGS = Settings(Limits(answer_s=1), 512, "", False, "", {})
 SERVICES = ("redis", "s3", "smtp")
@@ -57,7 +57,7 @@ def test_the_verdicts_match_those_of_judging_in_order(judges, change):
     job, streamed = job_with(change), {}
     ready_remote(judges, job)
     judges._durations = {}
-    with _progress.reporting(streamed.__setitem__):
+    with progress.reporting(streamed.__setitem__):
         judged = judges.run(job, first=["smtp-after", "s3-after"])
     assert summary(judged) == summary(job.run())
     assert streamed == judged.judgement.verdicts and all(streamed.values()) == (not change)
@@ -80,7 +80,7 @@ def test_a_preview_skips_a_slow_demo_but_never_decides_the_grade(monkeypatch):
     demo = "def demo():\n    global s3_retryable\n    s3_retryable = bool\n\ndemo()\nfor _ in range(2):\n    demo()"
     judges, streamed = pool.JudgePool(), []
     judges._durations = {demo: 5.0}
-    with _progress.reporting(lambda grade_id, verdict: streamed.append((grade_id, bool(verdict)))):
+    with progress.reporting(lambda grade_id, verdict: streamed.append((grade_id, bool(verdict)))):
         judged = judges.run(job_with(demo), first=["s3-after"])
     assert streamed[0] == ("s3-after", True)
     assert not dict(streamed)["s3-after"] and not judged.judgement.verdicts["s3-after"]
@@ -89,11 +89,11 @@ def test_a_preview_skips_a_slow_demo_but_never_decides_the_grade(monkeypatch):
 @pytest.mark.sandbox
 def test_early_verdicts_count_toward_the_submissions_time_limit():
     job = job_with()
-    with contextlib.closing(_ahead.EarlyJudge(job)) as judge:
+    with contextlib.closing(ahead.EarlyJudge(job)) as judge:
         verdicts = {position: judge.judge(position) for position in (1, 2, 3, 5, 6, 7)}
         runs = judge.cell_runs()
     runs[4, ""] = (runs[4, ""][0], job.settings.limits.submission_s + 1)
-    judgement = _ahead.assemble(job, runs, verdicts).judgement
+    judgement = ahead.assemble(job, runs, verdicts).judgement
     assert [bool(verdict) for verdict in judgement.verdicts.values()] == [True] * 3 + [False] * 3
 
 
@@ -126,7 +126,7 @@ def test_other_tests_wait_until_the_step_is_judged():
         other = threads.submit(queue.take, 1)
         with pytest.raises(TimeoutError):
             other.result(0.05)
-        queue.record(step, _ahead.EarlyVerdict(None, 0.0, is_final=True))
+        queue.record(step, ahead.EarlyVerdict(None, 0.0, is_final=True))
         assert other.result(30).grade_id == "redis-before"
 
 
@@ -166,10 +166,10 @@ def test_the_local_judge_skips_ahead_only_if_the_other_can_finish_the_rest(above
 def test_the_judges_fit_within_the_accounts_limits(tmp_path, monkeypatch, variables, files, expected):
     memory = psutil.virtual_memory()._replace(total=64 << 30)
     monkeypatch.setattr(psutil, "virtual_memory", lambda: memory)
-    monkeypatch.setattr(_cores.watch, "cores", lambda: 16)
-    monkeypatch.setattr(_cores.cgroup, "_own_groups", lambda: {"": (tmp_path, tmp_path / "server")})
+    monkeypatch.setattr(cores.watch, "cores", lambda: 16)
+    monkeypatch.setattr(cores.cgroup, "_own_groups", lambda: {"": (tmp_path, tmp_path / "server")})
     for name in ("CPU_LIMIT", "MEM_LIMIT"):
         monkeypatch.setenv(name, variables.get(name, ""))
     for name, text in files.items():
         (tmp_path / name).write_text(text)
-    assert _cores.usable_cores() == expected
+    assert cores.usable_cores() == expected

@@ -8,8 +8,8 @@ import psutil
 import pytest
 import requests
 
-from autograder._lab import actions, handlers
-from autograder.workflow import _locking, grading_state
+from autograder.lab import actions, handlers
+from autograder.workflow import grading_state, locking
 from tests.browser.conftest import TOKEN, running
 
 pytestmark = [pytest.mark.slow, pytest.mark.sandbox]
@@ -156,7 +156,7 @@ def test_canceling_or_a_crash_submits_nothing_and_leaves_no_process(client, tiny
 
 
 def test_a_second_click_supersedes_the_first_and_waits_for_the_gradebook(client, tiny):
-    with _locking.lock(tiny.course(), wait=lambda: None):
+    with locking.lock(tiny.course(), wait=lambda: None):
         client.start(tiny.filled(tiny.WRONG))
         eventually(lambda: {"phase": "waiting"} in client.events())
         first, before = client.job, client.submissions()

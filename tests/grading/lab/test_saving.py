@@ -3,8 +3,8 @@
 import pytest
 from jupyter_server.services.contents.filemanager import FileContentsManager
 
-from autograder._lab import saving
-from autograder._lab.save_history import STAMP, History
+from autograder.lab import saving
+from autograder.lab.save_history import STAMP, History
 
 
 @pytest.fixture

@@ -14,7 +14,8 @@ from click.testing import CliRunner
 
 from autograder.cli import main
 from autograder.grades import status as grade_status
-from autograder.lms import archives, records
+from autograder.lms import records
+from autograder.lms.imports import archives
 from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course
 from faultlab.i18n import speaking

@@ -11,8 +11,9 @@ from pathlib import Path
 import pytest
 
 from autograder.grades import status as grade_status
-from autograder.lms import archives, records
-from autograder.lms.importing import import_work
+from autograder.lms import records
+from autograder.lms.imports import archives
+from autograder.lms.imports.importing import import_work
 from autograder.submissions import files as submission_files
 from autograder.submissions import sanitize
 from autograder.workflow import sources

@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from autograder.judge.private import Private
-from autograder.lms import names, roster
-from autograder.lms.archives import File, files_of
-from autograder.lms.layouts import Sorter
-from autograder.lms.people import People, Person
+from autograder.lms.imports.archives import File, files_of
+from autograder.lms.imports.layouts import Sorter
+from autograder.lms.students import names, roster
+from autograder.lms.students.people import People, Person
 from autograder.workflow.course import NAME, CourseError
 from tests.sampling import examples
 

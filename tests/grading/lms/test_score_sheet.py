@@ -7,9 +7,10 @@ import random
 
 import pytest
 
-from autograder.lms import _score_sheet, roster
-from autograder.lms.exporting import _cell
-from autograder.lms.people import Person
+from autograder.lms.exports.exporting import _cell
+from autograder.lms.imports import score_sheet
+from autograder.lms.students import roster
+from autograder.lms.students.people import Person
 from autograder.workflow.course import CourseError
 
 PEOPLE = [
@@ -18,12 +19,12 @@ PEOPLE = [
     Person("sam1", "Sam", "Roe"),
     Person("sam2", "Sam", "Roe"),
 ]
-SCALE = _score_sheet.Scale(10, 10)
+SCALE = score_sheet.Scale(10, 10)
 
 
 def scores(text, encoding="utf-8", column=None, out_of=None, people=PEOPLE):
     data = text if isinstance(text, bytes) else text.encode(encoding)
-    sheet = _score_sheet.parse(data, "midterm", SCALE._replace(out_of=out_of), _score_sheet.ClassList(people), column)
+    sheet = score_sheet.parse(data, "midterm", SCALE._replace(out_of=out_of), score_sheet.ClassList(people), column)
     return {student: line.value for student, line in sheet.lines.items()}
 
 

@@ -12,7 +12,8 @@ from nbformat.v4 import new_code_cell, new_markdown_cell
 
 from autograder.grades import enrollment
 from autograder.manual_grading import handlers, scores, shared
-from autograder.workflow import _scores, grading_state, instructor, sources
+from autograder.workflow import grading_state, instructor, sources
+from autograder.workflow import scores as workflow_scores
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 
@@ -162,9 +163,9 @@ def test_a_score_and_comment_count_only_for_the_answer_that_earned_them(tiny, as
     instructor.give_feedback(tiny.course(), "counter", "ann")
     assert tiny.grades()["ann"]["score"] == 5
     assert "Well argued." not in tiny.page("ann") and "this score isn't final" in tiny.page("ann")
-    assert "answers by ann changed" in _scores.changed_answer_notes(tiny.course(), "counter", ["ann", "bob"])[0]
+    assert "answers by ann changed" in workflow_scores.changed_answer_notes(tiny.course(), "counter", ["ann", "bob"])[0]
     submit(tiny, "ann", tiny.filled(why="The first answer."))
-    assert not _scores.changed_answer_notes(tiny.course(), "counter", ["ann", "bob"])
+    assert not workflow_scores.changed_answer_notes(tiny.course(), "counter", ["ann", "bob"])
     restored = ask("open", student="ann")
     assert (tiny.grades()["ann"]["score"], states(restored)["ann"]) == (8, "graded")
     assert restored["grade"] == {"score": 3, "earned": [3, 0], "comment": "Well argued."}

@@ -6,8 +6,8 @@ from hypothesis import strategies as st
 
 from autograder.manual_grading import questions, rubric
 from autograder.workflow.course import Course
-from faultlab.authoring._rubric import mismatches, parse
 from faultlab.authoring.build import ROOT, read_source, with_summary
+from faultlab.authoring.rubric import mismatches, parse
 from faultlab.i18n import LANGUAGES
 
 TABLE = "Explain.\n\n| What | Points |\n|---|---|\n| Why | 3 |\n| **Cost:** money; time | 2 |"

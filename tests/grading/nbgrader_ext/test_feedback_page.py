@@ -5,7 +5,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 from autograder.manual_grading.questions import Question
 from autograder.nbgrader_ext.feedback import FeedbackExporter
 from autograder.submissions.sanitize import harmless
-from faultlab.checks.judging import summary
+from faultlab.checks.judging.results import summary
 
 HINT = "<details><summary>Hint</summary>\n\nAsk **twice**.\n\n</details>"
 

@@ -7,7 +7,7 @@ import sys
 import pytest
 from nbgrader.utils import get_username
 
-from autograder.nbgrader_ext import _own_work, pipeline
+from autograder.nbgrader_ext import own_work, pipeline
 from autograder.workflow import instructor, sources
 from tests.commands import faultlab
 
@@ -149,13 +149,13 @@ def test_a_hub_or_another_account_isnt_someone_studying_alone_but_binder_is(home
     home.submit("me")
     home.collect()
     config = home.tiny.course().config
-    assert _own_work.is_own(config, home.submitted)
+    assert own_work.is_own(config, home.submitted)
     monkeypatch.setenv("JUPYTERHUB_USER", ME)
-    assert not _own_work.is_own(config, home.submitted)
+    assert not own_work.is_own(config, home.submitted)
     monkeypatch.setenv("BINDER_REPO_URL", "https://example.org/faultlab")
-    assert _own_work.is_own(config, home.submitted)
+    assert own_work.is_own(config, home.submitted)
     monkeypatch.setattr(os, "geteuid", lambda: os.getuid() + 1)
-    assert not _own_work.is_own(config, home.submitted)
+    assert not own_work.is_own(config, home.submitted)
 
 
 def test_files_that_replace_mine_during_grading_dont_run(home, no_sandbox, monkeypatch):

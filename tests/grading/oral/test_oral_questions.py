@@ -7,13 +7,14 @@ from random import Random
 
 import pytest
 
-from autograder._oral import assumptions, choices, mutants, preparation
-from autograder._oral.job import OralJob
 from autograder.calibration import loading
 from autograder.judge.job import Job, Settings
 from autograder.judge.runner import Cell, Limits
+from autograder.oral import assumptions, choices, mutants, preparation
+from autograder.oral.job import OralJob
 from autograder.workflow.course import Course
-from faultlab.checks.judging import RIGHT, WRONG, Trial, replicas
+from faultlab.checks.judging import RIGHT, WRONG, Trial
+from faultlab.checks.judging.specs import replicas
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import speaking
 from tests.sampling import sampled

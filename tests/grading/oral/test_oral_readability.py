@@ -5,11 +5,11 @@ import builtins
 import re
 from random import Random
 
-from autograder._oral import cases, listings, simplify
 from autograder.calibration import loading
+from autograder.oral import cases, listings, simplify
 from faultlab.checks import judging
 from faultlab.checks.exercises.ledger import cases as ledger_cases
-from faultlab.checks.judging.engine import _ENGINES
+from faultlab.checks.judging.specs.engine import _ENGINES
 
 
 def built_in_programs():

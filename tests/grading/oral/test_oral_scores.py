@@ -6,10 +6,10 @@ from random import Random
 
 import pytest
 
-from autograder._oral.scores import add_students
-from autograder.lms._score_sheet import ClassList, Scale, parse
-from autograder.lms.people import Person
+from autograder.lms.imports.score_sheet import ClassList, Scale, parse
+from autograder.lms.students.people import Person
 from autograder.lms.text import encoding_of
+from autograder.oral.scores import add_students
 from autograder.workflow.course import CourseError
 
 NAMES = {"ann": "Анна Ли", "007": "James Bond", "bob": "Lee; Bob, Jr.", "zoe": "Zoë 张", "0042": "=1+1"}

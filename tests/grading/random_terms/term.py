@@ -8,7 +8,7 @@ from pathlib import Path
 
 from nbgrader.utils import compute_checksum
 
-from autograder.lms.importing import import_work
+from autograder.lms.imports.importing import import_work
 from autograder.manual_grading import handlers
 from tests.commands import faultlab
 from tests.grading.random_terms.oracle import BLANK, DUE, EXAM, EXCUSED, PAIR, SOLO, Oracle, Work

@@ -9,7 +9,7 @@ import pytest
 
 from autograder.grades import score_summary
 from autograder.grades.syllabus_file import SyllabusError
-from autograder.nbgrader_ext import _grades
+from autograder.nbgrader_ext import grades
 from autograder.reports import progress
 from autograder.submissions import versions
 from autograder.workflow import deadlines, grading_state, sources
@@ -83,7 +83,7 @@ def test_formgrader_opens_despite_a_conflicting_due_date(school):
 def test_one_students_days_cost_no_work_for_the_rest_of_the_class(school, monkeypatch):
     course, scan, update = school.course(), Mock(return_value=[]), Mock()
     monkeypatch.setattr(versions, "received", scan)
-    assert _grades.of_student(course.config, course.api.coursedir.db_url, PAIR, "cat").score == 2.5
+    assert grades.of_student(course.config, course.api.coursedir.db_url, PAIR, "cat").score == 2.5
     scan.assert_not_called()
     with course.api.gradebook as gradebook:
         gradebook.add_submission(PAIR, "ann")

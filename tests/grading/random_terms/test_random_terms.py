@@ -16,7 +16,7 @@ from click.testing import CliRunner
 from autograder.cli import main
 from autograder.grades import score_summary
 from autograder.judge.job import Job
-from autograder.nbgrader_ext._formgrader_scores import PenalizedAPI
+from autograder.nbgrader_ext.formgrader_scores import PenalizedAPI
 from autograder.reports.overview.page import Overview
 from autograder.workflow import grading_state, instructor
 from tests.commands import faultlab

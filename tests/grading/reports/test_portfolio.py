@@ -10,7 +10,7 @@ from click.testing import CliRunner
 
 from autograder.cli import main
 from autograder.judge.runner import Limits, Private
-from autograder.reports import _cell_html, portfolio, portfolio_page
+from autograder.reports import cell_html, portfolio, portfolio_page
 from autograder.submissions.sanitize import harmless
 from faultlab.i18n import speaking
 from faultlab.widgets import regions_panel
@@ -104,7 +104,7 @@ def test_without_a_notebook_there_is_one_line(work, content, arguments, says):
 
 def test_a_listing_keeps_the_code_and_marks_the_learners_lines():
     code = 'class A:\n    text = """<b>\n\n  x"""\n    def given(self):\n        return 1 < 2'
-    block = _cell_html.listing(code, {"class A:", "def given(self):"})
+    block = cell_html.listing(code, {"class A:", "def given(self):"})
     assert html.unescape(re.sub("<[^>]*>", "", block)) == code + "\n"
     lines = re.findall(r'class="line( own)?" style="--indent:(\d+)"', block)
     assert lines == [("", "0"), (" own", "4"), (" own", "0"), (" own", "2"), ("", "4"), (" own", "8")]
@@ -128,5 +128,5 @@ def test_titles_lose_the_assignments_numbering(title, shown):
 
 def test_a_written_answer_shows_neither_the_placeholder_nor_hidden_comments():
     with speaking("en"):
-        text = _cell_html.render_markdown({"source": harmless("<!-- ask Bob -->\n\nYOUR ANSWER HERE\n\n<b>bold</b>")})
+        text = cell_html.render_markdown({"source": harmless("<!-- ask Bob -->\n\nYOUR ANSWER HERE\n\n<b>bold</b>")})
     assert "Bob" not in text and "YOUR" not in text and "Not written yet." in text and "&lt;b&gt;bold" in text

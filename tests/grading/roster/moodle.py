@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from autograder.submissions import timestamps
-from autograder.workflow._schedule import Schedule
+from autograder.workflow.schedule import Schedule
 
 DUE = datetime(2026, 3, 2, 23, 59)
 SETTINGS = """timezone = "America/New_York"

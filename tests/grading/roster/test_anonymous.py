@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from autograder.grades import enrollment
-from autograder.workflow import _reassigning
+from autograder.workflow import reassigning
 from tests.grading.roster import moodle
 from tests.grading.roster.moodle import Sent, download, exported, stored, worksheet
 
@@ -29,7 +29,7 @@ def test_grades_go_back_by_number_and_then_follow_the_work_to_its_author(school,
     assert "participant-18 → ann" in school("import", *worksheet(rows), "--dry-run")
     assert stored() == before
     with monkeypatch.context() as patch:  # an interruption after the first student's grades have moved
-        patch.setattr(_reassigning, "_move", None)
+        patch.setattr(reassigning, "_move", None)
         school("import", *worksheet(rows), status=1)
     school("import", *worksheet(rows))
     assert school.scores() == {"ann": "4.5", "bob": "7.0", "eve": ""}

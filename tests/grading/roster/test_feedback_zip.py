@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from autograder.lms import feedback_zip
+from autograder.lms.exports import feedback_zip
 
 EXPORT = ("export", "--feedback", "--assignment", "counter", "feedback.zip")
 

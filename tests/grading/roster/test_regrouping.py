@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from autograder.grades import _score_log
-from autograder.submissions import _provenance
+from autograder.grades import score_log
+from autograder.submissions import provenance
 from autograder.workflow import grading_state, instructor, sources
 
 STUDENTS = ["ann", "bob", "cat", "dan", "eve"]
@@ -41,7 +41,7 @@ def email(school, student, day, label=None):
 
 
 def forget_provenance():
-    for marker in Path("grading").rglob(_provenance.FILE):
+    for marker in Path("grading").rglob(provenance.FILE):
         marker.unlink()
 
 
@@ -147,7 +147,7 @@ def test_manual_scores_follow_the_work(school):
     assert not Path("grading/feedback/bob/counter").exists()
     assert graded(RIGHT) == [6, 6, "", "", 9]
     assert {row["status"] for row in school.grades().values()} == {"graded", "not submitted"}
-    log = _score_log.read(Path("grading", _score_log.CELLS))
+    log = score_log.read(Path("grading", score_log.CELLS))
     assert [change.new for change in log if change.student == "ann"] == [None, 4, None, 1]
 
 

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from autograder.lms import _time_sheet, _worksheet
+from autograder.lms import worksheet as lms_worksheet
+from autograder.lms.imports import time_sheet
 from autograder.workflow.course import CourseError
 from tests.grading.roster import moodle
 from tests.grading.roster.moodle import Sent, download, exported, late_days, stored, times, worksheet
@@ -135,7 +136,7 @@ def test_any_time_is_read_back_and_a_damaged_worksheet_is_read_or_refused():
         time = datetime(2026, 1, 1) + timedelta(minutes=rng.randrange(2_000_000))
         american, dotted = f"{time:%A, %B %d, %Y, %I:%M %p}", f"{time:%d.%m.%Y %H:%M}"
         for text in (moodle.date(time), moodle.date(time, "ru"), american, dotted, time.isoformat()):
-            assert _time_sheet.instants(text, UTC) == [time]
+            assert time_sheet.instants(text, UTC) == [time]
         path = Path(worksheet([*SECOND, Sent("cy", 4, 60, extension=48)], rng.choice(["en", "ru"]))[1])
         text = path.read_text("utf-8")
         at = rng.randrange(len(text))
@@ -143,7 +144,7 @@ def test_any_time_is_read_back_and_a_damaged_worksheet_is_read_or_refused():
             text[:at] + rng.choice(['"', ",", "\n", "9", "\0", ""]) + text[at + rng.randrange(4) :], "utf-8"
         )
         try:
-            if sheet := _worksheet.read(path):
-                _time_sheet.disagreement(sheet, _time_sheet.read_worksheet(sheet, UTC, moodle.DUE), UTC, moodle.DUE)
+            if sheet := lms_worksheet.read(path):
+                time_sheet.disagreement(sheet, time_sheet.read_worksheet(sheet, UTC, moodle.DUE), UTC, moodle.DUE)
         except CourseError as error:
             assert str(error).startswith("worksheet.csv: Line ")

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from autograder.grades import enrollment
-from autograder.lms import roster
+from autograder.lms.students import roster
 from autograder.workflow import instructor, sources
 from autograder.workflow.course import CourseError
 from tests.sampling import examples

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from autograder.grades import enrollment
-from autograder.workflow import _team_feedback, instructor, sources
+from autograder.workflow import instructor, sources, team_feedback
 
 CLASS = "id,name,Group,Team\nann,Ann Lee,A,Red\nbob,Bob Ray,A,Red\ncy,Cy Oh,A,Blue\ndi,Di Fox,A,\n"
 TEAM_WORK = "[assignments.counter]\nweight = 10\nteams = true\n"
@@ -99,9 +99,7 @@ def test_a_team_shares_its_grade_extension_and_feedback(teamed):
     assert teamed.scores() == {"ann": "0.0", "bob": "0.0", "cy": "", "di": ""}
     assert "teammates: ann" in teamed("deadline", "counter", "--extend", "2d", "--student", "bob")
     assert teamed.scores() == {"ann": "5.0", "bob": "5.0", "cy": "", "di": ""}
-    assert [page.read_text("utf-8") for page in _team_feedback.fetch_feedback(course, "counter")] == [
-        teamed.page("bob")
-    ]
+    assert [page.read_text("utf-8") for page in team_feedback.fetch_feedback(course, "counter")] == [teamed.page("bob")]
 
 
 def test_a_dropped_student_stays_out_until_the_drop_is_undone(school):

@@ -406,7 +406,7 @@ def repository(box: Sandbox, place: Place, process: SandboxedProcess) -> None:
         judge,
         view.GRADER / "calibration/answers/3.2-resilience/breaker/mutants.toml",
         course / "models" / "breaker.py",
-        course / "checks/exercises/resilience/breaker.py",
+        course / "checks/exercises/resilience/breaker/checks.py",
         place.gradebook,
     ):
         assert path.exists() or "models" in path.parts

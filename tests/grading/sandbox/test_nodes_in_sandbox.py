@@ -15,7 +15,7 @@ from autograder.judge import confined
 from autograder.judge.runner import Cell, GuardedChannel, Limits, judge_cells
 from faultlab.checks import judging
 from faultlab.checks.judging import registry
-from faultlab.checks.judging.nodes import Remote, remote_factory
+from faultlab.checks.judging.protocols.nodes import Remote, remote_factory
 from faultlab.checks.judging.subject import Subject, SubjectLost, named
 from faultlab.sim import Client, Network, Node, Scenario, Uniform, World, always, crash, random_faults, restart, skew
 from faultlab.sim.audit import HASH_SEEDS
@@ -164,7 +164,7 @@ def judged(trial: judging.Trial, schedule: judging.Schedule) -> None:
 CHECK = judging.Check("sandboxed.nodes", "one message arrives", judged, [["run"]])
 TEST = 'check("sandboxed.nodes", Mine)'
 CALM = """
-import os, faultlab.checks.judging.servant, faultlab.sim.host
+import os, faultlab.checks.runtime.servant, faultlab.sim.host
 from faultlab.sim import Node
 
 class Evil:
@@ -217,11 +217,11 @@ PATCHES = [
     ("faultlab.sim.host.Host.step = lambda self, step: Evil()", WRONG, "invalid response"),
     ("faultlab.sim.host.Host.step = lambda self, step: {'fields': {}}", WRONG, "didn't finish"),
     ("faultlab.sim.host.Host = Evil", WRONG, "TypeError"),
-    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: ['f', 'inf']", WRONG, "didn't finish"),
-    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: {'$ref': 7}", WRONG, "didn't finish"),
-    ("faultlab.checks.judging.servant.Servant._steps = lambda *a: [[0] * 10**6]", WRONG, "didn't finish"),
+    ("faultlab.checks.runtime.servant.Servant._steps = lambda *a: ['f', 'inf']", WRONG, "didn't finish"),
+    ("faultlab.checks.runtime.servant.Servant._steps = lambda *a: {'$ref': 7}", WRONG, "didn't finish"),
+    ("faultlab.checks.runtime.servant.Servant._steps = lambda *a: [[0] * 10**6]", WRONG, "didn't finish"),
     (
-        "faultlab.checks.judging.servant.Servant._compact = lambda *args: ['d', 'fields', ['s', *range(10**5)]]",
+        "faultlab.checks.runtime.servant.Servant._compact = lambda *args: ['d', 'fields', ['s', *range(10**5)]]",
         WRONG,
         "didn't finish",
     ),

@@ -14,7 +14,7 @@ from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.submissions import images, preflight, sanitize
 from autograder.workflow.course import trusted_in
 from faultlab.authoring import build
-from faultlab.checks.judging.summary import is_summary_cell
+from faultlab.checks.judging.results.summary import is_summary_cell
 
 EXERCISES = Path(__file__).resolve().parents[3] / "exercises"
 NAME, WRITTEN = "3.3-backup", "backup_plan-reasons"

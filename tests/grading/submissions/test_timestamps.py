@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from autograder.submissions import timestamps
-from autograder.workflow import _locking, grading_state, instructor
+from autograder.workflow import grading_state, instructor, locking
 
 WHEN = "2026-01-18 {:02}:00:00"
 
@@ -136,5 +136,5 @@ def test_a_second_grader_waits_for_the_first(tiny):
             told.append("waiting")
             fcntl.flock(held, fcntl.LOCK_UN)
 
-        with _locking.lock(tiny.course(), wait):
+        with locking.lock(tiny.course(), wait):
             assert told == ["waiting"]

@@ -2,7 +2,7 @@
 
 from autograder.workflow.check import cards
 from faultlab.checks.judging import GRADER_ERROR, NOT_ATTEMPTED, RIGHT, WRONG, Verdict
-from faultlab.checks.judging.summary import Summary, Task
+from faultlab.checks.judging.results.summary import Summary, Task
 
 STATUSES = {"a.1": RIGHT, "a.2": NOT_ATTEMPTED, "a.3": WRONG, "a.4": WRONG, "a.5": GRADER_ERROR}
 STATUSES |= {"b.1": NOT_ATTEMPTED, "b.2": NOT_ATTEMPTED, "c.1": RIGHT}

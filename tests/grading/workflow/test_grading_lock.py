@@ -5,8 +5,8 @@ import shutil
 import nbgrader.apps
 import pytest
 
-from autograder.nbgrader_ext import _taking_turns
-from autograder.workflow import _locking, sources, terms
+from autograder.nbgrader_ext import taking_turns
+from autograder.workflow import locking, sources, terms
 from tests.commands import faultlab
 
 fcntl = pytest.importorskip("fcntl")
@@ -38,7 +38,7 @@ def waits(course, monkeypatch):
             fcntl.flock(held, fcntl.LOCK_UN)
 
         fcntl.flock(held, fcntl.LOCK_EX)
-        monkeypatch.setattr(_locking, "announce_wait", let_go)
+        monkeypatch.setattr(locking, "announce_wait", let_go)
         yield seen
 
 
@@ -62,13 +62,13 @@ def test_nothing_is_released_into_a_half_archived_term(course):
 
 
 def test_formgrader_changes_nothing_while_the_lock_is_taken(course, waits, monkeypatch):
-    monkeypatch.setattr(_taking_turns, "BUTTON_TIMEOUT_S", 0.01)
+    monkeypatch.setattr(taking_turns, "BUTTON_TIMEOUT_S", 0.01)
     sources.prepare_formgrader(course)
     api = course.api
     for result in (api.autograde("counter", "ann"), api.collect("counter"), api.generate_assignment("counter")):
         assert not result["success"] and "Another command" in result["error"]
     assert registered(course) == []
-    with _locking.lock(course, _locking.announce_wait):  # a script that holds the lock doesn't wait for itself
+    with locking.lock(course, locking.announce_wait):  # a script that holds the lock doesn't wait for itself
         sources.prepare_formgrader(course)
     assert registered(course) == ["counter"]
 

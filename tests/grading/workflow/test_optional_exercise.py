@@ -5,9 +5,9 @@ import shutil
 import nbformat
 import pytest
 
-from autograder._lab import home, markers, results
 from autograder.grades import final_grade, syllabus
 from autograder.grades.syllabus_file import SyllabusError
+from autograder.lab import home, markers, results
 from autograder.workflow import grading_state, releasing, sources
 from autograder.workflow.course import Course
 from faultlab.authoring.build import ROOT

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from autograder._lab import worker
+from autograder.lab import worker
 from autograder.workflow import check, learner
 
 NOT_GRADED = "has answers that won't be graded"

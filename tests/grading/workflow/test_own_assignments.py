@@ -12,9 +12,9 @@ import nbformat
 import pytest
 from click.testing import CliRunner
 
-from autograder._lab import home, results
 from autograder.cli import main
 from autograder.judge.runner import Limits
+from autograder.lab import home, results
 from autograder.manual_grading import actions, questions
 from autograder.nbgrader_ext.recording import answers_in
 from autograder.reports import portfolio
@@ -23,7 +23,8 @@ from autograder.workflow.check import run_notebook
 from autograder.workflow.course import Course, CourseError
 from faultlab.authoring import build
 from faultlab.checks import judging
-from faultlab.checks.judging import custom, summary
+from faultlab.checks.judging import custom
+from faultlab.checks.judging.results import summary
 from faultlab.i18n import speaking
 from faultlab.workspace import builds, layout, material
 

@@ -7,14 +7,14 @@ import nbformat
 import pytest
 
 from autograder import sandbox
-from autograder._lab.own_run import OwnRun
 from autograder.judge import confined
 from autograder.judge.job import Job
-from autograder.submissions import _released_files, files
+from autograder.lab.own_run import OwnRun
+from autograder.submissions import files, released_files
 from autograder.workflow import releasing, sources, updating
 from autograder.workflow.check import run_notebook
 from autograder.workflow.course import Course
-from faultlab.authoring import _lint, _origin, _warnings
+from faultlab.authoring import lint, origin, source_warnings
 from faultlab.workspace import builds, layout, material
 from tests.commands import faultlab
 
@@ -101,7 +101,7 @@ def test_work_that_was_graded_without_a_released_file_is_regraded_only_on_reques
     faultlab("build")
     solve(root, "grading/submitted/ann")
     with monkeypatch.context() as earlier_release:
-        earlier_release.setattr(_released_files, "load", lambda *_arguments: _released_files.ReleasedFiles())
+        earlier_release.setattr(released_files, "load", lambda *_arguments: released_files.ReleasedFiles())
         faultlab("grade", "sums")
     saved = json.loads(record(root, "ann").read_bytes())
     del saved["submission"]["sandbox_files"]
@@ -167,7 +167,7 @@ def test_a_starter_keeps_the_students_edits_and_released_files_dont_use_up_the_l
     write(root / "work/sums", {"starter.py": "mine", "plan.txt": "mine", "a.txt": "1\r\n", "own.txt": "my own"})
     write(root, {"nbgrader_config.py": 'c.Autograde.exclude_overwriting = {"sums": ["plan.txt"]}'})
     monkeypatch.setattr(files, "FILES_MAX", 3)
-    merged = _released_files.load(Course(root).config, "sums").merge(root / "work/sums", [], "ru")
+    merged = released_files.load(Course(root).config, "sums").merge(root / "work/sums", [], "ru")
     expected = {"starter.py": b"mine", "plan.txt": b"mine", "a.txt": b"1\n", "b.txt": b"2\n", "own.txt": b"my own"}
     assert merged.files == expected and merged.findings() == []
 
@@ -185,7 +185,7 @@ def test_a_released_file_can_exceed_the_sandboxs_limits():
 def test_a_students_file_gives_way_to_a_released_folder_of_the_same_name(tmp_path):
     write(tmp_path, {"extra": "a file", "a.txt/inner": "in a folder"})
     released = {"extra/b.txt": b"1", "a.txt": b"2"}
-    merged = _released_files.ReleasedFiles({"en": released}).merge(tmp_path, [], "en")
+    merged = released_files.ReleasedFiles({"en": released}).merge(tmp_path, [], "en")
     assert merged.files == released and merged.replaced == ["a.txt/inner", "extra"]
 
 
@@ -203,7 +203,7 @@ def test_built_in_assignments_and_automatic_releases_skip_the_reference_solution
     own = sources.editable_copy(Course(root), "3.3-backup")
     assert releasing.release_now(Course(root), "3.3-backup") == []
     own.write_text(own.read_text("utf-8") + "\n", "utf-8")
-    assert not _origin.is_unmodified(root, "3.3-backup") and _warnings.in_source(root, "3.3-backup") == []
+    assert not origin.is_unmodified(root, "3.3-backup") and source_warnings.in_source(root, "3.3-backup") == []
 
 
 def test_a_leak_that_an_earlier_release_built_can_be_graded_but_not_released(root, monkeypatch):
@@ -211,7 +211,7 @@ def test_a_leak_that_an_earlier_release_built_can_be_graded_but_not_released(roo
     assert "solutions/sums.md:18: " in faultlab("release", "sums", ok=False)
     assert not (root / "exercises/en/sums").exists()
     with monkeypatch.context() as earlier_release:
-        earlier_release.setattr(_lint, "check_source", lambda *_arguments: None)
+        earlier_release.setattr(lint, "check_source", lambda *_arguments: None)
         faultlab("build")
     write(root, {"nbgrader_config.py": "# An archived term has its own settings, so it's rebuilt."})
     solve(root, "grading/submitted/ann")

@@ -5,11 +5,12 @@ import re
 import psutil
 import pytest
 
-from autograder._stress import campaign
-from autograder.cli._stress import ProgressLine
+from autograder.cli.stress import ProgressLine
+from autograder.stress import campaign
 from faultlab.checks import check
-from faultlab.checks.judging import _sidebar, _stress, custom
+from faultlab.checks.judging import custom, stress
 from faultlab.checks.judging.cell import CheckFailed
+from faultlab.checks.judging.results import sidebar
 from tests.commands import faultlab
 
 CHECKS = """
@@ -93,7 +94,7 @@ def test_a_round_in_the_kernel_counts_only_what_ran_and_says_what_it_skipped(ans
     monkeypatch.setattr("IPython.display.display", lambda bundle, raw: shown.extend(bundle.values()))
     custom.load({"tally.py": CHECKS.encode()})
     exec(learners_course.RIGHT, scope)
-    _sidebar.KernelStress(['check("tally.limit", Counter)', 'check("tally.start", Counter)'], scope).run_round()
+    sidebar.KernelStress(['check("tally.limit", Counter)', 'check("tally.start", Counter)'], scope).run_round()
     assert "survived 20 test cases" in shown[0] and "Skipped `tally.start`. There's no server." in shown[0]
 
 
@@ -102,10 +103,10 @@ def test_a_stress_test_starts_with_the_examples_in_case_the_code_was_edited(answ
     monkeypatch.setattr("IPython.display.display", lambda bundle, raw: shown.extend(bundle.values()))
     custom.load({"tally.py": CHECKS.encode()})
     exec(learners_course.RIGHT.replace("limit, 0", "limit, limit // 100"), scope)
-    _sidebar.KernelStress(['check("tally.limit", Counter)'], scope).run_round()
+    sidebar.KernelStress(['check("tally.limit", Counter)'], scope).run_round()
     assert "expected 1, got 2" in shown[0]
 
 
 def test_progress_shows_no_count_until_a_round_ends():
-    assert _stress.describe_progress({}, 7.5, 60) == "Running the first round… 7 s"
-    assert _stress.describe_progress({"cases": 3}, 7.5, 60) == "7 of 60 s: 3 test cases"
+    assert stress.describe_progress({}, 7.5, 60) == "Running the first round… 7 s"
+    assert stress.describe_progress({"cases": 3}, 7.5, 60) == "7 of 60 s: 3 test cases"

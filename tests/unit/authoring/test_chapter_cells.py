@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from faultlab.authoring._chapter_cells import code_cells, defined_and_used
+from faultlab.authoring.chapter_cells import code_cells, defined_and_used
 from faultlab.workspace import material
 
 SETUP = 'import faultlab\n\nfaultlab.use_language("en")'

@@ -5,7 +5,7 @@ import random
 import nbformat
 import pytest
 
-from faultlab.authoring import _lint, _near_misses, build
+from faultlab.authoring import build, lint, near_misses
 from faultlab.i18n import speaking
 
 ANSWER = '{"grade_id": "why", "grade": true, "solution": true, "points": 4}'
@@ -66,7 +66,7 @@ def problem(root, text, config=None):
     (root / "solutions").mkdir(exist_ok=True)
     (root / "solutions/mini.md").write_text(text, encoding="utf-8")
     try:
-        _lint.check_source(root, "mini", config or {})
+        lint.check_source(root, "mini", config or {})
     except build.BuildError as error:
         assert "\n" not in str(error)
         return str(error)
@@ -149,8 +149,8 @@ def test_the_typo_distance_counts_each_edit_once():
         word = "".join(rng.sample("ABCDEFGH", 6))
         at = rng.randrange(5)
         swapped = word[:at] + word[at + 1] + word[at] + word[at + 2 :]
-        assert _near_misses.is_within(word, swapped, 1) and not _near_misses.is_within(word, swapped, 0)
-        assert _near_misses.is_within(word, f"X{swapped}", 2) and not _near_misses.is_within(word, f"X{swapped}Y", 1)
+        assert near_misses.is_within(word, swapped, 1) and not near_misses.is_within(word, swapped, 0)
+        assert near_misses.is_within(word, f"X{swapped}", 2) and not near_misses.is_within(word, f"X{swapped}Y", 1)
 
 
 @pytest.mark.parametrize(

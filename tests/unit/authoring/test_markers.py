@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from faultlab.authoring import _markers, build, notebooks
+from faultlab.authoring import build, markers, notebooks
 
 CODE = '```{code-cell} ipython3\n:nbgrader: {"grade_id": "a", "solution": true}\n:tags: [no-stub]\n\n%s\n```\n'
 ANSWER = '+++ {"nbgrader": {"grade_id": "a", "grade": true, "solution": true, "points": 1}}\n\n%s\n'
@@ -106,7 +106,7 @@ def test_random_translations_change_only_comments_and_docstrings():
         ]
         chosen = [(["def f():", *docstring, *run], ["def f():", *docstring], []), *rng.choices(pieces, k=6)]
         source, english, body = ("\n    ".join(line for piece in chosen for line in piece[n]) for n in range(3))
-        found, russian = _markers.split_code(source)
+        found, russian = markers.split_code(source)
         assert found == english and russian.endswith(f'"""\n    {body}'), source
         assert ast.get_docstring(ast.parse(russian).body[0]).strip() == "\n".join(texts), source
         assert without_docstrings(russian) == without_docstrings(english), source

@@ -4,7 +4,7 @@ import pytest
 from nbformat.v4 import new_markdown_cell
 
 from faultlab.authoring import build, notebooks
-from faultlab.checks.judging.tasks import tasks_in
+from faultlab.checks.judging.results.tasks import tasks_in
 
 SOURCE = """\
 ```{code-cell} ipython3

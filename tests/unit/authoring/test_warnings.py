@@ -9,7 +9,7 @@ import zipfile
 import nbformat
 import pytest
 
-from faultlab.authoring import _answer_files, _warnings, build
+from faultlab.authoring import answer_files, build, source_warnings
 from faultlab.authoring.markdown import language_of
 
 ANSWER = '+++ {"nbgrader": {"grade_id": "%s", "grade": true, "solution": true, "points": %s}}\n\nBecause.\n\n'
@@ -21,7 +21,7 @@ SOLVED = b"x = 1\n" * 50 + b"### BEGIN SOLUTION\n"
 def warnings(root, text):
     (root / "solutions").mkdir(exist_ok=True)
     (root / "solutions/quiz.md").write_text(text, encoding="utf-8")
-    return _warnings.in_source(root, "quiz")
+    return source_warnings.in_source(root, "quiz")
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_an_edited_notebook_is_checked_too(tmp_path):
     notebook = nbformat.read(path, 4)
     notebook.cells.append(nbformat.v4.new_markdown_cell("Also this."))
     nbformat.write(notebook, path)
-    (found,) = _warnings.in_source(tmp_path, "quiz")
+    (found,) = source_warnings.in_source(tmp_path, "quiz")
     assert found.startswith("build/source/en/quiz/quiz.ipynb: cell 3, line 1: Students will see")
 
 
@@ -66,11 +66,11 @@ def test_a_heading_is_reported_exactly_when_its_points_are_wrong(tmp_path):
 
 
 def test_the_example_and_the_built_in_headings_have_no_warnings():
-    assert _warnings.in_source(build.ROOT / "docs/example", "rate-limiter") == []
+    assert source_warnings.in_source(build.ROOT / "docs/example", "rate-limiter") == []
     for source in build.sources(build.ROOT, "solutions"):
         for language in build.LANGUAGES:
             cells = [cell for cell in source.notebook.cells if language_of(cell) in (None, language)]
-            assert list(_warnings._wrong_points(dict(enumerate(cells)))) == [], source.name
+            assert list(source_warnings._wrong_points(dict(enumerate(cells)))) == [], source.name
 
 
 def zipped(name, data):
@@ -90,7 +90,7 @@ def tarred(name, data):
 def test_files_that_look_like_answers_are_recognized_by_name():
     suspects = ["solution.py", "hw1_answers.csv", "QuizSolved.pdf", "Ответы.txt", "quiz.md~", "a.bak", "sol/a.py"]
     ordinary = ["resolution.csv", "unsolved.txt", "backup.sql", "solar.csv", "соответствие.csv", "keys.json"]
-    assert [name for name in suspects + ordinary if _answer_files.is_suspect(name, io.BytesIO(b"1"))] == suspects
+    assert [name for name in suspects + ordinary if answer_files.is_suspect(name, io.BytesIO(b"1"))] == suspects
 
 
 def test_archives_are_searched_and_a_damaged_one_is_ignored():
@@ -98,4 +98,4 @@ def test_archives_are_searched_and_a_damaged_one_is_ignored():
     suspects = [zipped("q.ipynb", notebook), zipped("answers.csv", b""), tarred("q.md", SOLVED), gzip.compress(SOLVED)]
     suspects.append(zipped("inner.tgz", tarred("q.md", SOLVED)))
     ordinary = [zipped("a.csv", b"1"), tarred("a.csv", b"1"), zipped("q.md", SOLVED)[:-30], b""]
-    assert [data for data in suspects + ordinary if _answer_files.is_suspect("data", io.BytesIO(data))] == suspects
+    assert [data for data in suspects + ordinary if answer_files.is_suspect("data", io.BytesIO(data))] == suspects

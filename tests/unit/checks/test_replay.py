@@ -8,13 +8,15 @@ from dataclasses import replace
 import pytest
 
 from autograder.calibration import harness, loading
-from faultlab.checks import _replay, judging
-from faultlab.checks.exercises.consensus import _replay as demos
-from faultlab.checks.judging import _result, _sidebar, engine, registry
-from faultlab.checks.judging._pictures import PROGRAMS, PROTOCOLS, SHOWCASES, UNDRAWN
+from faultlab.checks import judging, replay
+from faultlab.checks.exercises.consensus import replay as demos
+from faultlab.checks.judging import registry
 from faultlab.checks.judging.batches import Batch
-from faultlab.widgets._replay import showcases
-from faultlab.widgets._replay.traces import scenes_panel
+from faultlab.checks.judging.results import sidebar, verdict_json
+from faultlab.checks.judging.results.pictures import PROGRAMS, PROTOCOLS, SHOWCASES, UNDRAWN
+from faultlab.checks.judging.specs import engine
+from faultlab.widgets.replay import showcases
+from faultlab.widgets.replay.traces import scenes_panel
 from tests.answers import REPLAYED_BUGS, answers, tasks
 from tests.sampling import sampled
 
@@ -52,19 +54,19 @@ def test_a_failure_is_drawn_from_the_wrong_code_and_the_reference_passes_it(topi
     task, mutant = tasks()[topic], answer_of(topic, name)
     check = judging.find(next(iter(task.objects)) if mutant.meant == loading.EVERY else mutant.meant)
     verdict = harness.Bench(task, mutant).judge(check, range(check.hidden), shorten=True)
-    is_hang = (_sidebar.crash_in(vars(verdict)) or {}).get("isHang")
-    is_offered = _result.of(json.loads(json.dumps(verdict.to_json())))["picture"] == "failure" and not is_hang
+    is_hang = (sidebar.crash_in(vars(verdict)) or {}).get("isHang")
+    is_offered = verdict_json.of(json.loads(json.dumps(verdict.to_json())))["picture"] == "failure" and not is_hang
     record_property("picture", "offered" if is_offered else check.name)
     if not is_offered:
         assert (topic, name) not in SAMPLE
         return
-    tone, _headline, (panel,) = _replay.failure(verdict.snippet, scope_of(topic, name))
+    tone, _headline, (panel,) = replay.failure(verdict.snippet, scope_of(topic, name))
     # The message quotes what the wrong code did, so only a run of that code can produce it.
-    rerun = _replay.verdict_of(_replay.parse_call(verdict.snippet), scope_of(topic, name))
+    rerun = replay.verdict_of(replay.parse_call(verdict.snippet), scope_of(topic, name))
     assert tone == "failed"
     cause = rerun.message.replace("`", "").partition(" Outcome: ")[0]
     assert without_numbers(marked_captions(panel)[-1]) == without_numbers(cause)
-    assert _replay.failure(verdict.snippet, scope_of(topic)) == ("passed", "Your code passes this test case now.", ())
+    assert replay.failure(verdict.snippet, scope_of(topic)) == ("passed", "Your code passes this test case now.", ())
 
 
 def without_numbers(text):
@@ -73,10 +75,10 @@ def without_numbers(text):
 
 
 def test_the_rows_hold_what_the_code_did_and_what_was_expected():
-    (panel,) = _replay.failure(cell_of("breaker.threshold"), scope_of("breaker", "one_too_early")).panels
+    (panel,) = replay.failure(cell_of("breaker.threshold"), scope_of("breaker", "one_too_early")).panels
     rows = [[column[side]["text"] for column in panel.view["columns_shown"]] for side in ("yours", "ours")]
     assert rows == [["closed"] * 4 + ["open"], ["closed"] * 5]
-    (panel,) = _replay.failure(cell_of("retry.deadline"), scope_of("retry", "adds_up_its_waits_only")).panels
+    (panel,) = replay.failure(cell_of("retry.deadline"), scope_of("retry", "adds_up_its_waits_only")).panels
     last = panel.view["columns_shown"][-1]
     assert (last["yours"]["text"], last["ours"]["text"]) == ("waits 1 s", "raises TimeoutError")
 
@@ -84,8 +86,8 @@ def test_the_rows_hold_what_the_code_did_and_what_was_expected():
 def test_an_expected_row_that_follows_an_earlier_mistake_is_explained():
     never_opens = answer_of("breaker", "reference").code + "\nCircuitBreaker._should_open = lambda *arguments: False"
     scope = scope_of("breaker", code=never_opens)
-    assert "the Expected row continues from your state" in _replay.failure(cell_of("breaker.answers"), scope).headline
-    assert _replay.failure(cell_of("breaker.threshold"), scope).headline == ""
+    assert "the Expected row continues from your state" in replay.failure(cell_of("breaker.answers"), scope).headline
+    assert replay.failure(cell_of("breaker.threshold"), scope).headline == ""
 
 
 @pytest.mark.parametrize(
@@ -106,8 +108,8 @@ def test_an_error_or_a_hang_takes_one_line(line, headline, tmp_path):
     (path := tmp_path / "answer.py").write_text(code)
     scope = {}
     exec(compile(code, str(path), "exec"), scope)
-    assert re.fullmatch(headline, _replay.failure(cell_of("pn_counter.local"), scope).headline)
-    assert _replay.failure(cell_of("pn_counter.local"), {}) == ("failed", "`PNCounter` is not defined.", [])
+    assert re.fullmatch(headline, replay.failure(cell_of("pn_counter.local"), scope).headline)
+    assert replay.failure(cell_of("pn_counter.local"), {}) == ("failed", "`PNCounter` is not defined.", [])
 
 
 @pytest.mark.parametrize("check", SHOWCASES)
@@ -121,7 +123,7 @@ def test_a_showcase_runs_the_learners_class_and_sends_no_source(check):
             instances.append(cls)
             return super().__new__(cls)
 
-    tone, _headline, panels = _replay.showcase(cell_of(check), scope | {name: Counted})
+    tone, _headline, panels = replay.showcase(cell_of(check), scope | {name: Counted})
     assert tone == "passed" and panels and instances
     for panel in panels:
         assert not marked_captions(panel) and not panel.view.get("notice")
@@ -133,7 +135,7 @@ def test_a_line_that_shares_data_shows_no_value_that_the_code_never_returned():
     verdict = harness.Bench(tasks()["pn_counter"], mutant).judge(check, range(check.hidden), shorten=True)
     assert verdict.log[-1][1] == "✗ shares data with its caller"
 
-    (panel,) = _replay.failure(verdict.snippet, scope_of("pn_counter", mutant.name)).panels
+    (panel,) = replay.failure(verdict.snippet, scope_of("pn_counter", mutant.name)).panels
     column = panel.view["columns_shown"][-1]
     assert (column["yours"]["text"], column["ours"]["text"]) == ("shares data", "copies it")
     assert "None" not in json.dumps(column)
@@ -141,7 +143,7 @@ def test_a_line_that_shares_data_shows_no_value_that_the_code_never_returned():
 
 def test_a_crdts_showcase_ends_with_its_replicas_agreeing_unless_the_code_is_wrong():
     def last_column(check, answer="reference"):
-        (panel,) = _replay.showcase(cell_of(check), scope_of(check.partition(".")[0], answer)).panels
+        (panel,) = replay.showcase(cell_of(check), scope_of(check.partition(".")[0], answer)).panels
         return panel.view["columns_shown"][-1]
 
     for check in showcases.PROGRAMS:
@@ -171,12 +173,12 @@ def test_a_test_cells_call_never_reaches_a_hidden_case(topic, monkeypatch):
     for name, check in list(registry.CHECKS.items()):
         monkeypatch.setitem(registry.CHECKS, name, replace(check, generate=record, batches=[Recorded()]))
     monkeypatch.setattr(engine.Engine, "_generate", record)
-    assert _replay.failure(cell_of(mutant.meant), scope_of(topic, mutant.name)).tone == "failed"
+    assert replay.failure(cell_of(mutant.meant), scope_of(topic, mutant.name)).tone == "failed"
     for check in SHOWCASES:
         if check in task.objects:
-            _replay.showcase(cell_of(check), scope_of(topic))
+            replay.showcase(cell_of(check), scope_of(topic))
     assert reached == []
-    _replay.failure(cell_of(mutant.meant).replace(")", ", seed=0)"), scope_of(topic))
+    replay.failure(cell_of(mutant.meant).replace(")", ", seed=0)"), scope_of(topic))
     assert reached  # with a seed, as in a solo learner's snippet, it does
 
 

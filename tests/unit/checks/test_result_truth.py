@@ -4,8 +4,8 @@ from dataclasses import replace
 
 from faultlab.checks.cap_strategy import strategy_report
 from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
-from faultlab.checks.judging import card
-from faultlab.checks.judging.sheet import Report, Row, Sheet, report_of
+from faultlab.checks.judging.plans.sheet import Report, Row, Sheet, report_of
+from faultlab.checks.judging.results import card
 from faultlab.checks.judging.subject import Outcome, RemoteError
 from faultlab.models.balancing import Served
 from faultlab.models.bank.demand import DATABASE, Fault

@@ -14,7 +14,7 @@ from faultlab.live import EtcdCluster, RedisServer, conda, payment_drill, postgr
 from faultlab.live.etcd_cluster import etcd_program
 from faultlab.live.postgres import binaries, untrusted
 from faultlab.live.postgres.recorded import RecordedLab
-from faultlab.live.programs import ETCD, POSTGRESQL, VALKEY, _fallback, find_redis
+from faultlab.live.programs import ETCD, POSTGRESQL, VALKEY, fallback, find_redis
 from faultlab.live.programs.__main__ import main
 from tests.servers import require
 
@@ -31,7 +31,7 @@ REPLACED = "Using conda-forge's build instead."
 @pytest.fixture
 def installed(monkeypatch):
     """A folder at the front of PATH. PostgreSQL's user can't enter pytest's own."""
-    monkeypatch.setenv(_fallback._SKIPPED, "")
+    monkeypatch.setenv(fallback._SKIPPED, "")
     monkeypatch.setattr(binaries, "INSTALLED", ())
     with tempfile.TemporaryDirectory(dir="/tmp") as name:
         folder = Path(name).resolve()

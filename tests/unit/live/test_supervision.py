@@ -8,9 +8,9 @@ import time
 
 import pytest
 
-from faultlab.live import _watchdog
-from faultlab.live._child import PythonChild
-from faultlab.live._watchdog import Watchdog, is_alive
+from faultlab.live import watchdog as live_watchdog
+from faultlab.live.child import PythonChild
+from faultlab.live.watchdog import Watchdog, is_alive
 
 SLEEP = ["sleep", "60"]
 # Records which signal stopped it, and whether its folder still existed.
@@ -27,7 +27,7 @@ time.sleep(60)
 """
 EVALUATOR = """
 import os
-from faultlab.live._child import Parent
+from faultlab.live.child import Parent
 parent = Parent(on_disconnect=lambda: os._exit(7))
 while True:
     parent.respond(eval(parent.receive()))
@@ -35,8 +35,8 @@ while True:
 OWNER = f"""
 import os, signal, sys, time
 from pathlib import Path
-from faultlab.live._child import PythonChild
-from faultlab.live._watchdog import Watchdog
+from faultlab.live.child import PythonChild
+from faultlab.live.watchdog import Watchdog
 
 folder, log = map(Path, sys.argv[1:])
 watchdog = Watchdog(folder, server=[sys.executable, "-c", {SERVER!r}, folder], log=log, stop_signal="QUIT")
@@ -119,7 +119,7 @@ def test_a_dropped_watchdog_cleans_up(folder):
 
 
 def test_the_shell_cleans_up_even_if_the_owner_is_gone_before_it_reports_the_pid(folder):
-    command = ["sh", "-c", _watchdog.SCRIPT, "sh", folder, "", os.devnull, "KILL", *SLEEP]
+    command = ["sh", "-c", live_watchdog.SCRIPT, "sh", folder, "", os.devnull, "KILL", *SLEEP]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as shell:
         shell.stdout.close()
         shell.stdin.write(b"start\n")

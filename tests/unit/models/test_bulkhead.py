@@ -8,7 +8,6 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from faultlab.errors import BulkheadFullError
-from faultlab.models._bulkhead.records import LOST, REJECTED
 from faultlab.models.bulkhead import (
     SERVED,
     TIMED_OUT,
@@ -27,6 +26,7 @@ from faultlab.models.bulkhead import (
     simulate,
     three_pools,
 )
+from faultlab.models.bulkhead.records import LOST, REJECTED
 from tests.sampling import examples
 
 # Around real code

@@ -2,7 +2,7 @@
 
 import pytest
 
-from faultlab.models._saga import ORDERS, Outcome, place_orders
+from faultlab.models.saga import ORDERS, Outcome, place_orders
 
 
 def until_known(call, action):

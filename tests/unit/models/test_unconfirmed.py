@@ -2,7 +2,7 @@
 
 import pytest
 
-from faultlab.models._unconfirmed import Rules, search
+from faultlab.models.unconfirmed import Rules, search
 
 
 def test_every_property_holds_in_an_exhaustive_search():

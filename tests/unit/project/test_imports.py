@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import re
 import sys
 import tomllib
 from collections.abc import Iterator
@@ -15,14 +16,14 @@ import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
-from autograder.sandbox.view import JUDGING_MODULES
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
 from faultlab.checks.exercises import TOPICS
 
 PACKAGE = ROOT / "course" / "faultlab"
 STANDARD = set(sys.stdlib_module_names)
-IN_SANDBOX = {"faultlab.errors", "faultlab.sim", *(f"faultlab.checks.judging.{name}" for name in JUDGING_MODULES)}
+IN_SANDBOX = {"faultlab.errors", "faultlab.sim", "faultlab.checks.runtime"}
+RUNTIME = sorted(PACKAGE.glob("checks/runtime/*.py"))
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 
 
@@ -76,11 +77,11 @@ def breaches(files: Iterator[Path] | list[Path], allowed: set[str], lazy: bool =
     ("folder", "allowed"),
     [
         ("errors.py", set()),
-        ("widgets/_workbench/view.py", set()),
+        ("widgets/workbench/view.py", set()),
         ("sim", {"networkx", "faultlab.sim"}),
         ("models", {"networkx", "faultlab.sim", "faultlab.errors", "faultlab.models"}),
-        *((f"checks/judging/{name}.py", IN_SANDBOX) for name in JUDGING_MODULES if name != "sql_client"),
-        ("checks/judging/sql_client.py", {"psycopg"}),
+        *((f"checks/runtime/{path.name}", IN_SANDBOX) for path in RUNTIME if path.stem != "sql_client"),
+        ("checks/runtime/sql_client.py", {"psycopg"}),
     ],
 )
 def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> None:
@@ -91,25 +92,25 @@ def test_the_core_runs_wherever_python_runs(folder: str, allowed: set[str]) -> N
 # From the top down. A folder may import only from the layers below it, never from a neighbor in its own layer.
 LAYERS = [
     ["autograder.nbgrader_config", "faultlab.settings"],
-    ["autograder.cli", "autograder._lab"],
-    ["autograder.hub", "autograder.manual_grading", "autograder._oral", "autograder._stress"],
+    ["autograder.cli", "autograder.lab"],
+    ["autograder.hub", "autograder.manual_grading", "autograder.oral", "autograder.stress"],
     ["autograder.batch", "autograder.lms"],
     ["autograder.reports"],
     ["autograder.workflow"],
     ["autograder.nbgrader_ext", "autograder.calibration"],
     ["autograder.grades", "autograder.judge"],
     ["autograder.submissions", "autograder.sandbox"],
-    ["autograder._context", "autograder.errors", "autograder.logs"],
+    ["autograder.context", "autograder.errors", "autograder.logs"],
     ["faultlab.authoring"],
-    [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py")],
-    ["faultlab.checks._designs", "faultlab.checks._replay"],
+    [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py") if path.stem != "designs"],
+    ["faultlab.checks.designs", "faultlab.checks.replay"],
     [f"faultlab.checks.exercises.{path.parent.name}" for path in PACKAGE.glob("checks/exercises/*/__init__.py")],
     ["faultlab.checks.judging", "faultlab.plots", "faultlab.workspace"],
     ["faultlab.widgets"],
     ["faultlab.live"],
-    ["faultlab.models", "faultlab.wording", "faultlab._format"],
+    ["faultlab.models", "faultlab.checks.runtime", "faultlab.wording", "faultlab.formatting"],
     ["faultlab.sim", "faultlab.errors", "faultlab.i18n", "faultlab.atomic", "faultlab.console", "faultlab.markup"],
-    ["faultlab._html"],
+    ["faultlab.html_tags"],
 ]
 DEPTH = {folder: depth for depth, layer in enumerate(LAYERS) for folder in layer}
 
@@ -138,7 +139,7 @@ def test_checks_need_no_pictures_until_one_is_shown() -> None:
         for path in sorted((PACKAGE / "checks").rglob("*.py"))
         for module in imports(path, lazy=False)
         if module.startswith(("faultlab.widgets", "matplotlib", "ipywidgets", "anywidget"))
-        if not module.startswith("faultlab.widgets._workbench.view")
+        if not module.startswith("faultlab.widgets.workbench.view")
     ]
     assert not found
 
@@ -189,3 +190,9 @@ def test_every_import_is_declared_or_comes_with_what_is_declared() -> None:
     assert not breaches([path for path in files if path not in hub], allowed)
     # JupyterHub is declared in the `hub` extra, which only a class server installs.
     assert not breaches(hub, allowed | {"jupyterhub"})
+
+
+def test_no_module_has_a_leading_underscore() -> None:
+    # The manual tells instructors to run this one by name.
+    named = [name for name in modules() if re.search(r"\._[a-z]", name)]
+    assert named == ["autograder.calibration._soak"]

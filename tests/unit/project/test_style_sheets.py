@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from faultlab.widgets.kit import theme
-from faultlab.widgets.kit._styles import DESIGN
+from faultlab.widgets.kit.styles import DESIGN
 
 ROOT = Path(__file__).resolve().parents[3]
 COLOR = re.compile(r"#[0-9a-f]{6}\b")

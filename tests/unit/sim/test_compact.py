@@ -7,7 +7,7 @@ from functools import reduce
 
 import pytest
 
-from faultlab.sim import _compact
+from faultlab.sim import compact
 from faultlab.sim.codec import pack, unpack
 
 
@@ -20,26 +20,26 @@ def encoded(encoder, value):
 
 
 def test_the_caches_tell_equal_values_apart():
-    encoder, decoder = _compact.Encoder(), _compact.Decoder()
+    encoder, decoder = compact.Encoder(), compact.Decoder()
     alike = [[1], [True], [1.0], (1,), {"a": 0, "b": 0}, {"b": 0, "a": 0}, 0.0, -0.0, [], (), {}, set()]
-    for value in [*alike, {8, 16, 0}, math.inf, 2**70, None, ["\ud800"], nested(_compact.DEPTH_MAX)] * 2:
+    for value in [*alike, {8, 16, 0}, math.inf, 2**70, None, ["\ud800"], nested(compact.DEPTH_MAX)] * 2:
         fields, _disk, effects = json.loads(json.dumps([part.data for part in encoded(encoder, value)]))
         assert repr(decoder.state(fields, {})["x"]) == repr(decoder.effect(effects[0])[2]) == repr(unpack(pack(value)))
 
 
 @pytest.mark.parametrize(
     "value",
-    [b"x", [bytearray(b"x")], deque(), math.nan, 2**5_000, "x" * _compact.BYTES_MAX, nested(_compact.DEPTH_MAX + 1)],
+    [b"x", [bytearray(b"x")], deque(), math.nan, 2**5_000, "x" * compact.BYTES_MAX, nested(compact.DEPTH_MAX + 1)],
     ids=lambda value: type(value).__name__,
 )
 def test_other_values_are_left_to_the_codec(value):
     with pytest.raises(ValueError):
-        encoded(_compact.Encoder(), value)
+        encoded(compact.Encoder(), value)
 
 
 def test_a_cache_is_bounded(monkeypatch):
-    monkeypatch.setattr(_compact, "CACHE_BYTES_MAX", 10)
-    cache = _compact.Cache()
+    monkeypatch.setattr(compact, "CACHE_BYTES_MAX", 10)
+    cache = compact.Cache()
     for letter in "abc":
         cache.add(letter * 4, True)
     assert list(cache) == ["cccc"]

@@ -8,7 +8,7 @@ import pytest
 MANY_THREADS = """
 import gc, threading, time
 from autograder.calibration.harness import stop_threads
-from faultlab.checks.judging.program import Program
+from faultlab.checks.runtime.program import Program
 
 gc.callbacks.append(lambda *_details: time.sleep(0.001))  # lets another thread run in the middle of a collection
 never = threading.Event()

@@ -6,11 +6,11 @@ import pytest
 
 from faultlab import i18n, said
 from faultlab.checks.judging import runs
-from faultlab.checks.judging.outcomes import outcome_of
+from faultlab.checks.judging.protocols.outcomes import outcome_of
 from faultlab.models.failover import Step, runbook_graph
 from faultlab.sim import Node, Scenario, World, crash, explore, host, simulate
-from faultlab.sim._error_text import error_text
 from faultlab.sim.codec import pack
+from faultlab.sim.error_text import error_text
 from faultlab.sim.handler_errors import HandlerWarning
 
 

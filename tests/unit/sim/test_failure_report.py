@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import pytest
 
 from faultlab.sim import Bounds, Node, always, crash, eventually, explore, simulate, sometimes
-from faultlab.sim._failure_report import reports
+from faultlab.sim.failure_report import reports
 from faultlab.sim.history import Operation, linearizable
 
 

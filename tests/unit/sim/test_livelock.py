@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from faultlab import i18n
 from faultlab.sim import Bounds, Node, Trace, always, eventually, explore, sometimes
-from faultlab.sim._livelock import components
+from faultlab.sim.livelock import components
 from faultlab.sim.search import play
 from faultlab.widgets import result_card
 from tests.sampling import examples

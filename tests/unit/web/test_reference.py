@@ -12,7 +12,7 @@ from bs4 import BeautifulSoup
 from autograder import cli
 from tests import api_reference
 from web import __main__ as site
-from web import _reference
+from web import reference
 from web.tools import SiteError
 
 RST_BLOCK = re.compile(r"^\.\. code-block:: (python|text)\n(?:   :class: output\n)?\n((?:(?:   .*)?\n)+)", re.MULTILINE)
@@ -135,13 +135,13 @@ def test_the_examples_on_a_page_print_what_it_shows(page, tmp_path):
 def test_a_broken_cross_reference_fails_the_build(tmp_path, monkeypatch):
     sources = tmp_path / "sources"
     sources.mkdir()
-    for name in ("conf.py", "_extension.py"):
+    for name in ("conf.py", "extension.py"):
         (sources / name).write_bytes((api_reference.SOURCES / name).read_bytes())
     (sources / "index.rst").write_text("Title\n=====\n\nSee :func:`faultlab.sim.explode`.\n")
-    monkeypatch.setattr(_reference, "SOURCES", sources)
-    monkeypatch.setattr(_reference, "GUIDES", ())
+    monkeypatch.setattr(reference, "SOURCES", sources)
+    monkeypatch.setattr(reference, "GUIDES", ())
     with pytest.raises(SiteError, match=r"docs/reference/index.rst:4: .* not found: faultlab.sim.explode"):
-        _reference.build(tmp_path / "html")
+        reference.build(tmp_path / "html")
     assert not (tmp_path / "html").exists()
 
 
@@ -152,7 +152,7 @@ def test_a_partial_site_has_the_reference_only_on_request(options, is_built, tmp
     targets = []
     monkeypatch.setattr(site.pages, "write", lambda wanted, target: None)
     monkeypatch.setattr(site.search, "build", lambda target: None)
-    monkeypatch.setattr(_reference, "build", targets.append)
+    monkeypatch.setattr(reference, "build", targets.append)
     assert site.main(["--pages", "--into", str(tmp_path), *options]) == 0
     assert targets == ([tmp_path / "reference"] if is_built else [])
 
@@ -161,22 +161,22 @@ def test_links_lead_to_the_reference_or_else_to_the_repository():
     page = api_reference.SOURCES.parent / "real-cluster.md"
     assert (
         "[options of `serve`](https://example.org/me/lab/blob/HEAD/docs/commands.md#serve-file)"
-        in _reference.with_site_links(page, "https://example.org/me/lab")
+        in reference.with_site_links(page, "https://example.org/me/lab")
     )
-    assert "options of `serve` (`docs/commands.md` in the repository)" in _reference.with_site_links(page, "")
-    assert "[Nodes](nodes.rst)" in _reference.with_site_links(api_reference.SOURCES / "index.md", "")
+    assert "options of `serve` (`docs/commands.md` in the repository)" in reference.with_site_links(page, "")
+    assert "[Nodes](nodes.rst)" in reference.with_site_links(api_reference.SOURCES / "index.md", "")
 
 
 def test_the_install_instructions_link_to_the_repository_once_it_is_published():
     page, address = api_reference.SOURCES / "guide.md", "https://example.org/me/lab"
-    assert f"a clone of [its repository]({address})." in _reference.with_site_links(page, address)
-    assert "a clone of its repository." in _reference.with_site_links(page, "")
+    assert f"a clone of [its repository]({address})." in reference.with_site_links(page, address)
+    assert "a clone of its repository." in reference.with_site_links(page, "")
 
 
 def test_a_link_to_a_missing_file_is_an_error_unless_it_is_code(tmp_path):
     page = tmp_path / "page.md"
     page.write_text("`handlers[0](ctx)`\n\n```python\nhandlers[1](ctx)\n```\n")
-    assert _reference.with_site_links(page, "") == page.read_text()
+    assert reference.with_site_links(page, "") == page.read_text()
     page.write_text("[Gone](gone.md)")
     with pytest.raises(SiteError, match=r"page\.md links to gone\.md"):
-        _reference.with_site_links(page, "")
+        reference.with_site_links(page, "")

@@ -258,7 +258,7 @@ def test_the_panel_speaks_the_language_and_is_plain_json(language):
 
 
 def test_every_word_and_every_model_of_the_picture_is_known():
-    source = PICTURE.read_text("utf-8") + PICTURE.with_name("_sessions.js").read_text("utf-8")
+    source = PICTURE.read_text("utf-8") + PICTURE.with_name("sessions.js").read_text("utf-8")
     words = history_panel(part="sessions").spec["words"]
     used = set(re.findall(r"words\.(\w+)", source))
     assert used <= words.keys() and words.keys() == used | {"key", "value"}

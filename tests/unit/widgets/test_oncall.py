@@ -5,10 +5,10 @@ import json
 import pytest
 
 from faultlab.i18n import speaking
-from faultlab.models._oncall.incidents import built_in
-from faultlab.models._oncall.responder import good_response
-from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.system import COMPONENTS
+from faultlab.models.oncall.incidents import built_in
+from faultlab.models.oncall.responder import good_response
+from faultlab.models.oncall.scenario import choose
+from faultlab.models.oncall.system import COMPONENTS
 from faultlab.widgets import oncall_drill
 from tests.oncall import scenario_at
 

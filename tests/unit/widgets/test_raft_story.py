@@ -12,8 +12,8 @@ from faultlab.sim import crash, partition, simulate
 from faultlab.sim.faults import random_faults
 from faultlab.widgets import raft_panel, trace_panel
 from faultlab.widgets.raft import FLAWS, STORIES
-from faultlab.widgets.raft._moments import Run, elections, replication
-from faultlab.widgets.raft._story import FIGURE_8, raft_story
+from faultlab.widgets.raft.moments import Run, elections, replication
+from faultlab.widgets.raft.story import FIGURE_8, raft_story
 
 
 def key_moments(panel):

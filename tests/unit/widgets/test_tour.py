@@ -11,7 +11,7 @@ from IPython.core.formatters import DisplayFormatter
 
 from faultlab.authoring.build import LANGUAGES, ROOT
 from faultlab.i18n import speaking
-from faultlab.widgets._tour import VERMILLION, judge
+from faultlab.widgets.tour import VERMILLION, judge
 
 CHARGE = "bank.charge(customer, amount)"
 PAIR = "key = customer, key\n"

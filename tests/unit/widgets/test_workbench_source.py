@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from faultlab.widgets._workbench import source
+from faultlab.widgets.workbench import source
 
 CELL = """# План 🙂
 PLAN = {

@@ -7,15 +7,15 @@ from unittest.mock import Mock
 import pytest
 from jupyter_server.services.kernels import websocket
 
-from faultlab.workspace import _kernel_connection, lab
-from faultlab.workspace._kernel_connection import RETRIES, Connection
+from faultlab.workspace import kernel_connection, lab
+from faultlab.workspace.kernel_connection import RETRIES, Connection
 
 
 @pytest.fixture(autouse=True)
 def patched_server(monkeypatch):
     monkeypatch.setattr(Connection, "nudge", lambda connection: connection.connected)
-    monkeypatch.setattr(_kernel_connection, "RETRY_INTERVAL_S", 0.001)
-    _kernel_connection.retry_nudges_sooner()
+    monkeypatch.setattr(kernel_connection, "RETRY_INTERVAL_S", 0.001)
+    kernel_connection.retry_nudges_sooner()
 
 
 def connect(retries_needed):
@@ -31,7 +31,7 @@ def connect(retries_needed):
         connection.session.send.side_effect = answer
         answer()
         assert Connection.nudge(connection) is connection.connected
-        await asyncio.gather(*_kernel_connection.retrying)
+        await asyncio.gather(*kernel_connection.retrying)
         return connection
 
     return asyncio.run(run())

@@ -13,8 +13,8 @@ import urllib.request
 import pytest
 from jupyterlab_server import settings_utils, translations_handler
 
-from faultlab.workspace._interface_language import follow_course_language
-from faultlab.workspace._terminal import wants_jupyter_output
+from faultlab.workspace.interface_language import follow_course_language
+from faultlab.workspace.terminal import wants_jupyter_output
 
 
 @pytest.mark.parametrize("option", ["--debug", "--log-level", "--ServerApp.log_level=INFO", "--version", "--help-all"])

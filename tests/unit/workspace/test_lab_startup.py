@@ -82,13 +82,13 @@ def test_each_disabled_or_broken_server_extension_is_reported_along_with_the_add
         "import sys\n"
         "c.ServerApp.log_level = 'CRITICAL'\n"
         "c.ServerApp.jpserver_extensions = {'faultlab.workspace.lab': False}\n"
-        "sys.modules['autograder._lab.handlers'] = None\n"  # fails when the extension loads
+        "sys.modules['autograder.lab.handlers'] = None\n"  # fails when the extension loads
         "sys.modules['autograder.manual_grading'] = None\n"  # fails when it's imported
     )
     with lab(tmp_path, f"--config={config}") as printed:
         assert WARNING in printed and "token=" in printed and "Traceback" not in printed
         assert "faultlab.workspace.lab is disabled. Remove it from `jpserver_extensions`" in printed
-        assert "autograder._lab failed (ModuleNotFoundError: import of autograder._lab.handlers halted" in printed
+        assert "autograder.lab failed (ModuleNotFoundError: import of autograder.lab.handlers halted" in printed
         assert "autograder.manual_grading failed (ModuleNotFoundError: import of autograder.manual_grading" in printed
 
 
@@ -97,7 +97,7 @@ def server(tmp_path, monkeypatch):
     """A server on which everything has loaded, with its own copy of our front-end extensions."""
     monkeypatch.setenv("JUPYTER_CONFIG_DIR", str(tmp_path))
     shutil.copytree(LABEXTENSIONS, tmp_path / "ours")
-    modules = json.loads((LABEXTENSIONS.parents[1] / "settings/server.json").read_bytes())["ServerApp"]
+    modules = json.loads((LABEXTENSIONS.parent / "settings/server.json").read_bytes())["ServerApp"]
     return SimpleNamespace(
         **modules,
         root_dir="/home/ann",
@@ -112,7 +112,7 @@ def server(tmp_path, monkeypatch):
 
 
 def problems_of(server):
-    from faultlab.workspace._extension_problems import ExtensionProblems
+    from faultlab.workspace.extension_problems import ExtensionProblems
 
     return ExtensionProblems(hide_tracebacks=True).find(server)
 
@@ -140,9 +140,9 @@ def test_a_corrupted_front_end_is_reported(server, tmp_path):
 
 
 def test_a_server_extension_that_is_not_registered_is_reported(server):
-    del server.jpserver_extensions["autograder._lab"]
+    del server.jpserver_extensions["autograder.lab"]
     (problem,) = problems_of(server)
-    assert problem.startswith("Jupyter can't find the extension autograder._lab. Reinstall")
+    assert problem.startswith("Jupyter can't find the extension autograder.lab. Reinstall")
 
 
 def test_a_server_outside_the_course_is_reported(server):
@@ -153,7 +153,7 @@ def test_a_server_outside_the_course_is_reported(server):
 
 @pytest.mark.parametrize("front_end_starts", [True, False])
 def test_a_front_end_that_fails_in_the_browser_is_reported_once(front_end_starts, capsys):
-    from faultlab.workspace._browser_watch import BrowserWatch
+    from faultlab.workspace.browser_watch import BrowserWatch
 
     timers, logged = [], []
     settings = {"log_function": logged.append}
@@ -174,7 +174,7 @@ def test_a_front_end_that_fails_in_the_browser_is_reported_once(front_end_starts
 
 
 def test_only_a_known_folder_turns_a_wildcard_into_a_name(tmp_path):
-    from faultlab.workspace._globs import escape_names
+    from faultlab.workspace.globs import escape_names
 
     for name in ("v*", "v2"):
         (tmp_path / name).mkdir()

@@ -1,48 +1,56 @@
-"""The checks, one folder per exercise.
+"""The checks, with a folder for each exercise, and inside it a folder for each task.
 
-A check is named "<topic>.<behavior>", and importing a topic's module registers all of its checks. The other modules
-in an exercise's folder support those.
+A check is named "<topic>.<behavior>", and a task's folder is named for its topic. These file names mean the same in
+every task that has them:
+
+    checks      registers the task's checks when it's imported
+    rules       what a correct answer must satisfy
+    long_runs   the generated hidden cases
+    diagnosis   explains a failure
+    workbench   the design workbench for a plan
+
+An exercise's `plan_schema` parses its plan, and `plan_report` shows the plan's results in a notebook.
 """
 
 # Each topic's module, relative to this package.
 TOPICS = {
-    "alert": "_operations._alert",
-    "canary": "_operations._canary",
-    "lag_guard": "_safeguards.lag_guard",
-    "lease": "_safeguards.lease",
-    "rescue": "_safeguards.rescue",
-    "restart": "_safeguards.restart",
-    "backup_plan": "backup.backup_plan",
-    "objectives": "backup.objectives",
-    "restore": "backup.restore",
-    "audit": "bank.audit",
-    "cap": "bank.cap",
-    "consistency": "bank.consistency",
-    "documents": "bank.documents",
-    "recovery": "bank.recovery",
-    "resilience": "bank.resilience",
-    "cap_register": "cap.cap_register",
-    "cap_strategy": "cap.cap_strategy",
-    "paxos": "consensus.paxos",
-    "raft": "consensus.raft",
-    "raft_scenario": "consensus.raft_scenario",
-    "cart": "consistency.cart",
-    "or_set": "consistency.or_set",
-    "pn_counter": "consistency.pn_counter",
-    "resolution": "consistency.resolution",
-    "vector_clock": "consistency.vector_clock",
-    "critical": "disaster_recovery.critical_path",
-    "dr_plan": "disaster_recovery.dr_plan",
-    "failover": "disaster_recovery.failover",
+    "backup_plan": "backup.backup_plan.checks",
+    "objectives": "backup.objectives.checks",
+    "restore": "backup.restore.checks",
+    "audit": "bank.audit.checks",
+    "cap": "bank.cap.checks",
+    "consistency": "bank.consistency.checks",
+    "documents": "bank.documents.checks",
+    "recovery": "bank.recovery.checks",
+    "resilience": "bank.resilience.checks",
+    "cap_register": "cap.cap_register.checks",
+    "cap_strategy": "cap.cap_strategy.checks",
+    "paxos": "consensus.paxos.checks",
+    "raft": "consensus.raft.checks",
+    "raft_scenario": "consensus.raft_scenario.checks",
+    "cart": "consistency.cart.checks",
+    "or_set": "consistency.or_set.checks",
+    "pn_counter": "consistency.pn_counter.checks",
+    "resolution": "consistency.resolution.checks",
+    "vector_clock": "consistency.vector_clock.checks",
+    "critical": "disaster_recovery.critical.checks",
+    "dr_plan": "disaster_recovery.dr_plan.checks",
+    "failover": "disaster_recovery.failover.checks",
+    "lag_guard": "disaster_recovery.safeguards.lag_guard",
+    "lease": "disaster_recovery.safeguards.lease",
+    "rescue": "disaster_recovery.safeguards.rescue",
+    "restart": "disaster_recovery.safeguards.restart",
     "ledger": "ledger.checks",
-    "drill": "_operations._drills",
-    "balancer": "replication.balancer",
-    "hunt": "replication.hunt",
-    "map_reduce": "replication.map_reduce",
-    "quorum_log": "replication.quorum_log",
-    "session": "replication.session",
-    "takeover": "replication.takeover",
-    "breaker": "resilience.breaker",
-    "bulkhead": "resilience.bulkhead",
-    "retry": "resilience.retry",
+    "alert": "operations.alert.checks",
+    "canary": "operations.canary.checks",
+    "drill": "operations.drill.checks",
+    "balancer": "replication.balancer.checks",
+    "hunt": "replication.hunt.checks",
+    "map_reduce": "replication.map_reduce.checks",
+    "quorum_log": "replication.quorum_log.checks",
+    "session": "replication.session.checks",
+    "takeover": "replication.takeover.checks",
+    "breaker": "resilience.breaker.checks",
+    "bulkhead": "resilience.bulkhead.checks",
+    "retry": "resilience.retry.checks",
 }

@@ -9,7 +9,7 @@ charge for the mistake.
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import NamedTuple, TypeVar
 
-from faultlab.checks.judging.card import Schedule
+from faultlab.checks.judging.results.card import Schedule
 from faultlab.checks.judging.trial import Trial
 
 Found = TypeVar("Found")

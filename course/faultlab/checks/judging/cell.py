@@ -7,9 +7,9 @@ from dataclasses import replace
 from types import FrameType
 from typing import Any
 
-from faultlab.checks.judging._in_kernel import find_check, judge_here, with_only_case
-from faultlab.checks.judging.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
+from faultlab.checks.judging.in_kernel import find_check, judge_here, with_only_case
 from faultlab.checks.judging.registry import Check
+from faultlab.checks.judging.results.card import NOT_HERE, RIGHT, STATUS_NAMES, Verdict
 from faultlab.i18n import _
 
 # The result of each check's last run on its examples, for the exercise's summary.

@@ -10,17 +10,26 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 
-from faultlab.checks.judging import _money
+from faultlab.checks.judging import money
 from faultlab.checks.judging.batches import Batch
-from faultlab.checks.judging.card import GRADER_ERROR, NOT_ATTEMPTED, NOT_HERE, PARTLY, RIGHT, WRONG, Schedule, Verdict
 from faultlab.checks.judging.registry import CHECKS, Check
+from faultlab.checks.judging.results.card import (
+    GRADER_ERROR,
+    NOT_ATTEMPTED,
+    NOT_HERE,
+    PARTLY,
+    RIGHT,
+    WRONG,
+    Schedule,
+    Verdict,
+)
+from faultlab.checks.judging.results.side_by_side import bounded
 from faultlab.checks.judging.shrinker import OutOfBudget, Shrinker
-from faultlab.checks.judging.side_by_side import bounded
 from faultlab.checks.judging.subject import Ref, Subject, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import _MINIMIZED, TOO_SLOW, Failed, NotHere, Trial
 from faultlab.i18n import N_, _
-from faultlab.sim._property_errors import checking
 from faultlab.sim.lanes import NoLanes
+from faultlab.sim.property_errors import checking
 from faultlab.sim.trace import Trace
 
 SHRINK_RUNS_MAX = 120
@@ -98,7 +107,7 @@ def _judge_plays(
         if verdict.status in (NOT_ATTEMPTED, GRADER_ERROR, NOT_HERE):
             return verdict
         if verdict.status == WRONG:
-            if check.name in _money.TASKS:
+            if check.name in money.TASKS:
                 verdict = _costliest(verdict, verdicts)
             can_shrink = shorten and not verdict.lost and verdict.cause not in (TOO_SLOW, _MINIMIZED)
             return _shrink(check, subject, objects, verdict) if can_shrink else verdict

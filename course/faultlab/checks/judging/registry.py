@@ -8,7 +8,7 @@ from functools import wraps
 
 from faultlab.checks.exercises import TOPICS
 from faultlab.checks.judging.batches import Batch, ScheduleBatch
-from faultlab.checks.judging.card import Schedule
+from faultlab.checks.judging.results.card import Schedule
 from faultlab.checks.judging.trial import Trial
 
 _Run = Callable[[Trial, Schedule], float | None]

@@ -13,16 +13,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, NoReturn
 
-from faultlab.checks.judging.evidence import Cause
+from faultlab.checks.judging.protocols.evidence import Cause
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import N_, _, number
-from faultlab.sim._property_errors import is_raised
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import Exploration
 from faultlab.sim.messages import Message
 from faultlab.sim.node import Factory
 from faultlab.sim.properties import OK, SOMETIMES, VIOLATED, Property, judge
+from faultlab.sim.property_errors import is_raised
 from faultlab.sim.scenario import Scenario
 from faultlab.sim.trace import Finding, Trace
 from faultlab.wording import said

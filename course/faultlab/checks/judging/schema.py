@@ -19,13 +19,13 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from faultlab import _format
-from faultlab._format import brief
-from faultlab.checks.judging import quantities
-from faultlab.checks.judging.quantities import NotAQuantity
+from faultlab import formatting
+from faultlab.checks.judging.plans import quantities
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
+from faultlab.formatting import brief
 from faultlab.i18n import N_, _
+from faultlab.quantities import NotAQuantity
 
 __all__ = [
     "Parser",
@@ -256,7 +256,7 @@ def duration(least_s: float = 0.0, *, positive: bool = False) -> Parser[float]:
     def parse(value: Any, path: str) -> float:
         seconds = _quantity(quantities.duration_s, value, path)
         if seconds < least_s:
-            raise invalid(path, value, _("a duration of at least {least}", least=_format.duration(least_s)))
+            raise invalid(path, value, _("a duration of at least {least}", least=formatting.duration(least_s)))
         if positive and seconds <= 0:
             raise invalid(path, value, _("a duration greater than zero"))
         return seconds

@@ -11,8 +11,8 @@ import math
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from faultlab._html import FAILED, PARTIAL, PASSED
 from faultlab.checks.judging.trial import Trial
+from faultlab.html_tags import FAILED, PARTIAL, PASSED
 from faultlab.i18n import _, percent
 
 __all__ = ["BEST_MISS", "Requirement", "all_of", "at_least", "at_most", "credit_for", "safety", "score", "target"]

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from typing import Any
 
-from faultlab.checks.judging.card import Schedule
+from faultlab.checks.judging.results.card import Schedule
 
 
 class OutOfBudget(Exception):

@@ -1,6 +1,6 @@
 """The subject: the judge's only view of a learner's code.
 
-A `Subject` sends messages to a servant (see `servant.py`) and answers the callbacks that come back. It is
+A `Subject` sends messages to a servant (see `runtime/servant.py`) and answers the callbacks that come back. It is
 single-threaded: everything that the judge does happens in the thread that calls it, so a check reads from top to
 bottom. Concurrency is made by hand: `start` begins a call in its own lane, a `Gate` holds it inside a callback, and the
 check decides who goes on next. That is how races are forced instead of hoped for.
@@ -22,16 +22,16 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, Protocol
 
-from faultlab.checks.judging import outcomes
-from faultlab.checks.judging._constants import LARGEST as _LARGEST
-from faultlab.checks.judging.servant import Servant
-from faultlab.checks.judging.shapes import _pack_step
-from faultlab.checks.judging.wire import TEXT_MAX, Message, decode, encode
+from faultlab.checks.judging.protocols import outcomes
+from faultlab.checks.runtime.constants import LARGEST as _LARGEST
+from faultlab.checks.runtime.servant import Servant
+from faultlab.checks.runtime.shapes import _pack_step
+from faultlab.checks.runtime.wire import TEXT_MAX, Message, decode, encode
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
 from faultlab.sim import host, lanes
-from faultlab.sim._compact import Decoder
 from faultlab.sim.codec import PACK_ROOM
+from faultlab.sim.compact import Decoder
 
 # What a callback of a check may raise in the learner's code; anything else is a mistake of the check.
 ANSWERABLE = (FaultlabError, OSError, ValueError, LookupError, ArithmeticError, TypeError, AttributeError, RuntimeError)
@@ -243,7 +243,7 @@ class Subject:
         self.runs_ahead = not isinstance(channel, LocalChannel)
         # Results that later checks of the same code can reuse. Whoever changes the code must clear this.
         self.memo: dict[Any, Any] = {}
-        self._tally: Counter[str] = Counter()  # what the hidden cases have put the code through (`_stress.py`)
+        self._tally: Counter[str] = Counter()  # what the hidden cases have put the code through (`stress.py`)
         self._used = True
         if isinstance(channel, LocalChannel):
             channel.take = self._take
@@ -264,7 +264,7 @@ class Subject:
         return [str(name)[: host.NAME_CHARS_MAX] for name in names]
 
     def _constants(self, target: Ref) -> list[int]:
-        """Return the numbers in a class's code. See `_constants.py`."""
+        """Return the numbers in a class's code. See `runtime/constants.py`."""
         self.forget()  # a global that an earlier case changed isn't a constant
         numbers = self._value(self._wait(self._begin({"op": "constants"}, target, _("a test case"), of_steps=True)))
         if type(numbers) is not list or not all(type(number) is int and 0 < number <= _LARGEST for number in numbers):
@@ -339,7 +339,7 @@ class Subject:
                 position, most = position + 1, STEPS_MAX
 
     def world_steps(self, target: Ref, steps: list[Any], label: str) -> Outcome:
-        """Send a request of `world_steps.py`. The value is the response, which the caller must validate."""
+        """Send a request of `runtime/world_steps.py`. The value is the response, which the caller must validate."""
         return self._wait(self._begin({"op": "world", "steps": steps}, target, label, of_steps=True))
 
     def _outcomes(self, target: Ref, first: host.Step, batch: list[Any]) -> Outcome:

@@ -12,8 +12,8 @@ from contextlib import contextmanager
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, NoReturn
 
-from faultlab.checks.judging.side_by_side import SideBySide
-from faultlab.checks.judging.story import Story
+from faultlab.checks.judging.results.side_by_side import SideBySide
+from faultlab.checks.judging.results.story import Story
 from faultlab.checks.judging.subject import Gate, Outcome, Pending, Ref, RemoteError, Subject, SubjectError
 from faultlab.i18n import _, number
 from faultlab.sim.clock import VirtualClock
@@ -65,7 +65,7 @@ class Trial:
         self.minimal_case: Sequence[str] = ()  # the lines that reproduce the failure, if a program can
         self.side_by_side: SideBySide | None = None
         self.cause = ""  # the kind of failure, which shrinking must preserve
-        self._loses_money = False  # see `_money.py`
+        self._loses_money = False  # see `money.py`
         subject.watch = self._watch
         subject.clock = self.clock
 
@@ -124,7 +124,7 @@ class Trial:
         self, nodes: Mapping[str, Ref | Factory], properties: Iterable[Property] = (), **how: Any
     ) -> Exploration:
         """Run the model checker. Each node is one of the learner's classes or one of the check's own."""
-        from faultlab.checks.judging.nodes import Remote
+        from faultlab.checks.judging.protocols.nodes import Remote
         from faultlab.sim.explore import explore
         from faultlab.sim.node import Node
 
@@ -135,7 +135,7 @@ class Trial:
 
     def world(self, nodes: Mapping[str, Ref | Factory], scenario: Scenario | None = None, **how: Any) -> World:
         """Build a simulated world. Each node is one of the learner's classes or one of the check's own."""
-        from faultlab.checks.judging.nodes import remote_factory
+        from faultlab.checks.judging.protocols.nodes import remote_factory
         from faultlab.sim.world import World
 
         factories = {}

@@ -18,10 +18,10 @@ import subprocess
 from collections.abc import Callable
 from typing import Any
 
-from faultlab.live._child import PythonChild, child_environment
-from faultlab.live._watchdog import Watchdog
+from faultlab.live.child import PythonChild, child_environment
 from faultlab.live.nodes.runner import Frame
 from faultlab.live.nodes.transport import Connection
+from faultlab.live.watchdog import Watchdog
 
 UP, PAUSED, CRASHED = "up", "paused", "crashed"
 LINE_BYTES_MAX = 2000

@@ -5,7 +5,7 @@ in hex, and the JSON `[sequence number, change]`. The first record holds the who
 
 A save appends one record and syncs it, so a crash can tear only the last one, which recovery drops. A bad record with
 a good one after it is corruption, and recovery stops. A corrupt last record or a truncated file looks like a torn
-write, so a cluster's nodes also keep a watermark (`_watermark.py`).
+write, so a cluster's nodes also keep a watermark (`watermark.py`).
 """
 
 import contextlib
@@ -22,8 +22,8 @@ from typing import Any
 from faultlab.errors import FaultlabError
 from faultlab.i18n import N_, _
 from faultlab.live.nodes import delta, matching
-from faultlab.live.nodes._watermark import Watermark
 from faultlab.live.nodes.draft import Draft
+from faultlab.live.nodes.watermark import Watermark
 from faultlab.sim import codec, node, plain
 
 FILE_NAME = "disk.log"

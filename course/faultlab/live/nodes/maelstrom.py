@@ -20,7 +20,7 @@ from typing import Any, BinaryIO
 from faultlab.console import escape_controls
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
-from faultlab.live.nodes import _adapters, transport
+from faultlab.live.nodes import adapters, transport
 from faultlab.live.nodes.disk import _MemberDisk
 from faultlab.live.nodes.process import HANDLER_CPU_S
 from faultlab.live.nodes.runner import Frame, Runner
@@ -148,8 +148,8 @@ class MaelstromNode:
         for warning in disk.warnings:
             _log(warning)
         factory = self._factory
-        if len(names) == 1 and _adapters.needs_stand_ins(factory):
-            factory = partial(_adapters.WithStandIns, factory)
+        if len(names) == 1 and adapters.needs_stand_ins(factory):
+            factory = partial(adapters.WithStandIns, factory)
         self._runner = Runner(factory, name, names, disk=disk, send=send, classes=classes, on_crash=self._stop)
         self._store = Store(self._runner, self._timeout_s)
         self._runner.start()

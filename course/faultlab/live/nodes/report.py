@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, NamedTuple
 
-from faultlab import _html
-from faultlab._html import tag
+from faultlab import html_tags
 from faultlab.console import escape_controls
+from faultlab.html_tags import tag
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.live.nodes.window import window
 from faultlab.sim.handler_errors import HandlerError, with_location
@@ -21,7 +21,7 @@ LOST_SHOWN, FAILOVERS_SHOWN, VALUE_CHARS_MAX = 5, 5, 60
 # A failover's window opens about one heartbeat before the kill. If writes never resume, it ends after STUCK_SHOWN_S.
 BEFORE_S, AFTER_S, STUCK_SHOWN_S = 0.06, 0.01, 1.0
 INFO = "info"
-_STATUSES = {OK: _html.PASSED, VIOLATED: _html.FAILED, UNKNOWN: _html.UNKNOWN, INFO: _html.INFO}
+_STATUSES = {OK: html_tags.PASSED, VIOLATED: html_tags.FAILED, UNKNOWN: html_tags.UNKNOWN, INFO: html_tags.INFO}
 SIGNS = {name: status.sign for name, status in _STATUSES.items()}
 COLORS = {name: status.color for name, status in _STATUSES.items()}
 
@@ -121,7 +121,7 @@ class DrillReport:
         for line_status, text in self._details():
             icon = tag("b", SIGNS[line_status], style="flex:0 0 1em")
             lines.append(tag("div", icon, tag("span", text), style="display:flex;gap:.5em;margin-top:.3em"))
-        return str(_html.card(COLORS[status], lines, style="overflow-wrap:anywhere"))
+        return str(html_tags.card(COLORS[status], lines, style="overflow-wrap:anywhere"))
 
     def _headline(self) -> tuple[str, str]:
         """Return the overall status and its sentence. The most serious problem wins."""

@@ -16,12 +16,12 @@ from urllib.parse import quote
 
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _, number
-from faultlab.live._watchdog import Watchdog
-from faultlab.live.nodes._listener import Listener
-from faultlab.live.nodes._watermark import Watermark
 from faultlab.live.nodes.child import CRASHED, PAUSED, UP, Child
 from faultlab.live.nodes.errors import ClusterError, _UnusableDiskError
+from faultlab.live.nodes.listener import Listener
 from faultlab.live.nodes.runner import Frame
+from faultlab.live.nodes.watermark import Watermark
+from faultlab.live.watchdog import Watchdog
 from faultlab.sim import handler_errors, messages, trace
 from faultlab.wording import said
 

@@ -5,10 +5,10 @@ from collections.abc import Iterator, Sequence
 
 from markupsafe import Markup
 
-from faultlab import _html
-from faultlab._format import seconds
-from faultlab._html import tag
+from faultlab import html_tags
 from faultlab.console import escape_controls
+from faultlab.formatting import seconds
+from faultlab.html_tags import tag
 from faultlab.i18n import N_, _, number
 from faultlab.live.payments.runs import BUCKET_S, PRIMARY, PROCESSOR, SERVICE, STANDBY, Run
 from faultlab.live.payments.summary import heading
@@ -41,7 +41,7 @@ def timeline(runs: Sequence[Run]) -> str:
         shapes.append(tag("text", seconds(at_s), x=LEFT + at_s * px_per_s, y=y + 4, text_anchor="middle"))
     label = _("Completed requests over time")
     style = "display:block;height:auto;overflow:visible"
-    return str(_html.image(label, WIDTH, y + AXIS, shapes, xmlns=_html.SVG_NAMESPACE, style=style))
+    return str(html_tags.image(label, WIDTH, y + AXIS, shapes, xmlns=html_tags.SVG_NAMESPACE, style=style))
 
 
 def _strip(run: Run, px_per_s: float, rate_max: float) -> Iterator[Markup]:
@@ -53,7 +53,7 @@ def _strip(run: Run, px_per_s: float, rate_max: float) -> Iterator[Markup]:
         f"V{PLOT * (1 - count / BUCKET_S / rate_max):.1f}H{(bucket + 1) * BUCKET_S * px_per_s:.1f}"
         for bucket, count in enumerate(run.timeline)
     )
-    yield tag("path", d=f"M0 {PLOT}{outline}V{PLOT}Z", fill=_html.BLUE, fill_opacity=0.8)
+    yield tag("path", d=f"M0 {PLOT}{outline}V{PLOT}Z", fill=html_tags.BLUE, fill_opacity=0.8)
     yield tag("path", d=f"M0 0V{PLOT}H{WIDTH - LEFT - RIGHT}", fill="none", stroke="currentColor", stroke_opacity=0.5)
     last_label_right = 0.0
     for kill in run.kills:

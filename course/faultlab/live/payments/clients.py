@@ -9,7 +9,7 @@ from typing import Any
 
 import psycopg
 
-from faultlab.live.payments import _callers, wire, workload
+from faultlab.live.payments import callers, wire, workload
 from faultlab.live.payments.stack import Stack
 from faultlab.live.payments.worker import API, ERROR, OK, RELAY
 
@@ -69,7 +69,7 @@ class Traffic:
 
     def _run_client(self, client: int) -> None:
         requests = workload.requests(self._seed, client)
-        for request in _callers.with_shared_keys(requests, client):
+        for request in callers.with_shared_keys(requests, client):
             if self._finishing.wait(THINK_S):
                 return
             self._send(request)

@@ -5,15 +5,15 @@ from collections.abc import Sequence
 
 from markupsafe import Markup
 
-from faultlab import _html
-from faultlab._html import tag
+from faultlab import html_tags
 from faultlab.console import escape_controls
+from faultlab.html_tags import tag
 from faultlab.i18n import _
 from faultlab.live.payments.chart import timeline
 from faultlab.live.payments.runs import Run
 from faultlab.live.payments.summary import FAILED, LOSS, PASSED, Summary, Table, Value
 
-COLORS = {PASSED: _html.GREEN, FAILED: _html.VERMILLION, LOSS: _html.DARK_ORANGE}
+COLORS = {PASSED: html_tags.GREEN, FAILED: html_tags.VERMILLION, LOSS: html_tags.DARK_ORANGE}
 CELL = "padding:.25em .6em;border:0;border-bottom:1px solid #8884;background:none;max-width:none;white-space:normal"
 TEXT_WIDTH = 100
 
@@ -33,15 +33,15 @@ def as_html(summary: Summary, runs: Sequence[Run]) -> str:
             tag("div", definitions, style="font-size:.85em;opacity:.85"),
         ]
     style = "max-width:820px;line-height:1.4;overflow-wrap:break-word"
-    return str(_html.card(COLORS[summary.verdict.sign], parts, class_="fl-drill", style=style))
+    return str(html_tags.card(COLORS[summary.verdict.sign], parts, class_="fl-drill", style=style))
 
 
 def _value_html(value: Value) -> Markup:
     # JupyterLab reads the text between two dollar signs as math, unless they're in separate elements.
-    text = _html.with_code(escape_controls(value.text)).replace("$", tag("span", "$"))
+    text = html_tags.with_code(escape_controls(value.text)).replace("$", tag("span", "$"))
     if not value.sign:
         return text
-    return _html.join(tag("b", value.sign, style=f"color:{COLORS[value.sign]}"), "\N{NO-BREAK SPACE}", text)
+    return html_tags.join(tag("b", value.sign, style=f"color:{COLORS[value.sign]}"), "\N{NO-BREAK SPACE}", text)
 
 
 def _paragraph(value: Value) -> Markup:
@@ -63,7 +63,7 @@ def _table_html(table: Table, columns: Sequence[tuple[str, str]]) -> Markup:
         "border-collapse:collapse;table-layout:auto;width:100%;min-width:560px;margin:.6em 0;font-size:.95em;"
         "color:inherit;font-variant-numeric:tabular-nums;break-inside:avoid"
     )
-    return _html.table(rows, tag("tr", header, style="background:none"), style=style)
+    return html_tags.table(rows, tag("tr", header, style="background:none"), style=style)
 
 
 def as_text(summary: Summary) -> str:

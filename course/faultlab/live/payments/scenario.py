@@ -9,7 +9,7 @@ from typing import Any
 import psycopg
 
 from faultlab.i18n import _
-from faultlab.live.payments import _callers, metrics, processor, runs, workload
+from faultlab.live.payments import callers, metrics, processor, runs, workload
 from faultlab.live.payments.audit import Evidence, audit
 from faultlab.live.payments.clients import BALANCES, CLIENTS, Traffic
 from faultlab.live.payments.stack import Stack
@@ -204,7 +204,7 @@ class Scenario:
     def _requests_and_entries(self) -> tuple[list[Request], list[tuple[str, str, int]]]:
         """Return the completed requests and then read the ledger. In both, a key identifies one request."""
         requests = [*self._opening, *self._traffic.completed]
-        return _callers.with_unique_keys(requests), _callers.attribute(self._entries(), requests)
+        return callers.with_unique_keys(requests), callers.attribute(self._entries(), requests)
 
     def _entries(self) -> list[tuple[str, str, int]]:
         return [(key or "", account or "", amount or 0) for key, account, amount in self._query(ENTRIES)]

@@ -8,10 +8,10 @@ from typing import Any
 
 import psycopg
 
-from faultlab.live._child import PythonChild, child_environment
-from faultlab.live._watchdog import Watchdog
+from faultlab.live.child import PythonChild, child_environment
 from faultlab.live.payments.processor import JOURNAL
 from faultlab.live.postgres import connections, failover_play, lab
+from faultlab.live.watchdog import Watchdog
 
 ROLE = "bank"
 # With the default timeout of a second, a service that retries its deadlocks would spend the short drill waiting.

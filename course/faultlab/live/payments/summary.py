@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
-from faultlab._format import money, seconds
+from faultlab.formatting import money, seconds
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.live.payments import runs as names
 from faultlab.live.payments.runs import ASYNC, DOWNTIME_MIN_S, NAIVE, SYNC, Run, Tally

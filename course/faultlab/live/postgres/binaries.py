@@ -19,7 +19,7 @@ from typing import Any
 
 from faultlab.i18n import N_, _
 from faultlab.live.browser import IN_BROWSER
-from faultlab.live.programs import POSTGRESQL, _fallback
+from faultlab.live.programs import POSTGRESQL, fallback
 
 MAJOR_MIN = 17
 ORDINARY_USER = "nobody"
@@ -51,7 +51,7 @@ def programs() -> Path:
     for folder in _candidates():
         with contextlib.suppress(OSError, subprocess.TimeoutExpired):
             has_all = all((folder / program).exists() for program in NEEDED)
-            if has_all and not _fallback.is_skipped(folder / "postgres") and _installed_major(folder) >= MAJOR_MIN:
+            if has_all and not fallback.is_skipped(folder / "postgres") and _installed_major(folder) >= MAJOR_MIN:
                 return folder
     folder = POSTGRESQL.install()
     try:
@@ -67,16 +67,16 @@ def programs() -> Path:
     return folder
 
 
-def _start_first_working(start: Callable[[Path], _fallback.T]) -> _fallback.T:
+def _start_first_working(start: Callable[[Path], fallback.T]) -> fallback.T:
     """Return `start(programs())`. If an installed PostgreSQL fails, `programs` moves on to the next one."""
 
     def find() -> Path:
-        if _fallback.is_skipped(programs() / "postgres"):
+        if fallback.is_skipped(programs() / "postgres"):
             programs.cache_clear()
         return programs() / "postgres"
 
     try:
-        return _fallback.start_first_working(find, lambda postgres: start(postgres.parent))
+        return fallback.start_first_working(find, lambda postgres: start(postgres.parent))
     except OSError:
         programs.cache_clear()
         raise

@@ -15,8 +15,8 @@ import tempfile
 from pathlib import Path
 from typing import IO
 
-from faultlab.live._watchdog import Watchdog
 from faultlab.live.postgres.binaries import account
+from faultlab.live.watchdog import Watchdog
 
 PREFIX = "faultlab-postgres-"
 SOCKET_MAX = 90  # Depending on the OS, a Unix socket's path is limited to 104 or 108 bytes.

@@ -18,8 +18,8 @@ import psutil
 import psycopg
 
 from faultlab.i18n import _
-from faultlab.live._watchdog import Watchdog, is_alive
 from faultlab.live.postgres import binaries, connections, steps
+from faultlab.live.watchdog import Watchdog, is_alive
 
 START_LIMIT_S = 30.0
 POLL_S = 0.01

@@ -18,7 +18,7 @@ from pathlib import Path
 from faultlab.i18n import _
 from faultlab.live import conda
 from faultlab.live.browser import IN_BROWSER
-from faultlab.live.programs import _fallback
+from faultlab.live.programs import fallback
 
 PINS = Path(__file__).with_name("pins.json")
 _REDIS_MAJOR_MIN = 6  # The Sentinel lab uses ACLs, and redis-py speaks RESP3.
@@ -69,7 +69,7 @@ def find_redis() -> Path | None:
     if IN_BROWSER or os.name != "posix":
         return None
     for candidate in (shutil.which("redis-server"), shutil.which("valkey-server"), VALKEY.folder / "valkey-server"):
-        if candidate and not _fallback.is_skipped(candidate) and _is_usable(candidate):
+        if candidate and not fallback.is_skipped(candidate) and _is_usable(candidate):
             return Path(candidate)
     return None
 

@@ -14,7 +14,7 @@ from faultlab.i18n import _
 from faultlab.live import conda
 from faultlab.live.etcd_cluster import EtcdCluster, etcd_program
 from faultlab.live.postgres.untrusted import _working_programs
-from faultlab.live.programs import PACKAGES, PINS, _fallback, redis_program
+from faultlab.live.programs import PACKAGES, PINS, fallback, redis_program
 from faultlab.live.redis_server import RedisServer
 
 
@@ -37,16 +37,16 @@ def install_all() -> int:
 
 
 def _working_etcd() -> Path:
-    if not _fallback.is_downloaded(etcd_program()):
+    if not fallback.is_downloaded(etcd_program()):
         with EtcdCluster(1):
             pass  # Starting it replaces an installed etcd that doesn't work.
     return etcd_program()
 
 
 def _working_redis() -> Path:
-    if not _fallback.is_downloaded(redis_program()):
+    if not fallback.is_downloaded(redis_program()):
         server = RedisServer()
-        _fallback.start_first_working(redis_program, server._start_real)
+        fallback.start_first_working(redis_program, server._start_real)
         server.stop()
     return redis_program()
 

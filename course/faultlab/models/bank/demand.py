@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from math import inf
 from typing import NamedTuple
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 
 SAMPLE = 500  # the simulation follows one payment in this many
 CONNECTIONS = 400  # the database's connection limit

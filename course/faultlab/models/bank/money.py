@@ -21,12 +21,12 @@ from heapq import heappop, heappush
 from itertools import count
 from typing import Any, NamedTuple
 
-from faultlab.models._poisson import arrival_times
 from faultlab.models.bank import desk as desks
 from faultlab.models.bank.demand import CLIENT_S, CUT, ERRORS, LINES, MEAN_USD, SAMPLE, SILENCE, STUTTER, WEST, Fault
 from faultlab.models.bank.desk import Action, Desk, Store
 from faultlab.models.bank.flow import ATTEMPTS_MAX, CONNECTION, TIMEOUT, Retry, Second
 from faultlab.models.bank.recovery import Recovery, Roles, Span
+from faultlab.models.poisson import arrival_times
 from faultlab.sim.streams import stream
 
 TWICE, LOST, MADE, FORGOTTEN = WRONGS = ("twice", "lost", "made", "forgotten")

@@ -18,7 +18,7 @@ from bisect import bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.history import Operation
 from faultlab.sim.streams import stream
 

@@ -11,7 +11,7 @@ Source: M. Shapiro, N. Preguiça, C. Baquero, M. Zawirski, "Conflict-free replic
 from collections.abc import Mapping
 from typing import Any
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.history.values import shown
 from faultlab.sim.history.verdict import OK, VIOLATED, Verdict
 from faultlab.sim.messages import msg, nmsg

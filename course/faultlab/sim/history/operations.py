@@ -24,8 +24,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
 from typing import Any
 
-from faultlab.sim._error_text import error_text
 from faultlab.sim.codec import pack, unpack
+from faultlab.sim.error_text import error_text
 from faultlab.sim.history.values import frozen, shown
 from faultlab.sim.parts import ENUM, OBJECT, TUPLE, take_apart
 

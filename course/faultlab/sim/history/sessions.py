@@ -48,7 +48,7 @@ from functools import cache
 from itertools import combinations, pairwise
 from typing import Any, NamedTuple
 
-from faultlab.sim._error_text import error_text
+from faultlab.sim.error_text import error_text
 from faultlab.sim.history import verdict
 from faultlab.sim.history.operations import History
 from faultlab.sim.history.registers import Registers, bits, circle, closed, peel, resolved

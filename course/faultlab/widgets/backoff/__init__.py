@@ -18,7 +18,7 @@ from typing import Any
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import backoff
 from faultlab.models.retry import STRATEGIES, Delays, Fixed
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.learner import LearnerTimeout, explain
 from faultlab.widgets.kit.panel import Panel, choice, group, outcome, preset, question, slider
 from faultlab.widgets.kit.panel import number as row

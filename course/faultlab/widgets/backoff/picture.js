@@ -1,10 +1,10 @@
 // Draws two groups of clients (`view.sides`) contending for one database row, with a timeline of their waits and
 // writes. The second view charts each strategy's delays (`view.waits`) and its cost as contention grows.
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
 import { drawPath, drawRect, groupAt, groupIf, headingFont, indices, markByName, markScene, measure,
-  secondsText, textAt, vLine } from "../kit/_shorthands.js";
+  secondsText, textAt, vLine } from "../kit/shorthands.js";
 import { axisX, axisY, line, logScale, mark, marks, paragraph, round, scale, shapes, ticks,
   widthOf } from "../kit/drawing.js";
 

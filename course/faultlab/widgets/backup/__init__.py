@@ -15,7 +15,7 @@ from faultlab.i18n import N_, _, ngettext
 from faultlab.models import backup as model
 from faultlab.models.backup import CHANGED_GB, DAY_H, DIFFERENTIAL, FULL, INCREMENTAL, STRATEGIES, Backup, Recovery
 from faultlab.models.objectives import Policy
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.learner import LearnerTimeout, explain
 from faultlab.widgets.kit.panel import Panel
 from faultlab.widgets.kit.parts import hidden_list, number, outcome, preset, question, slider, text_number, toggle

@@ -1,9 +1,9 @@
 // Draws a card for each backup strategy in `view.rows`, with a cylinder per nightly backup. The track under them
 // shows what's restored and what's lost.
 
-import { drawLoss } from "../kit/_cluster/view.js";
+import { drawLoss } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, firstFit, groupAt, hLine, labelFont, markIf, markScene,
-  measure, moveTo, rightAligned, ROOMY_PX, textAt, tooltip } from "../kit/_shorthands.js";
+  measure, moveTo, rightAligned, ROOMY_PX, textAt, tooltip } from "../kit/shorthands.js";
 import { draggableMoment, makePressable, mark, marks, round, scale, widthOf } from "../kit/drawing.js";
 
 const DAY_H = 24;

@@ -23,8 +23,8 @@ from faultlab.i18n import N_, _, ngettext
 from faultlab.models import balancing as model
 from faultlab.models.balancing import Balancer, Episode, Served, Tally, Traffic, balance
 from faultlab.sim import stream
-from faultlab.widgets.kit._answers import classify
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import classify
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.learner import LearnerTimeout, explain
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, slider, text_number
 

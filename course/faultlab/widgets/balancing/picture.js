@@ -1,10 +1,10 @@
 // Draws a load balancer and the queues of `view.workers`. The second view has each algorithm's latency (`view.rules`)
 // and a heat map of the queues over time.
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
 import { drawPath, drawRect, groupAt, groupIf, hLine, indices, labelFont, markByName, markEach,
-  markScene, measure, rightAligned, sayNumber, setNow, shownTime, textAt } from "../kit/_shorthands.js";
+  markScene, measure, rightAligned, sayNumber, setNow, shownTime, textAt } from "../kit/shorthands.js";
 import { axisX, draggableStretch, fitting, hatch, inLines, legend, logScale, makePressable, mark,
   marks, round, shapes, widthOf } from "../kit/drawing.js";
 

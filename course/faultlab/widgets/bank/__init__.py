@@ -15,7 +15,7 @@ from functools import lru_cache
 from math import ceil
 from typing import Any
 
-from faultlab._format import rough_minutes
+from faultlab.formatting import rough_minutes
 from faultlab.i18n import _, ngettext
 from faultlab.models.bank import demand
 from faultlab.models.bank.demand import CUT, DATABASE, LINES, REGION, SAMPLE, SILENCE, SLOW_FRAUD, STUTTER, SURGE, Fault
@@ -24,8 +24,8 @@ from faultlab.models.bank.play import GOOD, SOUND, UNTIL_S, Design, Run, longest
 from faultlab.models.bank.recovery import BACK_S, DECIDE, FAR, HERE, NOTICE, PROMOTE, ZONE
 from faultlab.widgets.bank.parts import CHANGES, NAMES, PARTS, played, replaced_in
 from faultlab.widgets.bank.told import in_numbers, kinds, moment, requirements, story, usd_text, words
-from faultlab.widgets.kit._answers import classify
-from faultlab.widgets.kit._guide import step
+from faultlab.widgets.kit.answers import classify
+from faultlab.widgets.kit.guide import step
 from faultlab.widgets.kit.panel import Panel
 from faultlab.widgets.kit.parts import group, grouped, hidden_list, outcome, preset, question, text_number, toggle
 

@@ -1,6 +1,6 @@
 // Draws the bank's channels, connection pools, services, and database servers. `now` is the state at the cursor.
 
-import { centered, drawPath, drawRect, measure, rightAligned, sayNumber, shownIf, textAt, tooltip } from "../kit/_shorthands.js";
+import { centered, drawPath, drawRect, measure, rightAligned, sayNumber, shownIf, textAt, tooltip } from "../kit/shorthands.js";
 import { fitting, line as pathThrough, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
 
 const ROW = 27;

@@ -1,11 +1,11 @@
 // Draws the bank's control room: `view.requirements` on top, the system at the cursor (map.js), and a timeline of the
 // faults and each channel's success rate. The second view audits the ledger (`view.money`).
 
-import { callout } from "../kit/_callout.js";
-import { between, distance } from "../kit/_cluster/layout.js";
-import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { between, distance } from "../kit/cluster/layout.js";
+import { clusterView, drawMessage, drawShape } from "../kit/cluster/view.js";
 import { angleOf, centered, clockOf, drawPath, drawRect, groupAt, indices, labelFont, markByName, markEach,
-  markScene, measure, moveTo, overriding, rightAligned, ROOMY_PX, setNow, shownIf, sum, textAt, toneOf, tooltip } from "../kit/_shorthands.js";
+  markScene, measure, moveTo, overriding, rightAligned, ROOMY_PX, setNow, shownIf, sum, textAt, toneOf, tooltip } from "../kit/shorthands.js";
 import { band, clamp, clipped, cover, draggable, fitting, grip, hatch, line, makePressable, mark,
   marks, paragraph, round, setAttributes, SHAPES } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";

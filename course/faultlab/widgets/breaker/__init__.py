@@ -22,7 +22,7 @@ from faultlab.errors import CircuitOpenError, HTTPError
 from faultlab.i18n import N_, _, ngettext
 from faultlab.models import breaker as model
 from faultlab.sim import VirtualClock, stream
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import (
     LearnerTimeout,
     Panel,

@@ -1,10 +1,10 @@
 // Draws each breaker in `view.lanes` as a circuit, a state machine, and a history. A lane's `outcomes` has a letter
 // per call: s(uccess), f(ailure), c(lient error), or r(ejected). Its `ribbon` lists [start, end, state].
 
-import { callout } from "../kit/_callout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawMessage, drawShape } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, firstFit, groupAt, groupIf, hLine, indices, markByName, markEach,
-  markScene, measure, rightAligned, ROOMY_PX, shownTime } from "../kit/_shorthands.js";
+  markScene, measure, rightAligned, ROOMY_PX, shownTime } from "../kit/shorthands.js";
 import { arrowHead, clamp, draggableStretch, mark, marks, round, SHAPES, shapes, widthOf } from "../kit/drawing.js";
 
 const GAP_PX = 10;

@@ -21,10 +21,10 @@ from typing import Any
 
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models import bulkhead as model
-from faultlab.models._bulkhead.simulation import Request, Simulation, require_fit
 from faultlab.models.bulkhead import SERVED, ClassResult, Design, PoolSpec, RequestClass, Result, Scenario, erlang_b
-from faultlab.widgets.kit._answers import classify
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.models.bulkhead.simulation import Request, Simulation, require_fit
+from faultlab.widgets.kit.answers import classify
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, explain, group, outcome, preset, question, slider, toggle
 from faultlab.widgets.kit.panel import number as row
 

@@ -1,10 +1,10 @@
 // Draws the thread pools of the designs in `view.lanes`: every thread at the cursor, each pool's idle time, and the
 // rejection rate that the Erlang B formula predicts (`view.erlang`).
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
 import { centered, dragControl, drawPath, drawRect, groupAt, groupIf, hLine, markEach, markIf,
-  measure, rightAligned, secondsText, shownTime, sum, textAt, vLine } from "../kit/_shorthands.js";
+  measure, rightAligned, secondsText, shownTime, sum, textAt, vLine } from "../kit/shorthands.js";
 import { axisX, axisY, draggableStretch, fitting, line, mark, marks, paragraph, round, scale, shapes,
   ticks, widthOf } from "../kit/drawing.js";
 

@@ -33,7 +33,6 @@ from faultlab.sim.node import Factory
 from faultlab.sim.properties import Property
 from faultlab.sim.scenario import Network, Scenario
 from faultlab.sim.trace import Trace
-from faultlab.widgets.cap._story import cap_story
 from faultlab.widgets.cap.account import (
     ANSWERED,
     DOWN,
@@ -57,6 +56,7 @@ from faultlab.widgets.cap.account import (
     sides,
     write,
 )
+from faultlab.widgets.cap.story import cap_story
 from faultlab.widgets.kit.panel import (
     Json,
     choice,

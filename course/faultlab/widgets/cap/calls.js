@@ -1,6 +1,6 @@
 // Draws each client call in `view.cap.ops` as a bar from its request to its response.
 
-import { centered, drawPath, textAt, tooltip } from "../kit/_shorthands.js";
+import { centered, drawPath, textAt, tooltip } from "../kit/shorthands.js";
 import { fill, makePressable, mark, marks, round, SHAPES, widthOf } from "../kit/drawing.js";
 
 const BAR = { height: 20, gap: 4, minWidth: 5 };

@@ -1,6 +1,6 @@
 // Draws the network partitions in `view.cap.cuts`, which the learner can drag on the timeline.
 
-import { drawPath, firstFit, indices, markEach, shownIf, textAt } from "../kit/_shorthands.js";
+import { drawPath, firstFit, indices, markEach, shownIf, textAt } from "../kit/shorthands.js";
 import { draggable, fill, mark, round, setAttributes } from "../kit/drawing.js";
 
 const MIN_LENGTH_S = 0.05;  // of a partition

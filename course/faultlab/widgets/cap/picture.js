@@ -1,11 +1,11 @@
 // Draws `view.cap` in the trace player: a row per node with its value and its client's calls, and partitions between the rows.
 // With `spec.plain`, the nodes are on two coasts, and quorums and version tags are hidden.
 
-import { callout } from "../kit/_callout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { angleOf, centered, drawRect, groupAt, indices, markEach, markIf, moveTo, overriding, textAt, toneOf } from "../kit/_shorthands.js";
+import { callout } from "../kit/callout.js";
+import { drawMessage, drawShape } from "../kit/cluster/view.js";
+import { angleOf, centered, drawRect, groupAt, indices, markEach, markIf, moveTo, overriding, textAt, toneOf } from "../kit/shorthands.js";
 import { fill, html, marks, setAttributes } from "../kit/drawing.js";
-import { makeCluster } from "../kit/player/_cluster.js";
+import { makeCluster } from "../kit/player/cluster.js";
 import { addAtCursor, nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { makeRows } from "../kit/player/rows.js";

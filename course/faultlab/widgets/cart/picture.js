@@ -1,7 +1,7 @@
 // Draws the cart on the phone and the tablet (`view.devices`) and the server's merged cart. In Explore, the devices are editable.
 
-import { drawLoss, drawMessage, drawShape, zigzag } from "../kit/_cluster/view.js";
-import { centered, drawPath, drawRect, groupAt, indices, markEach, moveTo, ROOMY_PX, textAt, timeOfDay } from "../kit/_shorthands.js";
+import { drawLoss, drawMessage, drawShape, zigzag } from "../kit/cluster/view.js";
+import { centered, drawPath, drawRect, groupAt, indices, markEach, moveTo, ROOMY_PX, textAt, timeOfDay } from "../kit/shorthands.js";
 import { clipped, makePressable, mark, marks, setAttributes, widthOf } from "../kit/drawing.js";
 
 // Each icon is 40 by 56 px, centered on the origin.

@@ -33,7 +33,7 @@ from faultlab.i18n import N_, _
 from faultlab.models.cart import LastWriterCart, UnionCart
 from faultlab.models.crdt import ORSet
 from faultlab.widgets.cart import Immutable, Versioned
-from faultlab.widgets.kit import _guide
+from faultlab.widgets.kit import guide
 from faultlab.widgets.kit.panel import number, outcome, preset, question, slider, text_number
 from faultlab.widgets.kit.steps import Step, StepsPanel
 
@@ -390,12 +390,12 @@ class CartMergePanel(StepsPanel):
         }
 
 
-def _steps(results: Sequence[Mapping[str, Any]]) -> list[_guide.Step]:
+def _steps(results: Sequence[Mapping[str, Any]]) -> list[guide.Step]:
     """One strategy at a time."""
     usual = {OR_SET: _("An OR-Set (observed-remove set) keeps each addition unless someone saw it and removed it.")}
     texts = [usual.get(one["merge"], one["lines"][-1]["text"]) for one in results]
     key = max((i for i, one in enumerate(results, 1) if one["lines"][0]["kind"] in (LOST, BACK)), default=0)
-    return [_guide.step(text, key=i == key, merge=MERGES[i - 1]) for i, text in enumerate(texts, 1)]
+    return [guide.step(text, key=i == key, merge=MERGES[i - 1]) for i, text in enumerate(texts, 1)]
 
 
 def region(run: Run, at: str) -> dict[str, Any]:

@@ -1,9 +1,9 @@
 // Draws the cart in each of two regions (`view.regions`) and the result of each merge strategy (`view.results`). Explore adds
 // every version's metadata.
 
-import { drawLoss, zigzag } from "../kit/_cluster/view.js";
+import { drawLoss, zigzag } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, groupAt, indices, labelFont, markEach, markIf, moveTo,
-  remember, ROOMY_PX, textAt } from "../kit/_shorthands.js";
+  remember, ROOMY_PX, textAt } from "../kit/shorthands.js";
 import { inLines, makePressable, marks, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const VERDICT_ICONS = { lost: "✕", back: "↩", kept: "?", gone: "?", good: "✓" };

@@ -11,8 +11,8 @@ from typing import Any
 
 from faultlab.i18n import _, ngettext
 from faultlab.models.cash_machine import BANK, CashMachine, Day, Withdrawal, day
-from faultlab.widgets.kit._answers import classify
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import classify
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel
 from faultlab.widgets.kit.parts import Json, choice, grouped, number, outcome, preset, question, slider, text_number
 

@@ -1,9 +1,9 @@
 // Draws the bank and the cash that each ATM has dispensed. The second view is a timeline of `view.customers`, above the actual
 // balance (`view.balance`) and the one in the ledger (`view.books`).
 
-import { drawMessage, zigzag } from "../kit/_cluster/view.js";
+import { drawMessage, zigzag } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, markEach, measure, moveTo, rightAligned, secondsText,
-  stepPoints, textAt } from "../kit/_shorthands.js";
+  stepPoints, textAt } from "../kit/shorthands.js";
 import { clamp, draggableStretch, hatch, inLines, line, mark, marks, round, scale, setAttributes,
   SHAPES, ticks, widthOf } from "../kit/drawing.js";
 

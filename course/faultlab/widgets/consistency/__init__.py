@@ -33,7 +33,7 @@ from faultlab.sim.history import (
     checked,
 )
 from faultlab.widgets.consistency.complaints import judged
-from faultlab.widgets.kit import _guide
+from faultlab.widgets.kit import guide
 from faultlab.widgets.kit.panel import Panel, hidden_list, number, outcome, part, preset, question
 
 CLIENTS, KEYS = "ABCD", "xyz"
@@ -365,16 +365,16 @@ def _story(operations: list[dict[str, Any]]) -> list[dict[str, Any]]:
     return events
 
 
-def _step(event: dict[str, Any], position: int) -> _guide.Step:
+def _step(event: dict[str, Any], position: int) -> guide.Step:
     """Return the step for an event of a story. For any other history, the picture makes a step for each model."""
     if "callee" in event:
         text = _("Ann calls Bob. The call doesn't go through the site, so it's part of neither session.")
-        return _guide.step(text, position)
+        return guide.step(text, position)
     text = N_("{who} {verb} the {noun} on replica {n}.")
     if not event["value"]:
         text = N_("{who}'s read goes to replica 2, which doesn't have the {noun} yet.")
     caption = _(text, who=_(PEOPLE[event["client"]]), n=event["replica"], **event)
-    return _guide.step(caption, position, key=not event["value"])
+    return guide.step(caption, position, key=not event["value"])
 
 
 def complaints() -> list[dict[str, Any]]:

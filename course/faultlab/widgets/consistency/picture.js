@@ -1,12 +1,12 @@
 // Draws a history (`view.operations`) as draggable bars, above a map of the consistency models and their verdicts (`view.models`).
-// With `spec.plain`, the clients are named users, and the four session guarantees replace the map. _sessions.js draws their stories.
+// With `spec.plain`, the clients are named users, and the four session guarantees replace the map. sessions.js draws their stories.
 
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, groupIf, hLine, indices, markEach, markIf,
-  measure, moveTo, remember, rightAligned, ROOMY_PX, shownIf, textAt, toneOf, vLine } from "../kit/_shorthands.js";
+  measure, moveTo, remember, rightAligned, ROOMY_PX, shownIf, textAt, toneOf, vLine } from "../kit/shorthands.js";
 import { arrowHead, cover, draggable, fitting, grip, html, inLines, isNarrow, line, makePressable,
   mark, marks, paragraph, round, scale, setAttributes } from "../kit/drawing.js";
-import { drawSessions, sessionsHeight } from "./_sessions.js";
+import { drawSessions, sessionsHeight } from "./sessions.js";
 
 const HISTORY = { top: 16, lane: 42, bar: 24, left: 48, bottom: 186 };
 const REASON_Y = 204;

@@ -40,7 +40,7 @@ from faultlab.models.convergence import (
     unequal_spans,
 )
 from faultlab.sim.streams import stream
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import (
     Panel,
     choice,

@@ -1,9 +1,9 @@
 // Draws each replica's value over time as a band (`view.bands`), with an arrow for each gossip message that changed a replica
 // (`view.tells`).
 
-import { drawShape, zigzag } from "../kit/_cluster/view.js";
+import { drawShape, zigzag } from "../kit/cluster/view.js";
 import { centered, controlOf, drawPath, drawRect, groupIf, indices, markEach, markIf, measure,
-  moveTo, remember, rightAligned, textAt } from "../kit/_shorthands.js";
+  moveTo, remember, rightAligned, textAt } from "../kit/shorthands.js";
 import { arrowHead, axisX, clamp, draggable, fitting, grip, hueClass, mark, marks, round, scale,
   setAttributes, shapes, ticks, widthOf } from "../kit/drawing.js";
 

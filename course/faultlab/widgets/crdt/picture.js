@@ -1,9 +1,9 @@
 // Draws each CRDT replica's state after every step (`view.frames`) and the messages in flight. The other views show the lattice
 // of the states reached (`view.lattice`), and chart divergence and metadata size.
 
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawShape } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, groupAt, groupIf, indices, markEach, markIf, measure, moveTo,
-  remember, rightAligned, sum, textAt, tooltip, vLine } from "../kit/_shorthands.js";
+  remember, rightAligned, sum, textAt, tooltip, vLine } from "../kit/shorthands.js";
 import { arrowHead, clamp, clipped, fitting, line, mark, marks, paragraph, round, scale } from "../kit/drawing.js";
 
 const SCENE = { card: 214, network: 290, bottom: 324, gap: 14 };

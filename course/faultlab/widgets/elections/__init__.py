@@ -29,8 +29,8 @@ from faultlab import sim
 from faultlab.i18n import _, ngettext, number, plural_forms
 from faultlab.models.raft_elections import LATENCY, LEVELS_S, SPREADS_S, LastHeartbeat, Survivor, _election_steps
 from faultlab.sim.latency import Uniform
-from faultlab.widgets.kit._answers import classify
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import classify
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, choice, group, outcome, preset, question, slider
 from faultlab.widgets.kit.panel import number as row
 

@@ -1,10 +1,10 @@
 // Draws a row for each election timeout range in `view.graphs`, with a bar for its median run. Explore has a dot per run and a
 // cursor that shows how many runs had a leader by then. The picture keeps requesting views until Python finishes all the runs.
 
-import { callout } from "../kit/_callout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawMessage, drawShape } from "../kit/cluster/view.js";
 import { angleOf, centered, drawPath, drawRect, firstFit, groupAt, indices, labelFont, markByName,
-  markEach, markIf, markScene, measure, moveTo, remember, rightAligned, textAt, tooltip, vLine } from "../kit/_shorthands.js";
+  markEach, markIf, markScene, measure, moveTo, remember, rightAligned, textAt, tooltip, vLine } from "../kit/shorthands.js";
 import { axisX, clamp, draggable, logScale, mark, marks, paragraph, round, scale, setAttributes, SHAPES, shapes } from "../kit/drawing.js";
 
 const PLOT = { left: 118, right: 46, top: 26, bottom: 320 };

@@ -13,7 +13,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from faultlab.i18n import _, ngettext
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
 
 # The panel doesn't depend on `faultlab.live`, so these mirror the types and constants in its `etcd_run.py`.

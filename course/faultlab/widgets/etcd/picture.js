@@ -1,9 +1,9 @@
 // Draws a recorded etcd run: the cluster at the cursor (`view.members`), above a timeline of its leaders and the client's
 // requests (`view.writes` and `view.reads`).
 
-import { callout } from "../kit/_callout.js";
-import { clusterView, drawLoss } from "../kit/_cluster/view.js";
-import { centered, drawPath, drawRect, firstFit, footnote, markIf, measure, moveTo, shownTime, textAt } from "../kit/_shorthands.js";
+import { callout } from "../kit/callout.js";
+import { clusterView, drawLoss } from "../kit/cluster/view.js";
+import { centered, drawPath, drawRect, firstFit, footnote, markIf, measure, moveTo, shownTime, textAt } from "../kit/shorthands.js";
 import { axisX, clamp, inLines, mark, marks, round, setAttributes, shapes } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 

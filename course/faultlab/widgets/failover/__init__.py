@@ -17,14 +17,14 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
-from faultlab.checks.judging.quantities import DAY_S, HOUR_S, MINUTE_S, duration_s
 from faultlab.i18n import _, number, plural_forms
 from faultlab.models import dr_plan
 from faultlab.models import failover as model
 from faultlab.models.dr_plan import ACTIONS, OLD_STEP_KEYS, REDIRECT, STEP_NAMES
 from faultlab.models.failover import Step, Timed
-from faultlab.widgets.kit import _guide
-from faultlab.widgets.kit._answers import classify
+from faultlab.quantities import DAY_S, HOUR_S, MINUTE_S, duration_s
+from faultlab.widgets.kit import guide
+from faultlab.widgets.kit.answers import classify
 from faultlab.widgets.kit.panel import Panel, choice, hidden_list, outcome, preset, question, slider, toggle
 from faultlab.widgets.kit.panel import number as row
 
@@ -343,7 +343,7 @@ class FailoverPanel(Panel):
         return text.format(begin=begin, end=end, step=self._label(entry.step.name), owner=self._owner_label(entry.step))
 
     def _guides(self, steps: Sequence[Step], runs: Sequence[float], redirect_min: float) -> dict[str, Any]:
-        intro = _guide.step(_("The blue steps form the longest chain, with no time to spare."))
+        intro = guide.step(_("The blue steps form the longest chain, with no time to spare."))
         low, high = number(runs[0], 1), number(runs[-1], 1)
         if low == high:
             spread = _("Every run takes {n} min.", n=low)
@@ -351,10 +351,10 @@ class FailoverPanel(Panel):
             spread = _("Step durations vary, so a run takes {low} to {high} min.", low=low, high=high)
         migration = _("Clients start moving at {n} min, as their DNS caches expire.", n=number(redirect_min, 1))
         details = {"sum": spread, "kept": spread, "clients": migration}
-        guides = {name: [intro, _guide.step(text, spot=name, key=True)] for name, text in details.items()}
+        guides = {name: [intro, guide.step(text, spot=name, key=True)] for name, text in details.items()}
         return guides | {"shorter": [intro, *self._shortening_captions(steps)]}
 
-    def _shortening_captions(self, steps: Sequence[Step]) -> list[_guide.Step]:
+    def _shortening_captions(self, steps: Sequence[Step]) -> list[guide.Step]:
         """Shorten each step that the question offers, ending with the one that saves the most."""
         captions = []
         for saved, name in sorted((saved, name) for name, saved in _savings_of_options(steps).items()):
@@ -363,7 +363,7 @@ class FailoverPanel(Panel):
                 text = _("Cutting a minute from “{step}” moves up the rest of the chain.", step=self._label(name))
             else:
                 text = _("Cutting a minute from “{step}” only adds to its spare time.", step=self._label(name))
-            captions.append(_guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved))
+            captions.append(guide.step(text, key=saved > 0, cut=name, times=times, saved_min=saved))
         if captions:
             captions.append(captions[-1] | {"text": "", "key": False})  # Show the result over the last picture.
         return captions

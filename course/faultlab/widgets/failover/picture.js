@@ -2,7 +2,7 @@
 // recovery times (`view.runs`) and the percentage of clients that have switched over (`view.clients`).
 
 import { centered, dragControl, drawPath, drawRect, firstFit, histogramPath, hLine, indices,
-  labelFont, markIf, markScene, measure, sayNumber, textAt, trackDragging, vLine } from "../kit/_shorthands.js";
+  labelFont, markIf, markScene, measure, sayNumber, textAt, trackDragging, vLine } from "../kit/shorthands.js";
 import { arrowHead, axisX, clamp, clipped, draggable, fitting, grip, line, mark, marks, round, scale,
   ticks, widthOf } from "../kit/drawing.js";
 

@@ -23,7 +23,7 @@ from faultlab.i18n import number as in_digits
 from faultlab.models import generals as model
 from faultlab.models.generals import ATTACK, COMMANDER, ORDERS, RETREAT, Outcome, Path
 from faultlab.models.generals_lies import Plot, breaking, oral_plots, signed_plots, withstands, worst
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, hidden_list, number, outcome, preset, question, slider
 
 COUNT_MAX, M_MAX = 7, 2

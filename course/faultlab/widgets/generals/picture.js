@@ -2,9 +2,9 @@
 // or the signed orders), and a table of which n and m tolerate every possible lie (`view.table`). In each message of
 // `view.said`, `path` lists the generals who relayed it, `says` its orders, and `possible` those a traitor could send.
 
-import { clusterView } from "../kit/_cluster/view.js";
+import { clusterView } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, footnote, groupAt, indices, markEach, markScene, measure,
-  moveTo, remember, rightAligned, shownIf, sum, textAt, toneOf, tooltip } from "../kit/_shorthands.js";
+  moveTo, remember, rightAligned, shownIf, sum, textAt, toneOf, tooltip } from "../kit/shorthands.js";
 import { clamp, html, line, makePressable, mark, marks, paragraph, round, same, setAttributes } from "../kit/drawing.js";
 
 const TREE = { left: 1, top: 24, height: 398, leaf: 24, inner: 46, between: 4 };

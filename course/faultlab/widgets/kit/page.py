@@ -24,10 +24,10 @@ from pathlib import Path
 
 from markupsafe import Markup, escape
 
-from faultlab._html import tag
 from faultlab.atomic import output_path
+from faultlab.html_tags import tag
 from faultlab.i18n import _, language
-from faultlab.widgets.kit import _styles, modules, theme
+from faultlab.widgets.kit import modules, styles, theme
 from faultlab.widgets.kit.panel import HERE, WIDGETS, Json, Panel
 from faultlab.widgets.kit.parts import defaults_of
 
@@ -164,7 +164,7 @@ def script(pictures: Sequence[Path]) -> str:
 
 
 def style_of(pictures: Sequence[Path]) -> str:
-    sheets = [_styles.DESIGN, HERE / "theme.css", *modules.styles(pictures), HERE / "page.css"]
+    sheets = [styles.DESIGN, HERE / "theme.css", *modules.styles(pictures), HERE / "page.css"]
     return "\n".join([theme.css_variables(), *(path.read_text("utf-8") for path in sheets)])
 
 

@@ -30,7 +30,7 @@ import anywidget
 import traitlets
 
 from faultlab.i18n import _, language
-from faultlab.widgets.kit import _styles
+from faultlab.widgets.kit import styles
 from faultlab.widgets.kit.learner import (
     LearnerTimeout,
     explain,
@@ -137,12 +137,12 @@ def shell_labels() -> dict[str, str]:
 
 def front_end(picture: Path) -> str:
     """Bundle the shell, a picture module, and their style sheets into an anywidget script."""
-    return _styles.widget_script([HERE / "shell.js", picture], "({ model, el }) => mountPanel(model, el, picture)")
+    return styles.widget_script([HERE / "shell.js", picture], "({ model, el }) => mountPanel(model, el, picture)")
 
 
 def style(picture: Path) -> str:
     """Return a panel's style sheet: the theme's variables, the common rules, and the picture's own rules."""
-    return "\n".join(_styles.sheets_of(picture).values())
+    return "\n".join(styles.sheets_of(picture).values())
 
 
 def assemble_spec(described: Mapping[str, Json], topic: str, seed: int, reveal: bool) -> dict[str, Json]:
@@ -173,7 +173,7 @@ def _error_line(error: BaseException) -> str:
 
 
 def _placeholder(title: str) -> str:
-    # `widgets/labextensions` recognizes this wording and shows the line when the panel's kernel is gone.
+    # `lab` recognizes this wording and shows the line when the panel's kernel is gone.
     return _("{title}: an interactive panel. Run the cells above, then run this cell to see it.", title=title)
 
 
@@ -225,7 +225,7 @@ class Panel(anywidget.AnyWidget):
         """Return the view for these control values.
 
         It holds whatever the picture's `draw` reads, plus `answers`, `columns`, `numbers`, `summary`, `log`, and
-        `guide` (see `_guide.py`). With a time bar, add `events` (the times to step through) and `rest_s` (where the
+        `guide` (see `guide.py`). With a time bar, add `events` (the times to step through) and `rest_s` (where the
         cursor starts)."""
         raise NotImplementedError
 

@@ -1,4 +1,4 @@
-// The shell of every panel. It opens with the question, the first view, and a caption (_guide.js). Explore replaces the
+// The shell of every panel. It opens with the question, the first view, and a caption (guide.js). Explore replaces the
 // caption with the controls, the other views, and the time bar.
 //
 // A topic's `picture.js` exports `picture`, or a factory if it keeps state, because a notebook may show a panel twice.
@@ -39,11 +39,11 @@
 //   number(x, digits) a number in the learner's language     say(text, values) a text with its {placeholders} filled in
 //   If `text` came from Python's `plural_forms`, `say` picks the form for the number `values.n` and formats it.
 
-import { panelRoot } from "./_dom.js";
+import { panelRoot } from "./dom.js";
 import { clamp, fill, html, isNarrow, same } from "./drawing.js";
 import { makeActions, makeControls, symbolButton } from "./controls.js";
 import { makeFullScreen } from "./fullscreen.js";
-import { Guide } from "./_guide.js";
+import { Guide } from "./guide.js";
 import { makeLink } from "./link.js";
 import { makeFoot, makeSheet, SEED_MAX } from "./share.js";
 import { makeHead } from "./question.js";

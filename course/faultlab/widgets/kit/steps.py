@@ -9,18 +9,18 @@ from itertools import pairwise
 from typing import Any
 
 from faultlab.i18n import ngettext
-from faultlab.widgets.kit import _guide
+from faultlab.widgets.kit import guide
 from faultlab.widgets.kit.panel import Json, Panel, hidden_list
 
 Step = dict[str, Any]
 
 
-def _captions(texts: Sequence[str], pauses: Iterable[int]) -> list[_guide.Step]:
+def _captions(texts: Sequence[str], pauses: Iterable[int]) -> list[guide.Step]:
     """Split `texts`, one per action, at the indices `pauses` into at most five steps. Each shows its last four."""
     ends = sorted({0, *pauses, len(texts)})
     del ends[3:-3]  # merge the groups in the middle
     return [
-        _guide.step(" ".join(texts[start:end][-4:]), end, spot="latest", key=end == len(texts))
+        guide.step(" ".join(texts[start:end][-4:]), end, spot="latest", key=end == len(texts))
         for start, end in pairwise(ends)
     ]
 

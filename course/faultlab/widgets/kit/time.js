@@ -1,7 +1,7 @@
 // The time bar and its playback. The slider doubles as the picture's time axis, so its knob lines up with the cursor.
 
-import { svgElement } from "./_dom.js";
-import { centered } from "./_shorthands.js";
+import { svgElement } from "./dom.js";
+import { centered } from "./shorthands.js";
 import {
   clamp, followPress, html, mark, marks, placeIn, round, scale, setAttributes, setText, ticks, widthOf,
 } from "./drawing.js";

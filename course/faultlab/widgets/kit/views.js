@@ -1,6 +1,6 @@
 // The panel's main area: a tab for each view of the picture, the numbers table, and the text summary, under a note.
 
-import { svgElement } from "./_dom.js";
+import { svgElement } from "./dom.js";
 import { clamp, html, measureIn, OWN_KEYS, setAttributes, setText } from "./drawing.js";
 import { button } from "./controls.js";
 

@@ -11,8 +11,8 @@ from typing import Any
 from faultlab import i18n
 from faultlab.i18n import _, ngettext
 from faultlab.models.map_reduce import BEATEN, DIED, MAP, REDUCE, WASTED, Bar, Job, run
-from faultlab.widgets.kit._answers import option_for
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import option_for
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, number, outcome, preset, question, slider, toggle
 
 MAPS, REDUCES, TASK_S = 20, 10, 3.0

@@ -1,9 +1,9 @@
 // Draws a MapReduce job as a Gantt chart, with a row per worker and a bar per attempt at a task (`view.bars`).
 
-import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawShape } from "../kit/cluster/view.js";
 import { centered, dragControl, drawPath, drawRect, firstFit, groupAt, headingFont, labelFont, markEach,
-  measure, sayNumber, secondsText, textAt, vLine } from "../kit/_shorthands.js";
+  measure, sayNumber, secondsText, textAt, vLine } from "../kit/shorthands.js";
 import { axisX, grip, hatch, mark, marks, round, ticks } from "../kit/drawing.js";
 
 const ROWS = { top: 34, height: 246 };

@@ -15,11 +15,11 @@ from operator import itemgetter
 from typing import Any
 
 from faultlab import i18n
-from faultlab._format import rough_minutes
+from faultlab.formatting import rough_minutes
 from faultlab.i18n import N_, _
 from faultlab.models import objectives as model
 from faultlab.models.objectives import RENAMED_KEYS, Incident, Policy, happen, is_about_a_key, worst_case
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import LearnerTimeout, Panel, choice, explain, number, outcome, preset, question, slider
 
 END_H = 72.0

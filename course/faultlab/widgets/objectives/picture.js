@@ -1,10 +1,10 @@
 // Draws a database's writes, hour by hour, and the backups that save them (`view.copies`, each [start, complete] in
 // hours). Below are the phases of the downtime (`view.phases`, each [name, hours, text]).
 
-import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawShape } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, firstFit, groupAt, groupIf, headingFont, indices, markScene,
-  measure, ROOMY_PX, sayNumber, textAt, toneOf, vLine } from "../kit/_shorthands.js";
+  measure, ROOMY_PX, sayNumber, textAt, toneOf, vLine } from "../kit/shorthands.js";
 import { clamp, draggableMoment, mark, marks, scale } from "../kit/drawing.js";
 
 const WRITES = { top: 70, bottom: 110 };

@@ -41,7 +41,7 @@ from faultlab.models.pacelc import (
     simulate_design,
     way_of,
 )
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, group, number, outcome, preset, question, slider, text_number
 
 EVERYWHERE, NOBODY = "all", "none"

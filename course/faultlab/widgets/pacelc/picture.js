@@ -1,9 +1,9 @@
 // Draws PACELC in three views: a request's round trips to the regions (`view.guide`), the latency and staleness of
 // every design tried so far (`view.point`), and the four classes with example systems (`view.systems`).
 
-import { drawMessage, drawShape, zigzag } from "../kit/_cluster/view.js";
+import { drawMessage, drawShape, zigzag } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, footnote, groupAt, groupIf, hLine, markByName, markEach,
-  markIf, moveTo, remember, rightAligned, stepPoints, textAt, tooltip } from "../kit/_shorthands.js";
+  markIf, moveTo, remember, rightAligned, stepPoints, textAt, tooltip } from "../kit/shorthands.js";
 import { arrowHead, axisX, axisY, line, logScale, makePressable, mark, marks, paragraph, round,
   scale, setAttributes, SHAPES } from "../kit/drawing.js";
 

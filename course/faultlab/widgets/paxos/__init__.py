@@ -191,7 +191,7 @@ class PaxosPanel(PlayerPanel):
         }
 
     def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
-        from faultlab.widgets.paxos._story import paxos_story  # it imports this module
+        from faultlab.widgets.paxos.story import paxos_story  # it imports this module
 
         return paxos_story(trace, self._ballots(trace))
 

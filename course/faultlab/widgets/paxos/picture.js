@@ -1,11 +1,11 @@
 // Draws Paxos in the trace player: the cluster with a row per ballot (`view.flow.ballots`), then the messages' phases.
 
-import { between } from "../kit/_cluster/layout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { between } from "../kit/cluster/layout.js";
+import { drawMessage, drawShape } from "../kit/cluster/view.js";
 import { angleOf, centered, drawPath, drawRect, firstFit, groupAt, headingFont, markByName, markIf,
-  markScene, measure, moveTo, textAt } from "../kit/_shorthands.js";
+  markScene, measure, moveTo, textAt } from "../kit/shorthands.js";
 import { fill, hueClass, mark, marks, scale, setAttributes, widthOf } from "../kit/drawing.js";
-import { makeCluster } from "../kit/player/_cluster.js";
+import { makeCluster } from "../kit/player/cluster.js";
 import { nowOf } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
 import { inFlight } from "../kit/player/trace.js";

@@ -14,13 +14,13 @@ from itertools import accumulate
 from typing import Any
 
 from faultlab import i18n
-from faultlab._format import price, rough_minutes
+from faultlab.formatting import price, rough_minutes
 from faultlab.i18n import N_, _, ngettext, years
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import DAY_H, HERE, LOG, REGION, STANDBY, TRANSACTIONS, Copy, Disaster, Outcome, Plan
 from faultlab.models.prices import DEEP, MONTH_D
-from faultlab.widgets.kit._answers import option_for
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import option_for
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, hidden_list, number, outcome, preset, question, toggle
 
 HOT, WARM, COLD, NOTHING = "hot", "warm", "cold", "nothing"

@@ -1,9 +1,9 @@
 // Draws two regions with their backups (`view.places`). Data flows from the restored backups into a database, while
 // the recovery phases (`view.steps`) add up to the downtime below.
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
-import { centered, drawPath, drawRect, groupAt, markEach, markIf, ROOMY_PX, textAt, tooltip } from "../kit/_shorthands.js";
+import { callout } from "../kit/callout.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
+import { centered, drawPath, drawRect, groupAt, markEach, markIf, ROOMY_PX, textAt, tooltip } from "../kit/shorthands.js";
 import { clamp, makePressable, mark, marks, paragraph, scale, widthOf } from "../kit/drawing.js";
 
 const LOCK = "M22 12h11v9H22zM24 12V9a3.5 3.5 0 0 1 7 0v3";

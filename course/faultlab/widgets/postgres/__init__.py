@@ -18,8 +18,8 @@ from typing import Any
 from faultlab.i18n import N_, _, ngettext
 from faultlab.live.postgres.failover import FAILED, KEPT, LOST, OUTCOMES, UNKNOWN, Failover, recorded_failovers
 from faultlab.live.postgres.measurement import describe_host
-from faultlab.widgets.kit._answers import option_for
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import option_for
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, text_number
 
 WHOLE, RECOVERY = "whole", "recovery"

@@ -1,9 +1,9 @@
 // Draws a recorded PostgreSQL failover: clients pay the primary, which replicates to the standby. Each payment is a
 // dot in the servers that have it, and `view.spans` are the phases on the timeline.
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
-import { drawPath, drawRect, footnote, groupAt, hLine, labelFont, markEach, markIf, textAt, toneOf } from "../kit/_shorthands.js";
+import { callout } from "../kit/callout.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
+import { drawPath, drawRect, footnote, groupAt, hLine, labelFont, markEach, markIf, textAt, toneOf } from "../kit/shorthands.js";
 import { clamp, mark, SHAPES, widthOf } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 

@@ -32,7 +32,7 @@ from faultlab.sim.latency import Uniform
 from faultlab.sim.scenario import Client, Network
 from faultlab.sim.trace import Event, Trace
 from faultlab.sim.world import simulate
-from faultlab.widgets.kit import _guide
+from faultlab.widgets.kit import guide as kit_guide
 from faultlab.widgets.kit.panel import (
     choice,
     number,
@@ -418,9 +418,9 @@ class QuorumPanel(StepsPanel):
         }  # fmt: skip
 
 
-def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guide.Step]:
+def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[kit_guide.Step]:
     """A write, a fresh read, a stale one if there was any, and then all of them."""
-    steps: list[_guide.Step] = []
+    steps: list[kit_guide.Step] = []
     clearest = sorted(pairs, key=lambda pair: (len({*pair[1]} & {*pair[2]}), len(pair[3])))
     examples = [next(pair for pair in clearest if pair[0] == stale) for stale in sorted({pair[0] for pair in pairs})]
     for count, (stale, wrote, asked, early, late) in enumerate(examples, 1):
@@ -429,7 +429,7 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         text = _("The write goes to all replicas, and is acknowledged once it's on {names}.", names=", ".join(wrote))
         shown = [pair[0] for pair in examples[:count]]
         again = _("On another try, the write is acknowledged while it's still on its way to some replicas.")
-        steps.append(_guide.step(again if steps else text, nodes=nodes, calls=calls, shown=[*shown[:-1], None]))
+        steps.append(kit_guide.step(again if steps else text, nodes=nodes, calls=calls, shown=[*shown[:-1], None]))
         shared = [name for name in asked if name in wrote]
         text, says = _("The read hears first from {names} and returns the newest value there."), _("Shared replica")
         if stale:
@@ -440,7 +440,7 @@ def _sample_steps(replicas: Sequence[str], pairs: Sequence[_Pair]) -> list[_guid
         nodes = [one | {"in_read": True, "stale": stale} if one["name"] in asked else one for one in nodes]
         result = _("✗ stale value") if stale else _("✓ new value")
         calls = [*calls, {"do": READ, "answered": not stale, "quorum": asked, "result": result}]
-        told = _guide.step(text.format(names=", ".join(asked)), key=count == len(examples), nodes=nodes, calls=calls)
+        told = kit_guide.step(text.format(names=", ".join(asked)), key=count == len(examples), nodes=nodes, calls=calls)
         steps.append(told | {"node": (shared or asked)[0], "says": says, "shown": shown})
     tried = [*examples, *(pair for pair in pairs if all(pair is not one for one in examples))]
     return [*steps, steps[-1] | {"text": "", "key": False, "tried": [pair[0] for pair in tried]}]

@@ -1,9 +1,9 @@
 // Draws the write and read quorums over `view.nodes`. The second view charts how often reads are fresh (`view.chart`).
 
-import { between } from "../kit/_cluster/layout.js";
-import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { between } from "../kit/cluster/layout.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/cluster/view.js";
 import { angleOf, centered, drawPath, drawRect, firstFit, groupAt, headingFont, labelFont, markIf,
-  measure, moveTo, remember, ROOMY_PX, textAt, toneOf, vLine } from "../kit/_shorthands.js";
+  measure, moveTo, remember, ROOMY_PX, textAt, toneOf, vLine } from "../kit/shorthands.js";
 import { axisX, axisY, clamp, line, makePressable, mark, marks, paragraph, round, scale, setAttributes, SHAPES } from "../kit/drawing.js";
 
 const ROWS = { write: 0, nodes: 172, read: 316, client: 56, foot: 372 };  // y coordinates

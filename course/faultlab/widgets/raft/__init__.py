@@ -8,7 +8,7 @@
 1. The situations are those of `models/raft_stages.py`: their faults are shown as if added by hand, so every one of them
    can be taken away, and others added. A write can be asked of any node at the cursor.
 2. The promises of Figure 3 (`models/raft_properties.py`) are judged on the whole run.
-3. The cluster view and its captions come from the trace (`_story.py`), so they also describe a class of yours.
+3. The cluster view and its captions come from the trace (`story.py`), so they also describe a class of yours.
 4. One rule can be left out (`FLAWS`), so that one sees what it is for: the same schedule then breaks a promise.
 
 A class of yours keeps the contract of `models/raft.py`: the fields, the messages, the timers. Its timeouts can be
@@ -641,7 +641,7 @@ class RaftPanel(PlayerPanel):
         return trace.with_findings(*(Finding(f.name, f.kind, f.status, said(f.because), f.event) for f in shown))
 
     def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
-        from faultlab.widgets.raft._story import raft_story  # it imports this module
+        from faultlab.widgets.raft.story import raft_story  # it imports this module
 
         return raft_story(trace, logs=not self.elections) or super()._story(trace, view)
 

@@ -3,7 +3,7 @@
 import { fill, hueClass } from "../kit/drawing.js";
 import { addAtCursor } from "../kit/player/faults.js";
 import { playerPicture } from "../kit/player/player.js";
-import { textWidth } from "../kit/player/_labels.js";
+import { textWidth } from "../kit/player/labels.js";
 import { updateSelectedNode, rebuildLogs } from "./nodes.js";
 import { isHeartbeat, makeTimeline } from "./run.js";
 

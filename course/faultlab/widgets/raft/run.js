@@ -1,6 +1,6 @@
 // The Raft timeline: each node's terms as candidate or leader, and the entries appended to its log.
 
-import { centered, drawRect, firstFit, textAt, tooltip } from "../kit/_shorthands.js";
+import { centered, drawRect, firstFit, textAt, tooltip } from "../kit/shorthands.js";
 import { fill, hueClass, marks, round, setAttributes, widthOf } from "../kit/drawing.js";
 import { makeRows } from "../kit/player/rows.js";
 import { rolesOf } from "../kit/player/trace.js";

@@ -15,8 +15,8 @@ from typing import Any
 
 from faultlab.i18n import _
 from faultlab.models.region_loss import ACTIVE, WARM, Outage, Preparation, lose_region
-from faultlab.widgets.kit._answers import classify, option_for
-from faultlab.widgets.kit._guide import step
+from faultlab.widgets.kit.answers import classify, option_for
+from faultlab.widgets.kit.guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider, text_number, toggle
 
 DURATION_MIN = 40

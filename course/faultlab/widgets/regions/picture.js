@@ -1,8 +1,8 @@
 // Draws a region outage from `view.designs`, as two tanks fed by users or as each design's success rate over time.
 
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
 import { centered, clockOf, dragControl, drawPath, drawRect, groupAt, indices, labelFont, markEach,
-  markIf, measure, sayNumber, textAt, vLine } from "../kit/_shorthands.js";
+  markIf, measure, sayNumber, textAt, vLine } from "../kit/shorthands.js";
 import { axisY, clamp, cover, line, mark, marks, round, scale } from "../kit/drawing.js";
 import { secondsOf } from "../kit/time.js";
 

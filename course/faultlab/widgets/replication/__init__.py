@@ -18,8 +18,8 @@ from faultlab.models import sessions
 from faultlab.models.replication import FIRST, SERVERS, Position
 from faultlab.models.sessions import BACK_IN_TIME, OWN_WRITE, Read, Reader, Replay, browse, replay
 from faultlab.sim.faults import Fault, crash, partition
-from faultlab.widgets.kit._answers import option_for, share_option
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import option_for, share_option
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import LearnerTimeout, Panel, explain
 from faultlab.widgets.kit.parts import choice, group, number, outcome, preset, question, slider, text_number, toggle
 

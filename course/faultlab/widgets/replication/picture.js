@@ -1,9 +1,9 @@
 // Draws the cluster with the pages that the user, Rob, sees (`view.pages`), and a timeline of when each write reaches
 // each replica (`view.logs`).
 
-import { clusterView, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { clusterView, drawMessage, drawShape } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, groupAt, labelFont, markEach, markScene, moveTo, overriding,
-  sayNumber, textAt } from "../kit/_shorthands.js";
+  sayNumber, textAt } from "../kit/shorthands.js";
 import { arrowHead, band, clamp, mark, marks, scale, shapes } from "../kit/drawing.js";
 
 const HOP_S = 0.25;  // fast messages are drawn this slowly, so that they can be seen

@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 from faultlab.i18n import N_, _
 from faultlab.models.clocks import CONCURRENT, VectorClock
 from faultlab.models.crdt import LWWRegister, MVRegister, PNCounter
-from faultlab.widgets.kit import _guide
+from faultlab.widgets.kit import guide
 from faultlab.widgets.kit.panel import Panel, choice, number, outcome, preset, question, slider, text_number
 
 START = 10
@@ -323,7 +323,7 @@ HAPPENS = {
 }
 
 
-def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
+def _steps(method: str, rows: Sequence[Row], case: Case) -> list[guide.Step]:
     """`says` is a callout at the message from `sender`."""
     steps = []
     for previous, row in pairwise(rows[: 6 if method == SIBLINGS else 5]):
@@ -348,10 +348,10 @@ def _steps(method: str, rows: Sequence[Row], case: Case) -> list[_guide.Step]:
             text = N_("{name} receives the write, and keeps both values if they conflict.")
         values = {"name": name, "n": case.by[name], "value": row["values"][name], "old": previous["values"][name]}
         key = what == (WRITE_B if method == LWW else SETTLE)
-        steps.append(_guide.step(_(text, **values), at_s, key=key, sender=sender, says=says and _(says)))
+        steps.append(guide.step(_(text, **values), at_s, key=key, sender=sender, says=says and _(says)))
     gone = lost(rows[-1])
     says = _("{name}'s +{n} is lost", name=gone[0], n=case.by[gone[0]]) if gone else _("Both increments survive")
-    return [*steps, _guide.step("", END_S, travel_ms=300, sender=gone[0] if gone else B, says=says)]
+    return [*steps, guide.step("", END_S, travel_ms=300, sender=gone[0] if gone else B, says=says)]
 
 
 def log(runs: Mapping[str, Sequence[Mapping[str, Any]]], case: Case) -> list[str]:

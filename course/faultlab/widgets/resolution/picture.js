@@ -1,9 +1,9 @@
 // Draws two replicas, each with a clock, and the writes that travel between them. `view.runs` has a run per conflict
 // resolution strategy. The scene shows the one in question, and Explore lists the values under all three.
 
-import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
-import { drawPath, drawRect, footnote, groupAt, groupIf, moveTo, sayNumber, textAt, timeOfDay, vLine } from "../kit/_shorthands.js";
+import { callout } from "../kit/callout.js";
+import { drawShape } from "../kit/cluster/view.js";
+import { drawPath, drawRect, footnote, groupAt, groupIf, moveTo, sayNumber, textAt, timeOfDay, vLine } from "../kit/shorthands.js";
 import { clamp, draggable, mark, marks, round, scale } from "../kit/drawing.js";
 
 const STRATEGY_PX = 21;

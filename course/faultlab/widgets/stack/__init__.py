@@ -18,7 +18,7 @@ from faultlab.i18n import N_, _, ngettext, plural_forms
 from faultlab.models.breaker import CLOSED, OPEN, BreakerConfig
 from faultlab.models.retry import Exponential, FullJitter, RetryPolicy
 from faultlab.models.stack import Case, Patterns, ServiceModel, Timeline, Workload
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, choice, group, number, outcome, part, preset, question, slider, toggle
 from faultlab.widgets.kit.parts import text_number
 

@@ -1,10 +1,10 @@
 // Draws a card for each system in `view.lanes`, with its clients, request queue, and service. The other views show the load over
 // time and how the resilience patterns nest.
 
-import { callout } from "../kit/_callout.js";
-import { drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawShape } from "../kit/cluster/view.js";
 import { drawPath, drawRect, groupAt, groupIf, headingFont, hLine, indices, markByName, markEach,
-  measure, sayNumber, shownTime, sum, textAt, toneOf } from "../kit/_shorthands.js";
+  measure, sayNumber, shownTime, sum, textAt, toneOf } from "../kit/shorthands.js";
 import { axisY, clamp, draggableStretch, line, mark, round, scale, shapes } from "../kit/drawing.js";
 
 const FRAMES = { row: 30, inset: 6, foot: 6, left: 20, height: 190 };

@@ -12,12 +12,12 @@ The costs leave out customer churn, fines, and the staff who maintain the second
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from faultlab._format import price, rough_minutes
+from faultlab.formatting import price, rough_minutes
 from faultlab.i18n import N_, _
 from faultlab.models.prices import server_usd_month
 from faultlab.models.region_loss import ACTIVE, BACKUP, PILOT, WARM, Outage, Preparation, Service, compared
-from faultlab.widgets.kit._answers import classify, option_for
-from faultlab.widgets.kit._guide import step
+from faultlab.widgets.kit.answers import classify, option_for
+from faultlab.widgets.kit.guide import step
 from faultlab.widgets.kit.panel import Panel, group, number, outcome, preset, question, slider
 
 BACK = 0.9  # the success rate that counts as recovered

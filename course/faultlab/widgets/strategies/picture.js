@@ -1,8 +1,8 @@
 // Draws a row for each DR strategy in `view.ways`: its standby resources, the impact of an outage, and a bar of its
 // monthly costs or recovery phases.
 
-import { drawShape } from "../kit/_cluster/view.js";
-import { drawRect, groupAt, indices, markEach, ROOMY_PX, textAt, tooltip } from "../kit/_shorthands.js";
+import { drawShape } from "../kit/cluster/view.js";
+import { drawRect, groupAt, indices, markEach, ROOMY_PX, textAt, tooltip } from "../kit/shorthands.js";
 import { mark, marks, paragraph, scale, widthOf } from "../kit/drawing.js";
 
 const SERVERS = 10;

@@ -22,8 +22,8 @@ from faultlab.sim.node import Node
 from faultlab.sim.scenario import Client, Network, Scenario
 from faultlab.sim.trace import Trace
 from faultlab.sim.world import World
-from faultlab.widgets.kit._answers import option_for, share_option
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import option_for, share_option
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel
 from faultlab.widgets.kit.parts import choice, group, number, outcome, preset, question, slider, text_number, toggle
 from faultlab.widgets.kit.player.values import as_json

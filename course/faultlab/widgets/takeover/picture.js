@@ -1,9 +1,9 @@
 // Draws the cluster and its logs during a failover. The second view is a timeline of the servers' roles (`view.rows`),
 // the controller's decisions (`view.decisions`), and the writes (`view.writes`: [sent at, server, outcome, done at]).
 
-import { clusterView } from "../kit/_cluster/view.js";
+import { clusterView } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, firstFit, markByName, markEach, markIf, measure, overriding,
-  rightAligned, shownIf, textAt } from "../kit/_shorthands.js";
+  rightAligned, shownIf, textAt } from "../kit/shorthands.js";
 import { arrowHead, hatch, mark, marks, round, setAttributes, shapes, widthOf } from "../kit/drawing.js";
 
 const ROW = { top: 10, step: 48, band: 22 };

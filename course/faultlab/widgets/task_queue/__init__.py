@@ -12,8 +12,8 @@ from typing import Any
 from faultlab import i18n
 from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models.task_queue import DIED, DONE, REPEATED, UNHEARD, Attempt, Outcome, Work, carry_out
-from faultlab.widgets.kit._answers import option_for
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import option_for
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Json, Panel, choice, number, outcome, preset, question, slider, toggle
 
 CUSTOMERS = 9

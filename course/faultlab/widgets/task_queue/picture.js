@@ -1,10 +1,10 @@
 // Draws `view.attempts` at the cursor: emails travel from the queue through the workers to the inboxes, and acks travel
 // back. An attempt is [task, worker, begin, end, ending, visibility deadline or null if it's the task's last attempt].
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawMessage, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawLoss, drawMessage, drawShape } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, groupAt, groupIf, headingFont, hLine, markEach, secondsText,
-  shownIf, textAt } from "../kit/_shorthands.js";
+  shownIf, textAt } from "../kit/shorthands.js";
 import { clamp, draggableStretch, mark, marks, round } from "../kit/drawing.js";
 
 const HEIGHT = 378;

@@ -19,8 +19,8 @@ from faultlab import i18n
 from faultlab.i18n import _, ngettext, plural_forms
 from faultlab.models import timeouts as model
 from faultlab.models.timeouts import CallTree, Finding, Latency, Level, Span
-from faultlab.widgets.kit._answers import classify, option_for
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.answers import classify, option_for
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel
 from faultlab.widgets.kit.parts import choice, group, number, outcome, preset, question, slider, text_number, toggle
 

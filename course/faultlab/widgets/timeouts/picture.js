@@ -2,10 +2,10 @@
 // draggable timeout. The call tree also has its own view, with room for many attempts. A span is [depth, attempt,
 // start, end, outcome, orphaned since or null], and its outcome is a(nswered), t(imed out), or f(ailed).
 
-import { callout } from "../kit/_callout.js";
-import { drawLoss, drawShape } from "../kit/_cluster/view.js";
+import { callout } from "../kit/callout.js";
+import { drawLoss, drawShape } from "../kit/cluster/view.js";
 import { dragControl, drawPath, drawRect, groupAt, groupIf, headingFont, histogramPath, indices,
-  markEach, measure, rightAligned, sayNumber, secondsText, sum, textAt, toneOf, trackDragging, vLine } from "../kit/_shorthands.js";
+  markEach, measure, rightAligned, sayNumber, secondsText, sum, textAt, toneOf, trackDragging, vLine } from "../kit/shorthands.js";
 import { axisX, axisY, clamp, cover, fitting, grip, hatch, inLines, line, logScale, mark, marks,
   paragraph, round, scale, SHAPES, shapes, ticks, widthOf } from "../kit/drawing.js";
 

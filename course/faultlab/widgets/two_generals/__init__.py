@@ -18,7 +18,7 @@ from faultlab import i18n
 from faultlab.i18n import _, ngettext, percent
 from faultlab.models import two_generals as model
 from faultlab.models.two_generals import ALONE, BOTH, NOBODY, A, B, End, Rules
-from faultlab.widgets.kit._guide import Step, step
+from faultlab.widgets.kit.guide import Step, step
 from faultlab.widgets.kit.panel import Panel, hidden_list, number, outcome, preset, question, slider
 
 LAST_MAX, MESSENGERS_MAX = 7, 8

@@ -1,8 +1,8 @@
 // Draws the two generals and their messages (`view.now`). The second view tabulates every possible outcome (`view.rows`).
 
-import { callout } from "../kit/_callout.js";
-import { drawMessage, drawShape } from "../kit/_cluster/view.js";
-import { centered, drawPath, drawRect, groupAt, indices, markEach, moveTo, rightAligned, textAt, toneOf } from "../kit/_shorthands.js";
+import { callout } from "../kit/callout.js";
+import { drawMessage, drawShape } from "../kit/cluster/view.js";
+import { centered, drawPath, drawRect, groupAt, indices, markEach, moveTo, rightAligned, textAt, toneOf } from "../kit/shorthands.js";
 import { clamp, html, makePressable, mark, marks, paragraph, round, setAttributes } from "../kit/drawing.js";
 
 const CASTLE = "M-34 0v-52h7v6h6v-6h7v20h7v-6h14v6h7v-20h7v6h6v-6h7v52h-26v-12a8 8 0 0 0 -16 0v12z";

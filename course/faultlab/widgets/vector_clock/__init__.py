@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from faultlab.i18n import N_, _
 from faultlab.models import clocks as model
 from faultlab.models.clocks import AFTER, BEFORE, CONCURRENT, LOCAL, RECEIVE, SEND, Event, Stamp, VectorClock
-from faultlab.widgets.kit import _guide
+from faultlab.widgets.kit import guide
 from faultlab.widgets.kit.learner import LearnerTimeout, explain
 from faultlab.widgets.kit.panel import Panel, choice, hidden_list, number, outcome, preset, question, slider
 
@@ -400,7 +400,7 @@ def event_view(picture: Picture, place: Place, focus: Place, labels: Labels | No
     }
 
 
-def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_guide.Step]:
+def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[guide.Step]:
     """Explain the first few wrong vectors, if any. Otherwise, show how clocks advance and what X and Y know."""
     if wrong := picture.wrong():
         return [_clock_step(picture, place, VECTOR) | {"key": place == wrong[0]} for place in wrong[:3]]
@@ -413,11 +413,11 @@ def _steps(picture: Picture, pair: tuple[Place, Place], clocks: str) -> list[_gu
         text = _("{name} knows the events that lead to it: {counts}.", name=name, counts=counts)
         knows_other = picture.relation(other_place, place) == BEFORE
         verdict = _("That includes {name}.", name=other) if knows_other else _("{name} isn't one of them.", name=other)
-        steps.append(_guide.step(f"{text} {verdict}", key=name == "X", event=place.plain(), known=True))
-    return [*steps, _guide.step("")]
+        steps.append(guide.step(f"{text} {verdict}", key=name == "X", event=place.plain(), known=True))
+    return [*steps, guide.step("")]
 
 
-def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
+def _clock_step(picture: Picture, place: Place, clocks: str) -> guide.Step:
     def stamp(event: Place) -> int | str:
         return picture.stamps[event].lamport if clocks == LAMPORT else _format_vector(picture.row(event))
 
@@ -426,7 +426,7 @@ def _clock_step(picture: Picture, place: Place, clocks: str) -> _guide.Step:
     else:
         text = _("Each process has a counter. {p} adds 1 to its own at every event, so its clock reads {stamp}.")
     caption = text.format(p=place.p, sent=stamp(sender or place), stamp=stamp(place))
-    return _guide.step(caption, spot=picture.name(place), event=place.plain())
+    return guide.step(caption, spot=picture.name(place), event=place.plain())
 
 
 def mine_line(

@@ -1,9 +1,9 @@
 // Draws `view.events` as an editable space-time diagram, with a lane per process and an arrow per message. Python
 // computes the clocks. A "place" is a cell of the diagram, { p, at }: a process and a column.
 
-import { drawShape } from "../kit/_cluster/view.js";
+import { drawShape } from "../kit/cluster/view.js";
 import { centered, drawPath, drawRect, groupAt, indices, markEach, measure, moveTo, remember,
-  shownIf, tooltip } from "../kit/_shorthands.js";
+  shownIf, tooltip } from "../kit/shorthands.js";
 import { clamp, line, makePressable, mark, marks, paragraph, placeIn, round, setAttributes, SHAPES, widthOf } from "../kit/drawing.js";
 
 const FRAME = { top: 40, margin: 54, radius: 17 };

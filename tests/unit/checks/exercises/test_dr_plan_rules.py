@@ -9,14 +9,14 @@ import pytest
 
 from faultlab.authoring.build import ROOT
 from faultlab.checks import judging
-from faultlab.checks._designs import design_of
+from faultlab.checks.designs import design_of
 from faultlab.checks.dr_plan import dr_report
-from faultlab.checks.exercises.disaster_recovery._delays import delayed
-from faultlab.checks.exercises.disaster_recovery._owners import ROSTER, owner_problems, staffed
-from faultlab.checks.exercises.disaster_recovery._runbook_rules import CONSEQUENCES
+from faultlab.checks.exercises.disaster_recovery.dr_plan.delays import delayed
+from faultlab.checks.exercises.disaster_recovery.dr_plan.owners import ROSTER, owner_problems, staffed
+from faultlab.checks.exercises.disaster_recovery.dr_plan.runbook_rules import CONSEQUENCES
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.models._dr_month import ordinary_month, prerequisites
+from faultlab.models.dr_month import ordinary_month, prerequisites
 from faultlab.models.dr_plan import ACTIONS, STEP_NAMES, run_book
 from tests.answers import tasks
 

@@ -9,17 +9,17 @@ from xml.etree import ElementTree
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks._designs import MODULES, design_of
 from faultlab.checks.cap import cap_report
 from faultlab.checks.cap_strategy import strategy_report
 from faultlab.checks.consistency import reads_report
+from faultlab.checks.designs import MODULES, design_of
 from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.checks.recovery import recovery_report, store_report
 from faultlab.checks.resilience import bulkhead_report
 from faultlab.i18n import use_language
 from faultlab.models.cap_strategy import KINDS
-from faultlab.widgets._workbench.panel import Workbench
+from faultlab.widgets.workbench.panel import Workbench
 from tests.answers import answers, tasks
 from tests.compatibility.plans import reference_plans
 from tests.compatibility.releases import RELEASES

@@ -10,9 +10,9 @@ from autograder.calibration.loading import tasks
 from faultlab.checks import judging
 from faultlab.checks.dr_plan import dr_report
 from faultlab.checks.exercises.disaster_recovery.plan_schema import plan_in
-from faultlab.checks.judging.quantities import duration_s
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.quantities import duration_s
 from faultlab.widgets import failover_panel
 from tests.answers import answers
 from tests.compatibility.plans import reference_plans

@@ -3,9 +3,9 @@
 import pytest
 
 from faultlab.checks import check, judging
-from faultlab.checks.exercises._safeguards import solutions
-from faultlab.checks.judging._in_kernel import judge_here
+from faultlab.checks.exercises.disaster_recovery.safeguards import solutions
 from faultlab.checks.judging.cell import LATEST
+from faultlab.checks.judging.in_kernel import judge_here
 
 ANSWERS = {
     "lease.fences": ["Lease", "WAIT_S"],

@@ -4,13 +4,13 @@ import re
 
 import pytest
 
-from faultlab.checks.exercises.cap._ap_swarm import APSimulation
-from faultlab.checks.exercises.consensus._paxos_swarm import AcceptorSimulation, ProposerSimulation
-from faultlab.checks.exercises.consensus._raft_swarm import RaftSimulation
-from faultlab.checks.exercises.disaster_recovery._failover_swarm import FailoverSimulation
-from faultlab.checks.exercises.replication._log_swarm import LogSimulation
-from faultlab.checks.exercises.replication._takeover_swarm import TakeoverSimulation
-from faultlab.checks.judging._swarm import captions, lines
+from faultlab.checks.exercises.cap.cap_register.ap_long_runs import APSimulation
+from faultlab.checks.exercises.consensus.paxos.long_runs import AcceptorSimulation, ProposerSimulation
+from faultlab.checks.exercises.consensus.raft.long_runs import RaftSimulation
+from faultlab.checks.exercises.disaster_recovery.failover.long_runs import FailoverSimulation
+from faultlab.checks.exercises.replication.quorum_log.long_runs import LogSimulation
+from faultlab.checks.exercises.replication.takeover.long_runs import TakeoverSimulation
+from faultlab.checks.judging.swarm import captions, lines
 
 CONSENSUS = [AcceptorSimulation, ProposerSimulation, RaftSimulation]
 

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 from IPython.core.compilerop import CachingCompiler
 
-from faultlab.checks.judging.card import WRONG, Verdict
+from faultlab.checks.judging.results.card import WRONG, Verdict
 
 
 def test_a_traceback_names_a_cell_by_its_number_and_a_module_by_its_file(monkeypatch):

@@ -6,9 +6,9 @@ import pytest
 
 from faultlab.checks import judging
 from faultlab.checks.judging import Spec, operation, register_spec, registry
-from faultlab.checks.judging._hard_cases import Beyond, HardCases, Isolation
-from faultlab.checks.judging._sharing import FORBID_SHARING
+from faultlab.checks.judging.specs.hard_cases import Beyond, HardCases, Isolation
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.checks.runtime.sharing import FORBID_SHARING
 
 RULES = ("keeps", "counts", "isolated")
 CORRECT = """

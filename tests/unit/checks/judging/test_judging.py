@@ -12,7 +12,6 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from faultlab.checks import judging
-from faultlab.checks.judging import servant
 from faultlab.checks.judging.subject import (
     Gate,
     LocalChannel,
@@ -23,7 +22,8 @@ from faultlab.checks.judging.subject import (
     SubjectLost,
     named,
 )
-from faultlab.checks.judging.wire import decode, encode
+from faultlab.checks.runtime import servant
+from faultlab.checks.runtime.wire import decode, encode
 from faultlab.errors import HTTPError
 from faultlab.sim.codec import NotPlain
 from tests.sampling import examples

@@ -2,7 +2,7 @@
 
 import threading
 
-from faultlab.checks.judging.program import Program
+from faultlab.checks.runtime.program import Program
 
 
 def threads_of(lines):

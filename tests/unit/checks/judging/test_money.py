@@ -1,7 +1,8 @@
 """A mistake that loses money halves the other checks of its task, and every report says why."""
 
 from faultlab.checks import judging
-from faultlab.checks.judging import RIGHT, WRONG, Verdict, _money, summary
+from faultlab.checks.judging import RIGHT, WRONG, Verdict, money
+from faultlab.checks.judging.results import summary
 from faultlab.i18n import speaking
 
 POINTS = {"ledger.declined": 4, "ledger.outbox_crash": 7, "ledger.relay_race": 4}
@@ -13,9 +14,9 @@ def verdicts(loses_money):
 
 
 def test_only_a_loss_of_money_halves_other_checks_and_only_in_its_task():
-    assert _money.with_penalties(verdicts(False)) == verdicts(False)
+    assert money.with_penalties(verdicts(False)) == verdicts(False)
     with speaking("en"):
-        charged = _money.with_penalties(verdicts(True))
+        charged = money.with_penalties(verdicts(True))
         assert "costs at least half" in charged["ledger.relay_race"].to_text()
         assert "costs at least half" in charged["ledger.relay_race"].to_html()
     assert [verdict.fraction for verdict in charged.values()] == [0.5, 0.5, 0, 1]

@@ -8,9 +8,9 @@ from typing import NamedTuple
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.judging.nodes import Remote, remote_factory
-from faultlab.checks.judging.shapes import _pack_step, _unpack_step
+from faultlab.checks.judging.protocols.nodes import Remote, remote_factory
 from faultlab.checks.judging.subject import LocalChannel, Subject, SubjectError, SubjectLost, named
+from faultlab.checks.runtime.shapes import _pack_step, _unpack_step
 from faultlab.sim import (
     Client,
     Network,

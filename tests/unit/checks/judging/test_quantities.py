@@ -7,8 +7,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from faultlab import i18n
-from faultlab._format import duration
-from faultlab.checks.judging.quantities import DAY_S, HOUR_S, MINUTE_S, NotAQuantity, duration_s, share
+from faultlab.formatting import duration
+from faultlab.quantities import DAY_S, HOUR_S, MINUTE_S, NotAQuantity, duration_s, share
 
 CLEAR = {
     "30 s": 30, "30s": 30, " 30  sec. ": 30, "0:00:30": 30,

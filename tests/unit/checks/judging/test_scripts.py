@@ -2,9 +2,9 @@
 
 import pytest
 
-from faultlab.checks.judging.servant import SCRIPTED_MAX
 from faultlab.checks.judging.subject import LocalChannel, Subject, SubjectLost, named
 from faultlab.checks.judging.trial import Trial
+from faultlab.checks.runtime.servant import SCRIPTED_MAX
 
 
 class Counted(LocalChannel):

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from faultlab.checks.judging import Failed
-from faultlab.checks.judging._shares import score_shares
+from faultlab.checks.judging.plans.shares import score_shares
 from faultlab.checks.judging.scoring import all_of, at_most, safety, target
 
 

@@ -5,7 +5,14 @@ from __future__ import annotations
 import json
 
 from faultlab.checks.judging import WRONG, Verdict
-from faultlab.checks.judging.side_by_side import ROWS_MAX, TEXT_WIDTH, Row, SideBySide, bounded, side_by_side_text
+from faultlab.checks.judging.results.side_by_side import (
+    ROWS_MAX,
+    TEXT_WIDTH,
+    Row,
+    SideBySide,
+    bounded,
+    side_by_side_text,
+)
 
 
 def view(*rows: tuple[int | None, str, str, str], text: str = "alice") -> SideBySide:

@@ -4,8 +4,8 @@ import pytest
 
 from faultlab.checks import check, judging, show_summary
 from faultlab.checks.judging import Verdict, cell, registry
-from faultlab.checks.judging.card import NOT_HERE
-from faultlab.checks.judging.summary import Summary, Task
+from faultlab.checks.judging.results.card import NOT_HERE
+from faultlab.checks.judging.results.summary import Summary, Task
 from faultlab.i18n import speaking
 
 TASKS = [

@@ -9,10 +9,10 @@ import pytest
 from autograder.judge.runner import replay
 from faultlab.checks import judging
 from faultlab.checks.judging import register, registry
-from faultlab.checks.judging._swarm import checks, lines, shrinking
-from faultlab.checks.judging._swarm.simulation import Simulation
-from faultlab.checks.judging._swarm.workload import OUTLAST, Workload
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.checks.judging.swarm import checks, lines, shrinking
+from faultlab.checks.judging.swarm.simulation import Simulation
+from faultlab.checks.judging.swarm.workload import OUTLAST, Workload
 from faultlab.sim.trace import Trace
 
 RULES = ("spreads", "remembers")

@@ -5,7 +5,7 @@ import random
 
 import pytest
 
-from faultlab.checks.judging.templates import Code, Template
+from faultlab.checks.judging.specs.templates import Code, Template
 from faultlab.errors import HTTPError
 
 CALL = Template("{target}.call({first}, *{rest}, key={key}, **{options})")

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from faultlab.authoring.build import ROOT
-from faultlab.live.nodes._adapters import ScaledTimers, WithStandIns, needs_stand_ins
+from faultlab.live.nodes.adapters import ScaledTimers, WithStandIns, needs_stand_ins
 from faultlab.models.raft import Raft
 from faultlab.sim import Node
 from faultlab.sim.node import TIMER, Context

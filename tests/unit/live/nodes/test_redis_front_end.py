@@ -14,11 +14,11 @@ from redis.backoff import NoBackoff
 from redis.exceptions import ResponseError, TryAgainError
 from redis.retry import Retry
 
-from faultlab.live._ports import free_ports
 from faultlab.live.nodes import redis_front_end, store
 from faultlab.live.nodes.disk import Disk
 from faultlab.live.nodes.redis_front_end import RedisFrontEnd
 from faultlab.live.nodes.runner import Runner
+from faultlab.live.ports import free_ports
 from faultlab.live.server import HOST
 from faultlab.models.raft import Raft
 from faultlab.sim import Node

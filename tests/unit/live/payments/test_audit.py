@@ -4,7 +4,7 @@ from itertools import islice
 
 import pytest
 
-from faultlab.live.payments import _callers, metrics, runs, workload
+from faultlab.live.payments import callers, metrics, runs, workload
 from faultlab.live.payments.audit import Evidence, audit
 from faultlab.live.payments.processor import JOURNAL, Processor, Record, read_journal
 from faultlab.live.payments.runs import Kill
@@ -73,12 +73,12 @@ def test_one_request(sent, records, entries, expected, replication_explains):
 )
 def test_two_callers_with_one_key(entries, record, expected):
     sent = [bill(), Request("k", "carol", "dave", 5, response=POSTED)]
-    evidence = Evidence(_callers.with_unique_keys(sent), [record], _callers.attribute(entries, sent), {})
+    evidence = Evidence(callers.with_unique_keys(sent), [record], callers.attribute(entries, sent), {})
     assert audit(evidence) == ({kind: (1, cents) for kind, cents in expected.items()}, {})
 
 
 def test_accounts_share_keys_but_a_key_identifies_a_request_together_with_its_source_or_its_amount():
-    sent = list(islice(_callers.with_shared_keys(workload.requests(seed=0, client=0), client=0), 10_000))
+    sent = list(islice(callers.with_shared_keys(workload.requests(seed=0, client=0), client=0), 10_000))
     assert len({request.key for request in sent}) < len(sent) / 3
     assert len({(r.key, r.source) for r in sent}) == len({(r.key, r.amount) for r in sent}) == len(sent)
 

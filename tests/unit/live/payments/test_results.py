@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from faultlab._format import money
+from faultlab.formatting import money
 from faultlab.i18n import speaking
 from faultlab.live.payments.results import MIME_TYPE, DrillReport
 from faultlab.live.payments.runs import NOT_PAID, Tally

@@ -2,12 +2,12 @@
 
 import pytest
 
-from faultlab.models._oncall.debrief import outcome
-from faultlab.models._oncall.drill import Drill
-from faultlab.models._oncall.logs import lines_in
-from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.system import STEP_S
-from faultlab.models._oncall.traces import traces_in
+from faultlab.models.oncall.debrief import outcome
+from faultlab.models.oncall.drill import Drill
+from faultlab.models.oncall.logs import lines_in
+from faultlab.models.oncall.scenario import choose
+from faultlab.models.oncall.system import STEP_S
+from faultlab.models.oncall.traces import traces_in
 from tests.oncall import debrief, played, scenario_at
 
 CALM = choose("false-alarm", 1)

@@ -5,9 +5,9 @@ from statistics import mean
 
 import pytest
 
-from faultlab.models._oncall.incidents import EXPERT, LEVELS, built_in
-from faultlab.models._oncall.scenario import LOAD, choose
-from faultlab.models._oncall.system import STEP_S
+from faultlab.models.oncall.incidents import EXPERT, LEVELS, built_in
+from faultlab.models.oncall.scenario import LOAD, choose
+from faultlab.models.oncall.system import STEP_S
 from tests.oncall import BLIND, debrief, is_solved, scenario_at
 from tests.sampling import THOROUGH, examples
 

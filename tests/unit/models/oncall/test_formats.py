@@ -8,13 +8,13 @@ import pytest
 
 from faultlab.authoring.build import ROOT
 from faultlab.i18n import speaking
-from faultlab.models._oncall import incidents
-from faultlab.models._oncall.actions import ACTIONS_MAX, VERBS, Action, parse_log
-from faultlab.models._oncall.debrief import outcome
-from faultlab.models._oncall.drill import Drill, replay
-from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.telemetry import SIGNALS, SPLITS
-from faultlab.models._oncall.traces import traces_in
+from faultlab.models.oncall import incidents
+from faultlab.models.oncall.actions import ACTIONS_MAX, VERBS, Action, parse_log
+from faultlab.models.oncall.debrief import outcome
+from faultlab.models.oncall.drill import Drill, replay
+from faultlab.models.oncall.scenario import choose
+from faultlab.models.oncall.telemetry import SIGNALS, SPLITS
+from faultlab.models.oncall.traces import traces_in
 from tests.oncall import debrief, is_solved
 from tests.sampling import examples
 

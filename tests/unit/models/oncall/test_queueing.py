@@ -5,7 +5,7 @@ from fractions import Fraction
 
 import pytest
 
-from faultlab.models._oncall.queueing import Pool
+from faultlab.models.oncall.queueing import Pool
 from tests.oncall import scenario_at
 from tests.oncall_simpy import PerRequest, steps_of
 

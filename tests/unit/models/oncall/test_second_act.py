@@ -4,15 +4,15 @@ from dataclasses import replace
 
 import pytest
 
-from faultlab.models._oncall.actions import parse_log
-from faultlab.models._oncall.cleanup import leftovers
-from faultlab.models._oncall.debrief import outcome
-from faultlab.models._oncall.drill import HISTORY_STEP_S, Drill, history
-from faultlab.models._oncall.incidents import EXPERT, built_in
-from faultlab.models._oncall.memory import NORMAL_MEMORY
-from faultlab.models._oncall.responder import good_response
-from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.system import RPO_S, STEP_S
+from faultlab.models.oncall.actions import parse_log
+from faultlab.models.oncall.cleanup import leftovers
+from faultlab.models.oncall.debrief import outcome
+from faultlab.models.oncall.drill import HISTORY_STEP_S, Drill, history
+from faultlab.models.oncall.incidents import EXPERT, built_in
+from faultlab.models.oncall.memory import NORMAL_MEMORY
+from faultlab.models.oncall.responder import good_response
+from faultlab.models.oncall.scenario import choose
+from faultlab.models.oncall.system import RPO_S, STEP_S
 from tests.oncall import debrief, expert_scenarios, played, scenario_at, share_reaching_80
 from tests.sampling import examples
 

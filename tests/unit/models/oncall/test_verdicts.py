@@ -4,15 +4,15 @@ import random
 
 import pytest
 
-from faultlab.models._oncall.actions import Action, parse_command
-from faultlab.models._oncall.debrief import debrief_of
-from faultlab.models._oncall.drill import Drill, budget_spent, replay
-from faultlab.models._oncall.incidents import built_in
-from faultlab.models._oncall.responder import good_response
-from faultlab.models._oncall.scenario import choose
-from faultlab.models._oncall.system import STEP_S
-from faultlab.widgets._oncall import marks
-from faultlab.widgets._oncall.effect_texts import describe_effects
+from faultlab.models.oncall.actions import Action, parse_command
+from faultlab.models.oncall.debrief import debrief_of
+from faultlab.models.oncall.drill import Drill, budget_spent, replay
+from faultlab.models.oncall.incidents import built_in
+from faultlab.models.oncall.responder import good_response
+from faultlab.models.oncall.scenario import choose
+from faultlab.models.oncall.system import STEP_S
+from faultlab.widgets.oncall import marks
+from faultlab.widgets.oncall.effect_texts import describe_effects
 from tests.oncall import DRASTIC_LEVERS, HARMLESS_LEVERS, debrief, played, scenario_at
 from tests.sampling import examples
 

@@ -13,8 +13,8 @@ from faultlab.models.fencing import CONTROLLER, HastyController, around, safety
 from faultlab.sim import Node, always, drop, explore, simulate
 from faultlab.sim.trace import Finding
 from faultlab.widgets import trace_panel
-from faultlab.widgets.kit.player._history import GAP_MAX
-from faultlab.widgets.kit.player._narrator import SLOW_HUE, narrate
+from faultlab.widgets.kit.player.history import GAP_MAX
+from faultlab.widgets.kit.player.narrator import SLOW_HUE, narrate
 
 
 class Echo(Node):

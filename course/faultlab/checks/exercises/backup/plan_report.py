@@ -1,14 +1,14 @@
 """The explanations that a backup plan's cards and its workbench share."""
 
-from faultlab._format import duration
-from faultlab.checks.exercises.backup import _review, _rules
-from faultlab.checks.exercises.backup._targets import DAY_H, YEARS, needs_of, recovery_of
+from faultlab.checks.exercises.backup.backup_plan import review, rules
+from faultlab.checks.exercises.backup.backup_plan.targets import DAY_H, YEARS, needs_of, recovery_of
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, public_name
-from faultlab.checks.judging.quantities import HOUR_S
-from faultlab.checks.judging.recovery_targets import Recovery
+from faultlab.checks.judging.plans.recovery_targets import Recovery
+from faultlab.formatting import duration
 from faultlab.i18n import N_, _, number, years
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, Outcome, Plan
+from faultlab.quantities import HOUR_S
 
 STEPS = {
     "notice": N_("detection"), "work out what to do": N_("improvising without a first_action"),
@@ -33,7 +33,7 @@ REASONS = {
 def simulate(plan: Plan, name: str, disaster: str, outcome: Outcome | None = None) -> tuple[Recovery, str]:
     """Return how a dataset fares in a disaster, and why. Pass the `outcome` of a variation on it to explain that."""
     needs = needs_of(name, disaster)
-    outcome = outcome or _rules.outcome(plan, name, disaster)
+    outcome = outcome or rules.outcome(plan, name, disaster)
     why = explain(outcome)
     if outcome.way == model.RESTORE and (copy := outcome.copy):
         source = N_("Restored from the {kind} backup in {location} (interval: {interval}).")
@@ -72,5 +72,5 @@ def total_cost(plan: Plan) -> str:
     return _(
         "The plan costs ${usd} a month, and the budget is ${budget}.",
         usd=number(usd),
-        budget=number(_review.BUDGET_USD_MONTH),
+        budget=number(review.BUDGET_USD_MONTH),
     )

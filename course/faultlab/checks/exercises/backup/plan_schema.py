@@ -6,14 +6,14 @@ from functools import partial
 from itertools import product
 from typing import Any
 
-from faultlab import _format
+from faultlab import formatting
 from faultlab.checks.judging import schema
-from faultlab.checks.judging.quantities import DAY_S, HOUR_S
 from faultlab.checks.judging.schema import Parser, ValidationError, optional
 from faultlab.i18n import N_, _
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, KINDS, LOG, PLACES, PLANNED, STANDBY, WAYS, Component, Copy, Plan
 from faultlab.models.prices import CLASSES, STANDARD
+from faultlab.quantities import DAY_S, HOUR_S
 
 # The model's name for a key or choice -> the name in the exercise. Earlier releases used the model's names in plans, so
 # the parser accepts both. Locations have their own table because "zone" and "region" also name disasters.
@@ -71,8 +71,8 @@ def _backup(dataset: Component, value: Any, path: str) -> Copy:
     copy = Copy(entry["kind"], entry["place"], every_h, keep_d, store=entry["store"], locked=entry["locked"])
     if copy.kind != LOG and copy.takes_h(dataset) > every_h:
         message = N_("{path}: this backup takes {takes}, so it can't run every {every}.")
-        takes = _format.duration(copy.takes_h(dataset) * HOUR_S)
-        raise ValidationError(_(message, path=path, takes=takes, every=_format.duration(entry["every"])))
+        takes = formatting.duration(copy.takes_h(dataset) * HOUR_S)
+        raise ValidationError(_(message, path=path, takes=takes, every=formatting.duration(entry["every"])))
     return copy
 
 

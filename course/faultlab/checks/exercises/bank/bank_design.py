@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any, TypeVar
 
 from faultlab.checks.exercises.bank import bank_plans
-from faultlab.checks.exercises.bank._inherited import PLANS
+from faultlab.checks.exercises.bank.inherited import PLANS
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.models.bank.cut import BALANCES
 from faultlab.models.bank.desk import Action, Store

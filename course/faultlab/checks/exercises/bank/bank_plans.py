@@ -9,14 +9,14 @@ from collections.abc import Iterable, Mapping
 from math import inf
 from typing import Any, TypeVar
 
-from faultlab._format import brief
 from faultlab.checks.judging import schema
-from faultlab.checks.judging.quantities import MINUTE_S
 from faultlab.checks.judging.schema import Parser, ValidationError, anything, at, choice, map_of, optional, record
+from faultlab.formatting import brief
 from faultlab.i18n import N_, _
 from faultlab.models.bank import cut, flow, reads, recovery, stores
 from faultlab.models.bank.demand import LINES, SERVICES
 from faultlab.models.bank.desk import ASK, SEND, Action
+from faultlab.quantities import MINUTE_S
 
 T = TypeVar("T")
 

@@ -3,12 +3,12 @@
 from collections.abc import Container
 from typing import Any
 
-from faultlab._format import brief
 from faultlab.checks.exercises.bank.bank_plans import actions_in, wait_in
 from faultlab.checks.judging.schema import ValidationError
 from faultlab.checks.judging.scoring import safety, score
 from faultlab.checks.judging.subject import Ref, Served
 from faultlab.checks.judging.trial import Trial
+from faultlab.formatting import brief
 from faultlab.i18n import N_, _, number
 from faultlab.models.bank import desk as desks
 from faultlab.models.bank import money

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from faultlab.checks.judging import Trial, runs
-from faultlab.checks.judging.nodes import Remote
-from faultlab.checks.judging.shapes import exact_key
+from faultlab.checks.judging.protocols.nodes import Remote
 from faultlab.checks.judging.subject import Ref
+from faultlab.checks.runtime.shapes import exact_key
 from faultlab.i18n import _
 from faultlab.sim.explore import explore
 from faultlab.sim.host import Outcome, Step

@@ -8,12 +8,12 @@ from graphlib import CycleError, TopologicalSorter
 from typing import Any
 
 from faultlab.checks.judging import schema
-from faultlab.checks.judging.quantities import DAY_S, MINUTE_S
 from faultlab.checks.judging.schema import Parser, ValidationError, optional, tolerate
 from faultlab.i18n import N_, _
 from faultlab.models import dr_plan as model
 from faultlab.models.dr_plan import ACTIONS, ALONE, PLATFORM, STEP_NAMES, STRATEGY_NAMES, Choice, Component, Plan
 from faultlab.models.failover import Step
+from faultlab.quantities import DAY_S, MINUTE_S
 
 
 @dataclass(frozen=True)

@@ -4,10 +4,10 @@ from collections import Counter, defaultdict
 from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from faultlab._format import first_few, money
 from faultlab.checks.exercises.ledger.cases import Step, literal
 from faultlab.checks.exercises.ledger.model import Model, Posting, _posting, refund_key
 from faultlab.checks.exercises.ledger.processor import _client_key
+from faultlab.formatting import first_few, money
 from faultlab.i18n import N_, _
 
 # The causes that put money in the wrong place. They're more informative than a wrong response, so they come first.

@@ -26,7 +26,7 @@ import re
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from faultlab._format import brief
+from faultlab.formatting import brief
 from faultlab.i18n import _
 
 BANK_ACCOUNTS = ("cash", "processor")

@@ -6,7 +6,7 @@ case then runs again and is judged on the rest. Otherwise it's skipped, unless i
 a check passes only if its rule held at least once. Likewise, a case with unusual text or amounts is skipped if an
 earlier check already fails on such values.
 
-A mistake that loses money halves the other checks of its own task (`judging/_money.py`), but not those of the later
+A mistake that loses money halves the other checks of its own task (`judging/money.py`), but not those of the later
 tasks that inherit it.
 """
 
@@ -16,18 +16,18 @@ from contextlib import suppress
 from functools import partial
 from typing import NoReturn, cast
 
-from faultlab.checks.exercises.ledger import _hard_cases
-from faultlab.checks.exercises.ledger._edge_cases import BACKLOG, themes
+from faultlab.checks.exercises.ledger import long_runs
 from faultlab.checks.exercises.ledger.cases import Step, lines_of, parse
+from faultlab.checks.exercises.ledger.edge_cases import BACKLOG, themes
 from faultlab.checks.exercises.ledger.examples import EXAMPLES, TOO_MUCH
 from faultlab.checks.exercises.ledger.generators import GENERATORS
 from faultlab.checks.exercises.ledger.replay import Violation
 from faultlab.checks.exercises.ledger.responses import RETURN_VALUES
 from faultlab.checks.exercises.ledger.runner import ever_waits, first_violation
-from faultlab.checks.judging import Failed, Schedule, Trial, _money
+from faultlab.checks.judging import Failed, Schedule, Trial, money
 from faultlab.checks.judging.batches import Batch, Finding
 from faultlab.checks.judging.registry import Check, add
-from faultlab.checks.judging.side_by_side import printable
+from faultlab.checks.judging.results.side_by_side import printable
 from faultlab.checks.judging.subject import Ref, SubjectError
 from faultlab.checks.judging.trial import _MINIMIZED, TOO_SLOW
 from faultlab.i18n import N_, _
@@ -75,10 +75,10 @@ class LedgerBatch(Batch):
         self._rule = rule
 
     def cases(self, check: str, number: int) -> Iterable[Schedule]:
-        return _hard_cases.batch_cases(self._rule, number)
+        return long_runs.batch_cases(self._rule, number)
 
     def search(self, t: Trial, check: str, case: Schedule) -> Finding | None:
-        failure = _hard_cases.find_failure(self._rule, t, case)
+        failure = long_runs.find_failure(self._rule, t, case)
         return None if failure is None else Finding(self.checks, partial(_report_hard_case, *failure))
 
 
@@ -247,4 +247,4 @@ for _rule, _title in TITLES.items():
         batches=[LedgerBatch(_rule)],
     )
     add(_check)
-    _money.TASKS[_check.name] = _class_name(_rule)
+    money.TASKS[_check.name] = _class_name(_rule)

@@ -6,12 +6,12 @@ from dataclasses import dataclass, field
 from itertools import groupby
 from typing import NamedTuple
 
-from faultlab._format import money
 from faultlab.checks.exercises.ledger.audit import LedgerState, _total, expected_balances
 from faultlab.checks.exercises.ledger.cases import FAULTS, Step, literal
 from faultlab.checks.exercises.ledger.model import Model
 from faultlab.checks.exercises.ledger.scheduler import Event
-from faultlab.checks.judging.side_by_side import Row, SideBySide
+from faultlab.checks.judging.results.side_by_side import Row, SideBySide
+from faultlab.formatting import money
 from faultlab.i18n import _, number
 
 SETUP = ("account", "pending", "switch_instance", "many")

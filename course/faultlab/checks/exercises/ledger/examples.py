@@ -1,11 +1,11 @@
 """The visible test cases, in the language of `cases.py`.
 
 A rule's first example is a basic one that's never skipped. A case avoids the other rules where it can: for example,
-only `limits` goes right up to a credit limit. The cases with unusual values are in `_edge_cases.py`.
+only `limits` goes right up to a credit limit. The cases with unusual values are in `edge_cases.py`.
 """
 
-from faultlab.checks.exercises.ledger import _callers
-from faultlab.checks.exercises.ledger._edge_cases import ALICE, EDGE_CASES, EMPTY_BOB, RECONCILE, RELAY, SWITCH
+from faultlab.checks.exercises.ledger import callers
+from faultlab.checks.exercises.ledger.edge_cases import ALICE, EDGE_CASES, EMPTY_BOB, RECONCILE, RELAY, SWITCH
 
 BOB = 'account("bob", balance=5000)'
 CAROL = 'account("carol", balance=8000)'
@@ -191,6 +191,6 @@ EXAMPLES["outbox"] += [
     [ALICE, f"race({BILL}, {BILL})"],
 ]
 
-EXAMPLES["key_reuse"].insert(1, _callers.RENT)  # early, because the notebook's demo shows the first failure
-for _rule, _cases in _callers.EXAMPLES.items():
+EXAMPLES["key_reuse"].insert(1, callers.RENT)  # early, because the notebook's demo shows the first failure
+for _rule, _cases in callers.EXAMPLES.items():
     EXAMPLES[_rule] += _cases

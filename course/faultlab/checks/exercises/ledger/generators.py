@@ -4,9 +4,9 @@ from collections.abc import Callable
 from functools import partial
 from random import Random
 
-from faultlab.checks.exercises.ledger._edge_cases import LOOKALIKES, RECONCILE, RELAY, SWITCH
 from faultlab.checks.exercises.ledger.cases import _line as line
 from faultlab.checks.exercises.ledger.cases import literal
+from faultlab.checks.exercises.ledger.edge_cases import LOOKALIKES, RECONCILE, RELAY, SWITCH
 
 NAMES = ("ana", "boris", "chen", "dara", "emil", "farah", "goran", "hana")
 PAYEES = ("gas", "water", "phone", "rent")

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from faultlab.checks.exercises.ledger.steps import Call, Event, Outcome, Statement, shorten, summary
 from faultlab.checks.judging.subject import Pending, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import Failed
-from faultlab.checks.judging.wire import TEXT_MAX
+from faultlab.checks.runtime.wire import TEXT_MAX
 from faultlab.i18n import N_, _, number
 from faultlab.live.postgres.untrusted import Error, Result, Status
 

@@ -4,16 +4,16 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, NoReturn
 
-from faultlab.checks.exercises.ledger import _backlogs, evidence, responses
-from faultlab.checks.exercises.ledger._losses import Attempt, loses_money
+from faultlab.checks.exercises.ledger import backlogs, evidence, responses
 from faultlab.checks.exercises.ledger.audit import MONEY_LOSSES, Entry, Finding, LedgerState, _total, audit
 from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, FAULTS, WRITES, Step, _FixedFault
 from faultlab.checks.exercises.ledger.checkpoints import Checkpoint, State
+from faultlab.checks.exercises.ledger.losses import Attempt, loses_money
 from faultlab.checks.exercises.ledger.model import Model, after_call, after_crash, after_race
 from faultlab.checks.exercises.ledger.processor import Record
 from faultlab.checks.exercises.ledger.scheduler import Call, Event, Outcome, QueryError, Race, Run
 from faultlab.checks.judging import Failed, Trial
-from faultlab.checks.judging.side_by_side import SideBySide
+from faultlab.checks.judging.results.side_by_side import SideBySide
 from faultlab.checks.judging.subject import SubjectError
 from faultlab.checks.judging.trial import TOO_SLOW
 from faultlab.i18n import _
@@ -99,12 +99,12 @@ class Replay:
     def _run_many(self, count: int, step: Step) -> Step:
         """Repeat a step, audit once at the end, and return the step with its actual count."""
         try:
-            count = _backlogs.size(count, self.steps, self.trial, self.run)
+            count = backlogs.size(count, self.steps, self.trial, self.run)
         except Failed as failure:
             raise Violation(*responses.stop_reason(failure)) from None
         self.run._backlog += count
         audits = self.audits
-        for index, repeat in enumerate(_backlogs.numbered_copies(step, count), start=1):
+        for index, repeat in enumerate(backlogs.numbered_copies(step, count), start=1):
             self.audits = audits and index == count
             self._run_step(repeat)
         return Step("many", (count, step))
@@ -240,7 +240,7 @@ class Replay:
             self._audit(before[0], judged, responses.hint(step.calls, outcomes))
         if outcomes and step.calls[0].name in ("relay", "reconcile") and step.name != "race" and self.audits:
             bills = state.models[0].bills
-            for request_id in _backlogs.oldest_and_newest(list(bills)):
+            for request_id in backlogs.oldest_and_newest(list(bills)):
                 key, account = bills[request_id].args[:2]
                 self._check_status(key, account, self.rules, after=action)
         if isinstance(step, _FixedFault):  # otherwise, each fault would double the number of models

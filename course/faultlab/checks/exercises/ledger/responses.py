@@ -5,11 +5,11 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
-from faultlab._format import brief, money
 from faultlab.checks.exercises.ledger.audit import Entry, Finding
 from faultlab.checks.exercises.ledger.cases import Step, literal
 from faultlab.checks.exercises.ledger.scheduler import Outcome
 from faultlab.checks.judging.trial import TOO_SLOW, Failed
+from faultlab.formatting import brief, money
 from faultlab.i18n import N_, _
 from faultlab.live.postgres.untrusted import LimitExceeded
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 
-from faultlab.checks.exercises.ledger import _backlogs
+from faultlab.checks.exercises.ledger import backlogs
 from faultlab.checks.exercises.ledger.cases import BANK_ACCOUNTS, Step, _is_explored
 from faultlab.checks.exercises.ledger.checkpoints import Checkpoint
 from faultlab.checks.exercises.ledger.interleavings import explore
@@ -35,7 +35,7 @@ def first_violation(trial: Trial, steps: Sequence[Step], waived: frozenset[str] 
     except LimitExceeded as error:  # while saving or restoring a checkpoint, which `Run` doesn't supervise
         return Violation(TOO_SLOW, _("Your SQL was stopped: {reason}.", reason=error))
     except Violation as violation:
-        if violation.cause == TOO_SLOW and _backlogs.stop_enlarging(steps, trial):
+        if violation.cause == TOO_SLOW and backlogs.stop_enlarging(steps, trial):
             return first_violation(trial, steps, waived)
         if fault is None or violation.cause == TOO_SLOW:
             return violation

@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
-from faultlab import _format
+from faultlab import formatting
 from faultlab.checks.judging.subject import RemoteError
 from faultlab.live.postgres.untrusted import Result
 
@@ -103,4 +103,4 @@ def summary(result: Result) -> str:
 
 
 def shorten(text: str) -> str:
-    return _format.shorten(text, TEXT_MAX)
+    return formatting.shorten(text, TEXT_MAX)

@@ -17,7 +17,7 @@ from faultlab.live.browser import IN_BROWSER
 from faultlab.live.postgres import binaries, steps
 from faultlab.live.postgres.untrusted.limits import LimitExceeded
 from faultlab.live.postgres.untrusted.results import Column, Error, Result, SchemaError, Status
-from faultlab.live.programs import _fallback
+from faultlab.live.programs import fallback
 
 if TYPE_CHECKING:
     import psycopg
@@ -42,7 +42,7 @@ _databases: dict[tuple[int, int], Database] = {}
 
 def _working_programs() -> Path:
     """Return PostgreSQL's bin folder. Test an installed server first, so that no check has to wait for a download."""
-    if not _fallback.is_downloaded(binaries.programs() / "postgres"):
+    if not fallback.is_downloaded(binaries.programs() / "postgres"):
         from faultlab.live.postgres.untrusted.instance import _template
 
         _template()  # Starts the server once, and falls back to another build if that fails.

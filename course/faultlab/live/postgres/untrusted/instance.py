@@ -9,7 +9,7 @@ from pathlib import Path
 from faultlab.live.postgres import binaries, steps
 from faultlab.live.postgres.folder import Room
 from faultlab.live.postgres.server import AT_ONCE, USER, Server
-from faultlab.live.programs import _fallback
+from faultlab.live.programs import fallback
 
 LEARNER = "learner"
 DATABASE = "postgres"
@@ -94,7 +94,7 @@ def _initialize(folder: Path) -> Room:
         options = ["-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync", "--wal-segsize=1"]
         _run(room, initdb, "-D", DATA, "-U", USER, *options)
         _run(room, postgres, "--single", "-F", "-D", DATA, "-c", "exit_on_error=on", DATABASE, stdin=SETUP)
-        if not _fallback.is_downloaded(postgres):
+        if not fallback.is_downloaded(postgres):
             _start_once(Server(DATA, room.path, PORT, folder))
     except BaseException:
         room.remove()

@@ -41,8 +41,8 @@ from faultlab.sim.timeline import Timeline
 from faultlab.sim.trace import GONE, KINDS, Trace
 from faultlab.widgets.kit import modules
 from faultlab.widgets.kit.panel import Json, Panel, assemble_spec, hidden_list, style
-from faultlab.widgets.kit.player._looks import ROLE_FIELDS
-from faultlab.widgets.kit.player._narrator import narrate, parse_script
+from faultlab.widgets.kit.player.looks import ROLE_FIELDS
+from faultlab.widgets.kit.player.narrator import narrate, parse_script
 from faultlab.widgets.kit.player.values import as_json
 from faultlab.wording import said
 
@@ -391,7 +391,7 @@ class PlayerPanel(Panel):
         return {}
 
     def _story(self, trace: Trace, view: Mapping[str, Json]) -> dict[str, Json]:
-        """Return the cluster view and its guided steps. See `_story.py`."""
+        """Return the cluster view and its guided steps. See `story.py`."""
         return narrate(trace, self.first_fields)
 
     def first_faults(self) -> Schedule:

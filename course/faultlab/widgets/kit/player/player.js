@@ -15,7 +15,7 @@
 
 import { clamp, fill, html } from "../drawing.js";
 import { mountPanel } from "../shell.js";
-import { makeCluster } from "./_cluster.js";
+import { makeCluster } from "./cluster.js";
 import { faultActions, availableFaultsKey, makeSchedule, nowOf } from "./faults.js";
 import { makeMessages } from "./messages.js";
 import { fillSigns } from "./signs.js";

@@ -15,7 +15,7 @@
 //   })
 // A `place` is a row's { x, top, middle, bottom, high }, where `x` is the time scale and `high` the height in px.
 
-import { centered, drawPath, markEach, rightAligned } from "../_shorthands.js";
+import { centered, drawPath, markEach, rightAligned } from "../shorthands.js";
 import { fitting, line, mark, marks, round, setAttributes, SHAPES, widthOf } from "../drawing.js";
 import { drawBox, hatchOf, nodeSign } from "./space.js";
 import { partitionText, isCut, periodsOf, roleAt, connectedSides, statusAt } from "./trace.js";

@@ -1,7 +1,7 @@
 // The "?" dialog: the diagram's legend and the keyboard shortcuts.
 
-import { svgElement } from "../_dom.js";
-import { drawPath } from "../_shorthands.js";
+import { svgElement } from "../dom.js";
+import { drawPath } from "../shorthands.js";
 import { html, SHAPES } from "../drawing.js";
 import { drawBox, hatchOf, nodeSign } from "./space.js";
 

@@ -13,9 +13,9 @@
 //   bars                   [{ who, from, to, style }]: bars on a lifeline between two events (`to` is -1 for the end)
 //   rules                  [{ event, style, words }]: horizontal lines, with alternative labels beside the last node
 
-import { centered, drawPath, groupAt, rightAligned, shownIf, sum } from "../_shorthands.js";
+import { centered, drawPath, groupAt, rightAligned, shownIf, sum } from "../shorthands.js";
 import { clamp, fitting, hatch, line, mark, marks, round, setAttributes, SHAPES, ticks } from "../drawing.js";
-import { Labels, textWidth } from "./_labels.js";
+import { Labels, textWidth } from "./labels.js";
 import {
   CLIENT_KINDS, countBelow, indexAt, KIND, lossReason, messagesBetween, partitionText, periodsOf, roleAt, rolesOf,
   statusAt,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.bank.audit import USUAL
+from faultlab.checks.exercises.bank.audit.checks import USUAL
 from faultlab.checks.resilience import my_bank
 from faultlab.models.bank.demand import SILENCE, Fault
 from faultlab.models.bank.desk import ASK, PaymentBreaker

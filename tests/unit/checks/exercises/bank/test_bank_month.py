@@ -4,7 +4,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from faultlab.checks._designs import design_of
+from faultlab.checks.designs import design_of
 from faultlab.checks.recovery import recovery_report, store_report
 from faultlab.checks.resilience import bulkhead_report
 from tests.unit.checks.exercises.bank.plans import BULKHEADS, CONSISTENCY, GUARD, RECOVERY, STORES, verdict_on

@@ -5,9 +5,11 @@ from datetime import date, timedelta
 
 import pytest
 
-from faultlab.checks.exercises.bank import bank_documents, bank_plans, recovery
-from faultlab.checks.exercises.bank.bank_documents import runbook_in
-from faultlab.checks.exercises.bank.consistency import NEEDS
+from faultlab.checks.exercises.bank import bank_plans
+from faultlab.checks.exercises.bank.consistency.checks import NEEDS
+from faultlab.checks.exercises.bank.documents import rules
+from faultlab.checks.exercises.bank.documents.rules import runbook_in
+from faultlab.checks.exercises.bank.recovery import checks as recovery
 from faultlab.checks.judging import RIGHT, find, judge
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.checks.resilience import bulkhead_report, my_bank
@@ -38,9 +40,9 @@ PARSERS = {
     "FAILBACK": recovery.order_in,
     "CALENDAR": recovery.tests_in,
     "CONSISTENCY": lambda plan: bank_plans.places_in(plan, tuple(NEEDS)),
-    "ARCHITECTURE": bank_documents.architecture_in,
-    "RUNBOOK": bank_documents.runbook_in,
-    "TESTS": bank_documents.tests_in,
+    "ARCHITECTURE": rules.architecture_in,
+    "RUNBOOK": rules.runbook_in,
+    "TESTS": rules.tests_in,
 }
 # A plan, a place in it, and the old and current spelling of each choice there.
 CHOICES = [

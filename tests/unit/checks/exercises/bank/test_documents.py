@@ -9,8 +9,8 @@ from itertools import combinations, pairwise
 import pytest
 
 from faultlab.checks.documents import draw_architecture, show_runbook, show_tests
-from faultlab.checks.exercises.bank.bank_documents import KINDS, REGIONS, Part, architecture_in
 from faultlab.checks.exercises.bank.diagram.architecture import WIDTH, Drawing
+from faultlab.checks.exercises.bank.documents.rules import KINDS, REGIONS, Part, architecture_in
 
 LEDGER = {"what": "Keeps accounts.", "region": "both", "boundary": "vault", "encryption": "AES-256"}
 BANK = {"what": "Does it all.", "region": "both", "boundary": "vault", "calls": {"ledger": "debit and credit"}}

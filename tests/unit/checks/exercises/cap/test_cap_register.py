@@ -8,8 +8,8 @@ import pytest
 
 from autograder.calibration.loading import ANSWERS, mutants, tasks_of
 from faultlab.checks import judging
-from faultlab.checks.exercises.cap import cap_register as checks
-from faultlab.checks.exercises.cap.cap_register import Op, operations, read, write
+from faultlab.checks.exercises.cap.cap_register import checks
+from faultlab.checks.exercises.cap.cap_register.checks import Op, operations, read, write
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
 from faultlab.models import cap_register as model

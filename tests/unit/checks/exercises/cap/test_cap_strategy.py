@@ -5,11 +5,11 @@ import random
 
 import pytest
 
-from faultlab._format import latency, percent_down
 from faultlab.checks import judging
-from faultlab.checks.exercises.cap import strategies
-from faultlab.checks.exercises.cap import strategy_requirements as requirements
+from faultlab.checks.exercises.cap import plan_schema
+from faultlab.checks.exercises.cap.cap_strategy import requirements
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.formatting import latency, percent_down
 from faultlab.i18n import use_language
 from faultlab.models.cap_strategy import ANSWERED, KINDS, READ, Finding, Needs, Operation, Strategy, findings, simulate
 
@@ -113,7 +113,7 @@ def test_an_entry_of_another_name_costs_nothing(name):
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=KINDS)
 def test_a_plan_with_the_old_names_is_the_same_strategy(kind):
-    assert strategies.strategy_in(OLD_NAMES, kind) == strategies.strategy_in(RIGHT, kind)
+    assert plan_schema.strategy_in(OLD_NAMES, kind) == plan_schema.strategy_in(RIGHT, kind)
 
 
 def test_the_old_names_of_the_default_choices_still_work():

@@ -5,11 +5,11 @@ import pytest
 from autograder.calibration.harness import submission
 from autograder.calibration.loading import Candidate
 from faultlab.checks import judging
-from faultlab.checks.exercises.cap._ap_model import Model
-from faultlab.checks.exercises.cap._ap_swarm import APCrashSimulation, APSimulation
-from faultlab.checks.exercises.cap._cp_swarm import CPCrashSimulation, CPSimulation
-from faultlab.checks.judging._swarm.shrinking import Failure, shrink
+from faultlab.checks.exercises.cap.cap_register.ap_long_runs import APCrashSimulation, APSimulation
+from faultlab.checks.exercises.cap.cap_register.ap_model import Model
+from faultlab.checks.exercises.cap.cap_register.cp_long_runs import CPCrashSimulation, CPSimulation
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.checks.judging.swarm.shrinking import Failure, shrink
 from tests.answers import tasks
 
 REFERENCE = tasks()["cap_register"].reference

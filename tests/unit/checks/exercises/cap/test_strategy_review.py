@@ -6,13 +6,13 @@ from itertools import pairwise
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks._designs import design_of
 from faultlab.checks.cap_strategy import strategy_report
-from faultlab.checks.exercises.cap._starter import STARTER
-from faultlab.checks.exercises.cap._strategy_review import KINDS
-from faultlab.checks.exercises.cap.strategies import strategy_in
+from faultlab.checks.designs import design_of
+from faultlab.checks.exercises.cap.cap_strategy.review import KINDS
+from faultlab.checks.exercises.cap.cap_strategy.starter import STARTER
+from faultlab.checks.exercises.cap.plan_schema import strategy_in
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.models import _cap_month as month
+from faultlab.models import cap_month as month
 from faultlab.models.cap_strategy import ANSWERED, READ, Cut, simulate
 from tests.unit.checks.exercises.cap.test_cap_strategy import CLINICS, GAME, RIGHT
 

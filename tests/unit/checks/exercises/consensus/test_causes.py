@@ -8,9 +8,10 @@ import pytest
 from autograder.calibration.harness import Bench
 from autograder.calibration.loading import candidates, tasks_of
 from faultlab.checks import judging
-from faultlab.checks.exercises.consensus import raft, raft_diagnosis
-from faultlab.checks.exercises.consensus.paxos_rules import handled
-from faultlab.checks.exercises.consensus.raft_view import RAFT
+from faultlab.checks.exercises.consensus.paxos.rules import handled
+from faultlab.checks.exercises.consensus.raft import checks as raft
+from faultlab.checks.exercises.consensus.raft import diagnosis
+from faultlab.checks.exercises.consensus.raft.view import RAFT
 from faultlab.checks.exercises.consensus.searching import CachedRemote
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models.raft import Raft
@@ -62,7 +63,7 @@ def test_without_a_known_cause_the_card_has_only_the_symptom():
 
 
 def test_a_crash_in_the_diagnosis_does_not_return_the_points(monkeypatch):
-    monkeypatch.setattr(raft_diagnosis, "violations", lambda *_arguments: 1 / 0)
+    monkeypatch.setattr(diagnosis, "violations", lambda *_arguments: 1 / 0)
     assert verdict_on("votes_twice", "raft.election_safety", ["rivals", "ABCDE"]).status == judging.WRONG
 
 
@@ -71,7 +72,7 @@ def test_correct_nodes_are_never_blamed(answer, monkeypatch):
     traces = []
     monkeypatch.setattr(raft, "consistent", lambda _t, trace, _answers: traces.append(trace))
     assert verdict_on(answer, "raft.faults", ["faults", 17])
-    assert raft_diagnosis.violations(traces[0], RAFT) == []
+    assert diagnosis.violations(traces[0], RAFT) == []
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import pytest
 from autograder.calibration import loading
 from autograder.calibration.harness import Bench, submission
 from faultlab.checks import judging
-from faultlab.checks.exercises.consensus import _prerequisites
+from faultlab.checks.exercises.consensus import prerequisites
 from faultlab.checks.judging.play import play_once
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 
@@ -61,7 +61,7 @@ def hidden_status(check, edits):
     ids=["hashes its calls", "runs an overtaken request"],
 )
 def test_the_large_cases_enforce_the_rules_for_retries(edits, monkeypatch):
-    monkeypatch.setattr(_prerequisites, "all_pass", lambda *_args: True)  # they take seconds
+    monkeypatch.setattr(prerequisites, "all_pass", lambda *_args: True)  # they take seconds
     assert hidden_status("raft.sessions", edits) == judging.WRONG
 
 

@@ -8,9 +8,8 @@ import pytest
 
 from autograder.calibration.loading import ANSWERS
 from faultlab.checks import judging
-from faultlab.checks.exercises.consensus import paxos as checks
-from faultlab.checks.exercises.consensus import paxos_rules
-from faultlab.checks.exercises.consensus.paxos_rules import breaches, handled, least_wait_s, promises, well_formed
+from faultlab.checks.exercises.consensus.paxos import checks, rules
+from faultlab.checks.exercises.consensus.paxos.rules import breaches, handled, least_wait_s, promises, well_formed
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
 from faultlab.models import paxos as model
@@ -206,7 +205,7 @@ def test_every_sentence_is_said_in_russian():
     use_language("ru")
     verdict = verdict_on("paxos.promise", acceptor=PromisesAll)
     assert verdict.message.startswith("Правило 3: узел a1 дал обещание в раунде (2, 'p2')")
-    assert all("а" <= word[0].lower() <= "я" for word in paxos_rules.words().values())
+    assert all("а" <= word[0].lower() <= "я" for word in rules.words().values())
 
 
 # Single handlers

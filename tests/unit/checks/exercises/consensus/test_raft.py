@@ -6,8 +6,10 @@ import threading
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.consensus import _probes, raft, raft_view
-from faultlab.checks.exercises.consensus.raft_situations import ELECTABLE
+from faultlab.checks.exercises.consensus import probes
+from faultlab.checks.exercises.consensus.raft import checks as raft
+from faultlab.checks.exercises.consensus.raft import view as raft_view
+from faultlab.checks.exercises.consensus.raft.situations import ELECTABLE
 from faultlab.checks.judging import play
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import raft_stages
@@ -386,7 +388,7 @@ def test_every_step_of_a_schedule_is_a_known_situation_story_or_run(name):
     made = [case for seed in SEEDS for case in check.hidden_cases(seed)]
     assert made == [case for seed in SEEDS for case in check.hidden_cases(seed)]
     for what, value in (step for schedule in [*check.examples, *made] for step in schedule):
-        if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES | _probes.PROBES:
+        if what in raft.SITUATIONS or what in raft.STORIES or what in raft.CASES | probes.PROBES:
             assert sorted(value) == list(raft.NAMES)
         else:
             assert type(what) is str and type(value) is int

@@ -7,7 +7,7 @@ import pytest
 from autograder.calibration import loading
 from autograder.calibration.harness import submission
 from faultlab.checks import judging
-from faultlab.checks.exercises.consensus import _raft_timers, raft_decisions
+from faultlab.checks.exercises.consensus.raft import rules, timers
 from faultlab.checks.judging import play
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.models import raft_stages
@@ -16,7 +16,7 @@ from faultlab.workspace.material import ROOT
 
 (TASK,) = (task for task in loading.tasks_of("3.5-consensus") if task.name == "raft")
 ANSWERS = {candidate.name: candidate for candidate in loading.candidates(TASK)}
-CASES = {"raft.stable": _raft_timers.ELECTION_CASES, "raft.up_to_date": _raft_timers.REPLICATION_CASES}
+CASES = {"raft.stable": timers.ELECTION_CASES, "raft.up_to_date": timers.REPLICATION_CASES}
 CARDS = {
     "resets_on_any_higher_term": "A reset its timer just because B's `vote` response carried a higher term (2).",
     "resets_when_a_candidate_steps_down": "carried a higher term (2).",
@@ -42,12 +42,12 @@ def class_of(name, check):
 
 def test_the_cases_deliver_every_message_that_must_leave_the_timer_alone():
     seen = set()
-    for case in _raft_timers.CASES.values():
+    for case in timers.CASES.values():
         clients = raft_stages.asking(*(step[1] for step in case.script if step[0] == "ask"))
         trace = raft_stages.story(dict.fromkeys(case.nodes.split(), Raft), case.script, clients)
-        assert list(_raft_timers.violations(trace)) == []
-        for step, before, _after in raft_decisions.transitions(trace):
-            if step.kind == "deliver" and not _raft_timers._may_reset(step, before):
+        assert list(timers.violations(trace)) == []
+        for step, before, _after in rules.transitions(trace):
+            if step.kind == "deliver" and not timers._may_reset(step, before):
                 term = step.given[1]
                 seen.add((before["role"], step.given[0], (term > before["term"]) - (term < before["term"])))
     for role in ("follower", "candidate"):

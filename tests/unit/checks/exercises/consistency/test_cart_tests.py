@@ -7,7 +7,7 @@ from contextlib import suppress
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.consistency import cart_tests, carts
+from faultlab.checks.exercises.consistency.cart import cart_tests, carts
 from faultlab.checks.judging import subject
 from tests.replicated import right, verdict_on
 

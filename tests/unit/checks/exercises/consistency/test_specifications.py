@@ -13,11 +13,16 @@ import pytest
 from autograder.calibration.harness import submission
 from autograder.calibration.loading import Candidate, tasks
 from faultlab.checks import judging
-from faultlab.checks.exercises.consistency import cart, carts, or_set, pn_counter, resolution, vector_clock
-from faultlab.checks.judging import replicas
-from faultlab.checks.judging.card import NOT_HERE
+from faultlab.checks.exercises.consistency.cart import carts
+from faultlab.checks.exercises.consistency.cart import checks as cart
+from faultlab.checks.exercises.consistency.or_set import checks as or_set
+from faultlab.checks.exercises.consistency.pn_counter import checks as pn_counter
+from faultlab.checks.exercises.consistency.resolution import checks as resolution
+from faultlab.checks.exercises.consistency.vector_clock import checks as vector_clock
+from faultlab.checks.judging.results.card import NOT_HERE
+from faultlab.checks.judging.specs import replicas
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.checks.judging.transfer import scalars, transmit
+from faultlab.checks.runtime.transfer import scalars, transmit
 from faultlab.workspace.material import ROOT
 from tests.replicated import verdict_on, with_schedule
 

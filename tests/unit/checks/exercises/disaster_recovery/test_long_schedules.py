@@ -3,9 +3,9 @@
 from autograder.calibration.harness import Bench
 from autograder.calibration.loading import Candidate
 from faultlab.checks import judging
-from faultlab.checks.exercises.disaster_recovery._failover_swarm import FailoverSimulation
-from faultlab.checks.judging._swarm.checks import generate
+from faultlab.checks.exercises.disaster_recovery.failover.long_runs import FailoverSimulation
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
+from faultlab.checks.judging.swarm.checks import generate
 from faultlab.models.fencing import FencingController
 from tests.answers import tasks
 

@@ -1,6 +1,6 @@
 """A plan on paper is held against itself."""
 
-from faultlab.checks.exercises.disaster_recovery.runbooks import System, contradictions
+from faultlab.checks.exercises.disaster_recovery.dr_plan.runbooks import System, contradictions
 from faultlab.models.failover import IN_TURN, TOGETHER
 
 TWO = ("Ann", "Bo")

@@ -16,7 +16,7 @@ from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import check, demo, judging
 from faultlab.checks.exercises.ledger.checks import RULES
 from faultlab.checks.judging import CheckFailed, Verdict, cell
-from faultlab.checks.judging.card import NOT_HERE
+from faultlab.checks.judging.results.card import NOT_HERE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import speaking
 from tests.services import postgres  # noqa: F401

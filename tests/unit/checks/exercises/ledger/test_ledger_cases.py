@@ -6,13 +6,13 @@ import random
 
 import pytest
 
-from faultlab._format import money
 from faultlab.checks import judging
 from faultlab.checks.exercises.ledger.audit import Entry, LedgerState, audit
 from faultlab.checks.exercises.ledger.cases import Step, lines_of, parse
 from faultlab.checks.exercises.ledger.model import Model, after_crash, after_race
 from faultlab.checks.exercises.ledger.processor import Processor, Record
 from faultlab.checks.exercises.ledger.runner import are_mirror_images
+from faultlab.formatting import money
 from faultlab.i18n import speaking
 
 ALICE = 'account("alice", balance=100)'

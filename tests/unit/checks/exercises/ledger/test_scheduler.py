@@ -14,9 +14,9 @@ from autograder.judge.runner import GuardedChannel
 from faultlab.checks.exercises.ledger import lane
 from faultlab.checks.exercises.ledger.scheduler import Call, QueryError
 from faultlab.checks.exercises.ledger.steps import Statement
-from faultlab.checks.judging import sql_service
 from faultlab.checks.judging.subject import Subject, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import Failed
+from faultlab.checks.runtime import sql_service
 from tests.services import Processor, Service, postgres, start  # noqa: F401
 
 pytestmark = pytest.mark.usefixtures("postgres")

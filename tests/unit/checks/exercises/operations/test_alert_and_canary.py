@@ -8,7 +8,11 @@ import pytest
 
 from autograder.calibration import harness, penalties
 from faultlab.checks import judging
-from faultlab.checks.exercises._operations import _alert, _canary, _month, _reordering, _rollout
+from faultlab.checks.exercises.operations import reordering
+from faultlab.checks.exercises.operations.alert import checks as alert
+from faultlab.checks.exercises.operations.alert import month as alert_month
+from faultlab.checks.exercises.operations.canary import checks as canary
+from faultlab.checks.exercises.operations.canary import rollout
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from tests.answers import answers, tasks
 
@@ -29,9 +33,9 @@ def test_the_workbooks_example_fires_and_resets_when_the_workbook_says():
     def should_page(counts, slo):
         return all(failed / requests > 14.4 * (1 - slo) for requests, failed in (counts(60), counts(5)))
 
-    month = _month.Month(slo=0.999, peak_per_hour=600_000, days=1, seed=1)
+    month = alert_month.Month(slo=0.999, peak_per_hour=600_000, days=1, seed=1)
     month.incident(day=1, hour=12, minutes=10, error_rate=0.15)
-    start = _month.DAY_MIN + 12 * 60
+    start = alert_month.DAY_MIN + 12 * 60
     # The hourly average crosses the threshold during the sixth minute, and the 15th is the first without a page.
     assert month.pages(should_page) == [[start + 6, start + 14]]
 
@@ -41,9 +45,9 @@ def test_a_healthy_month_has_the_stated_traffic_and_burn_rate():
 
     def watch(counts, slo):
         minutes.append(counts(1)[0])
-        days.append(counts(_month.DAY_MIN))
+        days.append(counts(alert_month.DAY_MIN))
 
-    assert _month.Month(slo=0.999, peak_per_hour=60_000, days=2, seed=1).pages(watch) == []
+    assert alert_month.Month(slo=0.999, peak_per_hour=60_000, days=2, seed=1).pages(watch) == []
     assert (min(minutes), max(minutes)) == pytest.approx((500, 1000), abs=1)
     requests, failed = days[-1]
     assert failed / requests / 0.001 == pytest.approx(0.4, abs=0.05)
@@ -51,20 +55,20 @@ def test_a_healthy_month_has_the_stated_traffic_and_burn_rate():
 
 @pytest.mark.parametrize("peak_per_hour", range(20, 31))
 def test_a_stray_incident_fails_at_most_three_requests(peak_per_hour):
-    requests = _month._one_day_of_requests(peak_per_hour)
-    failed = {sum(requests[start : start + _alert.STRAY_MIN]) for start in range(0, _month.DAY_MIN, 60)}
+    requests = alert_month._one_day_of_requests(peak_per_hour)
+    failed = {sum(requests[start : start + alert.STRAY_MIN]) for start in range(0, alert_month.DAY_MIN, 60)}
     assert max(failed) <= 3 and min(failed) >= 1
 
 
 @pytest.mark.parametrize(("trials", "chance"), [(40, 0.01), (1000, 0.015), (19_000, 0.05)])
 def test_the_sampled_counts_have_a_binomial_mean_and_variance(trials, chance):
     rng = random.Random(1)
-    counts = [_rollout._binomial(trials, chance, rng) for _draw in range(10_000)]
+    counts = [rollout._binomial(trials, chance, rng) for _draw in range(10_000)]
     assert statistics.fmean(counts) == pytest.approx(trials * chance, rel=0.05)
     assert statistics.variance(counts) == pytest.approx(trials * chance * (1 - chance), rel=0.06)
 
 
-@pytest.mark.parametrize(("topic", "spec"), [("alert", _alert.Alert), ("canary", _canary.Canary)])
+@pytest.mark.parametrize(("topic", "spec"), [("alert", alert.Alert), ("canary", canary.Canary)])
 def test_the_reference_passes_every_hidden_case_and_none_is_outside_the_contract(topic, spec, monkeypatch):
     assumptions = []
     monkeypatch.setattr(spec, "assume", lambda self, condition: assumptions.append(condition))
@@ -93,7 +97,7 @@ def test_a_pasted_case_outside_the_contract_is_reported_as_such(name, case):
 
 def test_random_sampling_is_not_mistaken_for_state():
     rng = random.Random(1)
-    assert _reordering.order_dependent(range(100), lambda _input: rng.random() < 0.5) is None
+    assert reordering.order_dependent(range(100), lambda _input: rng.random() < 0.5) is None
 
 
 @pytest.mark.parametrize(("accuracy", "passes"), [(0.95, True), (0.6, False)])
@@ -120,5 +124,5 @@ def test_a_misspelled_decision_is_shown_on_the_card():
 
 @pytest.mark.parametrize("record", [None, "pages", [[1]], [[1, "2"]], [("'promote'", 1, (1, 2), (1, 2, 3))] * 50])
 def test_a_malformed_record_is_rejected(record):
-    assert not _alert.is_list_of_pages(record)
-    assert _canary.parse_decisions(record) is None
+    assert not alert.is_list_of_pages(record)
+    assert canary.parse_decisions(record) is None

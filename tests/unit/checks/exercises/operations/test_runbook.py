@@ -4,9 +4,9 @@ import pytest
 
 from autograder.calibration import harness, loading, penalties
 from faultlab.checks import judging
-from faultlab.checks.exercises._operations import _runbook
+from faultlab.checks.exercises.operations.drill import rules
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
-from faultlab.models._oncall.incidents import built_in
+from faultlab.models.oncall.incidents import built_in
 from faultlab.widgets import oncall_drill
 from tests.answers import code_of, tasks
 
@@ -21,7 +21,7 @@ def mutant(name):
 
 
 def test_each_level_plays_all_four_of_its_kinds():
-    for level, kinds in _runbook.EXAMPLE_SEEDS.items():
+    for level, kinds in rules.EXAMPLE_SEEDS.items():
         assert list(kinds) == [name for name, incident in built_in().items() if incident.level == level]
         assert len(kinds) == 4
 

@@ -5,7 +5,7 @@ import inspect
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.replication.cases import CASES, HOLDS
+from faultlab.checks.exercises.replication.hunt.rules import CASES, HOLDS
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from tests.answers import code_of, tasks
 

@@ -7,7 +7,7 @@ import pytest
 from autograder.calibration import loading
 from autograder.calibration.harness import Bench
 from faultlab.checks import judging
-from faultlab.checks.exercises.replication._takeover_swarm import TakeoverSimulation
+from faultlab.checks.exercises.replication.takeover.long_runs import TakeoverSimulation
 from faultlab.checks.judging.subject import named
 from tests.answers import answers, tasks
 

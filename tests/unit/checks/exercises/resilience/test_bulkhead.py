@@ -8,8 +8,8 @@ import re
 import pytest
 
 from faultlab.checks import judging
-from faultlab.checks.exercises.resilience import bulkhead as checks
-from faultlab.checks.exercises.resilience.bulkhead_schema import scaled_to_fit
+from faultlab.checks.exercises.resilience.bulkhead import checks
+from faultlab.checks.exercises.resilience.plan_schema import scaled_to_fit
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
 from faultlab.models.bulkhead import Design, PoolSpec, simulate

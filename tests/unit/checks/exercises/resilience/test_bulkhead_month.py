@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from faultlab.checks._designs import design_of
-from faultlab.checks.exercises.resilience import _month
-from faultlab.checks.exercises.resilience.bulkhead import MACHINE, TRAFFIC
-from faultlab.checks.judging._in_kernel import find_check, judge_here
+from faultlab.checks.designs import design_of
+from faultlab.checks.exercises.resilience.bulkhead import month
+from faultlab.checks.exercises.resilience.bulkhead.checks import MACHINE, TRAFFIC
+from faultlab.checks.judging.in_kernel import find_check, judge_here
 from faultlab.models.bulkhead import Design, PoolSpec, Scenario, simulate
-from faultlab.widgets._workbench.source import changed
+from faultlab.widgets.workbench.source import changed
 from tests.answers import tasks
 
 API, REPORTS, ADMIN = range(3)  # the reference solution's pools
@@ -86,22 +86,22 @@ def test_an_infinite_loop_starves_only_the_pools_that_share_its_cpu():
     plan = plan_with(REPORTS, cpu_share=None)
     assert is_green(plan, "month")
     design = Design.from_data(changed(plan, ("pools", ADMIN, "cpu_share"), None))
-    failed = {name: [failure.failed for failure in _month.failures(design, name, TRAFFIC)] for name in TRAFFIC}
+    failed = {name: [failure.failed for failure in month.failures(design, name, TRAFFIC)] for name in TRAFFIC}
     assert failed == {"api": [], "reports": [90], "admin": [60]}
 
 
 def test_a_leak_kills_every_workload_in_its_pool():
     design = Design.from_data(changed(plan_with(API), ("routes", "admin"), "api"))
-    causes = [str(failure) for failure in _month.failures(design, "admin", TRAFFIC)]
+    causes = [str(failure) for failure in month.failures(design, "admin", TRAFFIC)]
     assert 'Memory leak: a leak in api kills pool "api", which also serves admin.' in causes
 
 
 @pytest.mark.parametrize("queue", [0, 8, 20])
 def test_the_formula_for_a_stall_is_close_to_the_simulator(queue):
     design = Design((PoolSpec("api", 20, queue, connections=8),), {"api": "api"})
-    api = replace(TRAFFIC["api"], hangs=((1, 1 + _month.STALL_S),))
+    api = replace(TRAFFIC["api"], hangs=((1, 1 + month.STALL_S),))
     arrivals = [(n / api.rate_per_s, api, api.wait_s) for n in range(200)]
     simulated = simulate(design, Scenario((api,), 2, MACHINE), arrivals=arrivals).classes["api"].rejected
-    failures = _month.failures(design, "api", TRAFFIC)
+    failures = month.failures(design, "api", TRAFFIC)
     computed = sum(one.failed / len(one.event.days) for one in failures if one.event.label == "Brief stall")
     assert computed == pytest.approx(simulated, abs=2)

@@ -10,8 +10,10 @@ import pytest
 from autograder.calibration import loading
 from autograder.calibration.harness import Bench
 from faultlab.checks import judging
-from faultlab.checks.exercises.resilience import retry, retry_live, retry_policies
-from faultlab.checks.judging.card import NOT_HERE
+from faultlab.checks.exercises.resilience.retry import checks as retry
+from faultlab.checks.exercises.resilience.retry import live
+from faultlab.checks.exercises.resilience.retry import policies as retry_policies
+from faultlab.checks.judging.results.card import NOT_HERE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.i18n import use_language
 from faultlab.models import retry as model
@@ -81,7 +83,7 @@ def test_only_the_server_checks_need_threads(monkeypatch):
 
     monkeypatch.setattr(lanes, "are_stacks", lambda: True)
     monkeypatch.setattr(lanes, "start", no_threads)
-    monkeypatch.setattr(retry_live, "start", retry_live.start.__wrapped__)
+    monkeypatch.setattr(live, "start", live.start.__wrapped__)
     bench = Bench(TASK, ANSWERS["reference"])
     statuses = {name: bench.judge(judging.find(name), []).status for name in TASK.objects}
     assert statuses == {name: judging.RIGHT if name in OFFLINE else NOT_HERE for name in TASK.objects}
@@ -167,5 +169,5 @@ def test_a_duplicate_receipt_is_counted_at_the_server():
 
 
 def test_a_flaky_server_is_a_grader_error(monkeypatch):
-    monkeypatch.setattr(retry_live, "run_scenario", lambda *args: False)
+    monkeypatch.setattr(live, "run_scenario", lambda *args: False)
     assert card("reference", "redis_server").status == judging.GRADER_ERROR

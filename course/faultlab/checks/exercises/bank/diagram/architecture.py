@@ -14,15 +14,15 @@ from typing import Any
 
 from markupsafe import Markup
 
-from faultlab import _html
-from faultlab._html import tag
-from faultlab.checks.exercises.bank import bank_documents
-from faultlab.checks.exercises.bank.bank_documents import CHANNEL, OUTSIDE, REGIONS, SERVICE, STORE, Part
+from faultlab import html_tags
 from faultlab.checks.exercises.bank.diagram.architecture_rows import COLUMNS, Row, place
 from faultlab.checks.exercises.bank.diagram.lettering import FONT, clipped, line_svg, width_px, wrap
 from faultlab.checks.exercises.bank.diagram.wiring import Place, Run, Street, Wire, Wiring
+from faultlab.checks.exercises.bank.documents import rules
+from faultlab.checks.exercises.bank.documents.rules import CHANNEL, OUTSIDE, REGIONS, SERVICE, STORE, Part
+from faultlab.checks.judging.plans.sheet import Report, Sheet
 from faultlab.checks.judging.schema import ValidationError
-from faultlab.checks.judging.sheet import Report, Sheet
+from faultlab.html_tags import tag
 from faultlab.i18n import _
 
 # All sizes are in pixels.
@@ -205,8 +205,8 @@ class Drawing:
             *(self._card(part, where, row) for row in self.plan.rows for part, where in row.cards),
             *(self._twins_box(index, row) for index, row in enumerate(self.plan.rows) if row.twins),
         ]
-        attributes = {"xmlns": _html.SVG_NAMESPACE, "font_family": FONT, "style": "max-width:1000px;display:block"}
-        return str(_html.image(label, self.width, self.height, map(Markup, shapes), **attributes))
+        attributes = {"xmlns": html_tags.SVG_NAMESPACE, "font_family": FONT, "style": "max-width:1000px;display:block"}
+        return str(html_tags.image(label, self.width, self.height, map(Markup, shapes), **attributes))
 
     def _frames(self) -> Iterator[str]:
         """Draw the frames of the regions and security boundaries, and the headings of the rows outside them."""
@@ -331,14 +331,14 @@ class Picture(Report):
 
     def _repr_mimebundle_(self, **kwargs: Any) -> dict[str, str]:
         bundle = super()._repr_mimebundle_(**kwargs)
-        diagram = _html.scrollable(tag("div", Markup(self.svg), style=f"min-width:{LEAST}px"))
-        return bundle | {"text/html": str(_html.without_math(diagram)) + bundle["text/html"]}
+        diagram = html_tags.scrollable(tag("div", Markup(self.svg), style=f"min-width:{LEAST}px"))
+        return bundle | {"text/html": str(html_tags.without_math(diagram)) + bundle["text/html"]}
 
 
 def draw_architecture(data: Any) -> Picture:
     """Draw `ARCHITECTURE`, and list its gaps below the diagram."""
     try:
-        document = bank_documents.architecture_in(data)
+        document = rules.architecture_in(data)
     except ValidationError as error:
         return Picture([Sheet._problem(str(error))])
     if document is None:

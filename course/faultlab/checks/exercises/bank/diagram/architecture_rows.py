@@ -12,8 +12,8 @@ from dataclasses import dataclass, field, replace
 from itertools import permutations, product
 from math import ceil
 
-from faultlab.checks.exercises.bank.bank_documents import CHANNEL, OUTSIDE, REGIONS, STORE, Part
 from faultlab.checks.exercises.bank.diagram.wiring import Place
+from faultlab.checks.exercises.bank.documents.rules import CHANNEL, OUTSIDE, REGIONS, STORE, Part
 
 COLUMNS = 4
 

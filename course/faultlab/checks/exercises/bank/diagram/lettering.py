@@ -4,7 +4,7 @@ The widths approximate Arial and Helvetica, in thousandths of the font size. A b
 each line also sets `textLength`, which makes the browser fit it to the width that we measured.
 """
 
-from faultlab._html import tag
+from faultlab.html_tags import tag
 
 FONT = "Arial, Helvetica, 'Liberation Sans', sans-serif"
 WIDTHS = {

@@ -1,0 +1,157 @@
+"""Append-only logs of manual scores: who changed what, when, and why.
+
+    grading/scores/entered.jsonl  scores and excusals for whole assignments; a student's last one is in effect
+    grading/scores/cells.jsonl    manual scores for single cells; the gradebook has the ones in effect
+
+Each line is a JSON list with all the changes of one save or import, so a crash loses either all of them or none.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import datetime
+import getpass
+import json
+import math
+import os
+import sys
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from autograder.grades.calendar import as_utc
+from autograder.grades.enrollment import EnrollmentError
+from faultlab.i18n import _
+
+ENTERED = "scores/entered.jsonl"
+CELLS = "scores/cells.jsonl"
+EXCUSED = "excused"
+# Appended to a line that a crash cut short, which tells it apart from a line that was corrupted later.
+TORN = b" #torn"
+
+Value = float | str | None  # a score, EXCUSED, or None for no score
+
+
+@dataclass(frozen=True)
+class Change:
+    """One change to one student's score, out of `points`."""
+
+    assignment: str
+    student: str
+    old: Value
+    new: Value
+    points: float
+    by: str  # the grader's name
+    source: str  # "command", "import", "view", "self", "formgrader", "rescaling", "resubmission", or "regrouping"
+    reason: str = ""
+    time: str = field(default_factory=lambda: datetime.datetime.now(datetime.UTC).isoformat(timespec="microseconds"))
+    # For a cell:
+    notebook: str = ""
+    cell: str = ""
+    is_extra_credit: bool = False
+    # For a whole assignment:
+    file: str = ""  # the name of the imported file, if any
+    is_exam: bool = False
+    notebook_state: str = ""  # `entered.notebook_state` when the score was entered
+
+    @property
+    def utc(self) -> datetime.datetime:
+        """The time as naive UTC, like nbgrader's."""
+        return as_utc(datetime.datetime.fromisoformat(self.time))
+
+
+_TYPES_BY_ANNOTATION = {"str": str, "bool": bool, "float": int | float, "Value": int | float | str | None}
+_FIELD_TYPES = {spec.name: _TYPES_BY_ANNOTATION[str(spec.type)] for spec in dataclasses.fields(Change)}
+_DEFAULTS = {spec.name: spec.default for spec in dataclasses.fields(Change)}
+
+
+def append(path: Path, changes: Sequence[Change]) -> None:
+    """Add these changes as one line, and wait until it's on the disk."""
+    if not changes:
+        return
+    line = dumps(changes) + b"\n"
+    if loads(line) is None:  # one such line would make the whole log unreadable
+        raise ValueError(f"Can't record an invalid score: {changes!r:.300}")
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with path.open("a+b") as file:
+        if sys.platform != "win32":
+            import fcntl
+
+            with contextlib.suppress(OSError):  # some network file systems have no locks
+                fcntl.flock(file, fcntl.LOCK_EX)
+        size = file.seek(0, os.SEEK_END)
+        file.seek(max(0, size - 1))
+        if file.read(1) not in (b"", b"\n"):  # a crash interrupted the previous write
+            file.seek(0)
+            last_line = file.read().rpartition(b"\n")[2]
+            ending = TORN + b"\n" if loads(last_line) is None else b"\n"
+            line = ending + line
+        file.write(line)
+        file.flush()
+        os.fsync(file.fileno())
+
+
+def read(path: Path) -> list[Change]:
+    """Return the changes, oldest first. Raises EnrollmentError rather than skip a corrupted line and change a grade."""
+    try:
+        lines = path.read_bytes().split(b"\n")
+    except (FileNotFoundError, NotADirectoryError):
+        return []
+    changes = []
+    for number, line in enumerate(lines, start=1):
+        parsed = loads(line)
+        is_torn = number == len(lines) or line.rstrip().endswith(TORN)  # every complete line ends in a line break
+        if parsed is not None:
+            changes += parsed
+        elif line.strip() and not is_torn:
+            location = f"{path}:{number}"
+            raise EnrollmentError(_("{path} is corrupted. Restore it from your latest backup.", path=location))
+    return changes
+
+
+def dumps(changes: Sequence[Change]) -> bytes:
+    records = []
+    for change in changes:
+        records.append({name: value for name, value in vars(change).items() if value != _DEFAULTS[name]})
+    return json.dumps(records, ensure_ascii=False).encode("utf-8", "backslashreplace")
+
+
+def loads(line: bytes) -> list[Change] | None:
+    try:
+        records = json.loads(line)
+        return [_parse_change(record) for record in records] if isinstance(records, list) else None
+    except (ValueError, TypeError, AttributeError, OverflowError, RecursionError):
+        return None
+
+
+def _parse_change(record: dict[str, Any]) -> Change:
+    known = {name: value for name, value in record.items() if name in _FIELD_TYPES}  # a later release may add keys
+    if not all(isinstance(value, _FIELD_TYPES[name]) for name, value in known.items()):
+        raise TypeError(record)
+    if known.get("cell"):
+        # Formgrader used to accept an infinite score. A cell's log is only history, so that reads as no score.
+        known |= {name: None for name in ("old", "new") if known.get(name) in (math.inf, -math.inf)}
+    change = Change(**known)
+    for value in (change.old, change.new, change.points):
+        is_finite_number = isinstance(value, int | float) and math.isfinite(value)
+        if not is_finite_number and value not in (None, EXCUSED):
+            raise ValueError(value)
+    datetime.datetime.fromisoformat(record.get("time", ""))  # raises if the time is missing or invalid
+    return change
+
+
+def grader_name(user: Any = None) -> str:
+    """Return the grader's name: the Jupyter `user` if that's a real login, and otherwise this process's user."""
+    # With only a token or a password, Jupyter invents a name such as "Anonymous Themisto".
+    if user is not None and not str(getattr(user, "name", "")).startswith("Anonymous "):
+        return str(getattr(user, "username", user))
+    return os.environ.get("JUPYTERHUB_USER") or os.environ.get("SUDO_USER") or login_name() or "?"
+
+
+def login_name() -> str:
+    try:
+        return getpass.getuser()
+    except (KeyError, OSError):  # a container may give its user no name
+        return ""

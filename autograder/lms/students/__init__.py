@@ -1,0 +1,1 @@
+"""Who the students are: rosters, names, and IDs."""

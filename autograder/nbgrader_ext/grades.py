@@ -1,0 +1,40 @@
+"""Where nbgrader's steps and pages get the grade record (`grades/record.py`)."""
+
+import contextlib
+from collections.abc import Iterator
+from pathlib import Path
+
+from nbgrader.api import Gradebook
+from traitlets.config import Config
+
+from autograder.grades import compute, gradebook, status, syllabus
+from autograder.grades.record import ClassGrades, Grade
+
+
+def of_class(config: Config, url: str, assignment: str | None = None) -> ClassGrades:
+    """Raises SyllabusError."""
+    folders = status.Folders(config)
+    rules = syllabus.load(Path(folders.root, syllabus.FILE))
+    with _open(url) as tables:
+        return compute.class_grades(tables, folders, rules, [assignment] if assignment else [])
+
+
+def of_student(config: Config, url: str, assignment: str, student: str) -> Grade | None:
+    """Return None for unrecorded work, a dropped student, or an unused assignment. Raises SyllabusError."""
+    folders = status.Folders(config)
+    rules = syllabus.load(Path(folders.root, syllabus.FILE))
+    with _open(url, (None, student)) as tables:
+        stored = list(status._recorded_rows(tables, folders, student, {assignment, *rules._free_days_limits}))
+    return compute.one_grade(stored, Path(folders.root, "grading"), rules, assignment)
+
+
+@contextlib.contextmanager
+def _open(url: str, only: tuple[None, str] | None = None) -> Iterator[gradebook.Gradebook | Gradebook]:
+    """Avoid nbgrader's models if possible, because listing the students through them sums every grade in the course."""
+    if url.startswith("postgresql"):
+        yield gradebook.read_postgres(url, only)
+    elif url.startswith("sqlite:///") and "?" not in url:
+        yield gradebook.read_gradebook(Path(url.removeprefix("sqlite:///")), only)
+    else:
+        with Gradebook(url) as models:
+            yield models

@@ -1,0 +1,45 @@
+"""Follows up when free late days move, since a change to one assignment can change the penalty on another."""
+
+from autograder.grades import score_summary
+from autograder.grades.late_charge import LateCharge
+from autograder.grades.text import score_of
+from autograder.workflow import grades, grading_state
+from autograder.workflow.course import Course
+from faultlab.i18n import N_, _
+
+
+def settle(course: Course) -> list[str]:
+    """Update the stored penalties and mark the feedback that shows the old days. Returns notes for staff.
+
+    The pages aren't regenerated, because that would release manual scores that a grader may still be working on."""
+    if not course.syllabus._free_days:
+        return []
+    moved: dict[str, list[str]] = {}
+    for grade in grades.read(course).grades:
+        if grade.entry:
+            continue
+        shown = _shown_charges(course, grade.assignment, grade.student)
+        if any(charge._replace(percent=grade.late.percent) != grade.late for charge in shown):
+            grading_state.outdate_feedback(course, grade.assignment, grade.student)
+            moved.setdefault(grade.assignment, []).append(grade.student)
+    if not moved:
+        return []
+    from autograder.workflow import deadlines  # imports nbgrader, which takes seconds
+
+    for name, students in moved.items():
+        deadlines.recalculate(course, name, students)
+    text = N_("The free late days of {names} have changed for {name}. Run `faultlab feedback {name}` to show them.")
+    return [_(text, name=name, names=", ".join(students)) for name, students in moved.items()]
+
+
+def score_line(course: Course, assignment: str, student: str) -> str:
+    """Format the score of work that has just got its feedback, with the free days that explain its penalty."""
+    row = grading_state.rows(course, (assignment, student))[0]
+    if row["late"] and (shown := _shown_charges(course, assignment, student)):
+        row["late_charge"] = shown[0]
+    return score_of(row)
+
+
+def _shown_charges(course: Course, assignment: str, student: str) -> list[LateCharge]:
+    pages = (course.grading / "feedback" / student / assignment).glob("*.html")
+    return [score_summary.read(page).get("late_charge", LateCharge()) for page in pages]

@@ -1,0 +1,1 @@
+"""The bank's policies for a network partition."""

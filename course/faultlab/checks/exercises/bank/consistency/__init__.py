@@ -1,0 +1,1 @@
+"""Read routing, and merging a profile."""

@@ -1,0 +1,1 @@
+"""The architecture, the runbook, and the test plan."""

@@ -1,0 +1,1 @@
+"""Backups, failover, and drills."""

@@ -1,0 +1,73 @@
+"""Controls and results that the bank's plans share."""
+
+from collections.abc import Callable, Mapping
+from copy import deepcopy
+from dataclasses import replace
+from math import ceil
+from typing import Any
+
+from faultlab.checks.exercises.bank.bank_plans import _OLD_KEYS
+from faultlab.checks.exercises.bank.inherited import PLANS
+from faultlab.checks.judging.plans.design_parts import as_typed
+from faultlab.checks.judging.schema import anything, map_of
+from faultlab.formatting import price
+from faultlab.i18n import _
+from faultlab.models.bank.month import DAYS
+from faultlab.quantities import DAY_S
+from faultlab.widgets.workbench.view import Action, Choice, Design, Group, Option, Path, Requirement, Span, View
+
+MONTH_S = DAYS * DAY_S
+
+
+def usd(amount: float) -> str:
+    return price(ceil(amount))
+
+
+def toggle(path: Path, label: str, note: str = "") -> Choice:
+    return Choice(path, label, [Option(False, _("No")), Option(True, _("Yes"), note)], default=False)
+
+
+def yes_or_no(label: str, is_met: bool) -> Requirement:
+    return Requirement(label, _("Yes") if is_met else _("No"), target=_("Yes"), is_met=is_met)
+
+
+def design(name: str, scenarios: Mapping[str, str], draw: Callable[[Any, str], View]) -> Design:
+    """Wrap `draw` so that it handles blank parts of the plan `name`, and keys from earlier releases."""
+
+    def view(plan: Any, scenario: str) -> View:
+        # A blank store is simply unprotected. Elsewhere, setting one key of a blank part would make it invalid.
+        filled = plan if name == "STORES" else _fill_blanks(plan, PLANS[name])
+        if filled == plan:
+            return as_typed(draw(plan, scenario), plan, _OLD_KEYS)
+        map_of(anything, PLANS[name], renamed=_OLD_KEYS)(plan, name)  # raises if a part is missing because of a typo
+        rendered = draw(filled, scenario)
+        fill_button = Action((), _("Fill in the inherited settings"), filled)
+        group = Group(_("Part of this plan is blank"), [], actions=[fill_button])
+        # The inherited settings may meet a requirement, but the checks give no credit for a blank.
+        blank = yes_or_no(_("Every setting is filled in"), False)
+        return replace(rendered, groups=[group], requirements=[blank, *rendered.requirements])
+
+    return Design(scenarios, view)
+
+
+def event_on(day: int, label: str) -> Span:
+    """Draw an ordinary event as a whole day, since a few seconds would be hard to see. Its label has no duration."""
+    return Span(label, day * DAY_S, (day + 1) * DAY_S, "up")
+
+
+def harm_on(day: int, label: str, length_s: float) -> Span:
+    """Draw what an event cost, to scale, on top of the event."""
+    noon_s = (day + 0.5) * DAY_S
+    return Span(label, noon_s, noon_s + length_s, "down")
+
+
+def _fill_blanks(plan: Any, inherited: Any) -> Any:
+    """Return `plan` with its blank values and missing sections taken from `inherited`. Other missing keys stay out."""
+    if plan in ({}, [], "", None):
+        return deepcopy(inherited)
+    if not (isinstance(plan, dict) and isinstance(inherited, dict)):
+        return plan
+    filled = {key: deepcopy(part) for key, part in inherited.items() if isinstance(part, dict)}
+    for key, part in plan.items():
+        filled[key] = _fill_blanks(part, inherited.get(_OLD_KEYS.get(key, key), part))
+    return filled

@@ -1,0 +1,1 @@
+"""The Paxos acceptor and proposer."""

@@ -1,0 +1,1 @@
+"""Predictions about a failing Raft cluster."""

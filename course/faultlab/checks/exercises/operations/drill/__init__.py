@@ -1,0 +1,1 @@
+"""The runbook for the on-call drills."""

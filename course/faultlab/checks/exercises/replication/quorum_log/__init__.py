@@ -1,0 +1,1 @@
+"""The quorum-replicated log."""

@@ -1,0 +1,1 @@
+"""Read routing with session guarantees."""

@@ -1,0 +1,1 @@
+"""The failover controller that loses no acknowledged write."""

@@ -1,0 +1,1 @@
+"""Retries, their budget, and their policies."""

@@ -1,0 +1,1 @@
+"""What the checks of plans share, on top of `judging.schema` and `judging.scoring`."""

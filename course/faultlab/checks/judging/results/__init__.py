@@ -1,0 +1,1 @@
+"""Showing verdicts: on a card, in the sidebar, and in an exercise's summary."""

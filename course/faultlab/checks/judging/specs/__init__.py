@@ -1,0 +1,1 @@
+"""Object and function tasks, checked against an executable specification."""

@@ -1,0 +1,188 @@
+// Shows an exercise with steps one page at a time. A page is a step, or a section that has no steps.
+
+import { editorOf, skipScrollingTo } from "./editor-pane.js";
+import { renderNow } from "./rendering.js";
+import { isScratch, markSeen, pendingDemo } from "./demos.js";
+import { action, h, icon, primary, redraw } from "./dom.js";
+import { config } from "./host.js";
+import { sectionsOf } from "./outline.js";
+import { currentStep, isRight } from "./steps.js";
+
+const createBar = (name) => h(`div.fx.fx-footer.fx-bar.fx-bar-${name}`, { "data-lm-suppress-shortcuts": "" });
+
+// A scratch cell appears wherever the cell above it does, which may be an answer that several steps share.
+function withScratchCells(cells, allCells) {
+  const shown = new Set(cells);
+  allCells.forEach((cell, index) => {
+    if (shown.has(allCells[index - 1]) && isScratch(cell)) shown.add(cell);
+  });
+  return shown;
+}
+
+export class Focus {
+  pages = [];  // each is a step, task, or section, plus its `task`, its `section`, and the set of cells `shown` with it
+  // The first cell of the page on the screen.
+  #pageStart = null;
+  #activeCell = null;
+  #lastAnswer = null;
+  // The cell that's pinned beside the instructions. There's none in a narrow window, or on a page that's only for reading.
+  editor = null;
+  #bars = { steps: createBar("steps"), next: createBar("next") };
+
+  constructor(exercise) {
+    this.exercise = exercise;
+    skipScrollingTo(exercise.panel.content, (cell) => cell === this.editor);
+    // The notebook would select the cell on this event, which moves things before the click ends.
+    exercise.panel.node.addEventListener("mousedown", (event) => {
+      const heading = event.target.closest('.fx-guided [data-fx-focus="folded"]');
+      if (!heading && !event.target.closest(".fx-bar, .fx-demo > .fx-footer > button")) return;
+      event.preventDefault();
+      event.stopPropagation();
+      if (heading) this.open(this.#pageToOpen(this.pages.filter(({ section }) => section.start.node === heading)));
+    }, { capture: true });
+    // JupyterLab makes only the active cell a tab stop.
+    exercise.panel.node.addEventListener("keydown", ({ key }) => {
+      if (key === "Tab" && this.editor) this.editor.node.tabIndex = 0;
+    }, { capture: true });
+    // Otherwise, focusing a control would add its cell to the selection.
+    exercise.panel.node.addEventListener("focusin", ({ target, relatedTarget }) => {
+      // Without a `relatedTarget`, it's only the window that has got the focus back.
+      if (relatedTarget && target.closest(".jp-Cell:not(.fx-editor)")) exercise.sidebar.uncoverNotebook();
+      if (target.closest(".fx-footer, .fl-workbench, .fl-oncall")) exercise.panel.content.deselectAll();
+    });
+  }
+
+  get page() { return this.pages.find(({ start }) => start === this.#pageStart) ?? this.pages[0]; }
+  get next() { return this.pages[this.pages.indexOf(this.page) + 1]; }
+  get task() { return this.page?.task ?? this.exercise.currentTask ?? this.exercise.tasks[0]; }
+
+  // The demo that has to run, or be skipped, before the rest of the page appears.
+  get gate() {
+    const { page } = this;
+    return page && !["failing", "done"].includes(page.state) ? pendingDemo(page.cells) : undefined;
+  }
+
+  // The sections with nothing to grade between this task and the next.
+  ungradedAfter({ start }) {
+    const taskBefore = (index) => this.pages.slice(0, index).findLast(({ task }) => task).task;
+    return this.pages.filter(({ task }, index) => !task && taskBefore(index).start === start);
+  }
+
+  #pageToOpen(pages) { return currentStep({ steps: pages }) ?? pages[0]; }
+
+  turnTo({ start }) {
+    this.#pageStart = start;
+    this.draw();
+  }
+
+  async open(page) {
+    const { cells, sidebar } = this.exercise;
+    this.turnTo(page);
+    sidebar.beginPage();
+    const { n, start, section, stubs = [], practiceLeft } = this.page;
+    await cells.reveal(practiceLeft || (n === 1 ? section.start : start));
+    if (stubs.length && !this.gate) await cells.edit(stubs[0].cell, { line: stubs[0].line, scroll: false });
+    this.exercise.draw();
+    this.exercise.scrollToWork();
+    sidebar.list.showTask(this.page.task);
+  }
+
+  #paginate() {
+    const { tasks, panel } = this.exercise;
+    if (!tasks.some(({ steps }) => steps.length)) return [];
+    const { widgets } = panel.content;
+    const sections = sectionsOf(widgets, "").filter(({ start }) => !start.hasClass("fx-summary"));
+    return sections.slice(sections.findLastIndex(({ start }) => start === tasks[0].start)).flatMap((section) => {
+      const task = tasks.find(({ start }) => start === section.start);
+      const parts = task?.steps.length ? task.steps : [task ?? section];
+      const introduction = section.cells.slice(0, Math.max(section.cells.indexOf(parts[0].start), 0));
+      const shownWith = (part) => withScratchCells([...introduction, ...part.cells, ...part.answers], widgets);
+      return parts.map((part) => ({ ...part, task, section, shown: shownWith(part) }));
+    });
+  }
+
+  // Search, the table of contents, and the keyboard can all select a hidden cell.
+  #followActiveCell({ activeCell: cell, widgets }) {
+    if (cell === this.#activeCell) return;
+    this.#activeCell = cell;
+    if (!this.page.shown.has(cell)) {
+      const owners = this.pages.filter(({ shown, section }) => shown.has(cell) && section.cells.includes(cell));
+      this.#pageStart = this.#pageToOpen(owners)?.start ?? this.#pageStart;
+    }
+    if (this.page.answers.includes(cell)) this.#lastAnswer = cell;
+    const isPastGate = () => this.gate && widgets.indexOf(cell) > widgets.indexOf(this.gate);
+    while (isPastGate() && this.page.shown.has(cell)) markSeen(this.gate);
+  }
+
+  draw() {
+    const notebook = this.exercise.panel.content;
+    this.pages = this.#paginate();
+    const hasMoved = notebook.activeCell !== this.#activeCell;
+    if (this.page) this.#followActiveCell(notebook);
+    const { page, gate } = this;
+    this.#pinEditor();
+    if (hasMoved && notebook.activeCell !== this.editor) this.exercise.sidebar.uncoverNotebook();
+    const paged = new Set(this.pages.flatMap(({ section }) => section.cells));
+    let visible = notebook.widgets.filter((cell) => page?.shown.has(cell));
+    if (gate) visible = visible.slice(0, visible.indexOf(gate) + 1);
+    // A step that has passed can fail from then on, even if the learner never opened it.
+    for (const { state, start } of this.pages) if (state === "done" || (start === page.start && !gate)) markSeen(start);
+    const headings = new Set(this.pages.map(({ section }) => section.start));
+    for (const cell of notebook.widgets) {
+      let visibility = "";
+      if (paged.has(cell) && !visible.includes(cell)) visibility = headings.has(cell) ? "folded" : "hidden";
+      if (cell === this.editor) visibility = "";
+      if (cell.node.dataset.fxFocus !== visibility) cell.node.dataset.fxFocus = visibility;
+      cell.toggleClass("fx-gate", cell === gate);
+    }
+    const headingsAndPage = notebook.widgets.filter((cell) => cell.node.dataset.fxFocus !== "hidden");
+    if (page) renderNow(notebook, headingsAndPage);
+    const isInColumn = (cell) => cell !== this.editor && !cell.hasClass("fx-folded");
+    if (page) this.#drawBars(page, gate ? [] : visible.filter(isInColumn));
+  }
+
+  #pinEditor() {
+    const { page, exercise: { isGuided, sidebar } } = this;
+    const editor = (page && isGuided && sidebar.isOpenBeside && editorOf(page, this.#lastAnswer)) || null;
+    if (editor === this.editor) return;
+    if (!this.editor?.isDisposed) this.editor?.removeClass("fx-editor");
+    editor?.addClass("fx-editor");
+    // A browser makes a scrolling box a tab stop. That would start editing, and the next Tab would indent the code.
+    editor?.ready.then(() => editor.editorWidget?.node.setAttribute("tabindex", "-1"));
+    this.editor = editor;
+    sidebar.layOut();
+  }
+
+  #drawBars(page, visible) {
+    const { exercise, next } = this;
+    const { say } = exercise;
+    const steps = page.task?.steps ?? [];
+    const tab = (step) => {
+      const properties = { title: step.title, "aria-current": step.n === page.n, onclick: () => this.open(step) };
+      return h("button", { type: "button", ...properties }, icon(step.state, say), say("step", step));
+    };
+    this.#bars.steps.style.visibility = exercise.isLoading ? "hidden" : "";
+    this.#placeBar("steps", steps.length > 1 && page.start, steps.map(({ state }) => state), () => steps.map(tab));
+
+    const isPassing = page.state === "done" || page.checks.every(isRight);
+    const needsCheck = page.checks.length > 0 && (!isPassing || page.task.isStale);
+    // On your own, this would be a second Check and grade beside the toolbar's.
+    const hasCheckButton = needsCheck && !(this.editor && config.role === "solo");
+    const check = () => exercise.runAnswer(this.page.checks[0].code, {});
+    const nextButton = needsCheck || page.state === "untouched" ? action : primary;
+    const destination = next?.section === page.section ? next : next?.section;
+    this.#placeBar("next", visible.at(-1), [needsCheck, hasCheckButton, page.state], () => [
+      hasCheckButton && primary("check", say(config.role === "solo" ? "grade" : "checkStep"), check),
+      next && nextButton("next", say("nextTask", destination), () => this.open(next)),
+    ]);
+  }
+
+  // Redraws a bar and moves it to the end of `cell`, or removes it if `cell` is falsy.
+  #placeBar(name, cell, inputs, build) {
+    const bar = this.#bars[name];
+    redraw(bar, [this.page.start.model.id, inputs], build);
+    bar.cell = cell;
+    if (!cell) bar.remove();
+    else if (bar.parentNode !== cell.node) cell.ready.then(() => bar.cell === cell && cell.node.append(bar));
+  }
+}
