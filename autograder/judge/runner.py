@@ -565,5 +565,5 @@ def _truncate(text: str) -> str:
 def replay(verdict: Verdict, subject: Subject, objects: list[str]) -> Verdict:
     """Rerun the test case of a saved verdict, for example on appeal. Deterministic code gets the same verdict."""
     case = list(verdict.schedule or [])
-    check = replace(judging.find(verdict.check), examples=[], generate=lambda rng: case, batch=1, _batch_cases=None)
+    check = replace(judging.find(verdict.check), examples=[], generate=lambda rng: case, batch=1, batches=())
     return judging.judge(check, subject, [named(name) for name in objects], hidden=True, seeds=[verdict.seed or 0])

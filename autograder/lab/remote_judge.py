@@ -32,7 +32,7 @@ def load_checks(test_sources: Sequence[str]) -> None:
 
 def _load_cases(check: Check) -> None:
     """Checks with a `pool` cache their test cases, so generating and parsing them now saves time after the click."""
-    cases = [*check.examples, *(check._batch_cases(0) if check._batch_cases else ())]
+    cases = [*check.examples, *(case for batch in check.batches for case in batch.cases(check.name, 0))]
     for seed in range(check.hidden):
         cases += check.hidden_cases(seed)
     if check.parse:

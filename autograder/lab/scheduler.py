@@ -43,7 +43,7 @@ def items_of(cells: Sequence[Cell], settings: Settings) -> list[Item]:
         if task not in TOPICS or not custom.is_built_in(name):
             return []
         check = find(name)
-        pool = (block, check.pool or (task if check._batch_cases else name))
+        pool = (block, check.pool or (task if check.batches else name))
         items.append(Item(position, block, cell.grade_id, task, pool, name in warm_up.SETUPS))
     return items
 

@@ -19,7 +19,6 @@ CLASS_ONLY = (
     "Nothing was submitted because the ID",
     "Submitted {name}. Once your instructor",
     "Waiting for your instructor to grade",
-    "Your copy of {name} has different tasks",
     "Your instructor hasn't released feedback",
     "Your instructor's grade",
     "Only course staff can do this",

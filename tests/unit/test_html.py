@@ -9,8 +9,6 @@ import networkx as nx
 import pytest
 from bs4 import BeautifulSoup
 
-from autograder.grades import final_grade
-from autograder.reports.progress import Progress, Sorry
 from faultlab import markup
 from faultlab.checks.exercises.bank.diagram.architecture import draw_architecture
 from faultlab.checks.judging.plans.design_report import design_report
@@ -82,11 +80,6 @@ def recording(text):
     return host(Recording(Path(), spec, [{"view": {"summary": text}}]), 0)
 
 
-def progress(text):
-    rows = [{"assignment": text, "status": "graded", "score": 1, "max_score": 2, "parts": ()}]
-    return Progress([], rows, final_grade.block_of([]), is_theirs=False, feedback=[(text, text)]).to_html()
-
-
 def line_chart(text):
     with chart(text, xlabel=text) as axes:
         axes.plot([1, 2], label=text)
@@ -115,8 +108,6 @@ RENDERERS = {
     "architecture": architecture,
     "tour": lambda text: tour.Card(text, [tour.Call(tour.Request(text, text, 5), [], text, None)])._repr_html_(),
     "recording": recording,
-    "progress": progress,
-    "no progress": lambda text: Sorry(text)._repr_mimebundle_()["text/html"],
     "chart": lambda text: displayed(line_chart, text),
     "graph": lambda text: displayed(draw_graph, nx.DiGraph([(text, "b", {"label": text})]), text, highlight_color=text),
     "sequence": lambda text: displayed(draw_sequence, [text, "b"], text, [text, (text, text), (text, "b", text)]),

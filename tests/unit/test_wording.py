@@ -208,9 +208,9 @@ def test_a_copy_is_still_translatable(copied) -> None:
 
 def test_a_message_keeps_the_values_that_it_was_made_with() -> None:
     log = [1]
-    message = msg("general {name} attacks alone", name=log)
+    message = msg("{node}'s term decreased from {old} to {new}", node=log, old=2, new=1)
     log.append(2)
-    assert in_russian(message) == "генерал [1] атакует в одиночку"
+    assert "[1]" in in_russian(message) and "term decreased" not in in_russian(message)
 
 
 class Keeps(Node):

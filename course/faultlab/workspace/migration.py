@@ -131,10 +131,10 @@ def read(data: bytes) -> Notebook | None:
 
 def _is_cell(cell: object) -> bool:
     match cell:
-        case {"cell_type": str(), "source": str() | list() as source, "metadata": dict(metadata)}:
+        case {"cell_type": str(), "source": str() | list() as source, "metadata": dict(metadata), **rest}:
             grading, structure = metadata.get("nbgrader", {}), metadata.get("faultlab", {})
             if isinstance(grading, dict) and isinstance(structure, dict):
-                names = cell.get("id"), metadata.get("id"), grading.get("grade_id"), structure.get("key")
+                names = rest.get("id"), metadata.get("id"), grading.get("grade_id"), structure.get("key")
                 return all(isinstance(text, str) for text in [*source, *(name for name in names if name is not None)])
     return False
 

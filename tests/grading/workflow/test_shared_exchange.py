@@ -206,7 +206,7 @@ def test_a_student_is_told_when_a_test_changed_after_they_fetched(school):
     school.edit(checksum="changed")
     school.edit("ru", checksum="changed")
     school.press(school.staff, "ReleaseAssignment", force=True)
-    assert "fetch counter --again" in learner.submit(school.student, "counter")[0]
+    assert "is out of date" in learner.submit(school.student, "counter")[0]
 
 
 @pytest.mark.parametrize("missing", ["inbound", "."])

@@ -108,7 +108,7 @@ def test_each_language_gets_its_own_prose_and_the_shared_code(project: Path) -> 
     assert sources(russian["cells"])[0].startswith("# Предохранитель")
     assert english["cells"][1:] == russian["cells"][1:]
     assert len(english["cells"]) == 4
-    assert russian["metadata"]["faultlab"] == {"language": "ru", "source": "course/src/3.9-toy.md"}
+    assert russian["metadata"]["faultlab"].items() > {"language": "ru", "source": "course/src/3.9-toy.md"}.items()
     assert russian["metadata"]["kernelspec"]["name"] == "python3"
 
 

@@ -24,6 +24,9 @@ PACKAGE = ROOT / "course" / "faultlab"
 STANDARD = set(sys.stdlib_module_names)
 IN_SANDBOX = {"faultlab.errors", "faultlab.sim", "faultlab.checks.runtime"}
 RUNTIME = sorted(PACKAGE.glob("checks/runtime/*.py"))
+REGISTERING = {
+    f"faultlab.checks.judging.{name}" for name in ("register", "register_spec", "registry", "specs.engine.add_spec")
+}
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 
 
@@ -107,7 +110,7 @@ LAYERS = [
     [f"faultlab.checks.exercises.{path.parent.name}" for path in PACKAGE.glob("checks/exercises/*/__init__.py")],
     ["faultlab.checks.judging", "faultlab.plots", "faultlab.workspace"],
     ["faultlab.widgets"],
-    ["faultlab.live"],
+    ["faultlab.live", "faultlab.quantities"],
     ["faultlab.models", "faultlab.checks.runtime", "faultlab.wording", "faultlab.formatting"],
     ["faultlab.sim", "faultlab.errors", "faultlab.i18n", "faultlab.atomic", "faultlab.console", "faultlab.markup"],
     ["faultlab.html_tags"],
@@ -148,8 +151,7 @@ def test_every_module_that_registers_checks_is_listed_as_a_topic() -> None:
     registering = {
         name.removeprefix("faultlab.checks.exercises.")
         for name, path in modules().items()
-        if path.name != "__init__.py"
-        and {f"faultlab.checks.judging.{name}" for name in ("register", "register_spec")} & {*imports(path)}
+        if path.name != "__init__.py" and REGISTERING & {*imports(path)}
     }
     loaded, files = [f"faultlab.checks.exercises.{module}" for module in TOPICS.values()], modules()
     for name in loaded:  # grows, because a topic's module may import others that register checks

@@ -92,7 +92,7 @@ def _plays(check: Check, subject: Subject, seeds: Sequence[int]) -> Iterator[_Pl
             if not check.pool:  # a pool's cases are counted where they run, which is only once
                 subject._tally["cases"] += 1
             yield case, seed, True, None
-    for batch in check.batches if seeds and check._batch_cases else ():
+    for batch in check.batches if seeds else ():
         for case in batch.cases(check.name, seeds[0]):
             yield case, seeds[0], True, batch
 

@@ -3,7 +3,7 @@
 import importlib
 import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import wraps
 
 from faultlab.checks.exercises import TOPICS
@@ -33,8 +33,6 @@ class Check:
     simplify: Callable[[Schedule], Iterable[Schedule]] | None = None
     parse: Callable[[str], Schedule] | None = None
     batches: Sequence[Batch] = ()
-    # The autograder's view of `batches`: all their cases for a number. Setting it to None turns them off.
-    _batch_cases: Callable[[int], Iterable[Schedule]] | None = None
 
     @property
     def _has_hidden_cases(self) -> bool:
@@ -56,11 +54,7 @@ def add(check: Check) -> None:
         raise ValueError(f"check {check.name!r} is registered twice")
     if not check.examples:
         raise ValueError(f"check {check.name!r} has no example")
-
-    def batch_cases(number: int) -> list[Schedule]:
-        return [case for batch in check.batches for case in batch.cases(check.name, number)]
-
-    CHECKS[check.name] = replace(check, _batch_cases=batch_cases if check.batches else None)
+    CHECKS[check.name] = check
 
 
 def register(

@@ -19,8 +19,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from faultlab import formatting
-from faultlab.checks.judging.plans import quantities
+from faultlab import formatting, quantities
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.formatting import brief

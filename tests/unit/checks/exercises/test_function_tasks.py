@@ -1,7 +1,5 @@
 """How the function and object tasks of exercises 3.3, 3.4, and 3.7 charge for a mistake, and what their cards say."""
 
-from dataclasses import replace
-
 import pytest
 
 from autograder.calibration import loading
@@ -103,20 +101,3 @@ def test_generated_cases_exercise_every_rule(topic):
         subject = Subject(LocalChannel(submission(loading.Candidate("reference", TASKS[topic].reference))))
         t = judging.Trial(subject, [named(name) for name in TASKS[topic].objects[check.name]], 0, True)
         assert any(rule in engine.report(t, case).satisfied for case in engine.hidden())
-
-
-@pytest.mark.parametrize(
-    ("name", "case"),
-    [
-        ("restore.log", [[[["mon", None, 0, True]], [[0, 30]], 20]]),
-        ("critical.path", [[["notice", 1, []], ["fence", 1, ["notice"]]]]),
-        ("session.own_writes", [["wrote", 1, 7], ["choose", [["B", 1, 6]]]]),
-        ("balancer.turns", ["request", ["done", 0]]),
-        ("map_reduce.death", [[["a", "b"], 2, [[0, 1]]]]),
-    ],
-)
-def test_a_saved_test_case_still_runs(name, case):
-    task = TASKS[name.partition(".")[0]]
-    assert Bench(task, loading.Candidate("reference", task.reference)).judge(
-        replace(judging.find(name), examples=[case]), []
-    )

@@ -216,7 +216,7 @@ def test_the_panel_reads_the_same_runbook_ttl_and_drills_as_the_checks():
     [
         (("region", "ttl"), 60, "no unit"),
         (("runbook",), ["detect"], "list of dicts"),
-        (("runbook", 1, "step"), "detect", "detect|notice"),
+        (("runbook", 1, "step"), "detect", "the same name"),
         (("runbook", 1, "step"), "reboot", "Unknown step"),
     ],
 )

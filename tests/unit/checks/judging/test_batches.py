@@ -30,7 +30,7 @@ assert all(map(registry.names, registry.TOPICS))
 
 def test_no_registered_check_is_replaced():
     result = subprocess.run([sys.executable, "-c", PRINT_REPLACED], capture_output=True, text=True, check=True)
-    assert {name.partition(".")[0] for name in result.stdout.split()} <= {"bulkhead", "consistency"}
+    assert not result.stdout
 
 
 @pytest.mark.parametrize("topic", TOPICS)

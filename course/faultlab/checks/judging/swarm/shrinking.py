@@ -1,7 +1,6 @@
 """Minimizes a failing schedule. The budget counts handler calls, not seconds, so every machine gets the same result."""
 
 from collections.abc import Sequence
-from functools import partial
 from typing import NamedTuple
 
 from faultlab.checks.judging.shrinker import OutOfBudget, Shrinker
@@ -23,7 +22,7 @@ def shrink(simulation: type[Simulation], t: Trial, failure: Failure) -> Failure:
     handlers_left = 0 if failure.violation.is_hang else HANDLERS_MAX  # each hang would cost a timeout
     nodes: Sequence[str] = ()
 
-    def attempt(schedule: Lines) -> Lines | None:
+    def attempt(schedule: list[str]) -> list[str] | None:
         nonlocal best, handlers_left, nodes
         if handlers_left <= 0:
             raise OutOfBudget
@@ -37,12 +36,12 @@ def shrink(simulation: type[Simulation], t: Trial, failure: Failure) -> Failure:
         if violation is None or violation.rule != best.violation.rule:
             return None
         best = _truncated(Failure(schedule, violation))
-        return best.schedule
+        return list(best.schedule)
 
     # The first line builds the cluster. An odd key that has nothing to do with the failure would mislead the learner.
-    Shrinker(best.schedule, attempt, runs_max=HANDLERS_MAX, keep=1).shrink(
+    Shrinker(list(best.schedule), attempt, runs_max=HANDLERS_MAX, keep=1).shrink(
         simpler_steps=lambda line: simpler(simulation, line, nodes),
-        simpler_cases=partial(with_plainer_key, simulation),
+        simpler_cases=lambda schedule: map(list, with_plainer_key(simulation, schedule)),
     )
     return best
 

@@ -89,7 +89,7 @@ def test_a_safety_violation_forfeits_the_check(check, plan):
         ("cap.balances", balances("reject"), 0.2),
         ("consistency.reads", dict.fromkeys(CONSISTENCY, "primary"), 0),
         ("consistency.reads", dict.fromkeys(CONSISTENCY, "any") | {"offers": "session"}, 0),
-        ("consistency.reads", dict.fromkeys(CONSISTENCY, "session"), 0.25),
+        ("consistency.reads", dict.fromkeys(CONSISTENCY, "session"), 0),
     ],
 )
 def test_a_thoughtless_plan_earns_little_or_nothing(check, plan, most):
@@ -131,9 +131,9 @@ def test_a_worse_plan_never_scores_higher(name):
 
 def test_more_correct_routes_never_score_lower():
     rng = random.Random(0)
-    by_count = {}
-    for _plan in range(40):
-        wrong = rng.sample(list(CONSISTENCY), rng.randint(0, 6))
-        plan = CONSISTENCY | {name: "any" if CONSISTENCY[name] != "any" else "primary" for name in wrong}
-        by_count.setdefault(len(wrong), []).append(credit("consistency.reads", plan))
-    assert all(min(by_count[n]) >= max(by_count[n + 1]) for n in range(6))
+    for _order in range(10):
+        plan, credits = dict(CONSISTENCY), [1]
+        for name in rng.sample(list(CONSISTENCY), len(CONSISTENCY)):
+            plan[name] = "any" if plan[name] != "any" else "primary"
+            credits.append(credit("consistency.reads", plan))
+        assert credits == sorted(credits, reverse=True) and credits[1] < 1 and credits[-1] == 0

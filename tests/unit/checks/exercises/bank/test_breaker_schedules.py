@@ -34,14 +34,14 @@ def judge(name, breaker, cases, hidden=False):
 
 
 def test_a_new_instance_may_restore_the_old_ones_state():
-    schedules = list(islice(workload.batch(0, has_odd_ids=True), 30))
+    schedules = list(islice(workload.batch(0), 30))
     verdict = judge("resilience.recovers", StaysOpenAfterRestart, schedules)
     assert verdict, verdict.message
 
 
 def test_a_snippet_reproduces_its_failure(monkeypatch):
     schedule = ["pay(3)", "restart()", "processor(sends='error')", "wait(5)", "pay(40)"]
-    monkeypatch.setattr(workload, "batch", lambda number, has_odd_ids: [schedule])
+    monkeypatch.setattr(workload, "batch", lambda number: [schedule])
     found = judge("resilience.loses_nothing", FailsOnLargeBacklog, [], hidden=True)
     case = judging.find(found.check).parse(found.snippet.split('"""')[1])
     assert case == ["processor(sends='error')", "pay(30)"]

@@ -53,7 +53,7 @@ def test_any_part_of_a_generated_case_is_judged_correctly():
 def test_generated_cases_exercise_every_rule():
     subject = subject_of()
     judging.judge(replace(judging.find("breaker.answers"), examples=[]), subject, OBJECTS, hidden=True)
-    (findings,) = subject.memo.values()
+    (findings,) = (value for value in subject.memo.values() if hasattr(value, "reports"))
     satisfied = {f"breaker.{rule}" for report in findings.reports.values() for rule in report.satisfied}
     assert satisfied >= set(SPECIFIED)
 
@@ -98,10 +98,10 @@ def test_the_card_gives_expected_and_actual_values(language, expected):
     assert verdict.message.startswith(expected) and len(verdict.log) == 6
 
 
-def test_a_test_case_from_a_saved_verdict_still_replays():
+def test_a_saved_test_case_in_a_retired_format_is_not_judged():
     check, case = judging.find("breaker.threshold"), [0, 1, 1, 1, 1, 1]
     verdicts = [play_once(check, subject_of(name), OBJECTS, case, 0, False) for name in ("reference", "one_too_late")]
-    assert [verdict.status for verdict in verdicts] == [judging.RIGHT, judging.WRONG]
+    assert [verdict.status for verdict in verdicts] == ["not checked here"] * 2
 
 
 def test_a_breaker_that_always_hangs_runs_only_once():

@@ -8,11 +8,11 @@ from typing import Any, NamedTuple
 from faultlab.checks.exercises.bank.bank_plans import route_in
 from faultlab.checks.exercises.bank.consistency.profile_merge import _TIE, ProfileMerge, _check_ties
 from faultlab.checks.exercises.bank.inherited import skip_if_untouched
-from faultlab.checks.judging import Schedule, Trial, register, register_spec
+from faultlab.checks.judging import Check, Schedule, Trial, register
 from faultlab.checks.judging.plans.shares import score_shares
-from faultlab.checks.judging.registry import CHECKS
 from faultlab.checks.judging.schema import ValidationError, parse_plan
 from faultlab.checks.judging.scoring import Requirement, target
+from faultlab.checks.judging.specs.engine import add_spec
 from faultlab.formatting import percent_up
 from faultlab.i18n import N_, _
 from faultlab.models.bank.reads import play
@@ -94,17 +94,17 @@ def reads(t: Trial, schedule: Schedule) -> float:
     return score_shares(t, [replace(results[name], is_safety=NEEDS[name] is MONEY) for name in names])
 
 
-register_spec(ProfileMerge)
-_DEVICES = CHECKS["consistency.devices"]
+def _with_ties(check: Check) -> Check:
+    """A specification judges one call at a time, but the rule for ties compares two."""
+
+    @wraps(check.run)
+    def run(t: Trial, case: Schedule) -> float | None:
+        credit = check.run(t, case)
+        if case == _TIE.splitlines():
+            _check_ties(t)
+        return credit
+
+    return replace(check, run=run) if check.name == "consistency.devices" else check
 
 
-# A specification judges one call at a time, but the rule for ties compares two, so it's added to the check here.
-@wraps(_DEVICES.run)
-def _devices(t: Trial, case: Schedule) -> float | None:
-    credit = _DEVICES.run(t, case)
-    if case == _TIE.splitlines():
-        _check_ties(t)
-    return credit
-
-
-CHECKS[_DEVICES.name] = replace(_DEVICES, run=_devices)
+add_spec(ProfileMerge, _with_ties)

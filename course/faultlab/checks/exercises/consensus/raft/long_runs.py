@@ -123,7 +123,7 @@ class RaftSimulation(Simulation):
         number = len(self.requests[client]) - age
         for name in self.resolve(node) if number > 0 else ():
             request, payload = f"{client}.{number}", self.requests[client][number - 1]
-            call = Call(request, client, name, payload, self.now_s, self.world.events, self.world.is_up(name))
+            call = Call(request, client, name, payload, self.now_s, self.world.events)
             self.calls[request] = call
             self.world.request(client, request, name, payload)
 

@@ -235,9 +235,10 @@ def _starvation_notes(design: Design, pool: PoolSpec) -> list[str]:
 
 def _register_with_hidden_seeds(name: str, run: Run) -> None:
     """All of these checks get the same seeds, so they can share runs and arrivals."""
-    check = f"bulkhead.{name}"
-    register(check, title=_TITLES[name], examples=[SEEDS], generate=_random_seeds, hidden=HIDDEN)(run)
-    registry.CHECKS[check] = replace(registry.CHECKS[check], pool="bulkhead.day")  # a pool of seeds, not of threads
+    check = registry.Check(
+        f"bulkhead.{name}", _TITLES[name], run, [list(SEEDS)], _random_seeds, HIDDEN, pool="bulkhead.day"
+    )
+    registry.add(check)
 
 
 def _random_seeds(rng: random.Random) -> Schedule:
