@@ -502,7 +502,7 @@ def test_an_older_copy_is_updated_as_it_opens_and_can_switch_languages(page, cou
         return nbformat.read(path, 4)
 
     exercise = open_operations(page)
-    notice = page.locator("#fl-notices [role=alert]")
+    notice = page.locator(".fx-updated")
     expect(notice).to_contain_text("Updated 3.8-operations.ipynb to the current version")
     assert (course.root / saved().metadata.faultlab_update.kept).read_bytes() == original
     exercise.button.click()

@@ -79,7 +79,7 @@ def test_an_old_exercise_is_updated_and_its_work_follows_the_language_link(page,
     page.goto(f"{site}/notebooks/index.html?path={EXERCISE}")
     until(page, LOADED)
     assert texts(page.evaluate(SHOWN)) == texts(published(EXERCISE)) | answers(old)
-    notice = page.locator("#fl-notices")
+    notice = page.locator(".fx-updated")
     expect(notice).to_contain_text(f"The previous version is in {COPY}.", timeout=PATIENCE_MS)
     entries, files = page.evaluate(STORED)
     assert files[COPY] == old

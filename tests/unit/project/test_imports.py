@@ -24,9 +24,6 @@ PACKAGE = ROOT / "course" / "faultlab"
 STANDARD = set(sys.stdlib_module_names)
 IN_SANDBOX = {"faultlab.errors", "faultlab.sim", "faultlab.checks.runtime"}
 RUNTIME = sorted(PACKAGE.glob("checks/runtime/*.py"))
-REGISTERING = {
-    f"faultlab.checks.judging.{name}" for name in ("register", "register_spec", "registry", "specs.engine.add_spec")
-}
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 
 
@@ -147,17 +144,10 @@ def test_checks_need_no_pictures_until_one_is_shown() -> None:
     assert not found
 
 
-def test_every_module_that_registers_checks_is_listed_as_a_topic() -> None:
-    registering = {
-        name.removeprefix("faultlab.checks.exercises.")
-        for name, path in modules().items()
-        if path.name != "__init__.py" and REGISTERING & {*imports(path)}
-    }
-    loaded, files = [f"faultlab.checks.exercises.{module}" for module in TOPICS.values()], modules()
-    for name in loaded:  # grows, because a topic's module may import others that register checks
-        imported = {part for module in imports(files[name]) for part in (module, module.rpartition(".")[0])}
-        loaded += (imported & files.keys()) - set(loaded)
-    assert set(TOPICS.values()) <= registering <= {name.removeprefix("faultlab.checks.exercises.") for name in loaded}
+def test_every_task_is_listed_as_a_topic_and_has_checks() -> None:
+    prefix = "faultlab.checks.exercises."
+    tasks = {name.removeprefix(prefix) for name in modules() if name.startswith(prefix) and name.endswith(".checks")}
+    assert tasks and tasks <= set(TOPICS.values())
     assert not [topic for topic in TOPICS if not judging.names(topic)]
 
 

@@ -46,7 +46,7 @@ def test_a_new_string_joins_its_folders_catalog_once(tmp_path, write):
 
 def test_a_new_panel_gets_its_own_catalog_even_if_it_reuses_a_string(tmp_path, write):
     awkward = 'Say "hi" \\ to\n{name}'
-    write("course/faultlab/widgets/_lease/__init__.py", f'_("Open")\nN_({awkward!r})\nngettext("a", "b", 2)\n')
+    write("course/faultlab/widgets/lease/__init__.py", f'_("Open")\nN_({awkward!r})\nngettext("a", "b", 2)\n')
     write("web/page/front.html.j2", '{{ say("Start") }}')
     list(messages.update(tmp_path))
     assert catalog(tmp_path, "panel-lease.po") == {awkward: "", ("a", "b"): ("", "", "")}

@@ -1,7 +1,7 @@
 // Says what changed when a notebook was brought up to date. workspace/migration.py leaves the text in its metadata.
 
+import { h, tool } from "./dom.js";
 import { config, jupyter, translator } from "./host.js";
-import { hideNotice, showNotice } from "./notices.js";
 
 const KEY = "faultlab_update";
 
@@ -12,15 +12,26 @@ export async function announceUpdate(panel) {
   if (typeof text !== "string" || panel.context.path.includes("work/kept/")) return;
   const { language } = Object(model.getMetadata("faultlab"));
   const say = await translator(["en", "ru"].includes(language) ? language : config.language);
-  const close = () => {
+  if (panel.isDisposed) return;
+
+  const buttons = [tool(say("openPrevious"), open), tool(say("close"), close)];
+  const content = h("div.fx.fx-updated", { role: "status" }, h("p", {}, text), buttons);
+  const banner = new (Reflect.get(jupyter, "Widget"))({ node: h("div", {}, content) });
+  // It goes above the notebook, where it can't cover a control. That layout sizes a row only by its minimum height.
+  const header = Reflect.get(panel, "contentHeader");
+  new ResizeObserver(() => {
+    banner.node.style.minHeight = `${content.offsetHeight}px`;
+    header.fit();
+  }).observe(content);
+  header.addWidget(banner);
+
+  function close() {
     model.deleteMetadata(KEY);
-    hideNotice(panel);
-  };
-  const open = () => {
+    banner.dispose();
+  }
+
+  function open() {
     close();
     return Reflect.get(jupyter, "app").commands.execute("docmanager:open", { path: config.prefix + kept });
-  };
-  if (panel.isDisposed) return;
-  showNotice(panel, text, { [say("openPrevious")]: open, [say("close")]: close });
-  panel.disposed.connect(() => hideNotice(panel));
+  }
 }
