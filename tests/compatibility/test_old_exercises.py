@@ -16,8 +16,12 @@ SOLVED = {release.name: read_json(release / "solved.json") for release in RELEAS
 COPIES = [(release, name) for release, exercises in SOLVED.items() for name in exercises]
 each_copy = pytest.mark.parametrize(("commit", "name"), COPIES)
 
-# The tasks whose reference answers from that release miss a rule that has been added since, in the example cases.
-OUTGROWN = {}
+# For each task, the latest release whose reference answer misses a rule that has been added since, in the examples.
+OUTGROWN = {
+    "e7b4640": {"cap_register", "raft_scenario", "cart"},
+    "9a5f952": {"pn_counter", "audit", "consistency"},
+    "61bdc56": {"cap_strategy", "bulkhead", "backup_plan", "dr_plan", "drill", "resilience", "recovery", "ledger"},
+}
 
 
 def published(name):
@@ -87,4 +91,6 @@ def test_an_old_answer_loses_points_only_to_a_new_rule(commit, name, tmp_path, m
     ] == []
     assert [verdict.message for verdict in judgement.verdicts.values() if verdict.status == "grader error"] == []
     losing = {verdict.check.partition(".")[0] for verdict in judgement.verdicts.values() if verdict.fraction < 1}
-    assert losing == OUTGROWN.get((commit, name), set())
+    since = list(SOLVED)[list(SOLVED).index(commit) :]
+    tasks = {verdict.check.partition(".")[0] for verdict in judgement.verdicts.values()}
+    assert losing == tasks & {task for release in since for task in OUTGROWN.get(release, ())}
