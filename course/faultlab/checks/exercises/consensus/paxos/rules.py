@@ -1,6 +1,6 @@
 """The contract of the Paxos exercise, as it can be seen from outside: by messages, answers and timers, never by fields.
 
-Two ways to judge (`checks/paxos.py` has the runs and searches that are judged).
+Two ways to judge (`checks.py` has the runs and searches that are judged).
 
 1. `breaches` walks through the trace of a run, handler by handler, and holds each one to the rules of the contract. It
    knows what the node had been told by then, so it sees a broken rule at once, also where no harm comes of it.
