@@ -154,7 +154,7 @@ export async function bringUpToDate(path, options) {
       signal.throwIfAborted();
       python ??= new Worker(new URL("worker.js", import.meta.url), { type: "module" });
       const reply = await migrate(python, { ...request, kept: copyPath });
-      if (!reply) throw new Error(`${source.path} is damaged.`);
+      if (!reply) throw new Error(`${source.path} is corrupt.`);
       const kept = reply.keepsOriginal ? copyPath : null;
       if (!(await store(path, plan, reply.content, kept, signal))) continue;
       if (recall("last") === source.path) recordWorkIn(path);

@@ -20,7 +20,7 @@ class Request(TypedDict):
 
 
 def update(message: str) -> str:
-    """Reply with the notebook to store, and whether the original must be kept. The reply is null if it's damaged."""
+    """Reply with the notebook to store, and whether the original must be kept. The reply is null if it's corrupt."""
     request: Request = json.loads(message)
     copy = migration.read(json.dumps(request["copy"]).encode())
     if copy is None:
