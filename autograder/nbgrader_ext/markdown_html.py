@@ -24,6 +24,7 @@ USES_MAX = 3
 HIGHLIGHT_CHARS_MAX = 30_000
 # A relative link would lead into the grader's own server.
 SAFE_LINKS = ("http://", "https://", "mailto:", "#")
+ENTITY = re.compile(r"&#?\w+;")  # unlike HTML, Markdown needs the semicolon, so "?a=1&region=eu" stays as it is
 COMMENT = re.compile(r"<!--((?!-->).)*-->", re.DOTALL)
 # TeX macros that set links, CSS, or attributes, load code, or change how later formulas look.
 UNSAFE_TEX = re.compile(
@@ -52,7 +53,7 @@ class Renderer(IPythonRenderer):
         return "" if COMMENT.fullmatch(source.strip()) else f"<p>{html.escape(source)}</p>"
 
     def text(self, text: str) -> str:
-        return html.escape(html.unescape(text))
+        return html.escape(ENTITY.sub(lambda match: html.unescape(match[0]), text))
 
     def heading(self, text: str, level: int, **attributes: object) -> str:
         return str(super().heading(text, min(6, level + self._top_heading - 1), **attributes))
@@ -77,7 +78,6 @@ class Renderer(IPythonRenderer):
         return str(super().image(text or _("image"), url, title))
 
     def link(self, text: str, url: str, title: str | None = None) -> str:
-        url = html.unescape(url)
         if not url.lower().startswith(SAFE_LINKS):
             return text
         new_tab = "" if url.startswith("#") else ' target="_blank" rel="noopener noreferrer"'

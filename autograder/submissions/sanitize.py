@@ -24,7 +24,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import cast
 
 from autograder.submissions import cell_copies, formatting, images, instructions
@@ -253,12 +253,14 @@ def _bring_up_to_date(
         return cells
     findings.append(_(OUT_OF_DATE))
     migrated = []
-    for cell in update.notebook["cells"]:
+    for cell in cells_in(dict(update.notebook), limit=None):
+        if cell.claim in update.blanks:
+            continue  # The answer may be in another cell, so it must count as missing rather than as blank.
         # `instructions.py` quotes the question that a written answer responds to.
-        if question := update.old_questions.get(cell["id"]):
-            migrated.append(question)
+        if question := update.old_questions.get(cell.id or ""):
+            migrated += [replace(old, number=cell.number) for old in cells_in({"cells": [question]})]
         migrated.append(cell)
-    return list(cells_in({"cells": migrated}, limit=None))
+    return migrated
 
 
 # Which cell is which

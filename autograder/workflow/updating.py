@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import cast
 
 from autograder.submissions import files, released_files
-from autograder.workflow.course import Course
+from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_folder, atomic_write
 from faultlab.authoring import supporting
 from faultlab.i18n import N_, _
@@ -22,6 +22,8 @@ def update(course: Course, assignment: str, language: str | None = None, with_fi
     A supporting file that differs from the release may be the learner's work, so only `with_files` replaces it."""
     folder = course.work / assignment
     with builds.lock(folder):
+        if with_files:
+            _require_readable(course, assignment)
         migrations = dict(_migrations(course, assignment, language))
         if not migrations and not with_files:
             return []
@@ -48,6 +50,14 @@ def update(course: Course, assignment: str, language: str | None = None, with_fi
     if added := [name for path in new_files if (name := path.relative_to(folder).as_posix()) not in replaced]:
         notes.append(_("Added {names}.", names=released_files.listed(added)))
     return notes
+
+
+def _require_readable(course: Course, assignment: str) -> None:
+    for name in course.expected(assignment):
+        path = files.notebook_named(course.work / assignment, name)
+        if path and not migration.read(path.read_bytes()):
+            text = N_("{path} is corrupted, so it can't be updated. To keep it and get a blank copy, use --start-over.")
+            raise CourseError(_(text, path=course.shown(path)))
 
 
 def _copies(course: Course, assignment: str) -> Iterator[tuple[str, Path, migration.Notebook]]:

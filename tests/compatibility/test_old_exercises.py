@@ -94,3 +94,11 @@ def test_an_old_answer_loses_points_only_to_a_new_rule(commit, name, tmp_path, m
     since = list(SOLVED)[list(SOLVED).index(commit) :]
     tasks = {verdict.check.partition(".")[0] for verdict in judgement.verdicts.values()}
     assert losing == tasks & {task for release in since for task in OUTGROWN.get(release, ())}
+
+
+def test_a_written_answer_that_an_old_copy_lacks_is_left_for_manual_grading():
+    name, written = "3.5-consensus", "raft_scenario-reasons"
+    copy, versions = old_copy("4a4212a1", name), published(name)
+    copy["cells"] = [cell for cell in copy["cells"] if cell["id"] != written]
+    examined = sanitize.examine(json.dumps(copy).encode(), trusted_in(versions[0]), versions)
+    assert examined.doubtful == [written] and sanitize.OUT_OF_DATE in examined.findings

@@ -91,6 +91,8 @@ class Migration:
     is_translation: bool = False
     sections: list[str] = field(default_factory=list)  # the headings of those that changed, with "" for the opening
     copied: list[str] = field(default_factory=list)  # the names from rule 6
+    has_displaced_edits: bool = False  # by rule 4
+    blanks: set[str] = field(default_factory=set)  # the grade IDs of the answer cells that the copy didn't have
     # By grade ID, the text that preceded a written answer, if the question has changed since.
     old_questions: dict[str, Cell] = field(default_factory=dict)
 
@@ -103,6 +105,9 @@ class Migration:
         if self.sections:
             names = [_("“{title}”", title=title) if title else _("the opening cells") for title in self.sections]
             lines.append(_("Changed: {names}.", names=first_few(names, NAMES_SHOWN_MAX)))
+        if self.has_displaced_edits:
+            text = N_("Where you had edited a cell that changed, yours is below the new one, and may need its imports.")
+            lines.append(_(text))
         if self.copied:
             text = N_("A new cell defines {names}, because your code needs that earlier in the notebook now.")
             lines.append(_(text, names=first_few(self.copied, NAMES_SHOWN_MAX)))
@@ -125,6 +130,7 @@ def read(data: bytes) -> Notebook | None:
         return None
     match notebook:
         case {"cells": list(cells), "metadata": dict(metadata)} if isinstance(metadata.get("faultlab", {}), dict):
+            notebook["cells"] = cells = [{"metadata": {}, **cell} if isinstance(cell, dict) else cell for cell in cells]
             return notebook if all(map(_is_cell, cells)) else None
     return None
 
@@ -198,6 +204,10 @@ class _Published:
 
     def is_unedited(self, cell: Cell) -> bool:
         """Whether a cell is as the course published it, in this version or an earlier one."""
+        # An editor may end every cell with a line break.
+        return self._is_as_published(cell) or self._is_as_published({**cell, "source": _text(cell).removesuffix("\n")})
+
+    def _is_as_published(self, cell: Cell) -> bool:
         if _grading(cell):
             slot = self._by_key.get(_key(cell))
             starters = [] if slot is None else map(_text, self.slots[slot])
@@ -257,6 +267,11 @@ def _migrate(copy: Notebook, published: _Published, is_translation: bool) -> Mig
         migration.old_questions = _old_questions(cells, published, originals)
     stale = {slot for slot, title in enumerate(published.titles) if is_translation or title in migration.sections}
     placed = list(_arrange(cells, published, published.successors(cells, originals) | originals, stale))
+    migration.has_displaced_edits = any(
+        index is not None and _id(cell) == f"edited-{_id(cells[index])}" for cell, index in placed
+    )
+    absent = (cell for slot, cell in enumerate(published.cells) if slot not in originals)
+    migration.blanks = {_key(cell) for cell in absent if _grading(cell).get("solution")}
     migration.notebook["cells"] = _with_unique_ids(_with_definitions(placed, cells, published, migration))
     return migration
 
@@ -380,7 +395,7 @@ def _statements(cell: Cell, index: int, is_learners: bool) -> list[definitions.S
 
 
 def _text(cell: Cell) -> str:
-    return "".join(cell["source"])
+    return "".join(cell["source"]).replace("\r\n", "\n")
 
 
 def _words(cell: Cell) -> set[str]:

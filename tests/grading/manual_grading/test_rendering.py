@@ -55,3 +55,9 @@ def test_a_quoted_rubric_is_still_a_table():
 def test_a_grader_sees_a_learners_comment_but_not_the_instructors():
     source = "Why <!-- because -->"
     assert "because" in page(harmless(source)).text and "because" not in page(source).text
+
+
+def test_a_query_string_is_not_read_as_entities():
+    url = "https://example.invalid/d?org=1&region=eu&timestamp=5"
+    shown = page(f"[{url}]({url}) &copy;")
+    assert (shown.a["href"], shown.text.strip()) == (url, f"{url} ©")

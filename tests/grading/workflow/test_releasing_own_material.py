@@ -128,6 +128,15 @@ def test_new_points_regrade_by_themselves_only_under_the_same_rules(root, is_upg
     assert score(root, "ann") == 20
 
 
+def test_fetching_again_leaves_a_corrupted_copy_alone_and_says_so(root):
+    faultlab("build")
+    faultlab("fetch", "sums")
+    path = root / "work/sums/sums.ipynb"
+    path.write_bytes(truncated := path.read_bytes()[:200])
+    assert "sums.ipynb is corrupted" in faultlab("fetch", "sums", "--again", ok=False)
+    assert path.read_bytes() == truncated
+
+
 def test_fetching_again_carries_the_work_into_the_new_version(root):
     write(root, {"build/source/en/sums/starter.py": "# YOUR CODE HERE"})
     faultlab("build")

@@ -234,3 +234,22 @@ def test_whatever_a_learner_does_their_text_survives_and_a_second_migration_chan
     assert len({cell["id"] for cell in saved["cells"]}) == len(saved["cells"])
     saved["metadata"]["faultlab"]["edition"] = "another"
     assert migration.update(saved, versions) is None
+
+
+@pytest.mark.parametrize("save", [lambda text: text.replace("\n", "\r\n"), lambda text: text + "\n"])
+def test_an_editors_line_breaks_are_not_edits(save):
+    copy = edited(OLD, a="a = 1\na += 1")
+    copy["cells"] = [cell | {"source": save(cell["source"])} for cell in copy["cells"]]
+    assert sources(migration.update(copy, [NEW]).notebook) == sources(edited(NEW, a=save("a = 1\na += 1")))
+
+
+def test_a_cell_needs_no_metadata():
+    copy = edited(OLD, a="a = 1")
+    del copy["cells"][0]["metadata"]
+    result = migration.update(migration.read(json.dumps(copy).encode()), [NEW])
+    assert sources(result.notebook) == sources(edited(NEW, a="a = 1"))
+
+
+def test_the_notice_says_when_an_edit_was_displaced():
+    for mine, is_displaced in [(OLD, False), (edited(OLD, **{"import": "import old_name, os"}), True)]:
+        assert ("may need its imports" in migration.update(mine, [NEW]).describe("name", "kept")) == is_displaced
