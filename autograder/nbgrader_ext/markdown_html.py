@@ -10,6 +10,7 @@ from collections import Counter
 
 from jinja2 import pass_context
 from jinja2.runtime import Context
+from mistune import escape
 from nbconvert.filters.markdown_mistune import IPythonRenderer, MarkdownWithMath
 
 from autograder.submissions.images import IMAGE_MB_MAX
@@ -53,7 +54,7 @@ class Renderer(IPythonRenderer):
         return "" if COMMENT.fullmatch(source.strip()) else f"<p>{html.escape(source)}</p>"
 
     def text(self, text: str) -> str:
-        return html.escape(ENTITY.sub(lambda match: html.unescape(match[0]), text))
+        return str(escape(ENTITY.sub(lambda match: html.unescape(match[0]), text)))
 
     def heading(self, text: str, level: int, **attributes: object) -> str:
         return str(super().heading(text, min(6, level + self._top_heading - 1), **attributes))

@@ -138,7 +138,7 @@ def restore(cells: list[SubmittedCell], versions: Sequence[Data], language: str 
             continue
         if release.is_unedited(cell):
             if following and following.is_assignment and following.is_assignment.is_written:
-                notes[cell] = replace(cell, id=None, is_note=True)
+                notes[cell] = replace(cell, is_note=True)  # its ID tells a report that the course wrote it
                 notes[cell]._is_old_question = True
         elif release.position(cell) is None:
             notes[cell] = replace(cell, is_note=True)

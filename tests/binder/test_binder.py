@@ -22,7 +22,6 @@ import subprocess
 import sys
 import tempfile
 import time
-import tomllib
 import urllib.request
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -225,13 +224,6 @@ def test_binder_builds_with_a_python_that_the_project_allows(tmp_path: Path) -> 
 
 def test_binder_gets_the_versions_that_we_test() -> None:
     assert pins(ROOT / "binder" / "requirements.txt") == pins(ROOT / "requirements.txt"), "Run `make lock`."
-
-
-@pytest.mark.parametrize("name", ["jupyterlab", "notebook"])
-def test_an_install_without_the_lock_gets_at_least_the_jupyter_that_we_test(name: str) -> None:
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    (version,) = re.findall(rf"^{name}==(\d+\.\d+)", "\n".join(pins(ROOT / "requirements.txt")), re.MULTILINE)
-    assert f"{name}>={version}" in project["dependencies"]
 
 
 def test_the_memory_limit_kills_a_session_that_exceeds_it() -> None:

@@ -197,7 +197,7 @@ def test_an_update_keeps_what_the_reader_wrote(reader, tmp_path):
     before = mine.read_bytes()
     for path in (theirs, chapters / "index.ipynb"):
         path.write_text(
-            path.read_text(encoding="utf-8").replace("panel", "board").replace('"edition": "', '"edition": "2'),
+            path.read_text(encoding="utf-8").replace("the ", "a board: ").replace('"edition": "', '"edition": "2'),
             encoding="utf-8",
         )
     said = reader.faultlab("fetch", NAME)

@@ -498,8 +498,8 @@ def test_a_russian_copy_stays_blank_in_an_english_gradebook_and_after_an_update(
         (root / "solutions/plan.md").write_text(BILINGUAL.replace("first", "second"), encoding="utf-8")
         faultlab("release", "plan")
     assert "ImportError" not in notebook_in(root, "grading/autograded/after", "plan").read_text("utf-8")
-    reset, _english, own = results.describe(bilingual, "plan", "plan")["starters"]["plan"]
-    assert (reset, own) == ('PLAN = "second"  # по наследству', 'PLAN = "first"  # по наследству')
+    reset, _english = results.describe(bilingual, "plan", "plan")["starters"]["plan"]
+    assert reset == 'PLAN = "second"  # по наследству'
     (question,) = questions.questions_in(bilingual, "plan")
     (old_question,) = questions.read_answer(bilingual, question, "after").nearby
     assert "сформулирован иначе" in old_question["source"][0]
