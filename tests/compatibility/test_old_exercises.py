@@ -19,8 +19,18 @@ each_copy = pytest.mark.parametrize(("commit", "name"), COPIES)
 # For each task, the latest release whose reference answer misses a rule that has been added since, in the examples.
 OUTGROWN = {
     "e7b4640": {"cap_register", "raft_scenario", "cart"},
-    "9a5f952": {"pn_counter", "audit", "consistency"},
-    "61bdc56": {"cap_strategy", "bulkhead", "backup_plan", "dr_plan", "drill", "resilience", "recovery", "ledger"},
+    "9a5f952": {"audit", "consistency"},
+    "61bdc56": {
+        "cap_strategy",
+        "bulkhead",
+        "backup_plan",
+        "dr_plan",
+        "pn_counter",
+        "drill",
+        "resilience",
+        "recovery",
+        "ledger",
+    },
 }
 
 

@@ -33,12 +33,12 @@ from faultlab.authoring.markdown import (
     read_source,
     relative,
 )
+from faultlab.authoring.markers import with_edition
 from faultlab.authoring.notebooks import (
     as_text,
     cell_id,
     generate_config,
     in_language,
-    with_edition,
     with_summary,
 )
 from faultlab.console import escape_controls, show_everything

@@ -17,6 +17,8 @@ from functools import cache
 from itertools import groupby
 from typing import Any
 
+from faultlab.workspace import migration
+
 SOLUTION_MARKER = re.compile(r"^.*(?:BEGIN|END) SOLUTION.*\n?", re.MULTILINE)
 # From a BEGIN comment in column 0 through the nearest END line, with no other BEGIN between them (rule 4).
 UNINDENTED_SOLUTION = re.compile(r"^#.*BEGIN SOLUTION.*\n(?:(?!.*BEGIN SOLUTION).*\n)*?.*END SOLUTION.*\n?", re.M)
@@ -110,10 +112,11 @@ def split_answer(text: str, is_answer: bool) -> tuple[str, str]:
 
 @cache
 def extend_nbgrader() -> None:
-    """Apply rules 4 and 5. A preprocessor of our own would be lost in a course that configures the list of them."""
-    from nbgrader.preprocessors import ClearSolutions
+    """Apply rules 4 and 5, and stamp the edition. Our own preprocessor would be lost in a course that lists its own."""
+    from nbgrader.preprocessors import ClearSolutions, ComputeChecksums
 
     replace_regions, clear = ClearSolutions._replace_solution_region, ClearSolutions.preprocess
+    compute_checksums = ComputeChecksums.preprocess
 
     def remove_or_replace(self: Any, cell: Any, language: str) -> bool:
         removed = 0
@@ -130,4 +133,16 @@ def extend_nbgrader() -> None:
                 cell.source = cell.source.replace("YOUR CODE HERE", "ВАШ КОД").replace("YOUR ANSWER HERE", "ВАШ ОТВЕТ")
         return notebook, resources
 
+    def checksum_and_stamp(self: Any, notebook: Any, resources: Any) -> Any:
+        # nbgrader repeats this step after the last change to a cell.
+        return compute_checksums(self, with_edition(notebook), resources)
+
     ClearSolutions._replace_solution_region, ClearSolutions.preprocess = remove_or_replace, clear_and_translate
+    ComputeChecksums.preprocess = checksum_and_stamp
+
+
+def with_edition(notebook: Any) -> Any:
+    """Stamp a notebook that learners get. A stamp that covered the solutions would let them test their guesses."""
+    if "faultlab" in notebook.metadata:
+        notebook.metadata.faultlab.edition = migration.edition(notebook.cells)
+    return notebook

@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any
 from faultlab.authoring import dollars, explanations, markers, structure
 from faultlab.authoring.markdown import CYRILLIC, LANGUAGES, ROOT, BuildError, Source, language_of
 from faultlab.i18n import _, speaking
-from faultlab.workspace import migration
 
 if TYPE_CHECKING:
     from nbformat import NotebookNode
@@ -148,14 +147,7 @@ def released(instructor: NotebookNode, config: Any, name: str) -> NotebookNode:
         exporter.register_preprocessor(preprocessor)
     resources = {"unique_key": name, "nbgrader": {"assignment": name, "notebook": name, "student": ".", "db_url": ""}}
     text, _resources = exporter.from_notebook_node(copy.deepcopy(instructor), resources=resources)
-    return with_edition(nbformat.reads(text, as_version=4))
-
-
-def with_edition(notebook: NotebookNode) -> NotebookNode:
-    """Stamp a notebook that learners get. A stamp that covered the solutions would let them test their guesses."""
-    if "faultlab" in notebook.metadata:
-        notebook.metadata.faultlab.edition = migration.edition(notebook.cells)
-    return notebook
+    return nbformat.reads(text, as_version=4)
 
 
 def assignment(source: Source, config: Any) -> dict[str, tuple[NotebookNode, NotebookNode]]:
