@@ -490,7 +490,9 @@ def test_a_drill_is_practice_and_the_runbook_is_graded(page, photograph):
 def test_an_older_copy_is_updated_as_it_opens_and_can_switch_languages(page, course, photograph):
     cells = json.loads((ROOT / "tests/compatibility/61bdc56/solved.json").read_text("utf-8"))["3.8-operations"]
     path = course.root / "work/3.8-operations/3.8-operations.ipynb"
-    notebook = nbformat.read(path, 4)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    notebook = nbformat.read(ROOT / "exercises/en/3.8-operations" / path.name, 4)
+    del notebook.metadata.faultlab["edition"]
     notebook.cells = [nbformat.from_dict(cell) for cell in cells]
     for cell in notebook.cells:
         if cell.cell_type == "code":
