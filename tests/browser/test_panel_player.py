@@ -16,8 +16,8 @@ from faultlab.i18n import use_language
 from faultlab.sim import Client, Network, Node, always, crash, partition, pause, restart, simulate, judge, sometimes
 from faultlab.sim.latency import Constant
 from faultlab.widgets import trace_panel, world_panel
-from faultlab.widgets.panel import outcome, preset, question
-from faultlab.widgets.player import page, save_page
+from faultlab.widgets.kit.panel import outcome, preset, question
+from faultlab.widgets.kit.player import page, save_page
 use_language("{language}")
 
 class Beat(Node):

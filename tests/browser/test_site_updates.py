@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from faultlab.authoring.build import ROOT
-from tests.browser.test_site_notebooks import FILL_STORAGE, READY, TASK, WRITE
+from tests.browser.test_site_notebooks import READY, TASK, WRITE
 from tests.browser.test_site_storage import COPYS_GRADE, GRADE, grade
 from tests.browser.test_site_work import COPY, EXERCISE, SAVE, STORED
 from tests.compatibility.releases import HERE, read_json
@@ -32,6 +32,14 @@ OPEN = """async ([path, editions, hasDraft]) => {
   const options = { editions, hasDraft: async () => hasDraft, onStart() {}, signal: new AbortController().signal };
   await (await import("../assets/updates.js")).bringUpToDate(path, options).finally(() => (window.Worker = Worker));
   return count;
+}"""
+# A browser reports a full quota by aborting the transaction.
+FILL_STORAGE = """() => {
+  const full = new WeakSet();
+  IDBObjectStore.prototype.put = function () {
+    if (!full.has(this.transaction)) this.transaction.abort();
+    full.add(this.transaction);
+  };
 }"""
 EDITIONS = editions()
 

@@ -32,6 +32,7 @@ class User:
         self.name, self.server = name, server or f"/user/{name}/"
         self.session = requests.Session()
         self.session.trust_env = False
+        self.session.headers["Connection"] = "close"  # The proxy may close an idle one just as it's reused.
 
     def visit(self, path: str) -> requests.Response:
         return self.session.get(URL + path, timeout=TIMEOUT_S, headers={"Sec-Fetch-Mode": "navigate"})
