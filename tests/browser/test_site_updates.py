@@ -41,6 +41,17 @@ FILL_STORAGE = """() => {
     full.add(this.transaction);
   };
 }"""
+# Playwright's routes miss what JupyterLite's service worker fetches.
+LOSE_PYTHON_ONCE = """{
+  let isLost = false;
+  window.Worker = class extends Worker {
+    constructor(url, options) {
+      const fails = !isLost && String(url).endsWith("assets/worker.js");
+      isLost ||= fails;
+      super(fails ? `${url}.missing` : url, options);
+    }
+  };
+}"""
 EDITIONS = editions()
 
 
@@ -110,7 +121,7 @@ def test_an_upload_opens_as_it_is_without_python_and_is_updated_the_next_time(pa
     old, path = old_exercise(), f"{NAME}.ipynb"
     upload = record(path, json.dumps(old)) | {"type": "file", "format": "text"}
     page.evaluate(SAVE, [{}, [upload]])
-    page.route("**/assets/worker.js", lambda route: route.abort(), times=1)
+    page.add_init_script(LOSE_PYTHON_ONCE)
     page.goto(f"{site}/lab/index.html?path={path}")
     until(page, LOADED)
     expect(page.locator("#fl-notices")).to_contain_text("Couldn't update this notebook")
