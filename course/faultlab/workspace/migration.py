@@ -29,6 +29,7 @@ NOTICE = "faultlab_update"  # the extension shows this, and then removes it
 SIMILARITY_MIN = 0.5
 NAMES_SHOWN_MAX = 4
 HEADING = re.compile(r"^## (.+)", re.MULTILINE)
+POINTS = re.compile(r" \(\d[^()]*\)$")  # as in "Task 1. Retries (22 points)"
 
 
 class Grading(TypedDict, total=False):
@@ -103,8 +104,9 @@ class Migration:
         else:
             lines = [_("Updated {name} to the current version, with your work in it.", name=name)]
         if self.sections:
-            names = [_("“{title}”", title=title) if title else _("the opening cells") for title in self.sections]
-            lines.append(_("Changed: {names}.", names=first_few(names, NAMES_SHOWN_MAX)))
+            titles = [POINTS.sub("", title) for title in self.sections]
+            names = [_("“{title}”", title=title) if title else _("the opening cells") for title in titles]
+            lines.append(_("Changed: {names}.", names=first_few(names, NAMES_SHOWN_MAX)).replace("….", "…"))
         if self.has_displaced_edits:
             text = N_("Where you had edited a cell that changed, yours is below the new one, and may need its imports.")
             lines.append(_(text))
