@@ -36,6 +36,7 @@ from contextlib import contextmanager
 from importlib.util import find_spec
 from pathlib import Path
 
+OLDEST_PYTHON = (3, 14)
 ROOT = Path(__file__).resolve().parent
 VENV = ROOT / ".venv"
 PYTHON, UV, READY = VENV / "bin" / "python", VENV / "bin" / "uv", VENV / "ready"
@@ -163,8 +164,8 @@ def set_up(dev: bool) -> None:
 
 def install_hub(folder: Path) -> None:
     """Create or upgrade the environment that a hub's users share."""
-    if sys.version_info < (3, 11):  # noqa: UP036 (the Makefile's check doesn't apply here)
-        raise Failed(f"Faultlab needs Python 3.11 or newer, but {sys.executable} is older.")
+    if sys.version_info < OLDEST_PYTHON:  # the Makefile's check doesn't apply here
+        raise Failed(f"Faultlab needs Python 3.14 or newer, but {sys.executable} is older.")
     if not find_spec("ensurepip"):
         raise Failed("Can't create an environment without ensurepip. On Debian or Ubuntu, `apt install python3-venv`.")
     if folder.exists() and any(folder.iterdir()) and not (folder / "pyvenv.cfg").exists():
@@ -173,8 +174,8 @@ def install_hub(folder: Path) -> None:
     print(f"Installing the course and JupyterHub in {folder}. This takes a few minutes.", flush=True)
     python = folder / "bin" / "python"
     with _step(_PREPARING):
-        if not (folder / "bin" / "pip").exists():
-            venv.create(folder, symlinks=True, with_pip=True)
+        if not (folder / "bin" / "pip").exists() or not is_usable(python):
+            venv.create(folder, clear=True, symlinks=True, with_pip=True)
     # Unlike uv, pip compiles the modules. Students can't write bytecode here, so every import would be slow otherwise.
     with _step(_INSTALLING_PACKAGES):
         install_by_pip(*LOCKED, str(LIST), "-r", str(HUB_LIST), python=python)
@@ -241,11 +242,16 @@ def stamp() -> tuple[str, str, str]:
     """What `.venv/ready` says: folder, project, list. Empty where the environment cannot be used as it is."""
     try:
         folder, own, packages = READY.read_text(encoding="utf-8").split("\n", 2)
-        subprocess.run([PYTHON, "-c", ""], check=True, capture_output=True)
-    except (OSError, ValueError, subprocess.CalledProcessError):
+    except (OSError, ValueError):
         return "", "", ""
     # An older set-up wrote a checksum there: what it installed cannot be told.
-    return (folder, own, packages) if names(packages) else ("", "", "")
+    return (folder, own, packages) if names(packages) and is_usable(PYTHON) else ("", "", "")
+
+
+def is_usable(python: Path) -> bool:
+    """Return whether an environment's Python still starts and is new enough."""
+    check = f"import sys; sys.exit(sys.version_info < {OLDEST_PYTHON})"
+    return python.exists() and subprocess.run([python, "-c", check], capture_output=True).returncode == 0
 
 
 def make_environment() -> None:

@@ -60,7 +60,6 @@ def uses(root: Path = ROOT) -> Iterator[Use]:
 
 
 def _in_python(path: Path) -> Iterator[tuple[int, MessageId]]:
-    # Before Python 3.12, Babel's extractor misses calls inside f-strings.
     for node in ast.walk(ast.parse(path.read_bytes(), str(path))):
         if not isinstance(node, ast.Call):
             continue

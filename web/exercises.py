@@ -60,7 +60,7 @@ def _how_to_submit(name: str, language: str) -> str:
     steps = _(
         "To run every check, click *Download*. In a class, send `{name}.ipynb` to your instructor. On your own, "
         "clone {repository} and run `make lab` in the clone. Drag the file into JupyterLab's file browser, open it, "
-        "and click *Check and grade*. You need Linux, macOS, or WSL, with `make` and Python 3.11 or newer.",
+        "and click *Check and grade*. You need Linux, macOS, or WSL, with `make` and Python 3.14 or newer.",
         name=name,
         repository=_repository(),
     )

@@ -4,7 +4,7 @@
 
 | In `python/`                    | What it is                                                                        |
 |---------------------------------|-----------------------------------------------------------------------------------|
-| `pyodide*`, `python_stdlib.zip` | Pyodide's npm package, with one bug fixed (`PATCHES`)                             |
+| `pyodide*`, `python_stdlib.zip` | Pyodide's npm package                                                             |
 | `*.whl`                         | downloaded on import; matplotlib and others come from Pyodide's CDN instead       |
 | `VERSION/`                      | the scripts in `runtime/`, the archives (`archives.py`), and the memory snapshots |
 | `start.mjs`, `kernel.mjs`       | entry points, which re-export the scripts in `VERSION/`                           |
@@ -35,19 +35,7 @@ RUNTIME = HERE / "runtime"
 WHEELS = HERE / "wheels.txt"
 CORE_FILES = ("pyodide.mjs", "pyodide.asm.mjs", "pyodide.asm.wasm", "python_stdlib.zip")
 # The checksum of the `pyodide` npm package, at the version in pyproject.toml.
-CORE_SHA256 = "d78ac549b28a2a58600cd06f44e017024151775f8c6b2d73fab1475400d38ea2"
-
-# Checks suspend and resume call stacks (`faultlab/sim/lanes.py`). Python's garbage collector still walks a suspended
-# stack's frames, whose memory has been reused, and crashes with "memory access out of bounds". So we clear
-# `current_frame` (byte 52 of this version's PyThreadState) during a suspension, as later Pyodides do (issue 6464).
-PATCHES = {
-    "return{threadState,stackState,": (
-        "const frame=HEAP32[threadState+52>>2];HEAP32[threadState+52>>2]=0;return{frame,threadState,stackState,"
-    ),
-    "_restoreThreadState(state.threadState);": (
-        "HEAP32[state.threadState+52>>2]=state.frame;_restoreThreadState(state.threadState);"
-    ),
-}
+CORE_SHA256 = "9a52704e0ae5b07aaacb8e4fed9f1658e8024694a078695ea45ac79dee4cefcb"
 
 PAGE_PACKAGES = {"babel", "markupsafe", "traitlets"}  # the packages that a page starts with; a notebook gets more
 ON_DEMAND = {"networkx", "urllib3"}  # these stay separate wheels, which are downloaded when a cell imports them
@@ -63,8 +51,6 @@ def build(target: Path) -> None:
     core = fetch_pyodide()
     wheels = fetch_wheels()
     copy([core / name for name in CORE_FILES], folder)
-    engine = folder / "pyodide.asm.mjs"
-    tools.write(engine, patched(engine.read_text("utf-8")))
     lockfile = rewrite_lockfile(json.loads((core / "pyodide-lock.json").read_text("utf-8")), wheels)
     write_json(folder / "pyodide-lock.json", lockfile)
     # Pyodide also downloads the wheels that other packages depend on, as matplotlib does on `packaging`.
@@ -74,7 +60,7 @@ def build(target: Path) -> None:
 
     inputs = [*sorted(RUNTIME.glob("*.mjs")), *archives.compile_archives(archive_contents(wheels), core)]
     imports = archives.chapter_imports()
-    version = tools.digest(engine, NODE_SCRIPTS / "freeze.mjs", Path(__file__), imports.encode(), *inputs)[:12]
+    version = tools.digest(NODE_SCRIPTS / "freeze.mjs", Path(__file__), imports.encode(), *inputs)[:12]
     copy(inputs, folder / version)
     copy(snapshots(folder / version, imports), folder / version)
     for name in ("start.mjs", "kernel.mjs"):
@@ -105,9 +91,8 @@ def snapshots(folder: Path, imports: str) -> list[Path]:
 
 def freeze(folder: Path, snapshot: Path, imports: str = "") -> dict[str, list[str]]:
     """Save a snapshot. Return the loaded bytecode files before ("saved") and after ("imported") running `imports`."""
-    # Pyodide enables `run_sync` at startup, and only if the engine can switch stacks. Each call checks that again.
-    script = ("--experimental-wasm-jspi", str(NODE_SCRIPTS / "freeze.mjs"))
-    return dict(json.loads(tools.node(*script, str(folder.resolve()), snapshot.stem, str(snapshot), imports)))
+    script = str(NODE_SCRIPTS / "freeze.mjs")
+    return dict(json.loads(tools.node(script, str(folder.resolve()), snapshot.stem, str(snapshot), imports)))
 
 
 def cdn_address() -> str:
@@ -131,22 +116,11 @@ def fetch_pyodide() -> Path:
     return folder
 
 
-def patched(engine: str) -> str:
-    """Apply `PATCHES` to Pyodide's JavaScript. Raises SiteError if one doesn't match, as after an upgrade."""
-    for old, new in PATCHES.items():
-        if engine.count(old) != 1:
-            raise SiteError(f"pyodide.asm.mjs has no {old!r} any more: does this version still need PATCHES?")
-        engine = engine.replace(old, new)
-    return engine
-
-
 def unpack(package: Path, sha256: str, folder: Path) -> None:
     actual = hashlib.sha256(package.read_bytes()).hexdigest()
     if actual != sha256:
         raise SiteError(f"{package.name} is not the file that was checked: its SHA-256 is {actual}, not {sha256}")
     with tarfile.open(package) as archive, tempfile.TemporaryDirectory(dir=folder.parent) as staging:
-        # Debian 12's Python 3.11.2 has no extraction filters. The checksum already vouches for the contents.
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)
         archive.extractall(staging)
         Path(staging, "package").rename(folder)
 

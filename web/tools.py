@@ -22,7 +22,7 @@ from faultlab.live import conda
 HERE = Path(__file__).parent
 BUILD = ROOT / "build"
 TOOLS = BUILD / "tools"
-NODE_SPEC = "nodejs >=24.16,<25"  # the build needs --experimental-wasm-jspi, so test before changing the major version
+NODE_SPEC = "nodejs >=26,<27"
 
 
 class SiteError(Exception):

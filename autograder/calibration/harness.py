@@ -2,6 +2,7 @@
 
 import builtins
 import ctypes
+import sys
 import traceback
 from collections.abc import Iterable
 from importlib.util import find_spec
@@ -14,7 +15,6 @@ from faultlab.checks import judging
 from faultlab.checks.judging.results.card import NOT_HERE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.checks.runtime.wire import Message
-from faultlab.sim import unwinding
 from faultlab.sim.limit import _cancel_pending_exception
 
 SETTLE_S = 0.02
@@ -52,7 +52,7 @@ def submission(candidate: Candidate) -> dict[str, Any]:
 
 def stop_threads(names: dict[str, Any]) -> None:
     """Interrupt every thread that's still in a submission's code, so an endless loop doesn't slow down later runs."""
-    for thread_id, frame in unwinding.current_frames().items():
+    for thread_id, frame in sys._current_frames().items():
         if any(caller.f_globals is names for caller, _line in traceback.walk_stack(frame)):
             ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread_id), ctypes.py_object(SystemExit))
     _cancel_pending_exception()

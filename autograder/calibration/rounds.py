@@ -20,7 +20,7 @@ def code_tasks(only: str) -> list[Task]:
     return [task for task in matching if any(stress.is_stressable(judging.find(name)) for name in task.objects)]
 
 
-def verdicts(task: Task, candidate: Candidate, rounds: Iterable[int]) -> Generator[judging.Verdict, None, None]:
+def verdicts(task: Task, candidate: Candidate, rounds: Iterable[int]) -> Generator[judging.Verdict]:
     with redirect_stdout(None), fewer_collections():  # answers may print
         bench = Bench(task, candidate)
         for number in rounds:

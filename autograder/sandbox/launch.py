@@ -21,7 +21,7 @@ ends only when it has no children left, which is when nothing of the tree is lef
 them one by one loses the race against a fork bomb on a busy machine, so the kill is one system call where the kernel
 has one that takes all. Under bubblewrap the PID namespace does this, and no supervisor is needed.
 
-macOS has no subreapers, no /proc and no `os.waitid` (before Python 3.13). What loses its parent there is a child of
+macOS has no subreapers and no /proc. What loses its parent there is a child of
 process 1: `end_family` stops the tree before it kills the first of it.
 
 Sources: landlock(7), seccomp(2), prctl(2), capabilities(7); Linux 6.18.

@@ -17,7 +17,7 @@ import pytest
 
 # Unlike `wrapper=True`, `hookwrapper` also works with the older pytest that a project may have.
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
+def pytest_runtest_makereport(call: pytest.CallInfo[None]) -> Generator[None, Any]:
     outcome = yield
     if call.excinfo is None or "faultlab.sim" not in sys.modules or outcome.excinfo is not None:
         return

@@ -8,7 +8,7 @@ from pathlib import Path
 import psutil
 import repo2docker
 
-BASE_LOCK = Path(repo2docker.__file__).parent / "buildpacks" / "conda" / "environment.py-3.12-linux-64.lock"
+BASE_LOCK = Path(repo2docker.__file__).parent / "buildpacks" / "conda" / "environment.py-3.14-linux-64.lock"
 # The build string of a Python package starts with "pyh" if it's pure Python, or with the Python version.
 PYTHON_PACKAGE = re.compile(r"/([\w-]+?)-(\d[\w.]*)-(?:pyh|py312h)\w+\.(?:conda|tar\.bz2)")
 NAMES_ON_PYPI = {

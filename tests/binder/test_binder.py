@@ -124,12 +124,12 @@ def python_for(everyone: bool) -> str:
     own = Path(sys.base_prefix) / "bin" / f"python{sys.version_info[0]}.{sys.version_info[1]}"
     if not everyone or all(folder.stat().st_mode & 0o001 for folder in own.parents):
         return str(own)
-    check = "import sys, venv; sys.exit(sys.version_info < (3, 11))"
+    check = "import sys, venv; sys.exit(sys.version_info < (3, 14))"
     others = ("/usr/local/bin/python3", "/usr/bin/python3")
     for other in others:
         if Path(other).exists() and not subprocess.run([other, "-c", check], capture_output=True).returncode:
             return other
-    raise AssertionError(f"no Python 3.11 with venv that an ordinary user may start: {own}, {', '.join(others)}")
+    raise AssertionError(f"no Python 3.14 with venv that an ordinary user may start: {own}, {', '.join(others)}")
 
 
 def package_settings() -> dict[str, str]:
@@ -219,7 +219,7 @@ def test_repo2docker_accepts_the_folder(tmp_path: Path) -> None:
 def test_binder_builds_with_a_python_that_the_project_allows(tmp_path: Path) -> None:
     _dockerfile, pack = rendered(copy_of_the_repository(tmp_path))
     assert type(pack).__name__ == "PythonBuildPack"
-    assert tuple(map(int, pack.python_version.split("."))) >= (3, 11)
+    assert tuple(map(int, pack.python_version.split("."))) >= (3, 14)
 
 
 def test_binder_gets_the_versions_that_we_test() -> None:

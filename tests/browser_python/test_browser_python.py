@@ -23,6 +23,7 @@ from web import tools
 from web.chapters import is_figure
 from web.python import ON_DEMAND
 
+REMOVE_JSPI = "delete WebAssembly.Suspending; delete WebAssembly.promising;"
 HERE = Path(__file__).parent
 CHAPTERS = sorted(path.stem for path in (build.ROOT / build.CHAPTERS).glob("*.md"))
 # Takes ten seconds there, and its chapter has four others like it.
@@ -88,9 +89,9 @@ def ran(
         (folder / f"{number}.json").write_text(json.dumps(sources), encoding="utf-8")
         paths.append(f"/repository/{number}.json")
     node = tools.node_program()
-    flag = "--experimental-wasm-jspi" if jspi else "--no-experimental-wasm-jspi"
+    flags = [] if jspi else ["--import", f"data:text/javascript,{REMOVE_JSPI}"]
     script = HERE / ("page.py" if purpose == "page" else "cells.py")
-    command = [node, flag, "--no-warnings", HERE / "run.mjs", python, purpose, start, folder, script]
+    command = [node, *flags, "--no-warnings", HERE / "run.mjs", python, purpose, start, folder, script]
     done = subprocess.run([*map(str, command), *paths], capture_output=True, text=True, timeout=300)
     assert done.returncode == 0, (done.stdout + done.stderr)[-3000:]
     return [json.loads(line) for line in done.stdout.splitlines()]

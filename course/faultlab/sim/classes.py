@@ -4,6 +4,7 @@ import builtins
 import dis
 import sys
 import zlib
+from annotationlib import Format, get_annotations
 from collections import deque
 from collections.abc import Iterator
 from contextlib import suppress
@@ -158,7 +159,7 @@ def _used_by(function: FunctionType) -> list[Any]:
         with suppress(ValueError):  # not assigned yet
             used.append(cell.cell_contents)
     # A class that's only received, never constructed, may appear in an annotation and nowhere else.
-    for annotation in function.__annotations__.values():
+    for annotation in get_annotations(function, format=Format.FORWARDREF).values():
         words = annotation.replace("|", " ").split() if isinstance(annotation, str) else ()
         used += [annotation, *map(scope.get, words)]
     modules = [item for item in used if isinstance(item, ModuleType)]

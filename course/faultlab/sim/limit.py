@@ -273,7 +273,7 @@ class TimeLimit:
 
 def _place_of(thread: threading.Thread) -> TracebackType | None:
     """Build a traceback from another thread's current stack."""
-    frame = unwinding.current_frames().get(thread.ident or 0)
+    frame = sys._current_frames().get(thread.ident or 0)
     traceback = None
     for caller in unwinding.stack(frame):
         traceback = TracebackType(traceback, caller, caller.f_lasti, caller.f_lineno)

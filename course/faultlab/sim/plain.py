@@ -120,7 +120,6 @@ def _is_constant_tuple(items: tuple[Plain, ...], depth: int) -> bool:
 
 
 def _copy_items(values: Iterable[Plain], depth: int, visited: Visited | None) -> list[Plain]:
-    # Before Python 3.12, a comprehension would slow down every call.
     items: list[Plain] = []
     try:
         for item in values:

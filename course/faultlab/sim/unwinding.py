@@ -5,28 +5,21 @@ on each line that runs next, including the lines of the `except` block, until th
 their `finally` blocks and `with` exits too, so try an ordinary exception first.
 """
 
-import gc
+import opcode
 import sys
 from collections.abc import Iterator
 from functools import partial
 from itertools import takewhile
-from types import FrameType
+from types import CodeType, FrameType
 from typing import Any
 
 LIBRARIES = frozenset({*sys.stdlib_module_names, "faultlab", "autograder"})
+_LOAD_ENTER = bytes([opcode.opmap["LOAD_SPECIAL"], 0])  # special method 0 is `__enter__`
 
 
-def current_frames() -> dict[int, FrameType]:
-    """Return each thread's innermost frame, by thread ID."""
-    # With hundreds of threads, `_current_frames` allocates enough to trigger a garbage collection, whose callbacks may
-    # switch threads while it holds the interpreter's thread list lock. In Python 3.11, that can deadlock.
-    gc_was_enabled = gc.isenabled()
-    gc.disable()
-    try:
-        return sys._current_frames()
-    finally:
-        if gc_was_enabled:
-            gc.enable()
+def is_entering_with(code: CodeType, offset: int) -> bool:
+    """Return whether the instruction at `offset` calls `__enter__`, which is where `with lock:` waits."""
+    return code.co_code[offset - len(_LOAD_ENTER) : offset] == _LOAD_ENTER
 
 
 def stack(frame: FrameType | None) -> Iterator[FrameType]:

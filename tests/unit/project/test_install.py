@@ -233,6 +233,16 @@ def test_a_package_that_does_not_match_its_hash_is_refused_by_uv_and_by_pip(proj
     assert not (project.root / ".venv" / "ready").exists()
 
 
+def test_an_environment_with_an_older_python_is_rebuilt(ready_project) -> None:
+    python = ready_project.root / ".venv" / "bin" / "python"
+    python.unlink()
+    pretend = "import sys; sys.version_info = (3, 11); exec(sys.argv[2])"
+    python.write_text(f'#!/bin/sh\nexec {sys.executable} -c "{pretend}" "$@"\n')
+    python.chmod(0o755)
+    assert ready_project.set_up().stdout == STARTED
+    assert python.is_symlink()
+
+
 def test_a_python_that_is_missing_or_too_old_is_named_with_what_to_do(tmp_path: Path) -> None:
     old = tmp_path / "python3"
     old.write_text('#!/bin/sh\n[ "$1" = --version ] && echo Python 3.6.8\n')
@@ -240,7 +250,7 @@ def test_a_python_that_is_missing_or_too_old_is_named_with_what_to_do(tmp_path: 
     for python, what in (old, "Python 3.6.8"), (tmp_path / "none", "missing or not working"):
         command = ["make", "-f", ROOT / "Makefile", "setup", f"PYTHON={python}"]
         done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
-        line = f'Faultlab needs Python 3.11 or newer, but "{python}" is {what}. '
+        line = f'Faultlab needs Python 3.14 or newer, but "{python}" is {what}. '
         line += "Run the command again with PYTHON=/path/to/python."
         assert done.stderr.splitlines()[0] == line
 

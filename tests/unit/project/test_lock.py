@@ -26,7 +26,7 @@ EXTRAS = PROJECT["optional-dependencies"]
 MACOS = "11.0"
 INTEL_MAC, LINUX, WINDOWS = "x86_64-apple-darwin", "x86_64-manylinux_2_28", "x86_64-pc-windows-msvc"
 PLATFORMS = (LINUX, "aarch64-manylinux_2_28", INTEL_MAC, "aarch64-apple-darwin", WINDOWS)
-TARGETS = list(product(PLATFORMS, ("3.11", "3.12", "3.13", "3.14")))
+TARGETS = list(product(PLATFORMS, ("3.14", "3.15")))
 LEARNER = ("--require-hashes", "-r", str(LIST))
 CONTRIBUTOR = (*LEARNER, "-r", str(DEV_LIST))
 
@@ -93,7 +93,7 @@ def test_a_hub_gets_the_versions_that_the_tests_use() -> None:
 
 @pytest.mark.slow
 def test_the_hub_lock_includes_every_indirect_dependency(tmp_path: Path) -> None:
-    assert not wheel_errors(LINUX, "3.12", tmp_path, *LEARNER, "-r", str(HUB_LIST))
+    assert not wheel_errors(LINUX, "3.15", tmp_path, *LEARNER, "-r", str(HUB_LIST))
 
 
 def test_the_npm_packages_are_locked_with_hashes_and_without_a_registry() -> None:
@@ -115,13 +115,13 @@ def test_every_package_in_both_locks_has_a_wheel(platform: str, python: str, tmp
 @pytest.mark.slow
 def test_the_dry_run_detects_a_missing_wheel(tmp_path: Path) -> None:
     package = ("--no-deps", "cryptography==50.0.2")
-    assert not wheel_errors(LINUX, "3.12", tmp_path, *package)
-    assert re.search("has no (usable )?wheels", wheel_errors(INTEL_MAC, "3.12", tmp_path, *package))
+    assert not wheel_errors(LINUX, "3.15", tmp_path, *package)
+    assert re.search("has no (usable )?wheels", wheel_errors(INTEL_MAC, "3.15", tmp_path, *package))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("platform", "python"), sampled(TARGETS, lambda *target: target == (INTEL_MAC, "3.14"), "{}-{}".format)
+    ("platform", "python"), sampled(TARGETS, lambda *target: target == (INTEL_MAC, "3.15"), "{}-{}".format)
 )
 @pytest.mark.parametrize("locks", [LEARNER, CONTRIBUTOR], ids=["learner", "contributor"])
 def test_the_locks_include_every_indirect_dependency(

@@ -1,4 +1,4 @@
-"""Reading other threads' stacks can deadlock Python 3.11 unless the garbage collector is paused."""
+"""Reading other threads' stacks doesn't deadlock with the garbage collector."""
 
 import subprocess
 import sys

@@ -45,21 +45,6 @@ def test_pyodide_is_the_package_that_was_checked_or_nothing(tmp_path):
     assert (tmp_path / "core" / "pyodide.mjs").read_text() == "ok"
 
 
-def test_pyodide_is_unpacked_without_the_filter_argument_that_debian_12_lacks(tmp_path, monkeypatch):
-    extract = tarfile.TarFile.extractall
-    monkeypatch.setattr(tarfile.TarFile, "extractall", lambda archive, path: extract(archive, path))
-    package = npm_package(tmp_path)
-    python.unpack(package, hashlib.sha256(package.read_bytes()).hexdigest(), tmp_path / "core")
-    assert (tmp_path / "core" / "pyodide.mjs").read_text() == "ok"
-
-
-def test_another_pyodide_is_not_mended_blindly():
-    engine = "".join(f"{wrong};" for wrong in python.PATCHES)
-    assert python.patched(engine) == "".join(f"{right};" for right in python.PATCHES.values())
-    with pytest.raises(SiteError, match="does this version still need PATCHES"):
-        python.patched("function saveState() {}")
-
-
 def test_packages_lie_here_or_at_the_public_address(tmp_path):
     theirs = {"packages": {name: {"name": name, "file_name": f"{name}.whl"} for name in ("numpy", "networkx")}}
     found = python.rewrite_lockfile(

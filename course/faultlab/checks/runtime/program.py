@@ -21,6 +21,7 @@ import itertools
 import math
 import queue
 import re
+import sys
 import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
@@ -143,7 +144,7 @@ class Program:
     def _stuck_traceback(self) -> TracebackType | None:
         """Build a traceback from the stuck thread's stack, since a timeout's own shows only the waiting thread."""
         traceback = None
-        for frame in unwinding.stack(unwinding.current_frames().get(self._thread_id)):
+        for frame in unwinding.stack(sys._current_frames().get(self._thread_id)):
             if frame.f_code.co_filename == CASE_FILE:
                 return traceback
             traceback = TracebackType(traceback, frame, frame.f_lasti, frame.f_lineno or frame.f_code.co_firstlineno)

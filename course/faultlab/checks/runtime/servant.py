@@ -48,7 +48,6 @@ have answered since the last one, each as [handle, args].
 from __future__ import annotations
 
 import itertools
-import opcode
 import queue
 import sys
 import threading
@@ -64,7 +63,7 @@ from faultlab.checks.runtime.scripts import Script, Scripts
 from faultlab.checks.runtime.shapes import _unpack_step
 from faultlab.checks.runtime.transfer import opaque
 from faultlab.checks.runtime.wire import Message, decode, describe_exception, encode, exception_class
-from faultlab.sim import lanes, ticks
+from faultlab.sim import lanes, ticks, unwinding
 from faultlab.sim.codec import (
     PACK_ROOM,
     Classes,
@@ -109,12 +108,11 @@ def bounded(function: Callable[[], Any], lines_max: int) -> Any:
 
 
 def _waits_for_lock(thread: threading.Thread) -> bool:
-    """Whether a thread is stopped on its way into `with lock:`. Any other wait goes unnoticed, as does this one in
-    Python 3.14, which has no such instruction."""
+    """Whether a thread is stopped on its way into `with lock:`. Any other wait goes unnoticed."""
     place = _place_of(thread)
     while place and place.tb_next:
         place = place.tb_next
-    return place is not None and place.tb_frame.f_code.co_code[place.tb_lasti] == opcode.opmap.get("BEFORE_WITH")
+    return place is not None and unwinding.is_entering_with(place.tb_frame.f_code, place.tb_lasti)
 
 
 class _TooLate(BaseException):

@@ -35,7 +35,7 @@ class Draft(dict[str, Any], Described):
         return super().__iter__()
 
     def get(self, name: str, default: Any = None) -> Any:
-        return self[name] if name in self else default  # noqa: SIM401
+        return self[name] if name in self else default
 
     def setdefault(self, name: str, default: Any = None) -> Any:
         super().setdefault(name, default)

@@ -56,7 +56,7 @@ class Backtracking(Search):
     def order(self) -> tuple[int, ...]:
         return tuple(self.timeline.indices[n] for n in unwound(self._best_path))
 
-    def _run(self) -> Generator[None, None, None]:
+    def _run(self) -> Generator[None]:
         # This is the hot loop, so it's one function that works on local variables.
         step, windows = self._spec.step, self._windows
         bits, end = self.timeline.bits, self.timeline.completed

@@ -49,7 +49,7 @@ class RegisterSweep(Search):
         self._best_path: Any = None
         self._dropped = False  # whether the beam has dropped a configuration, so that getting stuck proves nothing
 
-    def _run(self) -> Generator[None, None, None]:
+    def _run(self) -> Generator[None]:
         for beam in (2**n for n in count()):
             self._dropped = False
             steps_before = self.steps
@@ -104,7 +104,7 @@ class RegisterSweep(Search):
             merged[value] = [(debt, None) for debt in common_debt.values()]
         return merged
 
-    def _charge(self, steps: int) -> Generator[None, None, None]:
+    def _charge(self, steps: int) -> Generator[None]:
         """Count other work as steps, so that the budget also limits the time."""
         while self.steps + steps > self._steps_max:
             steps -= self._steps_max - self.steps

@@ -103,7 +103,7 @@ class Search:
         """Return the order that gets to `reached`, as indices into the history."""
         raise NotImplementedError
 
-    def _run(self) -> Generator[None, None, None]:
+    def _run(self) -> Generator[None]:
         """Search until `status` is set, yielding before any step that would exceed `_steps_max`."""
         raise NotImplementedError
 

@@ -327,7 +327,7 @@ def test_a_lane_that_waits_for_another_is_blocked():
     assert first.settle() == "held"  # before the second begins: of two that begin at once either may have the lock
     second = subject.start(locked, "run", gate)
     assert second.settle() == "blocked"
-    assert subject._is_locked_out(second) == (sys.version_info < (3, 14))
+    assert subject._is_locked_out(second)
     assert not subject._is_locked_out(first)
     finished = threading.Event()
     slow = subject.start(locked, "dawdle")
@@ -373,7 +373,6 @@ def test_a_check_shows_its_verdict_and_raises():
 
 
 def test_a_warning_of_the_learners_code_is_no_word_on_stderr(capsys):
-    import sys
 
     class Chatty(Counter):
         def up(self):

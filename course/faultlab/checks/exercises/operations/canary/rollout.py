@@ -136,7 +136,7 @@ def _serve(totals: Stats, requests: int, error_rate: float, slow_rate: float, rn
 
 
 def _binomial(trials: int, chance: float, rng: random.Random) -> int:
-    """Draw from a binomial distribution. Python has `random.binomialvariate` only since 3.12."""
+    """Draw from a binomial distribution. `random.binomialvariate` would change what each seed draws."""
     if chance >= 1:
         return trials
     mean = trials * chance

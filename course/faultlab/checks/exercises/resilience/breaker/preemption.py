@@ -4,7 +4,6 @@ This file's source runs next to the learner's code, as the prelude of a test cas
 a pause exposed a race, as (function, line number), or None. Timing can make a search miss a race, but not invent one.
 """
 
-import opcode
 import sys
 import threading
 from collections.abc import Callable
@@ -13,6 +12,7 @@ from types import FrameType
 from typing import Any, Protocol
 
 from faultlab.errors import HTTPError
+from faultlab.sim.unwinding import is_entering_with
 
 LINES_MAX = 100  # how many lines of a call to try
 FAILURES_MAX = 13  # how many failures a breaker gets to open
@@ -88,7 +88,7 @@ class Call(threading.Thread):
                 return
             # Usually the thread can be seen entering `with lock:`, which saves the remaining polls.
             frame = sys._current_frames().get(self.ident or 0)
-            if frame and frame.f_code.co_code[frame.f_lasti] == opcode.opmap.get("BEFORE_WITH"):
+            if frame and is_entering_with(frame.f_code, frame.f_lasti):
                 return
 
 
