@@ -27,7 +27,7 @@ def opens_a_page(path: str | None) -> bool:
         command = [path, *FLAGS, f"--user-data-dir={profile}", "--dump-dom", "about:blank"]
         try:
             done = subprocess.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=60)
-        except (OSError, subprocess.TimeoutExpired):
+        except OSError, subprocess.TimeoutExpired:
             return False
     return b"<html" in done.stdout
 

@@ -23,7 +23,7 @@ class Regrade:
             self.left = set(saved["left"])  # the students that it hasn't regraded
             self.is_same = saved["key"] == self._key  # whether it used the current settings and checks
             self.has_ended = bool(saved["ended"])  # if so, those students failed to grade; if not, it was interrupted
-        except (OSError, ValueError, KeyError, TypeError):
+        except OSError, ValueError, KeyError, TypeError:
             self.left = set()
             self.is_same = False
             self.has_ended = True

@@ -23,7 +23,7 @@ def read(grading: Path) -> Entries:
     path = grading / score_log.ENTERED
     try:
         stat = path.stat()
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return {}
     return _read(path, (stat.st_size, stat.st_ctime_ns))
 

@@ -35,7 +35,7 @@ class Extensions:
             for student, saved in _read_json_object(self._path).items():
                 span = Span(int(saved["days"]), timedelta(seconds=saved["rest_s"]))
                 self._grants[student] = _Grant(span, list(saved["stored_s"]))
-        except (ValueError, TypeError, KeyError):
+        except ValueError, TypeError, KeyError:
             self._grants = {}
 
     def __contains__(self, student: str) -> bool:

@@ -97,7 +97,7 @@ def read(path: Path) -> list[Change]:
     """Return the changes, oldest first. Raises EnrollmentError rather than skip a corrupted line and change a grade."""
     try:
         lines = path.read_bytes().split(b"\n")
-    except (FileNotFoundError, NotADirectoryError):
+    except FileNotFoundError, NotADirectoryError:
         return []
     changes = []
     for number, line in enumerate(lines, start=1):
@@ -122,7 +122,7 @@ def loads(line: bytes) -> list[Change] | None:
     try:
         records = json.loads(line)
         return [_parse_change(record) for record in records] if isinstance(records, list) else None
-    except (ValueError, TypeError, AttributeError, OverflowError, RecursionError):
+    except ValueError, TypeError, AttributeError, OverflowError, RecursionError:
         return None
 
 
@@ -153,5 +153,5 @@ def grader_name(user: Any = None) -> str:
 def login_name() -> str:
     try:
         return getpass.getuser()
-    except (KeyError, OSError):  # a container may give its user no name
+    except KeyError, OSError:  # a container may give its user no name
         return ""

@@ -55,7 +55,7 @@ def read(page: Path) -> dict[str, Any]:
             row["late_charge"] = LateCharge(
                 float(charge["percent"]), int(charge["free_days"]), int(charge["free_days_left"])
             )
-    except (OSError, ValueError, KeyError, TypeError, OverflowError):
+    except OSError, ValueError, KeyError, TypeError, OverflowError:
         return {}
     if summary["status"] != status.UNGRADABLE:
         score = sum(part.score for part in parts)

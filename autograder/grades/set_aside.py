@@ -27,7 +27,7 @@ class SetAside:
         try:
             for cell, by_answer in _read_json_object(self._path).items():
                 self._cells[cell] = {answer: Grading(**saved) for answer, saved in by_answer.items()}
-        except (TypeError, AttributeError):  # the score history still has the scores
+        except TypeError, AttributeError:  # the score history still has the scores
             self._cells = {}
 
     def latest(self, cell: str) -> Grading | None:

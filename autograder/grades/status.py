@@ -80,7 +80,7 @@ def is_complete(folder: Path, expected: list[str]) -> bool:
     """Whether autograding finished for each of the `expected` notebooks in a graded submission's folder."""
     try:
         return all(_metadata(folder / f"{name}.ipynb")["faultlab"]["judged"] for name in expected)
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return False
 
 
@@ -90,7 +90,7 @@ def has_changed(submitted: Path, graded: Path, expected: list[str]) -> bool:
         record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
         fingerprint = record["submission"]
         notebook = (submitted / f"{record['notebook']}.ipynb").read_bytes()
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return False
     if fingerprint.get("sha256", "") != submission_files.digest(notebook):
         return True

@@ -45,7 +45,7 @@ def read(text: str, root: Path) -> tuple[datetime.datetime, str] | None:
         reading = timezones.read(text, course_zone(root))
         # Of two possible instants, the earlier one favors the student.
         return reading.times[0], timezones.note(text, reading.times[0], reading)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
 
 
@@ -66,7 +66,7 @@ def _read_like_nbgrader(path: Path) -> datetime.datetime | None:
 
     try:
         return parse_utc(path.read_text(encoding="utf-8").strip())
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
 
 

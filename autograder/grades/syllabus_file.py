@@ -89,7 +89,7 @@ def _syntax_error(path: Path, lines: list[str], message: str) -> SyllabusError:
 def _try_parse(lines: list[str]) -> dict[str, Any] | None:
     try:
         return tomllib.loads("\n".join(lines))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

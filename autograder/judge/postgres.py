@@ -98,6 +98,6 @@ def launcher() -> tuple[str, ...]:
         prefix = (sys.executable, "-I", "-S", "-c", BECOME, str(Path(launch.__file__).parent), json.dumps(config))
         probe: list[str | Path] = [*prefix, programs / "postgres", "--version"]
         subprocess.run(probe, capture_output=True, check=True, timeout=PROBE_LIMIT_S, cwd=programs)
-    except (OSError, subprocess.CalledProcessError, seccomp.NoSeccomp):
+    except OSError, subprocess.CalledProcessError, seccomp.NoSeccomp:
         return ()
     return prefix

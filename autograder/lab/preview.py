@@ -41,7 +41,7 @@ def _without_calls(source: str) -> str:
     """Cut off the calls, and the loops of calls, at the end of a cell. The other lines keep their numbers."""
     try:
         statements = ast.parse(source).body
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return source
     lines = source.split("\n")
     while statements and _is_call(statements[-1]) and statements[-1].col_offset == 0:

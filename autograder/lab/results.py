@@ -55,7 +55,7 @@ def _own_starters(path: Path, released: list[Json]) -> dict[str, list[str]]:
     """Return `starters` for the learner's copy. Reset uses the first version, so the copy's language is first."""
     try:
         working_copy = sanitize.read(path.read_bytes())
-    except (OSError, sanitize.Ungradable):
+    except OSError, sanitize.Ungradable:
         return starters(released)
     language = sanitize.language_of(working_copy)
     return starters(sorted(released, key=lambda version: sanitize.language_of(version) != language))
@@ -118,7 +118,7 @@ def _cell_sources(path: Path | None) -> list[str]:
     """Return the source of each submitted cell, so that the sidebar can tell what has changed since."""
     try:
         return [cell.source for cell in sanitize.cells_in(sanitize.read(path.read_bytes()))] if path else []
-    except (OSError, sanitize.Ungradable):
+    except OSError, sanitize.Ungradable:
         return []
 
 

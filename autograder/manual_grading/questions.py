@@ -97,7 +97,7 @@ def read_answer(course: Course, question: Question, student: str) -> Answer | No
     try:
         notebook = json.loads(path.read_bytes())
         metadata, cells = notebook["metadata"]["faultlab"], notebook["cells"]
-    except (FileNotFoundError, ValueError, KeyError):
+    except FileNotFoundError, ValueError, KeyError:
         return None
     if not metadata.get("judged"):
         return None

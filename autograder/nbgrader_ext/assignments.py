@@ -135,7 +135,7 @@ class List(ExchangeList):
         if self.cached:
             try:
                 return timestamps.time_in(info["timestamp"]) >= publishing.term_start(exchange)
-            except (ValueError, OverflowError):
+            except ValueError, OverflowError:
                 return True
         return syllabus.load(exchange / syllabus.FILE)._offers(name, bool(self.config.Faultlab.get("shared")))
 

@@ -77,7 +77,7 @@ def address(text: str) -> str:
     """Convert the user's `--db` argument to a URL for nbgrader. Raises NotMoved if it's invalid."""
     try:
         url = sqlalchemy.make_url(text)
-    except (sqlalchemy.exc.ArgumentError, ValueError):
+    except sqlalchemy.exc.ArgumentError, ValueError:
         url = sqlalchemy.URL.create("unknown")  # rejected below
     if url.get_backend_name() in ("postgres", "postgresql"):
         url = url.set(drivername="postgresql+psycopg", query={"connect_timeout": str(CONNECT_S), **url.query})
@@ -213,7 +213,7 @@ def _update_copy(old: Any, new: sqlalchemy.Connection, grading: Path, from_file:
 def _read_move_record(grading: Path) -> dict[str, Any]:
     try:
         return dict(json.loads((grading / MOVE_RECORD).read_bytes()))
-    except (FileNotFoundError, ValueError, TypeError):
+    except FileNotFoundError, ValueError, TypeError:
         return {}
 
 

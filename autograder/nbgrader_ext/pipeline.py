@@ -253,7 +253,7 @@ class SubmissionExporter(NotebookExporter):
 def _language_in(data: bytes) -> str | None:
     try:
         return sanitize.language_of(sanitize.read(data))
-    except (sanitize.Ungradable, RecursionError):
+    except sanitize.Ungradable, RecursionError:
         return None
 
 
@@ -285,7 +285,7 @@ def _is_being_graded(folder: Path) -> bool:
     try:
         pid, started = (folder / MARKER).read_text(encoding="utf-8").split()
         return int(pid) != os.getpid() and _started(int(pid)) == started
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

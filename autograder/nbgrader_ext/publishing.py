@@ -66,7 +66,7 @@ def mark_released(exchange: Path, assignment: str) -> None:
 def last_released(exchange: Path, assignment: str) -> datetime.datetime:
     try:
         return timestamps.time_in((exchange / "released" / assignment).read_text(encoding="utf-8"))
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         return datetime.datetime.min  # never released
 
 
@@ -77,7 +77,7 @@ def mark_term_start(exchange: Path) -> None:
 def term_start(exchange: Path) -> datetime.datetime:
     try:
         return timestamps.time_in(json.loads((exchange / "term.json").read_bytes())["started"])
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return datetime.datetime.min  # this is the first term
 
 

@@ -172,12 +172,12 @@ def _recorded(gradebook: Gradebook, graded: Path) -> tuple[Any, Any] | None:
     try:
         record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
         return record, gradebook.find_submission_notebook(record["notebook"], record["assignment"], record["student"])
-    except (OSError, ValueError, KeyError, MissingEntry):
+    except OSError, ValueError, KeyError, MissingEntry:
         return None
 
 
 def _last_record(history: Path, notebook: str) -> dict[str, Any]:
     try:
         return json.loads(max(history.glob(f"*Z-{notebook}.json")).read_text(encoding="utf-8"))
-    except (OSError, ValueError):  # `max` raises ValueError if there's no record yet
+    except OSError, ValueError:  # `max` raises ValueError if there's no record yet
         return {}

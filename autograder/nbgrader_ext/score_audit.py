@@ -61,7 +61,7 @@ def recording(put: Callable[[Any, str], None]) -> Callable[[Any, str], None]:
 def _is_score(value: float | str | None) -> bool:
     try:
         return value is None or math.isfinite(float(value))
-    except (TypeError, ValueError, OverflowError):
+    except TypeError, ValueError, OverflowError:
         return False
 
 

@@ -67,5 +67,5 @@ def _is_same(saved: str | float | None, seen: Any) -> bool:
     # Until the server responds to a save, the page holds the score as the text that was typed.
     try:
         return saved == (float(seen) if isinstance(saved, float) else seen)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return False

@@ -74,7 +74,7 @@ class OralJob:
             try:
                 name, objects = parse_test(cell.source)
                 check = judging.find(name)
-            except (NotATest, KeyError):
+            except NotATest, KeyError:
                 check, objects = None, []
             task = self.tasks.get(cell.grade_id, cell.grade_id)
             yield _Test(task, position, self.statuses[cell.grade_id], check, tuple(objects))

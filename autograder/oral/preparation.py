@@ -71,7 +71,7 @@ class Preparation(Run):
         try:
             verdicts = json.loads(self._record_path(student).read_text(encoding="utf-8"))["verdicts"]
             statuses = {cell: verdict["status"] for cell, verdict in verdicts.items()}
-        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        except OSError, ValueError, KeyError, TypeError, AttributeError:
             return []
         for job in super()._jobs_of(student):
             if any(cell.grade_id in statuses for cell in job.cells):

@@ -209,7 +209,7 @@ class Programs:
         results = self._engine._run(self._session.trial(Trial, self._seed), lines, self._findings)
         try:
             return self._engine._compare(lines, results, keep_results=True)
-        except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):
+        except ArithmeticError, AttributeError, LookupError, TypeError, ValueError:
             return Report()  # A model only has to handle what its own generator produces.
 
     def _last_outcome(self, lines: Schedule) -> tuple[str, ...] | None:

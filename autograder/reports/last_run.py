@@ -23,7 +23,7 @@ def last_run(notebook: Path) -> LastRun | None:
     """Count a saved notebook's tests and passes. Returns None if it's unreadable or no test has been run."""
     try:
         saved = sanitize.read(notebook.read_bytes())
-    except (OSError, sanitize.Ungradable, RecursionError):
+    except OSError, sanitize.Ungradable, RecursionError:
         return None
     cells = saved.get("cells")
     tests = [cell for cell in cells if _is_test(cell)] if isinstance(cells, list) else []

@@ -243,7 +243,7 @@ def exhibited(exhibit: Exhibit, checked: Checked, limits: Limits) -> Shown:
     (recorded, error), *documents, cell_errors = answers(expressions, checked, limits)
     try:
         recordings = [Recording.from_json(text, exhibit.topic) for text in recorded or ()]
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         recordings, error = [], _("the code returned no result")
     drawn = {}
     for (cell_id, (_name, draw)), (value, _error) in zip(exhibit.documents.items(), documents, strict=True):

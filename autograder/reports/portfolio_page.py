@@ -185,7 +185,7 @@ def tabulated(cell: Mapping[str, Any], values: Sequence[Any], starter: Collectio
         if len(repr(values)) > PLAN_CHARS_MAX:
             return ""
         filled = [(plan, tables) for plan, value in zip(plans, values, strict=True) if (tables := plan.tables(value))]
-    except (ValueError, TypeError, RecursionError):
+    except ValueError, TypeError, RecursionError:
         return ""
     return render("plan.html.j2", plans=filled, notes=plans[0].notes(cell["source"], starter)) if filled else ""
 

@@ -88,7 +88,7 @@ class Group:
 def create(memory_bytes: int, tasks: int) -> Group | None:
     try:
         groups = _own_groups()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     pid = str(os.getpid())
     name = f"{PREFIX}{pid}-{watch.born(pid)}-{next(_serial)}"

@@ -165,7 +165,7 @@ def set_limits(limits: dict[str, int]) -> list[str]:
     for name, value in limits.items():
         try:
             set_limit(name, getattr(resource, name), value)
-        except (AttributeError, ValueError, OSError):
+        except AttributeError, ValueError, OSError:
             refused.append(name)
     return refused
 
@@ -283,7 +283,7 @@ def relations_by_ps() -> dict[int, tuple[int, int]]:
     try:
         with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as ps:
             lines = [list(map(int, line.split())) for line in ps.stdout]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     # `ps` sees itself, each time as a new process below this one.
     return {pid: (parent, group) for pid, parent, group in lines if pid != ps.pid}

@@ -250,7 +250,7 @@ class SandboxedProcess:
                     view = view[os.write(self._in, view) :]
                 except BlockingIOError:
                     select.select([], [self._in], [], min(left_s, 0.5))
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 raise self._gone() from None
 
     def _line(self, deadline_s: float) -> bytes | None:
@@ -277,7 +277,7 @@ class SandboxedProcess:
                 chunk = os.read(self._out, 1 << 16)
             except BlockingIOError:
                 continue
-            except (OSError, ValueError):
+            except OSError, ValueError:
                 chunk = b""
             if not chunk:
                 raise self._gone()
@@ -421,7 +421,7 @@ class SandboxedProcess:
                 self._raw += chunk[: max(0, self.limits.output_bytes - len(self._raw))]
                 if self._raw_bytes > self.limits.output_bytes:
                     return
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return
 
     def _exceeded(self, turn: int) -> tuple[str, str] | None:

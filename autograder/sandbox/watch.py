@@ -136,7 +136,7 @@ def shared_memory_bytes(root: int) -> int | None:
         try:
             with open(f"/proc/{pid}/smaps_rollup", "rb") as file:
                 sizes_kib = [line.split()[1] for line in file if line.startswith(b"Pss:")]
-        except (FileNotFoundError, ProcessLookupError):
+        except FileNotFoundError, ProcessLookupError:
             continue
         except OSError:
             return None

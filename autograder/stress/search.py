@@ -41,7 +41,7 @@ def _is_stressable(test: Cell, checks: Collection[str]) -> bool:
     try:
         name, _objects = parse_test(test.source)
         return name in checks and stress.is_stressable(judging.find(name))
-    except (NotATest, KeyError):  # a cell of assertions, or a check that only the instructor has
+    except NotATest, KeyError:  # a cell of assertions, or a check that only the instructor has
         return False
 
 

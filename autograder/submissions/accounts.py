@@ -48,7 +48,7 @@ class Accounts:
 
         try:
             return pwd.getpwnam(expected_name).pw_uid == uid
-        except (KeyError, ValueError):  # no account has the lowercase name
+        except KeyError, ValueError:  # no account has the lowercase name
             return self._uid_by_key.get(expected_name, uid) == uid
 
     def own_id(self) -> str:

@@ -284,7 +284,7 @@ def _read_json_object(path: Path) -> dict[str, Any]:
     """Return the object in a JSON file, or {} if the file is missing or invalid."""
     try:
         content = json.loads(path.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
     return content if isinstance(content, dict) else {}
 

@@ -40,7 +40,7 @@ def _is_same_code(source: str, original: str) -> bool:
         return False
     try:
         return _syntax_of(source) == _syntax_of(original)
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return False
 
 

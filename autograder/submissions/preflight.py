@@ -63,7 +63,7 @@ def _syntax_error(source: str) -> SyntaxError | None:
 
     try:
         error = _compile_error(TransformerManager().transform_cell(source))
-    except (SyntaxError, ValueError, RuntimeError):
+    except SyntaxError, ValueError, RuntimeError:
         return _compile_error(source)
     if error and error.lineno:
         # IPython drops the cell's leading blank lines.

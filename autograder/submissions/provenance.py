@@ -34,7 +34,7 @@ def read(folder: Path) -> Origin | None:
         saved = json.loads((folder / FILE).read_bytes())
         origin = Origin(str(saved["author"]), str(saved["group"]), Path(saved["previous"]).name)
         old_fingerprint, _, old_time = saved["state"].partition(" ")
-    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+    except OSError, ValueError, KeyError, TypeError, AttributeError:
         return None
     # A change to only the files or only the timestamp is a correction to the copy. If both changed, it's new work.
     new_fingerprint, _, new_time = swapping.state_of(folder).partition(" ")

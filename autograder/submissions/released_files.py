@@ -101,7 +101,7 @@ class ReleasedFiles:
             submission = json.loads(record.read_bytes())["submission"]
             own_files = submission.get("files", {})
             graded_files = submission.get("sandbox_files", own_files)  # digests by name, from `verdicts.json`
-        except (OSError, ValueError, KeyError, TypeError):
+        except OSError, ValueError, KeyError, TypeError:
             return set()
         overriding = self.files().keys() - self.starters
         outdated = {name for name, digest in graded_files.items() if (name, digest) not in self._digests}

@@ -203,7 +203,7 @@ def inputs(data: bytes) -> bytes:
     """What the learner wrote in a notebook, without outputs or empty cells. Any other file is returned as is."""
     try:
         cells = [(c.type, c.claim, c.source.rstrip(), c.attachments) for c in cells_in(read(data)) if c.source.strip()]
-    except (Ungradable, RecursionError):
+    except Ungradable, RecursionError:
         return data
     return json.dumps(cells, sort_keys=True).encode()
 

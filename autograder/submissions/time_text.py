@@ -39,5 +39,5 @@ def read_file(path: Path) -> str:
     try:
         data = path.read_bytes()
         return data.decode(json.detect_encoding(data)).strip()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""

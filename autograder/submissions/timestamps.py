@@ -33,7 +33,7 @@ def settle_time(folder: Path) -> datetime.datetime | None:
             return None
         utc_time = time_in(text)
         is_misread = parse_utc(text) != utc_time
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         path.replace(unreadable(folder))
         return None
     if is_misread or data.startswith(codecs.BOM_UTF8):
@@ -45,7 +45,7 @@ def written_in(path: Path) -> str:
     """Return the time in a timestamp file, formatted for nbgrader, or "" if there's none. The file isn't changed."""
     try:
         return f"{time_in(time_text.read_file(path))} UTC"
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return ""
 
 

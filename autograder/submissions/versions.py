@@ -44,7 +44,7 @@ def in_exchange(folder: Path, assignment: str, only: str | None = None) -> list[
         if separator and not name.startswith(".") and (only is None or key(student) == key(only)):
             try:
                 time = timestamps.time_in(time_and_suffix.partition("+")[0])
-            except (ValueError, OverflowError):
+            except ValueError, OverflowError:
                 time = datetime.datetime.min
             versions.append(Version(time, folder / name, student))
     return sorted(versions)

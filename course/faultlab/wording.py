@@ -111,6 +111,6 @@ def _translate(value: Value) -> str:
         if is_in_catalog:
             del values["n"]
             return ngettext(value.template, value.plural, int(value.values["n"]), **values)
-    except (ArithmeticError, KeyError, TypeError, ValueError):
+    except ArithmeticError, KeyError, TypeError, ValueError:
         pass
     return english(value)

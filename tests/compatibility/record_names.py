@@ -136,7 +136,7 @@ def used_in(page: Path) -> Iterator[Entry]:
         try:
             if inspect.isbuiltin(pkgutil.resolve_name(dotted)):
                 continue
-        except (AttributeError, ValueError):  # not a plain path, or a variable that shadows the import
+        except AttributeError, ValueError:  # not a plain path, or a variable that shadows the import
             continue
         module, path = split(dotted)
         if isinstance(node, ast.Call) and not is_unpacking(node):

@@ -56,7 +56,7 @@ def _upload_times(source: Path) -> dict[str, datetime.datetime]:
             match = MOODLE.fullmatch(name.partition("/")[0])
             if match and "_assignsubmission_file" in match[0] and "/." not in name:
                 times[match["number"]] = max(time, times.get(match["number"], time))
-    except (OSError, ValueError, zipfile.BadZipFile):  # a tar, or a zip without valid dates
+    except OSError, ValueError, zipfile.BadZipFile:  # a tar, or a zip without valid dates
         return {}
     return times
 

@@ -83,7 +83,7 @@ class Overview:
             record = json.loads((self._graded_folder(student) / "verdicts.json").read_text(encoding="utf-8"))
             verdicts = {name: verdict for name, verdict in record["verdicts"].items() if name in self.checks}
             statuses = {name: verdict["status"] for name, verdict in verdicts.items()}
-        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        except OSError, ValueError, KeyError, TypeError, AttributeError:
             return _("can't read verdicts.json; regrade with --again")
         for name, verdict in verdicts.items():
             check = self.checks[name]

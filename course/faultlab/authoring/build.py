@@ -174,7 +174,7 @@ def _stale(root: Path, current: set[str]) -> list[str]:
 def _was_built(path: Path) -> bool:
     try:
         return "source" in json.loads(path.read_text(encoding="utf-8"))["metadata"]["faultlab"]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return False
 
 

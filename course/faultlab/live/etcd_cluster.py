@@ -356,7 +356,7 @@ class EtcdCluster:
     def status_of(self, name: str) -> MemberStatus:
         try:
             response = self._request(name, "maintenance/status", {}, STATUS_LIMIT_S)
-        except (ConnectionError, TimeoutError, EtcdError):
+        except ConnectionError, TimeoutError, EtcdError:
             response = None
         return parse_status(name, response, self._names_by_id)
 

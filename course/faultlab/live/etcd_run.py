@@ -353,6 +353,6 @@ def _attempt(request: Callable[..., Any], *arguments: str, **options: Any) -> tu
         return REFUSED, None
     except TimeoutError:
         return TIMEOUT, None
-    except (ConnectionError, EtcdError):
+    except ConnectionError, EtcdError:
         return ERROR, None
     return OK, value if isinstance(value, str) else None

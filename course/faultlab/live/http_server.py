@@ -93,7 +93,7 @@ class HTTPServer(LoopService):
     async def _answer(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         try:
             self.requests.append(await self._read_request(reader))
-        except (ValueError, asyncio.LimitOverrunError):  # not HTTP, or more than 64 KiB of headers
+        except ValueError, asyncio.LimitOverrunError:  # not HTTP, or more than 64 KiB of headers
             writer.write(_response(400))
             return
         step = self.plan.take()

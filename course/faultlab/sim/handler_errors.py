@@ -40,7 +40,7 @@ def _file_name(file: str) -> str:
     """Return the base name, or a label such as "In[3]" for a notebook cell, whose temporary file name means nothing."""
     try:
         return str(sys.modules["IPython"].get_ipython().compile.format_code_name(file)[1])
-    except (KeyError, AttributeError, TypeError):  # not in IPython, or not a cell
+    except KeyError, AttributeError, TypeError:  # not in IPython, or not a cell
         return os.path.basename(file)
 
 

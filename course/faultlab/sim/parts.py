@@ -98,7 +98,7 @@ def _count_args(counter: Any) -> tuple[Any, ...]:
     # A counter reveals its position only in its repr, so turn "count(3)" into the tuple literal "(3,)".
     try:
         return tuple(ast.literal_eval(repr(counter).removeprefix("count").replace(")", ",)")))
-    except (ValueError, SyntaxError):
+    except ValueError, SyntaxError:
         raise Unsupported("itertools.count is supported only with int and float arguments") from None
 
 

@@ -361,7 +361,7 @@ def memory_mib() -> float:
     try:
         with open("/proc/self/statm", "rb", buffering=0) as pages:
             return int(pages.read().split()[1]) * resource.getpagesize() / 2**20
-    except (OSError, ValueError, IndexError):
+    except OSError, ValueError, IndexError:
         pass
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / (1024 * 1024 if sys.platform == "darwin" else 1024)
 

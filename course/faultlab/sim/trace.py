@@ -189,7 +189,7 @@ class Trace:
         kinds.discard(MethodType)
         try:
             pickle.dumps(kinds)
-        except (pickle.PicklingError, AttributeError):  # a local or redefined class
+        except pickle.PicklingError, AttributeError:  # a local or redefined class
             kinds = set()
         return (_unpickled, (self.to_json(), *kinds)) if kinds else (Trace.from_json, (self.to_json(),))
 

@@ -136,7 +136,7 @@ def judge(pay: Callable[..., object]) -> Card:
     try:
         inspect.signature(pay).bind("bank", "key", "customer", "amount")
         is_usable = not inspect.iscoroutinefunction(pay)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         is_usable = False
     if not is_usable:
         return Card(_("The check needs a function that starts with: def pay(bank, key, customer, amount)"))

@@ -33,7 +33,7 @@ def read(root: Path) -> dict[str, Entry]:
     try:
         assignments = json.loads((root / RECORD).read_bytes())["assignments"]
         return {name: Entry(**entry) for name, entry in assignments.items()}
-    except (OSError, ValueError, KeyError, TypeError, AttributeError):
+    except OSError, ValueError, KeyError, TypeError, AttributeError:
         return {}
 
 

@@ -160,7 +160,7 @@ def digest_of_cells(data: bytes) -> str:
     Empty cells are ignored, because running the last cell adds one."""
     try:
         cells = [(c["cell_type"], "".join(c["source"]), c.get("attachments") or {}) for c in json.loads(data)["cells"]]
-    except (ValueError, KeyError, TypeError, AttributeError):
+    except ValueError, KeyError, TypeError, AttributeError:
         return ""
     nonempty = [(kind, text, attachments) for kind, text, attachments in cells if text.strip() or attachments]
     return digest(json.dumps(nonempty, sort_keys=True).encode())

@@ -39,7 +39,7 @@ def statements(source: str, cell_index: int, is_learners: bool) -> list[Statemen
         with warnings.catch_warnings(action="ignore"):
             texts = _split(MAGIC.sub("", source))
             return [_analyze(text, is_learners, (cell_index, number)) for number, text in enumerate(texts)]
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return []
 
 

@@ -128,7 +128,7 @@ def read(data: bytes) -> Notebook | None:
     """Return the notebook in a file, or None if it's too damaged to tell which cell is which."""
     try:
         notebook: Notebook = json.loads(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     match notebook:
         case {"cells": list(cells), "metadata": dict(metadata)} if isinstance(metadata.get("faultlab", {}), dict):

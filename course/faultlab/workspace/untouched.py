@@ -46,7 +46,7 @@ def checksum(kind: str, source: str, metadata: Mapping[str, Any]) -> str:
 def is_starter(kind: str, source: str, metadata: Mapping[str, Any]) -> bool:
     try:
         return bool(metadata["checksum"] == checksum(kind, source, metadata))
-    except (KeyError, TypeError, ValueError, OverflowError):
+    except KeyError, TypeError, ValueError, OverflowError:
         return False
 
 

@@ -55,7 +55,7 @@ class Network:
             try:
                 message = json.loads(line)
                 assert message.keys() == {"src", "dest", "body"} and message["src"] == name
-            except (ValueError, AssertionError):
+            except ValueError, AssertionError:
                 self.bad_lines.append(line)
                 continue
             if message["dest"] not in NAMES or self.isolated not in (name, message["dest"]):

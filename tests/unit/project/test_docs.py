@@ -88,7 +88,7 @@ def test_every_command_of_faultlab_takes_its_arguments(name):
             with main.make_context("faultlab", arguments[:]) as group:
                 command, sub, rest = main.resolve_command(group, [*group._protected_args, *group.args])
                 sub.make_context(command, rest, parent=group).close()
-        except (click.exceptions.Exit, click.MissingParameter):  # --help, and a command that is only named
+        except click.exceptions.Exit, click.MissingParameter:  # --help, and a command that is only named
             continue
 
 

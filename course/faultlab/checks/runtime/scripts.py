@@ -29,7 +29,7 @@ class Scripts:
         def reply(args: Sequence[Any]) -> dict[str, Any] | None:
             try:
                 json.dumps(args)
-            except (TypeError, ValueError, RecursionError):
+            except TypeError, ValueError, RecursionError:
                 return None
             return {"value": None} if len(args) == 1 else None
 

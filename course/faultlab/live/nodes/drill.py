@@ -156,7 +156,7 @@ class _Drill:
     def _require_reply(self, client: NodeClient, call: tuple[Any, ...], timeout_message: str, **values: str) -> None:
         try:
             client.call(call)
-        except (RejectedError, TimeoutError):
+        except RejectedError, TimeoutError:
             raise TimeoutError(_(timeout_message, seconds=number(self._timeout_s, 2), **values)) from None
 
     def _probe_write(self) -> tuple[str, str, int]:
@@ -189,7 +189,7 @@ def _attempt(client: NodeClient, call: tuple[Any, ...]) -> Any:
     """Return the reply, or None if there's none. Either way, the history has the outcome."""
     try:
         return client.call(call)
-    except (ClusterError, TimeoutError):
+    except ClusterError, TimeoutError:
         return None
 
 

@@ -195,7 +195,7 @@ class MaelstromNode:
             return {"type": "cas_ok"}
         try:
             return {"type": "read_ok", "value": json.loads(current)}
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise _RequestError(CRASH, f"the node returned {current!r:.200}, which no client wrote") from None
 
     def _reply(self, client: str, destination: str, request: Body, reply: Body) -> None:
@@ -228,7 +228,7 @@ def _canonical(body: Body, field: str) -> str:
         raise _RequestError(MALFORMED, f"{field} is missing")
     try:
         text = json.dumps(body[field], sort_keys=True, separators=(",", ":"), allow_nan=False)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise _RequestError(MALFORMED, f"{field} is nested too deeply or has a number that's out of range") from None
     if len(text) > FIELD_CHARS_MAX:
         raise _RequestError(MALFORMED, f"{field} is over the limit of {FIELD_CHARS_MAX} characters of JSON")

@@ -174,5 +174,5 @@ def _anchors(items: list[Any], size: int) -> dict[tuple[str, ...], int]:
 def _fingerprint(value: Any) -> str:
     try:
         return fingerprint(value, dict_order=True)
-    except (TypeError, ValueError, RecursionError):  # matches nothing valid, and the caller reports it when copying
+    except TypeError, ValueError, RecursionError:  # matches nothing valid, and the caller reports it when copying
         return ""

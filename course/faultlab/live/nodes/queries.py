@@ -21,7 +21,7 @@ async def state(supervisor: Supervisor, name: str) -> str:
         raise ClusterError(_("Node {name} is paused. Resume it first.", name=name))
     try:
         answer = await asyncio.wait_for(supervisor.children[name].ask("state"), STATE_TIMEOUT_S)
-    except (ConnectionError, TimeoutError):
+    except ConnectionError, TimeoutError:
         supervisor.demand_alive(name)
         raise ClusterError(_("Node {name} isn't responding.", name=name)) from None
     if "error" in answer:

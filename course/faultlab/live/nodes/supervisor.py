@@ -210,7 +210,7 @@ class Supervisor:
         child = self.children[name]
         try:
             await asyncio.wait_for(child.ask(*question), START_TIMEOUT_S)
-        except (ConnectionError, TimeoutError):
+        except ConnectionError, TimeoutError:
             await child.kill()
             if name not in self.failed:  # an error in `on_start` is an ordinary crash
                 reason = child.last_line or _("its process didn't respond")
@@ -220,7 +220,7 @@ class Supervisor:
     async def _ask_network(self, *question: Any) -> Any:
         try:
             return await asyncio.wait_for(self._network.ask(*question), START_TIMEOUT_S)
-        except (ConnectionError, TimeoutError):
+        except ConnectionError, TimeoutError:
             raise ClusterError(_(NO_NETWORK)) from None
 
     def _on_frame(self, name: str, frame: Frame) -> None:

@@ -71,7 +71,7 @@ class Connection(asyncio.Protocol):
                 frame = json.loads(self._buffer[HEADER_BYTES:end].decode())
                 del self._buffer[:end]
                 self.on_frame(frame)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             self.transport.abort()
 
     def send(self, frame: Frame) -> bool:

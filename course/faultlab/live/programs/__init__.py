@@ -87,7 +87,7 @@ def redis_program() -> Path:
 def _is_usable(program: Path | str) -> bool:
     try:
         result = subprocess.run([program, "--version"], capture_output=True, timeout=20, check=True)
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return False
     major = re.search(rb" v=(\d+)", result.stdout)
     return major is None or int(major[1]) >= _REDIS_MAJOR_MIN

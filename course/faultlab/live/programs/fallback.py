@@ -65,7 +65,7 @@ def _start_another(failed: Path, find: Callable[[], Path], start: Callable[[Path
         program = find()
         try:
             return program, start(program)
-        except (OSError, subprocess.TimeoutExpired):
+        except OSError, subprocess.TimeoutExpired:
             if is_downloaded(program) or is_skipped(program):
                 raise
             failed = program

@@ -45,7 +45,7 @@ def _differ(left: Any, right: Any) -> bool:
         return False
     try:
         return literal(left) != literal(right)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return True
 
 

@@ -106,5 +106,5 @@ def shown(value: Any) -> str:
     """Format a value for display, without memory addresses if possible."""
     try:
         return repr(value) if type(value) in _ATOMS else readable(value)
-    except (TypeError, ValueError, RecursionError):
+    except TypeError, ValueError, RecursionError:
         return repr(value)

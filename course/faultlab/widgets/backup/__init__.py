@@ -104,7 +104,7 @@ def _call_plan_restore(plan_restore: PlanRestore, copies: Sequence[Backup], case
         chain = tuple(finished[name] for name in names)
         moment_h = float(moment_h)
         newest = chain[-1]
-    except (TypeError, ValueError, LookupError):
+    except TypeError, ValueError, LookupError:
         message = _(
             "Your function returned {answer}. It must return (names, recovery_point), with names "
             "taken from the backups list."

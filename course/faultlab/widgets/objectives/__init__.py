@@ -74,7 +74,7 @@ def two_lengths(answer: Any) -> tuple[float, float] | None:
     """Parse the learner's result as (data loss, downtime) in hours, or return None if it's invalid."""
     try:
         loss_h, downtime_h = (float(hours) for hours in answer)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
     return (loss_h, downtime_h) if 0 <= loss_h < math.inf and 0 <= downtime_h < math.inf else None
 

@@ -71,7 +71,7 @@ def with_options(role: Callable[..., Node], **options: Any) -> Callable[..., Nod
     """`role` with those of the options that its constructor takes: a learner's class need not know them all."""
     try:
         parameters = inspect.signature(role).parameters.values()
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return role
     takes_any = any(p.kind is p.VAR_KEYWORD for p in parameters)
     known = {p.name for p in parameters if p.kind in (p.KEYWORD_ONLY, p.POSITIONAL_OR_KEYWORD)}

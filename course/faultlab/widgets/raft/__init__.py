@@ -506,7 +506,7 @@ def _takes(kind: Callable[..., Any]) -> set[str]:
     """The names of the arguments with which a class can be made; "*" if any."""
     try:
         given = inspect.signature(kind).parameters.values()
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return set()
     return {"*" if p.kind is p.VAR_KEYWORD else p.name for p in given}
 
@@ -648,7 +648,7 @@ class RaftPanel(PlayerPanel):
     def answers(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Mapping[str, str]]:
         try:
             return {params["story"]: STORIES[params["story"]].answer(trace)}
-        except (KeyError, TypeError, AttributeError, IndexError, ValueError):
+        except KeyError, TypeError, AttributeError, IndexError, ValueError:
             return {}  # a class that does not keep the fields: the notice says so
 
     def extra(self, trace: Trace, params: Mapping[str, Json]) -> Mapping[str, Json]:
@@ -658,7 +658,7 @@ class RaftPanel(PlayerPanel):
         view["featured"] = {"one_cable": "pre_vote", "high_term": "pre_vote", "figure_8": "flaw"}.get(params["story"])
         try:
             return view | in_words(trace, logs=not self.elections)
-        except (KeyError, TypeError, AttributeError, IndexError, ValueError):
+        except KeyError, TypeError, AttributeError, IndexError, ValueError:
             return view
 
 

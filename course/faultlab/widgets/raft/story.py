@@ -58,7 +58,7 @@ def raft_story(trace: Trace, logs: bool = True) -> dict[str, Any] | None:
         run = Run(in_contract_form(trace))
         moments = in_order([*faults(trace), *elections(run), *replication(run)])
         cluster = describe_cluster(run, SLOTS_MAX if logs else 1)
-    except (KeyError, TypeError, AttributeError, IndexError, ValueError):  # a learner's class can store anything
+    except KeyError, TypeError, AttributeError, IndexError, ValueError:  # a learner's class can store anything
         return None
     is_figure_8 = trace.end_s == raft_stages.FIGURE_8.scenario.until_s and trace.rows == _figure_8_run().rows
     if is_figure_8 and len(moments) > max(FIGURE_8):

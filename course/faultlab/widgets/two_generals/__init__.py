@@ -49,7 +49,7 @@ def rules_of(params: Mapping[str, Any]) -> Rules:
     try:
         rules = frozenset(custom[0][A]), frozenset(custom[0][B])
         valid = all(rule <= set(numbers) for rule, numbers in zip(rules, model.hears(last), strict=True))
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         valid = False
     if not valid:
         raise ValueError(_("Invalid rules: {item}. Use this format: {example}.", example=EXAMPLE, item=custom[0]))

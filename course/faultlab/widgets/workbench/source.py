@@ -49,7 +49,7 @@ def value_at(plan: Any, path: Sequence[Any]) -> Any:
     try:
         for key in path:
             plan = plan[key]
-    except (LookupError, TypeError):
+    except LookupError, TypeError:
         return None
     return plan
 
@@ -93,7 +93,7 @@ def write(source: str, variable: str, plan: Any) -> str:
     for _patch in range(PATCHES_MAX):
         try:
             patched = _SourceEditor(source).patch(_assigned_value(source, variable), plan)
-        except (SyntaxError, ValueError):
+        except SyntaxError, ValueError:
             break
         if patched is None:
             return source

@@ -75,7 +75,7 @@ class CircuitBreaker:
         except HTTPError as error:
             failed = error.status >= 500
             raise
-        except (ConnectionError, TimeoutError):
+        except ConnectionError, TimeoutError:
             failed = True
             raise
         finally:

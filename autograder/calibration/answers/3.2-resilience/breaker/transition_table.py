@@ -74,7 +74,7 @@ class CircuitBreaker:
         except HTTPError as error:
             (self.bad if error.status // 100 >= 5 else self.good)(ticket)
             raise
-        except (ConnectionError, TimeoutError):
+        except ConnectionError, TimeoutError:
             self.bad(ticket)
             raise
         except BaseException:

@@ -17,7 +17,7 @@ def transactional(method):
             try:
                 with self.db.transaction():
                     return method(self, *args)
-            except (errors.SerializationFailure, errors.DeadlockDetected, errors.UniqueViolation):
+            except errors.SerializationFailure, errors.DeadlockDetected, errors.UniqueViolation:
                 if attempt == ATTEMPTS:
                     raise
                 time.sleep(random.uniform(0, 0.002 * 2**attempt))

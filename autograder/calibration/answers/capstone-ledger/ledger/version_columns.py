@@ -30,7 +30,7 @@ class Ledger:
                 result = work(*args)
                 self.cur.execute("COMMIT")
                 return result
-            except (Conflict, psycopg.errors.DeadlockDetected, psycopg.errors.UniqueViolation):
+            except Conflict, psycopg.errors.DeadlockDetected, psycopg.errors.UniqueViolation:
                 self.cur.execute("ROLLBACK")
             except Exception:
                 self.db.rollback()

@@ -129,7 +129,7 @@ def parse(lines: Sequence[str]) -> list[Step]:
     for line in lines:
         try:
             step = _parse_step(ast.parse(line, mode="eval").body)
-        except (SyntaxError, ValueError, TypeError, KeyError, RecursionError, MemoryError):
+        except SyntaxError, ValueError, TypeError, KeyError, RecursionError, MemoryError:
             raise ValueError(_("This isn't a valid step of a test case: {line}", line=brief(line))) from None
         faults = [fault for fault in (*steps, step) if fault.name in FAULTS]
         if len(faults) > 1 and any(map(_is_explored, faults)):

@@ -93,7 +93,7 @@ class Replay:
             return False
         try:
             return loses_money(self._attempt, self.state, self.run, self._read_ledger)
-        except (Violation, Failed, SubjectError):
+        except Violation, Failed, SubjectError:
             return violation.cause in MONEY_LOSSES  # The service is too broken to tell us more.
 
     def _run_many(self, count: int, step: Step) -> Step:

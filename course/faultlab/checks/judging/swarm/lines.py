@@ -65,7 +65,7 @@ def parse(owner: type, text: str) -> Step:
         arguments = signature.bind(*parsed.args, **parsed.keywords).arguments
         for name, value in arguments.items():
             _validate(_type_name(signature.parameters[name]), value)
-    except (SyntaxError, ValueError, TypeError, KeyError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, TypeError, KeyError, RecursionError, MemoryError:
         forms = [f"{name}({', '.join(known.parameters)})" for name, known in signatures(owner).items()]
         message = N_("Can't run the line {line}. Use one of these forms: {forms}")
         raise InvalidStep(_(message, line=text[:80], forms="; ".join(forms))) from None

@@ -129,7 +129,7 @@ class Connection:
         response = self._response
         try:
             response.feed(data)
-        except (ValueError, struct.error):
+        except ValueError, struct.error:
             raise self._stop_after_disconnect(None) from None
         self._count_traffic(len(data))
         if response.copying:

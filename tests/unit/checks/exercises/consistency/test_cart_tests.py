@@ -174,7 +174,7 @@ def test_whatever_a_test_gives_to_a_cart_is_no_mistake_of_the_check():
             for item in (None, [1], object(), "x" * 10, 10**20):
                 try:
                     call(item)
-                except (TypeError, ValueError):
+                except TypeError, ValueError:
                     continue
         assert Cart("phone").items() == {}
 

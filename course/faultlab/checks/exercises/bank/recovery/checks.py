@@ -278,7 +278,7 @@ def _drill(value: Any, path: str) -> Drill:
     kind = model_choice(DRILLS)(value[0], at(path, 0))
     try:
         day = datetime.date.fromisoformat(value[1])
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         day = datetime.date.min  # rejected below, with the same message as a wrong year
     if day.year != YEAR:
         raise invalid(at(path, 1), value[1], _('a date in {year}, such as "{year}-03-01"', year=YEAR))

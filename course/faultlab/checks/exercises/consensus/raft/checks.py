@@ -427,7 +427,7 @@ def _majority_is_none(t: Trial) -> bool:
         node = t.quietly(t.objects[0], "")
         t.quietly(node, "__setattr__", "peers", ["B", "C"])  # all that `is_majority` needs of a context
         return t.quietly(node, "is_majority", node, 2) is None
-    except (SubjectError, SubjectLost):
+    except SubjectError, SubjectLost:
         return False
 
 

@@ -83,7 +83,7 @@ def brief(value: Any) -> str:
     """Format a value for a message, with sets in a stable order and long values truncated."""
     try:
         text = literal(value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         text = repr(value)
     return shorten(text, SHOWN_MAX)
 

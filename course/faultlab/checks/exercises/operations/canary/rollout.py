@@ -116,7 +116,7 @@ class Service:
             control = _serve(control, self._per_minute * CONTROL_PER_CANARY_REQUEST, error_rate, slow_rate, rng)
             try:
                 answer = judge(canary, control, minute)
-            except (ArithmeticError, ValueError):
+            except ArithmeticError, ValueError:
                 # Zero counts belong to the rule on low traffic, so let a busy service's other releases be judged.
                 if self._per_minute >= BUSY_PER_MINUTE and 0 in (*canary, *control):
                     return Decision(RAISED_ON_ZERO, minute, canary, control)

@@ -85,7 +85,7 @@ def _parse_case(case: Case, engine: Engine, text: str) -> Schedule:
         return engine.parse(text)
     try:
         events = [ast.literal_eval(line.strip()) for line in text.splitlines() if line.strip()]
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         raise ValidationError(_("Each line of the test case must be one event, written as a tuple.")) from None
     return [_parse_event(case, number, event) for number, event in enumerate(events, 1)]
 
