@@ -9,6 +9,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+import psutil
 import pytest
 
 from autograder import sandbox
@@ -16,6 +17,7 @@ from autograder.judge.confined import ConfinedWorker
 from autograder.sandbox import Limits, NoSandbox, ProcessEnded, Sandbox, SandboxedProcess, backends, folders, watch
 from autograder.sandbox.process import parse_message
 from faultlab.checks.judging.subject import Subject, SubjectLost, named
+from tests.serving import is_alive
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
 LIMITS = Limits(cpu_s=20, wall_s=60, memory_bytes=256 << 20, output_bytes=10_000, line_bytes=1 << 20)
@@ -203,9 +205,9 @@ def test_threads_left_running_end_with_the_process(box: Sandbox) -> None:
     )
     assert run(process, source).ok
     assert "." in run(process, "import time; time.sleep(0.1); print('x')").stdout
-    below = watch.tree(process._popen.pid)
+    below = [psutil.Process(pid) for pid in watch.tree(process._popen.pid)]
     process.kill()
-    assert [pid for pid in below if Path(f"/proc/{pid}").exists()] == []
+    assert not any(map(is_alive, below))
 
 
 def test_a_worker_that_is_told_too_much_at_once_does_not_block_the_judge(worker: SandboxedProcess) -> None:
@@ -307,9 +309,9 @@ def test_a_sandbox_starts_and_ends_where_the_kernel_lists_no_children(
     monkeypatch.setattr(watch, "_lists_children", lambda: False)
     with Sandbox(name) as box, box.start_worker(LIMITS) as process:
         assert run(process, "print(1)").stdout == "1\n"
-        below = watch.tree(process._popen.pid)
+        below = [psutil.Process(pid) for pid in watch.tree(process._popen.pid)]
         assert len(below) > 1
-    assert [pid for pid in below if Path(f"/proc/{pid}").exists()] == []
+    assert not any(map(is_alive, below))
 
 
 def test_a_process_whose_time_is_over_before_it_has_started_ends_at_once() -> None:

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from types import CodeType, FunctionType
 from typing import Any
 
+from faultlab.checks.runtime.constants import literals
 from faultlab.checks.runtime.sql_state import OBJECTS_MAX, names_in
 
 NUMBER = re.compile(r"\b\d{1,9}\b", re.ASCII)
@@ -34,7 +35,7 @@ def numbers_in(service: Any, methods: Iterable[str]) -> list[int]:
         elif isinstance(item, str):
             numbers.update(map(int, NUMBER.findall(item)))
         elif isinstance(item, CodeType):
-            stack += item.co_consts
+            stack += literals(item)
         elif isinstance(item, dict):
             stack += item.values()
         elif isinstance(item, tuple | list):

@@ -206,7 +206,7 @@ class Comparison(Spec):
     }
     examples: ClassVar = {
         "compare": [
-            "VectorClock.compare({'A': 9, 'B': 1000}, copy({'A': 10, 'B': 1000}))",
+            "VectorClock.compare({'A': 9, 'B': 2000}, copy({'A': 10, 'B': 2000}))",
             "VectorClock.compare({'A': 3, 'B': 1}, copy({'B': 2, 'A': 1}))",
             "VectorClock.compare({'A': 1, 'B': 1}, copy({'A': 2, 'B': 2}))",
             "VectorClock.compare({'A': 2, 'B': 2}, copy({'A': 1, 'B': 1}))",

@@ -89,7 +89,7 @@ class TakeoverWorkload(Workload):
 
     def opening(self) -> Steps:
         if self.number == 11:
-            yield line("fail_over", 257)  # more than a byte can count, or CPython's cache of small integers holds
+            yield line("fail_over", 257)  # more than a byte can count
         elif self.number == 2:
             yield from self.stale_primary()
         elif self.number == 0:
