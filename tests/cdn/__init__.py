@@ -10,7 +10,6 @@
 
 import hashlib
 import io
-import json
 import zipfile
 from pathlib import Path
 
@@ -19,7 +18,8 @@ from web.archives import CACHE
 
 WASM = {"numpy": "numpy>=2.6.0rc1,<2.7", "contourpy": "contourpy>=1.4,<1.5"}
 EMPTY = ("kiwisolver", "pillow")
-IN_BROWSER = ("--python-version=3.14", "--platform=pyemscripten_2026_0_wasm32")
+PYTHON = "--python-version=3.14"
+IN_BROWSER = (PYTHON, "--platform=pyemscripten_2026_0_wasm32")
 
 
 def download(requirement, *options):
@@ -27,12 +27,6 @@ def download(requirement, *options):
     if not any(folder.glob("*.whl")):
         tools.pip("download", "--no-deps", "--only-binary=:all:", *options, requirement, "-d", str(folder))
     return next(folder.glob("*.whl"))
-
-
-def native_matplotlib():
-    """The wheel of Pyodide's matplotlib version for this machine."""
-    listed = json.loads((python.fetch_pyodide() / "pyodide-lock.json").read_text("utf-8"))
-    return download(f"matplotlib=={listed['packages']['matplotlib']['version']}")
 
 
 def packed(files):
@@ -48,7 +42,7 @@ def wheel(name, version):
         return packed({f"{name}-{version}.dist-info/METADATA": f"Name: {name}\nVersion: {version}\n"})
     if name != "matplotlib":
         return download(WASM.get(name, f"{name}=={version}"), *IN_BROWSER).read_bytes()
-    with zipfile.ZipFile(native_matplotlib()) as archive:
+    with zipfile.ZipFile(download(f"matplotlib=={version}", PYTHON)) as archive:
         files = {path: archive.read(path) for path in archive.namelist() if not path.endswith((".so", "/"))}
     files["compiled.py"] = Path(__file__).with_name("compiled.py").read_bytes()
     code = files["matplotlib/__init__.py"]

@@ -29,6 +29,11 @@ def update_path_extents(path, _transform, box, positive, ignore):
     return np.array([low, high]), smallest, True
 
 
+def get_path_collection_extents(transform, paths, *_options):
+    points = affine_transform(np.concatenate([path.vertices for path in paths]), transform)
+    return [*points.min(axis=0), *points.max(axis=0)], np.where(points > 0, points, np.inf).min(axis=0)
+
+
 def cleanup_path(path, transform, *_options):
     points = path.vertices if transform is None else affine_transform(path.vertices, transform)
     codes = path.codes if path.codes is not None else [1] + [2] * (len(points) - 1)

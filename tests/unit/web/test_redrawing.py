@@ -1,5 +1,7 @@
-"""Every figure redraws in a page's runtime, with the real build of the matplotlib version that Pyodide has."""
+"""Every figure redraws in a page's runtime, with the Python code of the matplotlib version that Pyodide has."""
 
+import io
+import json
 import os
 import subprocess
 import sys
@@ -10,7 +12,7 @@ import pytest
 from faultlab.authoring.build import ROOT
 from tests import cdn
 from tests.sampling import sampled
-from web import outline
+from web import outline, python
 from web.chapters import read
 
 CHAPTERS = [name for name in outline.names() if any(cell.figure for cell in read(name, "en").cells)]
@@ -46,11 +48,12 @@ print(sys.modules["matplotlib"].__version__)
     ),
 )
 def test_a_chapters_figures_redraw(tmp_path, name, language):
-    wheel = cdn.native_matplotlib()
-    with zipfile.ZipFile(wheel) as archive:
+    listed = json.loads((python.fetch_pyodide() / "pyodide-lock.json").read_text("utf-8"))
+    version = listed["packages"]["matplotlib"]["version"]
+    with zipfile.ZipFile(io.BytesIO(cdn.wheel("matplotlib", version))) as archive:
         archive.extractall(tmp_path)
     environment = os.environ | {"PYTHONPATH": str(tmp_path), "MPLCONFIGDIR": str(tmp_path / "settings")}
     command = [sys.executable, "-c", REDRAW, name, language]
     done = subprocess.run(command, cwd=ROOT, env=environment, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr[-3000:]
-    assert done.stdout.strip() == wheel.name.split("-")[1]
+    assert done.stdout.strip() == version
