@@ -28,6 +28,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+import psutil
+
 from autograder.sandbox import cgroup, fair_time, watch
 
 MIB = 1 << 20
@@ -129,7 +131,7 @@ class SandboxedProcess:
         self.received_bytes = 0
         self._raw_bytes = 0
         self._supervised = bool(config["supervise"])
-        self._namespace_fd: int | None = None
+        self._namespace_init: psutil.Process | None = None
         self._lock = threading.Lock()
         self._ended = threading.Event()
         self._in_use = threading.Event()  # see `_park`
@@ -178,11 +180,11 @@ class SandboxedProcess:
         """Wait for the launcher, put it into the control group, tell it what to become, hear which limits it set."""
         if self._line(time.monotonic() + LAUNCH_TIMEOUT_S * watch.patience()) != b"launched":
             raise self._not_started()
-        if not self._supervised and hasattr(os, "pidfd_open"):
+        if not self._supervised:
             # Without a child bubblewrap is about to end, and the next message says so.
             for first in watch.tree(self._popen.pid)[1:2]:
-                with self._lock, contextlib.suppress(OSError):
-                    self._namespace_fd = os.pidfd_open(first)
+                with self._lock, contextlib.suppress(psutil.Error):
+                    self._namespace_init = psutil.Process(first)
         if self._group is not None:
             try:
                 for pid in watch.tree(self._popen.pid):
@@ -365,19 +367,18 @@ class SandboxedProcess:
 
         bubblewrap itself ends sooner, with the learner's first process.
         """
-        if self._namespace_fd is None:
+        if self._namespace_init is None:
             members = watch.tree(self._popen.pid) if self._popen.poll() is None else []
             for pid in reversed(members[:2]):
                 with contextlib.suppress(OSError):
                     os.kill(pid, signal.SIGKILL)
             return
-        with contextlib.suppress(OSError):
-            signal.pidfd_send_signal(self._namespace_fd, signal.SIGKILL)
-        poll = select.poll()
-        poll.register(self._namespace_fd, select.POLLIN)
-        poll.poll(END_TIMEOUT_S * 1000)
-        os.close(self._namespace_fd)
-        self._namespace_fd = None
+        deadline_s = time.monotonic() + END_TIMEOUT_S
+        with contextlib.suppress(psutil.Error):
+            self._namespace_init.kill()
+            # `wait` would also wait for someone to reap it, which a container's process 1 may never do.
+            while self._namespace_init.status() != psutil.STATUS_ZOMBIE and time.monotonic() < deadline_s:
+                time.sleep(0.001)
 
     def _kill_strays(self, home: Path) -> None:
         """Kill what the supervisor left: it was killed, with the tree below it, or could not see a daemon."""
