@@ -147,7 +147,9 @@ def read_gradebook(path: Path, only: tuple[str | None, str] | None = None) -> Gr
 def _read_transaction(path: Path) -> Iterator[sqlite3.Connection]:
     """Begin a read transaction. If a killed writer left a hot journal, reconnect with write access to roll it back."""
     for mode in ("ro", "rw"):
-        with closing(sqlite3.connect(f"{path.absolute().as_uri()}?mode={mode}", timeout=PATIENCE_S, uri=True)) as database:
+        with closing(
+            sqlite3.connect(f"{path.absolute().as_uri()}?mode={mode}", timeout=PATIENCE_S, uri=True)
+        ) as database:
             database.execute("BEGIN")
             try:
                 database.execute("SELECT count(*) FROM sqlite_master")

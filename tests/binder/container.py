@@ -10,22 +10,23 @@ import repo2docker
 
 BASE_LOCK = Path(repo2docker.__file__).parent / "buildpacks" / "conda" / "environment.py-3.14-linux-64.lock"
 # The build string of a Python package starts with "pyh" if it's pure Python, or with the Python version.
-PYTHON_PACKAGE = re.compile(r"/([\w-]+?)-(\d[\w.]*)-(?:pyh|py312h)\w+\.(?:conda|tar\.bz2)")
+PYTHON_PACKAGE = re.compile(r"/([\w-]+?)-(\d[\w.]*)-(?:pyh|py314h)\w+\.(?:conda|tar\.bz2)")
 NAMES_ON_PYPI = {
     "brotli-python": "brotli",
     "jupyterhub-base": "jupyterhub",
     "nbconvert-core": "nbconvert",
     "python-fastjsonschema": "fastjsonschema",
+    "python-tzdata": "tzdata",
 }
 MEMORY_BYTES_MAX = 2 << 30
 MEMORY_POLL_S = 0.5
 
 
 def base_packages():
-    """Every Python package in Binder's base environment, as a pinned requirement."""
+    """Every Python package in Binder's base environment, at its version or the nearest older one on the index."""
     versions = dict(PYTHON_PACKAGE.findall(BASE_LOCK.read_text(encoding="utf-8")))
-    del versions["cpython"]
-    return [f"{NAMES_ON_PYPI.get(name, name)}=={version}" for name, version in versions.items()]
+    del versions["cpython"], versions["icu"]  # despite their build strings
+    return [f"{NAMES_ON_PYPI.get(name, name)}<={version}" for name, version in versions.items()]
 
 
 def resident_bytes(processes):

@@ -121,7 +121,7 @@ def rendered(folder: Path) -> tuple[str, object]:
 
 def python_for(everyone: bool) -> str:
     """An interpreter that the user may start: one below /root is closed to everybody else."""
-    own = Path(sys.base_prefix) / "bin" / f"python{sys.version_info[0]}.{sys.version_info[1]}"
+    own = Path(sys.base_prefix).resolve() / "bin" / f"python{sys.version_info[0]}.{sys.version_info[1]}"
     if not everyone or all(folder.stat().st_mode & 0o001 for folder in own.parents):
         return str(own)
     check = "import sys, venv; sys.exit(sys.version_info < (3, 14))"

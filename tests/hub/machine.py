@@ -113,7 +113,7 @@ def _boot(shared: list[Path]) -> None:
     staging = Path("/run/staging")
     staging.mkdir(mode=0o700)
     # Each folder's place on the server. Stage them first, because the empty folders will cover some of them.
-    places = {Path(sys.base_prefix).resolve(): None, ROOT: CLONE, **dict.fromkeys(shared)}
+    places = {Path(sys.base_prefix): None, Path(sys.base_prefix).resolve(): None, ROOT: CLONE, **dict.fromkeys(shared)}
     overlays = [Path("/etc"), Path(sys.prefix)]
     for number, folder in enumerate([*places, *overlays]):
         if folder in overlays:

@@ -85,7 +85,7 @@ def python(tmp_path_factory, wheel) -> Path:
     found = place / "bin" / "python"
     tests = [line for line in PROJECT["optional-dependencies"]["test"] if line.startswith(("hypothesis", "pytest"))]
     wanted = [*PROJECT["dependencies"], *tests]
-    uv("pip", "install", "--quiet", "--python", found, "--resolution", "lowest-direct", *wanted)
+    uv("pip", "install", "--quiet", "--python", found, "--resolution=lowest-direct", "--only-binary=:all:", *wanted)
     uv("pip", "install", "--quiet", "--python", found, "--no-deps", wheel)
     reuse_bytecode(*place.glob("lib/*/site-packages/*"))
     return found

@@ -26,7 +26,7 @@ for module, names in {
     time: "pthread_getcpuclockid CLOCK_BOOTTIME",
 }.items():
     for name in names.split():
-        delattr(module, name)
+        vars(module).pop(name, None)
 
 def without_address_limit(number, limits, set_limit=resource.setrlimit):
     if number == resource.RLIMIT_AS:
@@ -36,9 +36,7 @@ def without_address_limit(number, limits, set_limit=resource.setrlimit):
 resource.setrlimit = without_address_limit
 """
 # Only the launcher loses ctypes, which it would need for prctl, Landlock, and seccomp. Libraries need it too.
-WITH_CTYPES = (
-    f"import ctypes, sysconfig\nsysconfig.get_config_vars()\nload = ctypes.CDLL\n{MAC}{MORE}ctypes.CDLL = load\n"
-)
+WITH_CTYPES = f"import ctypes\nload = ctypes.CDLL\n{MAC}{MORE}ctypes.CDLL = load\n"
 # These choose their platform's code when they're imported.
 LIBRARIES = ("urllib.request", "nbgrader.apps", "psycopg", "botocore.session", "redis", "uuid")
 

@@ -511,7 +511,8 @@ def killing(box: Sandbox, place: Place, process: SandboxedProcess) -> None:
     refused(
         process,
         f"import os; os.kill({me}, 9)",
-        f"import os, signal; signal.pidfd_send_signal(os.pidfd_open({me}), 9)",
+        # pidfd_open and pidfd_send_signal, by number because some builds of Python lack them.
+        f"import ctypes; call = ctypes.CDLL(None).syscall\nif call(424, call(434, {me}, 0), 9, 0, 0): raise OSError",
         f"import resource; resource.prlimit({me}, resource.RLIMIT_CPU, (1, 1))",
         f"import os; os.sched_setaffinity({me}, [0])",
         f"import os; os.setpriority(os.PRIO_PROCESS, {me}, 19)",
@@ -605,7 +606,8 @@ print(libc.unshare(0x10000000), libc.setuid(0) if os.getuid() else -1, libc.prct
 # Run first in a process, this takes away what macOS has not: /proc, a bound on memory, and parts of Python. See the
 # notes on availability in the documentation of `os`, `signal` and `resource`.
 MAC = """
-import builtins, ctypes, io, os, resource, signal, sys
+import builtins, ctypes, io, os, resource, signal, sys, sysconfig
+sysconfig.get_config_vars()  # it finds its data by the platform's name
 sys.platform = "darwin"
 missing = {
     os: "waitid P_ALL P_PID P_PGID P_PIDFD pidfd_open setresuid setresgid getresuid getresgid O_PATH sched_getaffinity",
@@ -615,7 +617,7 @@ missing = {
 }
 for module, names in missing.items():
     for name in names.split():
-        delattr(module, name)
+        vars(module).pop(name, None)  # some Linux builds lack the pidfd functions too
 
 def without_proc(function):
     def call(path=".", *args, **kwargs):
