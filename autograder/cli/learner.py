@@ -66,6 +66,8 @@ def lab(arguments: tuple[str, ...]) -> None:
 def fetch(assignment: str, language: str | None, again: bool, start_over: bool) -> None:
     course = _set_up_course()
     existed = (course.work / assignment).exists()
+    if existed and start_over:
+        language = language or updating.language_of(course, assignment)
     folder, backup = learner.fetch(course, assignment, language or i18n.language(), start_over)
     if backup:
         echo(_("Moved your previous copy to {path}.", path=course.shown(backup)))

@@ -110,7 +110,7 @@ LABELS = {
     "instructorsGrade": N_("Your instructor's grade"),
     "readFeedback": N_("Read the feedback"),
     "penalty": N_("This score includes a late penalty of {points}."),
-    "editedSinceGrade": N_("You've made changes since this grade. Click Check and grade to update it."),
+    "editedSinceGrade": N_("The notebook has changed since this grade. Click Check and grade to update it."),
     "editedSinceSubmit": N_("Your latest changes aren't submitted yet."),
     "taskScore": N_("Complete: {score} of {points}"),
     "taskDone": N_("Nice work! You've finished “{title}.”"),

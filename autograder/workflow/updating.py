@@ -27,7 +27,7 @@ def update(course: Course, assignment: str, language: str | None = None, with_fi
         migrations = dict(_migrations(course, assignment, language))
         if not migrations and not with_files:
             return []
-        language = language or _language_of(course, assignment)
+        language = language or language_of(course, assignment)
         new_files = dict(_new_files(course, assignment, language, with_files))
         if not migrations and not new_files:
             return []
@@ -68,7 +68,7 @@ def _copies(course: Course, assignment: str) -> Iterator[tuple[str, Path, migrat
             yield name, path, copy
 
 
-def _language_of(course: Course, assignment: str) -> str | None:
+def language_of(course: Course, assignment: str) -> str | None:
     return next((migration.language_of(copy) for _name, _path, copy in _copies(course, assignment)), None)
 
 

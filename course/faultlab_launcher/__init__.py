@@ -34,6 +34,9 @@ def environment() -> dict[str, str]:
 
 
 def main() -> None:
+    # A clone's `.venv` outlives `git pull`, and the rest of the code would fail with a syntax error.
+    if sys.version_info < (3, 14):  # noqa: UP036
+        sys.exit("Faultlab needs Python 3.14 or newer. Install it, and then run `make lab` to rebuild the environment.")
     variables = environment()
     dropped = os.environ.keys() - variables.keys()
     for name in dropped:

@@ -256,7 +256,7 @@ def test_a_fix_by_keyboard_finishes_the_task_even_if_the_kernel_restarts(page, c
     expect(page.locator(".fx-answer.jp-mod-active .cm-content")).to_be_focused()
     page.keyboard.press("ControlOrMeta+a")
     page.keyboard.insert_text(RIGHT)
-    expect(exercise.results).to_contain_text("You've made changes since this grade.")
+    expect(exercise.results).to_contain_text("The notebook has changed since this grade.")
     page.keyboard.press("Control+Enter")
     exercise.expect_score("40", "An estimate")
     page.keyboard.press("ControlOrMeta+Shift+Enter")
@@ -415,6 +415,7 @@ def test_nbgraders_own_submit_is_there_on_request_and_sends_no_stale_file(page, 
     with page.expect_response("**/assignments/submit*"):
         submit.click()
     assert "unsaved = True" in submissions(course)[-1].read_text()
+    page.evaluate("jupyterapp.commands.execute('docmanager:toggle-autosave')")
 
 
 def test_a_step_with_full_points_leads_to_the_practice_that_is_left(page, photograph):
@@ -513,6 +514,11 @@ def test_an_older_copy_is_updated_as_it_opens_and_can_switch_languages(page, cou
     notice.get_by_role("button", name="Close").click()
     assert wait_for(page, lambda: "faultlab_update" not in saved().metadata)
 
+    # Stopping the kernel can change outputs, which must not make JupyterLab ask whether to save.
+    page.evaluate("""() => {
+      const { sessionContext, model } = jupyterapp.shell.currentWidget.context;
+      sessionContext.kernelChanged.connect(() => { model.dirty = true; });
+    }""")
     exercise.panel.get_by_role("button", name="RU", exact=True).click()
     expect(notice).to_contain_text("Язык блокнота 3.8-operations.ipynb переключён")
     expect(page.get_by_role("button", name="EN", exact=True)).to_be_visible()

@@ -128,6 +128,13 @@ def test_a_learner_s_copy_is_never_overwritten(graded):
     assert "# mine" not in path.read_text()
 
 
+def test_starting_over_keeps_the_language(graded):
+    for options in ["--language", "ru"], []:
+        faultlab("fetch", "counter", "--start-over", *options)
+    assert '"language": "ru"' in (graded.root / "work/counter/counter.ipynb").read_text()
+    faultlab("fetch", "counter", "--start-over", "--language", "en")
+
+
 @pytest.mark.parametrize(
     ("arguments", "says"),
     [

@@ -2,7 +2,7 @@
 
 import { definitionsIn, isSummary } from "./demos.js";
 import { config, jupyter } from "./host.js";
-import { linesOf, sourceOf, tasksOf } from "./outline.js";
+import { errorName, linesOf, sourceOf, tasksOf } from "./outline.js";
 
 // As in `checks/judging/results/sidebar.py`.
 const RESULT_MIME = "application/vnd.faultlab.result";
@@ -141,7 +141,7 @@ export class KernelGrader {
   // A check's result if the cell that should define its objects has failed. `type` looks like "<class 'NameError'>".
   #cellFailure(cell, type, value) {
     const [, reason = value, line] = /^(.*) \(.*, line (\d+)\)$/.exec(value) ?? [];
-    const error = `${/(\w+)\W*$/.exec(type)[1]}: ${reason}`;
+    const error = `${errorName(type)}: ${reason}`;
     const crash = line && { error, line: Number(line), code: linesOf(cell)[line - 1]?.trim() ?? "", isSyntax: true };
     return { status: "wrong", card: "", message: this.say("cellFailed", { error }), crash };
   }

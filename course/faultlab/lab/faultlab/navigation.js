@@ -44,10 +44,11 @@ export const openExercise = (name, say) => withErrorDialog(say("cantOpen"), say,
 const switchLanguage = (panel, name, language, say) => withErrorDialog(say("cantOpen"), say, async () => {
   const { context } = panel;
   const path = inCourse(context.path);
-  await context.save();
-  // The kernel speaks the old language.
+  // The kernel speaks the old language. Stopping it can change an output, which JupyterLab counts as an edit.
   await context.sessionContext.shutdown();
+  await context.save();
   await jupyter.documents.closeFile(context.path);
+  if (!panel.isDisposed) return;  // they typed in the meantime, and then chose not to close it
   await post("translate", { name, language }).finally(() => openFile(path));
 });
 

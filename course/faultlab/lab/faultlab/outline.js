@@ -15,6 +15,8 @@ export const isCode = (cell) => cell.model.type === "code";
 export const nbgrader = (cell) => cell.model.getMetadata("nbgrader") ?? {};
 export const isAnswer = (cell) => Boolean(nbgrader(cell).solution);
 export const errorsIn = (cell) => cell.model.outputs?.toJSON().map(({ ename }) => ename).filter(Boolean) ?? [];
+// In a browser, the name looks like "<class 'NameError'>". IPython reports an unclosed bracket with a private subclass.
+export const errorName = (ename) => /(\w+)\W*$/.exec(ename)?.[1].replace("_IncompleteInputError", "SyntaxError");
 
 // Returns a predicate: does a cell differ from all of `sources`? Like `sanitize.inputs`, it ignores trailing
 // whitespace, because the server treats such a resubmission as the same work.

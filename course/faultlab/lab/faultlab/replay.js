@@ -3,7 +3,7 @@
 
 import { action, actionRow, button, h, tool, withCode } from "./dom.js";
 import { jupyter } from "./host.js";
-import { sourceOf } from "./outline.js";
+import { errorName, sourceOf } from "./outline.js";
 
 /** @typedef {{ id: string, name: string, cell: any, code?: any, picture?: string, snippet?: string, [key: string]: any }} Check */
 /** @typedef {{ title: string, checks: Check[], isStale: boolean }} Task */
@@ -163,8 +163,10 @@ export class Replay {
     // If the cell no longer runs, the kernel still has its previous class.
     await cells.runner.request("").done;
     const error = check.code?.model.outputs.toJSON().find((/** @type {any} */ { ename }) => ename);
-    if (error)
-      return { tone: "failed", headline: say("cellFailed", { error: `${error.ename}: ${error.evalue}` }), outputs: [] };
+    if (error) {
+      const headline = say("cellFailed", { error: `${errorName(error.ename)}: ${error.evalue}` });
+      return { tone: "failed", headline, outputs: [] };
+    }
     const reply = { tone: "failed", headline: "", outputs: /** @type {object[]} */ ([]) };
     const future = cells.runner.request(`${MODULE}.show(${MODULE}.${kind}, ${JSON.stringify(call)}, globals())`);
     future.onIOPub = (/** @type {any} */ { content: { data = {} } }) => {

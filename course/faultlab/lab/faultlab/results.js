@@ -2,7 +2,7 @@
 
 import { resultInText } from "./fallback.js";
 import { isPractice, isUnsolved, wasRead } from "./demos.js";
-import { changeDetector, errorsIn, sourceOf, stepTitle, VERDICT_MIME, withoutBlanks } from "./outline.js";
+import { changeDetector, errorName, errorsIn, sourceOf, stepTitle, VERDICT_MIME, withoutBlanks } from "./outline.js";
 import { isFailing, isRight, stepsOf } from "./steps.js";
 
 // These are the statuses in `checks/judging/results/card.py`.
@@ -35,7 +35,7 @@ function resultInCell({ cell, name, id }) {
   if (error?.ename === "NotImplementedError") return { status: "not attempted", fraction: 0 };
   // An error in a `check` cell means that the check never ran, but a cell of assertions has no card.
   if (name || !executionCount) return null;
-  if (error) return { status: "wrong", title: id, message: `${error.ename}: ${error.evalue}`, fraction: 0 };
+  if (error) return { status: "wrong", title: id, message: `${errorName(error.ename)}: ${error.evalue}`, fraction: 0 };
   return { status: "right", title: id, fraction: 1 };
 }
 

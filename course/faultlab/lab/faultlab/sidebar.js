@@ -9,7 +9,7 @@ import { fitCallLog, instructions, pageInstructions } from "./card.js";
 import { action, actionRow, button, h, note, primary, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
 import { chapterSection, openChapter, openExercise, openFile, openHome } from "./navigation.js";
-import { errorsIn, sourceOf } from "./outline.js";
+import { errorName, errorsIn, sourceOf } from "./outline.js";
 import { leftoverStub } from "./places.js";
 import { hasError, sum } from "./results.js";
 import { isDone, isFailing, isUntouched } from "./steps.js";
@@ -314,8 +314,7 @@ export class Sidebar {
     const task = tasks.find((candidate) => candidate.ownAnswers.some(isBroken) && !isReported(candidate));
     if (!task) return null;
     const cell = task.ownAnswers.find(isBroken);
-    // In a browser, the name looks like "<class 'NameError'>".
-    const [, error] = /(\w+)\W*$/.exec(errorsIn(cell)[0]) ?? [];
+    const error = errorName(errorsIn(cell)[0]);
     const link = action("error", this.say("toError"), () => this.exercise.cells.reveal(cell, "end"));
     return note("error", this.say("answerFailed", { title: task.title, error }), link);
   }

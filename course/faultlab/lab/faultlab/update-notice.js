@@ -15,7 +15,7 @@ export async function announceUpdate(panel) {
   if (panel.isDisposed) return;
 
   const buttons = [tool(say("openPrevious"), open), tool(say("close"), close)];
-  const content = h("div.fx-updated", { role: "status" }, h("p", {}, text), buttons);
+  const content = h("div.fx-updated", { role: "status" }, h("p", { tabindex: "0" }, text), buttons);
   const banner = new (Reflect.get(jupyter, "Widget"))({ node: h("div.fx", {}, content) });
   // It goes above the notebook, where it can't cover a control. That layout sizes a row only by its minimum height.
   const header = Reflect.get(panel, "contentHeader");
@@ -31,7 +31,6 @@ export async function announceUpdate(panel) {
   }
 
   function open() {
-    close();
     return Reflect.get(jupyter, "app").commands.execute("docmanager:open", { path: config.prefix + kept });
   }
 }
