@@ -51,7 +51,7 @@ JOIN submitted_notebook n ON n.id = grade.notebook_id JOIN submitted_assignment 
 
 def grade(root: Path, name: str) -> Cost:
     """Run `faultlab grade` in a course whose gradebook already has the assignment, as it does after `faultlab lab`."""
-    measure(root, "-c", f"from autograder.workflow.course import Course; Course().register({name!r})")
+    measure(root, "-c", f"from autograder.workflow import course, sources; sources.register(course.Course(), {name!r})")
     return measure(root, "-m", "autograder.cli", "grade", name)
 
 
