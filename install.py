@@ -174,8 +174,9 @@ def install_hub(folder: Path) -> None:
     print(f"Installing the course and JupyterHub in {folder}. This takes a few minutes.", flush=True)
     python = folder / "bin" / "python"
     with _step(_PREPARING):
-        if not (folder / "bin" / "pip").exists() or not is_usable(python):
-            venv.create(folder, clear=True, symlinks=True, with_pip=True)
+        is_outdated = not is_usable(python)
+        if is_outdated or not (folder / "bin" / "pip").exists():
+            venv.create(folder, clear=is_outdated, symlinks=True, with_pip=True)
     # Unlike uv, pip compiles the modules. Students can't write bytecode here, so every import would be slow otherwise.
     with _step(_INSTALLING_PACKAGES):
         install_by_pip(*LOCKED, str(LIST), "-r", str(HUB_LIST), python=python)
