@@ -9,11 +9,20 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cached_property, lru_cache, partial
-from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MappingProxyType, MethodType, ModuleType
+from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 from weakref import WeakKeyDictionary, WeakValueDictionary
 
-from faultlab.sim.parts import CONTENTS, SENTINELS, STANDARD, STANDARD_TYPE, attributes_of, layout, short_name
+from faultlab.sim.parts import (
+    CONTENTS,
+    READ_ONLY_MAPPINGS,
+    SENTINELS,
+    STANDARD,
+    STANDARD_TYPE,
+    attributes_of,
+    layout,
+    short_name,
+)
 
 REACHABLE_MAX = 100_000  # how many objects `Classes` visits before it stops looking
 _STANDARD_TYPES: dict[str, Any] = {kind.__name__: kind for kind in (bool, *CONTENTS, *STANDARD)}
@@ -137,7 +146,7 @@ def _references(item: Any) -> list[Any]:
         return [type(item), *dict.keys(item), *dict.values(item), getattr(item, "default_factory", None)]
     if isinstance(item, list | tuple | set | frozenset | deque):
         return [type(item), *item]
-    if type(item) is MappingProxyType:
+    if type(item) in READ_ONLY_MAPPINGS:
         return [*item, *item.values()]
     if isinstance(item, partial):
         return [item.func, item.args, item.keywords]

@@ -15,12 +15,14 @@ themselves. They hand every other value to `take_apart`, so this module alone de
 """
 
 import ast
+import builtins
 import dis
 import enum
 import gc
 import itertools
 import logging
 import re
+import sys
 import types
 from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable
@@ -128,6 +130,12 @@ STANDARD: dict[type, tuple[Callable[[Any], tuple[Any, ...]], Callable[..., Any]]
     logging.RootLogger: (lambda v: (), logging.getLogger),
     logging.LoggerAdapter: (lambda v: (v.logger, v.extra), logging.LoggerAdapter),
 }
+READ_ONLY_MAPPINGS: list[type] = [types.MappingProxyType]
+_SENTINEL_TYPES: list[type] = [object]
+if sys.version_info >= (3, 15):
+    STANDARD[builtins.frozendict] = (lambda v: (dict(v),), builtins.frozendict)
+    READ_ONLY_MAPPINGS.append(builtins.frozendict)
+    _SENTINEL_TYPES.append(builtins.sentinel)
 
 # The types that a class may extend, most specific first, and how to read the contents despite any overrides.
 CONTENTS: dict[type, Callable[[Any], Any]] = {
@@ -239,7 +247,7 @@ def set_attributes(value: Any, slots: dict[str, Any], attributes: dict[str, Any]
 @per_class
 def compares_by_identity(kind: Any) -> bool:
     """Whether an instance of this class can be a sentinel, provided that it has no attributes."""
-    if kind is object:
+    if kind in _SENTINEL_TYPES:
         return True
     return kind.__eq__ is object.__eq__ and not issubclass(kind, Described) and layout(kind)[:2] == (OBJECT, None)
 

@@ -226,4 +226,4 @@ class Watched(dict[str, Any]):
         return False
 
     def get(self, key: str, default: Any = None, /) -> Any:
-        return self[key] if key in self else default
+        return self[key] if key in self else default  # `in` reports the miss

@@ -32,7 +32,7 @@ class Sentinels:
             kind = type(value)
             module_globals = getattr(sys.modules.get(kind.__module__), "__dict__", {})
             # Most instances of an empty class are ordinary messages, so don't search again for each one.
-            may_be_new = kind is object or kind not in self.searched
+            may_be_new = kind.__module__ == "builtins" or kind not in self.searched
             if may_be_new or any(map(is_, list(module_globals.values()), repeat(value))):
                 self.searched.add(kind)
                 self.near([*_subclasses(self._base), kind])
