@@ -86,7 +86,8 @@ def python(tmp_path_factory, wheel) -> Path:
     tests = [line for line in PROJECT["optional-dependencies"]["test"] if line.startswith(("hypothesis", "pytest"))]
     wanted = [*PROJECT["dependencies"], *tests]
     uv("pip", "install", "--quiet", "--python", found, "--resolution=lowest-direct", "--only-binary=:all:", *wanted)
-    uv("pip", "install", "--quiet", "--python", found, "--no-deps", wheel)
+    # A test edits the installed course. As hard links into uv's cache, its files would change in later installs too.
+    uv("pip", "install", "--quiet", "--python", found, "--no-deps", "--no-cache", wheel)
     reuse_bytecode(*place.glob("lib/*/site-packages/*"))
     return found
 
@@ -196,6 +197,7 @@ def test_an_update_keeps_what_the_reader_wrote(reader, tmp_path):
     mine.write_text(json.dumps(notebook), encoding="utf-8")
     before = mine.read_bytes()
     for path in (theirs, chapters / "index.ipynb"):
+        assert path.stat().st_nlink == 1, "this edit must not reach another installation"
         path.write_text(
             path.read_text(encoding="utf-8").replace("the ", "a board: ").replace('"edition": "', '"edition": "2'),
             encoding="utf-8",
