@@ -6,7 +6,7 @@ import sys
 import zlib
 from annotationlib import Format, get_annotations
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from functools import cached_property, lru_cache, partial
 from types import BuiltinFunctionType, CellType, CodeType, FunctionType, MethodType, ModuleType
@@ -100,6 +100,21 @@ class Classes:
             return None
         is_unique = len({id(self._by_name[full_name]) for full_name in matches}) == 1
         return self._by_name[matches[0]] if is_unique else None
+
+    def find_recompiled(self, name: str, captured: Collection[str]) -> FunctionType | None:
+        """Return the local function that had this name before its bytecode changed, as it does with each Python.
+
+        It has to be the only one with that qualified name that captures these variables."""
+        qualified_name = name.partition(":")[2].partition("#")[0]
+        if "." not in qualified_name:  # a module's other lambdas may not be reachable, so we can't rule them out
+            return None
+        namesakes = (self._by_name[full_name] for full_name in self._by_short_name.get(short_name(name), []))
+        matches: list[FunctionType] = [
+            function
+            for function in filter(_is_local_function, namesakes)
+            if function.__code__.co_qualname == qualified_name and set(function.__code__.co_freevars) == set(captured)
+        ]
+        return matches[0] if len(matches) == 1 else None
 
     @cached_property
     def _by_short_name(self) -> dict[str, list[str]]:

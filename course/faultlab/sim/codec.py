@@ -211,7 +211,7 @@ class _Reader:
         if key not in self.kinds:
             if len(self.kinds) >= NAMES_MAX and not self.trusted:
                 raise ValueError(f"more than {NAMES_MAX} different classes")
-            self.kinds[key] = _real_kind(form, name, self.classes)
+            self.kinds[key] = _real_kind(form, name, attribute_names, self.classes)
         if form == forms.STANDARD_TYPE and name == "OrderedDict":
             if not all(type(pair) is tuple for pair in args[0]):
                 raise ValueError("malformed data: an OrderedDict must consist of pairs")
@@ -220,13 +220,15 @@ class _Reader:
         return from_untrusted(parts) if kind is None else put_together(parts._replace(kind=kind))
 
 
-def _real_kind(form: str, name: str, classes: Classes | None) -> Any:
+def _real_kind(form: str, name: str, attribute_names: Collection[str], classes: Classes | None) -> Any:
     """Look up a class or function, or return None. Raises ValueError if its form doesn't match the data."""
     if classes is None or form == forms.OWN:
         return None
     if form == forms.METHOD:
         return MethodType
     kind = classes.find(name)
+    if kind is None and form == forms.FUNCTION:
+        return classes.find_recompiled(name, captured=attribute_names)
     if kind is None or form == forms.NAME:
         return kind
     if form == forms.FUNCTION and hasattr(kind, "__code__"):
