@@ -15,7 +15,6 @@ from faultlab.checks import judging
 from faultlab.checks.judging.results.card import NOT_HERE
 from faultlab.checks.judging.subject import LocalChannel, Subject, named
 from faultlab.checks.runtime.wire import Message
-from faultlab.sim.limit import _cancel_pending_exception
 
 SETTLE_S = 0.02
 ANSWER_TIMEOUT_S = 3.0
@@ -55,7 +54,6 @@ def stop_threads(names: dict[str, Any]) -> None:
     for thread_id, frame in sys._current_frames().items():
         if any(caller.f_globals is names for caller, _line in traceback.walk_stack(frame)):
             ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread_id), ctypes.py_object(SystemExit))
-    _cancel_pending_exception()
 
 
 class _DirectChannel(LocalChannel):

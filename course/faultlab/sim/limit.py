@@ -66,7 +66,7 @@ class Watchdog:
         self._watched_call: int | None = None
         self._started_cpu_s = self._started_s = 0.0
         self._interruptions = 0  # of the watched call
-        self._signal_pending = self._sent_async = self.stopped = False
+        self._signal_pending = self._sent_async = False
         self._caller: FrameType | None = None
         self._to_raise = error
         self._previous_trace = sys.gettrace()
@@ -87,8 +87,8 @@ class Watchdog:
         if self._signal is not None:
             signal.signal(self._signal, self._previous_handler or signal.SIG_DFL)
         elif self._sent_async:
-            # If the handler returned before the exception arrived, it would hit whatever this thread does next.
-            _cancel_pending_exception()
+            # Cancel the exception. If the handler returned before it arrived, it would hit whatever runs next.
+            ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self._thread_id), None)
 
     def look(self) -> None:
         """Interrupt the handler if it's over a limit. The monitor thread or a browser tick calls this."""
@@ -115,7 +115,7 @@ class Watchdog:
         if self._interruptions > 1:  # the handler swallowed the first exception
             self._to_raise = unwinding.uncatchable(self._error, self._caller)
             self._replaced_trace = True
-        self._signal_pending = self.stopped = True
+        self._signal_pending = True
         if self._signal is not None:
             signal.pthread_kill(self._thread_id, self._signal)
         elif self._thread_id == threading.get_ident():  # a browser tick
@@ -135,24 +135,6 @@ class Watchdog:
         # The handler may have returned since the signal was sent.
         if self._running() is not None:
             raise self._to_raise
-
-
-class _Placeholder(BaseException):
-    """A harmless exception that overwrites a pending one."""
-
-
-def _cancel_pending_exception() -> None:
-    """Cancel this thread's pending asynchronous exception, by overwriting it with another and catching that.
-
-    Sending NULL would cancel it too, but Python 3.11 has one "exception pending" flag for all threads, and clears it
-    only on delivery. While the flag is set, a traced function (under a debugger or a line counter) hangs on entry."""
-    try:
-        thread_id = ctypes.c_ulong(threading.get_ident())
-        ctypes.pythonapi.PyThreadState_SetAsyncExc(thread_id, ctypes.py_object(_Placeholder))
-        for _ in range(1000):  # the interpreter checks for the exception on each backward jump
-            pass
-    except _Placeholder:
-        pass
 
 
 def _signals_reach_this_thread() -> bool:
@@ -207,9 +189,6 @@ class _Monitor:
             with self._lock:
                 if not self._watchdogs:  # not in `remove`, which the grader calls thousands of times a second
                     self._active.clear()
-                if any(watchdog.stopped for watchdog in self._watchdogs):
-                    # Clear the interpreter-wide flag. A thread that's blocked in C keeps its own pending exception.
-                    _cancel_pending_exception()
                 self._poll()
 
     def _poll(self) -> None:

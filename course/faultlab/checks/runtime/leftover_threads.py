@@ -10,7 +10,7 @@ from collections.abc import Collection
 from traceback import walk_tb
 
 from faultlab.sim import unwinding
-from faultlab.sim.limit import _cancel_pending_exception, _place_of
+from faultlab.sim.limit import _place_of
 
 POLLS, POLL_S = 10, 0.02  # how many times to check whether the interrupted threads have ended, and how far apart
 BUSY_CORES = 0.1  # the CPU usage above which the remaining threads count as busy rather than blocked
@@ -32,7 +32,6 @@ def stop(spared: Collection[threading.Thread]) -> bool:
             if not any(map(_is_in_learner_code, threads)):
                 return True
             time.sleep(POLL_S)
-        _cancel_pending_exception()
     # What's left is inside a call to C code, which no exception can interrupt.
     return _other_threads_cpu_s() - cpu_before_s < BUSY_CORES * POLLS * POLL_S
 
