@@ -139,3 +139,9 @@ def test_an_install_without_the_lock_also_gets_wheels(platform: str, python: str
     done = uv_pip(platform, python, "compile", "--no-config", "pyproject.toml", "--extra=lab", "-o", newest)
     assert done.returncode == 0, done.stderr
     assert not wheel_errors(platform, python, tmp_path / "empty", "--no-deps", "-r", newest)
+
+
+def test_a_notebooks_traceback_shows_code_without_escape_codes():
+    script = "import IPython; IPython.InteractiveShell.instance(colors='neutral').run_cell('for i in [1]: 1 / 0')"
+    output = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True).stdout
+    assert "for i in [1]: 1 / 0" in re.sub(r"\x1b\[[\d;]*m", "", output)
