@@ -29,8 +29,9 @@ from tornado import web
 
 from autograder.lab import Json
 from autograder.lab.save_history import STAMP, History
-from autograder.workflow.course import Course
+from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import output_path
+from faultlab.i18n import LANGUAGES
 from faultlab.workspace import kept
 
 
@@ -54,6 +55,14 @@ def digest_of(path: Path) -> str | None:
         return hashlib.sha256(path.read_bytes()).hexdigest()
     except FileNotFoundError:
         return None
+
+
+def is_blank_copy(course: Course, path: Path, digest: str) -> bool:
+    """Whether the file is an exercise exactly as it was released, as it is when the learner has started over."""
+    try:
+        return any(digest_of(course.released(path.parent.name, code) / path.name) == digest for code in LANGUAGES)
+    except CourseError:
+        return False
 
 
 @contextlib.contextmanager
@@ -122,7 +131,8 @@ class DocumentHandler(APIHandler):
                 reply["content"] = model["content"]
                 history, digest = self.histories[path], version.split()[0]
                 if self.is_notebook:
-                    reply |= history.record_read(model["content"], digest, was_open=bool(known))
+                    is_new = not known or is_blank_copy(self.course, Path(path), digest)
+                    reply |= history.record_read(model["content"], digest, was_open=not is_new)
                 else:
                     reply |= history.text_lineage(digest)
         self.set_header("Cache-Control", "no-store")

@@ -144,6 +144,16 @@ def test_a_file_that_is_replaced_leaves_a_copy(page, server):
     assert any("precious" in sources(copy)[MINE] for copy in server.copies())
 
 
+def test_starting_over_brings_nothing_back_whatever_the_copy_began_as(page, server):
+    # As after an update or a language switch, the released file isn't the one that this copy started from.
+    released = (server.root / f"exercises/en/{NAME}/{NAME}.ipynb").read_bytes() + b"\n"
+    (server.root / f"exercises/en/{NAME}/{NAME}.ipynb").write_bytes(released)
+    type_and_wait(page, server, " # abandoned")
+    atomic_write(server.file, released)
+    assert wait_for(page, lambda: page.evaluate(SOURCES) == sources(json.loads(released)), PROMPT_S)
+    expect(notices(page)).to_contain_text("Another program replaced")
+
+
 def test_a_file_that_cannot_be_read_is_left_alone(page, server):
     notebook = server.read()
     server.file.write_text("<<<<<<< HEAD")
