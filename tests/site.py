@@ -6,6 +6,7 @@ import fcntl
 import functools
 import http.server
 import os
+import re
 import subprocess
 import sys
 import threading
@@ -77,6 +78,14 @@ class Files(http.server.SimpleHTTPRequestHandler):
         ".mjs": "text/javascript",
         ".wasm": "application/wasm",
     }
+
+    def translate_path(self, path: str) -> str:
+        """Let a test reach a folder of web/versioning.py as `assets-current`, without knowing the version."""
+        file = super().translate_path(path)
+        if match := re.search(r"/(\w+)-current/", file):
+            (folder,) = Path(file[: match.start()]).glob(f"{match[1]}-*")
+            return str(folder / file[match.end() :])
+        return file
 
     def log_message(self, *_arguments: object) -> None:
         pass

@@ -9,4 +9,5 @@
 3. `python` builds the Python runtime that pages and notebooks share.
 4. `lite` adds JupyterLite, which opens chapters and exercises as notebooks.
 5. `reference` builds the API reference from `docs/reference`, with Sphinx.
+6. `versioning` renames the script folders, so that a browser's cache can't mix two deployments.
 """

@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 from faultlab.authoring.build import LANGUAGES, ROOT
-from web import lite, outline, pages, python, reference, search
+from web import lite, outline, pages, python, reference, search, versioning
 from web.chapters import ChapterError
 from web.tools import SiteError
 
@@ -19,6 +19,7 @@ def main(arguments: list[str] | None = None) -> int:
     parser.add_argument("--reference", action="store_true", help="build the API reference, which --only leaves out")
     options = parser.parse_args(arguments)
     selected = [(name, language) for name in options.only or chapters for language in LANGUAGES]
+    versioning.remove_version(options.into)
     try:
         pages.write(selected, options.into)
         search.build(options.into)
@@ -30,6 +31,7 @@ def main(arguments: list[str] | None = None) -> int:
     except (ChapterError, SiteError) as error:
         print(error, file=sys.stderr)
         return 1
+    versioning.add_version(options.into)
     print(f"{options.into}: {len(selected)} pages")
     return 0
 

@@ -10,8 +10,8 @@
 | `start.mjs`, `kernel.mjs`       | entry points, which re-export the scripts in `VERSION/`                           |
 | `runtime.json`                  | what a page downloads from `VERSION/`                                             |
 
-VERSION is a hash of the folder's inputs, so a browser's cache can't mix the files of two deployments. The snapshots and
-archives are gzipped. They aren't named `.gz`, because some servers would declare that as a content encoding.
+VERSION is a hash of the folder's inputs, under which the build caches the snapshots. The snapshots and archives are
+gzipped. They aren't named `.gz`, because some servers would declare that as a content encoding.
 """
 
 import hashlib

@@ -27,7 +27,7 @@ def visit(browser, site):
     """Open a page in a theme and at a width. Python can't load, so the panels play their recordings."""
     context = browser.new_context(reduced_motion="reduce")
     context.set_default_timeout(120_000)
-    context.route(f"{site}/python/**", lambda route: route.abort())
+    context.route(f"{site}/python-*/**", lambda route: route.abort())
     page = context.new_page()
 
     def open_(address: str, theme: str, width: int):

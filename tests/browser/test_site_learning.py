@@ -61,7 +61,7 @@ def test_the_front_page_plays_on_the_first_screen_and_loads_python_only_for_a_fa
     picture, caption = (page.locator(part).first.bounding_box() for part in (".fl-picture", ".fl-guide"))
     assert picture["y"] < 720 - 250 and picture["y"] + picture["height"] <= caption["y"]
     assert not page.evaluate(f"{PANEL}.guide.playing")
-    assert [url for url in requests if "/python/" in url or "/pagefind/" in url or "worker" in url] == []
+    assert [url for url in requests if "/python-" in url or "/pagefind/" in url or "worker" in url] == []
     search_x = page.locator(".bar .last").bounding_box()["x"]
     page.get_by_role("button", name="A — ").filter(has=page.locator(".fl-node")).tap()
     page.locator('.python:not([data-state="off"])').wait_for(state="attached")
@@ -81,7 +81,7 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
     page.locator("main h2").nth(2).evaluate("(heading) => heading.scrollIntoView()")
     until(page, entry("faultlab/progress/last") + " === '3.1-cap#3'")
     page.evaluate("""async () => {
-      const { recordCheck } = await import('../assets/progress.js');
+      const { recordCheck } = await import('../assets-current/progress.js');
       for (const id of ['cp_calls', 'cp_reads', 'unknown']) recordCheck('3.1-cap', `cap_register.${id}`, true);
       recordCheck('3.1-cap', 'cap_register.cp_reads', false);
     }""")
@@ -107,7 +107,7 @@ def test_progress_survives_a_reload_and_a_change_of_language(page, site):
           if (!panel.revealed) panel.reveal(panel.question().options[0].value);
         }
       }
-      const { allEntries } = await import('../assets/entries.js');
+      const { allEntries } = await import('../assets-current/entries.js');
       return Object.keys(allEntries()).filter((name) => name.includes('/prediction/'));
     }""")
     assert sorted(stored) == sorted(f"faultlab/progress/{fact}" for fact in counted)

@@ -48,11 +48,11 @@ TASK = 'jupyterapp.shell.currentWidget.content.widgets.find((cell) => cell.model
 WRITE = f"(text) => {TASK}.setSource(text)"
 # The task's code in storage, or null if the notebook isn't stored.
 STORED = """async (path) => {
-  const files = await (await import("../assets/storage.js")).withFiles();
+  const files = await (await import("../assets-current/storage.js")).withFiles();
   return files.get(path)?.content.cells.find((cell) => cell.id === "breaker").source ?? null;
 }"""
 # What another tab or a restore does.
-STORE = """async ([path, source]) => (await import("../assets/storage.js")).withFiles((files) => {
+STORE = """async ([path, source]) => (await import("../assets-current/storage.js")).withFiles((files) => {
   const file = { ...files.get(path), last_modified: new Date(Math.random() * 1e12).toISOString() };
   file.content.cells.find((cell) => cell.id === "breaker").source = source;
   return [file];

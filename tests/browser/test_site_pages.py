@@ -193,11 +193,21 @@ def test_run_and_stop_answer_in_russian_whatever_python_is_doing(window, site, r
 
 def test_a_site_without_python_says_so_and_offers_no_run_buttons(reader):
     page = reader("en/start-here.html", viewport={"width": 360, "height": 740})
-    page.context.route("**/python/**", lambda route: route.fulfill(status=404))
+    page.context.route("**/python-*/**", lambda route: route.fulfill(status=404))
     page.set_viewport_size({"width": 1100, "height": 900})
     page.reload()
     page.get_by_text("This site was built without Python").wait_for()
     assert page.locator(".run").count() and not page.locator(".run >> visible=true").count()
+
+
+def test_a_page_whose_deployment_is_gone_does_not_say_that_the_site_lacks_python(reader):
+    page = reader("en/start-here.html", viewport={"width": 360, "height": 740})
+    page.context.route("**/python-*/**", lambda route: route.fulfill(status=404))
+    page.context.route(
+        "**/worker.js", lambda route: route.fulfill(status=404) if route.request.method == "HEAD" else route.continue_()
+    )
+    page.locator(".start").first.click()
+    page.locator('.python[data-state="failed"]').wait_for()
 
 
 def test_a_telephone_loads_python_only_when_asked(reader):

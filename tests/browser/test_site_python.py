@@ -10,7 +10,7 @@ from tests.sampling import sampled
 
 # Starts a page's Python in a worker, as the site does, and runs each source in it. An error is that source's result.
 START = """([site, sources]) => new Promise((resolve, reject) => {
-  const script = `import("${site}/python/start.mjs").then(async ({ start }) => {
+  const script = `import("${site}/python-current/start.mjs").then(async ({ start }) => {
     const python = await start("page");
     const values = [];
     for (const source of ${JSON.stringify(sources)}) values.push(await python.runPythonAsync(source).catch(String));
@@ -72,7 +72,7 @@ f"{first}: {colorsys.rgb_to_hsv(0, 0, 1)[2]}"
 
 def evaluate(context, site: str, *sources: str) -> list[str]:
     with context.new_page() as page:
-        page.goto(f"{site}/python/runtime.json")
+        page.goto(f"{site}/python-current/runtime.json")
         return page.evaluate(START, [site, sources])
 
 

@@ -25,7 +25,7 @@ STORE_FILES = """([site, files]) => new Promise((resolve) => {
   };
   request.onsuccess = () => resolve(request.result.close());
 })"""
-LOAD_GRADE = "async (path) => (await import('../assets/grades.js')).loadGrade(path)"
+LOAD_GRADE = "async (path) => (await import('../assets-current/grades.js')).loadGrade(path)"
 STALL_FRONT_PAGE = "if (location.pathname === '/ru/index.html') indexedDB.databases = () => new Promise(() => {})"
 # Leaves room for about 100 characters.
 FILL = """() => {
@@ -179,7 +179,8 @@ def test_each_site_inherits_the_drills_played_once_and_a_backup_has_them(page):
     expect(drill).to_contain_text("Bringing back your drill")
     expect(easy_level("/course/")).to_contain_text("(1/4)")
     drill.evaluate("""async ({ faultlab: { spec } }) => {
-      const { markPlayed, playedKinds } = await import("../assets/widgets/oncall/progress.js");
+      const { src } = document.querySelector("script[type=module]");  // the page's own instance has its storage
+      const { markPlayed, playedKinds } = await import(new URL("widgets/oncall/progress.js", src));
       for (const kind of playedKinds({ file: "my/own.toml" })) markPlayed(spec, kind);
     }""")
     expect(easy_level("/course/")).to_contain_text("(2/4)")

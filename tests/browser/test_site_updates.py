@@ -30,7 +30,8 @@ OPEN = """async ([path, editions, hasDraft]) => {
     postMessage(message) { Promise.resolve(window.meanwhile?.()).then(() => super.postMessage(message)); }
   };
   const options = { editions, hasDraft: async () => hasDraft, onStart() {}, signal: new AbortController().signal };
-  await (await import("../assets/updates.js")).bringUpToDate(path, options).finally(() => (window.Worker = Worker));
+  const { bringUpToDate } = await import("../assets-current/updates.js");
+  await bringUpToDate(path, options).finally(() => (window.Worker = Worker));
   return count;
 }"""
 # A browser reports a full quota by aborting the transaction.
@@ -46,7 +47,7 @@ LOSE_PYTHON_ONCE = """{
   let isLost = false;
   window.Worker = class extends Worker {
     constructor(url, options) {
-      const fails = !isLost && String(url).endsWith("assets/worker.js");
+      const fails = !isLost && String(url).endsWith("/worker.js");
       isLost ||= fails;
       super(fails ? `${url}.missing` : url, options);
     }

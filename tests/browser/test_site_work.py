@@ -15,18 +15,18 @@ COPY = "exercises/en/3.2-resilience/3.2-resilience (1).ipynb"
 EDITS = "faultlab/3.2-resilience"
 READ = "faultlab/progress/read/3.1-cap"
 SAVE = """async ([entries, files]) => {
-  const { writeEntry } = await import("../assets/entries.js");
+  const { writeEntry } = await import("../assets-current/entries.js");
   for (const [name, value] of Object.entries(entries)) writeEntry(name, value);
-  await (await import("../assets/storage.js")).withFiles(() => files);
+  await (await import("../assets-current/storage.js")).withFiles(() => files);
 }"""
 STORED = """async () => {
-  const files = await (await import("../assets/storage.js")).withFiles();
-  const entries = (await import("../assets/entries.js")).allEntries();
+  const files = await (await import("../assets-current/storage.js")).withFiles();
+  const entries = (await import("../assets-current/entries.js")).allEntries();
   return [entries, Object.fromEntries([...files].map(([path, file]) => [path, file.content]))];
 }"""
 # Seeded random backups: each one round-trips, a merge keeps every version, and corruption only ever raises BackupError.
 PROPERTIES = """async () => {
-  const { BackupError, mergeFiles, parse, serialize } = await import("../assets/backup.js");
+  const { BackupError, mergeFiles, parse, serialize } = await import("../assets-current/backup.js");
   let seed = 1;
   const below = (n) => (seed = (seed * 48271) % 2147483647) % n;
   const pick = (list) => list[below(list.length)];
@@ -166,7 +166,7 @@ def test_a_cell_that_differs_between_languages_keeps_an_edit_for_each(new_browse
     """The English edit is stored the way earlier versions of the site stored it."""
     page = new_browser({EDITS: edits(c1="English")})
     texts = page.evaluate("""async () => {
-      const kept = new (await import("../assets/saved-edits.js")).SavedEdits("3.2-resilience");
+      const kept = new (await import("../assets-current/saved-edits.js")).SavedEdits("3.2-resilience");
       kept.set(1, "ж", { from: "ж", text: "Russian" });
       const both = [kept.get(1, "x").text, kept.get(1, "ж").text];
       kept.set(1, "x", null);

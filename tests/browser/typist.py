@@ -38,7 +38,7 @@ PLACE_CURSOR = f"""(id) => {{
   return false;
 }}"""
 SOURCES = f"Object.fromEntries({NOTEBOOK}.model.sharedModel.cells.map((cell) => [cell.id, cell.source]))"
-STORED_FILES = "async () => [...(await (await import('../assets/storage.js')).withFiles()).values()]"
+STORED_FILES = "async () => [...(await (await import('../assets-current/storage.js')).withFiles()).values()]"
 
 
 def sources(notebook):

@@ -72,7 +72,8 @@ Cell = dict[str, Any]
 @pytest.fixture(scope="session")
 def python(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The folder of the site with its Python."""
-    return shared_site(tmp_path_factory) / "python"
+    (folder,) = shared_site(tmp_path_factory).glob("python-*")
+    return folder
 
 
 def ran(

@@ -52,7 +52,7 @@ def wheel(name, version):
 
 def serve(context, site):
     """Answer a browser context's requests for matplotlib and the packages that the site's lock file says it needs."""
-    address = f"{site}/python/pyodide-lock.json"
+    address = f"{site}/python-current/pyodide-lock.json"
     listed = context.request.get(address).json()
     wheels = {}
     needed = ["matplotlib"]

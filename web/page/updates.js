@@ -71,6 +71,8 @@ async function planFor(path, { editions, hasDraft }) {
   if (isNotebook(translation) && !(await hasDraft()) && !(await hasWork(own)) && (await hasWork(translation))) {
     return { source: translation, replaced: own, published: path };
   }
+  // JupyterLite will open the site's copy, which the browser may have cached before the last deployment.
+  if (isPublished && !own) await fetchOriginal(path).catch(console.warn);
   if (!isNotebook(own)) return null;
   const published = isPublished ? path : publishedPathOf(own);
   const isOutdated = Object.hasOwn(editions, published) && editions[published] !== editionOf(own.content);

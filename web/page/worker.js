@@ -16,10 +16,9 @@ async function load() {
     python._api.on_fatal = fail;
     return { python, page: python.pyimport("page_runtime").page };
   } catch (error) {
-    // The cached entry point may belong to a deployment that's gone. Refresh it, so that reloading the page helps.
-    const response = await fetch(entry, { cache: "reload" }).catch(() => null);
-    await response?.text().catch(() => {});
-    absent = response?.status === 404;
+    // If this script is gone too, the site has been updated, and reloading the page will help.
+    const statusOf = (url) => fetch(url, { method: "HEAD", cache: "no-store" }).then(({ status }) => status, () => 0);
+    absent = await statusOf(entry) === 404 && await statusOf(import.meta.url) !== 404;
     throw error;
   }
 }
