@@ -512,6 +512,7 @@ def test_an_older_copy_is_updated_as_it_opens_and_can_switch_languages(page, cou
     exercise.expect_score("70", "Graded")  # the action logs that it has for task 3 no longer count
     photograph(page, "updated")
     notice.get_by_role("button", name="Close").click()
+    expect(notice).to_have_count(0)
     assert wait_for(page, lambda: "faultlab_update" not in saved().metadata)
 
     # Stopping the kernel can change outputs, which must not make JupyterLab ask whether to save.

@@ -23,11 +23,13 @@ export async function announceUpdate(panel) {
     banner.node.style.minHeight = `${content.offsetHeight}px`;
     header.fit();
   }).observe(content);
+  header.addClass("fx-notice-row");
   header.addWidget(banner);
+  // Another tab can close it too, and a blank copy has none.
+  Reflect.get(model, "metadataChanged").connect(() => model.getMetadata(KEY) || banner.dispose(), banner);
 
   function close() {
     model.deleteMetadata(KEY);
-    banner.dispose();
   }
 
   function open() {
