@@ -52,8 +52,7 @@ def wheel(name, version):
 
 def serve(context, site):
     """Answer a browser context's requests for matplotlib and the packages that the site's lock file says it needs."""
-    address = f"{site}/python-current/pyodide-lock.json"
-    listed = context.request.get(address).json()
+    listed = context.request.get(f"{site}/python-current/pyodide-lock.json").json()
     wheels = {}
     needed = ["matplotlib"]
     while needed:
@@ -64,7 +63,7 @@ def serve(context, site):
             data = wheels[package["file_name"]] = wheel(name, package["version"])
             package["sha256"] = hashlib.sha256(data).hexdigest()
     headers = {"Access-Control-Allow-Origin": "*"}
-    context.route(address, lambda route: route.fulfill(json=listed))
+    context.route(f"{site}/python-*/pyodide-lock.json", lambda route: route.fulfill(json=listed))
     context.route(
         lambda url: url in wheels, lambda route: route.fulfill(body=wheels[route.request.url], headers=headers)
     )
