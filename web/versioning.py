@@ -16,7 +16,7 @@ from web import tools
 FOLDERS = ("assets", "build", "extensions", "python")
 DIGITS = 12
 ADDRESS = re.compile(rf"""(["`](?:(?:\.\.?/)+|\{{root\}})(?:{"|".join(FOLDERS)}))(?:-[0-9a-f]{{{DIGITS}}})?(?=[/"])""")
-# The files that we write. JupyterLite's own get these addresses from the page.
+# Only our own files need rewriting. JupyterLite's scripts get these addresses from the page.
 REFERRERS = ("*.html", "*/*.html", "assets/*.js", "extensions/faultlab*/**/*.js", "python/first.mjs")
 
 
