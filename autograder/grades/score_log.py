@@ -54,6 +54,7 @@ class Change:
     # For a whole assignment:
     file: str = ""  # the name of the imported file, if any
     is_exam: bool = False
+    is_adjustment: bool = False  # `new` is added to the notebook's score instead of replacing it
     notebook_state: str = ""  # `entered.notebook_state` when the score was entered
 
     @property
