@@ -34,8 +34,6 @@ class Records:
     _upload_ids: dict[str, int] = field(default_factory=dict)  # same keys: the highest Canvas file ID imported
     _zones: dict[str, list[str]] = field(default_factory=dict)  # by assignment: the zones that times were read in
     _ungranted: set[str] = field(default_factory=set)  # submissions whose extension came before the due date was set
-    # The "Points Possible" row of the last Canvas gradebook imported, by column title, such as "Midterm (1234)".
-    canvas_maximums: dict[str, float] = field(default_factory=dict)
 
     @classmethod
     def read(cls, course: Course) -> "Records":
@@ -49,9 +47,7 @@ class Records:
             held, upload_ids = dict(data.get("held", {})), dict(data.get("upload_ids", {}))
             zones, ungranted = dict(data.get("zones", {})), set(data.get("ungranted", []))
             imported = dict(data["imported"])
-            saved = cls(people, imported, pending, contested, unconfirmed, held, upload_ids, zones, ungranted)
-            saved.canvas_maximums = {title: float(most) for title, most in data.get("canvas_maximums", {}).items()}
-            return saved
+            return cls(people, imported, pending, contested, unconfirmed, held, upload_ids, zones, ungranted)
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -68,7 +64,6 @@ class Records:
         data["upload_ids"] = self._upload_ids
         data["zones"] = self._zones
         data["ungranted"] = sorted(self._ungranted)
-        data["canvas_maximums"] = self.canvas_maximums
         data["unconfirmed"] = [asdict(person) for person in self._unconfirmed]
         with atomic_path(course.grading / FILE) as temporary:
             with temporary.open("w", encoding="utf-8", errors="backslashreplace") as file:

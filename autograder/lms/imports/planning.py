@@ -74,7 +74,6 @@ class Planner:
 
     def _enroll(self, path: Path) -> None:
         roster = read_roster(path)
-        self.saved.canvas_maximums = roster.canvas_maximums or self.saved.canvas_maximums
         unconfirmed = admission.take_unconfirmed(roster, self.people)
         others = [person for person in self.saved._unconfirmed if person not in unconfirmed]
         self.saved._unconfirmed, self._has_unconfirmed = others + unconfirmed, bool(unconfirmed)

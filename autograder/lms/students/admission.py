@@ -37,7 +37,6 @@ class Roster:
     notes: list[str] = field(default_factory=list)  # on how the file was interpreted
     header: list[str] = field(default_factory=list)
     entries: list[Entry] = field(default_factory=list)
-    canvas_maximums: dict[str, float] = field(default_factory=dict)  # by column title
 
     @property
     def group_column(self) -> str:

@@ -80,10 +80,8 @@ def _parse_text(text: str) -> Roster:
     layout = _layout(header)
     has_teams = len(layout) > 1 or bool(team_columns.team_columns(header))
     entries = []
-    maximums: dict[str, float] = {}
     for line, raw in tables.rows(text, separator, clean=str):
         row = [tidy(cell) for cell in raw]
-        maximums |= canvas_rows.maximums(header, row)
         if line <= header_line or row == header or NOBODY.fullmatch("".join(row)) or canvas_rows.is_added(row):
             continue
         if layout == [{ANYONE: len(header) - 1}]:  # the members are last, so they need no quotes
@@ -101,7 +99,7 @@ def _parse_text(text: str) -> Roster:
     used = {index for columns in layout for index in columns.values()}
     used.update(admission.standing_columns(header))
     notes = team_lists.assign_teams(header, entries, is_row_per_team=len(layout) > 1)
-    return Roster(people, skipped + notes + _ignored_columns(header, used, people), header, entries, maximums)
+    return Roster(people, skipped + notes + _ignored_columns(header, used, people), header, entries)
 
 
 def _people_in(row: list[str], header: list[str], columns: Columns, line: int, has_teams: bool) -> list[Person]:
