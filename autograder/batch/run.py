@@ -1,5 +1,6 @@
 """One run of `faultlab grade`: find the submissions that need grading, judge them, and record each result."""
 
+import datetime
 import time
 from collections import deque
 from collections.abc import Callable, Iterator
@@ -13,10 +14,11 @@ from autograder import errors, sandbox
 from autograder.batch.local import InPlace, Judges, Processes
 from autograder.batch.process import NotJudged
 from autograder.batch.regrade import Regrade
+from autograder.grades import private_tests
 from autograder.grades.status import RECORD
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, Settings
-from autograder.nbgrader_ext import database, own_work, pipeline, recording
+from autograder.nbgrader_ext import database, own_work, pipeline, private_rule, publishing, recording
 from autograder.sandbox import backends, watch
 from autograder.submissions import released_files
 from autograder.submissions.notebook_cells import Data, Trusted
@@ -45,7 +47,7 @@ class Run:
     @cached_property
     def _settings(self) -> Settings:
         try:
-            return pipeline.JudgeExecute(config=self.course.config).settings()
+            return pipeline.JudgeExecute(config=self.course.config).settings_for(self.assignment)
         except ValueError as error:
             raise CourseError(str(error)) from error
 
@@ -58,6 +60,8 @@ class Run:
         forced = set(students) if again else set()
         if whole_class:
             forced = self._students_to_resume(regrade, students, again) or forced
+        if not self._settings.withholds_private:
+            forced |= {s for s in students if private_tests.is_pending(course.grading, assignment, s)}
         todo = [s for s in students if s in forced or grading_state.needs_grading(course, assignment, s)]
         without_feedback = self._update_already_graded(sorted(set(students) - set(todo)))
         for remark in instructor.submission_notes(course, assignment, todo, self.version_notes):
@@ -73,6 +77,7 @@ class Run:
         if whole_class:
             regrade.end()
         self._note_released_files()
+        self._note_withheld_tests()
         only = None if whole_class else (assignment, students[0])
         for line in deadlines.replaced_on_time(course, assignment, grading_state.rows(course, only)):
             self.say(line)
@@ -139,6 +144,17 @@ class Run:
             )
             names = {name for replaced in self._replaced.values() for name in replaced}
             self.say(_(text, names=released_files.listed(names), students=released_files.listed(self._replaced)))
+
+    def _note_withheld_tests(self) -> None:
+        if not self._settings.withholds_private:
+            return
+        until = private_rule.withheld_until(self.course.config, self.assignment) or publishing.now()
+        if until == datetime.datetime.max:
+            text = N_("Private checks and seeds run after the due date. Set one with `faultlab deadline {name} --due`.")
+            self.say(_(text, name=self.assignment))
+        else:
+            text = N_("To apply the private checks and seeds, run `faultlab grade {name}` after {time}.")
+            self.say(_(text, name=self.assignment, time=self.course.syllabus.local(until)))
 
     def _grade_all(self, judges: Judges, students: list[str], total: int, regrade: Regrade) -> None:
         start_s = time.monotonic()

@@ -39,10 +39,8 @@ EXAMPLES = {
     ],
     "grade": [
         (N_("Grade all new submissions"), "grade 3.2-resilience"),
-        (
-            N_("Regrade one student's submission with extra seeds"),
-            "grade 3.2-resilience --student ann --again --seeds 100-119",
-        ),
+        (N_("Regrade one student's submission"), "grade 3.2-resilience --student ann --again"),
+        (N_("Add private seeds for the whole class"), "grade 3.2-resilience --seeds 100-119"),
     ],
     "feedback": [(N_("Update one student's feedback after manual grading"), "feedback 3.2-resilience --student ann")],
     "deadline": [

@@ -51,10 +51,8 @@ def build(check: bool) -> None:
 @assignment_argument
 @student_filter
 @click.option("--again", is_flag=True, help=N_("Regrade submissions that are already graded."))
-@click.option(
-    "--seeds", default="", help=N_('Extra seeds for hidden test cases, as ranges ("100-119,205") or a JSON file.')
-)
-@click.option("--private", default="", help=N_("Folder with your private checks (*.py) and seeds (seeds.json)."))
+@click.option("--seeds", help=N_('Extra seeds for hidden test cases, as ranges ("100-119,205") or a JSON file.'))
+@click.option("--private", help=N_("Folder with your private checks (*.py) and seeds (seeds.json)."))
 @click.option("--unsafe-no-sandbox", is_flag=True, help=UNSAFE)
 @click.option("--jobs", "-j", type=click.IntRange(1), metavar="N", help=JOBS)
 @click.option("--cluster", metavar="ADDRESS", help=N_("Grade on a Dask cluster, using the scheduler at ADDRESS."))
@@ -67,8 +65,8 @@ def grade(
     assignment: str,
     student: str | None,
     again: bool,
-    seeds: str,
-    private: str,
+    seeds: str | None,
+    private: str | None,
     unsafe_no_sandbox: bool,
     jobs: int | None,
     cluster: str | None,
@@ -84,8 +82,7 @@ def grade(
             "Remove one of the two options."
         )
         raise CourseError(_(text))
-    options = {"seeds": seeds, "private_dir": private, "unsafe_no_sandbox": unsafe_no_sandbox or None}
-    course = _lock(Course(options={"JudgeExecute": options}))
+    course = _lock(Course(options={"JudgeExecute": {"unsafe_no_sandbox": unsafe_no_sandbox or None}}))
     grading_state._require_enrolled(course, student)
     if assignment not in sources.names(course):
         course.released(assignment)  # raises an error that lists the known assignments
@@ -93,6 +90,7 @@ def grade(
         text = N_("Moved the gradebook to {name}. All commands and Formgrader will use it from now on.")
         echo(_(text, name=course.database))
     sources.register(course, assignment)
+    instructor.choose_private_tests(course, assignment, private, seeds)
     _convert_times(course, assignment)
     _collect_and_grade(course, assignment, student, again=again, jobs=jobs, cluster=cluster)
 

@@ -42,6 +42,9 @@ class Settings:
     checks: dict[str, bytes] = field(default_factory=dict)
     # Folders that submitted code must not see, although they're inside one that it can.
     hidden: tuple[Path, ...] = ()
+    # The private checks that extend the assignment's own, and whether it's too early to run them and the seeds.
+    private_checks: tuple[str, ...] = ()
+    withholds_private: bool = False
 
     def starter(self, files: Mapping[str, bytes] | None = None) -> Any:
         """Return a factory for workers whose folder contains `files`. Raises NoSandbox if no backend is usable."""
@@ -79,6 +82,8 @@ class Job:
         custom.load(settings.checks)
         Private.load(settings.private_dir or None)  # only to register the private checks; `settings` has their seeds
         private = Private(settings.seeds)
+        if settings.withholds_private:
+            private = Private(withheld=frozenset(settings.private_checks))
         start = settings.starter(self.files)
         with speaking(self.language), fewer_collections():
             judgement = judge_cells(

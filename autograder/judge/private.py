@@ -21,6 +21,7 @@ TYPOGRAPHY = str.maketrans("“”«»–\xa0\x1a", '""""-  ')  # also a no-brea
 @dataclass(frozen=True)
 class Private:
     seeds: dict[str, list[int]] = field(default_factory=dict)  # extra hidden seeds, by check name or "*" for all
+    withheld: frozenset[str] = frozenset()  # the names of loaded checks that mustn't run yet
 
     @classmethod
     def load(cls, folder: Path | str | None = None, seeds: str = "") -> "Private":
@@ -49,10 +50,9 @@ class Private:
         private = [*self.seeds.get("*", []), *self.seeds.get(check.name, [])]
         return list(dict.fromkeys([*range(check.hidden), *private]))
 
-    @staticmethod
-    def checks_for(check: judging.Check) -> list[judging.Check]:
+    def checks_for(self, check: judging.Check) -> list[judging.Check]:
         """Return `check`, then the private checks that extend its name, such as "breaker.threshold.burst"."""
-        return [check, *registry.below(check.name)]
+        return [check, *(private for private in registry.below(check.name) if private.name not in self.withheld)]
 
 
 def _import_file(path: Path) -> None:

@@ -32,7 +32,7 @@ import nbformat
 import nbgrader
 import psutil
 from nbconvert.exporters import NotebookExporter
-from nbgrader.api import Gradebook
+from nbgrader.api import Assignment, Gradebook, Notebook
 from nbgrader.converters.base import BaseConverter, NbGraderException
 from nbgrader.coursedir import CourseDirectory
 from nbgrader.preprocessors import ClearHiddenTests, NbGraderPreprocessor
@@ -40,6 +40,7 @@ from nbgrader.utils import is_grade, is_solution
 from traitlets import Bool, Float, Integer, Unicode
 
 from autograder import sandbox
+from autograder.grades import private_tests
 from autograder.grades.status import (
     has_changed,
     is_complete,
@@ -47,7 +48,7 @@ from autograder.grades.status import (
 from autograder.judge.job import Job, Judged, Settings, versions
 from autograder.judge.private import Private
 from autograder.judge.runner import Cell, Judgement, Limits, grader_error
-from autograder.nbgrader_ext import own_work, penalties
+from autograder.nbgrader_ext import own_work, penalties, private_rule
 from autograder.nbgrader_ext.exchange import (
     expected_notebooks,
 )
@@ -167,6 +168,7 @@ class SubmissionExporter(NotebookExporter):
         # The sanitized copy that nbgrader will ask for next. Every other file gets sanitized.
         self._sanitized: Path | None = None
         self._submitted: list[Path] = []  # the folder that the current notebook came from
+        self.settings: dict[str, Settings] = {}  # by assignment, since finding them can read the whole class's grades
         if isinstance(self.parent, BaseConverter):
             self._demand_settings(self.parent)
             penalties.require_valid_syllabus(self)
@@ -184,7 +186,9 @@ class SubmissionExporter(NotebookExporter):
     def _demand_sandbox(self, converter: Any) -> None:
         folders = [*map(Path, converter.assignments)]
         try:
-            configured = JudgeExecute(parent=self).settings()
+            judge = JudgeExecute(parent=self)
+            self.settings = {name: judge.settings_for(name) for name in {folder.name for folder in folders}}
+            configured = next(iter(self.settings.values()), None) or judge.settings()
             settings = own_work.permit(configured, self.config, folders)
             name = settings.starter().box_name
         except sandbox.NoSandbox as error:
@@ -320,17 +324,34 @@ class JudgeExecute(NbGraderPreprocessor):
     answer_s = Float(5.0, help="Time limit for one call into submitted code, in seconds.").tag(config=True)
     memory_mib = Integer(512, help="Memory limit for all of a submission's processes, in MiB.").tag(config=True)
 
+    def settings_for(self, assignment: str) -> Settings:
+        """Return `settings` with an assignment's private tests, and record that its grades must include them."""
+        course = CourseDirectory(config=self.config)
+        grading = Path(course.root, "grading")
+        stored = private_tests.read(grading, assignment)
+        settings = self._settings(stored.folder_option or self.private_dir, stored.seeds_option or self.seeds)
+        with Gradebook(course.db_url) as gradebook:
+            notebooks = gradebook.db.query(Notebook).join(Assignment).filter(Assignment.name == assignment)
+            sources = [cell.source or "" for notebook in notebooks for cell in notebook.source_cells]
+        tests = private_rule.tests_for(stored, settings, sources)
+        private_tests.write(grading, assignment, tests)
+        is_early = not tests.is_empty and private_rule.withheld_until(self.config, assignment) is not None
+        return replace(settings, seeds=tests.seeds, private_checks=tuple(tests.checks), withholds_private=is_early)
+
     def settings(self) -> Settings:
         """ValueError names checks or seeds that cannot be read."""
+        return self._settings(self.private_dir, self.seeds)
+
+    def _settings(self, private_dir: str, private_seeds: str) -> Settings:
         limits = Limits(
             submission_s=self.submission_s, cell_s=self.cell_s, check_s=self.check_s, answer_s=self.answer_s
         )
         own = Path(CourseDirectory(config=self.config).root, custom.IN_COURSE)
         # A course may already use that folder for its private checks.
-        checks = {} if self.private_dir and Path(self.private_dir).resolve() == own.resolve() else custom.read(own)
+        checks = {} if private_dir and Path(private_dir).resolve() == own.resolve() else custom.read(own)
         custom.load(checks)
-        seeds = Private.load(self.private_dir or None, self.seeds).seeds
-        folder = os.path.abspath(self.private_dir) if self.private_dir else ""
+        seeds = Private.load(private_dir or None, private_seeds).seeds
+        folder = os.path.abspath(private_dir) if private_dir else ""
         # The sandbox shows /usr, which is where nbgrader's documented default for the exchange is.
         exchange = Path(self.config.Exchange.get("root", "")).resolve()
         hidden = (exchange,) if exchange.is_relative_to("/usr") and self.config.Faultlab.get("shared") else ()
@@ -349,19 +370,21 @@ class JudgeExecute(NbGraderPreprocessor):
         with i18n.speaking(sanitize.language_of(nb)):
             state = about.get("doctor", {})
             if state.get("ungradable"):
-                judged, seeds = Judged(self._refuse(nb, state["ungradable"]), "none", versions()), {}
+                judged, settings = Judged(self._refuse(nb, state["ungradable"]), "none", versions()), None
             else:
-                judged, seeds = self._judge(nb, getattr(self.parent, "beside", submission_files.Beside()).files)
+                files = getattr(self.parent, "beside", submission_files.Beside()).files
+                judged, settings = self._judge(nb, files, resources["nbgrader"]["assignment"])
                 _clear_demos(nb, resources["nbgrader"]["notebook"], judged.judgement)
             self._write(nb, judged.judgement, state)
-            record = self._record(nb, judged, resources, seeds)
+            record = self._record(nb, judged, resources, settings)
         resources["faultlab"] = {"record": record}
         nb.metadata.setdefault("faultlab", {})["judged"] = record["judged_at"]
         return nb, resources
 
-    def _judge(self, nb: Any, files: dict[str, bytes]) -> tuple[Judged, dict[str, list[int]]]:
+    def _judge(self, nb: Any, files: dict[str, bytes], assignment: str) -> tuple[Judged, Settings]:
         ahead = getattr(self.parent, "ahead", None) or []
-        job = job_of(nb, files, ahead[0][0].settings if ahead else self.settings())
+        settings = ahead[0][0].settings if ahead else getattr(self.parent, "settings", {}).get(assignment)
+        job = job_of(nb, files, settings or self.settings_for(assignment))
         # It is another job if the files have changed meanwhile, or if a course's own step has changed the cells.
         judged = next((result for done, result in ahead if done == job), None) or self._run(job)
         judgement = judged.judgement
@@ -370,7 +393,7 @@ class JudgeExecute(NbGraderPreprocessor):
             if position in judgement.skipped:
                 text = _("This cell didn't finish: {what}.", what=judgement.skipped[position])
                 cell.outputs.append(nbformat.v4.new_output("display_data", {"text/plain": text}))
-        return judged, job.settings.seeds
+        return judged, job.settings
 
     def _run(self, job: Job) -> Judged:
         # If an earlier job was exempt from the sandbox, that doesn't extend to these files.
@@ -422,9 +445,8 @@ class JudgeExecute(NbGraderPreprocessor):
             cell.id = "faultlab-findings"
             nb.cells.insert(0, cell)
 
-    def _record(
-        self, nb: Any, judged: Judged, resources: dict[str, Any], seeds: dict[str, list[int]]
-    ) -> dict[str, Any]:
+    def _record(self, nb: Any, judged: Judged, resources: dict[str, Any], settings: Settings | None) -> dict[str, Any]:
+        applied = settings if settings and not settings.withholds_private else None
         about, judgement = resources["nbgrader"], judged.judgement
         state = nb.metadata.get("faultlab", {}).get("doctor", {})
         points = {c.metadata.nbgrader.grade_id: float(c.metadata.nbgrader.points) for c in nb.cells if is_grade(c)}
@@ -441,7 +463,8 @@ class JudgeExecute(NbGraderPreprocessor):
             "versions": {**judged.versions, "nbgrader": nbgrader.__version__},
             "sandbox": judged.sandbox,
             "limits": {n: getattr(self, n) for n in ("submission_s", "check_s", "cell_s", "answer_s", "memory_mib")},
-            "private_seeds": seeds,
+            "private_checks": applied.private_checks if applied else (),
+            "private_seeds": applied.seeds if applied else {},
             "seconds": round(judgement.seconds, 3),
             "restarts": judgement.restarts,
             "skipped": {str(k): v for k, v in judgement.skipped.items()},

@@ -7,15 +7,15 @@ To grade a whole class, see `autograder.batch`.
 import contextlib
 import os
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
 from autograder import errors
-from autograder.grades import enrollment, gradebook
+from autograder.grades import enrollment, gradebook, private_tests
 from autograder.submissions import files, student_ids, timestamps
 from autograder.workflow import grading_state, team_feedback, teams
-from autograder.workflow.course import Course, CourseError, run_step
+from autograder.workflow.course import Course, CourseError, _as_course_error, run_step
 from faultlab.i18n import N_, _
 
 
@@ -76,6 +76,21 @@ def submission_notes(
                 "the submission time, add a valid timestamp.txt."
             )
             yield _(text, student=student, path=course.shown(path))
+
+
+def choose_private_tests(course: Course, assignment: str, folder: str | None, seeds: str | None) -> None:
+    """Use this folder and these seeds for every later grading of the assignment. None keeps the earlier choice."""
+    from autograder.judge.private import RANGES, Private
+
+    stored = private_tests.read(course.grading, assignment)
+    if folder is not None:
+        stored = replace(stored, folder_option=folder and os.path.abspath(folder))
+    if seeds is not None:
+        is_file = seeds and not RANGES.fullmatch(seeds)
+        stored = replace(stored, seeds_option=os.path.abspath(seeds) if is_file else seeds)
+    with _as_course_error(ValueError):
+        Private.load(folder, seeds or "")  # so that a typo isn't remembered
+    private_tests.write(course.grading, assignment, stored)
 
 
 def autograde(course: Course, assignment: str, student: str, ahead: list[Any] | None = None) -> None:

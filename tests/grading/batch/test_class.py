@@ -129,7 +129,9 @@ def test_a_regrade_that_is_stopped_keeps_all_grades_leaves_no_process_and_goes_o
     rest = log.read_text().partition("[2/3]")[2].splitlines()[1:]
     assert len(rest) == (how == signal.SIGINT), rest
     assert scores(course) == SCORES
-    assert "different checks or seeds stopped with 1 submission left" in faultlab("grade", "counter", "--seeds", "7")
+    (notes := course.root / "private" / "notes.txt").write_text("Any change to the folder counts.")
+    assert "different checks or seeds stopped with 1 submission left" in faultlab("grade", "counter")
+    notes.unlink()
     assert "[1/1] cyd" in faultlab("grade", "counter", "--again")
     assert [times_judged(course, student) for student in SCORES] == [2, 2, 2]
 
