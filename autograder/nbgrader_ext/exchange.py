@@ -187,6 +187,7 @@ class Collect(ExchangeCollect):
 
     def _received(self) -> list[versions.Version]:
         accounts = Accounts(self.config)
+        versions.record_arrivals(self.config, self.coursedir.assignment_id)
         notes: list[str] = []
         received = versions.received(self.config, self.coursedir.assignment_id, notes=notes)
         if accounts.is_enforced:

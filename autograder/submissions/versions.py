@@ -6,21 +6,19 @@ Unchanged work keeps its first timestamp, so submitting it again after the deadl
 import contextlib
 import datetime
 import os
-import stat
 from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from autograder.submissions import arrivals, timestamps
 from autograder.submissions import files as submission_files
-from autograder.submissions import timestamps
 from autograder.submissions.accounts import Accounts, account_name
 from autograder.submissions.student_ids import Spellings, key
 from faultlab.i18n import N_, _
 
 # How long copying a submission may take, including any clock skew between a file server and its clients.
 _GRACE = datetime.timedelta(minutes=2)
-_MAX_DEPTH = 50  # a submission with folders nested deeper than this is rejected
 
 
 class Version(NamedTuple):
@@ -53,16 +51,16 @@ def in_exchange(folder: Path, assignment: str, only: str | None = None) -> list[
 def received(config: Any, assignment: str, only: str | None = None, notes: list[str] | None = None) -> list[Version]:
     """Return the submissions that count, oldest first. `config` is the course's nbgrader configuration.
 
-    If `Accounts.is_enforced`, a submission must belong to the student or to staff. A student's is redated to its last
-    change if that's more than `_GRACE` from its claimed time. `notes` gets a line for each rejection or new date."""
+    If `Accounts.is_enforced`, a submission must belong to the student or to staff. A student's is redated to its
+    arrival if that's more than `_GRACE` from its claimed time. `notes` gets a line for each rejection or new date."""
     accounts = Accounts(config)
     submitted = in_exchange(accounts.inbound, assignment, only)
     if not accounts.is_enforced:
         return submitted
-    checked = [_verify(version, accounts) for version in submitted]
+    checked = [_verify(version, accounts, _grading(config)) for version in submitted]
     if notes is not None:
         notes += dict.fromkeys(note for _version, note in checked if note)
-    # Restoring the exchange resets ctimes in arbitrary order, so keep a student's redated versions in claimed order.
+    # A restore without `arrivals` resets ctimes in arbitrary order, so keep redated versions in their claimed order.
     last_redated: dict[str, datetime.datetime] = {}
     verified = []
     for claimed, (version, _note) in zip(submitted, checked, strict=True):
@@ -76,50 +74,49 @@ def received(config: Any, assignment: str, only: str | None = None, notes: list[
     return sorted(verified)
 
 
-def _verify(version: Version, accounts: Accounts) -> tuple[Version | None, str]:
+def record_arrivals(config: Any, assignment: str) -> None:
+    """Record when the submissions arrived, so that their times don't depend on the exchange's file system."""
+    accounts = Accounts(config)
+    for version in in_exchange(accounts.inbound, assignment) if accounts.is_enforced else ():
+        try:
+            owner = version.path.lstat().st_uid
+            is_own = None if accounts.is_staff(owner) else accounts.owns(owner, version.student)
+            arrivals.record(_grading(config), version.path, is_own)
+        except OSError:  # `received` reports what can't be read, and the next call tries again
+            continue
+
+
+def _grading(config: Any) -> Path:
+    return Path(config.CourseDirectory.root, "grading")
+
+
+def _verify(version: Version, accounts: Accounts, grading: Path) -> tuple[Version | None, str]:
     """Return the version with its verified time, or None if it's rejected, and a note for the instructor."""
     student, path = version.student, version.path
+    owner = None
     try:
         owner = path.lstat().st_uid
-        if accounts.is_staff(owner):
-            return version, ""
-        if not accounts.owns(owner, student):
-            text = N_(
-                "Ignored a submission for {student!r} that belongs to the account {account}: {path}. If that is the "
-                "student's own account, set c.Faultlab.accounts in the nbgrader configuration."
-            )
-            return None, _(text, student=student, account=account_name(owner), path=path)
-        changed_at = _last_change(path, owner)
+        changed_at = arrivals.last_change(path)
+        arrival = arrivals.find(grading, path, changed_at)
     except OSError as error:
+        if owner is not None and accounts.is_staff(owner):
+            return version, ""
         text = N_("Ignored a submission for {student!r} that can't be read safely: {path}. Ask them to submit again.")
         return None, _(text, student=student, path=error.filename or path)
-    if abs(changed_at - version.time) <= _GRACE:
+    # If it was recorded, it came from a student, even if staff have taken it over with `chown`.
+    if accounts.is_staff(owner) and not arrival:
+        return version, ""
+    if not (accounts.owns(owner, student) or (arrival and arrival.is_own)):
+        text = N_(
+            "Ignored a submission for {student!r} that belongs to the account {account}: {path}. If that is the "
+            "student's own account, set c.Faultlab.accounts in the nbgrader configuration."
+        )
+        return None, _(text, student=student, account=account_name(owner), path=path)
+    arrived_at = arrival.time if arrival else changed_at
+    if abs(arrived_at - version.time) <= _GRACE:
         return version, ""
     text = N_("{student}: the files in {path} last changed at {time} UTC, so that's the submission's time.")
-    return version._replace(time=changed_at), _(text, student=student, path=path, time=f"{changed_at:%F %H:%M}")
-
-
-def _last_change(folder: Path, owner: int) -> datetime.datetime:
-    """Return a submission's latest ctime, which its owner can't forge. Raises OSError if it isn't safe to read."""
-    latest_s = 0.0
-    pending = [(folder, 0)]
-    while pending:
-        path, depth = pending.pop()
-        info = path.lstat()
-        is_folder = stat.S_ISDIR(info.st_mode)
-        if depth == 0:
-            is_safe = is_folder
-        elif depth == 1 and path.name in (submission_files.SECRET, submission_files.TIMESTAMP):
-            # Other links are never followed, but a linked secret could redirect another student's feedback.
-            is_safe = stat.S_ISREG(info.st_mode) and os.access(path, os.R_OK)
-        else:
-            is_safe = not stat.S_ISREG(info.st_mode) or os.access(path, os.R_OK)
-        if not is_safe or depth > _MAX_DEPTH or info.st_uid != owner:
-            raise PermissionError(0, "", str(path))
-        latest_s = max(latest_s, info.st_ctime)
-        if is_folder:
-            pending += [(child, depth + 1) for child in path.iterdir()]
-    return datetime.datetime.fromtimestamp(latest_s, datetime.UTC).replace(tzinfo=None)
+    return version._replace(time=arrived_at), _(text, student=student, path=path, time=f"{arrived_at:%F %H:%M}")
 
 
 def by_student(versions: Sequence[Version], spellings: Spellings) -> dict[str, list[Version]]:

@@ -5,7 +5,7 @@ from collections.abc import Container, Sequence
 from pathlib import Path
 
 from autograder.grades.enrollment import Enrollment, Team
-from autograder.submissions import files, provenance, swapping, timestamps
+from autograder.submissions import files, provenance, receipts, swapping, timestamps
 from autograder.submissions.student_ids import key
 from autograder.workflow import team_scores
 from autograder.workflow.course import Course
@@ -23,7 +23,7 @@ def copy(course: Course, source: Path, target: Path, origin: provenance.Origin) 
     scratch = _fresh_scratch_path(course)
     scratch.mkdir()
     source_time, target_time = (timestamps.written_in(path / files.TIMESTAMP) for path in (source, target))
-    for path in [*files.entries(source), source / files.TIMESTAMP, source / files.COPIES]:
+    for path in [*files.entries(source), source / files.TIMESTAMP, source / files.COPIES, source / receipts.FILE]:
         if path.is_file() and not path.is_symlink():
             copied = scratch / path.relative_to(source)
             copied.parent.mkdir(parents=True, exist_ok=True)

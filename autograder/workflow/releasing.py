@@ -6,6 +6,7 @@ from pathlib import Path
 
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import publishing
+from autograder.submissions import versions
 from autograder.workflow import locking, sources
 from autograder.workflow.course import Course, CourseError, _as_course_error, run_step
 from faultlab.authoring import assignments
@@ -49,7 +50,12 @@ def release_due(course: Course) -> list[str]:
     """Publish `course.toml`, release the assignments whose dates have come, and return their names.
 
     Each date triggers one release, so running this every minute neither undoes an unrelease nor publishes later edits.
-    If a release fails, the others still happen, and then a CourseError is raised."""
+    If a release fails, the others still happen, and then a CourseError is raised.
+
+    Since it runs every minute, it also records when work arrives."""
+    course.require_staff()
+    for name in sources.names(course):  # first, because a typo in course.toml stops the rest
+        versions.record_arrivals(course.config, name)
     _publish_syllabus(course)
     released, problems = [], []
     for name in sources.names(course):

@@ -6,14 +6,15 @@ import os
 import pwd
 import shutil
 import tempfile
+import time
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
 
-from autograder.submissions import timestamps, versions
+from autograder.submissions import arrivals, timestamps, versions
 from autograder.submissions.accounts import Accounts
-from autograder.workflow import grading_state, instructor, sources
+from autograder.workflow import grading_state, instructor, releasing, sources
 from autograder.workflow.course import Course, CourseError, run_step
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as other users")
@@ -158,14 +159,55 @@ def test_a_submission_is_dated_by_the_file_system(hub, time):
     assert before < timestamps.time_in(hub.collected("ann", "timestamp.txt")) < before + datetime.timedelta(days=1)
 
 
-def test_restoring_the_exchange_does_not_redate_collected_work(hub, monkeypatch):
+def let_a_day_pass(monkeypatch):
+    """Give whatever changes from now on tomorrow's ctime."""
+    now, last_change = datetime.datetime.now(datetime.UTC).replace(tzinfo=None), arrivals.last_change
+    time.sleep(0.02)  # a file system's clock is coarse
+
+    def shifted(path):
+        changed_at = last_change(path)
+        return changed_at + datetime.timedelta(days=changed_at > now)
+
+    monkeypatch.setattr(arrivals, "last_change", shifted)
+
+
+@pytest.mark.parametrize("owner", [UIDS["ann"], 0])
+def test_chown_changes_neither_when_work_arrived_nor_whose_it_is(hub, monkeypatch, owner):
+    hub.submit("ann")
+    hub.hand_make("bob", "bob", "2020-01-01 00:00:00.000000 UTC")
+    hub.hand_make("bob", "dee")
+    releasing.release_due(hub.staff)
+    before = versions.received(hub.staff.config, "counter")
+    let_a_day_pass(monkeypatch)
+    for path in hub.inbound.rglob("*"):
+        os.chown(path, owner, owner)
+    for _again in range(2):
+        assert versions.received(hub.staff.config, "counter") == before
+        releasing.release_due(hub.staff)
+    assert hub.collect()[0] == ["ann", "bob"]
+
+
+@pytest.mark.parametrize("name", ["counter.ipynb", ".hidden.py"])
+def test_work_that_changes_after_its_arrival_gets_a_new_time(hub, monkeypatch, name):
+    folder = hub.hand_make("ann", "ann")
+    releasing.release_due(hub.staff)
+    (before,) = versions.received(hub.staff.config, "counter")
+    let_a_day_pass(monkeypatch)
+    with acting_as("ann"), (folder / name).open("a") as file:
+        file.write("\n")
+    releasing.release_due(hub.staff)
+    assert versions.received(hub.staff.config, "counter")[0].time - before.time > datetime.timedelta(hours=23)
+
+
+def test_restoring_the_exchange_without_its_arrivals_does_not_redate_collected_work(hub, monkeypatch):
     hub.submit("ann", why="Draft.")
     hub.submit("ann", why="Final.")
     hub.collect()
     time = hub.collected("ann", "timestamp.txt")
+    shutil.rmtree(hub.staff.grading / "arrivals")
     # The draft happens to be restored last.
     restored = {path: datetime.datetime(2999, 1, 9 - n) for n, path in enumerate(sorted(hub.inbound.iterdir()))}
-    monkeypatch.setattr(versions, "_last_change", lambda path, _owner: restored[path])
+    monkeypatch.setattr(arrivals, "last_change", restored.get)
     hub.collect()
     assert "Final." in hub.collected("ann")
     assert hub.collected("ann", "timestamp.txt") == time
