@@ -5,7 +5,6 @@ its other dependencies from `.venv`, so `tools.in` is locked to the versions in 
 conda-forge on first use.
 """
 
-import fcntl
 import hashlib
 import json
 import os
@@ -18,6 +17,7 @@ from pathlib import Path
 from faultlab.authoring.build import ROOT
 from faultlab.i18n import LANGUAGES, speaking
 from faultlab.live import conda
+from faultlab.locks import locked
 
 HERE = Path(__file__).parent
 BUILD = ROOT / "build"
@@ -33,9 +33,7 @@ def install(lock_name: str = "tools.txt", folder: Path = TOOLS) -> Path:
     """Install a lock file's packages in `folder`, unless they're already up to date, and return that folder."""
     requirements = HERE / lock_name
     stamp = folder / "ready"  # a copy of the lock file that was installed
-    BUILD.mkdir(exist_ok=True)
-    with (BUILD / f"{folder.name}.lock").open("w") as mutex:
-        fcntl.flock(mutex, fcntl.LOCK_EX)  # parallel tests may build at the same time
+    with locked(BUILD / f"{folder.name}.lock"):  # parallel tests may build at the same time
         if not stamp.exists() or stamp.read_bytes() != requirements.read_bytes():
             shutil.rmtree(folder, ignore_errors=True)
             pip("install", "--target", str(folder), "--require-hashes", "--no-deps", "-r", str(requirements))

@@ -24,7 +24,7 @@ def read(grading: Path) -> Entries:
     try:
         stat = path.stat()
     except FileNotFoundError, NotADirectoryError:
-        return {}
+        return in_effect(score_log.read(path))  # raises if the log once had entries
     return _read(path, (stat.st_size, stat.st_ctime_ns))
 
 

@@ -4,32 +4,34 @@
     grading/scores/cells.jsonl    manual scores for single cells; the gradebook has the ones in effect
 
 Each line is a JSON list with all the changes of one save or import, so a crash loses either all of them or none.
+
+A save ends by recording the log's size in a file such as `grading/.entered.size`. That tells the two kinds of missing
+bytes apart: a crash can only tear a line past that size, and a log below it has lost changes that were acknowledged.
 """
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import datetime
 import getpass
 import json
 import math
 import os
-import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO
 
 from autograder.grades.calendar import as_utc
 from autograder.grades.enrollment import EnrollmentError
-from faultlab.i18n import _
+from faultlab.atomic import atomic_write
+from faultlab.i18n import N_, _
+from faultlab.locks import locked
 
 ENTERED = "scores/entered.jsonl"
 CELLS = "scores/cells.jsonl"
 EXCUSED = "excused"
-# Appended to a line that a crash cut short, which tells it apart from a line that was corrupted later.
-TORN = b" #torn"
+TORN = b" #torn"  # how releases up to 0.5.0 marked a line that a crash cut short
 
 Value = float | str | None  # a score, EXCUSED, or None for no score
 
@@ -75,27 +77,50 @@ def append(path: Path, changes: Sequence[Change]) -> None:
     line = dumps(changes) + b"\n"
     if loads(line) is None:  # one such line would make the whole log unreadable
         raise ValueError(f"Can't record an invalid score: {changes!r:.300}")
-    path.parent.mkdir(parents=True, exist_ok=True)
-    with path.open("a+b") as file:
-        if sys.platform != "win32":
-            import fcntl
+    with locked(path.with_name(".lock")):
+        _require_whole(path)
+        with path.open("a+b") as file:
+            _finish_last_line(file)
+            file.write(line)
+            file.flush()
+            os.fsync(file.fileno())
+            atomic_write(_size_file(path), f"{file.tell()}\n")
 
-            with contextlib.suppress(OSError):  # some network file systems have no locks
-                fcntl.flock(file, fcntl.LOCK_EX)
-        size = file.seek(0, os.SEEK_END)
-        file.seek(max(0, size - 1))
-        if file.read(1) not in (b"", b"\n"):  # a crash interrupted the previous write
-            file.seek(0)
-            last_line = file.read().rpartition(b"\n")[2]
-            ending = TORN + b"\n" if loads(last_line) is None else b"\n"
-            line = ending + line
-        file.write(line)
-        file.flush()
-        os.fsync(file.fileno())
+
+def _finish_last_line(file: BinaryIO) -> None:
+    """If a crash interrupted the previous write, make the file end with the last line that `read` accepts."""
+    size = file.seek(0, os.SEEK_END)
+    file.seek(max(0, size - 1))
+    if file.read(1) in (b"", b"\n"):
+        return
+    file.seek(0)
+    last_line = file.read().rpartition(b"\n")[2]
+    if loads(last_line) is None:
+        file.seek(file.truncate(size - len(last_line)))
+    else:
+        file.write(b"\n")
+
+
+def _size_file(path: Path) -> Path:
+    return path.parent.with_name(f".{path.stem}.size")  # outside the log's folder, which can be lost as a whole
+
+
+def _require_whole(path: Path) -> None:
+    try:
+        acknowledged = int(_size_file(path).read_bytes())
+    except FileNotFoundError, NotADirectoryError, ValueError:  # a new log, or one from release 0.5.0 or earlier
+        return
+    if acknowledged > (path.stat().st_size if path.exists() else 0):
+        text = N_(
+            "{path} has lost its latest entries. Put back a complete copy. If there's none, delete {size_file} to "
+            "accept the loss, then check the recent scores."
+        )
+        raise EnrollmentError(_(text, path=path, size_file=_size_file(path)))
 
 
 def read(path: Path) -> list[Change]:
-    """Return the changes, oldest first. Raises EnrollmentError rather than skip a corrupted line and change a grade."""
+    """Return the changes, oldest first. Raises EnrollmentError rather than leave one out and change a grade."""
+    _require_whole(path)
     try:
         lines = path.read_bytes().split(b"\n")
     except FileNotFoundError, NotADirectoryError:

@@ -21,7 +21,7 @@ def update(course: Course, assignment: str, language: str | None = None, with_fi
 
     A supporting file that differs from the release may be the learner's work, so only `with_files` replaces it."""
     folder = course.work / assignment
-    with builds.lock(folder):
+    with builds.lock(course.work):  # a lock file in `folder` would be submitted
         if with_files:
             _require_readable(course, assignment)
         migrations = dict(_migrations(course, assignment, language))

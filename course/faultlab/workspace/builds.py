@@ -6,13 +6,14 @@ It's kept outside `build/`, which people expect to be able to delete.
 import contextlib
 import json
 import os
-from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from faultlab.atomic import atomic_write
+from faultlab.locks import locked
 
 RECORD = ".faultlab-builds.json"
+LOCK = ".faultlab.lock"
 
 
 @dataclass
@@ -50,14 +51,6 @@ def customized(root: Path) -> set[str]:
     return {name for name, entry in read(root).items() if entry.is_custom}
 
 
-@contextlib.contextmanager
-def lock(root: Path) -> Iterator[None]:
-    """Make other builds and updates in this folder wait, where the file system supports that."""
-    with contextlib.ExitStack() as stack:
-        with contextlib.suppress(ImportError, OSError):
-            import fcntl
-
-            folder = os.open(root, os.O_RDONLY)
-            stack.callback(os.close, folder)
-            fcntl.flock(folder, fcntl.LOCK_EX)
-        yield
+def lock(folder: Path) -> contextlib.AbstractContextManager[None]:
+    """Make other builds and updates in this folder wait. A read-only folder has nothing to protect."""
+    return locked(folder / LOCK) if os.access(folder, os.W_OK) else contextlib.nullcontext()

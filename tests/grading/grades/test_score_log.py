@@ -2,6 +2,7 @@
 
 import getpass
 import random
+import shutil
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -23,17 +24,49 @@ def students(path):
     return [one.student for one in score_log.read(path)]
 
 
-def test_a_crash_at_any_byte_loses_only_the_whole_last_import(tmp_path, monkeypatch):
+@pytest.fixture
+def path(tmp_path, monkeypatch):
     monkeypatch.setattr("os.fsync", lambda _file: None)
-    path = tmp_path / "log"
-    first = score_log.dumps([change("ann")]) + b"\n"
+    return tmp_path / score_log.ENTERED
+
+
+def test_a_crash_at_any_byte_loses_only_the_whole_last_import(path, tmp_path):
+    score_log.append(path, [change("ann")])
+    first, size = path.read_bytes(), (tmp_path / ".entered.size").read_bytes()
     second = score_log.dumps([change("bob"), change("cat")])
     for end in range(len(second) + 1):
         path.write_bytes(first + second[:end])
+        (tmp_path / ".entered.size").write_bytes(size)
         kept = ["ann", "bob", "cat"] if end == len(second) else ["ann"]
         assert students(path) == kept
         score_log.append(path, [change("dan")])
         assert students(path) == [*kept, "dan"]
+
+
+def test_a_log_that_is_cut_at_any_byte_or_deleted_is_refused_until_the_loss_is_accepted(path, tmp_path):
+    score_log.append(path, [change("eve", 1)])
+    score_log.append(path, [change("eve", 9)])
+    whole = path.read_bytes()
+    shutil.rmtree(path.parent)
+    with pytest.raises(EnrollmentError, match="lost its latest entries"):
+        entered.read(tmp_path)
+    for end in range(len(whole)):
+        with pytest.raises(EnrollmentError, match="lost its latest entries"):
+            score_log.append(path, [change("dan")])
+        path.write_bytes(whole[:end])
+        with pytest.raises(EnrollmentError, match=r"delete .*\.entered\.size to accept"):
+            entered.read(tmp_path)
+    path.write_bytes(whole[:-2])
+    (tmp_path / ".entered.size").unlink()
+    score_log.append(path, [change("dan")])
+    assert [(one.student, one.new) for one in score_log.read(path)] == [("eve", 1), ("dan", 5)]
+
+
+def test_a_line_that_an_earlier_release_marked_as_torn_is_skipped(path):
+    path.parent.mkdir()
+    path.write_bytes(b'[{"assignm #torn\n' + score_log.dumps([change("ann")]) + b"\n")
+    score_log.append(path, [change("bob")])
+    assert students(path) == ["ann", "bob"]
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}]", b"}"), (b"5.0", b'"five"'), (b"5.0", b"NaN"), (b'"ann"', b"7")])
@@ -45,25 +78,26 @@ def test_a_corrupted_line_is_an_error_and_not_a_missing_score(tmp_path, old, new
 
 
 @pytest.mark.parametrize("value", [float("inf"), float("nan"), "five"])
-def test_a_line_that_could_not_be_read_back_is_never_written(tmp_path, value):
-    score_log.append(tmp_path / "log", [change("ann")])
+def test_a_line_that_could_not_be_read_back_is_never_written(path, value):
+    score_log.append(path, [change("ann")])
     with pytest.raises(ValueError, match="invalid score"):
-        score_log.append(tmp_path / "log", [change("bob"), change("cat", value)])
-    assert students(tmp_path / "log") == ["ann"]
+        score_log.append(path, [change("bob"), change("cat", value)])
+    assert students(path) == ["ann"]
 
 
-def test_an_infinite_score_that_formgrader_once_saved_can_be_read_and_corrected(tmp_path):
-    path, infinity = tmp_path / "log", float("inf")
+def test_an_infinite_score_that_formgrader_once_saved_can_be_read_and_corrected(path):
+    infinity = float("inf")
+    path.parent.mkdir()
     path.write_bytes(score_log.dumps([Change("a", "ann", 2, infinity, 5, "ta", "formgrader", cell="why")]) + b"\n")
     score_log.append(path, [Change("a", "ann", infinity, 3, 5, "ta", "formgrader", cell="why")])
     assert [(one.old, one.new) for one in score_log.read(path)] == [(2, None), (None, 3)]
 
 
-def test_concurrent_graders_lose_nothing(tmp_path):
+def test_concurrent_graders_lose_nothing(path):
     names = [f"s{n}" for n in range(40)]
     with ThreadPoolExecutor(8) as pool:
-        list(pool.map(lambda name: score_log.append(tmp_path / "log", [change(name)] * 100), names))
-    assert sorted(students(tmp_path / "log")) == sorted(names * 100)
+        list(pool.map(lambda name: score_log.append(path, [change(name)] * 100), names))
+    assert sorted(students(path)) == sorted(names * 100)
 
 
 def test_a_grader_is_named_by_their_login_or_else_their_account(monkeypatch):

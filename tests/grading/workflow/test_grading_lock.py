@@ -1,5 +1,6 @@
 """Releases, Formgrader's buttons, and nbgrader's commands leave the gradebook alone while another command has it."""
 
+import errno
 import shutil
 
 import nbgrader.apps
@@ -53,6 +54,16 @@ def test_the_schedule_waits_only_if_a_release_is_due(course, waits):
     (course.root / "course.toml").write_text(SYLLABUS + 'release = "2020-01-01 09:00"')
     faultlab("release")
     assert (waits, registered(course)) == ([[]], ["counter"])
+
+
+@pytest.mark.parametrize("code", [errno.ENOLCK, errno.ENOSYS])
+def test_a_command_stops_if_the_file_system_has_no_locks(course, monkeypatch, code):
+    def refuse(_file, _operation):
+        raise OSError(code, "refused")
+
+    monkeypatch.setattr(fcntl, "flock", refuse)
+    assert "doesn't support locks" in faultlab("release", "counter", ok=False)
+    assert registered(course) == []
 
 
 def test_nothing_is_released_into_a_half_archived_term(course):

@@ -108,7 +108,7 @@ LAYERS = [
     ["faultlab.checks.judging", "faultlab.plots", "faultlab.workspace"],
     ["faultlab.widgets"],
     ["faultlab.live", "faultlab.quantities"],
-    ["faultlab.models", "faultlab.checks.runtime", "faultlab.wording", "faultlab.formatting"],
+    ["faultlab.models", "faultlab.checks.runtime", "faultlab.wording", "faultlab.formatting", "faultlab.locks"],
     ["faultlab.sim", "faultlab.errors", "faultlab.i18n", "faultlab.atomic", "faultlab.console", "faultlab.markup"],
     ["faultlab.html_tags"],
 ]

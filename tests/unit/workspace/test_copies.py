@@ -56,7 +56,8 @@ class Reader:
         return [path.read_bytes() for path in sorted(self.place.glob("work/kept/*"))]
 
     def names(self):
-        return {p.relative_to(self.place).as_posix() for p in self.place.rglob("*") if p.is_file()} - {".record.json"}
+        files = {p.relative_to(self.place).as_posix() for p in self.place.rglob("*") if p.is_file()}
+        return files - {".record.json", ".faultlab.lock"}
 
 
 @pytest.fixture
